@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { SeededRandom } from "../deterministic/seeded-random.ts";
-import { NumberMap } from "./number-map.ts";
+import { NumberMap, placeOf } from "./number-map.ts";
 
 test("has the entries of a Map, by ascending numbers", () => {
   const random = new SeededRandom(1);
@@ -21,6 +21,19 @@ test("has the entries of a Map, by ascending numbers", () => {
     expect(map.values()).toEqual(entries.map(([, value]) => value));
     map.clear();
     expect([map.size, map.get(first), map.entries()]).toEqual([0, undefined, []]);
+  }
+});
+
+test.each([16, 2_048, 65_536])("consecutive numbers fill no long run of %i places", (capacity) => {
+  for (const first of [1, 2 ** 32 - 5, 2 ** 50]) {
+    const places = Array.from({ length: capacity }, () => " ");
+    for (let next = 0; next < capacity / 2; next += 1) {
+      let place = placeOf(first + next, capacity);
+      while (places[place] === "x") place = (place + 1) % capacity;
+      places[place] = "x";
+    }
+    expect(places).toHaveLength(capacity);
+    expect(places.join("").includes("x".repeat(8))).toBe(false);
   }
 });
 

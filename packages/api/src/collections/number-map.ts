@@ -1,5 +1,16 @@
 const CAPACITY_MIN = 16;
 const FREE = -1;
+/** 2³² divided by the golden ratio. */
+const FIBONACCI_FACTOR = 0x9e37_79b9;
+
+/**
+ * Fibonacci hashing. Deleting an entry reads all places up to the next free one, so consecutive numbers must not have
+ * consecutive places: each answer would take time for every other request under way.
+ * @param capacity a power of two
+ */
+export function placeOf(number: number, capacity: number): number {
+  return Math.imul(number, FIBONACCI_FACTOR) >>> (Math.clz32(capacity) + 1);
+}
 
 /**
  * Values by whole numbers from zero on, for entries that stay for a moment, such as requests under way.
@@ -41,7 +52,7 @@ export class NumberMap<Value> {
     // Entries behind it that are not at their own place move up, so that they are still found.
     const mask = this.#numbers.length - 1;
     for (let place = (free + 1) & mask; this.#numbers[place] !== FREE; place = (place + 1) & mask) {
-      const own = this.#placeOf(this.#numbers[place] as number);
+      const own = placeOf(this.#numbers[place] as number, this.#numbers.length);
       if (((place - own) & mask) < ((place - free) & mask)) continue;
       this.#numbers[free] = this.#numbers[place] as number;
       this.#values[free] = this.#values[place];
@@ -72,14 +83,10 @@ export class NumberMap<Value> {
     return this.entries().map(([, value]) => value);
   }
 
-  #placeOf(number: number): number {
-    return (number >>> 0) & (this.#numbers.length - 1);
-  }
-
   /** The place of the number, or the free place where it belongs. */
   #find(number: number): number {
     const mask = this.#numbers.length - 1;
-    let place = this.#placeOf(number);
+    let place = placeOf(number, this.#numbers.length);
     while (this.#numbers[place] !== number && this.#numbers[place] !== FREE) place = (place + 1) & mask;
     return place;
   }
