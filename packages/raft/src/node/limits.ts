@@ -13,6 +13,8 @@ export const limits = {
   heldBytesMax: 128 * 1024,
   /** Reads that wait, over all rounds, by default. */
   readsMax: 65_536,
+  /** Up to so many reads of one turn are answered together; more are answered in two halves. */
+  groupReadsMax: 32,
   /** Entries in one apply call. The first one has one entry; later ones adapt to how long the entries take. */
   applyEntriesMax: 1_024,
   applyBytesMax: 1024 * 1024,

@@ -103,7 +103,7 @@ export class RaftNode<Result> {
     this.#ticks = new NodeTicks(deps.clock, timing.tickMs, turnWhileRunning);
     this.#proposing = new ProposalQueue(deps.clock, turnWhileRunning);
     this.#proposals = new ProposalTable(timing.proposalsMax);
-    this.#reads = new ReadTable(timing.readsMax);
+    this.#reads = new ReadTable(timing.readsMax, deps.clock);
     this.#pipeline = new LogPipeline({
       logStore: deps.logStore,
       clock: deps.clock,
@@ -185,11 +185,15 @@ export class RaftNode<Result> {
   }
 
   /** Resolves when local reads are linearizable with respect to this call. @throws AspenError as `propose` */
-  async readIndex(mode: ReadMode): Promise<void> {
-    this.assertApplying();
-    const ready = this.#reads.add(mode);
-    this.#scheduleTurn();
-    return ready;
+  readIndex(mode: ReadMode): Promise<void> {
+    try {
+      this.assertApplying();
+      const ready = this.#reads.add(mode);
+      this.#scheduleTurn();
+      return ready;
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   /** The first membership of a new cluster. @throws AspenError `already_initialized`, `invalid_request` */

@@ -1,28 +1,34 @@
-import { AspenError, NumberMap, type LogIndex } from "@aspenjs/api";
+import { AspenError, NumberMap, type Clock, type LogIndex } from "@aspenjs/api";
 import type { Token } from "../../core/event.ts";
+import { limits } from "../limits.ts";
 
 export type ReadMode = "quorum" | "lease";
 
-interface Waiter {
-  readonly resolve: () => void;
-  readonly reject: (error: Error) => void;
+/** Reads of one turn that share a promise. */
+interface ReadGroup {
+  readonly outcome: PromiseWithResolvers<void>;
+  count: number;
 }
 
 interface Ready {
   readonly readIndex: LogIndex;
-  readonly waiters: readonly Waiter[];
+  readonly groups: readonly ReadGroup[];
 }
 
 /** Reads that wait for the next turn, for their round, or for their index to be applied. Reads of one turn share a token. */
 export class ReadTable {
   readonly #sizeMax: number;
-  readonly #gathering: Record<ReadMode, Waiter[]> = { quorum: [], lease: [] };
-  readonly #asked = new NumberMap<readonly Waiter[]>();
+  readonly #clock: Pick<Clock, "defer">;
+  readonly #gathering: Record<ReadMode, ReadGroup[]> = { quorum: [], lease: [] };
+  readonly #asked = new NumberMap<readonly ReadGroup[]>();
   #ready: Ready[] = [];
+  /** Their index is applied. They wait until the answers to earlier reads are sent. */
+  readonly #postponed: (readonly ReadGroup[])[] = [];
   #size = 0;
 
-  constructor(sizeMax: number) {
+  constructor(sizeMax: number, clock: Pick<Clock, "defer">) {
     this.#sizeMax = sizeMax;
+    this.#clock = clock;
   }
 
   get size(): number {
@@ -35,33 +41,39 @@ export class ReadTable {
       throw new AspenError("resource_exhausted", "too many reads wait", { details: { max: this.#sizeMax } });
     }
     this.#size += 1;
-    return new Promise((resolve, reject) => this.#gathering[mode].push({ resolve, reject }));
+    const groups = this.#gathering[mode];
+    let group = groups.at(-1);
+    if (group === undefined || group.count === limits.groupReadsMax) {
+      group = { outcome: Promise.withResolvers(), count: 0 };
+      groups.push(group);
+    }
+    group.count += 1;
+    return group.outcome.promise;
   }
 
   /** Gives the reads that came since the last call a common token; `undefined` when there are none. */
   ask(mode: ReadMode, nextToken: () => Token): Token | undefined {
-    const waiters = this.#gathering[mode];
-    if (waiters.length === 0) return undefined;
+    const groups = this.#gathering[mode];
+    if (groups.length === 0) return undefined;
     const token = nextToken();
-    this.#asked.set(token, waiters);
+    this.#asked.set(token, groups);
     this.#gathering[mode] = [];
     return token;
   }
 
   ready(token: Token, readIndex: LogIndex, applied: LogIndex): void {
-    const waiters = this.#asked.get(token);
-    if (waiters === undefined) return;
+    const groups = this.#asked.get(token);
+    if (groups === undefined) return;
     this.#asked.delete(token);
-    this.#ready.push({ readIndex, waiters });
+    this.#ready.push({ readIndex, groups });
     this.noteApplied(applied);
   }
 
   refuse(token: Token, error: Error): boolean {
-    const waiters = this.#asked.get(token);
-    if (waiters === undefined) return false;
+    const groups = this.#asked.get(token);
+    if (groups === undefined) return false;
     this.#asked.delete(token);
-    this.#size -= waiters.length;
-    for (const waiter of waiters) waiter.reject(error);
+    this.#reject(groups, error);
     return true;
   }
 
@@ -70,24 +82,45 @@ export class ReadTable {
     const due = this.#ready.filter((ready) => ready.readIndex <= applied);
     if (due.length === 0) return;
     this.#ready = this.#ready.filter((ready) => ready.readIndex > applied);
-    for (const { waiters } of due) {
-      this.#size -= waiters.length;
-      for (const waiter of waiters) waiter.resolve();
-    }
+    for (const { groups } of due) this.#resolveInHalves(groups);
   }
 
   rejectAll(error: Error): void {
-    const waiting = [
-      ...this.#gathering.quorum,
-      ...this.#gathering.lease,
+    const groups = [
+      ...this.#gathering.quorum.splice(0),
+      ...this.#gathering.lease.splice(0),
       ...this.#asked.values().flat(),
-      ...this.#ready.flatMap((ready) => ready.waiters),
+      ...this.#ready.splice(0).flatMap((ready) => ready.groups),
+      ...this.#postponed.splice(0).flat(),
     ];
-    this.#gathering.quorum = [];
-    this.#gathering.lease = [];
     this.#asked.clear();
-    this.#ready = [];
-    this.#size = 0;
-    for (const waiter of waiting) waiter.reject(error);
+    this.#reject(groups, error);
+  }
+
+  /**
+   * Clients handle the first half of the answers while this node prepares the second. With all answers in one write, node and
+   * clients would wait for each other in turn.
+   */
+  #resolveInHalves(groups: readonly ReadGroup[]): void {
+    if (groups.length === 1) return this.#resolve(groups);
+    const half = Math.floor(groups.length / 2);
+    this.#resolve(groups.slice(0, half));
+    this.#postponed.push(groups.slice(half));
+    // The transport sends the first half in the next turn.
+    this.#clock.defer(() => this.#clock.defer(() => this.#resolve(this.#postponed.shift() ?? [])));
+  }
+
+  #resolve(groups: readonly ReadGroup[]): void {
+    for (const { outcome, count } of groups) {
+      this.#size -= count;
+      outcome.resolve();
+    }
+  }
+
+  #reject(groups: readonly ReadGroup[], error: Error): void {
+    for (const { outcome, count } of groups) {
+      this.#size -= count;
+      outcome.reject(error);
+    }
   }
 }
