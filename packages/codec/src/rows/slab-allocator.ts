@@ -7,7 +7,7 @@ const SLAB_SHARE_MAX = 1 / 2;
  */
 export class SlabAllocator {
   readonly #slabBytes: number;
-  #slab = new Uint8Array();
+  #slab = new ArrayBuffer(0);
   #taken = 0;
 
   constructor(slabBytes: number) {
@@ -18,10 +18,10 @@ export class SlabAllocator {
   take(byteLength: number): Uint8Array<ArrayBuffer> {
     if (byteLength > this.#slabBytes * SLAB_SHARE_MAX) return new Uint8Array(byteLength);
     if (this.#taken + byteLength > this.#slab.byteLength) {
-      this.#slab = new Uint8Array(this.#slabBytes);
+      this.#slab = new ArrayBuffer(this.#slabBytes);
       this.#taken = 0;
     }
-    const bytes = new Uint8Array(this.#slab.buffer, this.#taken, byteLength);
+    const bytes = new Uint8Array(this.#slab, this.#taken, byteLength);
     this.#taken += byteLength;
     return bytes;
   }

@@ -90,8 +90,9 @@ export class EntryRecords<Memory extends RecordMemory> {
   /** The key in UTF-8 and the value after it, not copied. `undefined` when the key is stored in another encoding. */
   keyAndValueAt(position: number): Uint8Array | undefined {
     if (this.hasFlag(position, IS_WIDE)) return undefined;
-    const end = this.#valueStartAt(position) + this.memory.word(position, VALUE_LENGTH);
-    return this.memory.bytesOf(position).subarray(this.memory.byteOffsetOf(position) + RECORD_HEAD_BYTES, end);
+    const { memory } = this;
+    const byteLength = memory.word(position, KEY_LENGTH) + memory.word(position, VALUE_LENGTH);
+    return memory.viewOf(position, memory.byteOffsetOf(position) + RECORD_HEAD_BYTES, byteLength);
   }
 
   canHold(position: number, { key, value }: KeyValueEntry): boolean {
@@ -168,8 +169,7 @@ export class EntryRecords<Memory extends RecordMemory> {
   }
 
   #valueAt(position: number): Uint8Array {
-    const start = this.#valueStartAt(position);
-    return new Uint8Array(this.memory.bytesOf(position).buffer, start, this.memory.word(position, VALUE_LENGTH));
+    return this.memory.viewOf(position, this.#valueStartAt(position), this.memory.word(position, VALUE_LENGTH));
   }
 
   #valueStartAt(position: number): number {

@@ -101,6 +101,11 @@ export abstract class RecordMemory {
     return this.#pieceOf(position).bytes;
   }
 
+  /** Bytes of the piece that has the record, not copied. Faster than `subarray` of a `Buffer`. */
+  viewOf(position: number, byteOffset: number, byteLength: number): Uint8Array {
+    return new Uint8Array(this.#pieceOf(position).memory, byteOffset, byteLength);
+  }
+
   byteOffsetOf(position: number): number {
     return this.#unitOf(position) * UNIT_BYTES;
   }
