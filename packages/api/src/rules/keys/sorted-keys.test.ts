@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { SeededRandom } from "../../deterministic/seeded-random.ts";
 import { compareKeys } from "../../entries/key.ts";
 import { SortedKeys } from "./sorted-keys.ts";
 
@@ -40,6 +41,28 @@ describe("sorted keys", () => {
       if (position % 3_000 === 0) expect(keys.count({ lower: "", upper: undefined })).toBe(position + 1);
     }
     expect([...keys.ascending({ lower: "", upper: undefined })]).toEqual(added.toSorted());
+  });
+
+  test("queries between any number of additions, and after deletions of whole blocks, see the keys in order", () => {
+    const random = new SeededRandom(1);
+    const anyKey = () => String(random.below(10_000)).padStart(4, "0");
+    const [keys, expected] = [new SortedKeys(), new Set<string>()];
+    for (let round = 0; round < 200; round += 1) {
+      for (const key of Array.from({ length: random.pick([1, 20, 200, 2_000]) }, anyKey)) {
+        if (!expected.has(key)) keys.add(key);
+        expected.add(key);
+      }
+      const [lower = "", upper = ""] = [random.pick(["", anyKey()]), random.pick(["x", anyKey()])].sort();
+      const inside = [...expected].filter((key) => key >= lower && key < upper).sort();
+      expect(keys.count({ lower, upper })).toBe(inside.length);
+      const found =
+        round % 2 === 0 ? [...keys.ascending({ lower, upper })] : [...keys.descending({ lower, upper })].reverse();
+      expect(found.join()).toBe(inside.join());
+      for (const key of random.below(5) === 0 ? inside : []) {
+        keys.delete(key);
+        expected.delete(key);
+      }
+    }
   });
 
   test("a set can be used again after all keys were deleted", () => {

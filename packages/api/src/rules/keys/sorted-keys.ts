@@ -1,10 +1,18 @@
 import { compareKeys } from "../../entries/key.ts";
 import type { KeyBounds } from "./key-bounds.ts";
 
-/** A block that grows beyond this is cut in two. Small enough to shift fast, large enough to keep the blocks few. */
+/** A block that grows beyond this is cut in two. Small enough to sort fast, large enough to keep the blocks few. */
 const BLOCK_KEYS_MAX = 512;
-/** Few enough to be placed in some milliseconds. */
-const UNPLACED_KEYS_MAX = 4_096;
+/** Up to so many added keys are inserted one by one. Sorting compares all keys of the block. */
+const INSERTED_KEYS_MAX = 32;
+
+interface Block {
+  /** Its keys are not below this one, and below that of the next block. The first block has no lower bound. */
+  readonly start: string;
+  readonly keys: string[];
+  /** The keys behind these are in the order in which they were added. */
+  sortedCount: number;
+}
 
 interface Position {
   readonly block: number;
@@ -12,17 +20,13 @@ interface Position {
 }
 
 /**
- * A set of keys in the order of their UTF-8 bytes. They are kept in sorted blocks, of which each change shifts only
- * one. The lower bound of a query must not lie above its upper bound.
+ * A set of keys in the order of their UTF-8 bytes. They are kept in blocks, of which each change touches only one. A block is
+ * sorted when it is read or cut, because an import adds many keys and reads none. The lower bound of a query must not lie
+ * above its upper bound.
  */
 export class SortedKeys {
   /** At least one block. Only a block that is alone may be empty. */
-  readonly #blocks: string[][] = [[]];
-  /**
-   * Keys that were added since the last call that needs the order. Placing thousands of them in their order takes a third of the
-   * time, because neighbours find the same blocks in the caches of the processor.
-   */
-  #unplaced: string[] = [];
+  readonly #blocks: Block[] = [{ start: "", keys: [], sortedCount: 0 }];
   #size = 0;
 
   get size(): number {
@@ -32,60 +36,46 @@ export class SortedKeys {
   /** The key must not be there yet. */
   add(key: string): void {
     this.#size += 1;
-    this.#unplaced.push(key);
-    if (this.#unplaced.length >= UNPLACED_KEYS_MAX) this.#placeAll();
-  }
-
-  #placeAll(): void {
-    if (this.#unplaced.length === 0) return;
-    for (const key of this.#unplaced.sort(compareKeys)) this.#place(key);
-    this.#unplaced = [];
-  }
-
-  #place(key: string): void {
-    const { block, offset } = this.#positionOf(key);
-    const keys = this.#block(block);
-    keys.splice(offset, 0, key);
-    if (keys.length > BLOCK_KEYS_MAX) this.#blocks.splice(block + 1, 0, keys.splice(BLOCK_KEYS_MAX / 2));
+    const block = this.#blockOf(key);
+    if (this.#at(block).keys.push(key) <= BLOCK_KEYS_MAX) return;
+    const keys = this.#sorted(block).splice(BLOCK_KEYS_MAX / 2);
+    this.#at(block).sortedCount -= keys.length;
+    this.#blocks.splice(block + 1, 0, { start: keys[0] ?? "", keys, sortedCount: keys.length });
   }
 
   /** The key must be there. */
   delete(key: string): void {
-    this.#placeAll();
     this.#size -= 1;
     const { block, offset } = this.#positionOf(key);
-    const keys = this.#block(block);
+    const keys = this.#sorted(block);
     keys.splice(offset, 1);
+    this.#at(block).sortedCount -= 1;
     if (keys.length === 0 && this.#blocks.length > 1) this.#blocks.splice(block, 1);
   }
 
   count(bounds: KeyBounds): number {
-    this.#placeAll();
     const start = this.#positionOf(bounds.lower);
     const end = this.#endOf(bounds);
-    if (start.block === end.block) return end.offset - start.offset;
-    let count = this.#block(start.block).length - start.offset + end.offset;
-    for (let block = start.block + 1; block < end.block; block += 1) count += this.#block(block).length;
+    let count = end.offset - start.offset;
+    for (let block = start.block; block < end.block; block += 1) count += this.#at(block).keys.length;
     return count;
   }
 
   *ascending(bounds: KeyBounds): Generator<string> {
-    this.#placeAll();
     const end = this.#endOf(bounds);
     let { block, offset } = this.#positionOf(bounds.lower);
     for (; block <= end.block; block += 1, offset = 0) {
-      const keys = this.#block(block);
+      const keys = this.#sorted(block);
       const last = block === end.block ? end.offset : keys.length;
       for (; offset < last; offset += 1) yield keys[offset] ?? "";
     }
   }
 
   *descending(bounds: KeyBounds): Generator<string> {
-    this.#placeAll();
     const start = this.#positionOf(bounds.lower);
     const end = this.#endOf(bounds);
     for (let block = end.block; block >= start.block; block -= 1) {
-      const keys = this.#block(block);
+      const keys = this.#sorted(block);
       const first = block === start.block ? start.offset : 0;
       for (let offset = (block === end.block ? end.offset : keys.length) - 1; offset >= first; offset -= 1) {
         yield keys[offset] ?? "";
@@ -96,23 +86,35 @@ export class SortedKeys {
   #endOf({ upper }: KeyBounds): Position {
     if (upper !== undefined) return this.#positionOf(upper);
     const block = this.#blocks.length - 1;
-    return { block, offset: this.#block(block).length };
+    return { block, offset: this.#at(block).keys.length };
   }
 
-  /** Where the key is, or would be: in the first block whose last key is not below it, else at the very end. */
+  /** Where the key is, or would be. */
   #positionOf(key: string): Position {
-    const block = lowest(this.#blocks.length - 1, (candidate) => compareKeys(this.#lastOf(candidate), key) >= 0);
-    const keys = this.#block(block);
-    return { block, offset: lowest(keys.length, (candidate) => compareKeys(keys[candidate] ?? "", key) >= 0) };
+    const block = this.#blockOf(key);
+    return { block, offset: offsetOf(this.#sorted(block), key) };
   }
 
-  #lastOf(block: number): string {
-    return this.#block(block).at(-1) ?? "";
+  #blockOf(key: string): number {
+    return lowest(this.#blocks.length - 1, (candidate) => compareKeys(this.#at(candidate + 1).start, key) > 0);
   }
 
-  #block(block: number): string[] {
-    return this.#blocks[block] ?? [];
+  #sorted(block: number): string[] {
+    const { keys, sortedCount } = this.#at(block);
+    if (sortedCount === keys.length) return keys;
+    if (keys.length - sortedCount > INSERTED_KEYS_MAX) keys.sort(compareKeys);
+    else for (const key of keys.splice(sortedCount)) keys.splice(offsetOf(keys, key), 0, key);
+    this.#at(block).sortedCount = keys.length;
+    return keys;
   }
+
+  #at(block: number): Block {
+    return this.#blocks[block] as Block;
+  }
+}
+
+function offsetOf(sorted: readonly string[], key: string): number {
+  return lowest(sorted.length, (candidate) => compareKeys(sorted[candidate] ?? "", key) >= 0);
 }
 
 /** The lowest number below `end` for which the test holds, or `end`. It must hold for all higher numbers too. */
