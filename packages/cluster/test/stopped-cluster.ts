@@ -5,6 +5,7 @@ import { connectClient } from "@aspenjs/client";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { createSystemClock, createSystemRandom, readIdentity } from "@aspenjs/transport/libp2p";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
+import { expect, vi } from "vitest";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 import { NodeBuilder, type DefaultNodeOptions } from "../src/default/index.ts";
 import type { NodeConfig } from "../src/node-config.ts";
@@ -12,6 +13,7 @@ import type { NodeConfig } from "../src/node-config.ts";
 const FAST: Partial<NodeConfig> = { heartbeatMs: 50, electionMsMin: 400, electionMsMax: 800, failoverMsMax: 60 };
 /** Node 1 compacts its log, the others keep all of it. */
 const COMPACTING: Partial<NodeConfig> = { compactionEntries: 20, retainedEntriesMin: 5 };
+const SETTLE_MS_MAX = 20_000;
 const NODE_IDS = [1, 2, 3];
 export const WRITE_COUNT = 200;
 
@@ -91,6 +93,14 @@ export class StoppedCluster {
       await client.store.write({ kind: "set", key: `key/${String(count).padStart(4, "0")}`, value });
     }
     await client.close();
+    await vi.waitFor(() => expectSettled(nodes), { timeout: SETTLE_MS_MAX });
     for (const node of nodes) await node.stop();
   }
+}
+
+/** Followers apply a write, and nodes compact their logs, after the client has its answer. */
+async function expectSettled(nodes: readonly AspenNode[]): Promise<void> {
+  const metrics = await Promise.all(nodes.map(({ controller }) => controller.getMetrics()));
+  expect(new Set(metrics.map(({ appliedIndex }) => appliedIndex)).size).toBe(1);
+  expect(metrics[0]?.purgedLogId.index).toBeGreaterThan(0);
 }
