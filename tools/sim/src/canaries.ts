@@ -384,6 +384,13 @@ export const CANARIES: readonly SimulationCanary[] = [
     replace: ") return false;",
   },
   {
+    name: "two-sessions-share-an-id",
+    why: "two sessions that are opened in one write of the log get the same id",
+    file: `${MACHINE}/replicated-state.ts`,
+    find: "sessionId: index }",
+    replace: "sessionId: this.sessions.has(index - 1) ? index - 1 : index }",
+  },
+  {
     name: "session-in-use-ends",
     why: "a session expires although it is in use",
     file: `${MACHINE}/sessions/session-table.ts`,

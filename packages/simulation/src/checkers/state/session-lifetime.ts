@@ -3,8 +3,8 @@ import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { AppliedHistory } from "./applied-history.ts";
 
 /**
- * A session ends when it was unused for the maximal idle time, and not before. No run reaches the limit of open
- * sessions.
+ * The id of a session is the index of the entry that opens it, so no two share one. A session ends when it was unused for the
+ * maximal idle time, and not before. No run reaches the limit of open sessions.
  */
 export class SessionLifetime implements ClusterObserver {
   readonly name = "session-life";
@@ -28,6 +28,9 @@ export class SessionLifetime implements ClusterObserver {
     const { command, outcome } = this.#history.at(index) ?? {};
     if (command === undefined) return;
     this.#logTimeMs = Math.max(this.#logTimeMs, command.logTimeMs);
+    if (outcome?.kind === "sessionOpened") {
+      assert(outcome.sessionId === index, `the session that entry ${index} opens has the id ${outcome.sessionId}`);
+    }
     if (command.action.kind === "openSession") this.#usedAtMs.set(index, this.#logTimeMs);
     if (command.session === undefined) return;
     this.#check(command.session.sessionId, outcome?.kind === "sessionExpired");
