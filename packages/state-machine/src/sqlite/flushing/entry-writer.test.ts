@@ -58,6 +58,18 @@ test("stores keys and values of any kind with the checksums that reads expect", 
   database.close();
 });
 
+test.each([1, 31, 32, 33, 100])("returns the row ids of %i new keys, in a table with gaps", (count) => {
+  const database = openTable();
+  store(database, (table) => ["a", "b", "c", "d"].forEach((key) => table.put(entryOf(key, 1))));
+  store(database, (table) => ["b", "d"].forEach((key) => table.delete(key)));
+  const keys = Array.from({ length: count }, (_, index) => `key/${(index * 37) % count}`);
+  const rowIds = store(database, (table) => keys.forEach((key) => table.put(entryOf(key, 2))));
+  const keyAt = database.prepare("SELECT key FROM entries WHERE rowid = ?").pluck();
+  expect([...rowIds].map((rowId) => keyAt.get(rowId))).toEqual(keys);
+  expect([...allEntries(database)]).toHaveLength(count + 2);
+  database.close();
+});
+
 test("never changes the row of another key", () => {
   const database = openTable();
   store(database, (table) => table.put(entryOf("a", 1)));

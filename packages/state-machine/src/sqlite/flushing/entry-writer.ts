@@ -3,7 +3,10 @@ import { entryCrc, packedEntryCrc } from "../database/state-schema.ts";
 import { EntryRecords, IS_BELOW, IS_DELETED, IS_LINKED, ROW_ID } from "../entry-memory/entry-records.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 import { RowMemory, type RowPiece } from "./row-memory.ts";
-import { statementText, type Cell } from "./statements.ts";
+import { insertEntriesSql, statementText, type Cell } from "./statements.ts";
+
+/** One call of the driver for each row would take a third longer. */
+const ROWS_PER_INSERT = 32;
 
 /**
  * Stores changed entries in the order in which SQLite has them. Keys that were created in any order are anywhere in the
@@ -73,14 +76,29 @@ export class EntryWriter {
    * @returns where the file has each entry, in the order of the rows
    */
   finish(database: Database): Float64Array {
-    const insert = database.prepare<Cell[]>(statementText("insertEntry").sql);
-    for (const row of this.#added) {
-      const key = this.#keyOf(row);
-      this.#rowIds[row] = Number(insert.run(...this.#cellsOf(row, key), key).lastInsertRowid);
-    }
+    const groupedCount = this.#added.length - (this.#added.length % ROWS_PER_INSERT);
+    this.#insert(database, this.#added.slice(0, groupedCount), ROWS_PER_INSERT);
+    this.#insert(database, this.#added.slice(groupedCount), 1);
     const remove = database.prepare<Cell[]>(statementText("deleteEntry").sql);
     for (const row of this.#deleted) changeOne(remove, this.#rowIds[row] as number, this.#keyOf(row));
     return this.#rowIds;
+  }
+
+  /** @param rows a multiple of `rowsPerInsert` */
+  #insert(database: Database, rows: readonly number[], rowsPerInsert: number): void {
+    if (rows.length === 0) return;
+    const insert = database.prepare<Cell[]>(insertEntriesSql(rowsPerInsert));
+    for (let first = 0; first < rows.length; first += rowsPerInsert) {
+      const group = rows.slice(first, first + rowsPerInsert);
+      const cells: Cell[] = [];
+      for (const row of group) {
+        const key = this.#keyOf(row);
+        cells.push(...this.#cellsOf(row, key), key);
+      }
+      // SQLite gives each new row the greatest id of the table plus one.
+      const firstRowId = Number(insert.run(...cells).lastInsertRowid) - rowsPerInsert + 1;
+      for (const [offset, row] of group.entries()) this.#rowIds[row] = firstRowId + offset;
+    }
   }
 
   #findAll(database: Database, rows: readonly number[]): void {
@@ -89,9 +107,9 @@ export class EntryWriter {
   }
 
   #byKey(rows: readonly number[]): readonly number[] {
-    const keys = new Map(rows.map((row) => [row, this.#keyOf(row)]));
-    const keyOf = (row: number): string => keys.get(row) ?? "";
-    return rows.toSorted((left, right) => (keyOf(left) < keyOf(right) ? -1 : 1));
+    const keys = rows.map((row) => this.#keyOf(row));
+    const order = [...keys.keys()].sort((left, right) => ((keys[left] as string) < (keys[right] as string) ? -1 : 1));
+    return order.map((place) => rows[place] as number);
   }
 
   /** Numbers sort several times faster without a function that compares them, so each holds both, if they fit. */

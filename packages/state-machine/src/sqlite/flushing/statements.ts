@@ -10,6 +10,13 @@ interface StatementText {
   readonly problem?: string;
 }
 
+/** With `OR FAIL`, SQLite keeps no journal to undo the statement. After an error, the whole transaction is rolled back. */
+export function insertEntriesSql(rowCount: number): string {
+  const rows = Array.from({ length: rowCount }, () => "(?, ?, ?, ?, ?, ?, ?)");
+  const columns = "create_revision, mod_revision, version, lease_id, crc32, value, key";
+  return `INSERT OR FAIL INTO entries (${columns}) VALUES ${rows.join(", ")}`;
+}
+
 const STATEMENTS = {
   saveApplied: {
     sql:
@@ -36,11 +43,7 @@ const STATEMENTS = {
       "is_owned_by_key = excluded.is_owned_by_key, crc32 = excluded.crc32",
   },
   deleteLease: { sql: "DELETE FROM leases WHERE lease_id = ?" },
-  insertEntry: {
-    sql:
-      "INSERT INTO entries (create_revision, mod_revision, version, lease_id, crc32, value, key) " +
-      "VALUES (?, ?, ?, ?, ?, ?, ?)",
-  },
+  insertEntry: { sql: insertEntriesSql(1) },
   updateEntry: {
     sql:
       "UPDATE entries SET create_revision = ?, mod_revision = ?, version = ?, lease_id = ?, crc32 = ?, value = ? " +
