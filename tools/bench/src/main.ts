@@ -3,7 +3,7 @@ import { setup as bundlePrograms } from "../../bundle-programs.ts";
 import { runBeside } from "./beside.ts";
 import { measureFailover } from "./failover.ts";
 import { measureFloor } from "./floor.ts";
-import { measureGrowth, type GrowthReport } from "./growth.ts";
+import { measureGrowth, type GrowthReport } from "./growth/growth.ts";
 import type { Point } from "./point.ts";
 import {
   renderFailover,
@@ -11,6 +11,7 @@ import {
   renderGrowth,
   renderPoints,
   renderRatios,
+  renderSlowdowns,
   renderSqlBesideWriter,
   renderStrangersBesideWriter,
   renderWatchers,
@@ -92,13 +93,15 @@ program
   .option("--keys <list>", "of one cluster each", wholeNumbers, [10_000, 100_000, 1_000_000, 5_000_000])
   .option("--callers <n>", "of puts and gets", wholeNumber, 256)
   .option("--seconds <n>", "of puts, and of gets", wholeNumber, 10)
-  .action(async (flags: { keys: readonly number[]; callers: number; seconds: number }) => {
+  .option("--paired", "compare each cluster with one of 10,000 keys that runs in the same minutes", false)
+  .action(async (flags: { keys: readonly number[]; callers: number; seconds: number; paired: boolean }) => {
+    const options = { callers: flags.callers, phaseMs: flags.seconds * 1_000, isPaired: flags.paired };
     const reports: GrowthReport[] = [];
     for (const keys of flags.keys) {
-      reports.push(await measureGrowth({ keys, callers: flags.callers, phaseMs: flags.seconds * 1_000 }));
+      reports.push(await measureGrowth({ ...options, keys }));
       console.error(`${keys} keys: done`);
     }
-    console.log(renderGrowth(reports));
+    console.log(`${renderGrowth(reports)}\n\n${renderSlowdowns(reports)}`);
   });
 
 program

@@ -1,7 +1,7 @@
 import type { BesideWriterReport, LatencyReport } from "./beside-writer.ts";
 import type { FailoverReport } from "./failover.ts";
 import type { FloorFigure } from "./floor.ts";
-import type { GrowthReport } from "./growth.ts";
+import type { GrowthReport } from "./growth/growth.ts";
 import type { Point } from "./point.ts";
 import type { SqlBesideWriterReport } from "./sql-beside-writer.ts";
 import { leftByStrangers, type PhaseMemory, type StrangersBesideWriterReport } from "./strangers-beside-writer.ts";
@@ -30,16 +30,35 @@ export function renderGrowth(reports: readonly GrowthReport[]): string {
     head,
     reports.map((report) => [
       report.keys,
-      Math.round(report.importedPerSecond),
-      `${Math.round((100 * report.importedPerSecond) / (reports[0]?.importedPerSecond ?? Number.NaN))}%`,
-      Math.round(report.importCpuUs),
-      Math.round(report.putsPerSecond),
-      Math.round(report.getsPerSecond),
+      Math.round(report.import.perSecond),
+      `${Math.round((100 * report.import.perSecond) / (reports[0]?.import.perSecond ?? Number.NaN))}%`,
+      Math.round(report.import.cpuUs),
+      Math.round(report.put.perSecond),
+      Math.round(report.get.perSecond),
       report.countSeconds.toFixed(2),
       report.startSeconds.toFixed(1),
       report.replaySeconds.toFixed(1),
     ]),
   );
+}
+
+/** Compares each cluster with its paired one, or else with the first. */
+export function renderSlowdowns(reports: readonly GrowthReport[]): string {
+  const [first] = reports;
+  const rows = reports.flatMap((report) =>
+    (["import", "storedImport", "put", "get"] as const).map((phase) => {
+      const { perSecond, cpuUs, paired: few = (first ?? report)[phase] } = report[phase];
+      const rates = [Math.round(perSecond), Math.round(few.perSecond), (few.perSecond / perSecond).toFixed(2)];
+      return [
+        report.keys,
+        phase === "storedImport" ? "import into SQLite" : phase,
+        ...rates,
+        cpuUs.toFixed(1),
+        few.cpuUs.toFixed(1),
+      ];
+    }),
+  );
+  return renderTable(["keys", "load", "ops/s", "with few keys", "times slower", "server µs/op", "with few keys"], rows);
 }
 
 export function renderPoints(points: readonly Point[]): string {
