@@ -8,3 +8,21 @@ test("this version of V8 knows all flags: it would complain at every start of a 
   const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", program]);
   expect(stdout + stderr).toBe("");
 });
+
+test("with Node.js 24, one more flag is set when the buffers of a process have become large", async () => {
+  // The tag of cached code changes with the flags.
+  const program = `
+    import { cachedDataVersionTag } from "node:v8";
+    import { setEngineFlags } from ${JSON.stringify(new URL("engine-flags.ts", import.meta.url).href)};
+    let check = () => {};
+    globalThis.setInterval = (callback) => setTimeout((check = callback), 60_000);
+    setEngineFlags();
+    const tag = cachedDataVersionTag();
+    for (const mebibytes of [64, 256]) {
+      globalThis.held = new ArrayBuffer(mebibytes * 2 ** 20);
+      check();
+      console.log(String(cachedDataVersionTag() !== tag));
+    }`;
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", program]);
+  expect(stdout + stderr).toBe(`false\n${process.versions.node.startsWith("24.")}\n`);
+});

@@ -1,5 +1,5 @@
 import { availableParallelism } from "node:os";
-import { setFlagsFromString } from "node:v8";
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
 
 /**
  * A collection that shares its work with other threads ends with the last of them. On one or two processors that takes
@@ -29,8 +29,25 @@ const FLAGS = [
   "--invocation-count-for-maglev=150",
 ];
 
+/**
+ * The V8 of Node.js 24 runs a full collection after each 64 MiB of buffers, however large the cache of entries is: an eighth of
+ * the processor time of an import. With this flag, the distance grows with the memory. A small node would take 30 MiB more.
+ */
+const LARGE_MEMORY_FLAG = "--external-memory-accounted-in-global-limit";
+const LARGE_MEMORY_BYTES = 256 * 1_048_576;
+const MEMORY_CHECK_MS = 2_000;
+
 /** How V8 compiles and collects garbage. It reads these flags while it runs. */
 export function setEngineFlags(): void {
   for (const flag of FLAGS) setFlagsFromString(flag);
   if (availableParallelism() <= FEW_PROCESSORS) for (const flag of ONE_THREAD_FLAGS) setFlagsFromString(flag);
+  if (process.versions.v8.startsWith("13.6.")) setFlagWithLargeMemory();
+}
+
+function setFlagWithLargeMemory(): void {
+  const timer = setInterval(() => {
+    if (getHeapStatistics().external_memory < LARGE_MEMORY_BYTES) return;
+    clearInterval(timer);
+    setFlagsFromString(LARGE_MEMORY_FLAG);
+  }, MEMORY_CHECK_MS).unref();
 }

@@ -17,11 +17,6 @@ export const memorySettings = {
      * to four times a second, which took 7 % of the processor time of a write.
      */
     "--initial-old-space-size=64",
-    /**
-     * Without it, V8 runs a full collection after each 64 MiB of buffers, however large the cache of entries is: an eighth of
-     * the processor time of an import. A Node.js that does not know a flag does not start, so only Node.js 24 gets it.
-     */
-    ...(process.versions.v8.startsWith("13.6.") ? ["--external-memory-accounted-in-global-limit"] : []),
   ],
   /**
    * The allocator of glibc keeps what is freed for each thread, and returns it to the system late. One arena, and mappings
