@@ -96,9 +96,9 @@ async function measureSets(machine: KeyValueStateMachine, name: string, isInSess
     );
     const stopwatch = new Stopwatch();
     for (const batch of batches) await apply(machine, batch);
-    stopwatch.report(`${name}: set, ${size} per batch`, batches.length * size);
-    // The next run must not pay for the checkpoint of this one.
+    // Applying changes only memory. Storing the changes is part of their cost.
     await machine.flush();
+    stopwatch.report(`${name}: set, ${size} per batch`, batches.length * size);
   }
 }
 
