@@ -2,11 +2,17 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
+/** Rejects if a timer keeps the program from ending. */
+async function outputOf(program: string): Promise<string> {
+  const flags = ["--input-type=module", "--eval", program];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, flags, { timeout: 15_000 });
+  return stdout + stderr;
+}
+
 test("this version of V8 knows all flags: it would complain at every start of a node", async () => {
   const module = JSON.stringify(new URL("engine-flags.ts", import.meta.url).href);
   const program = `const { setEngineFlags } = await import(${module}); setEngineFlags();`;
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", program]);
-  expect(stdout + stderr).toBe("");
+  expect(await outputOf(program)).toBe("");
 });
 
 test("with Node.js 24, one more flag is set when the buffers of a process have become large", async () => {
@@ -23,6 +29,5 @@ test("with Node.js 24, one more flag is set when the buffers of a process have b
       check();
       console.log(String(cachedDataVersionTag() !== tag));
     }`;
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--input-type=module", "--eval", program]);
-  expect(stdout + stderr).toBe(`false\n${process.versions.node.startsWith("24.")}\n`);
+  expect(await outputOf(program)).toBe(`false\n${process.versions.node.startsWith("24.")}\n`);
 });
