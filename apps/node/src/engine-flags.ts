@@ -31,7 +31,8 @@ const FLAGS = [
 
 /**
  * The V8 of Node.js 24 runs a full collection after each 64 MiB of buffers, however large the cache of entries is: an eighth of
- * the processor time of an import. With this flag, the distance grows with the memory. A small node would take 30 MiB more.
+ * the processor time of an import. With this flag, collections become rarer as memory grows. It is not set from the start,
+ * because a small node would take 30 MiB more.
  */
 const LARGE_MEMORY_FLAG = "--external-memory-accounted-in-global-limit";
 const LARGE_MEMORY_BYTES = 256 * 1_048_576;
