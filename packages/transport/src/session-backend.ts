@@ -34,8 +34,8 @@ export interface SessionLink {
 }
 
 export interface LinkReceiver {
-  /** The bytes are valid during the call only. */
-  onData(bytes: Uint8Array): void;
+  /** @param isLasting the link never changes the bytes, which saves a copy. By default they are valid during the call only */
+  onData(bytes: Uint8Array, isLasting?: boolean): void;
   /** After `write` has returned `false`: there is room again. */
   onWritable(): void;
   /** The last call, made once, whichever side closed the link. */

@@ -119,6 +119,19 @@ describe("the frame decoder", () => {
     expect(faults.at(-1)?.kind).toBe("violation");
   });
 
+  test.each([100, 8_192])("decodes a frame from a link that reads into the same %i bytes each time", (readBytes) => {
+    const { decoder, seen } = collect(65_536);
+    const body = Uint8Array.from({ length: 40_000 }, (_, index) => index % 251);
+    const bytes = frame(FRAME_KINDS.message, 3, body);
+    const buffer = new Uint8Array(readBytes);
+    for (let offset = 0; offset < bytes.byteLength; offset += readBytes) {
+      const part = bytes.subarray(offset, offset + readBytes);
+      buffer.set(part);
+      decoder.push(buffer.subarray(0, part.byteLength));
+    }
+    expect(seen.map((each) => Buffer.from(each.body).equals(body))).toEqual([true]);
+  });
+
   test("refuses a length before it allocates memory for it (TF1)", () => {
     const { decoder } = collect(1_048_640);
     expect(decoder.push(Uint8Array.of(0xff, 0xff, 0x3f))).toBeUndefined();

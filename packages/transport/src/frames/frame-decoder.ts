@@ -45,6 +45,7 @@ export class FrameDecoder {
   #framesDecoded = 0;
   /** Whether the frame that is being delivered arrived in parts, and was joined in a buffer that has nothing else. */
   #isJoined = false;
+  #isChunkLasting = false;
   readonly #cursor = new ByteCursor();
   readonly #receive: FrameReceiver;
 
@@ -84,7 +85,9 @@ export class FrameDecoder {
     return this.#isJoined ? body : copyBytes(body);
   }
 
-  push(chunk: Uint8Array): ProtocolViolation | undefined {
+  /** @param isLasting the chunk stays as it is after the call */
+  push(chunk: Uint8Array, isLasting = false): ProtocolViolation | undefined {
+    this.#isChunkLasting = isLasting;
     let offset = 0;
     while (offset < chunk.byteLength) {
       const state = this.#state;
@@ -147,7 +150,7 @@ export class FrameDecoder {
       buffer: NO_BYTES,
       filledBytes: 0,
     };
-    addPart(state, arrived);
+    addPart(state, arrived, this.#isChunkLasting);
     this.#state = state;
   }
 
@@ -156,7 +159,7 @@ export class FrameDecoder {
     const end = Math.min(chunk.byteLength, offset + missingBytes);
     const part = chunk.subarray(offset, end);
     if (part.byteLength < missingBytes) {
-      addPart(state, part);
+      addPart(state, part, this.#isChunkLasting);
       return end;
     }
     const frame = new Uint8Array(state.frameBytes);
@@ -186,11 +189,14 @@ export class FrameDecoder {
   }
 }
 
-/** Long parts stay where they are, unless they would retain much more memory than their own. Short ones share a buffer (TF2). */
-function addPart(state: PartialFrame, part: Uint8Array): void {
+/**
+ * Long parts stay where they are, unless the link uses that memory again, or they would retain much more than their own. Short
+ * ones share a buffer (TF2).
+ */
+function addPart(state: PartialFrame, part: Uint8Array, isLasting: boolean): void {
   if (part.byteLength >= PART_BYTES_MIN) {
     if (state.filledBytes > 0) state.parts.push(state.buffer.subarray(0, state.filledBytes));
-    state.parts.push(part.buffer.byteLength > 2 * part.byteLength ? copyBytes(part) : part);
+    state.parts.push(isLasting && part.buffer.byteLength <= 2 * part.byteLength ? part : copyBytes(part));
     state.partBytes += state.filledBytes + part.byteLength;
     state.buffer = NO_BYTES;
     state.filledBytes = 0;

@@ -64,7 +64,7 @@ export class Libp2pLink implements SessionLink {
   };
 
   #onBytes(bytes: Uint8Array): void {
-    if (this.#state.kind === "attached") this.#state.receiver.onData(bytes);
+    if (this.#state.kind === "attached") this.#state.receiver.onData(bytes, true);
   }
 
   #detach(): void {

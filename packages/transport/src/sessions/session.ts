@@ -103,7 +103,7 @@ export class Session {
   start(): void {
     this.#queue.write(FRAME_KINDS.hello, PROTOCOL_VERSION, encodeHello(this.#environment.hello));
     this.#link.attach({
-      onData: (bytes) => this.#onData(bytes),
+      onData: (bytes, isLasting = false) => this.#onData(bytes, isLasting),
       onWritable: () => this.#queue.onWritable(),
       onClosed: () => this.#end(connectionLost(), "unavailable", "silently"),
     });
@@ -151,10 +151,10 @@ export class Session {
     this.#end(error, inFlight, "with goodbye");
   }
 
-  #onData(bytes: Uint8Array): void {
+  #onData(bytes: Uint8Array, isLasting: boolean): void {
     if (this.#state.kind === "ended") return;
     this.#hasReceived = true;
-    const fault = this.#decoder.push(bytes);
+    const fault = this.#decoder.push(bytes, isLasting);
     if (fault === undefined || fault === SESSION_ENDED) return;
     this.#environment.refusals.refused(this.peerId, fault.message, "invalid_request");
     this.end(new AspenError("invalid_request", fault.message));

@@ -46,7 +46,7 @@ export class TlsLink implements SessionLink {
   }
 
   readonly #onData = (bytes: Uint8Array): void => {
-    if (this.#state.kind === "attached") this.#state.receiver.onData(bytes);
+    if (this.#state.kind === "attached") this.#state.receiver.onData(bytes, true);
   };
 
   readonly #onDrain = (): void => {
