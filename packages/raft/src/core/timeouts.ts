@@ -12,7 +12,7 @@ import { quorumValue } from "./membership/quorum.ts";
 import type { Raft } from "./raft.ts";
 import { expireForwardedReads } from "./reads/forwarded-reads.ts";
 import { releaseReads } from "./reads/leader-reads.ts";
-import { openRound, sendHeartbeats } from "./reads/read-rounds.ts";
+import { nextHeartbeatTick, openRound, sendHeartbeats } from "./reads/read-rounds.ts";
 import type { Candidate, Follower, Leader, PreCandidate } from "./roles/role.ts";
 
 export function tickFollower(raft: Raft, follower: Follower): void {
@@ -38,7 +38,7 @@ export function tickLeader(raft: Raft, leader: Leader): void {
   }
   expireTransfer(raft, leader);
   forgetRemovedMembers(raft, leader);
-  if (raft.now < leader.heartbeatTick) return;
+  if (raft.now < nextHeartbeatTick(leader)) return;
   handOverIfDamaged(raft, leader);
   openRound(raft, leader);
   sendHeartbeats(raft, leader);
@@ -86,7 +86,7 @@ function leaderDueTick(raft: Raft, leader: Leader): number {
   const stepDownTicks = raft.config.electionTicksMax + 1;
   const stalledSince = raft.writeStalledSinceTick ?? Number.POSITIVE_INFINITY;
   let due = Math.min(
-    leader.heartbeatTick,
+    nextHeartbeatTick(leader),
     quorumContactTick(raft, leader) + stepDownTicks,
     stalledSince + stepDownTicks,
     leader.transfer?.deadlineTick ?? Number.POSITIVE_INFINITY,

@@ -80,7 +80,7 @@ describe("6.4 linearizable reads", () => {
     const { length } = cluster.effectsOf(1, "send");
     cluster.settle();
     expect(tokens.map((token) => cluster.answer(token))).toEqual(Array.from(tokens, () => "ready at 2"));
-    expect(cluster.effectsOf(1, "send").length - length).toBe(2);
+    expect(cluster.effectsOf(1, "send").length - length).toBe(1);
   });
 
   test("a leader that does not know of its successor answers no read (R6)", () => {

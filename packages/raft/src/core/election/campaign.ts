@@ -123,6 +123,7 @@ function becomeLeader(raft: Raft): void {
     round: 0,
     roundTicks: [],
     reads: [],
+    readQuorum: undefined,
     isLeaseForfeited: false,
     transfer: undefined,
   };

@@ -5,7 +5,7 @@ import type { Progress } from "../roles/progress.ts";
 import type { Leader, LeaderRead, ReadOrigin } from "../roles/role.ts";
 import { refuseForwardedRead } from "./forwarded-reads.ts";
 import { holdsLease } from "./leader-lease.ts";
-import { openRound, sendHeartbeats } from "./read-rounds.ts";
+import { askReadQuorum, noteRoundConfirmed, openRound, sendHeartbeats } from "./read-rounds.ts";
 
 /**
  * Linearizable reads without a log entry (section 6.4). The leader notes the commit index when a read arrives, and answers
@@ -34,7 +34,9 @@ export function openReadRound(raft: Raft, leader: Leader): void {
     // Before its first commit a leader does not know which entries of earlier terms are committed (R6).
     read.readIndex ??= raft.committed;
   }
-  sendHeartbeats(raft, leader);
+  // A follower that forwarded a read may lack the commit index, which its heartbeat carries.
+  if (waiting.some((read) => read.origin.kind === "remote")) sendHeartbeats(raft, leader);
+  else askReadQuorum(raft, leader);
   releaseReads(raft, leader);
 }
 
@@ -50,6 +52,7 @@ export function releaseReads(raft: Raft, leader: Leader): void {
   const confirmed = quorumValue(raft.membership, (nodeId) =>
     nodeId === raft.nodeId ? leader.round : (leader.progress.get(nodeId)?.confirmedRound ?? 0),
   );
+  if (confirmed === leader.round) noteRoundConfirmed(raft, leader);
   const waiting: LeaderRead[] = [];
   for (const read of leader.reads) {
     if (read.round === undefined || read.readIndex === undefined || read.round > confirmed) waiting.push(read);

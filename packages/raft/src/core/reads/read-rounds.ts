@@ -1,9 +1,14 @@
+import { isVoter, type NodeId } from "@aspenjs/api";
 import type { Raft } from "../raft.ts";
+import type { Progress } from "../roles/progress.ts";
 import type { Leader } from "../roles/role.ts";
 import { promiseRequest, recordRound } from "./leader-lease.ts";
 
+/** The present tick may be almost over, so this is the shortest wait that lasts a whole tick. */
+const READ_QUORUM_TIMEOUT_TICKS = 2;
+
 /**
- * A read round asks all followers whether this node still leads. Every heartbeat belongs to the latest round. Rounds are
+ * A read round asks followers whether this node still leads. Every heartbeat belongs to the latest round. Rounds are
  * numbered, so that a late answer is not taken for an answer to a later round.
  */
 export function openRound(raft: Raft, leader: Leader): number {
@@ -12,16 +17,50 @@ export function openRound(raft: Raft, leader: Leader): number {
   return leader.round;
 }
 
+/** Sends the latest round to all followers. */
 export function sendHeartbeats(raft: Raft, leader: Leader): void {
   leader.heartbeatTick = raft.now + raft.config.heartbeatTicks;
+  leader.readQuorum = undefined;
+  for (const [nodeId, progress] of leader.progress) sendHeartbeat(raft, leader, nodeId, progress);
+}
+
+/**
+ * Sends the latest round to the fastest quorum only, which halves the messages. After a new entry that quorum is unknown
+ * again: its members may be busy with the entry, or no longer be voters.
+ */
+export function askReadQuorum(raft: Raft, leader: Leader): void {
+  const quorum = leader.readQuorum;
+  if (quorum?.committed !== raft.log.last.index) return sendHeartbeats(raft, leader);
+  quorum.deadlineTick = raft.now + READ_QUORUM_TIMEOUT_TICKS;
   for (const [nodeId, progress] of leader.progress) {
-    const committed = Math.min(progress.matchIndex, raft.committed);
-    raft.send(nodeId, {
-      kind: "heartbeatRequest",
-      term: raft.term,
-      committed,
-      round: leader.round,
-      ...promiseRequest(raft),
-    });
+    if (quorum.followers.includes(nodeId)) sendHeartbeat(raft, leader, nodeId, progress);
   }
+}
+
+/** A quorum has confirmed the latest round. */
+export function noteRoundConfirmed(raft: Raft, leader: Leader): void {
+  if (leader.readQuorum !== undefined) {
+    leader.readQuorum.deadlineTick = undefined;
+    return;
+  }
+  const followers: NodeId[] = [];
+  for (const [nodeId, { confirmedRound }] of leader.progress) {
+    if (confirmedRound === leader.round && isVoter(raft.membership, nodeId)) followers.push(nodeId);
+  }
+  leader.readQuorum = { followers, committed: raft.committed, deadlineTick: undefined };
+}
+
+/** When all followers get the next heartbeat. */
+export function nextHeartbeatTick({ heartbeatTick, readQuorum }: Leader): number {
+  return Math.min(heartbeatTick, readQuorum?.deadlineTick ?? heartbeatTick);
+}
+
+function sendHeartbeat(raft: Raft, leader: Leader, nodeId: NodeId, progress: Progress): void {
+  raft.send(nodeId, {
+    kind: "heartbeatRequest",
+    term: raft.term,
+    committed: Math.min(progress.matchIndex, raft.committed),
+    round: leader.round,
+    ...promiseRequest(raft),
+  });
 }

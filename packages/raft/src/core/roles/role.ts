@@ -53,6 +53,7 @@ export interface Leader {
   /** When the latest rounds were opened: the first of each tick, as long as promises may count from then on. */
   readonly roundTicks: RoundTick[];
   reads: LeaderRead[];
+  readQuorum: ReadQuorum | undefined;
   /**
    * A successor was told to campaign at once. That message may arrive at any time, so this leader has no lease for the
    * rest of its term.
@@ -64,6 +65,15 @@ export interface Leader {
 export interface RoundTick {
   readonly round: number;
   readonly tick: number;
+}
+
+/** The voters that were first to confirm the latest round that went to all followers. With the leader they are a quorum. */
+export interface ReadQuorum {
+  readonly followers: readonly NodeId[];
+  /** The commit index at that time. */
+  readonly committed: LogIndex;
+  /** While a round waits for these followers: when the leader asks all of them instead. */
+  deadlineTick: number | undefined;
 }
 
 export type ReadOrigin =
