@@ -216,6 +216,7 @@ export { limitedLogger, type LimitedLoggerOptions } from "./logging/limited-logg
 export { SILENT_LOGGER, type LogFields, type Logger, type LogLevel } from "./logging/logger.ts";
 
 export type { CancelTimer, Clock } from "./ports/clock.ts";
+export { BatchScheduler } from "./ports/batch-scheduler.ts";
 export { NumberMap } from "./collections/number-map.ts";
 export { DeadlineTimer } from "./ports/deadline-timer.ts";
 export type { FaultPointHook } from "./ports/fault-point.ts";

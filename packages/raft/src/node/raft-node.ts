@@ -44,6 +44,7 @@ import { sendMessage } from "./send-message.ts";
 import { SnapshotReceiver } from "./snapshots/snapshot-receiver.ts";
 import { SnapshotSender } from "./snapshots/snapshot-sender.ts";
 import { StateDamage, stuckStateError } from "./state-damage.ts";
+import { StepScheduler } from "./step-scheduler.ts";
 import { TransferTable } from "./pending/transfer-table.ts";
 
 export type CreateRaftNodeOutcome<Result> =
@@ -82,12 +83,12 @@ export class RaftNode<Result> {
   readonly #transfers = new TransferTable();
   readonly #damage: StateDamage;
   readonly #ticks: NodeTicks;
+  readonly #steps: StepScheduler;
   readonly #onPlaced = new Map<Token, (logId: LogId) => void>();
   readonly #logWriteLatency = new LatencyRecorder(limits.latencySamplesMax);
   readonly #applyLatency = new LatencyRecorder(limits.latencySamplesMax);
   #inbox: RaftEvent[] = [];
   #tokens = 0;
-  #isTurnDue = false;
   #state: "created" | "running" | "stopping" | "failed" = "created";
   #isLeading = false;
   #unsubscribe: () => void = () => {};
@@ -98,9 +99,10 @@ export class RaftNode<Result> {
     this.#core = new RaftCore(timing.core, deps.random, start);
     this.#damage = new StateDamage(deps.stateMachine, deps.logger);
     const turnWhileRunning = () => {
-      if (this.#state === "running") this.#scheduleTurn();
+      if (this.#state === "running") this.#steps.scheduleAfterInput();
     };
     this.#ticks = new NodeTicks(deps.clock, timing.tickMs, turnWhileRunning);
+    this.#steps = new StepScheduler(deps.clock, this.#ticks, () => this.#turn());
     this.#proposing = new ProposalQueue(deps.clock, turnWhileRunning);
     this.#proposals = new ProposalTable(timing.proposalsMax);
     this.#reads = new ReadTable(timing.readsMax, deps.clock);
@@ -154,7 +156,7 @@ export class RaftNode<Result> {
     const { membership } = this.#core.view;
     this.#deps.listener?.onMembershipChanged?.(membership);
     // Entries that were committed before the restart are applied without waiting for a leader.
-    this.#scheduleTurn();
+    this.#steps.scheduleAfterInput();
   }
 
   /** Rejects waiting calls with `shutting_down`. Resolves when the ports are idle; does not close them. */
@@ -176,7 +178,7 @@ export class RaftNode<Result> {
       const token = this.#nextToken();
       const result = this.#proposals.add(token, command.byteLength);
       this.#proposing.push(token, command);
-      this.#scheduleTurn();
+      this.#steps.schedule(1);
       // The state machine has a result for every command.
       return result as Promise<Result>;
     } catch (error) {
@@ -189,7 +191,7 @@ export class RaftNode<Result> {
     try {
       this.assertApplying();
       const ready = this.#reads.add(mode);
-      this.#scheduleTurn();
+      this.#steps.schedule(1);
       return ready;
     } catch (error) {
       return Promise.reject(error);
@@ -228,7 +230,7 @@ export class RaftNode<Result> {
   async transferLeadership(target: NodeId | undefined): Promise<NodeId> {
     this.#assertRunning();
     const transferred = this.#transfers.add(target);
-    this.#scheduleTurn();
+    this.#steps.schedule(1);
     return transferred;
   }
 
@@ -298,23 +300,12 @@ export class RaftNode<Result> {
   #enqueue(event: RaftEvent, isUrgent = true): void {
     if (this.#state !== "running") return;
     this.#inbox.push(event);
-    if (isUrgent) this.#scheduleTurn();
-  }
-
-  #scheduleTurn(): void {
-    if (this.#isTurnDue) return;
-    this.#isTurnDue = true;
-    const turn = () => {
-      this.#isTurnDue = false;
-      if (this.#state === "running") this.#turn();
-    };
-    const { clock } = this.#deps;
-    // After a pause of this process, what has arrived meanwhile is read first: it may show that the others are alive.
-    clock.defer(() => (this.#ticks.isLate ? clock.defer(turn) : turn()));
+    if (isUrgent) this.#steps.schedule(event.kind === "receive" && event.message.kind === "appendRequest" ? 1 : 0);
   }
 
   /** Everything that arrived since the last turn is one step of the core: one write, one message per follower. */
   #turn(): void {
+    if (this.#state !== "running") return;
     const { fault } = this.#deps.stateMachine;
     if (fault !== undefined) return this.#fail({ kind: "storage", fault });
     try {

@@ -132,6 +132,7 @@ export class SimulatedProcess {
       wallMs: () => machineClock.wallMs(time.nowUs),
       setTimer: (delayMs, callback) => this.#setTimer(delayMs, callback),
       defer: (callback) => this.#defer(callback),
+      soon: (callback) => queueMicrotask(() => this.run(callback)),
     };
   }
 

@@ -2,7 +2,7 @@
  * Frames that wait to be written to one link. Keeps the invariants TQ1 to TQ7 of SPEC.md: one write for each turn of
  * the event loop, fair turns for large bodies, bounded memory, and a short queue on the link.
  */
-import type { Clock } from "@aspenjs/api";
+import { BatchScheduler, type Clock } from "@aspenjs/api";
 import type { TransportLimits } from "../limits.ts";
 import type { SessionLink } from "../session-backend.ts";
 import { FrameBuffer } from "./frame-buffer.ts";
@@ -20,11 +20,11 @@ export class OutgoingQueue {
   readonly #onOverflow: () => void;
   readonly #buffer = new FrameBuffer();
   readonly #budget: LinkBudget;
+  readonly #flushes: BatchScheduler;
   readonly #round: OutgoingLane[] = [];
   #laneBytes = 0;
   #heldBytes = 0;
   #isWritable = true;
-  #isFlushPlanned = false;
   #isClosed = false;
 
   constructor(link: SessionLink, clock: Clock, limits: TransportLimits, onOverflow: () => void) {
@@ -33,6 +33,7 @@ export class OutgoingQueue {
     this.#limits = limits;
     this.#onOverflow = onOverflow;
     this.#budget = new LinkBudget(limits);
+    this.#flushes = new BatchScheduler(clock, () => this.#flush());
   }
 
   get queuedBytes(): number {
@@ -47,7 +48,7 @@ export class OutgoingQueue {
   write(kind: FrameKind, id: number, body?: Uint8Array, first?: number, second?: number): void {
     if (this.#isClosed) return;
     this.#buffer.writeFrame(kind, id, body, first, second);
-    this.#planFlush();
+    if (this.#isWritable) this.#flushes.schedule();
   }
 
   /**
@@ -151,15 +152,8 @@ export class OutgoingQueue {
   };
 
   #planFlush(): void {
-    if (this.#isFlushPlanned || !this.#isWritable) return;
-    this.#isFlushPlanned = true;
-    this.#clock.defer(this.#runPlannedFlush);
+    if (this.#isWritable) this.#flushes.scheduleDeferred();
   }
-
-  readonly #runPlannedFlush = (): void => {
-    this.#isFlushPlanned = false;
-    this.#flush();
-  };
 
   #flush(): void {
     if (this.#isClosed || !this.#isWritable) return;

@@ -24,6 +24,7 @@ export class TransferTable {
 
   /** Call it once per step, and put the events behind all others: what those change happened before. */
   takeEvents(nextToken: () => Token): readonly RaftEvent[] {
+    if (this.#fresh.size === 0 && this.#waiting.length === 0) return [];
     for (const [token, waiter] of this.#fresh) this.#underWay.set(token, waiter);
     this.#fresh = new Map(this.#waiting.map((waiter) => [nextToken(), waiter]));
     this.#waiting = [];

@@ -1,0 +1,51 @@
+import type { Clock } from "./clock.ts";
+
+/** After so many runs in a row with at most one item, waiting for more is not worth it. */
+const SPARSE_RUNS_MIN = 8;
+/**
+ * At this interval, some runs wait anyway, to find out whether a turn brings several items again. The first of them may begin
+ * with the last item of its turn; the second one sees a whole turn.
+ */
+const PROBE_INTERVAL_RUNS = 32;
+const PROBE_RUNS = 2;
+
+/**
+ * Runs a task once for all items that arrive in a turn of the event loop. While items come one by one, the task runs as soon
+ * as the present callback has ended instead: waiting for the end of each turn makes a single request a tenth slower.
+ */
+export class BatchScheduler {
+  readonly #clock: Pick<Clock, "defer" | "soon">;
+  readonly #task: () => void;
+  #isScheduled = false;
+  #itemCount = 0;
+  #sparseRuns = 0;
+
+  constructor(clock: Pick<Clock, "defer" | "soon">, task: () => void) {
+    this.#clock = clock;
+    this.#task = task;
+  }
+
+  /** @param itemCount zero for work that does not become cheaper in a batch */
+  schedule(itemCount = 1): void {
+    this.#itemCount += itemCount;
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    const isSparse = this.#sparseRuns >= SPARSE_RUNS_MIN && this.#sparseRuns % PROBE_INTERVAL_RUNS >= PROBE_RUNS;
+    if (isSparse && this.#clock.soon !== undefined) this.#clock.soon(this.#run);
+    else this.#clock.defer(this.#run);
+  }
+
+  /** Runs the task after the other work of this turn, unless it is scheduled already. */
+  scheduleDeferred(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#clock.defer(this.#run);
+  }
+
+  readonly #run = (): void => {
+    this.#sparseRuns = this.#itemCount > 1 ? 0 : this.#sparseRuns + 1;
+    this.#itemCount = 0;
+    this.#isScheduled = false;
+    this.#task();
+  };
+}

@@ -1,0 +1,41 @@
+import { BatchScheduler, type Clock } from "@aspenjs/api";
+import type { NodeTicks } from "./node-ticks.ts";
+
+/** Decides when the core takes its next step. */
+export class StepScheduler {
+  readonly #clock: Clock;
+  readonly #ticks: Pick<NodeTicks, "isLate">;
+  readonly #step: () => void;
+  readonly #batches: BatchScheduler;
+  #isReadingAfterPause = false;
+
+  constructor(clock: Clock, ticks: Pick<NodeTicks, "isLate">, step: () => void) {
+    this.#clock = clock;
+    this.#ticks = ticks;
+    this.#step = step;
+    this.#batches = new BatchScheduler(clock, () => this.#run());
+  }
+
+  /** @param requestCount commands, reads and appends, which cost less when one step takes many */
+  schedule(requestCount: number): void {
+    if (!this.#isReadingAfterPause) this.#batches.schedule(requestCount);
+  }
+
+  /** For timers, which fire before the event loop reads its input. */
+  scheduleAfterInput(): void {
+    if (!this.#isReadingAfterPause) this.#batches.scheduleDeferred();
+  }
+
+  #run(): void {
+    if (!this.#ticks.isLate) return this.#step();
+    // After a pause of this process, what has arrived meanwhile is read first: it may show that the others are alive (RS5).
+    // The present turn may have looked for input before the pause, so the step waits for the end of the next one.
+    this.#isReadingAfterPause = true;
+    this.#clock.defer(() => this.#clock.defer(this.#stepAfterPause));
+  }
+
+  readonly #stepAfterPause = (): void => {
+    this.#isReadingAfterPause = false;
+    this.#step();
+  };
+}
