@@ -143,7 +143,9 @@ const CASES: readonly Case[] = [
     damage: async (directory) => {
       const path = join(directory, STATE);
       const bytes = await readFile(path);
-      await writeFile(path, bytes.fill(0xff, 4_096, 4_196));
+      // The header of the file has the size of its pages.
+      const pageBytes = bytes.readUInt16BE(16);
+      await writeFile(path, bytes.fill(0xff, pageBytes, pageBytes + 100));
     },
     found: ["damage", "stateDamaged"],
     doesStart: true,

@@ -85,7 +85,9 @@ test("an examination finds a damaged value, page, header or length, and a missin
     kind: "damaged",
     problem: expect.stringMatching(/do(es)? not match (its|their) checksum/),
   });
-  const page = Math.floor(place / 4_096) * 4_096;
+  // The header of the file has the size of its pages.
+  const pageBytes = whole.readUInt16BE(16);
+  const page = Math.floor(place / pageBytes) * pageBytes;
   const structure = await damage((bytes) => bytes.fill(0xff, page + 3, page + 12));
   expect(structure).toMatchObject({ kind: "damaged" });
   expect(await damage((bytes) => bytes.fill(0x20, 0, 16))).toMatchObject({ kind: "damaged" });

@@ -6,6 +6,11 @@ const NODE_MAJOR_MIN = 22;
 const BUSY_TIMEOUT_MS = 5_000;
 /** Every flush makes the pages in the cache of another connection invalid, so a large one does not pay. */
 const CACHE_KIBIBYTES = 8_192;
+/**
+ * Of a new file; an existing one keeps its own. SQLite needs four system calls to store a page of any size. With its default of
+ * 4 KiB, large flushes take a third longer.
+ */
+const PAGE_BYTES = 16_384;
 
 /** On an older Node.js, the native binding ends the process without an error when the first database is opened. */
 export function assertNodeVersion(version: string): void {
@@ -31,6 +36,7 @@ export async function createPrivateFile(path: string): Promise<void> {
 export function openWriter(path: string): Database {
   const database = openAny(path, {});
   try {
+    database.pragma(`page_size = ${PAGE_BYTES}`);
     const mode = database.pragma("journal_mode = WAL", { simple: true });
     if (mode !== "wal") throw new SqliteError("the file system does not support a write-ahead log", "SQLITE_CANTOPEN");
     database.pragma("synchronous = NORMAL");
@@ -55,6 +61,7 @@ export function openBeside(path: string): Database {
 /** For a new file that is of no use before it is complete and synced. */
 export function openBuilder(path: string): Database {
   const database = openAny(path, {});
+  database.pragma(`page_size = ${PAGE_BYTES}`);
   database.pragma("journal_mode = OFF");
   database.pragma("synchronous = OFF");
   database.pragma(`cache_size = -${CACHE_KIBIBYTES}`);
