@@ -55,6 +55,25 @@ test("MY1: returns the last entry of a key, of any size, unless it was dropped",
   expect(cache.get("after")).toBeDefined();
 });
 
+test("a row id reaches the present entry of its key, in any order and after memory was used again", () => {
+  const random = new SeededRandom(2);
+  const cache = new EntryCache(8_192, 2_048);
+  let hits = 0;
+  times(2_000, (round) => {
+    const keys = Array.from({ length: 1 + random.below(40) }, () => `k/${random.below(60)}`);
+    for (const key of keys) cache.put(entryOf(key, random.below(150), 1), 0);
+    const rowIds = new Map(keys.map((key, index) => [key, 100 * round + index + 1]));
+    for (const [key, rowId] of rowIds) cache.setRowId(key, rowId);
+    for (const [key, rowId] of rowIds) {
+      if (cache.get(key) === undefined) continue;
+      hits += 1;
+      expect(cache.readRowId).toBe(rowId);
+    }
+    if (round % 100 === 0) cache.clear();
+  });
+  expect(hits).toBeGreaterThan(10_000);
+});
+
 test.each<[string, (cache: EntryCache) => void]>([
   ["an entry made room for others", (cache) => times(1_000, (index) => cache.put(entryOf(`once/${index}`), 1))],
   ["an entry was too large", (cache) => cache.put(entryOf("large", 2_000), 1)],

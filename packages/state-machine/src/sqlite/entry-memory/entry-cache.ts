@@ -28,7 +28,10 @@ export class EntryCache {
   /** Of the entry that was returned last. */
   #readRowId = 0;
   #isWhole = false;
+  /** The record whose row id was set last. Zero when its memory may have other records by now. */
+  #lastNumbered = 0;
   readonly #drop = (position: number): void => {
+    this.#lastNumbered = 0;
     if (!this.#records.hasFlag(position, IS_LINKED)) return;
     this.#records.unlink(position);
     this.#isWhole = false;
@@ -81,9 +84,10 @@ export class EntryCache {
     this.#add(entry, rowId);
   }
 
-  /** For an entry that was put before the state file had it. */
+  /** For an entry that was put before the state file had it. Fastest in the order in which the entries were put. */
   setRowId(key: string, rowId: number): void {
-    const position = this.#records.find(key);
+    const position = this.#records.findAfter(this.#lastNumbered, key);
+    this.#lastNumbered = position;
     if (position !== 0) this.#records.memory.setNumber(position, ROW_ID, rowId);
   }
 
@@ -94,6 +98,7 @@ export class EntryCache {
 
   clear(): void {
     this.#isWhole = false;
+    this.#lastNumbered = 0;
     this.#records.memory.clear();
     this.#records.index.clear();
   }

@@ -2,7 +2,7 @@
  * How an entry is laid out in a record: in the cache, among the changes that are not merged into the state file yet, and in
  * the files of saved changes. Another layout needs another format of the state file.
  */
-import type { Buffer } from "node:buffer";
+import { Buffer } from "node:buffer";
 import type { KeyValueEntry } from "@aspenjs/api";
 import { SlabAllocator } from "@aspenjs/codec";
 import { stateMachineLimits } from "../../limits.ts";
@@ -58,6 +58,12 @@ export class EntryRecords<Memory extends RecordMemory> {
     return 0;
   }
 
+  /** As `find`, and faster if the key is in the record after `previous`. */
+  findAfter(previous: number, key: string): number {
+    const next = previous === 0 ? 0 : this.memory.after(previous);
+    return next !== 0 && this.hasFlag(next, IS_LINKED) && this.#hasKey(next, key) ? next : this.find(key);
+  }
+
   hasFlag(position: number, flag: number): boolean {
     return (this.memory.word(position, FLAGS) & flag) !== 0;
   }
@@ -85,6 +91,17 @@ export class EntryRecords<Memory extends RecordMemory> {
     return this.hasFlag(position, IS_WIDE)
       ? bytes.toString("utf16le", start, start + 2 * keyLength)
       : bytes.toString("latin1", start, start + keyLength);
+  }
+
+  /** Hands over the key in UTF-8. For most keys that creates no object. */
+  addKeyTo(position: number, keys: { add(source: Uint8Array, start: number, byteLength: number): void }): void {
+    if (this.hasFlag(position, IS_WIDE)) {
+      const key = Buffer.from(this.keyAt(position));
+      return keys.add(key, 0, key.byteLength);
+    }
+    const { memory } = this;
+    const start = memory.byteOffsetOf(position) + RECORD_HEAD_BYTES;
+    keys.add(memory.bytesOf(position), start, memory.word(position, KEY_LENGTH));
   }
 
   /** The key in UTF-8 and the value after it, not copied. `undefined` when the key is stored in another encoding. */

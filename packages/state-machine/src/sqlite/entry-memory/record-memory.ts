@@ -17,6 +17,10 @@ const HASH = 1;
 const UNITS = 2;
 export const HEAD_WORDS = 3;
 
+const CACHE_LINE_BYTES = 64;
+/** The processor reads ahead by itself in longer records. */
+const PREFETCHED_BYTES_MAX = 512;
+
 export class Piece {
   readonly memory: ArrayBufferLike;
   readonly words: Uint32Array;
@@ -50,6 +54,8 @@ export abstract class RecordMemory {
   readonly #unitMask: number;
   /** Positions can name no more. */
   protected readonly piecesMax: number;
+  /** The compiler would remove reads whose result is not used. */
+  protected prefetchedBits = 0;
 
   /** @param pieceBytes a power of two */
   constructor(pieceBytes: number) {
@@ -61,6 +67,12 @@ export abstract class RecordMemory {
   /** How many bytes the record can hold. */
   capacityAt(position: number): number {
     return this.word(position, UNITS) * UNIT_BYTES;
+  }
+
+  /** The next record of the same piece, or zero. */
+  after(position: number): number {
+    const units = this.word(position, UNITS);
+    return this.#unitOf(position) + units < this.#pieceOf(position).end ? position + units : 0;
   }
 
   hashAt(position: number): number {
@@ -108,6 +120,23 @@ export abstract class RecordMemory {
 
   byteOffsetOf(position: number): number {
     return this.#unitOf(position) * UNIT_BYTES;
+  }
+
+  /**
+   * Reads the start of records that are about to be used. In a loop that does nothing else, the processor waits for the main
+   * memory once for many of them.
+   */
+  prefetch(positions: readonly number[]): void {
+    const byteLengths = positions.map((position) => this.capacityAt(position));
+    let bits = 0;
+    for (let index = 0; index < positions.length; index += 1) {
+      const position = positions[index] as number;
+      const bytes = this.bytesOf(position);
+      const start = this.byteOffsetOf(position);
+      const last = start + Math.min(PREFETCHED_BYTES_MAX, byteLengths[index] as number) - 1;
+      for (let at = last; at > start; at -= CACHE_LINE_BYTES) bits |= bytes[at] as number;
+    }
+    this.prefetchedBits = bits;
   }
 
   /** The piece must have room for it. */

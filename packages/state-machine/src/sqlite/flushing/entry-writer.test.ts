@@ -70,6 +70,19 @@ test.each([1, 31, 32, 33, 100])("returns the row ids of %i new keys, in a table 
   database.close();
 });
 
+test("stores many new keys in key order, with the versions and leases of the few that have them", () => {
+  const database = openTable();
+  const entries = Array.from({ length: 200 }, (_, index) => entryOf(`${index < 150 ? "k" : "ключ"}/${100 + index}`, 1));
+  entries[40] = entryOf(entries[40].key, 2);
+  entries[100] = { ...entries[100], leaseId: 7 };
+  store(database, (table) => entries.forEach((_, index) => table.put(entries[(index * 37) % entries.length])));
+  expect([...allEntries(database)]).toEqual(entries);
+  expect(database.prepare("SELECT key FROM entries ORDER BY rowid").pluck().all()).toEqual(
+    entries.map(({ key }) => key),
+  );
+  database.close();
+});
+
 test("never changes the row of another key", () => {
   const database = openTable();
   store(database, (table) => table.put(entryOf("a", 1)));

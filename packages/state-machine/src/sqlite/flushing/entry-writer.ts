@@ -1,12 +1,10 @@
 import type { Database, Statement } from "better-sqlite3";
-import { entryCrc, packedEntryCrc } from "../database/state-schema.ts";
 import { EntryRecords, IS_BELOW, IS_DELETED, IS_LINKED, ROW_ID } from "../entry-memory/entry-records.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
+import { insertEntries, recordCrc } from "./insert-entries.ts";
+import { KeyOrder } from "./key-order.ts";
 import { RowMemory, type RowPiece } from "./row-memory.ts";
-import { insertEntriesSql, statementText, type Cell } from "./statements.ts";
-
-/** One call of the driver for each row would take a third longer. */
-const ROWS_PER_INSERT = 32;
+import { statementText, type Cell } from "./statements.ts";
 
 /**
  * Stores changed entries in the order in which SQLite has them. Keys that were created in any order are anywhere in the
@@ -15,7 +13,7 @@ const ROWS_PER_INSERT = 32;
 export class EntryWriter {
   readonly #records = new EntryRecords(new RowMemory());
   /** Of all rows. A row is named by its place here. */
-  #positions: readonly number[] = [];
+  readonly #positions: number[] = [];
   /** Where the file has each entry. Zero for those to be added. */
   #rowIds = new Float64Array();
   #added: readonly number[] = [];
@@ -38,20 +36,24 @@ export class EntryWriter {
   /** After all rows were given. */
   prepare(database: Database): void {
     const { memory } = this.#records;
-    this.#positions = [...memory.positions()].filter((position) => this.#records.hasFlag(position, IS_LINKED));
-    this.#rowIds = Float64Array.from(this.#positions, (position) => memory.number(position, ROW_ID));
-    const [updated, deleted, added, unknown]: [number[], number[], number[], number[]] = [[], [], [], []];
-    for (const [row, position] of this.#positions.entries()) {
-      if (!this.#records.hasFlag(position, IS_BELOW)) added.push(row);
+    const [rowIds, updated, deleted]: [number[], number[], number[]] = [[], [], []];
+    const [added, unknown] = [new RowsByKey(this.#records), new RowsByKey(this.#records)];
+    // One pass, because the rows do not fit into the caches of the processor.
+    for (const position of memory.positions()) {
+      if (!this.#records.hasFlag(position, IS_LINKED)) continue;
+      const row = this.#positions.push(position) - 1;
+      rowIds.push(memory.number(position, ROW_ID));
+      if (!this.#records.hasFlag(position, IS_BELOW)) added.add(row, position);
       else {
-        if (this.#rowIds[row] === 0) unknown.push(row);
+        if (rowIds[row] === 0) unknown.add(row, position);
         (this.#records.hasFlag(position, IS_DELETED) ? deleted : updated).push(row);
       }
     }
-    this.#findAll(database, unknown);
+    this.#rowIds = new Float64Array(rowIds);
+    this.#findAll(database, unknown.sorted());
     this.#updated = this.#inFileOrder(updated);
     this.#deleted = deleted;
-    this.#added = this.#byKey(added);
+    this.#added = added.sorted();
   }
 
   /** How many entries `update` has not stored yet. */
@@ -65,8 +67,11 @@ export class EntryWriter {
     const end = Math.min(this.#updated.length, this.#updatedCount + countMax);
     for (; this.#updatedCount < end; this.#updatedCount += 1) {
       const row = this.#updated[this.#updatedCount] as number;
-      const key = this.#keyOf(row);
-      changeOne(update, ...this.#cellsOf(row, key), this.#rowIds[row] as number, key);
+      const position = this.#positions[row] as number;
+      const entry = this.#records.view(position, this.#keyOf(row));
+      const { createRevision, modRevision, version, leaseId = null, value, key } = entry;
+      const crc = recordCrc(this.#records, position, entry);
+      changeOne(update, createRevision, modRevision, version, leaseId, crc, value, this.#rowIds[row] as number, key);
     }
     return end === this.#updated.length;
   }
@@ -76,40 +81,17 @@ export class EntryWriter {
    * @returns where the file has each entry, in the order of the rows
    */
   finish(database: Database): Float64Array {
-    const groupedCount = this.#added.length - (this.#added.length % ROWS_PER_INSERT);
-    this.#insert(database, this.#added.slice(0, groupedCount), ROWS_PER_INSERT);
-    this.#insert(database, this.#added.slice(groupedCount), 1);
+    const positions = this.#added.map((row) => this.#positions[row] as number);
+    const firstRowId = insertEntries(database, this.#records, positions);
+    for (const [offset, row] of this.#added.entries()) this.#rowIds[row] = firstRowId + offset;
     const remove = database.prepare<Cell[]>(statementText("deleteEntry").sql);
     for (const row of this.#deleted) changeOne(remove, this.#rowIds[row] as number, this.#keyOf(row));
     return this.#rowIds;
   }
 
-  /** @param rows a multiple of `rowsPerInsert` */
-  #insert(database: Database, rows: readonly number[], rowsPerInsert: number): void {
-    if (rows.length === 0) return;
-    const insert = database.prepare<Cell[]>(insertEntriesSql(rowsPerInsert));
-    for (let first = 0; first < rows.length; first += rowsPerInsert) {
-      const group = rows.slice(first, first + rowsPerInsert);
-      const cells: Cell[] = [];
-      for (const row of group) {
-        const key = this.#keyOf(row);
-        cells.push(...this.#cellsOf(row, key), key);
-      }
-      // SQLite gives each new row the greatest id of the table plus one.
-      const firstRowId = Number(insert.run(...cells).lastInsertRowid) - rowsPerInsert + 1;
-      for (const [offset, row] of group.entries()) this.#rowIds[row] = firstRowId + offset;
-    }
-  }
-
   #findAll(database: Database, rows: readonly number[]): void {
     const find = database.prepare<[string], number>("SELECT rowid FROM entries WHERE key = ?").pluck();
-    for (const row of this.#byKey(rows)) this.#rowIds[row] = find.get(this.#keyOf(row)) ?? 0;
-  }
-
-  #byKey(rows: readonly number[]): readonly number[] {
-    const keys = rows.map((row) => this.#keyOf(row));
-    const order = [...keys.keys()].sort((left, right) => ((keys[left] as string) < (keys[right] as string) ? -1 : 1));
-    return order.map((place) => rows[place] as number);
+    for (const row of rows) this.#rowIds[row] = find.get(this.#keyOf(row)) ?? 0;
   }
 
   /** Numbers sort several times faster without a function that compares them, so each holds both, if they fit. */
@@ -123,13 +105,25 @@ export class EntryWriter {
   #keyOf(row: number): string {
     return this.#records.keyAt(this.#positions[row] as number);
   }
+}
 
-  #cellsOf(row: number, key: string): Cell[] {
-    const position = this.#positions[row] as number;
-    const entry = this.#records.view(position, key);
-    const packed = this.#records.keyAndValueAt(position);
-    const crc = packed === undefined ? entryCrc(entry) : packedEntryCrc(packed, entry);
-    return [entry.createRevision, entry.modRevision, entry.version, entry.leaseId ?? null, crc, entry.value];
+class RowsByKey {
+  readonly #records: EntryRecords<RowMemory>;
+  readonly #rows: number[] = [];
+  readonly #keys = new KeyOrder();
+
+  constructor(records: EntryRecords<RowMemory>) {
+    this.#records = records;
+  }
+
+  add(row: number, position: number): void {
+    this.#rows.push(row);
+    this.#records.addKeyTo(position, this.#keys);
+  }
+
+  sorted(): readonly number[] {
+    const order = this.#keys.sorted();
+    return this.#rows.map((_, place) => this.#rows[order[place] as number] as number);
   }
 }
 

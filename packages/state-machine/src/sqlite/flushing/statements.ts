@@ -11,8 +11,8 @@ interface StatementText {
 }
 
 /** With `OR FAIL`, SQLite keeps no journal to undo the statement. After an error, the whole transaction is rolled back. */
-export function insertEntriesSql(rowCount: number): string {
-  const rows = Array.from({ length: rowCount }, () => "(?, ?, ?, ?, ?, ?, ?)");
+export function insertEntriesSql(rowCount: number, row = "(?, ?, ?, ?, ?, ?, ?)"): string {
+  const rows = Array.from({ length: rowCount }, () => row);
   const columns = "create_revision, mod_revision, version, lease_id, crc32, value, key";
   return `INSERT OR FAIL INTO entries (${columns}) VALUES ${rows.join(", ")}`;
 }
