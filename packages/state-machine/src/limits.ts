@@ -67,7 +67,7 @@ export const stateMachineLimits = {
   savedAgainBytesMax: 128 * 1_048_576,
   /** A merge of saved changes starts after so many new or deleted keys, or bytes in memory. */
   mergeAfterKeyChanges: 32_768,
-  mergeKeyChangesAfterBytes: 32 * 1_048_576,
+  mergeKeyChangesAfterBytes: 48 * 1_048_576,
   mergeAfterBytes: 32 * 1_048_576,
   mergeUpdatesMax: 20_000,
   mergeBelowShare: 1 / 32,

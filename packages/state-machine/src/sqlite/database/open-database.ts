@@ -8,7 +8,7 @@ const BUSY_TIMEOUT_MS = 5_000;
 const CACHE_KIBIBYTES = 8_192;
 /**
  * Of a new file; an existing one keeps its own. SQLite needs four system calls to store a page of any size. With its default of
- * 4 KiB, large flushes take a third longer.
+ * 4 KiB, large flushes take a quarter longer.
  */
 const PAGE_BYTES = 16_384;
 

@@ -8,7 +8,7 @@ const BYTES_MIN = 1_024;
 
 /**
  * Sorts keys by their bytes, with a radix sort. The keys of a flush are copied next to each other, where they fit into the
- * caches of the processor. As strings they would take five times as long.
+ * caches of the processor. Sorting them as strings takes longer.
  */
 export class KeyOrder {
   #bytes = Buffer.alloc(BYTES_MIN);
