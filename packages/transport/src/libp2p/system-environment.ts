@@ -1,7 +1,6 @@
 import { randomBytes, randomInt } from "node:crypto";
 import type { Clock, Random } from "@aspenjs/api";
 
-const RESOLVED = Promise.resolve();
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
@@ -18,8 +17,7 @@ export function createSystemClock(): Clock {
     defer: (callback) => {
       setImmediate(callback);
     },
-    // `queueMicrotask` would create an `AsyncResource` for each call.
-    soon: (callback) => void RESOLVED.then(callback),
+    soon: (callback) => queueMicrotask(callback),
   };
 }
 
