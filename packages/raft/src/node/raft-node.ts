@@ -64,7 +64,7 @@ export async function createRaftNode<Result>(
 }
 
 /**
- * The shell around the core. It passes everything that arrives in one turn of the event loop to the core as one step, and
+ * The shell around the core. It passes what has arrived to the core as one step, when `StepScheduler` says so, and
  * carries out the effects over the ports. It takes no decision of consensus. Its duties are RS1 to RS6 of SPEC.md.
  */
 export class RaftNode<Result> {

@@ -1,6 +1,6 @@
 /**
- * Frames that wait to be written to one link. Keeps the invariants TQ1 to TQ7 of SPEC.md: one write for each turn of
- * the event loop, fair turns for large bodies, bounded memory, and a short queue on the link.
+ * Frames that wait to be written to one link. Keeps the invariants TQ1 to TQ7 of SPEC.md: many frames in one
+ * write, fair turns for large bodies, bounded memory, and a short queue on the link.
  */
 import { BatchScheduler, type Clock } from "@aspenjs/api";
 import type { TransportLimits } from "../limits.ts";
