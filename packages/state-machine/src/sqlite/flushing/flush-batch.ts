@@ -44,10 +44,13 @@ export type SaveBatch =
   | { readonly kind: "rows"; readonly rows: RowsToSave }
   | Extract<FlushBatch, { kind: "statements" }>;
 
+/** Before each batch, the writing thread waits for a turn of the event loop. During an import a turn takes about 10 ms. */
+const STATE_BATCH_BYTES_MAX = 2_097_152;
+
 /** At least one batch. */
 export function* flushBatches({ entries, statements }: StateFlush): Generator<FlushBatch> {
   if (entries.length > 0) yield { kind: "entries", entries };
-  for (const batch of batchesOf(statements)) yield { kind: "statements", statements: batch };
+  for (const batch of batchesOf(statements, STATE_BATCH_BYTES_MAX)) yield { kind: "statements", statements: batch };
 }
 
 /** At least one batch. */

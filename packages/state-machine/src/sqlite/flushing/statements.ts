@@ -87,10 +87,13 @@ const BATCH_BYTES_MAX = 262_144;
 const OWNED_BYTES_MIN = 16_384;
 
 /** At least one batch. Each is small enough to be packed without holding up the event loop for long. */
-export function* batchesOf(statements: Iterable<BoundStatement>): Generator<StatementBatch> {
+export function* batchesOf(
+  statements: Iterable<BoundStatement>,
+  bytesMax = BATCH_BYTES_MAX,
+): Generator<StatementBatch> {
   let packer = new BatchPacker();
   for (const statement of statements) {
-    if (packer.isFull) {
+    if (packer.isFull(bytesMax)) {
       yield packer.finish();
       packer = new BatchPacker();
     }
@@ -106,8 +109,8 @@ class BatchPacker {
   readonly #owned: ArrayBuffer[] = [];
   #byteLength = 0;
 
-  get isFull(): boolean {
-    return this.#names.length >= BATCH_STATEMENTS_MAX || this.#byteLength >= BATCH_BYTES_MAX;
+  isFull(bytesMax: number): boolean {
+    return this.#names.length >= BATCH_STATEMENTS_MAX || this.#byteLength >= bytesMax;
   }
 
   add([name, ...cells]: BoundStatement): void {
