@@ -74,6 +74,8 @@ export class StateDatabase {
   readonly #tables: StateTables;
   readonly #savedTables: StateTables;
   readonly #writeAhead: FileHandle;
+  /** After a failed sync, all later ones fail too. */
+  #lastSync = Promise.resolve();
   readonly #unstored: UnstoredEntries;
   #storedThrough: LogId;
   /** The last entry that the files have, or get from the flush under way. */
@@ -318,7 +320,7 @@ export class StateDatabase {
   }
 
   /** After the commit of a flush or merge, and before its end. @param rowIds where the file has each changed entry */
-  takeOver(rowIds: Float64Array): Iterable<void> {
+  takeOver(rowIds: Float64Array): Iterable<number> {
     assert(this.#flushing !== undefined, "a flush has begun");
     return this.#flushing.table.takeOver(rowIds, this.#recent);
   }
@@ -359,9 +361,10 @@ export class StateDatabase {
   }
 
   /** Makes all flushes durable. Those that are no longer in the write-ahead file are in the database file, synced. */
-  async sync(): Promise<void> {
-    await this.#writeAhead.sync();
-    await this.#changeFiles.sync();
+  sync(): Promise<void> {
+    // Syncs must not overlap: Linux may report a failed write to only one of them.
+    this.#lastSync = this.#lastSync.then(() => this.#writeAhead.sync()).then(() => this.#changeFiles.sync());
+    return this.#lastSync;
   }
 
   /** Removes files of changes that are not needed any more, once what replaces them is durable. */
@@ -401,6 +404,8 @@ export class StateDatabase {
 
   /** When the last connection closes, SQLite empties the write-ahead file and removes it, unless the disk fails. */
   async close(): Promise<void> {
+    // The caller of `sync` handles a failure.
+    await Promise.allSettled([this.#lastSync]);
     await this.#writeAhead.close();
     this.#database.close();
   }

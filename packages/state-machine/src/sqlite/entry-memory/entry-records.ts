@@ -36,6 +36,9 @@ export const IS_CACHED = 32;
 /** Of saved changes: a later record has the key. */
 const IS_REPLACED = 64;
 
+const JOINED_KEY_BYTES_MAX = 48;
+const joinedKeys = Buffer.alloc(65_536);
+
 /** Entries are read from it, and found by their keys. */
 export class EntryRecords<Memory extends RecordMemory> {
   readonly memory: Memory;
@@ -91,6 +94,27 @@ export class EntryRecords<Memory extends RecordMemory> {
     return this.hasFlag(position, IS_WIDE)
       ? bytes.toString("utf16le", start, start + 2 * keyLength)
       : bytes.toString("latin1", start, start + keyLength);
+  }
+
+  /** As `keyAt` for each. Short keys are decoded together, because a call of the decoder costs more than copying them. */
+  keysAt(positions: readonly number[]): string[] {
+    const { memory } = this;
+    let end = 0;
+    const ends = positions.map((position) => {
+      const keyLength = memory.word(position, KEY_LENGTH);
+      const fits = keyLength <= JOINED_KEY_BYTES_MAX && end + keyLength <= joinedKeys.byteLength;
+      if (!fits || this.hasFlag(position, IS_WIDE)) return end;
+      const bytes = memory.bytesOf(position);
+      const start = memory.byteOffsetOf(position) + RECORD_HEAD_BYTES;
+      for (let offset = 0; offset < keyLength; offset += 1) joinedKeys[end + offset] = bytes[start + offset] as number;
+      end += keyLength;
+      return end;
+    });
+    const joined = joinedKeys.toString("latin1", 0, end);
+    return positions.map((position, index) => {
+      const start = index === 0 ? 0 : ends[index - 1];
+      return start === ends[index] ? this.keyAt(position) : joined.slice(start, ends[index]);
+    });
   }
 
   /** Hands over the key in UTF-8. For most keys that creates no object. */

@@ -108,8 +108,8 @@ export class ChangedRows {
     return this.#records.hasFlag(position, IS_CACHED);
   }
 
-  keyAt(position: number): string {
-    return this.#records.keyAt(position);
+  keysAt(positions: readonly number[]): readonly string[] {
+    return this.#records.keysAt(positions);
   }
 
   /** Where the state file has the key. Zero when that is not known. */
@@ -193,13 +193,13 @@ export class ChangedRows {
   }
 
   /** Of all rows. */
-  *positions(): Generator<number> {
-    for (const position of this.#records.memory.positions()) {
-      if (this.#records.hasFlag(position, IS_LINKED)) yield position;
+  *positionGroups(): Generator<readonly number[]> {
+    for (const group of this.#records.memory.positionGroups()) {
+      yield group.filter((position) => this.#records.hasFlag(position, IS_LINKED));
     }
   }
 
-  /** The memory that has all rows, in the order of `positions`. */
+  /** The memory that has all rows, in the order of `positionGroups`. */
   pieces(): readonly RowPiece[] {
     return this.#records.memory.all();
   }
@@ -248,7 +248,7 @@ export class ChangedRows {
   /** As `beginFlush`, with every row. So none has to be saved again. */
   beginWholeFlush(): RowsToSave {
     this.#savingAgain = undefined;
-    for (const position of this.positions()) this.#noteUnsaved(position);
+    for (const group of this.positionGroups()) for (const position of group) this.#noteUnsaved(position);
     return this.beginFlush();
   }
 

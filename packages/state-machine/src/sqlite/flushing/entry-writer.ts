@@ -38,9 +38,8 @@ export class EntryWriter {
     const { memory } = this.#records;
     const [rowIds, updated, deleted]: [number[], number[], number[]] = [[], [], []];
     const [added, unknown] = [new RowsByKey(this.#records), new RowsByKey(this.#records)];
-    // One pass, because the rows do not fit into the caches of the processor.
-    for (const position of memory.positions()) {
-      if (!this.#records.hasFlag(position, IS_LINKED)) continue;
+    const classify = (position: number): void => {
+      if (!this.#records.hasFlag(position, IS_LINKED)) return;
       const row = this.#positions.push(position) - 1;
       rowIds.push(memory.number(position, ROW_ID));
       if (!this.#records.hasFlag(position, IS_BELOW)) added.add(row, position);
@@ -48,7 +47,9 @@ export class EntryWriter {
         if (rowIds[row] === 0) unknown.add(row, position);
         (this.#records.hasFlag(position, IS_DELETED) ? deleted : updated).push(row);
       }
-    }
+    };
+    // One pass, because the rows do not fit into the caches of the processor.
+    for (const group of memory.positionGroups()) group.forEach(classify);
     this.#rowIds = new Float64Array(rowIds);
     this.#findAll(database, unknown.sorted());
     this.#updated = this.#inFileOrder(updated);

@@ -52,8 +52,8 @@ const HELD_SHARE_MAX = 1.5;
  * `mergeAfterKeyChanges`, writes would have to wait for it.
  */
 const KEY_CHANGES_HELD = 6;
-/** After a flush, the cache takes over so many changed entries at a time, each in about a microsecond. */
-const ROWS_PER_TURN = 500;
+/** After a flush, the cache takes over so many changed entries at a time, each in up to a microsecond. */
+const ROWS_PER_TURN = 2_048;
 const SMALL_ROWS_MAX = 64;
 const SMALL_BYTES_MAX = 131_072;
 /** Up to this size, closing moves the write-ahead file on the event loop. Beyond it the other thread is faster. */
@@ -361,7 +361,7 @@ export class Flusher {
     await this.#takeOver(database, rowIds);
     if (this.#parts.database() !== database) return;
     await database.endFlush();
-    this.#noteStored(unmovedBytes);
+    this.#noteStored(database, unmovedBytes);
   }
 
   #abandon(database: StateDatabase, fault: StorageFault): void {
@@ -373,17 +373,21 @@ export class Flusher {
 
   async #takeOver(database: StateDatabase, rowIds: Float64Array): Promise<void> {
     let left = ROWS_PER_TURN;
-    for (const _ of database.takeOver(rowIds)) {
-      left -= 1;
+    for (const rowCount of database.takeOver(rowIds)) {
+      left -= rowCount;
       if (left > 0) continue;
       left = ROWS_PER_TURN;
       await this.#parts.pause?.();
     }
   }
 
-  #noteStored(unmovedBytes: number): void {
+  #noteStored(database: StateDatabase, unmovedBytes: number): void {
     this.#unmovedBytes = unmovedBytes;
-    if (this.#checkpointer.schedule(unmovedBytes)) void this.#parts.afterMaintenance(() => this.#checkpointer.run());
+    const { bounds, afterMaintenance, onError } = this.#parts;
+    const isNextMergeDue = this.#parts.database() === database && isMergeDue(database, bounds);
+    // Synced now, these pages do not lengthen the checkpoint, during which nothing is stored.
+    if (isNextMergeDue && this.#checkpointer.mayPostpone(unmovedBytes)) database.sync().catch(onError);
+    else if (this.#checkpointer.schedule(unmovedBytes)) void afterMaintenance(() => this.#checkpointer.run());
   }
 }
 

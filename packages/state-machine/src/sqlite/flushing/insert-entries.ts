@@ -27,10 +27,11 @@ export function insertEntries(
     const isMany = positions.length - first >= ROWS_PER_INSERT;
     const group = positions.slice(first, first + (isMany ? ROWS_PER_INSERT : 1));
     records.memory.prefetch(group);
-    const entries = group.map((position) => records.view(position, records.keyAt(position)));
+    const entries = records.keysAt(group).map((key, index) => records.view(group[index] as number, key));
     const isPlain = isMany && entries.every(({ version, leaseId }) => version === 1 && leaseId === undefined);
     const cells: Cell[] = [];
-    for (const [index, entry] of entries.entries()) {
+    for (let index = 0; index < entries.length; index += 1) {
+      const entry = entries[index] as KeyValueEntry;
       cells.push(entry.createRevision, entry.modRevision);
       if (!isPlain) cells.push(entry.version, entry.leaseId ?? null);
       cells.push(recordCrc(records, group[index] as number, entry), entry.value, entry.key);

@@ -110,6 +110,25 @@ test("two memtables and the state file read as one table, while one after the ot
   database.close();
 });
 
+test("the cache gets the row id of each key of a large flush", () => {
+  const database = openEmpty();
+  createSchema(database);
+  const cache = new EntryCache(4_194_304);
+  const stored = new EntryTable(database, cache);
+  const table = new Memtable(stored, cache);
+  const value = new Uint8Array(200);
+  for (let index = 0; index < 3_000; index += 1) {
+    const key = `key/${(index * 37) % 3_000}`;
+    table.put({ key, value, createRevision: 1, modRevision: 1, version: 1 });
+    if (index % 10 === 0) table.delete(key);
+  }
+  store(database, table, new Memtable(table, cache), stored);
+  const rows = database.prepare("SELECT key, rowid FROM entries").raw().all();
+  expect(rows).toHaveLength(2_700);
+  expect(rows.map(([key]) => [cache.get(key)?.key, cache.readRowId])).toEqual(rows);
+  database.close();
+});
+
 test("a key that was added and deleted can be added again, without a read in between", () => {
   const entry = { key: "a", value: new Uint8Array(), createRevision: 1, modRevision: 1, version: 1 };
   const table = new Memtable(EMPTY_TABLE);

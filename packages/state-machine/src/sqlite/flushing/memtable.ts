@@ -279,24 +279,26 @@ export class Memtable implements KeyValueTable, TableBelow {
   }
 
   /**
-   * Gives the cache what it does not have yet, after all rows were stored. One at a time: all of them together would hold
-   * up the event loop. Until it ends, this table must stay in front of the file.
+   * Gives the cache what it does not have yet, after all rows were stored. It yields the number of rows after each group,
+   * because all of them together would hold up the event loop.
+   * Until it ends, this table must stay in front of the file.
    * @param rowIds where the file has each entry, in the order of the pieces
    * @param next is in front of this table
    */
-  *takeOver(rowIds: Float64Array, next: Pick<Memtable, "has">): Generator<void> {
+  *takeOver(rowIds: Float64Array, next: Pick<Memtable, "has">): Generator<number> {
     let order = 0;
-    for (const row of this.#rows.positions()) {
-      this.#takeRowOver(row, rowIds[order] as number, next);
-      order += 1;
-      yield;
+    for (const group of this.#rows.positionGroups()) {
+      const keys = this.#rows.keysAt(group);
+      for (let index = 0; index < group.length; index += 1, order += 1) {
+        this.#takeRowOver(group[index] as number, keys[index] as string, rowIds[order] as number, next);
+      }
+      yield group.length;
     }
   }
 
-  #takeRowOver(row: number, rowId: number, next: Pick<Memtable, "has">): void {
+  #takeRowOver(row: number, key: string, rowId: number, next: Pick<Memtable, "has">): void {
     const isCached = this.#rows.isCachedAt(row);
     if (isCached && this.#rows.rowIdAt(row) === rowId) return;
-    const key = this.#rows.keyAt(row);
     if (isCached) return this.#cache?.setRowId(key, rowId);
     const entry = this.#rows.entryAt(row, key);
     if (entry !== undefined && !next.has(key)) this.#cache?.put(entry, rowId);

@@ -5,6 +5,8 @@ const PIECE_BYTES = 4_194_304;
 const FIRST_PIECE_BYTES = 262_144;
 /** Of the index that finds a record. */
 const INDEX_BYTES = 16;
+/** The heads of so many records stay in the caches of the processor. */
+const GROUP_RECORDS_MAX = 256;
 
 /** A part of the memory that has changed rows. The threads of a process share it. */
 export interface RowPiece {
@@ -81,8 +83,20 @@ export class RowMemory extends RecordMemory {
 
   /** In the order in which they were taken. */
   *positions(): Generator<number> {
-    for (const [index, piece] of this.pieces.entries()) {
-      for (const unit of piece.records()) yield this.positionOf(index, unit);
+    for (const group of this.positionGroups()) yield* group;
+  }
+
+  /** The same in groups, which is faster for many. */
+  *positionGroups(): Generator<readonly number[]> {
+    for (const [index, { end }] of this.pieces.entries()) {
+      let position = end > FIRST_UNIT ? this.positionOf(index, FIRST_UNIT) : 0;
+      while (position !== 0) {
+        const group: number[] = [];
+        for (; position !== 0 && group.length < GROUP_RECORDS_MAX; position = this.after(position)) {
+          group.push(position);
+        }
+        yield group;
+      }
     }
   }
 

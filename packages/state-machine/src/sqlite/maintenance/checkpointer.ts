@@ -15,6 +15,9 @@ export interface CheckpointerParts {
   readonly checkpointAfterBytes: number;
 }
 
+/** Of `checkpointAfterBytes`. */
+const POSTPONED_SHARE_MAX = 8;
+
 /**
  * Keeps the write-ahead file short (MQ6). SQLite writes from the start of the file again only after a checkpoint that has
  * moved all of it, so no flush runs meanwhile.
@@ -27,6 +30,15 @@ export class Checkpointer {
 
   constructor(parts: CheckpointerParts) {
     this.#parts = parts;
+  }
+
+  /**
+   * Whether a checkpoint that is due may wait for the next flush. Large flushes write many of the same pages, those of the index
+   * and of the history, and a checkpoint copies only their last version.
+   */
+  mayPostpone(unmovedBytes: number): boolean {
+    const share = unmovedBytes / this.#parts.checkpointAfterBytes;
+    return this.#unfinishedCount === 0 && share >= 1 && share < POSTPONED_SHARE_MAX;
   }
 
   /** @returns whether the caller must call `run` now: enough was written, and no earlier call is outstanding */
