@@ -35,7 +35,9 @@ export class IncomingBlob {
   #synced: GroupRanges;
   #touched: GroupRanges;
   #unsyncedBytes = 0;
+  /** After a failed sync, all later ones fail too. */
   #syncing: Promise<void> = Promise.resolve();
+  #hasSyncFailed = false;
   #isClosed = false;
 
   constructor(catalog: BlobCatalog, record: IncomingRecord, content: PartialContent, synced: GroupRanges) {
@@ -108,24 +110,35 @@ export class IncomingBlob {
     if (this.#unsyncedBytes < limits.unsyncedBytesMax) return;
     this.#unsyncedBytes = 0;
     await this.#syncing;
-    this.#syncing = this.sync();
     // The next sync, or the end, reports the failure.
-    this.#syncing.catch(() => {});
+    this.sync().catch(() => {});
   }
 
   /** Makes everything durable that is present now. */
-  async sync(): Promise<void> {
-    const present = GroupRanges.of(...this.present);
-    await this.#writer.finish();
-    await this.#content.sync();
-    this.#synced = present;
-    this.#save();
+  sync(): Promise<void> {
+    // Syncs must not overlap: Linux reports a failed write to only one of them.
+    this.#syncing = this.#syncing.then(() => this.#syncPresent());
+    return this.#syncing;
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.allSettled([this.#writer.finish(), this.#syncing]);
     await this.#content.close();
+  }
+
+  async #syncPresent(): Promise<void> {
+    const present = GroupRanges.of(...this.present);
+    await this.#writer.finish();
+    try {
+      await this.#content.sync();
+      this.#synced = present;
+    } catch (error) {
+      this.#hasSyncFailed = true;
+      this.#save();
+      throw error;
+    }
+    this.#save();
   }
 
   #addPresent({ groups }: VerifiedFrame): void {
@@ -141,7 +154,9 @@ export class IncomingBlob {
     const touched = new GroupRanges();
     for (const range of this.#touched) touched.addAll(this.#synced.missingIn(range));
     this.#touched = touched;
-    const place = { kind: "partial", file, synced: this.#synced, touched } as const;
+    // Groups that the disk did not take may still be in the system's cache, where they would pass a verification.
+    const recoverable = this.#hasSyncFailed ? new GroupRanges() : touched;
+    const place = { kind: "partial", file, synced: this.#synced, touched: recoverable } as const;
     if (this.isCurrent) this.#catalog.write([{ kind: "put", record: { hash, byteLength, addedMs, place } }]);
   }
 }

@@ -1,7 +1,7 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
 import { Blake3, GROUP_BYTES } from "../blake3/blake3.ts";
-import { hashText } from "../hash/blob-hash.ts";
+import { hashText, type BlobHash } from "../hash/blob-hash.ts";
 import { BlobHasher } from "../tree/blob-hasher.ts";
 import { groupCountOf } from "../tree/geometry.ts";
 import { GroupRanges, type GroupRange } from "../tree/group-ranges.ts";
@@ -15,8 +15,13 @@ import { sampleContent } from "./sample-content.ts";
 
 const blake3 = new Blake3();
 
+interface RemoteBlob {
+  readonly hash: BlobHash;
+  readonly framesOf: (range: GroupRange) => Promise<readonly VerifiedFrame[]>;
+}
+
 /** Content of another store, from which verified frames come. */
-function remoteBlob(bytes: Uint8Array) {
+export function remoteBlob(bytes: Uint8Array): RemoteBlob {
   const hasher = new BlobHasher(blake3);
   hasher.update(bytes);
   const { hash, outboard } = hasher.finish();
