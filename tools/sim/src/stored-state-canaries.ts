@@ -43,7 +43,7 @@ export const STORED_STATE_CANARIES: readonly (Canary & { readonly why: string })
     name: "a-file-of-all-changes-has-the-newest-alone",
     why: "the file that one flush puts in the place of all others lacks the changes that only those had",
     file: `${SQLITE}/flushing/changed-rows.ts`,
-    find: "for (const position of this.positions()) this.#noteUnsaved(position);",
+    find: "for (const group of this.positionGroups()) for (const position of group) this.#noteUnsaved(position);",
     replace: "",
   },
   {
