@@ -157,24 +157,26 @@ export const linkCases: readonly AcceptanceCase<TransportHarness>[] = [
         const stream = await client.openStream(ids.serverId, ECHO, new Uint8Array(0), PROMPT);
         let queuedBytesMax = 0;
         let heldBytesMax = 0;
-        const heldBytes = (): number => server.sessionLoad(ids.clientId)?.streamBytes ?? 0;
+        const sampleHeldBytes = (): number => {
+          const heldBytes = server.sessionLoad(ids.clientId)?.streamBytes ?? 0;
+          heldBytesMax = Math.max(heldBytesMax, heldBytes);
+          return heldBytes;
+        };
         const writing = async (): Promise<void> => {
           for (let index = 0; index < chunkCount; index += 1) {
             await stream.write(patternedBytes(CHUNK_BYTES, index));
             queuedBytesMax = Math.max(queuedBytesMax, client.sessionLoad(ids.serverId)?.queuedBytes ?? 0);
-            heldBytesMax = Math.max(heldBytesMax, heldBytes());
+            sampleHeldBytes();
           }
           await stream.end();
         };
         // The reader begins when the window is nearly full, so that it is the slower side on every machine.
-        const filling = eventually(harness.clock, () => heldBytes() >= WINDOW_BYTES - 2 * CHUNK_BYTES).then(
-          filled.fire,
-        );
+        const isNearlyFull = (): boolean => sampleHeldBytes() >= WINDOW_BYTES - 2 * CHUNK_BYTES;
+        const filling = eventually(harness.clock, isNearlyFull).then(filled.fire);
         await Promise.all([filling, writing(), done.promise]);
         strictEqual(receivedBytes, chunkCount * CHUNK_BYTES);
         ok(queuedBytesMax <= WINDOW_BYTES + CHUNK_BYTES, `${queuedBytesMax} bytes queued`);
         ok(heldBytesMax <= WINDOW_BYTES, `${heldBytesMax} bytes held`);
-        ok(heldBytesMax >= WINDOW_BYTES / 2, "the window was nearly full");
       });
     },
   },
