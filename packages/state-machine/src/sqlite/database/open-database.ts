@@ -7,8 +7,8 @@ const BUSY_TIMEOUT_MS = 5_000;
 /** Every flush makes the pages in the cache of another connection invalid, so a large one does not pay. */
 const CACHE_KIBIBYTES = 8_192;
 /**
- * Of a new file; an existing one keeps its own. SQLite needs four system calls to store a page of any size. With its default of
- * 4 KiB, large flushes take a quarter longer.
+ * The page size of a new file; an existing one keeps its own. SQLite needs four system calls to store a page of any size.
+ * With its default of 4 KiB, large flushes take a quarter longer.
  */
 const PAGE_BYTES = 16_384;
 

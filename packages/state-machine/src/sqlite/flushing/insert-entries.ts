@@ -43,7 +43,7 @@ export function insertEntries(
   return lastRowId - positions.length + 1;
 }
 
-/** As `entryCrc`, and faster. @param entry that of the record */
+/** As `entryCrc`, and faster. @param entry the entry that the record holds */
 export function recordCrc(records: EntryRecords<RowMemory>, position: number, entry: KeyValueEntry): number {
   const packed = records.keyAndValueAt(position);
   return packed === undefined ? entryCrc(entry) : packedEntryCrc(packed, entry);

@@ -15,7 +15,7 @@ export interface CheckpointerParts {
   readonly checkpointAfterBytes: number;
 }
 
-/** Of `checkpointAfterBytes`. */
+/** No checkpoint is postponed from this multiple of `checkpointAfterBytes` on. */
 const POSTPONED_SHARE_MAX = 8;
 
 /**
