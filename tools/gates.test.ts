@@ -2,7 +2,7 @@
  * Shows that the checks of the gate can fail. A small workspace with the configuration of this one breaks each rule
  * once, in a file of its own, and the tool must name the rule and the file. One run of a tool judges all of them.
  */
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
@@ -182,4 +182,13 @@ describe("lint", () => {
   test.each(FREE_TO_USE_TIME)("time is free to use in %s", (path) => {
     expect(rulesBrokenBy(path)).toEqual([]);
   });
+});
+
+test("the type checker reads every source file, also those that no other one imports", async () => {
+  const { output } = await runCommand("tsc", ["--listFilesOnly", "-p", "."], { cwd: ROOT_DIRECTORY });
+  const checked = new Set(output.split("\n"));
+  const sources = globSync("{apps,packages,tools}/*/src/**/*.{ts,tsx}", { cwd: ROOT_DIRECTORY });
+  const unchecked = sources.filter((path) => !path.includes(".test.") && !checked.has(join(ROOT_DIRECTORY, path)));
+  expect(sources).toContain("apps/node/src/main.ts");
+  expect(unchecked).toEqual([]);
 });
