@@ -8,6 +8,7 @@ import type { ClientTransport } from "./client-transport.ts";
 import { EndpointSelector } from "./connections/endpoint-selector.ts";
 import { NodeConnections } from "./connections/node-connections.ts";
 import { limits } from "./limits.ts";
+import { WitnessedReads } from "./reads/witnessed-reads.ts";
 import { RemoteClient } from "./remote-client.ts";
 import { RemoteLog } from "./streams/remote-log.ts";
 import { WatchMultiplexer } from "./streams/watch-multiplexer.ts";
@@ -94,6 +95,7 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
   const client = new RemoteClient({
     clusterId,
     driver,
+    reads: new WitnessedReads({ ...shared, driver, isEnabled: endpoint === undefined && nearest === undefined }),
     watches: new WatchMultiplexer(shared),
     log: new RemoteLog(shared),
     streams: new ValueStreams(shared),

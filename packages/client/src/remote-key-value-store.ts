@@ -49,11 +49,13 @@ import {
   listLeaseStatusesRequest,
   scanKeysRequest,
 } from "./calls/request-validation.ts";
+import type { WitnessedReads } from "./reads/witnessed-reads.ts";
 import type { WatchMultiplexer } from "./streams/watch-multiplexer.ts";
 import type { WriteSession } from "./writes/write-session.ts";
 
 export interface RemoteKeyValueStoreParts {
   readonly driver: CallDriver;
+  readonly reads: WitnessedReads;
   readonly session: WriteSession;
   readonly watches: WatchMultiplexer;
   readonly streams: ValueStreams;
@@ -64,13 +66,15 @@ const NO_BYTES = new Uint8Array(0);
 
 export class RemoteKeyValueStore implements LargeValueStore {
   readonly #driver: CallDriver;
+  readonly #reads: WitnessedReads;
   readonly #session: WriteSession;
   readonly #watches: WatchMultiplexer;
   readonly #streams: ValueStreams;
   readonly #references: ValueReferences;
 
-  constructor({ driver, session, watches, streams, references }: RemoteKeyValueStoreParts) {
+  constructor({ driver, reads, session, watches, streams, references }: RemoteKeyValueStoreParts) {
     this.#driver = driver;
+    this.#reads = reads;
     this.#session = session;
     this.#watches = watches;
     this.#streams = streams;
@@ -103,7 +107,10 @@ export class RemoteKeyValueStore implements LargeValueStore {
   }
 
   async get(request: GetRequest, options?: CallOptions): Promise<GetResult> {
-    const read = (): Promise<GetResult> => this.#read("get", request, getKeyRequest(request), options);
+    const read = (): Promise<GetResult> =>
+      request.fallback === undefined
+        ? this.#reads.get(getKeyRequest(request), options)
+        : this.#read("get", request, getKeyRequest(request), options);
     const result = await read();
     const entry = result.entry && withValueBlob(result.entry);
     if (entry?.blob === undefined) return result;

@@ -16,6 +16,7 @@ import {
   encodeClientAnswer,
   encodeClientTicket,
   LARGE_VALUES,
+  WITNESSED_READS,
   notLeaderError,
   PROTOCOL_IDS,
   ticketError,
@@ -23,6 +24,7 @@ import {
   type ClientCall,
   type ClientRequest,
   type ClientTicket,
+  type TermAnswer,
 } from "@aspenjs/protocol";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import { connectClient, type AspenClient, type ConnectClientOptions } from "../src/index.ts";
@@ -73,6 +75,8 @@ export class ScriptedCluster {
   clusterId: string | undefined = CLUSTER_ID;
   /** The members that nodes name. Default: all nodes. */
   namedMembers: readonly NodeRecord[] | undefined;
+  /** What nodes answer as witnesses. Default: the term and the leader. */
+  witnessAnswer: TermAnswer | undefined;
   /** The fault for a request. Default: none. */
   faultOf: (request: ClientRequest, nodeId: NodeId) => Fault | undefined = () => undefined;
 
@@ -174,7 +178,7 @@ export class ScriptedCluster {
 
   #features(): Uint8Array {
     if (this.isOldRelease) throw new AspenError("invalid_request", "not a request of this protocol");
-    const answer = { features: [LARGE_VALUES], inlineValueBytesMax: limits.valueBytesMax };
+    const answer = { features: [LARGE_VALUES, WITNESSED_READS], inlineValueBytesMax: limits.valueBytesMax };
     return encodeClientAnswer("exchangeFeatures", answer);
   }
 
@@ -202,6 +206,14 @@ export class ScriptedCluster {
     switch (request.kind) {
       case "get":
         return encodeClientAnswer("get", { ...this.#label, entry: this.log.entries.get(request.key) });
+      case "getWitnessed":
+        return encodeClientAnswer("getWitnessed", {
+          term: 1,
+          ...this.#label,
+          entry: this.log.entries.get(request.key),
+        });
+      case "getTerm":
+        return encodeClientAnswer("getTerm", this.witnessAnswer ?? { term: 1, leader: this.leader });
       case "scan":
         return encodeClientAnswer("scan", { ...this.#label, entries: [], count: 0, isTruncated: false });
       case "getMulti":

@@ -195,6 +195,12 @@ export type {
   ScanKeysRequest,
   SqlQueryCallRequest,
 } from "./requests/read-request.ts";
+export {
+  WITNESSED_READS,
+  type GetWitnessedAnswer,
+  type GetWitnessedRequest,
+  type TermAnswer,
+} from "./requests/witnessed-read.ts";
 export type { RequestKind } from "./requests/request-kind.ts";
 export type {
   OpenRotation,

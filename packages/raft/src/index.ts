@@ -5,6 +5,7 @@
  */
 export { assertRaftConfig, RAFT_CONFIG_DEFAULTS } from "./core/config.ts";
 export { RaftCore } from "./core/raft-core.ts";
+export { termToWitness } from "./core/reads/witnessed-reads.ts";
 export { createRaftNode, RaftNode } from "./node/raft-node.ts";
 export { LatencyRecorder } from "./node/metrics/latency-recorder.ts";
 export { raftOptionsProblem } from "./node/raft-node-options.ts";

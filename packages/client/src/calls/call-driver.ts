@@ -81,6 +81,7 @@ export class CallDriver {
   readonly #slots = new CallSlots(limits.callsInFlightMax, limits.callsQueuedMax);
   readonly #calls = new NumberMap<PendingCall>();
   #lastNumber = 0;
+  #hasLastBegunAlone = false;
   readonly #deadlines: DeadlineTimer;
   readonly #largeRequests = new LargeRequests<PendingCall>(limits.largeRequestsBytesMax);
   readonly #memberRefreshes = new Map<NodeId, Promise<void>>();
@@ -91,6 +92,11 @@ export class CallDriver {
   constructor(options: CallDriverOptions) {
     this.#options = options;
     this.#deadlines = new DeadlineTimer(options.clock, (nowMs) => this.#expire(nowMs));
+  }
+
+  /** Whether the program makes one call at a time: none is under way, and none was when the last one began. */
+  get isSequential(): boolean {
+    return this.#hasLastBegunAlone && this.#calls.size === 0;
   }
 
   /** Sends one request and resolves with its answer: all that most calls consist of. */
@@ -128,6 +134,7 @@ export class CallDriver {
           (error: unknown) => fail(call, error, reject),
         );
       };
+      this.#hasLastBegunAlone = this.#calls.size === 0;
       this.#calls.set(number, call);
       this.#deadlines.ensure(call.expiresAtMs);
       try {
@@ -393,7 +400,8 @@ function isFaultOfOneNode(kind: RequestKind, code: ErrorCode): boolean {
   return code === "internal" && READS.has(kind);
 }
 
-function readAnswer<Kind extends RequestKind>(kind: Kind, bytes: Uint8Array): AnswerOfKind<Kind> {
+/** @throws AspenError `internal` */
+export function readAnswer<Kind extends RequestKind>(kind: Kind, bytes: Uint8Array): AnswerOfKind<Kind> {
   try {
     return decodeClientAnswer(kind, bytes);
   } catch (cause) {

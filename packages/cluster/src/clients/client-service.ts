@@ -19,6 +19,7 @@ import {
   LARGE_VALUES,
   PROTOCOL_IDS,
   removedNodeError,
+  WITNESSED_READS,
   type ClientCall,
   type AnswerOf,
   type ClientRequest,
@@ -90,6 +91,8 @@ const ACCESS_NEEDED: Readonly<Record<RoutedRequest["kind"] | OwnRequestKind, Tic
   openSession: "write",
   closeSession: "write",
   get: "read",
+  getWitnessed: "read",
+  getTerm: "read",
   getMulti: "read",
   scan: "read",
   keepLeaseAlive: "write",
@@ -136,7 +139,7 @@ const ACCESS_NEEDED: Readonly<Record<RoutedRequest["kind"] | OwnRequestKind, Tic
 /** Requests that read or change the replicated state. */
 const ABOUT_STATE: ReadonlySet<RoutedRequest["kind"]> = new Set([
   ...(["write", "openSession", "closeSession", "keepLeaseAlive"] as const),
-  ...(["get", "getMulti", "scan", "getLease", "listLeases", "query"] as const),
+  ...(["get", "getWitnessed", "getMulti", "scan", "getLease", "listLeases", "query"] as const),
 ]);
 
 /**
@@ -189,7 +192,9 @@ export class ClientService {
   #answer(incoming: IncomingRequest): Promise<Uint8Array> {
     const call = decodeOrRefuse(incoming.body);
     const { request } = call;
-    if (request.kind !== "write" && request.kind !== "get") return this.#answerAny(incoming, call);
+    const { kind } = request;
+    const isCommon = kind === "write" || kind === "get" || kind === "getWitnessed" || kind === "getTerm";
+    if (!isCommon) return this.#answerAny(incoming, call);
     return this.#route(request, incoming, call.deadlineMs, this.#authorize(incoming.peerId, request));
   }
 
@@ -277,7 +282,7 @@ export class ClientService {
   #exchangeFeatures(peerId: PeerId, features: readonly string[]): FeaturesAnswer {
     const { tickets, largeValues, inlineValueBytesMax } = this.#deps;
     if (features.includes(LARGE_VALUES)) tickets.noteLargeValues(peerId);
-    return { features: largeValues?.features ?? [], inlineValueBytesMax };
+    return { features: [...(largeValues?.features ?? []), WITNESSED_READS], inlineValueBytesMax };
   }
 
   async #answerAboutBlobs(request: BlobRequest, ticket: ShownTicket): ReturnType<LargeValues["answer"]> {

@@ -40,6 +40,8 @@ import type {
   GetKeyRequest,
   GetLeaseStatusRequest,
   GetMultiKeysRequest,
+  GetWitnessedAnswer,
+  GetWitnessedRequest,
   HelloRequest,
   IssueTicketRequest,
   JoinTicketRequest,
@@ -51,8 +53,10 @@ import type {
   RotateSecretRequest,
   ScanKeysRequest,
   SqlQueryCallRequest,
+  TermAnswer,
   WriteRequest,
 } from "@aspenjs/protocol";
+import { termToWitness, type RaftView } from "@aspenjs/raft";
 import type { BlobRequest, LargeValues } from "../blobs/large-values.ts";
 import { writtenBlobs } from "../blobs/written-blobs.ts";
 import { LeaseAccess } from "../leases/lease-access.ts";
@@ -79,6 +83,7 @@ export type RoutedRequest = Exclude<
 >;
 
 export interface RequestRouterDeps {
+  readonly raft: { readonly view: RaftView };
   readonly state: ReplicatedState;
   readonly controller: ClusterController;
   readonly leases: LeaseKeeper;
@@ -122,6 +127,10 @@ export class RequestRouter {
         return this.#closeSession(request, context);
       case "get":
         return this.#get(request);
+      case "getWitnessed":
+        return this.#getWitnessed(request);
+      case "getTerm":
+        return Promise.resolve(termOf(this.#deps.raft.view));
       case "getMulti":
         return this.#getMulti(request);
       case "scan":
@@ -222,6 +231,16 @@ export class RequestRouter {
     return { ...labelOf(machine, consistency), entry: machine.get(key) };
   }
 
+  /** The answer has a term if the client must confirm it by the witnesses. */
+  async #getWitnessed({ key, witnesses }: GetWitnessedRequest): Promise<GetWitnessedAnswer> {
+    assertUserKey(key);
+    const { raft, state } = this.#deps;
+    const { machine } = state;
+    const term = termToWitness(raft.view, machine.appliedState.lastApplied.index, witnesses);
+    if (term === undefined) await state.freshen("linearizable");
+    return { term, ...labelOf(machine, "linearizable"), entry: machine.get(key) };
+  }
+
   async #getMulti({ keys, consistency }: GetMultiKeysRequest): Promise<GetMultiResult> {
     assertReadKeys(keys);
     const machine = await this.#deps.state.freshen(consistency);
@@ -281,6 +300,10 @@ export class RequestRouter {
 
 function labelOf(machine: KeyValueStateMachine, consistency: ReadConsistency): ReadLabel {
   return { consistency, appliedIndex: machine.appliedState.lastApplied.index, revision: machine.revision };
+}
+
+function termOf({ hardState, leader }: RaftView): TermAnswer {
+  return { term: hardState.term, leader };
 }
 
 /** The first keys, as many as fit in an answer. */

@@ -366,7 +366,7 @@ function serveClients(foundation: NodeFoundation, services: BasicServices) {
   const localClient = new LocalClient({ transport, directory, issuer, clock, random, logger });
   const clients = new ClientService({
     transport: localClient,
-    router: new RequestRouter({ state, controller, leases, sessions, clock, largeValues }),
+    router: new RequestRouter({ raft: foundation.raft, state, controller, leases, sessions, clock, largeValues }),
     largeValues,
     documents: documents && new DocumentService({ ...foundation, documents }),
     inlineValueBytesMax: foundation.config.inlineValueBytesMax,

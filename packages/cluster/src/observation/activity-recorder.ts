@@ -21,6 +21,7 @@ interface NotedLeader {
 const WRITES: ReadonlySet<ClientRequest["kind"]> = new Set(["write", "keepLeaseAlive"]);
 const READS: ReadonlySet<ClientRequest["kind"]> = new Set([
   "get",
+  "getWitnessed",
   "getMulti",
   "scan",
   "getLease",

@@ -52,6 +52,7 @@ function assertReach(keyPrefixes: readonly string[], { keys = [], ranges = [], i
 function reachOf(request: ClientRequest): Reach {
   switch (request.kind) {
     case "get":
+    case "getWitnessed":
       return { keys: [request.key] };
     case "getMulti":
       return { keys: request.keys };

@@ -50,6 +50,7 @@ import type { ClientRequest } from "./client-request.ts";
 import { decodePlainSetAnswer, encodePlainSetAnswer } from "./plain-set-answer.ts";
 import { READ_ANSWER_CODECS, type ReadAnswerByKind } from "./read-answer.ts";
 import { REQUEST_KINDS, type RequestKind } from "./request-kind.ts";
+import { WITNESS_ANSWER_CODECS, type WitnessAnswerByKind } from "./witnessed-read.ts";
 
 /** The node that answers, and the other nodes that the client may ask. */
 export interface HelloAnswer {
@@ -61,7 +62,7 @@ export interface HelloAnswer {
   readonly nodes: readonly NodeRecord[];
 }
 
-interface AnswerByKind extends BlobAnswerByKind, DocumentAnswerByKind, ReadAnswerByKind {
+interface AnswerByKind extends BlobAnswerByKind, DocumentAnswerByKind, ReadAnswerByKind, WitnessAnswerByKind {
   readonly hello: HelloAnswer;
   readonly write: CommandResult;
   /** The id of the new session. */
@@ -144,6 +145,7 @@ const CODECS: { readonly [Kind in RequestKind]: MessageCodec<AnswerByKind[Kind]>
   ...BLOB_ANSWER_CODECS,
   ...DOCUMENT_ANSWER_CODECS,
   ...READ_ANSWER_CODECS,
+  ...WITNESS_ANSWER_CODECS,
   hello: { cells: helloCells, read: readHello },
   write: COMMAND_RESULT,
   openSession: { cells: (sessionId) => [sessionId], read: (row) => row.integer("sessionId", 1) },

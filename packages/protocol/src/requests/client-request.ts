@@ -19,6 +19,7 @@ import { readKeyPrefixes, TICKET_ACCESSES, ticketIdCell, type TicketAccess } fro
 import { CLUSTER_REQUEST_CODECS, type ClusterRequestByKind } from "./cluster-request.ts";
 import { READ_REQUEST_CODECS, type ReadRequestByKind } from "./read-request.ts";
 import { REQUEST_KINDS, type RequestKind } from "./request-kind.ts";
+import { WITNESS_REQUEST_CODECS, type WitnessRequestByKind } from "./witnessed-read.ts";
 
 /** The first request on every connection. */
 export interface HelloRequest {
@@ -93,7 +94,7 @@ export interface CheckStateRequest {
 }
 
 export interface RequestByKind
-  extends BlobRequestByKind, ClusterRequestByKind, DocumentRequestByKind, ReadRequestByKind {
+  extends BlobRequestByKind, ClusterRequestByKind, DocumentRequestByKind, ReadRequestByKind, WitnessRequestByKind {
   readonly hello: HelloRequest;
   readonly write: WriteRequest;
   readonly openSession: OpenSessionRequest;
@@ -127,6 +128,7 @@ const CODECS: { readonly [Kind in RequestKind]: MessageCodec<RequestByKind[Kind]
   ...CLUSTER_REQUEST_CODECS,
   ...DOCUMENT_REQUEST_CODECS,
   ...READ_REQUEST_CODECS,
+  ...WITNESS_REQUEST_CODECS,
   hello: {
     cells: ({ ticket }) => [ticket],
     read: (row) => ({ kind: "hello", ticket: row.bytes("ticket", protocolLimits.ticketBytesMax) }),

@@ -46,6 +46,8 @@ export const REQUEST_KINDS = [
   "synchronizeDocument",
   "keyOrigin",
   "verifyBlobs",
+  "getWitnessed",
+  "getTerm",
 ] as const;
 
 export type RequestKind = (typeof REQUEST_KINDS)[number];

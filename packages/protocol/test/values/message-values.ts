@@ -203,6 +203,13 @@ export const tryAddresses: fc.Arbitrary<TryAddressesMessage> = fc.record(
 
 export const getResult = fc.record({ ...label, entry: optionalEntry }, plain);
 
+export const witnessedResult = fc.record(
+  { term: fc.option(fc.maxSafeNat(), { nil: undefined }), ...label, entry: optionalEntry },
+  plain,
+);
+
+export const termAnswer = fc.record({ term: fc.maxSafeNat(), leader: fc.option(integer, { nil: undefined }) }, plain);
+
 export const scanResult: fc.Arbitrary<ScanResult> = fc
   .record(
     {
@@ -360,6 +367,11 @@ const requestByKind: { readonly [Kind in RequestKind]: fc.Arbitrary<Omit<Request
   openSession: fc.constant({}),
   closeSession: fc.record({ session: sessionReference }, plain),
   get: fc.record({ key, consistency }, plain),
+  getWitnessed: fc.record(
+    { key, witnesses: fc.array(fc.stringMatching(/^[a-zA-Z0-9]{1,52}$/), { maxLength: 3 }) },
+    plain,
+  ),
+  getTerm: fc.constant({}),
   scan: fc.record(
     {
       range: keyRange,

@@ -1,0 +1,154 @@
+/**
+ * Gets of a client that makes one call at a time. An ordinary linearizable read takes two round trips: to the leader, and from
+ * there to a quorum. Here the client asks that quorum itself, while it asks the leader. Concurrent gets stay ordinary, because
+ * the leader confirms all of them with one round.
+ *
+ * CT1  A result is accepted only if every witness names the leader that read it, and its term.
+ * CT2  Any other outcome costs a short wait at most. The read is then repeated as an ordinary one, which reports errors.
+ */
+import { AspenError, type CallOptions, type ClusterState, type GetResult, type NodeId } from "@aspenjs/api";
+import {
+  encodeClientCall,
+  PROTOCOL_IDS,
+  WITNESSED_READS,
+  type ClientRequest,
+  type GetKeyRequest,
+} from "@aspenjs/protocol";
+import { readAnswer, type CallDriver, type CallDriverOptions } from "../calls/call-driver.ts";
+import type { PendingCall } from "../calls/pending-call.ts";
+import type { NodeConnection } from "../connections/node-connections.ts";
+import { limits } from "../limits.ts";
+import { WitnessTrial } from "./witness-trial.ts";
+
+export interface WitnessedReadsParts extends Omit<CallDriverOptions, "deadlineMsDefault"> {
+  readonly driver: CallDriver;
+  /** Not when the program has chosen the node that answers its reads. */
+  readonly isEnabled: boolean;
+}
+
+interface Quorum {
+  readonly leader: NodeConnection;
+  readonly witnesses: readonly NodeConnection[];
+}
+
+export class WitnessedReads {
+  readonly #parts: WitnessedReadsParts;
+  readonly #trial = new WitnessTrial();
+  #quorum: Quorum | undefined;
+  /** Where the choice among the voters begins. It moves on after a failure. */
+  #firstVoter: number | undefined;
+
+  constructor(parts: WitnessedReadsParts) {
+    this.#parts = parts;
+  }
+
+  get(request: GetKeyRequest, options: CallOptions | undefined): Promise<GetResult> {
+    const { driver, isEnabled } = this.#parts;
+    if (!driver.isSequential || !isEnabled || request.consistency !== "linearizable") {
+      return driver.call("get", request, options);
+    }
+    return driver.run({ ...options, repeatability: "repeatable" }, (call) => {
+      const quorum = this.#quorum;
+      return quorum === undefined ? this.#getOrdinary(call, request) : this.#getWitnessed(call, request, quorum);
+    });
+  }
+
+  async #getOrdinary(call: PendingCall, request: GetKeyRequest): Promise<GetResult> {
+    const { driver, clock } = this.#parts;
+    const startMs = clock.nowMs();
+    const result = await driver.request(call, "get", () => request);
+    if (this.#quorum === undefined && this.#trial.noteOrdinary(clock.nowMs() - startMs)) void this.#beginTrial();
+    return result;
+  }
+
+  async #getWitnessed(call: PendingCall, request: GetKeyRequest, quorum: Quorum): Promise<GetResult> {
+    const { driver, clock } = this.#parts;
+    const startMs = clock.nowMs();
+    const deadlineMs = Math.min(call.remainingMs(), this.#trial.patienceMs);
+    try {
+      const result = await this.#askQuorum(quorum, request.key, deadlineMs);
+      if (this.#quorum === quorum) this.#noteWitnessed(clock.nowMs() - startMs);
+      return result;
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      if (this.#quorum === quorum) this.#fail(error.message);
+    }
+    call.assertPending();
+    return driver.request(call, "get", () => request);
+  }
+
+  /** @throws AspenError */
+  async #askQuorum({ leader, witnesses }: Quorum, key: string, deadlineMs: number): Promise<GetResult> {
+    const { transport, connections } = this.#parts;
+    const ask = ({ peerId }: NodeConnection, request: ClientRequest): Promise<Uint8Array> =>
+      transport.request(peerId, PROTOCOL_IDS.client, encodeClientCall({ deadlineMs, request }), { deadlineMs });
+    const [answer, ...confirmations] = await Promise.all([
+      ask(leader, { kind: "getWitnessed", key, witnesses: witnesses.map(({ peerId }) => peerId) }),
+      ...witnesses.map((witness) => ask(witness, { kind: "getTerm" })),
+    ]);
+    connections.noteAnswer(leader);
+    const { term, ...result } = readAnswer("getWitnessed", answer);
+    for (const confirmation of confirmations) {
+      const seen = readAnswer("getTerm", confirmation);
+      const isConfirmed = seen.leader === leader.nodeId && (term === undefined || seen.term === term);
+      if (!isConfirmed) throw new AspenError("not_leader", "a witness does not confirm the leader");
+    }
+    return result;
+  }
+
+  #noteWitnessed(durationMs: number): void {
+    const verdict = this.#trial.noteWitnessed(durationMs);
+    if (verdict === "slower") this.#fail("ordinary reads are as fast");
+    else if (verdict === "ended") this.#quorum = undefined;
+  }
+
+  #fail(reason: string): void {
+    this.#parts.logger.log("debug", "reads continue without witnesses", { reason });
+    this.#quorum = undefined;
+    if (this.#firstVoter !== undefined) this.#firstVoter += 1;
+    this.#trial.fail();
+  }
+
+  /** No call waits for it, so it never rejects. */
+  async #beginTrial(): Promise<void> {
+    const { driver, logger } = this.#parts;
+    try {
+      const state = await driver.run(
+        { repeatability: "repeatable", isInternal: true, deadlineMs: limits.refreshTimeoutMs },
+        (call) => driver.request(call, "currentState", () => ({ kind: "currentState" })),
+      );
+      driver.learnState(state);
+      this.#quorum = await this.#connectQuorum(state);
+      this.#trial.begin();
+    } catch (error) {
+      if (!(error instanceof AspenError)) logger.log("warn", "choosing witnesses failed", { error });
+      this.#fail(String(error));
+    }
+  }
+
+  /** The leader checks for each read that the witnesses are a quorum with it. @throws AspenError */
+  async #connectQuorum({ leader, membership: { voters } }: ClusterState): Promise<Quorum> {
+    const count = Math.floor(voters.length / 2);
+    if (leader === undefined) throw new AspenError("unavailable", "the cluster has no leader");
+    if (count === 0) throw new AspenError("unsupported", "the only voter needs no witness");
+    const others = voters.filter((nodeId) => nodeId !== leader);
+    const first = (this.#firstVoter ??= this.#parts.random.below(others.length)) % others.length;
+    const chosen = [...others.slice(first), ...others].slice(0, count);
+    const [toLeader, ...witnesses] = await Promise.all([
+      this.#connect(leader),
+      ...chosen.map((nodeId) => this.#connect(nodeId)),
+    ]);
+    return { leader: toLeader, witnesses };
+  }
+
+  /** @throws AspenError */
+  async #connect(nodeId: NodeId): Promise<NodeConnection> {
+    const { endpoints, connections } = this.#parts;
+    const endpoint = endpoints.nodeEndpoint(nodeId);
+    if (endpoint === undefined) throw new AspenError("unavailable", `node ${nodeId} has no address`);
+    const connection = connections.find(endpoint) ?? (await connections.dial(endpoint));
+    if (connection.kind !== "open") throw connection.error;
+    if ((await connection.features()).includes(WITNESSED_READS)) return connection;
+    throw new AspenError("unsupported", `node ${nodeId} runs an older release`);
+  }
+}
