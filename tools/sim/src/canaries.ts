@@ -94,6 +94,13 @@ export const CANARIES: readonly SimulationCanary[] = [
     replace: "if (isReadable) {",
   },
   {
+    name: "witness-ignored",
+    why: "a client accepts the read of a deposed leader, although a witness knows a later term",
+    file: "packages/client/src/reads/witnessed-reads.ts",
+    find: "if (!isConfirmed) throw",
+    replace: "if (!isConfirmed && term === undefined) throw",
+  },
+  {
     name: "read-not-awaited",
     why: "a read does not wait until its index is applied",
     file: `${SHELL}/pending/read-table.ts`,

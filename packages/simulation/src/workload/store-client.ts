@@ -35,6 +35,11 @@ export interface StoreClientOptions {
   readonly deadlineMsMax?: number;
   /** Ask only this node. */
   readonly node?: NodeRecord;
+  /**
+   * Makes linearizable gets only, one at a time, so that the client uses witnesses. It pauses briefly while `isHurried`
+   * holds.
+   */
+  readonly sequentialGets?: { readonly isHurried: () => boolean };
 }
 
 const KEYS_PER_CALL_MAX = 3;
@@ -58,6 +63,10 @@ const ALL_KINDS = [...READ_KINDS, ...WRITE_KINDS];
 const LANES_MAX = 3;
 const CALLS_PER_CONNECTION_MAX = 60;
 const SHORT_DEADLINE_MS_MAX = 1_500;
+const SEQUENTIAL_GETS_PER_CONNECTION = 100;
+/** The first ones follow without a pause. A client needs more than 32 before it tries witnesses. */
+const QUICK_GETS = 40;
+const HURRIED_PAUSE_MS = 50;
 
 const LAST_CODE_POINT = "\u{10FFFF}";
 
@@ -84,14 +93,15 @@ export class StoreClient {
   }
 
   async run(): Promise<void> {
-    const { isStopping, client } = this.#options;
+    const { isStopping, client, sequentialGets } = this.#options;
     while (!isStopping()) {
       const connected = await this.#connect();
       if (connected === undefined) {
         await client.sleep(this.#random.below(1_000));
         continue;
       }
-      await this.#makeCalls(connected, 1 + this.#random.below(CALLS_PER_CONNECTION_MAX));
+      if (sequentialGets !== undefined) await this.#makeGets(connected, sequentialGets.isHurried);
+      else await this.#makeCalls(connected, 1 + this.#random.below(CALLS_PER_CONNECTION_MAX));
       await connected.close();
     }
   }
@@ -130,13 +140,24 @@ export class StoreClient {
       await client.sleep(this.#random.below(thinkMsMax));
       if (isStopping()) return;
       const lanes = this.#random.below(4) === 0 ? 1 + this.#random.below(LANES_MAX) : 1;
-      await Promise.all(Array.from({ length: lanes }, (_, lane) => this.#callOnce(connected, lane)));
+      await Promise.all(Array.from({ length: lanes }, (_, lane) => this.#callOnce(connected, lane, this.#drawCall())));
     }
   }
 
-  async #callOnce(connected: AspenClient, lane: number): Promise<void> {
+  async #makeGets(connected: AspenClient, isHurried: () => boolean): Promise<void> {
+    const { client, keys, thinkMsMax, isStopping } = this.#options;
+    for (let count = 0; count < SEQUENTIAL_GETS_PER_CONNECTION; count += 1) {
+      for (let leftMs = count < QUICK_GETS ? 0 : this.#random.below(thinkMsMax); leftMs > 0;) {
+        await client.sleep(HURRIED_PAUSE_MS);
+        leftMs = isHurried() ? 0 : leftMs - HURRIED_PAUSE_MS;
+      }
+      if (isStopping()) return;
+      await this.#callOnce(connected, 0, { kind: "get", key: keys.pickKey(this.#random), consistency: "linearizable" });
+    }
+  }
+
+  async #callOnce(connected: AspenClient, lane: number, call: Call): Promise<void> {
     const { nowUs, onCall, client, node } = this.#options;
-    const call = this.#drawCall();
     const started = { lane: `${client.name}.${lane}`, call, startedUs: nowUs() };
     this.#openCalls.add(started);
     const outcome = await this.#outcomeOf(connected, call);

@@ -53,7 +53,7 @@ export class Workload {
   readonly #world: World;
   readonly #options: WorkloadOptions;
   readonly #storeClients: RunningStoreClient[] = [];
-  /** Clients of bursts, and the one that continues after the others. They are not replaced. */
+  /** Clients of bursts, the sequential reader, and the one that continues after the others. They are not replaced. */
   readonly #temporaryClients: RunningStoreClient[] = [];
   readonly #lockClients: RunningLockClient[] = [];
   readonly #watchers: RunningWatcher[] = [];
@@ -64,6 +64,7 @@ export class Workload {
   #lockClientCount = 0;
   #watcherCount = 0;
   #isStopping = false;
+  #burstEndUs = 0;
 
   constructor(world: World, options: WorkloadOptions) {
     this.#world = world;
@@ -72,6 +73,7 @@ export class Workload {
 
   start(): void {
     for (let index = 0; index < this.#options.clientCount; index += 1) this.#startStoreClient(index);
+    if (this.#options.clientCount > 0) this.#startSequentialReader();
     for (let index = 0; index < this.#options.lockHolderCount; index += 1) this.#startLockClient(index);
     for (let index = 0; index < this.#options.watcherCount; index += 1) this.#startWatcher(index);
     if (this.#options.watcherCount > 0) this.#startLogFollower();
@@ -143,6 +145,7 @@ export class Workload {
    */
   burst(leader: SimulatedNode): void {
     const endUs = this.#world.time.nowUs + BURST_US;
+    this.#burstEndUs = endUs;
     const isOver = (): boolean => this.#isStopping || this.#world.time.nowUs >= endUs;
     const options = { thinkMsMax: BURST_THINK_MS_MAX, deadlineMsMax: BURST_DEADLINE_MS_MAX };
     const start = (callKinds: "reads" | "writes", node: NodeRecord): void => {
@@ -181,8 +184,15 @@ export class Workload {
     this.#storeClients[index] = this.#createStoreClient({ thinkMsMax }, () => this.#isStopping);
   }
 
+  /** Its reads have witnesses. It reads often during a burst, when the leader that it asks may have been replaced. */
+  #startSequentialReader(): void {
+    const sequentialGets = { isHurried: () => this.#world.time.nowUs < this.#burstEndUs };
+    const options = { thinkMsMax: this.#options.thinkMsMax, sequentialGets };
+    this.#temporaryClients.push(this.#createStoreClient(options, () => this.#isStopping));
+  }
+
   #createStoreClient(
-    options: Pick<StoreClientOptions, "callKinds" | "deadlineMsMax" | "node" | "thinkMsMax">,
+    options: Pick<StoreClientOptions, "callKinds" | "deadlineMsMax" | "node" | "sequentialGets" | "thinkMsMax">,
     isStopping: () => boolean,
   ): RunningStoreClient {
     this.#clientCount += 1;
