@@ -87,6 +87,13 @@ test("another voter takes the place of a witness that has crashed", async () => 
   expect(cluster.seenOf("getTerm")).toMatchObject([{ nodeId: first === 2 ? 3 : 2 }]);
 });
 
+test("a witness that no longer accepts the ticket gets a new hello", async () => {
+  const { cluster, read } = await startWitnessedReader({ nodeCount: 2 });
+  cluster.nodes.get(2).tickets.clear();
+  expect(await read(3 * GROUP)).toContain("hello");
+  expect(await read(1)).toEqual(["getWitnessed", "getTerm"]);
+});
+
 test("distant witnesses are tried less and less often", async () => {
   const { faults, read } = await startReader();
   faults.getTerm = { delayMs: 10 };

@@ -62,7 +62,7 @@ export class WitnessedReads {
   }
 
   async #getWitnessed(call: PendingCall, request: GetKeyRequest, quorum: Quorum): Promise<GetResult> {
-    const { driver, clock } = this.#parts;
+    const { driver, connections, clock } = this.#parts;
     const startMs = clock.nowMs();
     const deadlineMs = Math.min(call.remainingMs(), this.#trial.patienceMs);
     try {
@@ -71,6 +71,8 @@ export class WitnessedReads {
       return result;
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
+      // The ticket may have been renewed. The next trial then shows it to the witnesses.
+      if (error.code === "unauthorized") for (const witness of quorum.witnesses) connections.forget(witness);
       if (this.#quorum === quorum) this.#fail(error.message);
     }
     call.assertPending();
