@@ -3,6 +3,8 @@
  * that keep data beside a database.
  * @packageDocumentation
  */
+export { assertChecksum, withChecksum } from "./checked-record.ts";
+export { CheckedTable } from "./checked-table/checked-table.ts";
 export {
   createFile,
   giveName,
