@@ -12,6 +12,7 @@ export const PROTOCOL_IDS = {
   backup: "/aspen/backup/1",
   admission: "/aspen/admission/1",
   cluster: "/aspen/cluster/1",
+  space: "/aspen/space/1",
 } as const;
 
 export type ProtocolId = (typeof PROTOCOL_IDS)[keyof typeof PROTOCOL_IDS];

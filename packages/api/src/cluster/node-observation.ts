@@ -33,6 +33,20 @@ export interface OwnReach {
   readonly addresses: readonly { readonly address: string; readonly contact: PeerContact }[];
 }
 
+/** How much more data a node takes. */
+export interface NodeSpace {
+  /** `full`: the cluster refuses writes that add data. `reclaiming`: the node shrinks its log and WAL, and they may wait. */
+  readonly status: "ok" | "reclaiming" | "full";
+  /** The limit that the node has reached, or that is closer. */
+  readonly limit: "reserve" | "quota";
+  /** Free disk space that data must not take. */
+  readonly reserveBytes: number;
+  /** Free disk space beyond the reserve, after accepted writes are stored. Negative inside the reserve. */
+  readonly roomBytes: number;
+  /** `undefined` without a quota. */
+  readonly quota: { readonly quotaBytes: number; readonly usedBytes: number } | undefined;
+}
+
 /** What a node observes of the other members and of its disk. For operators and alerts. */
 export interface NodeObservation {
   readonly nodeId: NodeId;
