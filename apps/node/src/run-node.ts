@@ -24,6 +24,7 @@ import { shrinkYoungGeneration } from "./process-memory.ts";
 export type NodeExit = "stopped" | "failed";
 
 const JOIN_RETRY_MS = 1_000;
+const CLUSTER_ID_POLL_MS = 50;
 const REMOVAL_POLL_MS = 1_000;
 /** By then the node has loaded its code, and found its cluster. */
 const STARTED_MS = 5_000;
@@ -38,7 +39,8 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
   await assertWritable(options.dataDirectory);
   const ticket = await readJoinTicket(options.joinTicketFile);
   const secret = await loadSecret(options, ticket);
-  const clusterId = options.clusterId ?? ticket?.clusterId;
+  // The setting may be left from the cluster before a restore or a recovery.
+  const clusterId = ticket?.clusterId ?? options.clusterId;
   const failed = Promise.withResolvers<NodeExit>();
   let fault: AspenError | undefined;
   const node = await openDefaultNode({
@@ -74,7 +76,16 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
     stopSignal.addEventListener("abort", () => resolve("stopped"), { once: true });
   });
   watchForRemoval(node, logger);
+  if (options.clusterId !== undefined && options.clusterId !== node.identity.clusterId) {
+    const fields = { setting: options.clusterId, clusterId: node.identity.clusterId };
+    logger.log(
+      "warn",
+      "the setting cluster-id is not the id of this node's cluster, and is ignored; remove it",
+      fields,
+    );
+  }
   if (!node.isInitialized) {
+    watchForClusterId(node, options.dataDirectory, logger);
     logger.log("info", waitingText(options, ticket !== undefined));
     if (ticket !== undefined && !mayInitialize(options)) void joinCluster(node, ticket, logger, stopSignal);
     else if (options.bootstrap !== undefined) node.gather(options.bootstrap);
@@ -99,6 +110,20 @@ function waitingText({ bootstrap, dataDirectory, secretFile }: NodeOptions, hasT
     `this node belongs to no cluster yet; create one with "aspen cluster init --secret-file ${secret} --node-file ${file}", ` +
     `or add the node to an existing one with "aspen cluster add-learner --node-file ${file}"`
   );
+}
+
+/** A new node may learn the id of its cluster from a member. Tickets are signed for the id in `node.json`. */
+function watchForClusterId(node: AspenNode, dataDirectory: string, logger: Logger): void {
+  const { clusterId } = node.identity;
+  const timer = setInterval(() => {
+    const isLearned = node.identity.clusterId !== clusterId;
+    if (isLearned || node.isInitialized) clearInterval(timer);
+    if (!isLearned) return;
+    writeNodeFile(node, dataDirectory).catch((error: unknown) => {
+      logger.log("warn", "node.json still has the earlier cluster id", { reason: String(error) });
+    });
+  }, CLUSTER_ID_POLL_MS);
+  timer.unref();
 }
 
 /** A removed node keeps running, and would be silent. */

@@ -1,6 +1,6 @@
 import type { NodeId, PeerId } from "@aspenjs/api";
 
-/** Made at a node's first start, and never changed. */
+/** Made at a node's first start. Only the cluster id can change, once, before the node belongs to a cluster. */
 export interface NodeIdentity {
   readonly nodeId: NodeId;
   readonly peerId: PeerId;
@@ -9,6 +9,9 @@ export interface NodeIdentity {
   readonly clusterId: string;
 }
 
+/** Stands in place of a digest, so that a node that knows of a cluster never founds another one with the same id. */
+export const FOUNDING_LEARNED = "learned";
+
 /** Keeps a node's identity across restarts. */
 export interface IdentityStore {
   readonly identity: NodeIdentity;
@@ -16,4 +19,11 @@ export interface IdentityStore {
   readonly founding: string | undefined;
   /** Durable when it resolves. Called once in a node's lifetime. */
   recordFounding(digest: string): Promise<void>;
+  /** Whether `learnClusterId` may be called: the node has neither learned an id nor begun to found a cluster. */
+  readonly canLearnClusterId?: boolean;
+  /**
+   * Changes `identity.clusterId` in place, and sets `founding` to "learned", both at once. Durable when it resolves.
+   * Without it, the node only joins a cluster that has the id of its first start.
+   */
+  learnClusterId?(clusterId: string): Promise<void>;
 }

@@ -14,7 +14,8 @@ import {
   type AdmittedNode,
 } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
-import type { NodeIdentity } from "../node-identity.ts";
+import type { IdentityStore, NodeIdentity } from "../node-identity.ts";
+import { clusterIdOf } from "../secrets/cluster-id.ts";
 import type { Keyring, KeyringSecret } from "../secrets/keyring.ts";
 import type { PeerDirectory } from "./peer-directory.ts";
 
@@ -28,6 +29,15 @@ export interface AdmissionDeps {
   readonly onAdmitted: (peerId: PeerId) => void;
   /** Called once a connection, when the peer has admitted this node too, and so accepts its messages. */
   readonly onMutuallyAdmitted: (peerId: PeerId) => void;
+  /** Without it the node keeps the cluster id that it has. */
+  readonly learning?: ClusterIdLearning;
+}
+
+export interface ClusterIdLearning {
+  readonly store: IdentityStore;
+  /** Whether the log of this node has never had an entry. */
+  readonly isEmpty: () => boolean;
+  readonly onLearned: (clusterId: string) => void;
 }
 
 const NO_COMMON_SECRET =
@@ -43,6 +53,10 @@ interface Challenge {
  * exchange, in which both prove the secret and say which node they are. A peer stays admitted until the connection ends
  * or the secret is retired. While the secret is being replaced, either of the two is good. The messages are defined in
  * `protocol`, and so is what keeps a proof from being used twice.
+ *
+ * A restored or recovered cluster, and one that has replaced its secret, has an id that the secret does not tell. So an
+ * empty node whose id is only derived from its secret takes the id of the first peer that proves the secret and names
+ * another one. It stores the id before it admits that peer, and drops the peers that it has admitted before.
  */
 export class AdmissionService {
   readonly #deps: AdmissionDeps;
@@ -52,6 +66,9 @@ export class AdmissionService {
   readonly #mutuallyAdmitted = new Set<PeerId>();
   /** The name of the secret that each admitted peer has proved. */
   readonly #provenSecrets = new Map<PeerId, string>();
+
+  /** Resolves when a learned cluster id is durable. If it cannot be stored, no peer is admitted until the next start. */
+  #learned: Promise<void> | undefined;
 
   constructor(deps: AdmissionDeps) {
     this.#deps = deps;
@@ -111,9 +128,18 @@ export class AdmissionService {
       throw new AspenError("unauthorized", NO_COMMON_SECRET);
     }
     const proof = admissionProof(common.admissionKey, "dialer", transcript);
-    const proven = await this.#request(peerId, { kind: "prove", proof, node: this.#self() });
+    // A peer refuses another id without naming its own.
+    const node = this.#canLearn ? { ...this.#self(), clusterId: undefined } : this.#self();
+    const proven = await this.#request(peerId, { kind: "prove", proof, node });
     if (proven.kind !== "prove") throw unexpectedAnswerError();
-    this.#admit(peerId, proven.node, common);
+    try {
+      await this.#learnFrom(peerId, proven.node);
+      this.#admit(peerId, proven.node, common);
+    } catch (error) {
+      // The peer has admitted this node without knowing its cluster.
+      if (node.clusterId === undefined) await transport.disconnect(peerId);
+      throw error;
+    }
     if (!this.#mutuallyAdmitted.has(peerId)) onMutuallyAdmitted(peerId);
     this.#mutuallyAdmitted.add(peerId);
     return proven.node;
@@ -163,6 +189,7 @@ export class AdmissionService {
       logger.log("warn", "a peer without the cluster secret was refused", { peerId });
       throw new AspenError("unauthorized", "wrong cluster secret");
     }
+    await this.#learnFrom(peerId, request.node);
     this.#admit(peerId, request.node, proven);
     return encodeAdmissionAnswer({ kind: "prove", node: this.#self() });
   }
@@ -178,11 +205,44 @@ export class AdmissionService {
     return encodeAdmissionAnswer({ kind: "challenge", nonce: challenge.responderNonce, proofs });
   }
 
+  get #canLearn(): boolean {
+    const { learning, identity, keyring } = this.#deps;
+    if (learning?.store.canLearnClusterId !== true || !learning.isEmpty()) return false;
+    return keyring.accepted.some(({ secret }) => clusterIdOf(secret) === identity.clusterId);
+  }
+
+  /** @throws AspenError `unavailable`: the connection ended while the id was stored */
+  async #learnFrom(peerId: PeerId, { clusterId }: AdmittedNode): Promise<void> {
+    const { identity, transport } = this.#deps;
+    if (clusterId !== undefined && clusterId !== identity.clusterId && this.#canLearn) {
+      this.#learned = this.#learn(peerId, clusterId);
+    }
+    if (this.#learned === undefined) return;
+    await this.#learned;
+    if (!transport.connectedPeers.includes(peerId)) throw new AspenError("unavailable", "the peer has disconnected");
+  }
+
+  async #learn(from: PeerId, clusterId: string): Promise<void> {
+    const { learning, transport, logger } = this.#deps;
+    for (const peerId of this.#provenSecrets.keys()) {
+      this.forget(peerId);
+      if (peerId !== from) void transport.disconnect(peerId);
+    }
+    try {
+      await learning?.store.learnClusterId?.(clusterId);
+    } catch (cause) {
+      logger.log("error", "the id of the cluster cannot be stored; restart this node", { reason: String(cause) });
+      throw new AspenError("internal", "the node cannot store the id of the cluster", { cause });
+    }
+    logger.log("info", "learned the id of the cluster from a peer with its secret", { clusterId, peerId: from });
+    learning?.onLearned(clusterId);
+  }
+
   #admit(peerId: PeerId, node: AdmittedNode, proven: KeyringSecret): void {
     const { identity, directory, onAdmitted } = this.#deps;
     const { clusterId, nodeId } = identity;
     if (node.clusterId !== undefined && node.clusterId !== clusterId) {
-      this.#refuse(peerId, node, "it belongs to another cluster");
+      this.#refuse(peerId, node, otherClusterText(node.nodeId, node.clusterId, identity));
     }
     if (node.nodeId === nodeId) this.#refuse(peerId, node, `node id ${nodeId} is this node's own`);
     const problem = directory.admit(peerId, node.nodeId);
@@ -200,6 +260,15 @@ export class AdmissionService {
     const { nodeId, clusterId } = this.#deps.identity;
     return { nodeId, clusterId };
   }
+}
+
+/** Both nodes log it, so it names them by their ids. */
+function otherClusterText(nodeId: number, clusterId: string, own: NodeIdentity): string {
+  return (
+    `it belongs to another cluster: node ${nodeId} has the cluster id ${clusterId}, and node ${own.nodeId} has ` +
+    `${own.clusterId}; after a restore or a recovery, start the other nodes with empty data directories and without the ` +
+    "old cluster-id setting"
+  );
 }
 
 function unexpectedAnswerError(): AspenError {

@@ -61,8 +61,9 @@ export class ClusterBootstrap {
     const { isInitialized, discoveredPeers, self, logger } = this.#deps;
     if (isInitialized()) return;
     const descriptions = await Promise.all(discoveredPeers().map((peer) => this.#describe(peer)));
-    const others = descriptions.filter((description) => description !== undefined);
-    const plan = planBootstrap({ self: self(), others, foundingNodeCount });
+    const others = descriptions.filter((description) => typeof description === "object");
+    const refusals = descriptions.filter((description) => typeof description === "string");
+    const plan = planBootstrap({ self: self(), others, refusals, foundingNodeCount });
     const settledMs = this.#note(plan);
     try {
       await this.#follow(plan, settledMs);
@@ -85,12 +86,13 @@ export class ClusterBootstrap {
     }
   }
 
-  /** `undefined` for a peer that cannot be reached or does not know the secret. */
-  async #describe(peer: PeerAddress): Promise<NodeDescription | undefined> {
+  /** The reason if the peer has the secret and refuses; `undefined` if it cannot be reached or lacks the secret. */
+  async #describe(peer: PeerAddress): Promise<NodeDescription | string | undefined> {
     try {
       return await this.#deps.peers.describe(peer);
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
+      if (error.code === "forbidden") return error.message;
       const fields = { peerId: peer.peerId, reason: error.message };
       this.#deps.logger.log("debug", "a discovered peer is not counted", fields);
       return undefined;

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Membership } from "@aspenjs/api";
 import { encodeRow, membershipToRow } from "@aspenjs/codec";
-import type { IdentityStore } from "../node-identity.ts";
+import { FOUNDING_LEARNED, type IdentityStore } from "../node-identity.ts";
 
 /**
  * Agrees to found a cluster with certain members. A node agrees to one founding membership ever, and remembers it by
@@ -29,6 +29,9 @@ export class FoundingAgreement {
       .update(encodeRow([identity.clusterId, membershipToRow(membership)]))
       .digest("hex");
     if (founding === digest) return undefined;
+    if (founding === FOUNDING_LEARNED) {
+      return `this node has found the cluster ${identity.clusterId} and only joins it; to start anew, remove its data directory`;
+    }
     if (founding !== undefined) {
       return "this node has agreed to another founding membership; to start anew, remove its data directory";
     }

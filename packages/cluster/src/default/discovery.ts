@@ -7,6 +7,7 @@ import type { ClusterSecret } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
+import { clusterIdOf } from "../secrets/cluster-id.ts";
 import { dataPaths } from "./data-directory/data-directory.ts";
 
 /** Where a node searches for peers. Connected peers tell each other the addresses of others in any case. */
@@ -53,17 +54,41 @@ export async function openDiscovery(options: DiscoveryOptions, context: Discover
   const key = SigningKey.fromIdentity(privateKey);
   const file = await PeerBookFile.open({ ...context, key, path: dataPaths(dataDirectory).peers });
   const { book } = file;
-  const gossip = new GossipDiscovery({
+  const signing = {
     ...context,
     key,
     book: book.announcements,
-    mayHear: (hearer) => directory.isMember(hearer) || directory.isAdmitted(hearer),
-  });
+    mayHear: (hearer: PeerId) => directory.isMember(hearer) || directory.isAdmitted(hearer),
+  };
+  const gossip = new GossipDiscovery(signing);
   const sources: PeerDiscovery[] = [gossip, ...askedSources(options, context, book)];
-  if (options.isMdnsUsed === true) sources.push(new MdnsDiscovery({ ...context, peerId }));
+  if (options.isMdnsUsed === true) sources.push(new MdnsDiscovery({ ...context, peerId }), ...mdnsForNewNodes(context));
   const table = options.hashTable && (await hashTableSource(options.hashTable, context, book));
   if (table !== undefined) sources.push(table);
-  return { book, sources, content: table, greet: (hearer) => gossip.greet(hearer), close: () => file.close() };
+  const changeCluster = (clusterId: string): void => {
+    signing.clusterId = clusterId;
+    book.announcements.changeCluster(clusterId);
+    // A change of the addresses makes it sign a new announcement.
+    gossip.setOwnAddresses([]);
+    gossip.setOwnAddresses(transport.addresses);
+  };
+  const greet = (hearer: PeerId): void => gossip.greet(hearer);
+  return { book, sources, content: table, greet, changeCluster, close: () => file.close() };
+}
+
+/** New nodes search under the id that they derive from the secret, so members with another id answer there too. */
+function mdnsForNewNodes(context: DiscoveryContext): readonly PeerDiscovery[] {
+  const clusterId = clusterIdOf(context.secret);
+  if (clusterId === context.clusterId) return [];
+  const { localPeerId: peerId } = context.transport;
+  const source = new MdnsDiscovery({ ...context, clusterId, peerId });
+  return [
+    {
+      start: async (onFound) => (context.directory.isMember(peerId) ? source.start(onFound) : undefined),
+      setOwnAddresses: (addresses) => source.setOwnAddresses(addresses),
+      stop: () => source.stop(),
+    },
+  ];
 }
 
 function askedSources(options: DiscoveryOptions, context: DiscoveryContext, book: PeerBook): PeerDiscovery[] {

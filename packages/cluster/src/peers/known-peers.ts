@@ -24,6 +24,8 @@ export interface NodeDiscovery {
   readonly content?: ContentProviders | undefined;
   /** Sends a connected peer the addresses of others, if it may know them. */
   readonly greet: (peerId: PeerId) => void;
+  /** Signs and checks announcements for another cluster from now on. */
+  readonly changeCluster?: (clusterId: string) => void;
   /** Resolves when the book is stored. */
   readonly close: () => Promise<unknown>;
 }
@@ -89,6 +91,11 @@ export class KnownPeers {
   /** Sends a peer that was just admitted the addresses of others. Nodes that found a cluster are no members yet. */
   greet(peerId: PeerId): void {
     this.#deps.greet(peerId);
+  }
+
+  /** Call it when this node has learned the id of its cluster. */
+  changeCluster(clusterId: string): void {
+    this.#deps.changeCluster?.(clusterId);
   }
 
   /** Call it when the membership or an address of a member has changed. */

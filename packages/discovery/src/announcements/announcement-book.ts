@@ -53,9 +53,9 @@ interface Entry extends KeptAnnouncement {
 }
 
 export class AnnouncementBook {
-  readonly #clusterId: string;
+  #clusterId: string;
   readonly #clock: AnnouncementBookOptions["clock"];
-  readonly #entries = new PeerTable<Entry>();
+  #entries = new PeerTable<Entry>();
   /** Limits the announcements of all authors together. */
   readonly #rate: RateLimit;
   readonly #onChange: () => void;
@@ -65,6 +65,13 @@ export class AnnouncementBook {
     this.#clock = clock;
     this.#rate = new RateLimit(clock, limits.receivedBurstMax, limits.receivedPeriodMs);
     this.#onChange = onChange;
+  }
+
+  /** For a node that belongs to no cluster yet. Forgets all announcements, which were signed for the other id. */
+  changeCluster(clusterId: string): void {
+    this.#clusterId = clusterId;
+    this.#entries = new PeerTable<Entry>();
+    this.#onChange();
   }
 
   setDesired(peerIds: ReadonlySet<PeerId>): void {

@@ -1,8 +1,8 @@
-import { AspenError, utf8ByteLength, type NodeId, type Random } from "@aspenjs/api";
+import { assert, AspenError, utf8ByteLength, type NodeId, type Random } from "@aspenjs/api";
 import { replaceFile } from "@aspenjs/api/fs";
 import { protocolLimits } from "@aspenjs/protocol";
 import { generateIdentity, readIdentity } from "@aspenjs/transport/libp2p";
-import type { IdentityStore, NodeIdentity } from "../../node-identity.ts";
+import { FOUNDING_LEARNED, type IdentityStore, type NodeIdentity } from "../../node-identity.ts";
 import { dataPaths } from "./data-directory.ts";
 import { newVersion } from "./directory-upgrade.ts";
 import { formatIdentityRecord, parseIdentityRecord, type IdentityRecord } from "./identity-record.ts";
@@ -20,10 +20,11 @@ export interface IdentityFileOptions {
 
 /** Keeps a node's identity in `identity.json` of its data directory. */
 export class IdentityFile implements IdentityStore {
-  readonly identity: NodeIdentity;
+  readonly identity: Omit<NodeIdentity, "clusterId"> & { clusterId: string };
   readonly privateKey: Uint8Array;
   readonly #path: string;
   #record: IdentityRecord;
+  #isFounding = false;
 
   private constructor(path: string, record: IdentityRecord) {
     this.#path = path;
@@ -83,7 +84,19 @@ export class IdentityFile implements IdentityStore {
     return this.#record.isLogExpected;
   }
 
+  get canLearnClusterId(): boolean {
+    return this.#record.founding === null && !this.#isFounding;
+  }
+
+  async learnClusterId(clusterId: string): Promise<void> {
+    assert(this.canLearnClusterId, "a node learns one cluster id");
+    this.identity.clusterId = clusterId;
+    this.#record = { ...this.#record, clusterId, founding: FOUNDING_LEARNED };
+    await this.#update(this.#record);
+  }
+
   async recordFounding(digest: string): Promise<void> {
+    this.#isFounding = true;
     await this.#update({ ...this.#record, founding: digest });
   }
 

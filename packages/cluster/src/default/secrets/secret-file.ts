@@ -1,16 +1,9 @@
-import { createHash } from "node:crypto";
 import { AspenError, type Random } from "@aspenjs/api";
 import { createFile } from "@aspenjs/api/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { readPrivateFile } from "../data-directory/private-file.ts";
 
-/**
- * The public id of the cluster that starts with this secret. It says nothing of the secret, and is known before the
- * first node runs, so that tickets can be issued. The cluster keeps it when its secret is replaced.
- */
-export function clusterIdOf(secret: ClusterSecret): string {
-  return createHash("sha256").update(secret.gossipTopic()).update("/cluster-id").digest("hex").slice(0, 32);
-}
+export { clusterIdOf } from "../../secrets/cluster-id.ts";
 
 /** @throws AspenError `not_found`, `forbidden`, `invalid_request` */
 export async function readSecretFile(path: string): Promise<ClusterSecret> {
