@@ -165,6 +165,7 @@ export class PeerDirectory implements RaftPeers, PeerGate {
         return this.isNode(peerId) || this.#documentReaders.has(peerId);
       case PROTOCOL_IDS.raft:
       case PROTOCOL_IDS.snapshot:
+      case PROTOCOL_IDS.space:
       case ANNOUNCEMENT_PROTOCOL:
       case RELAYED_PROTOCOL:
         return this.isNode(peerId);
