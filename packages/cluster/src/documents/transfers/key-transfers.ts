@@ -32,6 +32,8 @@ import { decodeTransferProgress, encodeTransferProgress } from "./transfer-progr
 export interface KeyTransfersDeps extends LargeContentsDeps {
   readonly documents: {
     readonly open: readonly TransferredDocument[];
+    /** Whether a document that is imported cannot be read at the moment. */
+    readonly isImportDamaged?: boolean;
     readonly peers: Pick<DocumentPeers, "outsidersOf" | "problemOf">;
   };
   readonly files: Pick<DocumentFiles, "readProgress" | "writeProgress">;
@@ -48,6 +50,8 @@ interface Direction {
 export class KeyTransfers {
   readonly #deps: KeyTransfersDeps;
   #settings = "";
+  /** The copies that the comparisons read. A copy that was opened again is another one. */
+  #copies: readonly TransferredDocument[] = [];
   #directions: readonly Direction[] = [];
   #revision: Revision = 0;
   readonly #positions = new Map<string, number>();
@@ -147,10 +151,16 @@ export class KeyTransfers {
   /** Everything that is pending is forgotten when the settings change, and compared again. */
   async #readSettings(): Promise<void> {
     const { documents, state, clock, files } = this.#deps;
-    const open = documents.open.filter(({ row }) => row.exportedPrefixes.length > 0 || row.imported !== undefined);
+    // Without the damaged document, an import would take its keys for deleted, or let lower priorities replace them.
+    const mayImport = documents.isImportDamaged !== true;
+    const open = documents.open.filter(
+      ({ row }) => row.exportedPrefixes.length > 0 || (mayImport && row.imported !== undefined),
+    );
     const text = JSON.stringify(open.map(({ row: { keys: _keys, peers: _peers, ...row } }) => row));
     const settings = open.length === 0 ? "none" : hash("sha256", text, "hex");
-    if (settings === this.#settings) return;
+    const isSameCopies = open.every(({ document }, order) => document === this.#copies[order]?.document);
+    if (settings === this.#settings && isSameCopies) return;
+    this.#copies = open;
     const isFirst = this.#settings === "";
     this.#settings = settings;
     const exports = open.filter(({ row }) => row.exportedPrefixes.length > 0);
