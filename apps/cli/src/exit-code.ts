@@ -57,6 +57,9 @@ export function exitCodeOf(error: unknown): ExitCode {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_CODES.ok : EXIT_CODES.usage;
   const code = errorCodeOf(error);
   if (NEGATIVE.has(code)) return EXIT_CODES.negative;
+  // A full cluster needs an operator, like a full disk.
+  const isFull = AspenError.isCode(error, "resource_exhausted") && !error.retryable && "limit" in error.details;
+  if (isFull) return EXIT_CODES.failed;
   if (UNAVAILABLE.has(code)) return EXIT_CODES.unavailable;
   return code === "invalid_request" ? EXIT_CODES.usage : EXIT_CODES.failed;
 }

@@ -121,6 +121,8 @@ function nodeConfigOf(values: SettingValues): NodeConfig {
     valueBytesMax: values.valueBytesMax,
     valueReplicas: values.valueReplicas,
     blobGraceMs: values.blobGraceMs,
+    reserveBytes: values.reserveBytes,
+    quotaBytes: values.quotaBytes,
   };
 }
 

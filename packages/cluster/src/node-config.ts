@@ -1,6 +1,7 @@
 import { AspenError, limits as apiLimits, type NodeId } from "@aspenjs/api";
 import { raftOptionsProblem, type RaftNodeOptions } from "@aspenjs/raft";
 import { limits } from "./limits.ts";
+import { spaceSettingsProblem } from "./space/space-budget.ts";
 
 /** The settings of a node besides its parts. Every value has a default. */
 export interface NodeConfig {
@@ -47,6 +48,13 @@ export interface NodeConfig {
   readonly valueReplicas: number | undefined;
   /** How long the content of a large value stays after the last key has stopped naming it. */
   readonly blobGraceMs: number;
+  /**
+   * Free disk space that data must not take; at least 64 MiB. Default: an eighth of the disk, from 16 to 256 MiB, plus room
+   * for a snapshot of the state.
+   */
+  readonly reserveBytes?: number | undefined;
+  /** Keys, large values and documents on this node together; at least 1 MiB. Default: no quota. */
+  readonly quotaBytes?: number | undefined;
 }
 
 export const NODE_CONFIG_DEFAULTS: NodeConfig = {
@@ -77,6 +85,8 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
 /** The defaults with these overrides. @throws AspenError `invalid_request`: the values are inconsistent */
 export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>): NodeConfig {
   const config = { ...NODE_CONFIG_DEFAULTS, ...overrides };
+  const spaceProblem = spaceSettingsProblem(config);
+  if (spaceProblem !== undefined) throw new AspenError("invalid_request", spaceProblem);
   const problem = raftOptionsProblem(raftOptions(nodeId, config)) ?? watchProblem(config) ?? blobProblem(config);
   if (problem === undefined) return config;
   const timing = `heartbeat ${config.heartbeatMs} ms, election timeout ${config.electionMsMin} to ${config.electionMsMax} ms`;
@@ -86,7 +96,7 @@ export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>
 export function raftOptions(nodeId: NodeId, config: NodeConfig): RaftNodeOptions {
   const { watchQueueBytesMax: _watching, membershipCooldownMs: _cooldown, ...others } = config;
   const { inlineValueBytesMax: _inline, valueBytesMax: _bytes, valueReplicas: _replicas, ...more } = others;
-  const { blobGraceMs: _grace, cacheBytesMax: _cache, ...rest } = more;
+  const { blobGraceMs: _grace, cacheBytesMax: _cache, reserveBytes: _reserve, quotaBytes: _quota, ...rest } = more;
   const { leaseDriftMs, retainedBytesMax, isPromotingLearners: _promoting, ...timing } = rest;
   return {
     nodeId,

@@ -52,6 +52,8 @@ export interface NodeObservation {
   readonly nodeId: NodeId;
   /** Free disk space for its log and state; `undefined` when unknown. */
   readonly diskAvailableBytes: number | undefined;
+  /** Only from `observe` of a node in this process that keeps a reserve. */
+  readonly space?: NodeSpace;
   /** Empty on a node that does not observe its peers. */
   readonly peers: readonly PeerObservation[];
   /** `undefined` until another member has tried to reach this node. */

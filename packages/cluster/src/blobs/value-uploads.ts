@@ -9,9 +9,12 @@
 import { AspenError, type Clock, type TransportStream, type ValueBlob } from "@aspenjs/api";
 import { addDirectoryStream, type BlobHold, type BlobStore } from "@aspenjs/blobs";
 import { limits } from "../limits.ts";
+import type { SpaceClaim } from "../space/content-space.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
 
 export interface ValueUploadsDeps {
   readonly store: BlobStore;
+  readonly space?: Pick<SpaceGuard, "content">;
   readonly clock: Clock;
   /** Called with the bytes that have arrived of an upload. @throws AspenError to end it */
   readonly onReceived: (receivedBytes: number, addedBytes: number) => Promise<void> | void;
@@ -67,6 +70,7 @@ export class Upload {
   readonly #deps: ValueUploadsDeps;
   readonly #onEnded: () => void;
   readonly #hold: BlobHold;
+  readonly #claim: SpaceClaim | undefined;
   #receivedBytes = 0;
   #isComplete = false;
   /** The stream of the client, and whether the content is read from it yet. */
@@ -81,10 +85,13 @@ export class Upload {
     this.#deps = deps;
     this.#onEnded = onEnded;
     this.#hold = deps.store.hold();
+    this.#claim = deps.space?.content.claimUpload();
     const add = isDirectory ? addDirectoryStream(deps.store, this.#content(), { hold: this.#hold }) : undefined;
     this.blob = (add ?? deps.store.add(this.#content(), { hold: this.#hold })).then(({ hash, byteLength, format }) => {
       return { hash, byteLength, ...(format === "sequence" ? { format } : {}) };
     });
+    const endClaim = (): void => this.#claim?.[Symbol.dispose]();
+    this.blob.then(endClaim, endClaim);
     this.blob.catch((error: unknown) => this.end(error instanceof Error ? error : new Error(String(error))));
   }
 
@@ -165,6 +172,7 @@ export class Upload {
       }
       this.#receivedBytes += next.chunk.byteLength;
       await this.#deps.onReceived(this.#receivedBytes, next.chunk.byteLength);
+      await this.#claim?.advance(this.#receivedBytes);
       yield next.chunk;
       silence.note();
     }

@@ -17,6 +17,7 @@ import type { TraceStep } from "../replication/trace-step.ts";
 import type { ObservationParts } from "../observation/node-observer.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
 import type { SecretStore } from "../secrets/secret-store.ts";
+import type { DiskUsage } from "../space/space-budget.ts";
 
 /**
  * What a node is made of. It owns the transport, the log store and the state machine, and closes them when it stops.
@@ -31,6 +32,8 @@ export interface AspenNodeParts {
   readonly blobStore?: BlobStore | undefined;
   /** Copies of documents. Without it the node refuses to have any. */
   readonly documentFiles?: DocumentFiles | undefined;
+  /** Without it the node keeps no reserve of disk space and no quota. */
+  readonly measureDisk?: (() => Promise<DiskUsage>) | undefined;
   readonly identityStore: IdentityStore;
   readonly secrets: SecretStore;
   readonly clock: Clock;

@@ -6,6 +6,7 @@ import { assertGrantPrefix, issueGrant, type Grant, type GrantAccess } from "../
 import { assertKeyId, keyText, type KeyId } from "../keys/key-id.ts";
 import { createSigningKey, type SigningKey } from "../keys/signing-key.ts";
 import { limits } from "../limits.ts";
+import type { DocumentRoom } from "../ports/document-room.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
 import type { ValueStore } from "../ports/value-store.ts";
 import { encodeDocumentTicket } from "../tickets/document-ticket.ts";
@@ -13,10 +14,13 @@ import { encodeMembership } from "./membership.ts";
 import { waitFor } from "./news.ts";
 import { listEntries, listValues, readValue, type EntryQuery, type ValueQuery } from "./queries.ts";
 import { Replica, type ReplicaOptions } from "./replica.ts";
+import { deletesValue } from "./room.ts";
 
 export interface DocumentOptions extends ReplicaOptions {
   /** Takes values of more than 4 KiB. */
   readonly values?: ValueStore;
+  /** Limits what the copy stores. Default: no limit. */
+  readonly room?: DocumentRoom | undefined;
 }
 
 export interface GrantTerms {
@@ -55,17 +59,24 @@ export interface DocumentChange {
   readonly entry: Entry;
 }
 
+/** The author, the grant and the signatures of an entry. */
+const ENTRY_OVERHEAD_BYTES = 256;
+
 type BlobContent = Extract<EntryContent, { readonly kind: "blob" }>;
 
 /** One copy of a document. It can be changed at any time, and equals the other copies once it is synchronized with them. */
 export class SharedDocument {
   /** For the reconciliation with other copies. */
   readonly replica: Replica;
+  readonly room: DocumentRoom | undefined;
+  readonly #store: SortedStore & { readonly usedBytes?: number };
   readonly #values: ValueStore | undefined;
   readonly #random: DocumentOptions["random"];
 
-  constructor(store: SortedStore, { values, ...options }: DocumentOptions = {}) {
+  constructor(store: SortedStore, { values, room, ...options }: DocumentOptions = {}) {
     this.replica = new Replica(store, options);
+    this.room = room;
+    this.#store = store;
     this.#values = values;
     this.#random = options.random;
   }
@@ -107,6 +118,7 @@ export class SharedDocument {
   /** Makes all changes or none. Resolves when they are durable. Many together cost less than one by one. */
   async write(changes: readonly DocumentWrite[]): Promise<void> {
     for (const { kind, key } of changes) assertKey(kind, key);
+    if (this.room !== undefined) await this.#admit(this.room, changes);
     const written = await Promise.all(
       changes.map(async (change) => ({ key: change.key, content: await this.#contentOf(change) })),
     );
@@ -236,6 +248,11 @@ export class SharedDocument {
     return this.replica.set.fingerprints.summary(ALL_IDS).count;
   }
 
+  /** Disk space that holds entries. `undefined` if the store does not tell. */
+  get usedBytes(): number | undefined {
+    return this.#store.usedBytes;
+  }
+
   /** Whether this copy can issue tickets and revoke authors. */
   get isOwner(): boolean {
     return this.replica.membership.owner !== undefined;
@@ -251,6 +268,17 @@ export class SharedDocument {
 
   async close(): Promise<void> {
     await this.replica.close();
+  }
+
+  async #admit(room: DocumentRoom, changes: readonly DocumentWrite[]): Promise<void> {
+    this.replica.assertUsable();
+    const adding = changes.filter(({ kind, key }) => !deletesValue(this.replica, kind, key));
+    let byteLength = 0;
+    for (const change of adding) {
+      byteLength += ENTRY_OVERHEAD_BYTES + change.key.length + (change.kind === "put" ? change.value.length : 0);
+    }
+    const isDeletion = adding.every(({ kind }) => kind === "delete" || kind === "deletePrefix");
+    if (adding.length > 0) await room.admitWrite(byteLength, isDeletion);
   }
 
   async #contentOf(change: DocumentWrite): Promise<EntryContent> {

@@ -1,6 +1,8 @@
 import { isInScope } from "../document/scope.ts";
 import type { Replica } from "../document/replica.ts";
+import { acceptWithinRoom } from "../document/room.ts";
 import { limits } from "../limits.ts";
+import type { DocumentRoom } from "../ports/document-room.ts";
 
 interface Span {
   readonly after: number;
@@ -24,13 +26,15 @@ const SPANS_MAX = 64;
 export class OtherCopy {
   readonly #replica: Replica;
   readonly #name: string;
+  readonly #room: DocumentRoom | undefined;
   /** Everything up to here was sent, or was there when both were equal. */
   #position: number | undefined;
   /** Later entries that came from the other copy. */
   #received: Span[] = [];
 
   /** @param name the same whenever the two meet */
-  constructor(replica: Replica, name: string) {
+  constructor(replica: Replica, name: string, room?: DocumentRoom) {
+    this.#room = room;
     this.#replica = replica;
     this.#name = name;
     this.#position = replica.peerPositions.of(name);
@@ -39,6 +43,11 @@ export class OtherCopy {
   /** The other copy is known to have everything up to here. */
   get equalPosition(): number {
     return this.#replica.peerPositions.of(this.#name) ?? 0;
+  }
+
+  /** Adds entries that the other copy has sent. @returns how many were new @throws AspenError if there is no room */
+  accept(entries: readonly Uint8Array[]): number {
+    return acceptWithinRoom(this.#replica, entries, (byteLength) => this.#room?.admitEntries(byteLength, this.#name));
   }
 
   /** The next entries that the other copy probably lacks, until a message is full. */

@@ -60,7 +60,7 @@ export class Reconciler {
     this.#replica.admitDue();
     const { set } = this.#replica;
     const { lastPosition } = set;
-    const accepted = this.#replica.accept(entries);
+    const accepted = this.#other.accept(entries);
     this.#other.noteReceived(lastPosition, set.lastPosition);
     const isOpening = this.#isOpening(parts);
     if (isOpening || (isFirst && parts.length > 0)) {

@@ -77,7 +77,7 @@ export class DocumentSync {
       wallMs: () => clock.wallMs(),
       onProof: (peerId, document, proof) => this.#onProof(peerId, document, proof),
       otherCopy: (peerId, document) =>
-        this.#connectedCopy(peerId, document)?.other ?? new OtherCopy(document.replica, peerId),
+        this.#connectedCopy(peerId, document)?.other ?? new OtherCopy(document.replica, peerId, document.room),
       onEqual: (peerId, document) => {
         this.#connectedCopy(peerId, document)?.noteEqual();
         this.#meetings.announce();

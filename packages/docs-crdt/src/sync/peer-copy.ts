@@ -31,7 +31,7 @@ export class PeerCopy {
     this.#deps = deps;
     this.peerId = peerId;
     this.document = document;
-    this.other = new OtherCopy(document.replica, peerId);
+    this.other = new OtherCopy(document.replica, peerId, document.room);
   }
 
   /** Whether this copy has something that the peer may lack. */

@@ -21,6 +21,8 @@ import {
 import { coveringPrefixes } from "@aspenjs/docs-crdt";
 import { encodeKeyOrigin, keyOriginKey } from "@aspenjs/protocol";
 import type { ReplicatedState } from "../../replication/replicated-state.ts";
+import type { SpaceGuard } from "../../space/space-guard.ts";
+import { isLackOfSpace } from "../../space/space-refusal.ts";
 import { documentOfOrigin } from "./document-of-origin.ts";
 import { isBelow, type KeyComparison, type SkippedKeys, type TransferredDocument } from "./key-comparison.ts";
 import { KeyCounts } from "./key-count.ts";
@@ -54,13 +56,21 @@ export class KeyImport implements KeyComparison {
   readonly prefixes: readonly string[];
   readonly #state: ReplicatedState;
   readonly #contents: LargeContents;
+  readonly #space: Pick<SpaceGuard, "admitWrite"> | undefined;
+  #spaceProblem: string | undefined;
   readonly #local = new KeyCounts();
   readonly #outranked = new KeyCounts();
   readonly #unfit = new KeyCounts();
   readonly #changed = new Map<string, number>();
 
   /** @param documents those that are enabled */
-  constructor(state: ReplicatedState, documents: readonly TransferredDocument[], contents: LargeContents) {
+  constructor(
+    state: ReplicatedState,
+    documents: readonly TransferredDocument[],
+    contents: LargeContents,
+    space?: Pick<SpaceGuard, "admitWrite">,
+  ) {
+    this.#space = space;
     this.#state = state;
     this.#contents = contents;
     const priorityOf = ({ row }: TransferredDocument): number => row.imported?.priority ?? 0;
@@ -74,7 +84,7 @@ export class KeyImport implements KeyComparison {
   }
 
   get problem(): string | undefined {
-    return this.#contents.problem;
+    return this.#spaceProblem ?? this.#contents.problem;
   }
 
   concerns(key: string): boolean {
@@ -87,6 +97,7 @@ export class KeyImport implements KeyComparison {
     for (const key of keys) {
       const write = await this.#writeOf(key);
       if (write === "later") again.push(key);
+      else if (write !== undefined && !this.#hasRoom(write)) again.push(key);
       else if (write?.blob !== undefined) {
         this.#contents.write(key, write.blob, () => this.#write([write]));
         again.push(key);
@@ -106,6 +117,19 @@ export class KeyImport implements KeyComparison {
 
   changedOf(documentId: string): number {
     return this.#changed.get(documentId) ?? 0;
+  }
+
+  /** A key without room waits, and does not hold up deletions. */
+  #hasRoom({ compares, operations, byteLength }: KeyWrite): boolean {
+    try {
+      this.#space?.admitWrite({ kind: "transaction", compares, success: operations, failure: [] }, byteLength);
+      this.#spaceProblem = undefined;
+      return true;
+    } catch (error) {
+      if (!(error instanceof AspenError) || !isLackOfSpace(error)) throw error;
+      this.#spaceProblem = error.message;
+      return false;
+    }
   }
 
   async #writeOf(key: string): Promise<KeyWrite | "later" | undefined> {

@@ -20,6 +20,7 @@ import type { CatalogedDocument } from "@aspenjs/protocol";
 import { limits } from "../../limits.ts";
 import type { LeaderTerm } from "../../replication/leader-terms.ts";
 import type { ReplicatedState } from "../../replication/replicated-state.ts";
+import type { SpaceGuard } from "../../space/space-guard.ts";
 import type { DocumentFiles } from "../document-files.ts";
 import type { DocumentPeers } from "../document-peers.ts";
 import type { KeyComparison, TransferredDocument } from "./key-comparison.ts";
@@ -36,6 +37,7 @@ export interface KeyTransfersDeps extends LargeContentsDeps {
     readonly isImportDamaged?: boolean;
     readonly peers: Pick<DocumentPeers, "outsidersOf" | "problemOf">;
   };
+  readonly space?: SpaceGuard;
   readonly files: Pick<DocumentFiles, "readProgress" | "writeProgress">;
   readonly state: ReplicatedState;
   readonly clock: Clock;
@@ -167,7 +169,7 @@ export class KeyTransfers {
     const imports = open.filter(({ row }) => row.imported?.isEnabled === true);
     const comparisons: readonly KeyComparison[] = [
       ...exports.map((exported) => new KeyExport(state.machine, exported, new LargeContents(this.#deps))),
-      ...(imports.length === 0 ? [] : [new KeyImport(state, imports, new LargeContents(this.#deps))]),
+      ...(imports.length === 0 ? [] : [new KeyImport(state, imports, new LargeContents(this.#deps), this.#deps.space)]),
     ];
     this.#directions = comparisons.map((comparison) => {
       return { comparison, pending: new PendingKeys(comparison, state.machine, () => clock.nowMs()) };

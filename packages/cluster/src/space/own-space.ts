@@ -1,0 +1,159 @@
+import { AspenError, type Clock, type FlushOutcome, type KeyValueStateMachine, type Logger } from "@aspenjs/api";
+import type { BlobStore } from "@aspenjs/blobs";
+import {
+  budgetOf,
+  isDiskLow,
+  isLow,
+  spaceOf,
+  type Budget,
+  type DiskUsage,
+  type SpaceSettings,
+  type StateUsage,
+} from "./space-budget.ts";
+import type { LedgerMark, SpaceLedger } from "./space-ledger.ts";
+import type { SpaceReport } from "./space-report.ts";
+
+export interface OwnSpaceDeps {
+  readonly measureDisk: () => Promise<DiskUsage>;
+  readonly stateMachine: Pick<KeyValueStateMachine, "appliedState" | "flush"> & {
+    readonly space?: StateUsage | undefined;
+    reclaimSpace?(): Promise<FlushOutcome>;
+  };
+  readonly blobStore?: Pick<BlobStore, "list"> | undefined;
+  readonly config: SpaceSettings;
+  readonly ledger: SpaceLedger;
+  readonly documentUsedBytes: () => number | undefined;
+  readonly compactLog: (retainedBytes: number) => Promise<void>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export interface OwnReading extends SpaceReport {
+  readonly budget: Budget;
+  readonly disk: DiskUsage;
+  readonly mark: LedgerMark;
+}
+
+/** Keep-alives and sessions go on at all times, and must not keep a node from settling. */
+const SETTLED_BYTES_MAX = 65_536;
+/** The log removes its files shortly after a purge. */
+const PURGE_MS = 50;
+const BLOBS_PER_PAGE = 1_000;
+/** Counting blobs takes at most a twentieth of the time. */
+const COUNT_PAUSE_FACTOR = 20;
+const NO_STATE: StateUsage = { usedBytes: 0, reusableBytes: 0, pendingBytes: 0 };
+
+/** Measures the disk of this node, and shrinks the log and the WAL when room is short. */
+export class OwnSpace {
+  /** `undefined` while the disk cannot be measured. */
+  reading: OwnReading | undefined;
+  readonly #deps: OwnSpaceDeps;
+  #measuring: Promise<void> | undefined;
+  #reclaiming: Promise<void> | undefined;
+  #reclaimed: { readonly index: number; readonly mark: LedgerMark; readonly isLogPurged: boolean } | undefined;
+  #blobs = { bytes: 0, fileBytes: 0, countAgainAtMs: -Infinity };
+  #hasWarned = false;
+  #isStopped = false;
+
+  constructor(deps: OwnSpaceDeps) {
+    this.#deps = deps;
+  }
+
+  /** Starts to reclaim space if that is due, and does not wait for it. */
+  async refresh(): Promise<void> {
+    await this.#measure();
+    const { reading } = this;
+    if (this.#isStopped || reading === undefined || !isLow(reading.budget)) return;
+    if (reading.appliedIndex === this.#reclaimed?.index && this.#isSettled(reading.budget)) return;
+    this.#reclaiming ??= this.#reclaim(reading.budget).finally(() => (this.#reclaiming = undefined));
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#reclaiming;
+    await this.#measuring;
+  }
+
+  #measure(): Promise<void> {
+    if (this.#isStopped) return Promise.resolve();
+    this.#measuring ??= this.#read().finally(() => (this.#measuring = undefined));
+    return this.#measuring;
+  }
+
+  async #read(): Promise<void> {
+    const { stateMachine, ledger, config, logger, measureDisk } = this.#deps;
+    const reclaimed = this.#reclaimed;
+    try {
+      const blobBytes = await this.#blobBytes();
+      // The state comes before the disk: a flush in between then counts twice, and not never.
+      const appliedIndex = stateMachine.appliedState.lastApplied.index;
+      const state = stateMachine.space ?? NO_STATE;
+      const begun = ledger.mark();
+      const disk = await measureDisk();
+      const budget = budgetOf({ disk, state, blobBytes, documentUsedBytes: this.#deps.documentUsedBytes() }, config);
+      const previous = this.reading?.space;
+      const space = spaceOf(budget, previous, reclaimed === this.#reclaimed && this.#isSettled(budget));
+      this.reading = { space, budget, disk, appliedIndex, mark: ledger.withoutUnapplied(begun, appliedIndex) };
+      this.#hasWarned = false;
+      if ((space.status === "full") === (previous?.status === "full")) return;
+      const fields = {
+        limit: space.limit,
+        roomBytes: space.roomBytes,
+        reserveBytes: space.reserveBytes,
+        ...space.quota,
+      };
+      if (space.status === "full") logger.log("warn", "this node is full: writes that add data are refused", fields);
+      else logger.log("info", "this node has room again", fields);
+    } catch (error) {
+      // Not every system tells its free space. A disk that fails is reported by the stores.
+      if (!this.#hasWarned) logger.log("warn", "disk space cannot be measured, and is not limited", { error });
+      this.#hasWarned = true;
+      this.reading = undefined;
+    }
+  }
+
+  #isSettled(budget: Budget): boolean {
+    const reclaimed = this.#reclaimed;
+    if (reclaimed === undefined || (isDiskLow(budget) && !reclaimed.isLogPurged)) return false;
+    return this.#deps.ledger.bytesSince(reclaimed.mark) <= SETTLED_BYTES_MAX;
+  }
+
+  async #reclaim(budget: Budget): Promise<void> {
+    const { stateMachine, ledger, compactLog, clock, logger } = this.#deps;
+    const { index } = stateMachine.appliedState.lastApplied;
+    const mark = ledger.withoutUnapplied(ledger.mark(), index);
+    const isLogPurged = isDiskLow(budget);
+    try {
+      if (isLogPurged) await compactLog(budget.baseBytes / 8);
+      // Consensus reports a fault of the state machine, and stops the node.
+      await (stateMachine.reclaimSpace?.() ?? stateMachine.flush());
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      return logger.log("debug", "space is reclaimed later", { reason: error.message });
+    }
+    await new Promise<void>((resolve) => clock.setTimer(PURGE_MS, resolve));
+    this.#reclaimed = { index, mark, isLogPurged };
+    await this.#measuring;
+    await this.#measure();
+  }
+
+  /** Only a quota needs it. Content that arrived since the last count is estimated. */
+  async #blobBytes(): Promise<number> {
+    const { blobStore, config, clock, ledger } = this.#deps;
+    if (blobStore === undefined || config.quotaBytes === undefined) return 0;
+    const startMs = clock.nowMs();
+    if (startMs >= this.#blobs.countAgainAtMs) {
+      const { fileBytes } = ledger;
+      let bytes = ledger.stagedBytes;
+      for (let page = blobStore.list({ limit: BLOBS_PER_PAGE }); ;) {
+        for (const { byteLength, isComplete } of page) if (isComplete) bytes += byteLength;
+        const after = page[BLOBS_PER_PAGE - 1]?.hash;
+        if (after === undefined) break;
+        await new Promise<void>((resolve) => clock.defer(resolve));
+        page = blobStore.list({ limit: BLOBS_PER_PAGE, after });
+      }
+      this.#blobs = { bytes, fileBytes, countAgainAtMs: startMs + (clock.nowMs() - startMs) * COUNT_PAUSE_FACTOR };
+    }
+    return this.#blobs.bytes + ledger.fileBytes - this.#blobs.fileBytes;
+  }
+}

@@ -1,0 +1,212 @@
+/**
+ * Decides what may reach the disks of the cluster.
+ *
+ * Invariants
+ * KJ4  Commands that add no data may use the reserve. They wait only while the disk is about to be really full.
+ * KJ5  A node takes no entries and no snapshot that do not fit its disk, whatever the sender knows. It falls behind instead.
+ */
+import {
+  AspenError,
+  type CancelTimer,
+  type LogStore,
+  type NodeId,
+  type Transport,
+  type WriteCommand,
+} from "@aspenjs/api";
+import type { BlobStore } from "@aspenjs/blobs";
+import { PROTOCOL_IDS } from "@aspenjs/protocol";
+import { ContentSpace } from "./content-space.ts";
+import { MemberSpace, type MemberReading, type MemberSpaceDeps } from "./member-space.ts";
+import { OwnSpace, type OwnReading, type OwnSpaceDeps } from "./own-space.ts";
+import { costOfWrite, verdictOf, type Cost, type NodeSpace } from "./space-budget.ts";
+import { SpaceLedger } from "./space-ledger.ts";
+import { addsData, mebibytes, spaceRefusal } from "./space-refusal.ts";
+import { encodeSpaceReport } from "./space-report.ts";
+
+export interface SpaceGuardDeps
+  extends Omit<MemberSpaceDeps, "ledger" | "transport">, Pick<OwnSpaceDeps, "stateMachine" | "config" | "logger"> {
+  /** Without it the guard admits everything, and sends nothing. */
+  readonly measureDisk?: OwnSpaceDeps["measureDisk"] | undefined;
+  readonly transport: Pick<Transport, "connectedPeers" | "request" | "handle">;
+  readonly logStore: Pick<LogStore, "state" | "byteLength">;
+  readonly blobStore?: Pick<BlobStore, "list" | "status"> | undefined;
+}
+
+interface Consensus {
+  readonly view: { readonly role: string };
+  compactLog(retainedBytes: number): Promise<void>;
+}
+
+const PERIOD_MS = 1_000;
+/** Disks are also measured after so many bytes and after a refusal, but not more often than this. */
+const REFRESH_BYTES = 4 * 1_048_576;
+const REFRESH_MS_MIN = 25;
+/** The frame of an entry in the log, and of its row in the state. */
+const ENTRY_OVERHEAD_BYTES = 64;
+
+export class SpaceGuard {
+  readonly content: ContentSpace;
+  readonly #deps: SpaceGuardDeps;
+  readonly #ledger: SpaceLedger;
+  readonly #own: OwnSpace | undefined;
+  readonly #members: MemberSpace;
+  #documentUsedBytes: () => number | undefined = () => undefined;
+  #consensus: Consensus | undefined;
+  #refreshedBytes = 0;
+  #refreshedMs = -Infinity;
+  #isRefreshDue = false;
+  #isRunning = false;
+  #isDropping = false;
+  #cancelTimer: CancelTimer = () => {};
+
+  constructor(deps: SpaceGuardDeps) {
+    this.#deps = deps;
+    const { measureDisk, transport } = deps;
+    const ledger = new SpaceLedger(deps.logStore);
+    const compactLog = async (bytes: number): Promise<void> => await this.#consensus?.compactLog(bytes);
+    this.#ledger = ledger;
+    this.#own =
+      measureDisk &&
+      new OwnSpace({ ...deps, measureDisk, ledger, compactLog, documentUsedBytes: () => this.#documentUsedBytes() });
+    this.#members = new MemberSpace({ ...deps, ledger });
+    this.content = new ContentSpace({
+      ...deps,
+      ledger,
+      reading: () => this.#own?.reading,
+      refusalOf: (here, elsewhere) => this.#refusalOf(here, elsewhere),
+      refresh: async () => await this.#own?.refresh(),
+      onCharged: () => this.#noteCharged(),
+    });
+    if (this.#own !== undefined) transport.handle(PROTOCOL_IDS.space, { onRequest: () => this.#report() });
+  }
+
+  /** Consensus is created after the guard, which it asks for room. */
+  attach(consensus: Consensus): void {
+    this.#consensus = consensus;
+  }
+
+  /** Files of documents do not shrink, so the open copies tell how much of them is in use. */
+  countDocuments(documents: () => Iterable<{ readonly usedBytes: number | undefined }>): void {
+    this.#documentUsedBytes = () => {
+      const sizes = Array.from(documents(), ({ usedBytes }) => usedBytes);
+      return sizes.includes(undefined) ? undefined : sizes.reduce((sum: number, bytes = 0) => sum + bytes, 0);
+    };
+  }
+
+  async start(): Promise<void> {
+    if (this.#own === undefined) return;
+    await this.#own.refresh();
+    this.#isRunning = true;
+    this.#plan(PERIOD_MS);
+  }
+
+  async stop(): Promise<void> {
+    this.#isRunning = false;
+    this.#cancelTimer();
+    await this.#own?.stop();
+  }
+
+  describe(): NodeSpace | undefined {
+    return this.#own?.reading?.space;
+  }
+
+  /** (KJ1, KJ4) Call it before a command is proposed. @throws AspenError `resource_exhausted` */
+  admitWrite(command: WriteCommand, commandBytes: number): void {
+    // Another node answers with the name of the leader.
+    if (this.#own === undefined || this.#consensus?.view.role !== "leader") return;
+    const byteLength = commandBytes + ENTRY_OVERHEAD_BYTES;
+    const cost = costOfWrite(byteLength);
+    const refusal = addsData(command) ? this.#refusalOf(cost, cost) : this.#refusalAtFloor(cost);
+    if (refusal !== undefined) throw refusal;
+    this.#ledger.logBytes += byteLength;
+    this.#noteCharged();
+  }
+
+  /** (KJ5) */
+  admitEntries(byteLength: number): boolean {
+    if (this.#own === undefined) return true;
+    const isDropping = this.#refusalAtFloor(costOfWrite(byteLength)) !== undefined;
+    if (isDropping && !this.#isDropping) {
+      this.#deps.logger.log("warn", "the disk has no room for log entries: this node falls behind until it has");
+    }
+    this.#isDropping = isDropping;
+    if (isDropping) return false;
+    this.#ledger.logBytes += byteLength;
+    this.#noteCharged();
+    return true;
+  }
+
+  /** (KJ5) The snapshot is stored, and copied beside the state that it replaces. @throws AspenError `resource_exhausted` */
+  async admitSnapshot(byteLength: number): Promise<void> {
+    await this.#own?.refresh();
+    const reading = this.#own?.reading;
+    if (reading === undefined) return;
+    const neededBytes = 2 * byteLength - Math.min(byteLength, reading.disk.incomingBytes);
+    if (neededBytes <= this.#spareBytes(reading)) return;
+    const sizes = `it needs ${mebibytes(neededBytes)}, and ${mebibytes(this.#spareBytes(reading))} are free`;
+    const message = `node ${this.#deps.nodeId} has no room for a snapshot: ${sizes}. Give it more disk space, or delete keys`;
+    throw new AspenError("resource_exhausted", message, { details: { limit: "reserve" }, retryable: false });
+  }
+
+  #spareBytes({ budget, mark }: OwnReading): number {
+    return budget.spareBytes - this.#ledger.debtSince(mark).diskBytes;
+  }
+
+  #refusalAtFloor(cost: Cost): AspenError | undefined {
+    const reading = this.#own?.reading;
+    if (reading === undefined || cost.diskBytes <= this.#spareBytes(reading)) return undefined;
+    this.#refreshSoon();
+    const kind = reading.space.status === "full" && cost.diskBytes > reading.disk.availableBytes ? "refuse" : "retry";
+    return spaceRefusal(this.#deps.nodeId, reading.space, { kind, limit: "reserve" });
+  }
+
+  /** A final refusal of any member comes before another member's request to retry. */
+  #refusalOf(here: Cost, elsewhere: Cost | undefined): AspenError | undefined {
+    let refusal = this.#refusalBy(this.#deps.nodeId, this.#own?.reading, here);
+    if (elsewhere !== undefined) {
+      for (const [nodeId, reading] of this.#members.readings) {
+        if (refusal?.retryable !== false) refusal = this.#refusalBy(nodeId, reading, elsewhere) ?? refusal;
+      }
+    }
+    if (refusal?.retryable === true) this.#refreshSoon();
+    return refusal;
+  }
+
+  #refusalBy(nodeId: NodeId, reading: MemberReading | undefined, cost: Cost): AspenError | undefined {
+    if (reading === undefined) return undefined;
+    const verdict = verdictOf(reading.space, this.#ledger.debtSince(reading.mark), cost);
+    return verdict.kind === "fits" ? undefined : spaceRefusal(nodeId, reading.space, verdict);
+  }
+
+  #noteCharged(): void {
+    const { logBytes, fileBytes } = this.#ledger;
+    if (logBytes + fileBytes - this.#refreshedBytes >= REFRESH_BYTES) this.#refreshSoon();
+  }
+
+  #refreshSoon(): void {
+    if (this.#isRefreshDue) return;
+    this.#isRefreshDue = true;
+    this.#plan(Math.max(0, this.#refreshedMs + REFRESH_MS_MIN - this.#deps.clock.nowMs()));
+  }
+
+  #plan(delayMs: number): void {
+    if (!this.#isRunning) return;
+    const { clock } = this.#deps;
+    this.#cancelTimer();
+    this.#cancelTimer = clock.setTimer(delayMs, () => {
+      this.#isRefreshDue = false;
+      this.#refreshedMs = clock.nowMs();
+      this.#refreshedBytes = this.#ledger.logBytes + this.#ledger.fileBytes;
+      this.#plan(PERIOD_MS);
+      this.#members.refresh();
+      void this.#own?.refresh();
+    });
+  }
+
+  async #report(): Promise<Uint8Array> {
+    await this.#own?.refresh();
+    const reading = this.#own?.reading;
+    if (reading === undefined) throw new AspenError("unavailable", "this node cannot measure its disk");
+    return encodeSpaceReport(reading);
+  }
+}

@@ -1,0 +1,51 @@
+import { AspenError, type NodeId, type WriteCommand } from "@aspenjs/api";
+import type { NodeSpace, Verdict } from "./space-budget.ts";
+
+/** A transaction counts if either branch sets a key, because only the state machine knows which one runs. */
+export function addsData(command: WriteCommand): boolean {
+  switch (command.kind) {
+    case "set":
+    case "setMulti":
+    case "compareAndSwap":
+    case "leaseGrant":
+      return true;
+    case "transaction":
+      return [command.success, command.failure].some((branch) => branch.some(({ kind }) => kind === "set"));
+    case "delete":
+    case "deleteMulti":
+    case "deleteRange":
+    case "compareAndDelete":
+    case "leaseRevoke":
+      return false;
+  }
+}
+
+/** Clients repeat the call after `retry`, and give up at once after `refuse`. */
+export function spaceRefusal(
+  nodeId: NodeId,
+  space: NodeSpace,
+  { kind, limit }: Exclude<Verdict, { readonly kind: "fits" }>,
+): AspenError {
+  const { reserveBytes, quota } = space;
+  const details = { nodeId, limit, outcome: "not_applied" };
+  const isQuota = limit === "quota" && quota !== undefined;
+  const bound = isQuota
+    ? `within its quota of ${mebibytes(quota.quotaBytes)} (${mebibytes(quota.usedBytes)} are used)`
+    : `on its disk, where it keeps ${mebibytes(reserveBytes)} free`;
+  if (kind === "retry") {
+    const message = `node ${nodeId} has little room ${bound}, and first stores earlier writes. Try again`;
+    return new AspenError("resource_exhausted", message, { details });
+  }
+  const remedy = isQuota ? "raise quota-bytes on that node" : "give that node more disk space, or replace it";
+  const message = `node ${nodeId} has no room for this ${bound}. Delete data, or ${remedy}; writes then resume by themselves`;
+  return new AspenError("resource_exhausted", message, { details, retryable: false });
+}
+
+/** Earlier releases refuse large values with `disk_full`. */
+export function isLackOfSpace({ code, details }: AspenError): boolean {
+  return code === "disk_full" || (code === "resource_exhausted" && details["limit"] !== undefined);
+}
+
+export function mebibytes(bytes: number): string {
+  return `${Math.ceil(Math.max(0, bytes) / 1_048_576)} MiB`;
+}

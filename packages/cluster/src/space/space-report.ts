@@ -1,0 +1,34 @@
+/** The answer to an empty request on `/aspen/space/1`, which members send to each other. */
+import type { LogIndex } from "@aspenjs/api";
+import { decodeRow, encodeRow } from "@aspenjs/codec";
+import type { NodeSpace } from "./space-budget.ts";
+
+export interface SpaceReport {
+  readonly space: NodeSpace;
+  /** `space` includes the log entries up to here. */
+  readonly appliedIndex: LogIndex;
+}
+
+const REPORT_BYTES_MAX = 256;
+
+/** Room below zero is sent as zero: nothing fits in either case. */
+export function encodeSpaceReport({ space, appliedIndex }: SpaceReport): Uint8Array {
+  const { status, limit, reserveBytes, roomBytes, quota } = space;
+  const sizes = [reserveBytes, roomBytes, quota?.quotaBytes ?? 0, quota?.usedBytes ?? 0];
+  return encodeRow([appliedIndex, status, limit, ...sizes.map((bytes) => Math.max(0, Math.floor(bytes)))]);
+}
+
+/** @throws DecodeError */
+export function decodeSpaceReport(bytes: Uint8Array): SpaceReport {
+  const row = decodeRow(bytes, REPORT_BYTES_MAX);
+  const appliedIndex = row.integer("appliedIndex");
+  const space = {
+    status: row.word("status", ["ok", "reclaiming", "full"] as const),
+    limit: row.word("limit", ["reserve", "quota"] as const),
+    reserveBytes: row.integer("reserveBytes"),
+    roomBytes: row.integer("roomBytes"),
+  };
+  const quota = { quotaBytes: row.integer("quotaBytes"), usedBytes: row.integer("usedBytes") };
+  row.end();
+  return { appliedIndex, space: { ...space, quota: quota.quotaBytes === 0 ? undefined : quota } };
+}

@@ -1,0 +1,41 @@
+import { DecodeError } from "@aspenjs/codec";
+import { decodeEntry } from "../entries/entry.ts";
+import type { DocumentRoom } from "../ports/document-room.ts";
+import { listValues, readValue } from "./queries.ts";
+import type { Replica } from "./replica.ts";
+
+/** Whether the change deletes a value of this copy. Other deletions only add an entry. */
+export function deletesValue({ set }: Replica, kind: string, key: string): boolean {
+  if (kind === "delete") return readValue(set, key) !== undefined;
+  return kind === "deletePrefix" && listValues(set, { prefix: key, limit: 1 }).length > 0;
+}
+
+/** As `Replica.accept`. Without room it accepts the entries that remove something, and throws if there are others. */
+export function acceptWithinRoom(
+  replica: Replica,
+  entries: readonly Uint8Array[],
+  admit: (byteLength: number) => ReturnType<DocumentRoom["admitEntries"]>,
+): number {
+  try {
+    if (entries.length > 0) admit(entries.reduce((sum, { byteLength }) => sum + byteLength, 0));
+  } catch (refusal) {
+    const removals = entries.filter((bytes) => isRemoval(replica, bytes));
+    const accepted = replica.accept(removals);
+    if (removals.length === entries.length) return accepted;
+    // A failed sync is kept by the replica, and its next use reports it.
+    replica.flush().catch(() => {});
+    throw refusal;
+  }
+  return replica.accept(entries);
+}
+
+/** Only the owner can sign a revocation, and it may be what stops the author who fills the disk. */
+function isRemoval(replica: Replica, bytes: Uint8Array): boolean {
+  try {
+    const { key, content } = decodeEntry(bytes).entry;
+    return content.kind === "revoke" || deletesValue(replica, content.kind, key);
+  } catch (error) {
+    if (error instanceof DecodeError) return false;
+    throw error;
+  }
+}
