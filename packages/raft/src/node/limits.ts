@@ -26,6 +26,9 @@ export const limits = {
   snapshotStallMs: 30_000,
   /** Between a failed transfer and the next one. */
   snapshotRetryMs: 1_000,
+  /** For replacing a damaged state. A transfer that stalls fails much earlier. */
+  repairMsMax: 86_400_000,
+  repairPollMs: 50,
   latencySamplesMax: 1_024,
 } as const;
 

@@ -9,6 +9,7 @@ import {
   type NodeId,
   type NodeMetrics,
   type PeerId,
+  type SnapshotMeta,
   type StorageFault,
 } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
@@ -41,8 +42,7 @@ import { ReadTable, type ReadMode } from "./pending/read-table.ts";
 import { recover } from "./recovery.ts";
 import { refusalError, unknownOutcomeError } from "./pending/refusal-error.ts";
 import { sendMessage } from "./send-message.ts";
-import { SnapshotReceiver } from "./snapshots/snapshot-receiver.ts";
-import { SnapshotSender } from "./snapshots/snapshot-sender.ts";
+import { serveSnapshots, type SnapshotService } from "./snapshots/snapshot-service.ts";
 import { StateDamage, stuckStateError } from "./state-damage.ts";
 import { StepScheduler } from "./step-scheduler.ts";
 import { TransferTable } from "./pending/transfer-table.ts";
@@ -65,7 +65,7 @@ export async function createRaftNode<Result>(
 
 /**
  * The shell around the core. It passes what has arrived to the core as one step, when `StepScheduler` says so, and
- * carries out the effects over the ports. It takes no decision of consensus. Its duties are RS1 to RS6 of SPEC.md.
+ * carries out the effects over the ports. It takes no decision of consensus. Its duties are RS1 to RS7 of SPEC.md.
  */
 export class RaftNode<Result> {
   readonly #deps: RaftNodeDeps<Result>;
@@ -74,8 +74,7 @@ export class RaftNode<Result> {
   readonly #pipeline: LogPipeline;
   readonly #applier: Applier<Result>;
   readonly #compactor: Compactor;
-  readonly #snapshotSender: SnapshotSender;
-  readonly #snapshotReceiver: SnapshotReceiver;
+  readonly #snapshots: SnapshotService;
   readonly #proposing: ProposalQueue;
   readonly #proposals: ProposalTable<Result>;
   readonly #reads: ReadTable;
@@ -135,10 +134,17 @@ export class RaftNode<Result> {
       onPurgeable: (through) => this.#enqueue({ kind: "stateDurable", through }),
       onFault: (fault) => this.#fail({ kind: "storage", fault }),
     });
-    this.#snapshotSender = this.#createSnapshotSender();
-    this.#snapshotReceiver = this.#createSnapshotReceiver();
+    this.#snapshots = serveSnapshots(deps, {
+      protocol: timing.snapshotProtocol,
+      applier: this.#applier,
+      isOvertaken: (meta) => this.#compactor.isOvertaken(meta),
+      nextToken: () => this.#nextToken(),
+      onEvent: (event) => this.#enqueue(event),
+      onInstalled: (meta) => this.#noteSnapshotInstalled(meta),
+      onRepaired: ({ lastIncluded }) => this.#noteApplied(lastIncluded.index),
+      onFault: (fault) => this.#fail({ kind: "storage", fault }),
+    });
     deps.transport.handle(timing.messageProtocol, { onMessage: (peerId, body) => this.#receive(peerId, body) });
-    deps.transport.handle(timing.snapshotProtocol, { onStream: (stream) => this.#snapshotReceiver.accept(stream) });
   }
 
   get view(): RaftView {
@@ -251,6 +257,16 @@ export class RaftNode<Result> {
   }
 
   /**
+   * Replaces the state with a snapshot of `source` that includes at least the entry `indexMin`. The caller must know
+   * that the state of `source` is correct. This node serves no reads or writes meanwhile, and keeps its log and vote.
+   * @throws AspenError if the state was not replaced
+   */
+  async replaceState(source: NodeId, indexMin: LogIndex, signal: AbortSignal): Promise<void> {
+    this.#assertRunning();
+    await this.#snapshots.repair.replaceState(source, indexMin, signal);
+  }
+
+  /**
    * Entries from `fromIndex` on that are committed and applied on this node: as many as fit `bytesMax`, but at least one when
    * there is one. Empty when the index is not applied yet; the listener's `onApplied` tells when to read again.
    * @throws AspenError `shutting_down`, `internal` (the log cannot be read: the node has failed)
@@ -351,9 +367,9 @@ export class RaftNode<Result> {
       case "readReady":
         return this.#reads.ready(effect.token, effect.readIndex, this.#applier.applied);
       case "decideSnapshot":
-        return this.#snapshotReceiver.decide(effect.token, effect);
+        return this.#snapshots.receiver.decide(effect.token, effect);
       case "sendSnapshot":
-        return this.#snapshotSender.send(effect);
+        return this.#snapshots.sender.send(effect);
       case "roleChanged":
         return this.#noteRole(effect);
       case "membershipChanged":
@@ -394,7 +410,7 @@ export class RaftNode<Result> {
   #noteRole({ role, term, leader }: Extract<Effect, { readonly kind: "roleChanged" }>): void {
     this.#deps.logger.log("info", "role changed", { role, term, leader });
     if (this.#isLeading && role !== "leader") {
-      this.#snapshotSender.abortAll();
+      this.#snapshots.sender.abortAll();
       this.#proposals.abandonBehind(this.#core.view.committed);
       this.#proposing.noteLeadershipLost();
     }
@@ -432,8 +448,8 @@ export class RaftNode<Result> {
     this.#inbox = [];
     this.#proposing.clear();
     this.#pipeline.stop();
-    this.#snapshotSender.abortAll();
-    this.#snapshotReceiver.abort();
+    this.#snapshots.sender.abortAll();
+    this.#snapshots.receiver.abort();
     this.#proposals.rejectAll(error);
     this.#reads.rejectAll(error);
     this.#memberships.rejectAll(error);
@@ -449,40 +465,10 @@ export class RaftNode<Result> {
     if (this.#state !== "running") throw new AspenError("shutting_down", "this node does not run");
   }
 
-  #createSnapshotSender(): SnapshotSender {
-    const { stateMachine, transport, clock, logger, peers } = this.#deps;
-    return new SnapshotSender({
-      stateMachine,
-      transport,
-      protocol: this.#timing.snapshotProtocol,
-      clock,
-      logger,
-      peerIdOf: (nodeId) => peers.peerIdOf(nodeId),
-      purgedIndex: () => this.#deps.logStore.state.purged.index,
-      isOvertaken: (meta) => this.#compactor.isOvertaken(meta),
-      onEvent: (event) => this.#enqueue(event),
-    });
-  }
-
-  #createSnapshotReceiver(): SnapshotReceiver {
-    const { stateMachine, clock, logger, peers } = this.#deps;
-    return new SnapshotReceiver({
-      stateMachine,
-      clock,
-      logger,
-      nodeIdOf: (peerId) => peers.nodeIdOf(peerId),
-      nextToken: () => this.#nextToken(),
-      onOffer: (token, from, term, { lastIncluded }) => {
-        this.#enqueue({ kind: "snapshotOffered", token, from, term, lastIncluded });
-      },
-      exclusive: (task) => this.#applier.exclusive(task),
-      onInstalled: ({ lastIncluded, membership }) => {
-        if (compareLogIds(lastIncluded, this.#deps.stateMachine.appliedState.lastApplied) !== 0) return;
-        this.#enqueue({ kind: "snapshotInstalled", lastIncluded, membership });
-        this.#proposals.skipThrough(lastIncluded.index);
-        this.#reads.noteApplied(lastIncluded.index);
-      },
-      onFault: (fault) => this.#fail({ kind: "storage", fault }),
-    });
+  #noteSnapshotInstalled({ lastIncluded, membership }: SnapshotMeta): void {
+    if (compareLogIds(lastIncluded, this.#deps.stateMachine.appliedState.lastApplied) !== 0) return;
+    this.#enqueue({ kind: "snapshotInstalled", lastIncluded, membership });
+    this.#proposals.skipThrough(lastIncluded.index);
+    this.#reads.noteApplied(lastIncluded.index);
   }
 }

@@ -19,8 +19,8 @@ export class StateDamage {
     this.#isReported = isDamaged;
     if (isDamaged) {
       const message =
-        "the state of this node is damaged, so it leaves leading to the other voters; check its disk, remove the node from " +
-        "the cluster, and let it join again with an empty data directory";
+        "the state of this node is damaged, so it leaves leading to the other voters until a snapshot replaces the state; " +
+        "check its disk";
       this.#logger.log("error", message, { reason: damage.message });
     } else this.#logger.log("info", "a snapshot has replaced the damaged state");
     return [{ kind: "stateDamaged", isDamaged }];

@@ -84,3 +84,18 @@ export function decodeReport(bytes: Uint8Array): SnapshotReport {
   row.end();
   return report;
 }
+
+/** The term of an offer that a member has requested to replace its damaged state. No leader has this term. */
+export const REPAIR_TERM: Term = 0;
+
+/** A request on the same protocol: send me a snapshot that includes at least this entry. */
+export function encodeRepairRequest(indexMin: LogIndex): Uint8Array {
+  return encodeRow([indexMin]);
+}
+
+export function decodeRepairRequest(bytes: Uint8Array): LogIndex {
+  const row = decodeRow(bytes, ANSWER_BYTES_MAX);
+  const indexMin = row.integer("indexMin");
+  row.end();
+  return indexMin;
+}

@@ -39,6 +39,7 @@ export class Applier<Result> {
   #isRunning = false;
   /** The last entry that a damaged state could apply. A snapshot moves the state machine on. */
   #stuckAt: LogIndex | undefined;
+  #isPaused = false;
 
   constructor(deps: ApplierDeps<Result>) {
     this.#deps = deps;
@@ -49,8 +50,27 @@ export class Applier<Result> {
     return this.#deps.stateMachine.appliedState.lastApplied.index;
   }
 
+  /** The last entry that the core has handed out. It is committed, and durable in the log. */
+  get through(): LogIndex {
+    return this.#through;
+  }
+
   get isStuck(): boolean {
-    return this.#stuckAt === this.applied;
+    return this.#isPaused || this.#stuckAt === this.applied;
+  }
+
+  /** Resolves when no entry is being applied. No more are applied until `resume`. */
+  pause(): Promise<void> {
+    this.#isPaused = true;
+    this.#deps.onStuck();
+    return this.#tail;
+  }
+
+  /** Also tries a state again that was stuck: a snapshot at the same index may have replaced it. */
+  resume(): void {
+    this.#isPaused = false;
+    this.#stuckAt = undefined;
+    this.applyThrough(this.#through);
   }
 
   applyThrough(index: LogIndex): void {
@@ -77,7 +97,7 @@ export class Applier<Result> {
 
   async #run(): Promise<void> {
     try {
-      while (!this.#isStopped && this.applied < this.#through) {
+      while (!this.#isStopped && !this.#isPaused && this.applied < this.#through) {
         const isApplied = await this.#applySlice();
         if (!isApplied) return;
         if (this.applied < this.#through) await new Promise<void>((resolve) => this.#deps.clock.defer(resolve));

@@ -6,15 +6,23 @@ import {
   type NodeId,
   type PeerId,
   type SnapshotMeta,
+  type SnapshotSink,
   type StateMachine,
   type StorageFault,
   type Term,
   type TransportStream,
 } from "@aspenjs/api";
 import type { Token } from "../../core/event.ts";
-import { decodeOffer, encodeAnswer, encodeReport, type SnapshotReport } from "../../wire/snapshot-codec.ts";
+import {
+  decodeOffer,
+  encodeAnswer,
+  encodeReport,
+  REPAIR_TERM,
+  type SnapshotReport,
+} from "../../wire/snapshot-codec.ts";
 import { limits } from "../limits.ts";
 import { StallGuard } from "./stall-guard.ts";
+import type { StateRepair } from "./state-repair.ts";
 
 export interface SnapshotDecision {
   readonly term: Term;
@@ -33,10 +41,13 @@ export interface SnapshotReceiverDeps {
   /** No entry is applied while the task runs. */
   readonly exclusive: <Value>(task: () => Promise<Value>) => Promise<Value>;
   readonly onInstalled: (meta: SnapshotMeta) => void;
+  readonly repair: Pick<StateRepair, "isWanted" | "canInstall">;
+  /** A snapshot that this node has asked for has replaced its state. */
+  readonly onRepaired: (meta: SnapshotMeta) => void;
   readonly onFault: (fault: StorageFault) => void;
 }
 
-/** Receives snapshots from the leader, one at a time. A newer offer replaces the present transfer. */
+/** Receives snapshots, one at a time. A newer offer replaces the current transfer. */
 export class SnapshotReceiver {
   readonly #deps: SnapshotReceiverDeps;
   readonly #offers = new Map<Token, (decision: SnapshotDecision) => void>();
@@ -56,7 +67,9 @@ export class SnapshotReceiver {
     const from = this.#deps.nodeIdOf(stream.peerId);
     if (from === undefined) throw new AspenError("forbidden", "not a member of this cluster");
     const { term, meta } = decodeOffer(stream.header);
-    const decision = await this.#ask(from, term, meta);
+    const isRepair = term === REPAIR_TERM;
+    if (isRepair && !(await this.#deps.repair.isWanted(from, meta))) throw unwantedError(meta);
+    const decision = isRepair ? { term, isWanted: true, matched: 0 } : await this.#ask(from, term, meta);
     if (!decision.isWanted) {
       await stream.write(encodeAnswer({ term: decision.term, offset: undefined, matched: decision.matched }));
       await stream.end();
@@ -65,7 +78,7 @@ export class SnapshotReceiver {
     this.#current?.abort(new AspenError("unavailable", "a newer snapshot replaces this one"));
     this.#current = stream;
     // The replaced transfer closes its sink first.
-    const turn = this.#turn.then(() => this.#receive(stream, meta, decision));
+    const turn = this.#turn.then(() => this.#receive(stream, meta, decision, isRepair ? from : undefined));
     this.#turn = turn.catch(() => {});
     await turn;
   }
@@ -82,7 +95,12 @@ export class SnapshotReceiver {
     });
   }
 
-  async #receive(stream: TransportStream, meta: SnapshotMeta, decision: SnapshotDecision): Promise<void> {
+  async #receive(
+    stream: TransportStream,
+    meta: SnapshotMeta,
+    decision: SnapshotDecision,
+    repairSource: NodeId | undefined,
+  ): Promise<void> {
     const guard = new StallGuard(this.#deps.clock, limits.snapshotStallMs, (error) => stream.abort(error));
     const sink = await this.#deps.stateMachine.receiveSnapshot(meta);
     try {
@@ -93,7 +111,7 @@ export class SnapshotReceiver {
         if (outcome.kind === "fault") return this.#fail(stream, outcome.fault);
       }
       guard.end();
-      const report = await this.#deps.exclusive(() => this.#install(meta, () => sink.install()));
+      const report = await this.#deps.exclusive(() => this.#install(meta, sink, repairSource));
       await stream.write(encodeReport(report));
       await stream.end();
     } finally {
@@ -103,20 +121,20 @@ export class SnapshotReceiver {
     }
   }
 
-  async #install(
-    meta: SnapshotMeta,
-    install: () => ReturnType<Awaited<ReturnType<StateMachine<unknown>["receiveSnapshot"]>>["install"]>,
-  ): Promise<SnapshotReport> {
+  async #install(meta: SnapshotMeta, sink: SnapshotSink, repairSource: NodeId | undefined): Promise<SnapshotReport> {
     const { lastApplied } = this.#deps.stateMachine.appliedState;
-    if (lastApplied.index >= meta.lastIncluded.index) {
+    if (repairSource !== undefined) {
+      if (!this.#deps.repair.canInstall(repairSource, meta)) throw unwantedError(meta);
+    } else if (lastApplied.index >= meta.lastIncluded.index) {
       // Appends brought this node beyond the snapshot during the transfer.
       return { isInstalled: true, matched: meta.lastIncluded.index, reason: "" };
     }
-    const outcome = await install();
+    const outcome = await sink.install();
     switch (outcome.kind) {
       case "installed":
         this.#deps.logger.log("info", "installed snapshot", { index: meta.lastIncluded.index });
-        this.#deps.onInstalled(meta);
+        if (repairSource === undefined) this.#deps.onInstalled(meta);
+        else this.#deps.onRepaired(meta);
         return { isInstalled: true, matched: meta.lastIncluded.index, reason: "" };
       case "rejected":
         this.#deps.logger.log("warn", "snapshot rejected", { reason: outcome.reason });
@@ -131,4 +149,8 @@ export class SnapshotReceiver {
     stream.abort(new AspenError("unavailable", "storage fault"));
     this.#deps.onFault(fault);
   }
+}
+
+function unwantedError({ lastIncluded }: SnapshotMeta): AspenError {
+  return new AspenError("unavailable", `this node cannot use a snapshot at index ${lastIncluded.index} now`);
 }

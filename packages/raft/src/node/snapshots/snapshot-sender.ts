@@ -13,7 +13,7 @@ import {
 } from "@aspenjs/api";
 import type { Effect } from "../../core/effect.ts";
 import type { RaftEvent } from "../../core/event.ts";
-import { decodeAnswer, decodeReport, encodeOffer } from "../../wire/snapshot-codec.ts";
+import { decodeAnswer, decodeReport, encodeOffer, REPAIR_TERM } from "../../wire/snapshot-codec.ts";
 import { limits } from "../limits.ts";
 import { StallGuard } from "./stall-guard.ts";
 
@@ -59,6 +59,25 @@ export class SnapshotSender {
       .then((matched) => this.#finish(request, controller, matched));
   }
 
+  /**
+   * Sends a snapshot to a member that has asked for one. Any node may do so, whatever its role.
+   * @throws AspenError unless the member has installed it
+   */
+  async sendForRepair(to: NodeId, indexMin: LogIndex, signal: AbortSignal): Promise<void> {
+    const { transport, protocol, peerIdOf } = this.#deps;
+    const peerId = peerIdOf(to);
+    if (peerId === undefined) throw new AspenError("unavailable", "the member's peer id is not known");
+    const source = await this.#openSource(indexMin);
+    try {
+      const offer = encodeOffer({ term: REPAIR_TERM, meta: source.meta });
+      const stream = await transport.openStream(peerId, protocol, offer, { deadlineMs: limits.snapshotOpenMs, signal });
+      // The member keeps its own log, so the snapshot stays useful however much is written meanwhile.
+      await this.#stream(to, stream, source, signal, () => false);
+    } finally {
+      await source.close();
+    }
+  }
+
   /** This node stopped leading, or shuts down. */
   abortAll(): void {
     for (const controller of this.#sending.values()) controller.abort();
@@ -80,7 +99,7 @@ export class SnapshotSender {
   async #transfer({ to, term, transfer }: SnapshotRequest, signal: AbortSignal): Promise<LogIndex> {
     const peerId = this.#deps.peerIdOf(to);
     if (peerId === undefined) throw new AspenError("unavailable", "the follower's peer id is not known");
-    const source = await this.#openSource();
+    const source = await this.#openSource(this.#deps.purgedIndex());
     try {
       const { meta } = source;
       if (signal.aborted) throw new AspenError("shutting_down", "this node no longer leads");
@@ -89,17 +108,17 @@ export class SnapshotSender {
         deadlineMs: limits.snapshotOpenMs,
         signal,
       });
-      return await this.#stream(to, stream, source, signal);
+      return await this.#stream(to, stream, source, signal, this.#deps.isOvertaken);
     } finally {
       await source.close();
     }
   }
 
-  /** The latest snapshot if it reaches the log, otherwise a new one. */
-  async #openSource(): Promise<SnapshotSource> {
+  /** The latest snapshot if it includes this entry, otherwise a new one. */
+  async #openSource(indexMin: LogIndex): Promise<SnapshotSource> {
     const { stateMachine } = this.#deps;
     const latest = stateMachine.latestSnapshot;
-    if (latest === undefined || latest.lastIncluded.index < this.#deps.purgedIndex()) {
+    if (latest === undefined || latest.lastIncluded.index < indexMin) {
       const outcome = await stateMachine.takeSnapshot();
       if (outcome.kind === "fault") {
         throw new AspenError("internal", outcome.fault.message, { cause: outcome.fault });
@@ -110,7 +129,13 @@ export class SnapshotSender {
     return source;
   }
 
-  async #stream(to: NodeId, stream: TransportStream, source: SnapshotSource, signal: AbortSignal): Promise<LogIndex> {
+  async #stream(
+    to: NodeId,
+    stream: TransportStream,
+    source: SnapshotSource,
+    signal: AbortSignal,
+    isOvertaken: (meta: SnapshotMeta) => boolean,
+  ): Promise<LogIndex> {
     const guard = new StallGuard(this.#deps.clock, limits.snapshotStallMs, (error) => stream.abort(error));
     const onAbort = () => stream.abort(new AspenError("shutting_down", "this node no longer leads"));
     signal.addEventListener("abort", onAbort, { once: true });
@@ -124,7 +149,7 @@ export class SnapshotSender {
       this.#deps.logger.log("info", "sending snapshot", { to, bytes: source.meta.byteLength, offset: answer.offset });
       await sendChunks(stream, source, answer.offset, () => {
         guard.touch();
-        if (this.#deps.isOvertaken(source.meta)) throw new AspenError("unavailable", OVERTAKEN);
+        if (isOvertaken(source.meta)) throw new AspenError("unavailable", OVERTAKEN);
       });
       const report = decodeReport(await nextChunk(incoming));
       if (!report.isInstalled) throw new AspenError("internal", `the follower refused it: ${report.reason}`);
