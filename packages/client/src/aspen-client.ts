@@ -61,10 +61,11 @@ export interface AspenClient extends AsyncDisposable {
    */
   activity(options?: CallOptions): Promise<NodeActivity>;
   /**
-   * Whether the answering node has found its copy of the replicated state damaged.
+   * Whether the answering node has found its copy of the replicated state damaged. With `withDetails` the answer also
+   * has the results of its comparisons with other members and the lost large values, unless its release has none.
    * @throws AspenError `invalid_request` if the node has an older release
    */
-  checkState(options?: CallOptions): Promise<StateCheck>;
+  checkState(options?: CallOptions & { readonly withDetails?: boolean }): Promise<StateCheck>;
   /**
    * Takes the next step of rotating the cluster secret, or reads the state of the rotation. A repeated step has no effect.
    * Needs a ticket with access `admin`.

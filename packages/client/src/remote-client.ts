@@ -113,8 +113,19 @@ export class RemoteClient implements AspenClient {
     return this.#driver.call("activity", { kind: "activity" }, options);
   }
 
-  async checkState(options?: CallOptions): Promise<StateCheck> {
-    return this.#driver.call("checkState", { kind: "checkState" }, options);
+  async checkState(options?: CallOptions & { readonly withDetails?: boolean }): Promise<StateCheck> {
+    const check = await this.#driver.call("checkState", { kind: "checkState" }, options);
+    if (options?.withDetails !== true) return check;
+    try {
+      const request = { kind: "checkStateDetails" } as const;
+      const { nodeId, ...details } = await this.#driver.call("checkStateDetails", request, options);
+      if (nodeId === check.nodeId) return { ...check, details };
+    } catch (error) {
+      // The node has an earlier release.
+      if (AspenError.isCode(error, "invalid_request")) return check;
+      throw error;
+    }
+    throw new AspenError("unavailable", "the connection changed to another node during the call");
   }
 
   backup(options: BackupOptions = {}): AsyncGenerator<Uint8Array, void> {

@@ -1,4 +1,4 @@
-/** One row of one node is damaged on its disk. The other two nodes have it whole. */
+/** One row of one node is damaged on its disk. The other two nodes have it whole, but compare no states, so it is not repaired. */
 import { assert } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -11,7 +11,7 @@ let cluster: DiskCluster;
 let client: AspenClient;
 
 beforeAll(async () => {
-  cluster = await DiskCluster.form(1, 2, DAMAGED);
+  cluster = await DiskCluster.formWith({ withoutComparison: [1, 2, DAMAGED] }, 1, 2, DAMAGED);
   client = await cluster.connect();
   await client.store.write(set("damaged", "1"));
   await client.store.write(set("whole", "1"));

@@ -2,13 +2,15 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
+import { AspenError, type Logger, type Transport } from "@aspenjs/api";
 import { connectClient, type AspenClient } from "@aspenjs/client";
-import { ClusterSecret } from "@aspenjs/protocol";
+import { ClusterSecret, decodeClusterMessage, PROTOCOL_IDS } from "@aspenjs/protocol";
 import { createSystemClock, createSystemRandom, readIdentity } from "@aspenjs/transport/libp2p";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { NodeBuilder } from "../src/default/index.ts";
 import type { NodeConfig } from "../src/node-config.ts";
 import type { AspenNode, IssueTicketOptions } from "../src/node/aspen-node.ts";
+import { withMethod } from "../src/replication/trace-step.ts";
 
 const FAST: Partial<NodeConfig> = { heartbeatMs: 50, electionMsMin: 400, electionMsMax: 800, failoverMsMax: 60 };
 const CHECK_PERIOD_MS = 20;
@@ -16,6 +18,7 @@ const CHECKS_MAX = 500;
 
 /** Nodes with real logs and states, whose files a test can damage while they are stopped. */
 export class DiskCluster {
+  readonly lines: { readonly nodeId: number; readonly message: string }[] = [];
   readonly #root: string;
   readonly #random = createSystemRandom();
   readonly #clock = createSystemClock();
@@ -23,13 +26,24 @@ export class DiskCluster {
   readonly #network = createMemoryNetwork({ clock: this.#clock, random: this.#random });
   readonly #nodes = new Map<number, AspenNode>();
   readonly #clients: AspenClient[] = [];
+  #onLine = (): void => {};
+  #withoutComparison: readonly number[] = [];
 
   private constructor(root: string) {
     this.#root = root;
   }
 
-  static async form(...nodeIds: readonly number[]): Promise<DiskCluster> {
+  static form(...nodeIds: readonly number[]): Promise<DiskCluster> {
+    return DiskCluster.formWith({ withoutComparison: [] }, ...nodeIds);
+  }
+
+  /** The nodes `withoutComparison` refuse the messages that compare states, as earlier releases do. */
+  static async formWith(
+    { withoutComparison }: { readonly withoutComparison: readonly number[] },
+    ...nodeIds: readonly number[]
+  ): Promise<DiskCluster> {
     const cluster = new DiskCluster(await mkdtemp(join(tmpdir(), "aspen-disks-")));
+    cluster.#withoutComparison = withoutComparison;
     const nodes = await Promise.all(nodeIds.map((nodeId) => cluster.start(nodeId)));
     await nodes[0]?.controller.init(nodes.map(({ record }) => record));
     return cluster;
@@ -46,7 +60,15 @@ export class DiskCluster {
   }
 
   async start(nodeId: number): Promise<AspenNode> {
+    const logger: Logger = {
+      log: (_level, message) => {
+        this.lines.push({ nodeId, message });
+        this.#onLine();
+      },
+      child: () => logger,
+    };
     const node = await new NodeBuilder({
+      logger,
       dataDirectory: this.directory(nodeId),
       nodeId,
       secret: this.#secret,
@@ -54,7 +76,8 @@ export class DiskCluster {
       config: FAST,
     })
       .withTransport(async ({ privateKey, gate }) => {
-        return this.#network.createTransport(readIdentity(privateKey).peerId, { gate });
+        const transport = this.#network.createTransport(readIdentity(privateKey).peerId, { gate });
+        return this.#withoutComparison.includes(nodeId) ? refusingComparisons(transport) : transport;
       })
       .open();
     await node.start();
@@ -72,6 +95,22 @@ export class DiskCluster {
     const database = new DatabaseSync(join(this.directory(nodeId), "state", "state.sqlite"));
     database.prepare("UPDATE entries SET value = x'00' WHERE key = ?").run(key);
     database.close();
+  }
+
+  /** Returns a function that puts the stored row of a key back, with its valid checksum. The node must be stopped. */
+  saveRow(nodeId: number, key: string): () => void {
+    const path = join(this.directory(nodeId), "state", "state.sqlite");
+    using source = new DatabaseSync(path);
+    const row = Object.values(source.prepare("SELECT * FROM entries WHERE key = ?").get(key) ?? {});
+    return () => {
+      using target = new DatabaseSync(path);
+      target.prepare(`REPLACE INTO entries VALUES (${row.map(() => "?").join(", ")})`).run(...row);
+    };
+  }
+
+  /** Removes the content of all large values of a stopped node. */
+  loseBlobs(nodeId: number): Promise<void> {
+    return rm(join(this.directory(nodeId), "blobs"), { recursive: true });
   }
 
   /** @param nodeId the only node that the client may ask; left out: any */
@@ -93,6 +132,13 @@ export class DiskCluster {
     return client;
   }
 
+  /** Resolves when the node has logged this message. One call at a time. */
+  async logged(nodeId: number, message: string): Promise<void> {
+    while (!this.lines.some((line) => line.nodeId === nodeId && line.message === message)) {
+      await new Promise<void>((resolve) => (this.#onLine = resolve));
+    }
+  }
+
   /** Repeats the check until it no longer throws. @throws the last failure */
   async eventually(check: () => unknown): Promise<void> {
     for (let checks = 1; ; checks += 1) {
@@ -111,4 +157,17 @@ export class DiskCluster {
     await Promise.all([...this.#nodes.values()].map((node) => node.stop()));
     await rm(this.#root, { recursive: true });
   }
+}
+
+function refusingComparisons(transport: Transport): Transport {
+  return withMethod(transport, "handle", (protocol, handlers) => {
+    const { onRequest } = handlers;
+    if (protocol !== PROTOCOL_IDS.cluster || onRequest === undefined) return transport.handle(protocol, handlers);
+    transport.handle(protocol, {
+      onRequest: async (request) => {
+        if (!/Comparison|Checksum/.test(decodeClusterMessage(request.body).kind)) return onRequest(request);
+        throw new AspenError("invalid_request", "not a message of this protocol");
+      },
+    });
+  });
 }

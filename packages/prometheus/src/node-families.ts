@@ -10,6 +10,7 @@ import {
   type NodeMetrics,
   type NodeObservation,
   type PeerObservation,
+  type StateCheck,
 } from "@aspenjs/api";
 import type { MetricFamily, MetricSample, MetricType } from "./exposition.ts";
 
@@ -22,6 +23,9 @@ export interface NodeReading {
   readonly observation?: NodeObservation | undefined;
   /** The damage that the node has found in its blobs, if it tells. */
   readonly blobRepairs?: BlobRepairs | undefined;
+  /** The damage that the node has found in its state. It counts only if the node tells `details`. */
+  readonly damage?: string | undefined;
+  readonly details?: StateCheck["details"];
 }
 
 interface FamilyRule {
@@ -136,6 +140,61 @@ const RULES: readonly FamilyRule[] = [
     "Damaged blobs that are whole again.",
     ({ repairedBlobs }) => repairedBlobs,
   ),
+  {
+    name: "aspen_state_damaged",
+    type: "gauge",
+    help: "1 while the node's state is damaged or differs from the majority, 0 if not.",
+    samples: ({ damage, details }) => (details === undefined ? [] : plain(damage === undefined ? 0 : 1)),
+  },
+  detail(
+    "aspen_state_disputed",
+    "gauge",
+    "1 while the node's state differs from another and no majority decides, 0 if not.",
+    ({ disputedWith }) => Math.min(1, disputedWith.length),
+  ),
+  detail(
+    "aspen_state_comparisons_matched_total",
+    "counter",
+    "Comparisons in which the node's state matched the majority.",
+    ({ matchedComparisons }) => matchedComparisons,
+  ),
+  detail(
+    "aspen_state_comparisons_failed_total",
+    "counter",
+    "Comparisons in which the node's state differed from the majority.",
+    ({ failedComparisons }) => failedComparisons,
+  ),
+  detail(
+    "aspen_state_repairs_total",
+    "counter",
+    "Snapshots that replaced a damaged or differing state.",
+    ({ stateRepairs }) => stateRepairs,
+  ),
+  detail(
+    "aspen_lost_values",
+    "gauge",
+    "Large values that keys name and no member has.",
+    ({ lostValues }) => lostValues,
+  ),
+  detail(
+    "aspen_space_full",
+    "gauge",
+    "1 while the node has reached its reserve or quota, 0 if not.",
+    ({ space }) => space && Number(space.status === "full"),
+  ),
+  detail("aspen_space_room_bytes", "gauge", "Free disk space beyond the reserve.", ({ space }) => space?.roomBytes),
+  detail(
+    "aspen_quota_bytes",
+    "gauge",
+    "The quota of the node, if it has one.",
+    ({ space }) => space?.quota?.quotaBytes,
+  ),
+  detail(
+    "aspen_quota_used_bytes",
+    "gauge",
+    "Data that counts towards the quota.",
+    ({ space }) => space?.quota?.usedBytes,
+  ),
   peerMeasure("aspen_peer_answering", "1 if the peer answers the node, 0 if not.", ({ contact }) =>
     contact === "answering" ? 1 : 0,
   ),
@@ -183,6 +242,19 @@ function blobMeasure(name: string, help: string, value: (repairs: BlobRepairs) =
   const samples = ({ blobRepairs }: NodeReading): readonly MetricSample[] =>
     blobRepairs === undefined ? [] : plain(value(blobRepairs));
   return { name, type: "counter", help, samples };
+}
+
+function detail(
+  name: string,
+  type: MetricType,
+  help: string,
+  value: (details: NonNullable<StateCheck["details"]>) => number | undefined,
+): FamilyRule {
+  const samples = ({ details }: NodeReading): readonly MetricSample[] => {
+    const present = details && value(details);
+    return present === undefined ? [] : plain(present);
+  };
+  return { name, type, help, samples };
 }
 
 /** A metric with one value for each peer, as the node observes it. */

@@ -40,8 +40,9 @@ export async function probeEndpoint(
       const metrics = await client.cluster.getMetrics({ deadlineMs });
       const observation = await observationOf(client, metrics.nodeId, { deadlineMs });
       const check = await stateCheckOf(client, metrics.nodeId, { deadlineMs });
+      const { damage, details } = check ?? {};
       const stuckDocuments = metrics.role === "leader" ? await stuckDocumentsOf(client, { deadlineMs }) : [];
-      return { kind: "answered", metrics, observation, damage: check?.damage, blobRepairs: check, stuckDocuments };
+      return { kind: "answered", metrics, observation, damage, details, blobRepairs: check, stuckDocuments };
     } finally {
       await client.close();
     }
@@ -73,7 +74,7 @@ async function stateCheckOf(
   options: CallOptions,
 ): Promise<StateCheck | undefined> {
   try {
-    const check = await client.checkState(options);
+    const check = await client.checkState({ ...options, withDetails: true });
     return check.nodeId === nodeId ? check : undefined;
   } catch (error) {
     if (error instanceof AspenError) return undefined;

@@ -3,7 +3,14 @@
  *
  * A member may announce addresses that do not work from here. The first one that answers is used until it fails.
  */
-import { AspenError, type CallOptions, type Clock, type NodeId, type NodeObservation } from "@aspenjs/api";
+import {
+  AspenError,
+  type CallOptions,
+  type Clock,
+  type NodeId,
+  type NodeObservation,
+  type StateCheck,
+} from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
 import { unreachableAfter, type Member, type Unreachable } from "@aspenjs/operator";
 import { limits } from "../limits.ts";
@@ -35,7 +42,7 @@ export class NodePoller {
   readonly #unknownRequests = new Set<string>();
   /** What changes slowly, and is read less often. */
   #observation: NodeObservation | undefined;
-  #damage: string | undefined;
+  #check: StateCheck | undefined;
   #pollCount = 0;
 
   constructor(member: Member, deps: NodePollerDeps) {
@@ -111,7 +118,13 @@ export class NodePoller {
       isThorough && this.#readSlowly(client, options),
     ]);
     return {
-      answer: { kind: "answered", metrics, observation: this.#observation, damage: this.#damage },
+      answer: {
+        kind: "answered",
+        metrics,
+        observation: this.#observation,
+        damage: this.#check?.damage,
+        details: this.#check?.details,
+      },
       activity,
     };
   }
@@ -119,10 +132,10 @@ export class NodePoller {
   async #readSlowly(client: AspenClient, options: CallOptions): Promise<void> {
     const [observation, check] = await Promise.all([
       this.#readIfKnown("observe", () => client.observe(options)),
-      this.#readIfKnown("checkState", () => client.checkState(options)),
+      this.#readIfKnown("checkState", () => client.checkState({ ...options, withDetails: true })),
     ]);
     this.#observation = observation;
-    this.#damage = check?.damage;
+    this.#check = check;
   }
 
   /** Nodes of earlier releases refuse requests that they do not know. */

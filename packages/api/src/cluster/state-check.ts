@@ -1,4 +1,5 @@
 import type { NodeId } from "../membership/node-record.ts";
+import type { NodeSpace } from "./node-observation.ts";
 
 /** Blobs since the start of a node. */
 export interface BlobRepairs {
@@ -16,4 +17,24 @@ export interface StateCheck extends BlobRepairs {
    * to other nodes. `undefined`: none so far.
    */
   readonly damage: string | undefined;
+  /** Only if the caller has asked for details, and the release of the node has them. */
+  readonly details?: StateDetails;
+}
+
+/** The results of a node's own checks. Counts begin at the start of the node. */
+interface StateDetails {
+  /** Comparisons in which the state of this node was that of a majority of the voters. */
+  readonly matchedComparisons: number;
+  /** Comparisons in which it differed from that of a majority. */
+  readonly failedComparisons: number;
+  /** How often a snapshot of another member has replaced its damaged or differing state. */
+  readonly stateRepairs: number;
+  /** Members whose state differs from this node's, while no majority shows which is right. */
+  readonly disputedWith: readonly NodeId[];
+  /** Large values that keys name, and that no member has. */
+  readonly lostValues: number;
+  /** The first of those keys that the caller may read. */
+  readonly lostKeys: readonly string[];
+  /** `undefined` if the node does not measure its disk. */
+  readonly space?: NodeSpace | undefined;
 }

@@ -6,6 +6,11 @@ import type { Transfer, ValueStreams } from "../blobs/value-streams.ts";
 export interface BackupOptions extends TransferOptions {
   /** Called when the backup begins: what it is of, and how much it will hold. */
   readonly onBegun?: (head: BackupHead) => void;
+  /**
+   * Leaves out the content of large values that no member has, and keeps their keys. By default such a value fails the
+   * backup with `corrupt`.
+   */
+  readonly skipLostValues?: boolean;
 }
 
 /**
@@ -21,7 +26,7 @@ export async function* readRemoteBackup(
     const parts = new BackupParts();
     while (parts.checkedBytes === 0) {
       try {
-        await transfer.open({ kind: "backup" });
+        await transfer.open({ kind: "backup", skipLostValues: options.skipLostValues === true });
         yield* checkedBytes(transfer, parts, options);
       } catch (error) {
         if (parts.checkedBytes > 0) throw incompleteError(error);

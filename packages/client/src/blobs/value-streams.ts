@@ -30,7 +30,7 @@ export interface ValueStreamsOptions extends StreamOptions {
 }
 
 /** Content of a large value, or a backup of the cluster. */
-type TransferRequest = BlobStreamRequest | { readonly kind: "backup" };
+type TransferRequest = BlobStreamRequest | { readonly kind: "backup"; readonly skipLostValues: boolean };
 
 /** Every node would answer the same. */
 const FINAL: ReadonlySet<ErrorCode> = new Set(["invalid_request", "value_too_large", "unauthorized", "forbidden"]);
@@ -181,7 +181,7 @@ export class Transfer {
     if (FINAL.has(error.code) && !isOutside) throw error;
     const { endpoints, clock, random } = this.#options;
     this.#failingSinceMs ??= clock.nowMs();
-    if (clock.nowMs() - this.#failingSinceMs >= this.#deadlineMs) throw error;
+    if (clock.nowMs() - this.#failingSinceMs >= this.#deadlineMs) throw this.#refusal ?? error;
     if (!error.retryable && !isOutside) this.#refusal ??= error;
     if (staysOnNode) this.#next = this.#endpoint;
     else if (endpoints.hasUntried(this.#tried, clock.nowMs())) return;
@@ -263,7 +263,9 @@ export class Transfer {
 }
 
 function openingOf(request: TransferRequest): { readonly protocol: ProtocolId; readonly header: Uint8Array } {
-  if (request.kind === "backup") return { protocol: PROTOCOL_IDS.backup, header: new Uint8Array() };
+  if (request.kind === "backup") {
+    return { protocol: PROTOCOL_IDS.backup, header: Uint8Array.from(request.skipLostValues ? [1] : []) };
+  }
   return { protocol: PROTOCOL_IDS.values, header: encodeBlobStreamRequest(request) };
 }
 

@@ -3,13 +3,16 @@ import { BACKUP_WORKING, encodeBackupBytes, PROTOCOL_IDS } from "@aspenjs/protoc
 import { limits } from "../limits.ts";
 import { backupBytes, type BackupSourceDeps } from "./backup-source.ts";
 
-export interface BackupServiceDeps extends Omit<BackupSourceDeps, "wallMs"> {
+export interface BackupServiceDeps extends Omit<BackupSourceDeps, "wallMs" | "isSkippingLostValues"> {
   readonly transport: Pick<Transport, "handle">;
   readonly clock: Clock;
   readonly logger: Logger;
   /** @throws AspenError if the client may not have all keys */
   readonly authorize: (peerId: PeerId) => void;
 }
+
+/** The header of the stream, which is empty otherwise. SPEC.md of `@aspenjs/protocol`, section 11. */
+const SKIP_LOST_VALUES = 1;
 
 /** Serves backups over `/aspen/backup/1`. */
 export function serveBackups(deps: BackupServiceDeps): void {
@@ -28,7 +31,8 @@ export function serveBackups(deps: BackupServiceDeps): void {
       const startMs = clock.nowMs();
       try {
         logger.log("info", "a backup begins");
-        await send(stream, backupBytes({ ...deps, wallMs: () => clock.wallMs() }), deps);
+        const isSkippingLostValues = stream.header[0] === SKIP_LOST_VALUES;
+        await send(stream, backupBytes({ ...deps, isSkippingLostValues, wallMs: () => clock.wallMs() }), deps);
         logger.log("info", "a backup was sent", { durationMs: Math.round(clock.nowMs() - startMs) });
       } catch (error) {
         logger.log("warn", "a backup ended early", { reason: error instanceof Error ? error.message : String(error) });

@@ -18,6 +18,7 @@ import {
   type BackupDocument,
   type BackupHead,
 } from "@aspenjs/protocol";
+import { isLostError, lostError, type LostValues } from "../blobs/lost-values.ts";
 import { DocumentCopies, type CopiedDocuments } from "./document-copies.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
 
@@ -25,8 +26,9 @@ import type { ReplicatedState } from "../replication/replicated-state.ts";
 export interface BackupBlobs {
   /** Keeps these blobs here until `release`, whether or not they have arrived yet. */
   hold(blobs: readonly ValueBlob[]): { release(): void };
+  readonly lost: Pick<LostValues, "keysOf">;
   isHere(blob: ValueBlob): boolean;
-  /** These blobs, and all that belong to them. @throws AspenError */
+  /** These blobs, and all that belong to them and are here. @throws AspenError */
   withChildren(blobs: readonly ValueBlob[]): Promise<readonly ValueBlob[]>;
   /** `undefined` if it is not here, or not complete. */
   find(hash: string): ValueBlob | undefined;
@@ -45,6 +47,8 @@ export interface BackupSourceDeps {
   readonly clusterId: string;
   readonly release: string;
   readonly wallMs: () => number;
+  /** The backup then has the keys of lost values without their content. */
+  readonly isSkippingLostValues: boolean;
 }
 
 /** How often a newer snapshot may replace the one of a backup before it is open. */
@@ -57,8 +61,9 @@ export async function* backupBytes(deps: BackupSourceDeps): AsyncGenerator<Uint8
   let copies: DocumentCopies | undefined;
   try {
     held = deps.blobs?.hold(reader.contents.blobs);
+    const fetched = await fetchBlobs(reader.contents.blobs, deps);
     copies = await DocumentCopies.make(deps.documents, reader);
-    const named = await withDocumentBlobs(reader.contents.blobs, copies, deps.blobs);
+    const named = await withDocumentBlobs(fetched, copies, deps.blobs);
     const contents = { ...reader.contents, blobs: (await deps.blobs?.withChildren(named)) ?? named };
     const heldAll = deps.blobs?.hold(contents.blobs);
     held?.release();
@@ -83,6 +88,28 @@ export async function* backupBytes(deps: BackupSourceDeps): AsyncGenerator<Uint8
   }
 }
 
+/**
+ * Fetches all content before the first byte is sent, so that one error can name all keys whose content is lost.
+ * @returns the blobs that are here now
+ */
+async function fetchBlobs(
+  named: readonly ValueBlob[],
+  { blobs, isSkippingLostValues }: BackupSourceDeps,
+): Promise<readonly ValueBlob[]> {
+  if (blobs === undefined) return named;
+  const lost = new Set<string>();
+  for (const blob of named) {
+    await blobs.fetch(blob).catch((error: unknown) => {
+      if (!isLostError(error)) throw error;
+      lost.add(blob.hash);
+    });
+  }
+  if (lost.size === 0 || isSkippingLostValues) {
+    return named.filter((blob) => !lost.has(blob.hash) || blobs.isHere(blob));
+  }
+  throw lostError(blobs.lost.keysOf([...lost]), '; "aspen cluster backup --skip-lost-values" backs up the rest');
+}
+
 /** What no member has is left out: the document gets it when the peer that has it connects again. */
 async function withDocumentBlobs(
   named: readonly ValueBlob[],
@@ -92,7 +119,8 @@ async function withDocumentBlobs(
   const all = new Map(named.map((blob) => [blob.hash, blob]));
   for (const blob of copies?.missingBlobs ?? []) {
     await blobs?.fetch(blob).catch((error: unknown) => {
-      if (!AspenError.isCode(error, "not_found") && !AspenError.isCode(error, "unavailable")) throw error;
+      const isAbsent = AspenError.isCode(error, "not_found") || AspenError.isCode(error, "unavailable");
+      if (!isAbsent && !isLostError(error)) throw error;
     });
   }
   for (const hash of copies?.blobHashes ?? []) {
@@ -157,7 +185,6 @@ async function* entryParts(reader: SnapshotReader, writer: BackupWriter): AsyncG
   }
 }
 
-/** Blobs that are on other members come first: these may remove them soon if no key names them any more. */
 async function* blobParts(
   named: readonly ValueBlob[],
   writer: BackupWriter,
@@ -165,8 +192,7 @@ async function* blobParts(
 ): AsyncGenerator<Uint8Array, void> {
   if (named.length === 0) return;
   if (blobs === undefined) throw new AspenError("unsupported", "this node has no large values; ask another one");
-  const isHere = new Map(named.map((blob) => [blob, blobs.isHere(blob)]));
-  for (const blob of named.toSorted((left, right) => Number(isHere.get(left)) - Number(isHere.get(right)))) {
+  for (const blob of named) {
     yield writer.part("blob", encodeBackupBlob(blob));
     for await (const bytes of blobs.read(blob)) yield writer.part("content", bytes);
   }

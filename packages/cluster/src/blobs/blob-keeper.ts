@@ -19,6 +19,7 @@ import { limits } from "../limits.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
 import type { BlobCopies } from "./blob-copies.ts";
 import type { BlobsUnderWay } from "./blobs-under-way.ts";
+import type { LostValues } from "./lost-values.ts";
 import type { ReferencedBlobs } from "./referenced-blobs.ts";
 
 export interface BlobKeeperDeps {
@@ -27,6 +28,7 @@ export interface BlobKeeperDeps {
   readonly references: ReferencedBlobs;
   readonly underWay: BlobsUnderWay;
   readonly copies: BlobCopies;
+  readonly lost: Pick<LostValues, "fetch">;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly graceMs: number;
@@ -143,14 +145,14 @@ export class BlobKeeper {
 
   /** Some at a time: what is named next may be more urgent. */
   async #repair(): Promise<void> {
-    const { references, copies, logger } = this.#deps;
+    const { references, lost, logger } = this.#deps;
     const batch = [...this.#missing.values()].slice(0, limits.blobRepairsMax);
     await Promise.all(
       batch.map(async (blob) => {
         this.#missing.delete(blob.hash);
         if (references.find(blob.hash) === undefined) return;
         try {
-          await copies.fetchHere(blob, [], this.#stopping.signal);
+          await lost.fetch(blob, { signal: this.#stopping.signal });
           this.#noteMended();
         } catch (error) {
           if (!(error instanceof AspenError)) throw error;

@@ -38,6 +38,7 @@ import { BlobKeeper, type CollectedBlobs } from "./blob-keeper.ts";
 import { BlobScrub } from "./blob-scrub.ts";
 import { BlobsUnderWay } from "./blobs-under-way.ts";
 import { LargeValueGate, type BlobClientTicket } from "./large-value-gate.ts";
+import { LostValues } from "./lost-values.ts";
 import { ProvidedBlobs } from "./provided-blobs.ts";
 import type { ReferencedBlobs } from "./referenced-blobs.ts";
 import { ValueService } from "./value-service.ts";
@@ -81,6 +82,7 @@ type BlobAnswer =
 /** Everything that a node does for values that lie outside of the replicated state. */
 export class LargeValues {
   readonly features: readonly string[] = [LARGE_VALUES];
+  readonly lost: LostValues;
   readonly #deps: LargeValuesDeps;
   readonly #keeper: BlobKeeper;
   readonly #scrub: BlobScrub;
@@ -120,7 +122,8 @@ export class LargeValues {
       localPeerId: transport.localPeerId,
       mayRead: (hash, ticket) => this.#mayRead(hash, ticket),
     });
-    this.#keeper = new BlobKeeper({ ...shared, copies: this.#copies });
+    this.lost = new LostValues({ ...shared, copies: this.#copies });
+    this.#keeper = new BlobKeeper({ ...shared, copies: this.#copies, lost: this.lost });
   }
 
   get exchange(): BlobExchange {
@@ -149,7 +152,7 @@ export class LargeValues {
       bytesMax: this.#deps.config.valueBytesMax,
       mayRead: (hash, ticket) => this.#mayReadContent(hash, ticket),
       verify: async (hash, range) => void (await this.#scrub.verify(hash, { range })),
-      isNamed: (hash) => this.#deps.references.keysOf(hash).length > 0,
+      lost: this.lost,
     });
   }
 
@@ -160,12 +163,12 @@ export class LargeValues {
     return hold;
   }
 
-  /** These blobs, and all that sequences among them name. @throws AspenError */
+  /** These blobs, and the children of the sequences among them, as far as those are here. @throws AspenError */
   async withChildren(blobs: readonly ValueBlob[]): Promise<readonly ValueBlob[]> {
     const { store } = this.#deps;
     const all = new Map(blobs.map((blob) => [blob.hash, blob]));
     for (const blob of blobs.filter(({ format }) => format === "sequence")) {
-      await this.#copies.fetchHere(blob);
+      if (!this.isHere(blob)) continue;
       for (const hash of await store.childrenOf(blob.hash)) {
         const status = store.status(hash);
         if (status.kind === "complete" && !all.has(hash)) all.set(hash, { hash, byteLength: status.byteLength });
@@ -186,13 +189,23 @@ export class LargeValues {
 
   /** Brings it here from other members. @throws AspenError */
   fetch(blob: ValueBlob): Promise<void> {
-    return this.#copies.fetchHere(blob);
+    return this.lost.fetch(blob);
   }
 
   /** The content, which is fetched from other members if it is not here. @throws AspenError */
   async *read(blob: ValueBlob): AsyncGenerator<Uint8Array, void> {
-    await this.#copies.fetchHere(blob);
-    yield* this.#deps.store.stream(blob.hash);
+    await this.lost.fetch(blob);
+    try {
+      yield* this.#deps.store.stream(blob.hash);
+    } catch (error) {
+      if (!AspenError.isCode(error, "corrupt")) throw error;
+      // The damaged parts then count as missing: another member has them, or the value is lost.
+      await this.#scrub.verify(blob.hash, {});
+      await this.lost.fetch(blob);
+      throw new AspenError("unavailable", `blob ${blob.hash} was damaged on this node, and is repaired`, {
+        cause: error,
+      });
+    }
   }
 
   /** Runs a write that puts references to these blobs into the state. @throws AspenError */
@@ -267,7 +280,7 @@ export class LargeValues {
     for (const sequence of this.#deps.references.sequencesOf(isVisible)) {
       if (this.#lastChildren?.sequence !== sequence) {
         const { byteLength = 0 } = this.#deps.references.find(sequence) ?? {};
-        await this.#copies.fetchHere({ hash: sequence, byteLength });
+        await this.lost.fetch({ hash: sequence, byteLength }, { keyPrefixes: ticket.keyPrefixes });
         this.#lastChildren = { sequence, hashes: new Set(await this.#deps.store.childrenOf(sequence)) };
       }
       if (this.#lastChildren.hashes.has(hash)) return true;

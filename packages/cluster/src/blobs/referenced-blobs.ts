@@ -58,6 +58,7 @@ export class ReferencedBlobs {
   #new: ValueBlob[] = [];
   #nextIndex: LogIndex;
   #isScanned = false;
+  #replacedCount = 0;
 
   constructor(deps: ReferencedBlobsDeps) {
     this.#deps = deps;
@@ -80,6 +81,12 @@ export class ReferencedBlobs {
 
   find(hash: string): ValueBlob | undefined {
     return this.#named.get(hash)?.blob;
+  }
+
+  /** A repair has replaced the state, perhaps at the same index. The old state may have lacked references. */
+  noteStateReplaced(): void {
+    this.#isScanned = false;
+    this.#replacedCount += 1;
   }
 
   /** The state machine that consensus applies entries to. Other entries cost one search in their bytes. */
@@ -115,6 +122,7 @@ export class ReferencedBlobs {
   async scan(): Promise<void> {
     const { machine } = this.#deps;
     const { index } = machine.appliedState.lastApplied;
+    const replacedCount = this.#replacedCount;
     const range = { kind: "prefix", prefix: "" } as const;
     let isDone = machine.get(LARGE_VALUE_MEMBERS_KEY) === undefined;
     for (let after: string | undefined; !isDone;) {
@@ -124,6 +132,7 @@ export class ReferencedBlobs {
       isDone = !page.isTruncated;
       await this.#nextTurn();
     }
+    if (replacedCount !== this.#replacedCount) throw new AspenError("unavailable", "the state was replaced");
     this.#nextIndex = Math.max(this.#nextIndex, index + 1);
     this.#isScanned = true;
   }

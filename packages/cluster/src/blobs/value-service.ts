@@ -38,6 +38,7 @@ import { limits } from "../limits.ts";
 import type { BlobCopies } from "./blob-copies.ts";
 import type { BlobsUnderWay } from "./blobs-under-way.ts";
 import { sequenceError, type BlobClientTicket, type LargeValueGate } from "./large-value-gate.ts";
+import type { LostValues } from "./lost-values.ts";
 import { ValueUploads } from "./value-uploads.ts";
 
 export interface ValueServiceDeps {
@@ -54,8 +55,7 @@ export interface ValueServiceDeps {
   readonly mayRead: (hash: string, ticket: BlobClientTicket) => Promise<boolean>;
   /** Has the damage in these bytes of a blob mended. */
   readonly verify: (hash: string, range: RequestedRange) => Promise<void>;
-  /** Whether a key names the blob. */
-  readonly isNamed: (hash: string) => boolean;
+  readonly lost: Pick<LostValues, "fetch" | "isNamed">;
 }
 
 const WORKING = encodeBlobStreamEvent({ kind: "working" });
@@ -112,14 +112,14 @@ export class ValueService {
     ticket: BlobClientTicket,
     working: WorkingSigns,
   ): Promise<void> {
-    const { store, copies, mayRead, isNamed } = this.#deps;
+    const { store, lost, mayRead } = this.#deps;
     const missing = new AspenError("not_found", `blob ${blob.hash} is not in this cluster, or was removed`);
     // To a client that may not read it, the blob does not exist.
     if (!(await mayRead(blob.hash, ticket))) throw missing;
     try {
-      await copies.fetchHere(blob);
+      await lost.fetch(blob, { keyPrefixes: ticket.keyPrefixes });
     } catch (error) {
-      throw isNamed(blob.hash) ? error : missing;
+      throw lost.isNamed(blob.hash) ? error : missing;
     }
     const content = await store.openContent(blob.hash);
     try {

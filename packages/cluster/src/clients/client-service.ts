@@ -33,6 +33,7 @@ import {
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { BlobRequest, LargeValues } from "../blobs/large-values.ts";
 import { assertWithoutBlobs } from "../blobs/old-clients.ts";
+import type { StateComparison } from "../comparison/state-comparison.ts";
 import type { DocumentService } from "../documents/document-service.ts";
 import type { NodeIdentity } from "../node-identity.ts";
 import type { ActivityRecorder } from "../observation/activity-recorder.ts";
@@ -42,6 +43,8 @@ import type { RevokedTickets } from "../tickets/revoked-tickets.ts";
 import type { ShownTicket, TicketChecker } from "../tickets/ticket-checker.ts";
 import type { TicketIssuer } from "../tickets/ticket-issuer.ts";
 import type { RequestRouter, RoutedRequest } from "./request-router.ts";
+
+type StateDetails = NonNullable<StateCheck["details"]>;
 
 export interface ClientServiceDeps {
   readonly transport: Pick<Transport, "handle">;
@@ -64,6 +67,8 @@ export interface ClientServiceDeps {
   readonly listNodes: () => readonly RegisteredNode[];
   readonly activity: ActivityRecorder;
   readonly checkState: () => StateCheck;
+  readonly comparison?: Pick<StateComparison, "details"> | undefined;
+  readonly space?: { describe(): StateDetails["space"] } | undefined;
   /** Throws if this node cannot follow the log any more: what it has is out of date, and stays so. */
   readonly assertApplying: () => void;
   /** The leader has said so, and this node may not have the entry that removed it. */
@@ -78,6 +83,7 @@ type OwnRequestKind =
   | DocumentRequest["kind"]
   | "activity"
   | "checkState"
+  | "checkStateDetails"
   | "exchangeFeatures"
   | "issueTicket"
   | "joinTicket"
@@ -116,6 +122,7 @@ const ACCESS_NEEDED: Readonly<Record<RoutedRequest["kind"] | OwnRequestKind, Tic
   listNodes: "read",
   activity: "read",
   checkState: "read",
+  checkStateDetails: "read",
   rotateSecret: "admin",
   exchangeFeatures: "read",
   listBlobs: "read",
@@ -217,6 +224,8 @@ export class ClientService {
         return encodeClientAnswer("activity", activity.describe());
       case "checkState":
         return encodeClientAnswer("checkState", checkState());
+      case "checkStateDetails":
+        return encodeClientAnswer("checkStateDetails", this.#stateDetails(ticket));
       case "exchangeFeatures":
         return encodeClientAnswer("exchangeFeatures", this.#exchangeFeatures(peerId, request.features));
       case "listBlobs":
@@ -277,6 +286,19 @@ export class ClientService {
       leader: leader(),
       nodes: directory.members,
     };
+  }
+
+  #stateDetails({ keyPrefixes }: ShownTicket): StateDetails & { readonly nodeId: NodeId } {
+    const { identity, comparison, largeValues, space } = this.#deps;
+    const hashes = largeValues?.lost.hashes ?? [];
+    const lostKeys = largeValues?.lost.keysOf(hashes, keyPrefixes) ?? [];
+    const compared = comparison?.details ?? {
+      matchedComparisons: 0,
+      failedComparisons: 0,
+      stateRepairs: 0,
+      disputedWith: [],
+    };
+    return { nodeId: identity.nodeId, ...compared, lostValues: hashes.length, lostKeys, space: space?.describe() };
   }
 
   #exchangeFeatures(peerId: PeerId, features: readonly string[]): FeaturesAnswer {

@@ -72,6 +72,7 @@ export type RoutedRequest = Exclude<
   | BlobRequest
   | DocumentRequest
   | CheckStateRequest
+  | { readonly kind: "checkStateDetails" }
   | ExchangeFeaturesRequest
   | HelloRequest
   | IssueTicketRequest

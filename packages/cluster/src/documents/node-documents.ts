@@ -17,20 +17,16 @@ import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
-import { documentRoom, exchangeWithinRoom } from "../space/document-space.ts";
-import type { SpaceGuard } from "../space/space-guard.ts";
 import { DocumentCatalog, documentMissing } from "./document-catalog.ts";
 import type { DocumentFiles } from "./document-files.ts";
 import { gatherDocuments } from "./document-gathering.ts";
 import { DocumentPeers } from "./document-peers.ts";
-import { DocumentRepairs } from "./document-repairs.ts";
 import { DocumentValues } from "./document-values.ts";
 import type { TransferredDocument as OpenDocument } from "./transfers/key-comparison.ts";
 import { KeyTransfers } from "./transfers/key-transfers.ts";
 
 export interface NodeDocumentsDeps {
   readonly files: DocumentFiles;
-  readonly space?: SpaceGuard;
   /** Without it, values have up to 4 KiB. */
   readonly blobStore: BlobStore | undefined;
   readonly config: Pick<NodeConfig, "blobGraceMs" | "inlineValueBytesMax" | "valueBytesMax">;
@@ -56,7 +52,6 @@ export class NodeDocuments {
   readonly transfers: KeyTransfers;
   readonly #deps: NodeDocumentsDeps;
   readonly #values: DocumentValues | undefined;
-  readonly #repairs: DocumentRepairs;
   /** By the id of the document. */
   readonly #open = new Map<string, SharedDocument>();
   readonly #problems = new Map<string, AspenError>();
@@ -73,9 +68,7 @@ export class NodeDocuments {
       blobStore && new DocumentValues(blobStore, clock, deps.config.blobGraceMs, () => this.#open.values());
     this.peers = new DocumentPeers(deps);
     this.transfers = new KeyTransfers({ ...deps, documents: this });
-    const { transport, random, space } = deps;
-    const exchange = space && deps.exchange ? exchangeWithinRoom(space.content, deps.exchange) : deps.exchange;
-    space?.countDocuments(() => this.#open.values());
+    const { transport, random, exchange } = deps;
     this.sync = new DocumentSync({
       transport,
       clock,
@@ -85,7 +78,6 @@ export class NodeDocuments {
       mayAsk: (peerId, documentId) => this.peers.mayAsk(peerId, documentId),
       onReader: (peerId, documentId) => this.peers.noteReader(peerId, documentId),
     });
-    this.#repairs = new DocumentRepairs({ ...deps, peers: this.peers, sync: this.sync });
   }
 
   /** The documents that this node has open, in the order of their names. */
@@ -94,12 +86,6 @@ export class NodeDocuments {
       const document = this.#open.get(row.documentId);
       return document === undefined ? [] : [{ row, document }];
     });
-  }
-
-  get isImportDamaged(): boolean {
-    return this.catalog.documents.some(
-      ({ documentId, imported }) => imported?.isEnabled === true && this.#problems.get(documentId)?.code === "corrupt",
-    );
   }
 
   async start(): Promise<void> {
@@ -113,7 +99,6 @@ export class NodeDocuments {
     this.peers.close();
     this.sync.close();
     await this.#reviewing;
-    await this.#repairs.stop();
     await Promise.all([...this.#open.values()].map((document) => document.close()));
     this.#open.clear();
   }
@@ -131,22 +116,13 @@ export class NodeDocuments {
     throw (row && this.#problems.get(row.documentId)) ?? documentMissing(name);
   }
 
-  /** A list must not leave out a document because its copy is damaged. @throws AspenError `corrupt` */
-  assertListable(isListed: (name: string) => boolean): void {
-    for (const { name, documentId } of this.catalog.documents) {
-      const problem = this.#problems.get(documentId);
-      if (problem?.code === "corrupt" && isListed(name)) throw problem;
-    }
-  }
-
   /** Writes a copy of each document, as of one moment, to `DIRECTORY/ID.sqlite`. The directory must exist. */
   async copyTo(directory: string): Promise<void> {
     for (const { row, document } of await this.gather()) await document.copyTo(`${directory}/${row.documentId}.sqlite`);
   }
 
   /** For copies that are needed for a short time. The caller removes it. */
-  async createTemporaryDirectory(): Promise<string> {
-    await this.#deps.space?.content.admitDocumentCopies();
+  createTemporaryDirectory(): Promise<string> {
     return this.#deps.files.createTemporaryDirectory();
   }
 
@@ -180,18 +156,6 @@ export class NodeDocuments {
     return row && document && { row, document };
   }
 
-  /** One copy that cannot be read must not keep the node from starting, or from serving the others. */
-  #protectValues(isDue?: true): void {
-    const isEveryCopyOpen = this.catalog.documents.every(({ documentId }) => this.#open.has(documentId));
-    try {
-      this.#values?.review(isDue, isEveryCopyOpen);
-    } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
-      this.#deps.logger.log("warn", "a document cannot list its large values", { reason: error.message });
-      this.#values?.protectAll();
-    }
-  }
-
   #plan(): void {
     if (this.#isStopped) return;
     this.#cancelTimer = this.#deps.clock.setTimer(limits.documentReviewMs, () => {
@@ -202,7 +166,7 @@ export class NodeDocuments {
   async #reviewAll(): Promise<void> {
     try {
       await this.review();
-      this.#protectValues();
+      this.#values?.review();
       const open = this.open.map(({ row, document }) => [row, document] as const);
       if (!this.#isStopped) this.peers.review(this.sync, open);
     } catch (error) {
@@ -214,47 +178,26 @@ export class NodeDocuments {
   async #review(): Promise<void> {
     if (this.#isStopped) return;
     this.catalog.refresh();
-    const listed = new Map(this.catalog.documents.map((row) => [row.documentId, row]));
+    const listed = new Set(this.catalog.documents.map(({ documentId }) => documentId));
     for (const [documentId, document] of this.#open) {
-      const row = listed.get(documentId);
-      const damage = this.#repairs.isDue(documentId) ? document.replica.damage : undefined;
-      if (row !== undefined && damage === undefined && isUsable(document)) continue;
+      if (listed.has(documentId) && isUsable(document)) continue;
       this.sync.remove(document);
       this.#open.delete(documentId);
       await document.close();
-      if (row !== undefined && damage !== undefined) this.#noteProblem(row, damage);
     }
     for (const documentId of this.catalog.removedIds) {
-      if (this.#removed.has(documentId) || this.#repairs.isRunning(documentId)) continue;
+      if (this.#removed.has(documentId)) continue;
       await this.#deps.files.remove(documentId);
-      this.#problems.delete(documentId);
       this.#removed.add(documentId);
     }
-    const missing = this.catalog.documents.filter(
-      ({ documentId }) => !this.#open.has(documentId) && !this.#repairs.isRunning(documentId),
-    );
+    const missing = this.catalog.documents.filter(({ documentId }) => !this.#open.has(documentId));
     for (const row of missing) await this.#openCopy(row);
-    if (missing.some(({ documentId }) => this.#open.has(documentId))) this.#protectValues(true);
+    if (missing.length > 0) this.#values?.review(true);
   }
 
-  #noteProblem(row: CatalogedDocument, cause: AspenError): void {
-    const { name, documentId } = row;
-    const isNew = !this.#problems.has(documentId);
-    if (isNew) this.#deps.logger.log("error", "a document cannot be opened", { name, reason: cause.message });
-    if (cause.code !== "corrupt") return void this.#problems.set(documentId, cause);
-    const remedy = "Ask another node. This node repairs its copy if it can, and otherwise logs what to do";
-    const message = `this node cannot use its copy of the document "${name}": ${cause.message}. ${remedy}`;
-    this.#problems.set(documentId, new AspenError("corrupt", message, { cause }));
-    if (isNew) this.#values?.protectAll();
-    return this.#repairs.startIfDue(row);
-  }
-
-  async #openCopy(row: CatalogedDocument): Promise<void> {
-    const { documentId, keys } = row;
-    const { files, clock } = this.#deps;
-    const { space, directory } = this.#deps;
-    const room = space && documentRoom(space.content, (peerId) => directory.isMember(peerId));
-    const values = this.#values === undefined ? { room } : { room, values: this.#values };
+  async #openCopy({ name, documentId, keys }: CatalogedDocument): Promise<void> {
+    const { files, clock, logger } = this.#deps;
+    const values = this.#values === undefined ? {} : { values: this.#values };
     this.#removed.delete(documentId);
     try {
       const document = await files.open(documentId, { keys, wallMs: () => clock.wallMs(), ...values });
@@ -263,7 +206,10 @@ export class NodeDocuments {
       this.#problems.delete(documentId);
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      this.#noteProblem(row, error);
+      if (!this.#problems.has(documentId)) {
+        logger.log("error", "a document cannot be opened", { name, reason: error.message });
+      }
+      this.#problems.set(documentId, error);
     }
   }
 }

@@ -1,12 +1,14 @@
 import type { CommandResult, StorageFault } from "@aspenjs/api";
 import { createRaftNode, type RaftListener } from "@aspenjs/raft";
 import { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
+import { ComparisonPoint } from "../comparison/comparison-point.ts";
+import { createComparison } from "../comparison/create-comparison.ts";
 import { raftOptions, resolveNodeConfig, type NodeConfig } from "../node-config.ts";
 import { KnownPeers } from "../peers/known-peers.ts";
 import { LogClock } from "../replication/log-clock.ts";
 import { ReplicatedState } from "../replication/replicated-state.ts";
 import { tracedLogStore, tracedProposer, tracedStateMachine } from "../replication/trace-step.ts";
-import { assembleNode } from "./assemble-node.ts";
+import { assembleNode, type NodeFoundation } from "./assemble-node.ts";
 import { AspenNode } from "./aspen-node.ts";
 import type { AspenNodeParts } from "./node-parts.ts";
 
@@ -28,6 +30,7 @@ export async function createAspenNode(
   const { transport, directory, logStore, stateMachine, discovery, clock, random, logger, observer } = parts;
   const logClock = new LogClock(clock, stateMachine);
   const blobs = referencedBlobs(parts, config);
+  const comparisonPoint = new ComparisonPoint(stateMachine);
   const knownPeers = discovery && new KnownPeers({ ...parts, ...discovery, nodeId });
   const dialMembers = (): void => {
     if (knownPeers !== undefined) knownPeers.dialMembers();
@@ -55,7 +58,7 @@ export async function createAspenNode(
   const created = await createRaftNode<CommandResult>(
     {
       logStore: tracedLogStore(logStore, parts.traceStep),
-      stateMachine: tracedStateMachine(blobs?.observe() ?? stateMachine, parts.traceStep),
+      stateMachine: tracedStateMachine(comparisonPoint.observe(blobs?.observe() ?? stateMachine), parts.traceStep),
       transport,
       peers: directory,
       clock,
@@ -68,9 +71,21 @@ export async function createAspenNode(
   if (created.kind === "fault") return created;
   const raft = created.node;
   const state = new ReplicatedState({ raft: tracedProposer(raft, parts.traceStep), machine: stateMachine, logClock });
-  const node = new AspenNode(assembleNode({ ...parts, config, raft, logClock, state, blobs, knownPeers, dialMembers }));
+  const foundation = { config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };
+  const node = createNode({ ...parts, ...foundation });
   reportTo.node = node;
   return { kind: "created", node };
+}
+
+/** The comparison of states answers through the node's services, and uses one of them to call other members. */
+function createNode(foundation: NodeFoundation & { readonly comparisonPoint: ComparisonPoint }): AspenNode {
+  const { comparison, comparisonService } = createComparison({
+    ...foundation,
+    peers: { compare: (member, message) => assembled.peers.compare(member, message) },
+  });
+  const withComparison = { ...foundation, comparison };
+  const assembled = assembleNode(withComparison);
+  return new AspenNode({ ...assembled, startOrder: [...assembled.startOrder, comparisonService] });
 }
 
 function referencedBlobs({ blobStore, stateMachine, clock }: AspenNodeParts, config: NodeConfig) {

@@ -21,6 +21,7 @@ import {
   type NodeDescription,
 } from "@aspenjs/protocol";
 import type { AdmissionService } from "../admission/admission-service.ts";
+import type { ComparisonMessage } from "../comparison/comparison-round.ts";
 import { limits } from "../limits.ts";
 
 export interface PeerClientDeps {
@@ -102,6 +103,14 @@ export class PeerClient {
   /** @throws AspenError `invalid_request`: its release does not know this message */
   verifyBlobs({ peerId }: NodeRecord, isStarting: boolean): Promise<BlobVerification> {
     return this.#request(peerId, { kind: "verifyMemberBlobs", isStarting });
+  }
+
+  /** A step of the comparison of states. @throws AspenError `invalid_request`: its release does not know this message */
+  compare<Message extends ComparisonMessage>(
+    { peerId }: NodeRecord,
+    message: Message,
+  ): Promise<ClusterMessageAnswerOf<Message>> {
+    return this.#request(peerId, message);
   }
 
   /** @returns whether the member had it @throws AspenError `conflict` while a key or a write needs it */

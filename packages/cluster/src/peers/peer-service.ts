@@ -18,6 +18,7 @@ import {
 } from "@aspenjs/protocol";
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
+import type { StateComparison } from "../comparison/state-comparison.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 import type { NodeIdentity } from "../node-identity.ts";
 import { AddressProber } from "../observation/address-prober.ts";
@@ -32,6 +33,7 @@ export interface PeerServiceDeps {
   readonly founding: FoundingAgreement;
   readonly rotator: Pick<SecretRotator, "hold">;
   readonly registry: Pick<RegistryKeeper, "receive">;
+  readonly comparison?: StateComparison;
   readonly clock: Pick<Clock, "wallMs">;
   readonly logger: Logger;
   readonly isInitialized: () => boolean;
@@ -95,12 +97,25 @@ class PeerService {
         return encodeClusterMessageAnswer("deleteMemberBlob", await this.#largeValues.deleteHere(message.hash));
       case "verifyMemberBlobs":
         return encodeClusterMessageAnswer("verifyMemberBlobs", this.#largeValues.verifyHere(message.isStarting));
+      case "requestComparison":
+        await this.#comparison.begin();
+        return encodeClusterMessageAnswer("requestComparison", undefined);
+      case "expectComparison":
+        return encodeClusterMessageAnswer("expectComparison", this.#comparison.expect(message.comparisonId));
+      case "getChecksum":
+        return encodeClusterMessageAnswer("getChecksum", this.#comparison.checksumOf(message.comparisonId));
     }
   }
 
   get #features(): readonly string[] {
     const { largeValues, documents } = this.#deps;
     return [...FEATURES, ...(largeValues?.features ?? []), ...(documents === undefined ? [] : [DOCUMENTS])];
+  }
+
+  get #comparison(): StateComparison {
+    const { comparison } = this.#deps;
+    if (comparison === undefined) throw new AspenError("unsupported", "this node does not compare its state");
+    return comparison;
   }
 
   get #largeValues(): LargeValues {

@@ -106,7 +106,7 @@ export class RegistryKeeper {
   start(): void {
     const { software } = this.#deps;
     if (software === undefined) return;
-    this.#registry.refresh();
+    this.#refreshIfReadable();
     this.#updateLater(software);
   }
 
@@ -120,16 +120,20 @@ export class RegistryKeeper {
     return this.#isRemoved;
   }
 
-  /** All members and removed nodes, as far as this node has applied the registry. Never throws. */
-  list(): readonly RegisteredNode[] {
-    const { consensus, directory, logger } = this.#deps;
+  #refreshIfReadable(): void {
     try {
       this.#registry.refresh();
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      // The registry as it was last read is good enough while a snapshot replaces the state.
-      logger.log("debug", "the node registry cannot be read now", { reason: error.message });
+      // The registry as it was last read is good enough until a snapshot has replaced the state.
+      this.#deps.logger.log("debug", "the node registry cannot be read now", { reason: error.message });
     }
+  }
+
+  /** All members and removed nodes, as far as this node has applied the registry. Never throws. */
+  list(): readonly RegisteredNode[] {
+    const { consensus, directory } = this.#deps;
+    this.#refreshIfReadable();
     const registry = this.#registry.value;
     const { leader, term } = consensus();
     const nodes = listedNodes(registry, directory.membership, leader !== undefined && registry?.term === term);

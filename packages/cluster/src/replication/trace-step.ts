@@ -48,7 +48,7 @@ function stepOf(name: TracedStep["name"], entries: readonly LogEntry[]): TracedS
 }
 
 /** The target with another method of this name. */
-function withMethod<Target extends object, Name extends keyof Target>(
+export function withMethod<Target extends object, Name extends keyof Target>(
   target: Target,
   name: Name,
   method: Target[Name],

@@ -44,11 +44,10 @@ async function verify(
     return examinationOf(outcome.fault);
   }
   const { store } = outcome;
-  const membership = store.membershipsAfter?.(0).at(-1)?.membership;
   await store.close();
   const { state } = store;
   const entryCount = state.last.index - state.purged.index;
-  return { kind: "intact", storeId: header.storeId, state, termRuns: store.termRuns(), entryCount, membership };
+  return { kind: "intact", storeId: header.storeId, state, termRuns: store.termRuns(), entryCount };
 }
 
 function examinationOf(fault: StorageFault): LogExamination {

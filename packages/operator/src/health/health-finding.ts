@@ -3,7 +3,7 @@
  * `notice` does not: a supervisor that restarts unhealthy nodes must not restart a leader because another node is down.
  */
 import type { NodeId, NodeMetrics, NodeObservation } from "@aspenjs/api";
-import type { MemberStatus } from "../members/member-status.ts";
+import { voterSets, type MemberStatus } from "../members/member-status.ts";
 import type { Answered, StuckDocument, Unreachable } from "../members/probe.ts";
 import type { UnreachableCause } from "../members/unreachable-cause.ts";
 
@@ -18,6 +18,14 @@ export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | { readonly kind: "quorumSilent"; readonly ageMs: number }
   /** The node has found its copy of the state damaged. */
   | { readonly kind: "damaged"; readonly nodeId: NodeId; readonly damage: string }
+  /** The state of the node differs from that of these members, and no majority shows which is right. */
+  | { readonly kind: "stateDisputed"; readonly others: readonly NodeId[] }
+  /** Since its start the node has replaced a damaged or differing state with a snapshot. */
+  | { readonly kind: "stateRepaired"; readonly repairs: number; readonly failedComparisons: number }
+  /** Keys name large values that no member has. `keys` are the first of them. */
+  | { readonly kind: "valuesLost"; readonly count: number; readonly keys: readonly string[] }
+  /** The node has reached a limit of its space, so the cluster refuses writes that add data. */
+  | { readonly kind: "spaceFull"; readonly limit: "reserve" | "quota"; readonly limitBytes: number }
   | { readonly kind: "lagging"; readonly lagEntries: number }
   | { readonly kind: "diskLow"; readonly availableBytes: number }
   /** The node cannot reach another member. */
@@ -124,7 +132,12 @@ export function isHealthy(findings: readonly HealthFinding[]): boolean {
 }
 
 function quorumFindings(members: readonly MemberStatus[]): readonly HealthFinding[] {
-  const allVoters = members.filter(({ member }) => member.kind === "voter");
+  const findings = voterSets(members).flatMap(majorityFindings);
+  const worst = findings.find(({ severity }) => severity === "fault") ?? findings[0];
+  return worst === undefined ? [] : [worst];
+}
+
+function majorityFindings(allVoters: readonly MemberStatus[]): readonly HealthFinding[] {
   const answering = allVoters.filter(({ probe }) => probe.kind === "answered").length;
   const voters = allVoters.length;
   const needed = Math.floor(voters / 2) + 1;
@@ -141,8 +154,20 @@ function leadershipFindings(metrics: NodeMetrics, { silenceMsMax }: HealthBounds
   return lacksQuorum ? [{ severity: "fault", kind: "quorumSilent", ageMs: quorumAckAgeMs }] : [];
 }
 
-function damageFindings({ metrics: { nodeId }, damage }: Answered): readonly HealthFinding[] {
-  return damage === undefined ? [] : [{ severity: "fault", kind: "damaged", nodeId, damage }];
+function damageFindings({ metrics: { nodeId }, damage, details }: Answered): readonly HealthFinding[] {
+  const findings: HealthFinding[] = [];
+  if (damage !== undefined) findings.push({ severity: "fault", kind: "damaged", nodeId, damage });
+  if (details === undefined) return findings;
+  const { disputedWith: others, lostValues: count, lostKeys: keys, stateRepairs: repairs, failedComparisons } = details;
+  if (others.length > 0) findings.push({ severity: "fault", kind: "stateDisputed", others });
+  if (count > 0) findings.push({ severity: "fault", kind: "valuesLost", count, keys });
+  if (details.space?.status === "full") {
+    const { limit, reserveBytes, quota } = details.space;
+    const limitBytes = limit === "quota" ? (quota?.quotaBytes ?? 0) : reserveBytes;
+    findings.push({ severity: "fault", kind: "spaceFull", limit, limitBytes });
+  }
+  if (repairs > 0) findings.push({ severity: "notice", kind: "stateRepaired", repairs, failedComparisons });
+  return findings;
 }
 
 function documentFindings({ stuckDocuments = [] }: Answered): readonly HealthFinding[] {

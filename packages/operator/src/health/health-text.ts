@@ -49,7 +49,11 @@ export function healthText(finding: HealthFinding): HealthText {
         remedy: "restart the missing voters, or restore the network between them and this node",
       };
     case "damaged":
-      return damagedText(finding);
+    case "stateDisputed":
+    case "stateRepaired":
+    case "valuesLost":
+    case "spaceFull":
+      return dataText(finding);
     case "lagging":
       return {
         problem: `has ${formatCount(finding.lagEntries)} committed entries left to apply`,
@@ -60,7 +64,7 @@ export function healthText(finding: HealthFinding): HealthText {
     case "diskLow":
       return {
         problem: `has ${formatBytes(finding.availableBytes)} of disk space left`,
-        remedy: "free disk space outside of the data directory; the node stops when a write does not fit",
+        remedy: "free disk space outside of the data directory; writes that add data are refused when it runs out",
       };
     case "documentStuck":
       return documentText(finding);
@@ -114,13 +118,45 @@ function votersText(finding: FindingOf<"noQuorum" | "noSpareVoter">): HealthText
   };
 }
 
-function damagedText({ damage, nodeId }: FindingOf<"damaged">): HealthText {
-  return {
-    problem: `has found its copy of the data damaged (${damage}): it serves the rest, and leaves leading to other nodes`,
-    remedy:
-      'check its disk, stop the node, and run "aspen doctor" with its data directory, which prints the steps to repair it; ' +
-      `or remove it with "aspen cluster remove ${nodeId}", and let it join again with an empty data directory`,
-  };
+function dataText(
+  finding: FindingOf<"damaged" | "stateDisputed" | "stateRepaired" | "valuesLost" | "spaceFull">,
+): HealthText {
+  switch (finding.kind) {
+    case "damaged":
+      return {
+        problem: `has found its copy of the data damaged (${finding.damage}): it does not answer from that part, and leaves leading to other nodes`,
+        remedy:
+          "check its disk; the node replaces its copy by itself once the other voters answer and agree; if it does not, " +
+          'stop the node and run "aspen doctor" with its data directory, which prints the steps to repair it, ' +
+          `or remove it with "aspen cluster remove ${finding.nodeId}", and let it join again with an empty data directory`,
+      };
+    case "stateDisputed":
+      return {
+        problem: `has other data than node ${finding.others.join(" and node ")}, and no majority shows which copy is right: reads may be wrong`,
+        remedy:
+          'start or upgrade the other voters, so that a majority can decide; or compare the copies with "aspen kv export --endpoint", ' +
+          'remove the wrong node with "aspen cluster remove", and let it join again with an empty data directory',
+      };
+    case "stateRepaired":
+      return {
+        problem: `has replaced its copy of the data with that of another member (since its start: repairs ${finding.repairs}, failed comparisons ${finding.failedComparisons})`,
+        remedy: "check its disk and memory; the log of the node has the reason, and a restart ends this notice",
+      };
+    case "spaceFull":
+      return {
+        problem: `has reached its ${finding.limit} of ${formatBytes(finding.limitBytes)}: the cluster refuses writes that add data`,
+        remedy: `delete keys, or ${finding.limit === "quota" ? "raise quota-bytes" : "free disk space"}; writes then return by themselves`,
+      };
+    case "valuesLost": {
+      const keys = finding.keys.map((key) => JSON.stringify(key)).join(", ");
+      const values = finding.count === 1 ? "1 large value" : `${formatCount(finding.count)} large values`;
+      return {
+        problem: `no member has the content of ${values}${keys === "" ? "" : ` (${keys})`}: reads of these keys and backups fail`,
+        remedy:
+          'write the values again, or delete the keys; until then "aspen cluster backup --skip-lost-values" backs up the rest',
+      };
+    }
+  }
 }
 
 function unreachedText({ triedBy, addresses }: FindingOf<"unreached">): HealthText {

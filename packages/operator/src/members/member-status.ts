@@ -6,6 +6,8 @@ export interface Member {
   readonly nodeId: NodeId;
   /** `outgoing` voters leave with the membership change in progress. */
   readonly kind: "voter" | "learner" | "outgoing";
+  /** While the membership is joint: the member is one of the old voters, whose majority is needed too. */
+  readonly isOldVoter?: boolean;
   readonly peerId: string;
   readonly addresses: readonly string[];
 }
@@ -25,13 +27,20 @@ export interface MemberStatus extends ProbedMember {
 export function membersOf({ membership }: ClusterState): Member[] {
   return memberIds(membership).map((nodeId) => {
     const record = findNodeRecord(membership, nodeId);
-    return { nodeId, kind: kindOf(nodeId), peerId: record?.peerId ?? "", addresses: record?.addresses ?? [] };
+    const old = membership.outgoingVoters.includes(nodeId) ? { isOldVoter: true } : {};
+    return { nodeId, kind: kindOf(nodeId), ...old, peerId: record?.peerId ?? "", addresses: record?.addresses ?? [] };
   });
 
   function kindOf(nodeId: NodeId): Member["kind"] {
     if (membership.voters.includes(nodeId)) return "voter";
     return membership.learners.includes(nodeId) ? "learner" : "outgoing";
   }
+}
+
+/** Every decision needs a majority of each of these sets: two while the membership is joint, otherwise one. */
+export function voterSets(members: readonly MemberStatus[]): readonly (readonly MemberStatus[])[] {
+  const old = members.filter(({ member }) => member.isOldVoter === true);
+  return [members.filter(({ member }) => member.kind === "voter"), ...(old.length > 0 ? [old] : [])];
 }
 
 /** Compares the answers of all members. */

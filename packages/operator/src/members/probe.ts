@@ -5,6 +5,7 @@ import {
   type NodeMetrics,
   type NodeObservation,
   type PeerContact,
+  type StateCheck,
 } from "@aspenjs/api";
 import { deniesMembership } from "@aspenjs/protocol";
 
@@ -19,6 +20,7 @@ export type Probe =
       readonly damage: string | undefined;
       /** `undefined` for nodes of a release that does not tell. */
       readonly blobRepairs?: BlobRepairs | undefined;
+      readonly details?: StateCheck["details"];
       /** Documents whose keys the leader does not get on with copying. Other nodes do not know. */
       readonly stuckDocuments?: readonly StuckDocument[];
     }

@@ -8,7 +8,7 @@
  *      failures afterwards.
  */
 import { AspenError, isMember, isVoter, type Membership, type NodeId } from "@aspenjs/api";
-import type { MemberStatus } from "../members/member-status.ts";
+import { voterSets, type MemberStatus } from "../members/member-status.ts";
 
 export interface Replacement {
   readonly failed: NodeId;
@@ -56,7 +56,14 @@ export function assertReplaceable(
   { failed }: Replacement,
   mayBeAlive: boolean,
 ): void {
-  const voters = members.filter(({ member }) => member.kind !== "learner");
+  for (const voters of voterSets(members)) assertMajority(voters, failed);
+  const status = members.find(({ member }) => member.nodeId === failed && member.kind !== "learner");
+  if (status?.probe.kind === "answered" && !mayBeAlive) {
+    throw new AspenError("conflict", `node ${failed} is running; use --alive to replace it anyway`);
+  }
+}
+
+function assertMajority(voters: readonly MemberStatus[], failed: NodeId): void {
   const answering = voters.filter(({ probe }) => probe.kind === "answered");
   const needed = Math.floor(voters.length / 2) + 1;
   const others = answering.filter(({ member }) => member.nodeId !== failed);
@@ -72,8 +79,5 @@ export function assertReplaceable(
       "conflict",
       `without node ${failed} too few voters would answer; start the other voters first`,
     );
-  }
-  if (others.length < answering.length && !mayBeAlive) {
-    throw new AspenError("conflict", `node ${failed} is running; use --alive to replace it anyway`);
   }
 }

@@ -56,6 +56,9 @@ const GOLDEN: readonly (readonly [string, ClusterMessage, string])[] = [
   ["collectMemberBlobs", { kind: "collectMemberBlobs", isDryRun: true }, "830109f5"],
   ["deleteMemberBlob", { kind: "deleteMemberBlob", hash: blob.hash }, `83010a5820${blob.hash}`],
   ["verifyMemberBlobs", { kind: "verifyMemberBlobs", isStarting: true }, "83010bf5"],
+  ["requestComparison", { kind: "requestComparison" }, "82010c"],
+  ["expectComparison", { kind: "expectComparison", comparisonId: 7 }, "83010d07"],
+  ["getChecksum", { kind: "getChecksum", comparisonId: 7 }, "83010e07"],
 ];
 
 const message: fc.Arbitrary<ClusterMessage> = fc.oneof(

@@ -137,6 +137,31 @@ export interface VerifyMemberBlobsMessage {
   readonly isStarting: boolean;
 }
 
+/** To the leader: start a comparison of the replicas' states. */
+export interface RequestComparisonMessage {
+  readonly kind: "requestComparison";
+}
+
+/** From the leader to every member, before it proposes the log entry at which they compute their checksums. */
+export interface ExpectComparisonMessage {
+  readonly kind: "expectComparison";
+  readonly comparisonId: number;
+}
+
+/** From one member to another during a comparison. */
+export interface GetChecksumMessage {
+  readonly kind: "getChecksum";
+  readonly comparisonId: number;
+}
+
+/** `pending`: ask again. `absent`: the member takes no part. `damaged`: it knows that its state is wrong. */
+export type ChecksumAnswer =
+  | { readonly kind: "pending" | "absent" | "damaged" }
+  | { readonly kind: "computed"; readonly index: number; readonly checksum: string };
+
+const CHECKSUM_ANSWERS = ["pending", "absent", "damaged", "computed"] as const;
+const CHECKSUM_BYTES_MAX = 256;
+
 export type PrepareInitAnswer =
   | { readonly kind: "accepted" }
   | { readonly kind: "refused"; readonly code: ErrorCode; readonly reason: string };
@@ -163,6 +188,9 @@ interface MessageByKind {
   readonly collectMemberBlobs: CollectMemberBlobsMessage;
   readonly deleteMemberBlob: DeleteMemberBlobMessage;
   readonly verifyMemberBlobs: VerifyMemberBlobsMessage;
+  readonly requestComparison: RequestComparisonMessage;
+  readonly expectComparison: ExpectComparisonMessage;
+  readonly getChecksum: GetChecksumMessage;
 }
 
 interface AnswerByKind {
@@ -183,6 +211,11 @@ interface AnswerByKind {
   /** Whether the member had it. */
   readonly deleteMemberBlob: boolean;
   readonly verifyMemberBlobs: BlobVerification;
+  /** The answer has no fields. */
+  readonly requestComparison: undefined;
+  /** Whether the member takes part. It does not while it is busy with an earlier comparison. */
+  readonly expectComparison: boolean;
+  readonly getChecksum: ChecksumAnswer;
 }
 
 export type ClusterMessageKind = keyof MessageByKind;
@@ -204,6 +237,9 @@ export const CLUSTER_MESSAGE_KINDS = [
   "collectMemberBlobs",
   "deleteMemberBlob",
   "verifyMemberBlobs",
+  "requestComparison",
+  "expectComparison",
+  "getChecksum",
 ] as const satisfies readonly ClusterMessageKind[];
 const ACCEPTED = 0;
 const REFUSED = 1;
@@ -296,6 +332,15 @@ const MESSAGE_CODECS: { readonly [Kind in ClusterMessageKind]: MessageCodec<Mess
     cells: ({ isStarting }) => [isStarting],
     read: (row) => ({ kind: "verifyMemberBlobs", isStarting: row.boolean("isStarting") }),
   },
+  requestComparison: emptyMessage({ kind: "requestComparison" }),
+  expectComparison: {
+    cells: ({ comparisonId }) => [comparisonId],
+    read: (row) => ({ kind: "expectComparison", comparisonId: row.integer("comparisonId") }),
+  },
+  getChecksum: {
+    cells: ({ comparisonId }) => [comparisonId],
+    read: (row) => ({ kind: "getChecksum", comparisonId: row.integer("comparisonId") }),
+  },
 };
 
 const ANSWER_CODECS: { readonly [Kind in ClusterMessageKind]: MessageCodec<AnswerByKind[Kind]> } = {
@@ -345,7 +390,19 @@ const ANSWER_CODECS: { readonly [Kind in ClusterMessageKind]: MessageCodec<Answe
   collectMemberBlobs: { cells: collectionCells, read: readCollection },
   deleteMemberBlob: { cells: (isDeleted) => [isDeleted], read: (row) => row.boolean("isDeleted") },
   verifyMemberBlobs: { cells: verificationCells, read: readVerification },
+  requestComparison: emptyMessage(undefined),
+  expectComparison: { cells: (isTakingPart) => [isTakingPart], read: (row) => row.boolean("isTakingPart") },
+  getChecksum: {
+    cells: (answer) => (answer.kind === "computed" ? [answer.kind, answer.index, answer.checksum] : [answer.kind]),
+    read: readChecksumAnswer,
+  },
 };
+
+function readChecksumAnswer(row: RowReader): ChecksumAnswer {
+  const kind = row.word("kind", CHECKSUM_ANSWERS);
+  if (kind !== "computed") return { kind };
+  return { kind, index: row.integer("index"), checksum: row.text("checksum", CHECKSUM_BYTES_MAX) };
+}
 
 function readSecret(items: RowReader): ClusterSecret {
   const bytes = items.bytes("secret", protocolLimits.secretBytesMax);

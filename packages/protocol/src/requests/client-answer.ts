@@ -50,6 +50,7 @@ import type { ClientRequest } from "./client-request.ts";
 import { decodePlainSetAnswer, encodePlainSetAnswer } from "./plain-set-answer.ts";
 import { READ_ANSWER_CODECS, type ReadAnswerByKind } from "./read-answer.ts";
 import { REQUEST_KINDS, type RequestKind } from "./request-kind.ts";
+import { STATE_DETAILS_CODEC, type StateDetailsAnswer } from "./state-details.ts";
 import { WITNESS_ANSWER_CODECS, type WitnessAnswerByKind } from "./witnessed-read.ts";
 
 /** The node that answers, and the other nodes that the client may ask. */
@@ -90,6 +91,7 @@ interface AnswerByKind extends BlobAnswerByKind, DocumentAnswerByKind, ReadAnswe
   readonly listNodes: readonly RegisteredNode[];
   readonly activity: NodeActivity;
   readonly checkState: StateCheck;
+  readonly checkStateDetails: StateDetailsAnswer;
 }
 
 export type AnswerOfKind<Kind extends RequestKind> = AnswerByKind[Kind];
@@ -195,6 +197,7 @@ const CODECS: { readonly [Kind in RequestKind]: MessageCodec<AnswerByKind[Kind]>
       repairedBlobs: row.integer("repairedBlobs"),
     }),
   },
+  checkStateDetails: STATE_DETAILS_CODEC,
   listNodes: { cells: (nodes) => [registeredNodesCell(nodes)], read: readRegisteredNodes },
   activity: {
     cells: (activity) => [nodeActivityRow(activity)],

@@ -19,6 +19,7 @@ import { readKeyPrefixes, TICKET_ACCESSES, ticketIdCell, type TicketAccess } fro
 import { CLUSTER_REQUEST_CODECS, type ClusterRequestByKind } from "./cluster-request.ts";
 import { READ_REQUEST_CODECS, type ReadRequestByKind } from "./read-request.ts";
 import { REQUEST_KINDS, type RequestKind } from "./request-kind.ts";
+import type { CheckStateDetailsRequest } from "./state-details.ts";
 import { WITNESS_REQUEST_CODECS, type WitnessRequestByKind } from "./witnessed-read.ts";
 
 /** The first request on every connection. */
@@ -108,6 +109,7 @@ export interface RequestByKind
   readonly listNodes: ListNodesRequest;
   readonly activity: ActivityRequest;
   readonly checkState: CheckStateRequest;
+  readonly checkStateDetails: CheckStateDetailsRequest;
 }
 
 export type ClientRequest = RequestByKind[RequestKind];
@@ -172,6 +174,7 @@ const CODECS: { readonly [Kind in RequestKind]: MessageCodec<RequestByKind[Kind]
   listNodes: emptyMessage({ kind: "listNodes" }),
   activity: emptyMessage({ kind: "activity" }),
   checkState: emptyMessage({ kind: "checkState" }),
+  checkStateDetails: emptyMessage({ kind: "checkStateDetails" }),
 };
 
 /** Asserts the bounds of the request: the client has validated it before. */

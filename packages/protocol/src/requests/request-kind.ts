@@ -48,6 +48,7 @@ export const REQUEST_KINDS = [
   "verifyBlobs",
   "getWitnessed",
   "getTerm",
+  "checkStateDetails",
 ] as const;
 
 export type RequestKind = (typeof REQUEST_KINDS)[number];

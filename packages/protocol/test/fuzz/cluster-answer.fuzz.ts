@@ -39,6 +39,9 @@ export const target = defineTarget<Answered>({
     clusterState.map((answer) => ({ kind: "joinAsLearner" as const, answer })),
     memberCollection.map((answer) => ({ kind: "collectMemberBlobs" as const, answer })),
     blobVerification.map((answer) => ({ kind: "verifyMemberBlobs" as const, answer })),
+    fc
+      .nat()
+      .map((index) => ({ kind: "getChecksum" as const, answer: { kind: "computed" as const, index, checksum: "ab" } })),
   ),
   decode: throwing((bytes) => {
     const kind = CLUSTER_MESSAGE_KINDS[bytes[KIND_AT] ?? 0] ?? "describe";

@@ -7,8 +7,6 @@ const PER_MILLE = 1_000;
 export interface CutMercy {
   readonly random: Random;
   readonly keptPerMille: number;
-  /** Whether a file keeps the length of its unsynced appends, with zeros for lost data. Default: by chance, for each file. */
-  readonly isLengthKept?: boolean;
 }
 
 export function isSpared({ random, keptPerMille }: CutMercy): boolean {
@@ -49,12 +47,11 @@ export class DiskFile {
 
   /** As every process sees it now. */
   live(): Uint8Array {
-    return this.#afterCut(() => true, false);
+    return this.#afterCut(() => true);
   }
 
   afterCut(mercy: CutMercy): Uint8Array {
-    const { random, isLengthKept = random.below(2) === 0 } = mercy;
-    return this.#afterCut(() => isSpared(mercy), isLengthKept);
+    return this.#afterCut(() => isSpared(mercy));
   }
 
   /** Whether processes may see this content: of a call in which the process died, any part may have taken effect. */
@@ -73,12 +70,9 @@ export class DiskFile {
     this.#pending = this.#pending.filter((change) => !isDurable(change));
   }
 
-  #afterCut(isKept: () => boolean, isLengthKept: boolean): Uint8Array {
+  #afterCut(isKept: () => boolean): Uint8Array {
     const content = this.#durable.copy();
-    for (const change of this.#pending) {
-      apply(content, change, isKept);
-      if (isLengthKept && change.kind === "write") content.extend(change.offset + change.bytes.length);
-    }
+    for (const change of this.#pending) apply(content, change, isKept);
     return content.bytes();
   }
 }
@@ -112,7 +106,7 @@ class Content {
   }
 
   copy(): Content {
-    return new Content(new Uint8Array(this.bytes()));
+    return new Content(this.bytes().slice());
   }
 
   bytes(): Uint8Array {
@@ -123,10 +117,6 @@ class Content {
     this.#reserve(offset + bytes.length);
     this.#buffer.set(bytes, offset);
     this.#byteLength = Math.max(this.#byteLength, offset + bytes.length);
-  }
-
-  extend(byteLength: number): void {
-    if (byteLength > this.#byteLength) this.truncate(byteLength);
   }
 
   truncate(byteLength: number): void {

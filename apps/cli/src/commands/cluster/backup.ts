@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
-import type { AspenClient } from "@aspenjs/client";
+import type { AspenClient, BackupOptions } from "@aspenjs/client";
 import { formatBytes, formatCount, formatDuration, printable, UsageError } from "@aspenjs/operator";
 import type { BackupHead } from "@aspenjs/protocol";
 import { Command } from "commander";
@@ -16,6 +16,10 @@ import type { Host } from "../../terminal/host.ts";
 import { Interruption, watchForInterruption } from "../../terminal/interruption.ts";
 import { backupReport, type DescribedBackup } from "../backup/backup-report.ts";
 
+interface BackupFlags {
+  readonly skipLostValues?: boolean;
+}
+
 export function clusterBackupCommand(runner: CommandRunner): Command {
   return new Command("backup")
     .summary("write a backup of the whole cluster")
@@ -28,6 +32,7 @@ export function clusterBackupCommand(runner: CommandRunner): Command {
       "the file to write, replaced when the backup is complete; - is standard output",
       argParser(parsePath),
     )
+    .option("--skip-lost-values", "leave out the content of large values that no member has, and keep their keys")
     .addHelpText(
       "after",
       `
@@ -39,13 +44,13 @@ ${examples(
   ["aspen backup verify aspen.backup", "reads it without a cluster"],
 )}`,
     )
-    .action((file: string, _options: object, command: Command) =>
+    .action((file: string, options: BackupFlags, command: Command) =>
       runner.run(command, async (invocation) => {
-        if (file !== "-") return backUpToFile(invocation, file);
+        if (file !== "-") return backUpToFile(invocation, file, options);
         const { output } = invocation.host.terminal;
         if (output.isTty) throw new UsageError("a backup is binary; write it to a file, or pipe it into a program");
         output.makePrivate?.();
-        const { head, byteLength } = await backUp(invocation, output);
+        const { head, byteLength } = await backUp(invocation, output, options);
         invocation.hint(`backed up ${formatCount(head.keyCount)} keys, ${formatBytes(byteLength)}`);
         return EXIT_CODES.ok;
       }),
@@ -53,13 +58,13 @@ ${examples(
 }
 
 /** After Ctrl-C or an error, an existing file stays as it is, and nothing new is left. */
-async function backUpToFile(invocation: Invocation, file: string): Promise<ExitCode> {
+async function backUpToFile(invocation: Invocation, file: string, flags: BackupFlags): Promise<ExitCode> {
   const { host } = invocation;
   const interruption = watchForInterruption(host);
   try {
     const target = await openExportFile(resolve(host.workingDirectory, file), { isPrivate: true });
     try {
-      const backup = await interruption.guard(backUp(invocation, target, interruption.signal));
+      const backup = await interruption.guard(backUp(invocation, target, { ...flags, signal: interruption.signal }));
       await target.finish();
       await invocation.print(backupReport(backup, file));
       return EXIT_CODES.ok;
@@ -79,15 +84,15 @@ async function backUpToFile(invocation: Invocation, file: string): Promise<ExitC
 function backUp(
   invocation: Invocation,
   target: Pick<ExportFile, "write">,
-  signal?: AbortSignal,
+  options: BackupOptions,
 ): Promise<DescribedBackup> {
   return invocation.withClient(async (client) => {
     const progress = new BackupProgress(invocation.host);
-    try {
-      return await copyBackup(client, target, progress, signal);
-    } finally {
-      progress.end();
+    const backup = await copyBackup(client, target, progress, options).finally(() => progress.end());
+    if (options.skipLostValues === true) {
+      invocation.hint('aspen: the content of lost values is left out; "aspen health --cluster" names their keys');
     }
+    return backup;
   });
 }
 
@@ -95,7 +100,7 @@ async function copyBackup(
   client: AspenClient,
   target: Pick<ExportFile, "write">,
   progress: BackupProgress,
-  signal: AbortSignal | undefined,
+  options: BackupOptions,
 ): Promise<DescribedBackup> {
   const hash = createHash("sha256");
   let byteLength = 0;
@@ -104,7 +109,7 @@ async function copyBackup(
     head = begun;
     progress.begin(begun);
   };
-  for await (const bytes of client.backup({ onBegun, ...(signal === undefined ? {} : { signal }) })) {
+  for await (const bytes of client.backup({ ...options, onBegun })) {
     await target.write(bytes);
     hash.update(bytes);
     byteLength += bytes.byteLength;

@@ -109,6 +109,30 @@ describe("health", () => {
     }
   });
 
+  test.each([
+    [{ lostValues: 1, lostKeys: ["film\u001b"] }, 1, /fault: no member has .+"film\\u001b".+\n.+--skip-lost-values/],
+    [
+      { space: { status: "full", limit: "reserve", reserveBytes: 1_024, roomBytes: 0, quota: undefined } as const },
+      1,
+      /fault: has reached its reserve .+\n.+free disk space/,
+    ],
+    [{ disputedWith: [2] }, 1, /fault: has other data than node 2, and no majority/],
+    [{ stateRepairs: 1, failedComparisons: 1 }, 0, /notice: has replaced its copy .+repairs 1, failed comparisons 1/],
+  ])("the details %j of a node's own checks are shown", async (found, exitCode, text) => {
+    const counts = { matchedComparisons: 0, failedComparisons: 0, stateRepairs: 0, lostValues: 0 };
+    const details = { ...counts, disputedWith: [], lostKeys: [], ...found };
+    const stateCheck = { nodeId: 1, damage: undefined, damagedBlobs: 0, repairedBlobs: 0, details };
+    const host = new MemoryHost({ stateCheck });
+    await host.cluster.init([nodeRecord(1)]);
+    for (const words of [["health"], ["health", "--cluster"]]) {
+      expect(await host.run(...words)).toMatchObject({ exitCode, output: expect.stringMatching(text) });
+    }
+    const metrics = (await host.run("metrics")).output;
+    expect(metrics).toContain(`aspen_lost_values{node="1"} ${details.lostValues}`);
+    expect(metrics).toContain(`aspen_state_disputed{node="1"} ${details.disputedWith.length}`);
+    expect(metrics).toContain(`aspen_state_repairs_total{node="1"} ${details.stateRepairs}`);
+  });
+
   test("--lag-max sets the allowed lag", async () => {
     const host = await hostWith({ 1: { committedIndex: 5_000, appliedIndex: 4_990 } });
     expect((await host.run(...NODE_1)).exitCode).toBe(0);

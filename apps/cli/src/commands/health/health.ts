@@ -31,8 +31,9 @@ export function healthCommand(runner: CommandRunner): Command {
       "Checks one node, or every member, and prints each problem with its remedy. It is suitable for periodic checks: it\n" +
         "always ends within the deadline.\n\n" +
         "A node is unhealthy if it does not answer, belongs to no cluster (any more), knows no leader, leads without a quorum,\n" +
-        "lags, has found its data damaged, or has little disk space. Problems of other nodes are printed as notices. The\n" +
-        "cluster is unhealthy if a member is, if the leader does not hear from a member, or if wall clocks differ too much.\n\n" +
+        "lags, has found its data damaged or different from that of other members, knows of lost large values, or has little\n" +
+        "disk space. Problems of other nodes are printed as notices.\n" +
+        "The cluster is unhealthy if a member is, if the leader does not hear from a member, or if wall clocks differ too much.\n\n" +
         "Exits with 0 when healthy, 1 when unhealthy, 2 for usage errors and rejected tickets.",
     )
     .option("--cluster", "check every member at its own address")

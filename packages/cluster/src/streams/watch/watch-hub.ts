@@ -80,6 +80,8 @@ export class WatchHub {
 
   /** Offers what was applied since the last call, by log entries or by a snapshot. */
   noteApplied(): void {
+    // A repair may have replaced a wrong state that had a higher revision.
+    this.#offered = Math.min(this.#offered, this.#source.revision);
     while (this.#offered < this.#source.revision) {
       if (this.#live.size === 0) {
         this.#offered = this.#source.revision;

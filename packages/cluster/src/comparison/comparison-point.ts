@@ -1,0 +1,91 @@
+/**
+ * Computes the checksum of the state exactly after the log entry that marks a comparison.
+ *
+ * The entry deletes a system key that never exists, so every release can apply it and it changes no key. A node looks
+ * only for the entry that the leader has announced: entries that it applies again after a restart cost nothing.
+ */
+import {
+  AspenError,
+  SYSTEM_KEY_PREFIX,
+  type ApplyOutcome,
+  type CommandResult,
+  type KeyValueStateMachine,
+  type LogEntry,
+  type LogIndex,
+  type StateMachine,
+} from "@aspenjs/api";
+import { logCommandCells, type LogAction } from "@aspenjs/protocol";
+import { withMethod } from "../replication/trace-step.ts";
+
+export function markerAction(comparisonId: number): LogAction {
+  return { kind: "delete", key: `${SYSTEM_KEY_PREFIX}comparisons/${comparisonId}` };
+}
+
+export type ComparedState = Pick<KeyValueStateMachine, "checksum" | "appliedState"> & {
+  markDamaged?(message: string): void;
+};
+
+export type OnReached = (index: LogIndex, checksum: Promise<string>) => void;
+
+export class ComparisonPoint {
+  /** Whether the state may be wrong although it is not known to be. No snapshot of it is sent then. */
+  isDisputed: () => boolean = () => false;
+  readonly #state: ComparedState;
+  #expected: { readonly cells: Uint8Array; readonly onReached: OnReached } | undefined;
+
+  constructor(state: ComparedState) {
+    this.#state = state;
+  }
+
+  /** Replaces an earlier expectation. */
+  expect(comparisonId: number, onReached: OnReached): void {
+    this.#expected = { cells: logCommandCells({ action: markerAction(comparisonId) }), onReached };
+  }
+
+  cancel(): void {
+    this.#expected = undefined;
+  }
+
+  /** The state machine as consensus uses it. */
+  observe(machine: StateMachine<CommandResult>): StateMachine<CommandResult> {
+    const applying = withMethod(machine, "apply", (entries) =>
+      this.#expected === undefined ? machine.apply(entries) : this.#apply(machine, entries),
+    );
+    return withMethod(applying, "openSnapshot", async () => {
+      if (!this.isDisputed()) return machine.openSnapshot();
+      throw new AspenError("unavailable", 'the members disagree about the state; see "aspen health --cluster"');
+    });
+  }
+
+  /** A machine without `markDamaged` was written for an earlier port, whose checksum may include later entries. */
+  async #checksumAt(index: LogIndex): Promise<string> {
+    const state = this.#state;
+    const checksum = await state.checksum();
+    if (state.markDamaged !== undefined || state.appliedState.lastApplied.index === index) return checksum;
+    throw new AspenError("unavailable", "more entries were applied while the checksum was computed");
+  }
+
+  async #apply(
+    machine: StateMachine<CommandResult>,
+    entries: readonly LogEntry[],
+  ): Promise<ApplyOutcome<CommandResult>> {
+    const expected = this.#expected;
+    const marker = expected && entries.find((entry) => endsWith(entry, expected.cells));
+    if (expected === undefined || marker === undefined) return machine.apply(entries);
+    const count = entries.indexOf(marker) + 1;
+    const first = await machine.apply(entries.slice(0, count));
+    if (first.kind !== "applied") return first;
+    if (this.#expected === expected) {
+      this.#expected = undefined;
+      expected.onReached(marker.index, this.#checksumAt(marker.index));
+    }
+    if (count === entries.length) return first;
+    const rest = await machine.apply(entries.slice(count));
+    return rest.kind === "applied" ? { kind: "applied", results: [...first.results, ...rest.results] } : rest;
+  }
+}
+
+/** A command is its log time followed by its cells. */
+function endsWith({ payload }: LogEntry, cells: Uint8Array): boolean {
+  return payload.kind === "command" && Buffer.compare(payload.command.subarray(-cells.byteLength), cells) === 0;
+}

@@ -1,0 +1,48 @@
+import { AspenError, type LogIndex, type Membership, type NodeId, type NodeRecord } from "@aspenjs/api";
+import type { ClusterMessage, ClusterMessageAnswerOf } from "@aspenjs/protocol";
+import { judge, type Ballot, type Verdict } from "./verdict.ts";
+
+export type ComparisonMessage = Extract<
+  ClusterMessage,
+  { readonly kind: "requestComparison" | "expectComparison" | "getChecksum" }
+>;
+export type ChecksumAnswer = ClusterMessageAnswerOf<Extract<ClusterMessage, { readonly kind: "getChecksum" }>>;
+
+export interface RoundDeps {
+  readonly nodeId: NodeId;
+  readonly membership: Membership;
+  /** Also called for this node. */
+  readonly ask: (member: NodeRecord) => Promise<ChecksumAnswer>;
+  /** Waits before members are asked again. Resolves with `false` if the round must end. */
+  readonly wait: () => Promise<boolean>;
+}
+
+/** Collects checksums until they decide the verdict, or no more can come. `index` is that of the marking entry. */
+export async function collectVerdict(
+  deps: RoundDeps,
+): Promise<{ readonly verdict: Verdict; readonly index: LogIndex }> {
+  const { nodeId, membership } = deps;
+  const ballots = new Map<NodeId, Ballot>();
+  let index: LogIndex | undefined;
+  for (let pending = membership.nodes; ;) {
+    const answers = await Promise.all(pending.map((member) => deps.ask(member).catch(asAbsent)));
+    pending = pending.filter((member, position) => {
+      const answer = answers[position];
+      if (answer?.kind === "damaged") ballots.set(member.nodeId, { kind: "damaged" });
+      if (answer?.kind === "computed") {
+        index ??= answer.index;
+        if (answer.index === index) ballots.set(member.nodeId, answer);
+      }
+      return answer?.kind === "pending";
+    });
+    const verdict = judge(nodeId, ballots, membership);
+    const isDecided = verdict.kind !== "unknown" && verdict.kind !== "disputed";
+    if (isDecided || pending.length === 0 || !(await deps.wait())) return { verdict, index: index ?? 0 };
+  }
+}
+
+/** The member is away, or has an earlier release. */
+function asAbsent(error: unknown): ChecksumAnswer {
+  if (error instanceof AspenError) return { kind: "absent" };
+  throw error;
+}

@@ -1,0 +1,53 @@
+/**
+ * Decides what the checksums of one comparison mean for one member.
+ *
+ * Invariants
+ * KCS1  A member's state is called wrong only if a majority of the voters has computed one other checksum. Members that
+ *      do not answer, such as those of earlier releases, count towards no majority.
+ * KCS2  A snapshot for a repair comes from a member of that majority. Without a majority it comes from a voter only if
+ *      every voter either has the same checksum as that one or knows that its own state is damaged.
+ */
+import type { Membership, NodeId } from "@aspenjs/api";
+
+/** What a member has said. Members that have said nothing are left out. */
+export type Ballot = { readonly kind: "damaged" } | { readonly kind: "computed"; readonly checksum: string };
+
+export type Verdict =
+  | { readonly kind: "matches" }
+  | { readonly kind: "differs"; readonly sources: readonly NodeId[] }
+  /** This member already knew of its damage, and may take a snapshot from these. */
+  | { readonly kind: "repairable"; readonly sources: readonly NodeId[] }
+  /** These members have another checksum than this one, and no checksum has a majority. */
+  | { readonly kind: "disputed"; readonly others: readonly NodeId[] }
+  | { readonly kind: "unknown" };
+
+type Voters = Pick<Membership, "voters" | "outgoingVoters">;
+
+export function judge(self: NodeId, ballots: ReadonlyMap<NodeId, Ballot>, membership: Voters): Verdict {
+  const own = ballots.get(self);
+  if (own === undefined) return { kind: "unknown" };
+  const voters = [...new Set([...membership.voters, ...membership.outgoingVoters])];
+  const checksumOf = (nodeId: NodeId): string | undefined => {
+    const ballot = ballots.get(nodeId);
+    return ballot?.kind === "computed" ? ballot.checksum : undefined;
+  };
+  const computed = voters.filter((voter) => checksumOf(voter) !== undefined);
+  const groups = computed.map((voter) => computed.filter((other) => checksumOf(other) === checksumOf(voter)));
+  const majority = groups.find((group) => isMajority(group, membership));
+  if (own.kind === "damaged") {
+    const undamaged = voters.filter((voter) => ballots.get(voter)?.kind !== "damaged");
+    const sources = majority ?? groups.find((group) => group.length === undamaged.length);
+    return sources === undefined ? { kind: "unknown" } : { kind: "repairable", sources };
+  }
+  const others = computed.filter((voter) => checksumOf(voter) !== own.checksum);
+  if (majority === undefined) return others.length > 0 ? { kind: "disputed", others } : { kind: "unknown" };
+  return majority.some((voter) => others.includes(voter))
+    ? { kind: "differs", sources: majority }
+    : { kind: "matches" };
+}
+
+/** While the membership is joint, a majority must be one of both sets of voters. */
+function isMajority(group: readonly NodeId[], { voters, outgoingVoters }: Voters): boolean {
+  const isMajorityOf = (set: readonly NodeId[]) => 2 * set.filter((voter) => group.includes(voter)).length > set.length;
+  return isMajorityOf(voters) && (outgoingVoters.length === 0 || isMajorityOf(outgoingVoters));
+}

@@ -1,0 +1,104 @@
+/** Real SQLite states in which a row has an earlier value with a valid checksum, so that only a comparison finds it. */
+import { afterEach, expect, test } from "vitest";
+import { DiskCluster } from "./disk-cluster.ts";
+
+const TIMEOUT_MS = 60_000;
+const bytes = (text: string) => new TextEncoder().encode(text);
+let cluster: DiskCluster;
+
+afterEach(() => cluster.dispose());
+
+async function write(key: string, value: string): Promise<void> {
+  await (await cluster.connect()).store.write({ kind: "set", key, value: bytes(value) });
+}
+
+/** A linearizable read, so the node has applied all earlier writes afterwards. */
+async function read(nodeId: number, key: string): Promise<string> {
+  const { entry } = await cluster.node(nodeId).store.get({ key });
+  return new TextDecoder().decode(entry?.value);
+}
+
+/** Leaves the node stopped, with the value "old" of a key that is "new" on the other nodes. */
+async function revert(nodeId: number, key: string): Promise<void> {
+  await write(key, "old");
+  await read(nodeId, key);
+  await cluster.stop(nodeId);
+  const restore = cluster.saveRow(nodeId, key);
+  await cluster.start(nodeId);
+  await write(key, "new");
+  await read(nodeId, key);
+  await cluster.stop(nodeId);
+  restore();
+}
+
+const MATCHES = "the state matches that of the majority";
+const DIFFERS = "the state differs from that of the majority, and will be replaced";
+const DISPUTED = "the state differs from that of other members, and no majority shows which is right";
+const REPLACED = "the state was replaced with a snapshot of another member";
+
+const nodesThatLogged = (text: string) =>
+  cluster.lines.flatMap(({ nodeId, message }) => (message === text ? [nodeId] : []));
+
+test("RS7: a leader that differs replaces its state, and the others keep theirs", { timeout: TIMEOUT_MS }, async () => {
+  cluster = await DiskCluster.form(1, 2, 3);
+  await revert(3, "key");
+  cluster.lines.length = 0;
+  await cluster.start(3);
+  const client = await cluster.connect();
+  await cluster.eventually(() => client.cluster.transferLeadership(3));
+  await cluster.logged(3, REPLACED);
+  await write("later", "1");
+  expect([await read(3, "key"), await read(3, "later")]).toEqual(["new", "1"]);
+  expect([nodesThatLogged(DIFFERS), nodesThatLogged(REPLACED)]).toEqual([[3], [3]]);
+  // The log was kept.
+  expect(cluster.node(3).metrics().purgedLogId.index).toBe(0);
+  await cluster.stop(3);
+  await cluster.start(3);
+  expect(await read(3, "key")).toBe("new");
+});
+
+test("without a majority nothing is replaced, until a third voter decides", { timeout: TIMEOUT_MS }, async () => {
+  cluster = await DiskCluster.form(1, 2, 3);
+  await revert(3, "key");
+  await cluster.stop(1);
+  await cluster.start(3);
+  for (const nodeId of [2, 3]) await cluster.logged(nodeId, DISPUTED);
+  expect([await read(2, "key"), await read(3, "key")]).toEqual(["new", "old"]);
+  await cluster.start(1);
+  await cluster.logged(3, REPLACED);
+  expect([await read(2, "key"), await read(3, "key")]).toEqual(["new", "new"]);
+  expect(nodesThatLogged(REPLACED)).toEqual([3]);
+});
+
+test("a member that cannot compare is not judged, and goes on applying the log", { timeout: TIMEOUT_MS }, async () => {
+  cluster = await DiskCluster.formWith({ withoutComparison: [1] }, 1, 2, 3);
+  await cluster.stop(3);
+  await cluster.start(3);
+  const client = await cluster.connect();
+  await cluster.eventually(() => client.cluster.transferLeadership(2));
+  await cluster.logged(3, MATCHES);
+  await write("key", "later");
+  expect(await read(1, "key")).toBe("later");
+  expect([DIFFERS, DISPUTED].flatMap(nodesThatLogged)).toEqual([]);
+});
+
+test(
+  "a node that is restarted after it found damage gets the state of the only other voter",
+  { timeout: TIMEOUT_MS },
+  async () => {
+    cluster = await DiskCluster.form(1, 2);
+    await write("key", "whole");
+    await read(2, "key");
+    await cluster.stop(2);
+    cluster.damage(2, "key");
+    await cluster.start(2);
+    const { store } = await cluster.connect(2);
+    await expect(store.get({ key: "key", consistency: "stale" })).rejects.toMatchObject({ code: "corrupt" });
+    await cluster.stop(2);
+    await cluster.start(2);
+    // The damaged state cannot apply this entry.
+    await write("key", "later");
+    await cluster.logged(2, REPLACED);
+    expect(await read(2, "key")).toBe("later");
+  },
+);

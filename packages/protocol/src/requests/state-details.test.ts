@@ -1,0 +1,23 @@
+import { expect, test } from "vitest";
+import { decodeClientAnswer, encodeClientAnswer } from "./client-answer.ts";
+
+const DETAILS = {
+  nodeId: 2,
+  matchedComparisons: 3,
+  failedComparisons: 1,
+  stateRepairs: 1,
+  disputedWith: [4],
+  lostValues: 1,
+  lostKeys: ["a"],
+};
+const SPACE = { status: "ok", limit: "quota", reserveBytes: 1, roomBytes: 2 } as const;
+
+test.each([
+  [undefined, "f6"],
+  [{ ...SPACE, quota: undefined }, "84626f6b6571756f74610102"],
+  [{ ...SPACE, quota: { quotaBytes: 4, usedBytes: 3 } }, "86626f6b6571756f746101020403"],
+])("the details of a state check with the space %j keep their bytes", (space, hex) => {
+  const bytes = encodeClientAnswer("checkStateDetails", { ...DETAILS, space });
+  expect(Buffer.from(bytes).toString("hex")).toBe(`8a01183002030101810401816161${hex}`);
+  expect(decodeClientAnswer("checkStateDetails", bytes)).toEqual({ ...DETAILS, space });
+});

@@ -1,0 +1,56 @@
+/** `checkStateDetails`: what the checks of a node have found. SPEC.md, section 2. */
+import { limits, type NodeId, type StateCheck } from "@aspenjs/api";
+import type { Row, RowReader } from "@aspenjs/codec";
+import type { MessageCodec } from "../fields/message-codec.ts";
+import { keyCell, readKey } from "../fields/scalars.ts";
+
+export interface CheckStateDetailsRequest {
+  readonly kind: "checkStateDetails";
+}
+
+export type StateDetailsAnswer = NonNullable<StateCheck["details"]> & { readonly nodeId: NodeId };
+type Space = NonNullable<StateDetailsAnswer["space"]>;
+
+const LOST_KEYS_MAX = 100;
+
+export const STATE_DETAILS_CODEC: MessageCodec<StateDetailsAnswer> = {
+  cells: (details) => [
+    details.nodeId,
+    details.matchedComparisons,
+    details.failedComparisons,
+    details.stateRepairs,
+    details.disputedWith,
+    details.lostValues,
+    details.lostKeys.slice(0, LOST_KEYS_MAX).map(keyCell),
+    details.space === undefined ? null : spaceRow(details.space),
+  ],
+  read: (row) => ({
+    nodeId: row.integer("nodeId", 1),
+    matchedComparisons: row.integer("matchedComparisons"),
+    failedComparisons: row.integer("failedComparisons"),
+    stateRepairs: row.integer("stateRepairs"),
+    disputedWith: row.list("disputedWith", limits.peersMax, (items) => items.integer("nodeId", 1)),
+    lostValues: row.integer("lostValues"),
+    lostKeys: row.list("lostKeys", LOST_KEYS_MAX, readKey),
+    space: row.optional((cells) => readSpace(cells.row("space"))),
+  }),
+};
+
+/** A node that is inside its reserve has no room. */
+function spaceRow({ status, limit, reserveBytes, roomBytes, quota }: Space): Row {
+  const bytes = [reserveBytes, roomBytes, ...(quota === undefined ? [] : [quota.quotaBytes, quota.usedBytes])];
+  return [status, limit, ...bytes.map((count) => Math.max(0, Math.round(count)))];
+}
+
+function readSpace(row: RowReader): Space {
+  const space = {
+    status: row.word("status", ["ok", "reclaiming", "full"]),
+    limit: row.word("limit", ["reserve", "quota"]),
+    reserveBytes: row.integer("reserveBytes"),
+    roomBytes: row.integer("roomBytes"),
+    quota:
+      row.remaining === 0 ? undefined : { quotaBytes: row.integer("quotaBytes"), usedBytes: row.integer("usedBytes") },
+  };
+  row.end();
+  return space;
+}
