@@ -193,12 +193,13 @@ export {
   CLOCK_STANDINGS,
   type ClockStanding,
   type NodeObservation,
+  type NodeSpace,
   type OwnReach,
   type PeerClock,
   type PeerObservation,
 } from "./cluster/node-observation.ts";
 export type { LeaderChange, NodeActivity } from "./cluster/node-activity.ts";
-export type { BlobRepairs, StateCheck } from "./cluster/state-check.ts";
+export type { BlobRepairs, StateCheck, StateDetails } from "./cluster/state-check.ts";
 export { contactOfFailure, PEER_CONTACTS, type PeerContact } from "./cluster/peer-contact.ts";
 export {
   REGISTERED_STATUSES,

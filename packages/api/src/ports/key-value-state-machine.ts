@@ -5,7 +5,7 @@ import type { RevisionChanges } from "../watches/watch.ts";
 import type { WriteResult } from "../writes/write-command.ts";
 import type { WriteRefusal } from "../writes/write-refusal.ts";
 import type { SqlReader } from "./sql-reader.ts";
-import type { StateMachine } from "./state-machine.ts";
+import type { FlushOutcome, StateMachine } from "./state-machine.ts";
 
 /** The result of a command in the log. Part of the replicated state, so it is the same on every replica. */
 export type CommandResult =
@@ -62,11 +62,30 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
    * `firstRevision`; empty when the store has not reached `revision`.
    */
   changesFrom(revision: Revision, bytesMax: number): ChangePage;
+  /** Disk space of the state. `undefined` while it is replaced, and without a disk. */
+  readonly space?:
+    | {
+        /** Pages of the state file that are in use, and free ones. */
+        readonly usedBytes: number;
+        readonly reusableBytes: number;
+        /** An estimate of what is applied and not yet in the state file. */
+        readonly pendingBytes: number;
+        /** The part of the used and pending bytes that is the history of changes. */
+        readonly historyBytes?: number;
+      }
+    | undefined;
+  /** As `flush`. Also frees the disk space of the WAL, and of a snapshot that is older than the state. */
+  reclaimSpace?(): Promise<FlushOutcome>;
   /** Only with a backend that supports SQL. */
   readonly sql?: SqlReader | undefined;
   /**
    * BLAKE3 of the replicated state in canonical form, in lower-case hex. Replicas have equal checksums at equal
-   * indexes.
+   * indexes. A machine with `markDamaged` describes the state at the moment of the call, even while more is applied.
    */
   checksum(): Promise<string>;
+  /**
+   * Declares the whole state wrong, for example because it differs from that of the other replicas. Until a snapshot is
+   * installed, the machine applies nothing, gives no snapshot, and fails all reads but those of system keys as `corrupt`.
+   */
+  markDamaged?(message: string): void;
 }

@@ -143,7 +143,6 @@ async function closeStores(foundation: NodeFoundation, { keyring }: Authenticati
 function createAuthentication(foundation: NodeFoundation) {
   const { transport, directory, state, knownPeers, relayIds = [], clock, random, identityStore } = foundation;
   const { identity } = identityStore;
-  const { clusterId } = identity;
   const peerLogger = createPeerLogger(foundation);
   const keyring = new Keyring({ store: foundation.secrets, state });
   const revoked = new RevokedTickets(state, clock);
@@ -161,9 +160,16 @@ function createAuthentication(foundation: NodeFoundation) {
     logger: peerLogger.child({ part: "admission" }),
     onAdmitted: (peerId) => unauthenticated.remove(peerId),
     onMutuallyAdmitted: (peerId) => knownPeers?.greet(peerId),
+    learning: {
+      store: identityStore,
+      isEmpty: () => !isInitialized(foundation),
+      onLearned: (clusterId) => knownPeers?.changeCluster(clusterId),
+    },
   });
   const tickets = new TicketChecker({
-    clusterId,
+    get clusterId() {
+      return identity.clusterId;
+    },
     keyring,
     revoked,
     // A member shows a ticket for the program that runs it, and stays connected without one.
@@ -185,7 +191,13 @@ function createAuthentication(foundation: NodeFoundation) {
     logger: foundation.logger,
     onDisconnected: (peerId) => tickets.forget(peerId),
   });
-  const peers = new PeerClient({ transport, admission, clusterId });
+  const peers = new PeerClient({
+    transport,
+    admission,
+    get clusterId() {
+      return identity.clusterId;
+    },
+  });
   return { peerLogger, keyring, revoked, unauthenticated, admission, tickets, connections, peers };
 }
 
@@ -400,7 +412,9 @@ function serveClients(foundation: NodeFoundation, services: BasicServices) {
     state,
     blobs: largeValues,
     documents,
-    clusterId: identity.clusterId,
+    get clusterId() {
+      return identity.clusterId;
+    },
     release: foundation.software?.release ?? "unknown",
     clock,
     logger: services.peerLogger.child({ part: "backup" }),

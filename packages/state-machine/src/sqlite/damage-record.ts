@@ -2,6 +2,9 @@ import { readFile, rm } from "node:fs/promises";
 import type { Logger, StorageFault } from "@aspenjs/api";
 import { replaceFile } from "@aspenjs/api/fs";
 
+/** Starts the message of damage that concerns the whole state. */
+const TOTAL = "the state must be replaced: ";
+
 /**
  * The first damage that was found in the state. A file beside the state keeps it, so that the next start knows of it before
  * anything reads the damaged part again.
@@ -28,11 +31,24 @@ export class DamageRecord {
     return this.#fault;
   }
 
+  /** Whether no part of the state can be trusted. */
+  get isTotal(): boolean {
+    return this.#fault?.message.startsWith(TOTAL) === true;
+  }
+
+  /** @param isKept `false` for a problem that the next start finds again by itself, unless it was fixed */
+  noteTotal(message: string, isKept = true): void {
+    if (!this.isTotal) this.#set({ code: "corrupt", message: TOTAL + message }, isKept);
+  }
+
   note(fault: StorageFault): void {
-    if (this.#fault !== undefined) return;
+    if (this.#fault === undefined) this.#set(fault, true);
+  }
+
+  #set(fault: StorageFault, isKept: boolean): void {
     this.#fault = fault;
     this.#logger.log("error", "the state is damaged", { reason: fault.message });
-    this.#write(() => replaceFile(this.#path, fault.message));
+    if (isKept) this.#write(() => replaceFile(this.#path, fault.message));
   }
 
   /** The damaged state was replaced or repaired. */

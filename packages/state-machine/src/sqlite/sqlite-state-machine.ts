@@ -33,6 +33,7 @@ import {
   assert,
   AspenError,
   isSameLogId,
+  SYSTEM_KEY_PREFIX,
   type AppliedState,
   type ApplyOutcome,
   type ChangePage,
@@ -172,7 +173,8 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     assert(this.#phase.kind !== "installing", "nothing is applied while a snapshot is installed");
     if (this.#phase.kind !== "open") return this.#refusal();
     if (entries.length === 0) return { kind: "applied", results: [] };
-    if (this.damage !== undefined && this.#isStuck) return { kind: "damaged", fault: this.damage };
+    if (this.damage !== undefined && (this.#isStuck || this.#damage.isTotal))
+      return { kind: "damaged", fault: this.damage };
     const { database } = this.#phase;
     const decoded = decodeEntries(entries);
     if (decoded.kind === "fault") return this.#endWith(decoded.fault);
@@ -192,6 +194,26 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     return this.sync();
   }
 
+  get space(): KeyValueStateMachine["space"] {
+    return this.#phase.kind === "open" ? this.#read((database) => database.space, true) : undefined;
+  }
+
+  reclaimSpace(): Promise<FlushOutcome> {
+    return this.#readTable(async () => {
+      try {
+        await this.#flusher.exclusive(async () => {
+          const isMoved = (await this.#flusher.moveWriteAhead())?.isComplete === true;
+          if (isMoved && this.#phase.kind === "open") this.#phase.database.truncateWriteAhead();
+        });
+        const synced = await this.sync();
+        if (synced.kind === "flushed") await this.#snapshots.dropOlderThan(synced.durable.index);
+        return synced;
+      } catch (error) {
+        return this.#fail(error);
+      }
+    });
+  }
+
   async sync(): Promise<FlushOutcome> {
     if (this.#phase.kind === "installing") return this.#exclusive.run(() => this.sync());
     if (this.#phase.kind !== "open") return this.#refusal();
@@ -206,7 +228,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   }
 
   get(key: string): KeyValueEntry | undefined {
-    return this.#read((database) => database.get(key));
+    return this.#read((database) => database.get(key), key.startsWith(SYSTEM_KEY_PREFIX));
   }
 
   scan(query: ScanQuery): ScanPage {
@@ -238,7 +260,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     await this.#readTable(async () => {
       if (this.#phase.kind !== "open") return;
       const outcome = await this.#maintain({ kind: "checksum", databasePath: this.#databasePath });
-      if (outcome.kind === "done") this.#damage.clear();
+      if (outcome.kind === "done" && !this.#damage.isTotal) this.#damage.clear();
     });
   }
 
@@ -254,6 +276,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   takeSnapshot(): Promise<TakeSnapshotOutcome> {
     return this.#readTable(async () => {
       if (this.#phase.kind !== "open") return this.#refusal();
+      if (this.#damage.isTotal) return { kind: "fault", fault: this.damage ?? BUG };
       const { database } = this.#phase;
       const { latest } = this.#snapshots;
       if (latest?.isVerified === true && isSameLogId(latest.meta.lastIncluded, database.storedThrough)) {
@@ -276,6 +299,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
 
   async openSnapshot(): Promise<SnapshotSource | undefined> {
     this.#assertOpen();
+    if (this.#damage.isTotal) return undefined;
     if (this.#snapshots.latest?.isVerified === false) await this.#exclusive.run(() => this.#verifyLatest());
     for (;;) {
       const { latest } = this.#snapshots;
@@ -430,8 +454,9 @@ export class SqliteStateMachine implements KeyValueStateMachine {
       : this.#endWith(outcome.fault);
   }
 
-  #read<Result>(read: (database: StateDatabase) => Result): Result {
+  #read<Result>(read: (database: StateDatabase) => Result, isNeededForRepair = false): Result {
     const database = this.#assertOpen();
+    if (this.#damage.isTotal && !isNeededForRepair) throw storageFaultError(this.damage ?? BUG);
     try {
       return read(database);
     } catch (error) {

@@ -166,6 +166,28 @@ export class StateDatabase {
     return { rowCount, keyChangeCount, byteLength, otherCount, isSaved: !this.#changeFiles.isEmpty };
   }
 
+  get space() {
+    const count = (name: string): number => Number(this.#database.pragma(name, { simple: true }));
+    const pageBytes = count("page_size");
+    const reusableBytes = count("freelist_count") * pageBytes;
+    const historyBytes = this.#state.history.byteLength;
+    const changedBytes = this.#recent.byteLength + (this.#flushing?.table.byteLength ?? 0);
+    // A flush also writes the history, and may first save both in a file of changes.
+    const flushBytes = changedBytes + Math.min(historyBytes, changedBytes + this.#unstored.byteLength);
+    const pendingBytes = Math.ceil(1.5 * flushBytes);
+    return { usedBytes: count("page_count") * pageBytes - reusableBytes, reusableBytes, pendingBytes, historyBytes };
+  }
+
+  /** Shortens the WAL after a checkpoint, unless a query still reads it. Only while there is no flush. */
+  truncateWriteAhead(): void {
+    const timeoutMs = Number(this.#database.pragma("busy_timeout", { simple: true }));
+    this.#database.exec("COMMIT");
+    this.#database.pragma("busy_timeout = 0");
+    this.#database.pragma("wal_checkpoint(TRUNCATE)");
+    this.#database.pragma(`busy_timeout = ${timeoutMs}`);
+    this.#beginReading();
+  }
+
   /** Of the files that have these changes. */
   get savedByteLength(): number {
     return this.#changeFiles.byteLength;
