@@ -20,7 +20,12 @@ export type ApplyOutcome<Result> =
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
 export type FlushOutcome =
-  | { readonly kind: "flushed"; readonly durable: LogId }
+  | {
+      readonly kind: "flushed";
+      readonly durable: LogId;
+      /** A flush now would be expensive. The machine flushes by itself before the log grows too long. */
+      readonly isFlushPostponed?: true;
+    }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
 export type TakeSnapshotOutcome =
