@@ -44,10 +44,11 @@ async function verify(
     return examinationOf(outcome.fault);
   }
   const { store } = outcome;
+  const membership = store.membershipsAfter?.(0).at(-1)?.membership;
   await store.close();
   const { state } = store;
   const entryCount = state.last.index - state.purged.index;
-  return { kind: "intact", storeId: header.storeId, state, termRuns: store.termRuns(), entryCount };
+  return { kind: "intact", storeId: header.storeId, state, termRuns: store.termRuns(), entryCount, membership };
 }
 
 function examinationOf(fault: StorageFault): LogExamination {

@@ -15,11 +15,12 @@ import { encodeHeader } from "../rows/log-header.ts";
 import type { RowDisk, RowRead } from "../rows/row-disk.ts";
 import type { StoredRow } from "../rows/stored-row.ts";
 import { corruptFault } from "../store/storage-faults.ts";
+import { DurableEnd } from "./durable-end.ts";
 import { placeStandIn } from "./lmdb-stand-in.ts";
 import { RowIndex, type RowPlace } from "./row-index.ts";
 import { segmentFault } from "./segment-fault.ts";
 import type { SegmentFile } from "./segment-file.ts";
-import { FRAME_HEAD_BYTES, ROW_HEAD_BYTES, writeSeal } from "./segment-format.ts";
+import { DURABLE_END_OFFSET, encodeDurableEnd, FRAME_HEAD_BYTES, ROW_HEAD_BYTES, writeSeal } from "./segment-format.ts";
 import { STAGED_SUFFIX, type SegmentLog } from "./segment-log.ts";
 import { SegmentRows } from "./segment-rows.ts";
 import { scanSegment } from "./segment-scan.ts";
@@ -44,8 +45,9 @@ export class SegmentDisk implements RowDisk {
   readonly #rows: RowIndex;
   #header: RowPlace | undefined;
   #removal: Promise<void> = Promise.resolve();
-  /** Whether a mark covers all frames. */
-  #isMarked = true;
+  readonly #durableEnd = new DurableEnd((error) => this.#warn("the end of the log was not recorded", error));
+  /** Whether the synced record of the end covers all frames. */
+  #isEndSynced = true;
   #hasFailed = false;
 
   /** @param log `undefined` for a new one */
@@ -79,11 +81,13 @@ export class SegmentDisk implements RowDisk {
     const rows = changes.flatMap((change) => change.rows.filter(({ index }) => isLive(newest.header, index)));
     const header = encodeHeader(this.#options.hasher, newest.header);
     const { segments, endPosition } = this.#files;
-    this.#isMarked = false;
+    this.#isEndSynced = false;
     try {
       const written = await this.#writer.append(segments.at(-1), endPosition, header, rows);
       if (written.begun !== undefined) segments.push(written.begun);
       this.#files.endPosition = written.endPosition;
+      const segment = segments.at(-1);
+      if (segment !== undefined) this.#durableEnd.note(segment.path, written.endPosition - segment.position);
       this.#note(written.position + FRAME_HEAD_BYTES, header, rows);
     } catch (error) {
       this.#hasFailed = true;
@@ -126,19 +130,17 @@ export class SegmentDisk implements RowDisk {
       const offset = newest.position - previous.position;
       await previous.write(writeSeal({ salt, position: previous.position }, offset), offset);
     }
-    this.#isMarked = tail.isMarked;
-    await this.#mark();
+    await this.#syncEnd();
     const staged = (await readdir(directory)).filter((name) => name.endsWith(STAGED_SUFFIX));
     for (const path of [...obsolete.map(({ path }) => path), ...staged.map((name) => join(directory, name))]) {
       await rm(path, { force: true });
     }
   }
 
-  async #mark(): Promise<void> {
+  /** Records that all frames are durable, and syncs the record. No commit may be under way. */
+  async #syncEnd(): Promise<void> {
     const newest = this.#files.segments.at(-1);
-    if (newest === undefined || this.#isMarked) return;
-    this.#files.endPosition = await this.#writer.mark(newest, this.#files.endPosition);
-    this.#isMarked = true;
+    await newest?.write(encodeDurableEnd(this.#files.endPosition - newest.position), DURABLE_END_OFFSET);
   }
 
   #note(bodyPosition: number, header: Uint8Array, rows: readonly StoredRow[]): void {
@@ -179,8 +181,9 @@ export class SegmentDisk implements RowDisk {
   async close(): Promise<void> {
     await this.#removal;
     await this.#writer.close();
-    if (!this.#hasFailed) {
-      await this.#mark().catch((error: unknown) => this.#warn("the end of the log has no mark", error));
+    await this.#durableEnd.close();
+    if (!this.#hasFailed && !this.#isEndSynced) {
+      await this.#syncEnd().catch((error: unknown) => this.#warn("the end of the log was not recorded", error));
     }
     for (const segment of this.#files.segments.splice(0)) await segment.close();
     await this.#options.onClosed();

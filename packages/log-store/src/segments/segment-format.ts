@@ -4,7 +4,8 @@
  *
  * All numbers are little-endian. A position counts from the start of the stream.
  *
- *   segment head  magic (8), version (4), salt (4), position of the segment (8), CRC-32 of these 24 bytes (4), zeros up to 64
+ *   segment head  magic (8), version (4), salt (4), position of the segment (8), CRC-32 of these 24 bytes (4), zeros (4),
+ *                 the offset up to which the segment is known to be durable (8), its CRC-32 (4), zeros up to 64
  *   frame head    CRC-32 of the 28 bytes that follow, beginning with the salt (4), bytes of the frame (4), position of the
  *                 frame (8), CRC-32 of the body (4), bytes of the header (2), kind (2), number of rows (4), number of
  *                 sectors that are zero (4)
@@ -15,7 +16,7 @@
  *   1 commit      as above
  *   2 seal        the log continues in another segment, which begins at this position
  *   3 mark        all frames before it are durable. It begins a sector, and has the end of the last frame in place of a number of
- *                 rows. So the loss of the sectors before it is noticed
+ *                 rows. Earlier releases wrote marks instead of the durable end; they are still read
  *
  * Invariant:
  *   LS1  A frame is read only if its checksums are right, and only at the position for which it was written.
@@ -32,6 +33,9 @@ export const SECTOR_BYTES = 512;
 const MAGIC = Buffer.from("aspenlog");
 const VERSION = 1;
 const CHECKED_HEAD_BYTES = 24;
+
+export const DURABLE_END_OFFSET = 32;
+const DURABLE_END_BYTES = 8;
 
 const KINDS = ["commit", "seal", "mark"] as const;
 type FrameKind = (typeof KINDS)[number];
@@ -58,6 +62,20 @@ export function readSegmentHead(bytes: Buffer): SegmentHead | undefined {
   if (bytes.readUInt32LE(8) !== VERSION) return undefined;
   const position = bytes.readDoubleLE(16);
   return Number.isSafeInteger(position) && position >= 0 ? { salt: bytes.readUInt32LE(12), position } : undefined;
+}
+
+/** The bytes at `DURABLE_END_OFFSET`. Earlier releases ignore them. */
+export function encodeDurableEnd(offset: number): Buffer {
+  const bytes = Buffer.alloc(DURABLE_END_BYTES + 4);
+  bytes.writeDoubleLE(offset);
+  bytes.writeUInt32LE(crc32(bytes.subarray(0, DURABLE_END_BYTES)), DURABLE_END_BYTES);
+  return bytes;
+}
+
+/** 0 when the head of the segment records none. A damaged record proves nothing, and the frames are verified without it. */
+export function readDurableEnd(segment: Buffer): number {
+  const bytes = segment.subarray(DURABLE_END_OFFSET, DURABLE_END_OFFSET + DURABLE_END_BYTES);
+  return crc32(bytes) === segment.readUInt32LE(DURABLE_END_OFFSET + DURABLE_END_BYTES) ? bytes.readDoubleLE(0) : 0;
 }
 
 /** Where the next frame begins when the last one ends at `offset`. */
@@ -97,7 +115,7 @@ export function writeSeal(segment: SegmentHead, offset: number): Buffer {
   return bytes;
 }
 
-/** The mark for frames that end at `endOffset`. It belongs to the next sector. */
+/** For tests of old logs: the mark for frames that end at `endOffset`. It belongs to the next sector. */
 export function writeMark(segment: SegmentHead, endOffset: number): Buffer {
   const bytes = Buffer.alloc(FRAME_HEAD_BYTES);
   writeFrameHead(bytes, segment, nextSector(endOffset), { kind: "mark", headerBytes: 0, count: endOffset });

@@ -30,7 +30,6 @@ export interface ReadSegment extends FoundSegment {
 export interface SegmentTail {
   readonly offset: number;
   readonly bytes: Buffer;
-  readonly isMarked: boolean;
 }
 
 export interface SegmentLog {
@@ -155,11 +154,11 @@ class LogReading {
 }
 
 /** From the page in which the last frame begins, to the last byte that is not zero. */
-function tailOf(bytes: Buffer, { offset }: Frame, { endOffset, isMarked }: ScannedSegment): SegmentTail {
+function tailOf(bytes: Buffer, { offset }: Frame, { endOffset }: ScannedSegment): SegmentTail {
   const start = Math.floor(offset / PAGE_BYTES) * PAGE_BYTES;
   let end = bytes.byteLength;
   while (end > endOffset && bytes[end - 1] === 0) end -= 1;
   const tail = Buffer.from(bytes.subarray(start, end));
   tail.fill(0, endOffset - start);
-  return { offset: start, bytes: tail, isMarked };
+  return { offset: start, bytes: tail };
 }

@@ -3,13 +3,14 @@
  *
  * Only the last write of a log can be incomplete, because each write is durable before the next one begins. It replaces zeros,
  * and a disk writes whole sectors. So an interrupted write leaves sectors of zeros that the frame does not have, and no frame
- * behind it. Everything else that cannot be read is damage.
+ * behind it. Everything else that cannot be read is damage, and so is an end before the one that the head records (LS7).
  */
 import {
   alignedOffset,
   FRAME_HEAD_BYTES,
   isZero,
   nextSector,
+  readDurableEnd,
   readFrame,
   readFrameHead,
   readSegmentHead,
@@ -33,8 +34,6 @@ export interface ScannedSegment {
   readonly head: SegmentHead;
   /** Where the next frame would begin. */
   readonly endOffset: number;
-  /** Whether a mark is the last thing before it. */
-  readonly isMarked: boolean;
   readonly end: SegmentEnd;
 }
 
@@ -52,23 +51,20 @@ export function scanSegment(
   if (head === undefined) return undefined;
   const stop = (nextPosition ?? Infinity) - head.position;
   let offset = SEGMENT_HEAD_BYTES;
-  let isMarked = false;
   while (offset < stop) {
     const frameHead = readFrameHead(bytes, head, offset);
-    if (frameHead?.kind === "seal") return { head, endOffset: offset, isMarked, end: { kind: "sealed" } };
+    if (frameHead?.kind === "seal") return { head, endOffset: offset, end: { kind: "sealed" } };
     const frame = frameHead === undefined ? undefined : readFrame(bytes, offset, frameHead);
     if (frame !== undefined) {
       take(frame);
       offset = alignedOffset(offset + frame.frameBytes);
-      isMarked = false;
     } else if (isMarkedAt(bytes, head, offset)) {
       offset = nextSector(offset) + FRAME_HEAD_BYTES;
-      isMarked = true;
     } else {
-      return { head, endOffset: offset, isMarked, end: classifyEnd(bytes, head, offset, frameHead) };
+      return { head, endOffset: offset, end: classifyEnd(bytes, head, offset, frameHead) };
     }
   }
-  return { head, endOffset: offset, isMarked, end: { kind: "sealed" } };
+  return { head, endOffset: offset, end: { kind: "sealed" } };
 }
 
 function isMarkedAt(bytes: Buffer, head: SegmentHead, offset: number): boolean {
@@ -83,6 +79,13 @@ function classifyEnd(bytes: Buffer, head: SegmentHead, offset: number, frameHead
   // Each write goes to zeros that the file has already, and leaves room for a seal.
   if (room < (frameHead?.frameBytes ?? FRAME_HEAD_BYTES)) {
     return { kind: "damaged", problem: `the file was cut short to ${bytes.byteLength} bytes` };
+  }
+  const durableEnd = readDurableEnd(bytes);
+  if (offset < durableEnd) {
+    return {
+      kind: "damaged",
+      problem: `the frame at byte ${offset} is lost or damaged; it was durable up to ${durableEnd}`,
+    };
   }
   if (isZero(bytes, offset, bytes.byteLength)) return { kind: "clean" };
   const later = laterFrame(bytes, head, offset + FRAME_HEAD_BYTES);

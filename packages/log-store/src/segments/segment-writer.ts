@@ -12,12 +12,9 @@ import { NextSegment } from "./next-segment.ts";
 import { SegmentFile } from "./segment-file.ts";
 import {
   alignedOffset,
-  FRAME_HEAD_BYTES,
   frameByteLength,
-  nextSector,
   SEGMENT_HEAD_BYTES,
   writeFrame,
-  writeMark,
   writeSeal,
   writeSegmentHead,
 } from "./segment-format.ts";
@@ -25,7 +22,7 @@ import { segmentPath, STAGED_SUFFIX } from "./segment-log.ts";
 
 /** Kept free behind the last row, so that a purge can still be written when the disk is full. */
 const RESERVE_BYTES = 16_384;
-/** For a mark and a seal. */
+/** For a seal. */
 const END_BYTES = 1_024;
 const FIRST_BYTES = 262_144;
 /** Of a segment: between these two places, the file of the next one is made. */
@@ -87,18 +84,6 @@ export class SegmentWriter {
     await newest.write(frame, offset);
     if (newest.byteLength >= segmentBytes) this.#next.prepare(nextShareAt(offset / segmentBytes));
     return { position, endPosition: newest.position + alignedOffset(offset + frameBytes), begun: undefined };
-  }
-
-  /** Marks all frames before `position` as durable. @returns where the next one begins */
-  async mark(newest: SegmentFile, position: number): Promise<number> {
-    const { salt } = this.#options;
-    const endOffset = position - newest.position;
-    const offset = nextSector(endOffset);
-    const nextOffset = offset + FRAME_HEAD_BYTES;
-    // A full disk may have left no room. Then there is one mark less.
-    if (nextOffset + FRAME_HEAD_BYTES > newest.byteLength) return position;
-    await newest.write(writeMark({ salt, position: newest.position }, endOffset), offset);
-    return newest.position + nextOffset;
   }
 
   /** No write may be under way. */

@@ -1,4 +1,4 @@
-import type { LogState, TermRun } from "@aspenjs/api";
+import type { LogState, Membership, TermRun } from "@aspenjs/api";
 
 /** What an examination finds out about a log that no store has open. */
 export type LogExamination =
@@ -9,6 +9,8 @@ export type LogExamination =
       readonly state: LogState;
       readonly termRuns: readonly TermRun[];
       readonly entryCount: number;
+      /** The last membership in the log, committed or not; `undefined` if it has none. */
+      readonly membership?: Membership | undefined;
     }
   | { readonly kind: "missing" }
   /** The files can be read, but their content is damaged. */

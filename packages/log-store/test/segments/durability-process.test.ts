@@ -11,6 +11,8 @@ import { straceProblem, traceProgram, type SystemCall, type TracedRun } from "..
 
 const BATCHES = 8;
 const CALLS = "trace=openat,write,writev,pwrite64,pwritev,fdatasync,fsync,rename,renameat,renameat2,unlink,unlinkat";
+/** The write of 12 bytes at offset 32, for which no commit waits. */
+const DURABLE_END = /, 12, 32\b/;
 const problem = straceProblem();
 if (problem !== undefined) console.log(`durability tests skipped: ${problem}`);
 
@@ -44,7 +46,7 @@ function writesBeforeAcknowledgements(calls: readonly SystemCall[]): readonly st
     if (name === "openat" && text.includes(".segment")) {
       if (text.includes("O_DSYNC")) selfSyncing.add(result);
       else selfSyncing.delete(result);
-    } else if (name.includes("write") && text.includes(".segment")) {
+    } else if (name.includes("write") && text.includes(".segment") && !DURABLE_END.test(text)) {
       const descriptor = Number(/^\w+\((\d+)</.exec(text)?.[1]);
       writes.push(selfSyncing.has(descriptor) ? "synced" : "write");
     } else if (/^write\(1<[^>]*>, "(done|opened)/.test(text)) {

@@ -4,7 +4,13 @@ import type { LogStore } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/api/deterministic";
 import { expect } from "vitest";
 import { openSegmentLogStore } from "../../src/segments/index.ts";
-import { alignedOffset, SECTOR_BYTES, type Frame } from "../../src/segments/segment-format.ts";
+import {
+  alignedOffset,
+  DURABLE_END_OFFSET,
+  encodeDurableEnd,
+  SECTOR_BYTES,
+  type Frame,
+} from "../../src/segments/segment-format.ts";
 import { scanSegment } from "../../src/segments/segment-scan.ts";
 import { assertSameLog } from "../../src/testing/cases/log-assertions.ts";
 import { ModelLog, nextOperation, perform } from "../../src/testing/index.ts";
@@ -90,7 +96,7 @@ async function writeHistory(directory: string, random: SeededRandom): Promise<Hi
     await note();
   }
   await store.close();
-  // Seals and marks were written later. A segment of which all entries were truncated is gone.
+  // Seals and durable ends were written later. A segment of which all entries were truncated is gone.
   for (const name of await segmentNames(directory)) files.set(name, await readFile(join(directory, name)));
   return { files, frames };
 }
@@ -110,7 +116,12 @@ async function writeCut(
     // A new segment gets its name when it is whole.
     if (name > before.file) continue;
     const bytes = Buffer.from(whole);
-    if (name === before.file) bytes.fill(0, alignedOffset(before.frame.offset + before.frame.frameBytes));
+    if (name === before.file) {
+      const end = alignedOffset(before.frame.offset + before.frame.frameBytes);
+      bytes.fill(0, end);
+      // The record of the durable end is not synced, so any earlier one may be there.
+      encodeDurableEnd(random.below(2) * end).copy(bytes, DURABLE_END_OFFSET);
+    }
     await writeFile(join(directory, name), bytes);
   }
   if (cut.file !== before.file) return false;
@@ -123,7 +134,7 @@ async function writeCut(
     start = next;
   }
   await writeFile(join(directory, cut.file), bytes);
-  return bytes.subarray(0, end).equals(whole.subarray(0, end));
+  return bytes.subarray(cut.frame.offset, end).equals(whole.subarray(cut.frame.offset, end));
 }
 
 /** What an interrupted write left must not come back behind later ones. */
@@ -157,10 +168,11 @@ async function writeDamaged(directory: string, { files, frames }: History, rando
   }
   if (choice === 1) {
     // The head of each frame is not zero.
-    const start = Math.floor(frame.offset / SECTOR_BYTES) * SECTOR_BYTES;
-    bytes.fill(0, start, start + SECTOR_BYTES);
+    const lostBytes = SECTOR_BYTES << random.below(8);
+    const start = Math.floor(frame.offset / lostBytes) * lostBytes;
+    bytes.fill(0, start, Math.min(bytes.byteLength, start + lostBytes));
     await writeFile(join(directory, file), bytes);
-    return `a lost sector at ${start} of ${file}`;
+    return `${lostBytes} lost bytes at ${start} of ${file}`;
   }
   if (choice === 2) {
     await writeFile(join(directory, file), bytes.subarray(0, at));

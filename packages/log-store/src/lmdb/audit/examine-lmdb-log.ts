@@ -4,7 +4,7 @@
  */
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { TermRuns, type LogIndex, type Term } from "@aspenjs/api";
+import { TermRuns, type LogIndex, type Membership, type Term } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { isSameHash, loadChainHasher, type ChainHasher } from "../../rows/chain-hasher.ts";
 import { ChainWalk } from "../../rows/chain-walk.ts";
@@ -51,6 +51,7 @@ class RowExaminer {
   readonly #onProgress: (entriesDone: number, entriesTotal: number) => void;
   #row: RowRead = { kind: "missing" };
   #chain: OpenChain | undefined;
+  #membership: Membership | undefined;
 
   constructor(hasher: ChainHasher, onProgress: (entriesDone: number, entriesTotal: number) => void) {
     this.#hasher = hasher;
@@ -76,7 +77,7 @@ class RowExaminer {
     }
     if (term !== state.last.term) damaged("the header names another term for the last entry");
     const entryCount = state.last.index - state.purged.index;
-    return { kind: "intact", storeId, state, termRuns: runs.list, entryCount };
+    return { kind: "intact", storeId, state, termRuns: runs.list, entryCount, membership: this.#membership };
   }
 
   #begin(key: number, value: () => Uint8Array): OpenChain {
@@ -94,7 +95,8 @@ class RowExaminer {
     if (step.kind === "fault") damaged(step.fault.message);
     if (step.kind === "broken") damaged(`entry ${step.index}: ${step.reason}`);
     const { purged, last } = header.state;
-    const { term } = step.entry;
+    const { term, payload } = step.entry;
+    if (payload.kind === "membership") this.#membership = payload.membership;
     if (term < chain.term) damaged(`entry ${index}: term ${term} goes back`);
     chain.term = term;
     runs.push(term, index);
