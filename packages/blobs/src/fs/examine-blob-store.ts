@@ -44,6 +44,9 @@ export async function examineBlobStore(options: ExamineBlobStoreOptions): Promis
   try {
     await copyFile(original, copy);
     if (logBytes !== undefined) await copyFile(`${original}-wal`, `${copy}-wal`);
+    if ((await byteLengthOf(`${original}-synced`)) !== undefined) {
+      await copyFile(`${original}-synced`, `${copy}-synced`);
+    }
     const catalog = await SqliteCatalog.open(copy, () => Promise.resolve());
     const files = new FsContentFiles(join(directory, CONTENT_FOLDER), new StoreThreads());
     const store = new BlobStore({ catalog, files, wallMs: () => 0, options: { graceMs: 0 } });
