@@ -2,7 +2,7 @@
  * The entries of a replica and everything that is derived from them. Which entries it holds does not depend on the order
  * in which they came: DE3 to DE5 and DG2 of SPEC.md.
  */
-import { assert } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
 import { storedEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
 import { compareAge, headBytes, headOf, type EntryHead } from "../entries/entry-head.ts";
 import {
@@ -49,13 +49,19 @@ export class EntrySet {
     this.blobs = new BlobReferences(store);
     this.fingerprints = new FingerprintIndex(this.#heads, new Table(store, "b"));
     for (const { key: id } of this.#rules.rows(ALL_IDS)) this.#readRule(id);
-    const [newest] = this.#entries.rows(ALL_IDS, true);
+    // One row, not a page: an open must not depend on the entries before it.
+    const [newest] = store.range({ from: Buffer.from("c"), before: Buffer.from("d"), isDescending: true, limit: 1 });
     // A change never removes the newest entry without adding a newer one.
-    this.#lastPosition = newest === undefined ? 0 : numberAt(newest.key, 0);
+    this.#lastPosition = newest === undefined ? 0 : numberAt(newest.key, 1);
   }
 
   get lastPosition(): number {
     return this.#lastPosition;
+  }
+
+  /** The entries that are added from now on get higher positions than this one. */
+  skipTo(position: number): void {
+    this.#lastPosition = Math.max(this.#lastPosition, position);
   }
 
   isRevoked(author: KeyId): boolean {
@@ -104,7 +110,7 @@ export class EntrySet {
 
   read({ position }: EntryHead): SignedEntry {
     const signed = this.readAt(position);
-    assert(signed !== undefined, "every head has its entry");
+    if (signed === undefined) throw new AspenError("corrupt", "the document is damaged: an entry is missing");
     return signed;
   }
 
@@ -182,7 +188,7 @@ export class EntrySet {
 
   #readRule(id: Uint8Array): void {
     const head = this.headOf(id);
-    assert(head !== undefined, "every rule has a head");
+    if (head === undefined) throw new AspenError("corrupt", "the document is damaged: a rule has no entry");
     const { entry } = this.read(head);
     if (entry.content.kind === "revoke") this.#revocations.set(entry.key, entry.content.keepUntilUs);
     else this.#deletions.add(id, head);

@@ -87,6 +87,11 @@ export class Replica {
     return this.#durablePosition;
   }
 
+  /** The first damage that the store has found since this copy was opened. */
+  get damage(): AspenError | undefined {
+    return this.#store.damage;
+  }
+
   assertUsable(): void {
     if (this.#fault !== undefined) throw this.#fault;
   }

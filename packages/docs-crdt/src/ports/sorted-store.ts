@@ -1,4 +1,6 @@
 /** Rows in the order of the bytes of their keys. Keeps the invariants DS1 and DS2 of SPEC.md. */
+import type { AspenError } from "@aspenjs/api";
+
 export interface SortedRow {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
@@ -16,6 +18,8 @@ export interface RowRange {
  * the document then refuses all further use until it is opened again.
  */
 export interface SortedStore {
+  /** The first damage that a call has found. Rows that are intact can still be read. */
+  readonly damage?: AspenError | undefined;
   get(key: Uint8Array): Uint8Array | undefined;
   range(range: RowRange): readonly SortedRow[];
   /** Only within a transaction. The store keeps no reference to the bytes. */

@@ -3,8 +3,9 @@ import { basename, join } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { isMissingFile, systemErrorCode } from "@aspenjs/api/fs";
 import BetterSqlite3 from "better-sqlite3";
+import { findInconsistency } from "../document/consistency.ts";
 import { SharedDocument } from "../document/shared-document.ts";
-import { entryId } from "../entries/entry-id.ts";
+import { ALL_IDS } from "../entries/entry-id.ts";
 import type { KeyId } from "../keys/key-id.ts";
 import { SqliteStore } from "./sqlite-store.ts";
 
@@ -24,7 +25,7 @@ export type DocumentExamination =
   /** The copy does not fit into the scratch directory. */
   | { readonly kind: "noRoom"; readonly neededBytes: number; readonly availableBytes: number };
 
-/** Reads a whole document, and compares its entries with their hashes. Changes nothing beside the file. */
+/** Reads a whole document, and verifies every row. Changes nothing beside the file. */
 export async function examineDocument(options: ExamineDocumentOptions): Promise<DocumentExamination> {
   const { path, scratchDirectory } = options;
   const copy = join(scratchDirectory, basename(path));
@@ -33,14 +34,16 @@ export async function examineDocument(options: ExamineDocumentOptions): Promise<
   if (bavail * bsize < neededBytes) return { kind: "noRoom", neededBytes, availableBytes: bavail * bsize };
   try {
     await copyFile(path, copy);
-    await copyFile(`${path}-wal`, `${copy}-wal`).catch((error: unknown) => {
-      if (!isMissingFile(error)) throw error;
-    });
+    for (const suffix of ["-wal", "-synced"]) {
+      await copyFile(path + suffix, copy + suffix).catch((error: unknown) => {
+        if (!isMissingFile(error)) throw error;
+      });
+    }
     return await examineCopy(copy, options.documentId);
   } catch (error) {
     return problemOf(error);
   } finally {
-    for (const file of [copy, `${copy}-wal`, `${copy}-shm`]) await rm(file, { force: true });
+    for (const file of [copy, `${copy}-wal`, `${copy}-shm`, `${copy}-synced`]) await rm(file, { force: true });
   }
 }
 
@@ -49,27 +52,20 @@ async function examineCopy(path: string, documentId: KeyId): Promise<DocumentExa
   try {
     const problem = String(database.pragma("quick_check(1)", { simple: true }));
     if (problem !== "ok") return { kind: "damaged", problem };
-    // A node that was killed while it created the file goes on there.
-    const tables = database.prepare("SELECT count(*) FROM sqlite_schema").pluck().get();
-    if (tables === 0) return { kind: "intact", entryCount: 0 };
-    if (database.prepare("SELECT count(*) FROM rows").pluck().get() === 0) return { kind: "intact", entryCount: 0 };
   } finally {
     database.close();
   }
-  const document = new SharedDocument(await SqliteStore.open(path));
+  const store = await SqliteStore.open(path);
   try {
+    // A node that was killed while it created the file goes on there.
+    if (store.range({ ...ALL_IDS, limit: 1 }).length === 0) return { kind: "intact", entryCount: 0 };
+    await store.verify();
+    const document = new SharedDocument(store);
     if (document.id !== documentId) return { kind: "damaged", problem: "the file holds another document" };
-    const { set } = document.replica;
-    let entryCount = 0;
-    for (const { signed } of set.entriesAfter(0)) {
-      entryCount += 1;
-      if (set.headOf(entryId(signed.entry))?.hash.toString() === signed.hash.toString()) continue;
-      return { kind: "damaged", problem: `the entry for ${JSON.stringify(signed.entry.key)} has changed` };
-    }
-    if (entryCount === document.entryCount) return { kind: "intact", entryCount };
-    return { kind: "damaged", problem: `${document.entryCount - entryCount} entries are missing` };
+    const problem = findInconsistency(store);
+    return problem === undefined ? { kind: "intact", entryCount: document.entryCount } : { kind: "damaged", problem };
   } finally {
-    await document.close();
+    await store.close();
   }
 }
 

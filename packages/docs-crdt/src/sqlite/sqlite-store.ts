@@ -1,46 +1,32 @@
 /**
  * Rows in SQLite. A commit writes to the write-ahead log without a sync, so that it does not hold up the event loop;
- * `flush` syncs the log on a thread of Node.js, once for all commits before it. Keeps DS1 and DS2 of SPEC.md.
+ * `flush` syncs the log on a thread of Node.js, once for all commits before it. Keeps DS1, DS2 and DS4 of SPEC.md.
  */
 import { open, rm, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
+import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
-import { makeDirectory, PRIVATE_FILE_MODE, syncDirectory, systemErrorCode } from "@aspenjs/api/fs";
-import BetterSqlite3, { type Database, type Statement } from "better-sqlite3";
+import { CheckedTable, makeDirectory, PRIVATE_FILE_MODE, syncDirectory, systemErrorCode } from "@aspenjs/api/fs";
+import BetterSqlite3, { type Database } from "better-sqlite3";
 import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts";
-
-/** `PRAGMA application_id`: "AspD" */
-const APPLICATION_ID = 0x41737044;
-const FORMAT_VERSION = 1;
-const FULL_CODES: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG", "SQLITE_FULL"]);
-
-const SCHEMA = `
-  CREATE TABLE rows (key BLOB PRIMARY KEY, value BLOB NOT NULL) STRICT, WITHOUT ROWID;
-  PRAGMA application_id = ${APPLICATION_ID};
-  PRAGMA user_version = ${FORMAT_VERSION};
-`;
+import { LAST } from "../rows/byte-order.ts";
+import { damagedError, storageError } from "./document-error.ts";
+import { openTable } from "./file-format.ts";
 
 export class SqliteStore implements SortedStore {
   readonly #database: Database;
+  readonly #table: CheckedTable;
   readonly #log: FileHandle;
-  readonly #get: Statement<[Uint8Array], { readonly value: Buffer }>;
-  readonly #ascending: Statement<[Uint8Array, Uint8Array, number], SortedRow>;
-  readonly #descending: Statement<[Uint8Array, Uint8Array, number], SortedRow>;
-  readonly #put: Statement<[Uint8Array, Uint8Array]>;
-  readonly #delete: Statement<[Uint8Array]>;
   #isChanged = false;
   #flushing: Promise<void> = Promise.resolve();
   #fault: Error | undefined;
+  #damage: AspenError | undefined;
+  #usedBytes = 0;
 
-  private constructor(database: Database, log: FileHandle) {
+  private constructor(database: Database, table: CheckedTable, log: FileHandle) {
     this.#database = database;
+    this.#table = table;
     this.#log = log;
-    const range = "SELECT key, value FROM rows WHERE key >= ? AND key < ? ORDER BY key";
-    this.#get = database.prepare("SELECT value FROM rows WHERE key = ?");
-    this.#ascending = database.prepare(`${range} LIMIT ?`);
-    this.#descending = database.prepare(`${range} DESC LIMIT ?`);
-    this.#put = database.prepare("INSERT OR REPLACE INTO rows (key, value) VALUES (?, ?)");
-    this.#delete = database.prepare("DELETE FROM rows WHERE key = ?");
   }
 
   /** @throws AspenError `conflict` if it is open already, `disk_full`, `corrupt`, or `unsupported` for a later format */
@@ -55,36 +41,58 @@ export class SqliteStore implements SortedStore {
       database.pragma("locking_mode = EXCLUSIVE");
       database.pragma("journal_mode = WAL");
       database.pragma("synchronous = NORMAL");
-      prepareFormat(database);
+      const table = openTable(database);
       const log = await open(`${path}-wal`, "r+");
       await log.sync();
       await syncDirectory(dirname(path));
-      return new SqliteStore(database, log);
+      return new SqliteStore(database, table, log);
     } catch (error) {
       database?.close();
       throw storageError(error);
     }
   }
 
-  get(key: Uint8Array): Uint8Array | undefined {
-    return onDisk(() => this.#get.get(key)?.value);
+  get damage(): AspenError | undefined {
+    return this.#damage;
   }
 
-  range({ from, before, limit, isDescending = false }: RowRange): readonly SortedRow[] {
-    return onDisk(() => (isDescending ? this.#descending : this.#ascending).all(from, before, limit));
+  /** The size of the file without its free pages. Once the store is closed or cannot tell, the last known size. */
+  get usedBytes(): number {
+    if (!this.#database.open) return this.#usedBytes;
+    const numberOf = (pragma: string): number => Number(this.#database.pragma(pragma, { simple: true }));
+    try {
+      this.#usedBytes = (numberOf("page_count") - numberOf("freelist_count")) * numberOf("page_size");
+    } catch (error) {
+      this.#noteFailure(error);
+    }
+    return this.#usedBytes;
+  }
+
+  get(key: Uint8Array): Uint8Array | undefined {
+    return this.#onDisk(() => this.#table.get(key));
+  }
+
+  range(range: RowRange): readonly SortedRow[] {
+    return this.#onDisk(() => this.#table.range(range));
   }
 
   put(key: Uint8Array, value: Uint8Array): void {
-    onDisk(() => this.#put.run(key, value));
+    this.#onDisk(() => this.#table.put(key, value));
   }
 
   delete(key: Uint8Array): void {
-    onDisk(() => this.#delete.run(key));
+    this.#onDisk(() => this.#table.delete(key));
   }
 
   transaction<Result>(run: () => Result): Result {
     this.#isChanged = true;
-    return onDisk(() => this.#database.transaction(run)());
+    return this.#onDisk(() => this.#table.transaction(run));
+  }
+
+  /** Reads every row. @throws AspenError `corrupt` */
+  async verify(): Promise<void> {
+    const pages = this.#table.pages(LAST);
+    while (this.#onDisk(() => pages.next()).done !== true) await turn();
   }
 
   /** A failed sync is not repeated: the system may have dropped what it could not write. */
@@ -94,10 +102,14 @@ export class SqliteStore implements SortedStore {
     if (this.#fault !== undefined) throw this.#fault;
     if (!this.#isChanged) return this.#flushing;
     this.#isChanged = false;
-    this.#flushing = this.#log.datasync().catch((error: unknown) => {
-      this.#fault = storageError(error);
-      throw this.#fault;
-    });
+    const { commitCount } = this.#table;
+    this.#flushing = this.#log
+      .datasync()
+      .then(() => this.#table.noteSynced(commitCount))
+      .catch((error: unknown) => {
+        this.#fault = storageError(error);
+        throw this.#fault;
+      });
     return this.#flushing;
   }
 
@@ -106,6 +118,7 @@ export class SqliteStore implements SortedStore {
       const file = await open(path, "wx", PRIVATE_FILE_MODE);
       try {
         await this.#database.backup(path);
+        await verifyCopy(path);
         await file.sync();
       } catch (error) {
         await rm(path, { force: true });
@@ -115,7 +128,7 @@ export class SqliteStore implements SortedStore {
       }
       await syncDirectory(dirname(path));
     } catch (error) {
-      throw storageError(error);
+      throw this.#noteFailure(error);
     }
   }
 
@@ -123,48 +136,34 @@ export class SqliteStore implements SortedStore {
     await this.#flushing.catch(() => {});
     this.#database.close();
     await this.#log.close();
+    this.#onDisk(() => this.#table.close());
+  }
+
+  #onDisk<Result>(work: () => Result): Result {
+    try {
+      return work();
+    } catch (error) {
+      throw this.#noteFailure(error);
+    }
+  }
+
+  #noteFailure(error: unknown): Error {
+    const failure = storageError(error);
+    if (failure instanceof AspenError && failure.code === "corrupt") this.#damage ??= failure;
+    return failure;
   }
 }
 
-function prepareFormat(database: Database): void {
-  const version = database.pragma("user_version", { simple: true });
-  const tables = database.prepare("SELECT count(*) FROM sqlite_schema").pluck().get();
-  if (tables === 0) {
-    database.transaction(() => database.exec(SCHEMA))();
-  } else if (database.pragma("application_id", { simple: true }) !== APPLICATION_ID) {
-    throw new AspenError("conflict", "the file is a database, but not a document");
-  } else if (version !== FORMAT_VERSION) {
-    throw new AspenError("unsupported", "a newer release wrote this document. Upgrade to open it");
+/** Reads every row of a copy, so that no damage reaches a backup. */
+async function verifyCopy(path: string): Promise<void> {
+  const database = new BetterSqlite3(path, { fileMustExist: true });
+  try {
+    for (const _ of new CheckedTable(database, damagedError).pages(LAST)) await turn();
+  } finally {
+    database.close();
   }
 }
 
 function ignoreExisting(error: unknown): void {
   if (systemErrorCode(error) !== "EEXIST") throw error;
-}
-
-function onDisk<Result>(work: () => Result): Result {
-  try {
-    return work();
-  } catch (error) {
-    throw storageError(error);
-  }
-}
-
-/** A failed disk operation as callers see it. Bugs and errors that have a code already stay as they are. */
-function storageError(error: unknown): Error {
-  if (!(error instanceof Error)) return new Error("the disk of the document failed", { cause: error });
-  const code = systemErrorCode(error);
-  if (error instanceof AspenError || code === "") return error;
-  const { message } = error;
-  if (FULL_CODES.has(code)) {
-    return new AspenError("disk_full", `the disk of the document is full: ${message}`, { cause: error });
-  }
-  if (code.startsWith("SQLITE_CORRUPT") || code === "SQLITE_NOTADB") {
-    return new AspenError("corrupt", `the document is damaged: ${message}`, { cause: error });
-  }
-  if (code.startsWith("SQLITE_BUSY")) {
-    return new AspenError("conflict", "the document is open already, in this process or another", { cause: error });
-  }
-  if (code === "EEXIST") return new AspenError("conflict", `the file exists already: ${message}`, { cause: error });
-  return new AspenError("internal", `the document cannot use its disk: ${message}`, { cause: error });
 }

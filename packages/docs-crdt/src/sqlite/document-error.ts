@@ -1,0 +1,27 @@
+import { AspenError } from "@aspenjs/api";
+import { systemErrorCode } from "@aspenjs/api/fs";
+
+const FULL_CODES: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG", "SQLITE_FULL"]);
+/** The statements are fixed and valid, so only a damaged file makes SQLite reject them. */
+const DAMAGE_CODES = /^SQLITE_(CORRUPT|NOTADB|CONSTRAINT|TOOBIG|ERROR$)/;
+
+export function damagedError(problem: string, cause?: unknown): AspenError {
+  return new AspenError("corrupt", `the document is damaged: ${problem}`, { cause });
+}
+
+/** A failed disk operation as callers see it. Bugs and errors that have a code already stay as they are. */
+export function storageError(error: unknown): Error {
+  if (!(error instanceof Error)) return new Error("the disk of the document failed", { cause: error });
+  const code = systemErrorCode(error);
+  if (error instanceof AspenError || code === "") return error;
+  const { message } = error;
+  if (FULL_CODES.has(code)) {
+    return new AspenError("disk_full", `the disk of the document is full: ${message}`, { cause: error });
+  }
+  if (DAMAGE_CODES.test(code)) return damagedError(message, error);
+  if (code.startsWith("SQLITE_BUSY")) {
+    return new AspenError("conflict", "the document is open already, in this process or another", { cause: error });
+  }
+  if (code === "EEXIST") return new AspenError("conflict", `the file exists already: ${message}`, { cause: error });
+  return new AspenError("internal", `the document cannot use its disk: ${message}`, { cause: error });
+}

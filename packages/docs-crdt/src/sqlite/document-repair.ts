@@ -1,0 +1,132 @@
+/**
+ * Builds a new copy of a damaged document beside it, from its intact entries and those of peers. The new copy replaces the
+ * damaged file only when it provably has everything that the file had: DS5 of SPEC.md.
+ *
+ * A copy records each entry twice, as the entry and as its head. Either list, if it is intact, says what the copy had.
+ */
+import { existsSync } from "node:fs";
+import { rename, rm } from "node:fs/promises";
+import { dirname } from "node:path";
+import { setImmediate as turn } from "node:timers/promises";
+import { AspenError } from "@aspenjs/api";
+import { syncDirectory } from "@aspenjs/api/fs";
+import type { FoundHead } from "../document/entry-set.ts";
+import type { SharedDocument } from "../document/shared-document.ts";
+import { compareAge, headOf } from "../entries/entry-head.ts";
+import { ALL_IDS, entryId, isRevocationId, keyOfId } from "../entries/entry-id.ts";
+import { storedEntry } from "../entries/entry.ts";
+import { numberAt, numberBytes, Table } from "../rows/table.ts";
+import { damagedError, storageError } from "./document-error.ts";
+import { openDocument, type SqliteDocumentOptions } from "./open-document.ts";
+import { SqliteStore } from "./sqlite-store.ts";
+
+export interface RepairDocumentOptions extends SqliteDocumentOptions {
+  /** The `keys` of the copy. Those in the file may be damaged. */
+  readonly keys: Uint8Array;
+  /** Synchronizes the new copy with peers. It is called only if the damaged file has lost entries. */
+  readonly fetch: (copy: SharedDocument) => Promise<void>;
+}
+
+const ENTRIES_PER_TURN = 128;
+
+/**
+ * Repairs the file of a document that is not open. If it fails, the file keeps its content.
+ * @throws AspenError `corrupt` if an entry is lost, or if the file no longer says which entries it had
+ */
+export async function repairDocument({ path, fetch, ...options }: RepairDocumentOptions): Promise<void> {
+  const staged = `${path}-repair`;
+  try {
+    await removeFiles(staged);
+    const copy = await openDocument({ ...options, path: staged });
+    try {
+      const lost = await salvage(path, copy);
+      if (lost.length > 0) await fetch(copy);
+      assertRestored(copy, lost);
+      await copy.replica.flush();
+    } finally {
+      await copy.close();
+    }
+    if (existsSync(`${staged}-wal`)) {
+      throw new AspenError("internal", "the repaired copy cannot be written to its file");
+    }
+    // SQLite would apply the WAL of the old file to the new one.
+    for (const suffix of ["-wal", "-synced"]) await rm(path + suffix, { force: true });
+    await syncDirectory(dirname(path));
+    await rename(staged, path);
+    await syncDirectory(dirname(path));
+  } catch (error) {
+    throw storageError(error);
+  } finally {
+    await removeFiles(staged);
+  }
+}
+
+/** @returns the heads of the entries that cannot be read */
+async function salvage(path: string, copy: SharedDocument): Promise<readonly FoundHead[]> {
+  const store = await SqliteStore.open(path);
+  try {
+    const entries = new Table(store, "c");
+    const { heads, lastPosition } = await readHeads(entries, new Table(store, "e"));
+    // Subscribers remember positions of the old copy. With higher positions they skip no change.
+    copy.replica.set.skipTo(lastPosition);
+    const lost: FoundHead[] = [];
+    for (let from = 0; from < heads.length; from += ENTRIES_PER_TURN) {
+      const intact = heads.slice(from, from + ENTRIES_PER_TURN).flatMap((found) => {
+        const bytes = unlessDamaged(() => entries.get(numberBytes(found.head.position)));
+        return bytes === undefined ? [] : [bytes];
+      });
+      copy.replica.accept(intact);
+      lost.push(...heads.slice(from, from + ENTRIES_PER_TURN).filter((found) => !hasEntry(copy, found)));
+      await turn();
+    }
+    return lost;
+  } finally {
+    await store.close();
+  }
+}
+
+/** From the table of heads, or else from the entries. In the order of their positions. */
+async function readHeads(entries: Table, stored: Table): Promise<{ heads: FoundHead[]; lastPosition: number }> {
+  const collect = async (table: Table, read: (key: Uint8Array, value: Uint8Array) => FoundHead) => {
+    const found: FoundHead[] = [];
+    for (const { key, value } of table.rows(ALL_IDS)) {
+      if (found.push(read(key, value)) % ENTRIES_PER_TURN === 0) await turn();
+    }
+    return found;
+  };
+  const heads = await collect(stored, (id, value) => ({ id, head: headOf(value) })).catch((error: unknown) => {
+    if (!AspenError.isCode(error, "corrupt")) throw error;
+    return collect(entries, (key, value) => {
+      const { entry, hash } = storedEntry(value);
+      return { id: entryId(entry), head: { hash, timeUs: entry.timeUs, position: numberAt(key, 0) } };
+    });
+  });
+  heads.sort((left, right) => left.head.position - right.head.position);
+  return { heads, lastPosition: heads.at(-1)?.head.position ?? 0 };
+}
+
+function assertRestored(copy: SharedDocument, lost: readonly FoundHead[]): void {
+  const missing = lost.find((found) => !hasEntry(copy, found));
+  if (missing === undefined) return;
+  const what = isRevocationId(missing.id) ? "a revocation" : `the entry for ${JSON.stringify(keyOfId(missing.id))}`;
+  throw damagedError(`${what} cannot be read, and no peer has sent it`);
+}
+
+/** The entry itself, or a newer one of its author that replaces it. */
+function hasEntry({ replica }: SharedDocument, { id, head }: FoundHead): boolean {
+  const current = replica.set.headOf(id);
+  return current !== undefined && compareAge(current, head) >= 0;
+}
+
+function unlessDamaged<Result>(read: () => Result): Result | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (AspenError.isCode(error, "corrupt")) return undefined;
+    throw error;
+  }
+}
+
+async function removeFiles(path: string): Promise<void> {
+  for (const suffix of ["-synced", "-wal", ""]) await rm(path + suffix, { force: true });
+}
