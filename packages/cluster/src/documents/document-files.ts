@@ -4,6 +4,11 @@ import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
 export interface DocumentFiles {
   /** @throws AspenError as `openDocument` of `@aspenjs/docs-crdt/sqlite` */
   open(documentId: string, options: DocumentOptions): Promise<SharedDocument>;
+  /** Replaces a damaged copy that is closed. @throws AspenError as `repairDocument` of `@aspenjs/docs-crdt/sqlite` */
+  repair?(
+    documentId: string,
+    options: DocumentOptions & { readonly keys: Uint8Array; readonly fetch: (copy: SharedDocument) => Promise<void> },
+  ): Promise<void>;
   /** Resolves when nothing is left of the copy, also if there was none. */
   remove(documentId: string): Promise<void>;
   /** The bytes that `writeProgress` was given last, or `undefined`. They may be lost. */

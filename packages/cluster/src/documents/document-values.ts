@@ -39,17 +39,35 @@ export class DocumentValues implements ValueStore {
   }
 
   /** Call it regularly. Values that peers have sent are protected from the next renewal on, before they are garbage. */
-  review(isDue = this.#clock.nowMs() - this.#renewedMs >= this.#renewalMs): void {
+  review(isDue = this.#clock.nowMs() - this.#renewedMs >= this.#renewalMs, isEveryCopyOpen = true): void {
     if (!isDue) return;
     this.#renewedMs = this.#clock.nowMs();
     const hold = this.#store.hold();
-    try {
-      for (const document of this.#documents()) for (const reference of document.references()) hold.protect(reference);
-    } catch (error) {
-      hold.release();
-      throw error;
+    // The values of a copy that is closed or damaged stay under the old hold.
+    const failures: unknown[] = [];
+    for (const document of this.#documents()) {
+      try {
+        for (const reference of document.references()) {
+          hold.protect(reference);
+          this.#hold.protect(reference);
+        }
+      } catch (error) {
+        failures.push(error);
+      }
     }
-    this.#hold.release();
-    this.#hold = hold;
+    if (isEveryCopyOpen && failures.length === 0) {
+      this.#hold.release();
+      this.#hold = hold;
+    } else {
+      hold.release();
+    }
+    if (failures.length > 0) throw failures[0];
+  }
+
+  /** Protects every blob until the next complete renewal, for a damaged copy that cannot say which ones it names. */
+  protectAll(): void {
+    for (let page = this.#store.list(); page.length > 0; page = this.#store.list({ after: page.at(-1)?.hash ?? "" })) {
+      for (const { hash } of page) this.#hold.protect({ hash, format: "raw" });
+    }
   }
 }

@@ -21,6 +21,7 @@ import { DocumentCatalog, documentMissing } from "./document-catalog.ts";
 import type { DocumentFiles } from "./document-files.ts";
 import { gatherDocuments } from "./document-gathering.ts";
 import { DocumentPeers } from "./document-peers.ts";
+import { DocumentRepairs } from "./document-repairs.ts";
 import { DocumentValues } from "./document-values.ts";
 import type { TransferredDocument as OpenDocument } from "./transfers/key-comparison.ts";
 import { KeyTransfers } from "./transfers/key-transfers.ts";
@@ -52,6 +53,7 @@ export class NodeDocuments {
   readonly transfers: KeyTransfers;
   readonly #deps: NodeDocumentsDeps;
   readonly #values: DocumentValues | undefined;
+  readonly #repairs: DocumentRepairs;
   /** By the id of the document. */
   readonly #open = new Map<string, SharedDocument>();
   readonly #problems = new Map<string, AspenError>();
@@ -78,6 +80,7 @@ export class NodeDocuments {
       mayAsk: (peerId, documentId) => this.peers.mayAsk(peerId, documentId),
       onReader: (peerId, documentId) => this.peers.noteReader(peerId, documentId),
     });
+    this.#repairs = new DocumentRepairs({ ...deps, peers: this.peers, sync: this.sync });
   }
 
   /** The documents that this node has open, in the order of their names. */
@@ -86,6 +89,12 @@ export class NodeDocuments {
       const document = this.#open.get(row.documentId);
       return document === undefined ? [] : [{ row, document }];
     });
+  }
+
+  get isImportDamaged(): boolean {
+    return this.catalog.documents.some(
+      ({ documentId, imported }) => imported?.isEnabled === true && this.#problems.get(documentId)?.code === "corrupt",
+    );
   }
 
   async start(): Promise<void> {
@@ -99,6 +108,7 @@ export class NodeDocuments {
     this.peers.close();
     this.sync.close();
     await this.#reviewing;
+    await this.#repairs.stop();
     await Promise.all([...this.#open.values()].map((document) => document.close()));
     this.#open.clear();
   }
@@ -114,6 +124,14 @@ export class NodeDocuments {
     if (found !== undefined) return found;
     const row = this.catalog.find(name);
     throw (row && this.#problems.get(row.documentId)) ?? documentMissing(name);
+  }
+
+  /** A list must not leave out a document because its copy is damaged. @throws AspenError `corrupt` */
+  assertListable(isListed: (name: string) => boolean): void {
+    for (const { name, documentId } of this.catalog.documents) {
+      const problem = this.#problems.get(documentId);
+      if (problem?.code === "corrupt" && isListed(name)) throw problem;
+    }
   }
 
   /** Writes a copy of each document, as of one moment, to `DIRECTORY/ID.sqlite`. The directory must exist. */
@@ -156,6 +174,18 @@ export class NodeDocuments {
     return row && document && { row, document };
   }
 
+  /** One copy that cannot be read must not keep the node from starting, or from serving the others. */
+  #protectValues(isDue?: true): void {
+    const isEveryCopyOpen = this.catalog.documents.every(({ documentId }) => this.#open.has(documentId));
+    try {
+      this.#values?.review(isDue, isEveryCopyOpen);
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      this.#deps.logger.log("warn", "a document cannot list its large values", { reason: error.message });
+      this.#values?.protectAll();
+    }
+  }
+
   #plan(): void {
     if (this.#isStopped) return;
     this.#cancelTimer = this.#deps.clock.setTimer(limits.documentReviewMs, () => {
@@ -166,7 +196,7 @@ export class NodeDocuments {
   async #reviewAll(): Promise<void> {
     try {
       await this.review();
-      this.#values?.review();
+      this.#protectValues();
       const open = this.open.map(({ row, document }) => [row, document] as const);
       if (!this.#isStopped) this.peers.review(this.sync, open);
     } catch (error) {
@@ -178,25 +208,44 @@ export class NodeDocuments {
   async #review(): Promise<void> {
     if (this.#isStopped) return;
     this.catalog.refresh();
-    const listed = new Set(this.catalog.documents.map(({ documentId }) => documentId));
+    const listed = new Map(this.catalog.documents.map((row) => [row.documentId, row]));
     for (const [documentId, document] of this.#open) {
-      if (listed.has(documentId) && isUsable(document)) continue;
+      const row = listed.get(documentId);
+      const damage = this.#repairs.isDue(documentId) ? document.replica.damage : undefined;
+      if (row !== undefined && damage === undefined && isUsable(document)) continue;
       this.sync.remove(document);
       this.#open.delete(documentId);
       await document.close();
+      if (row !== undefined && damage !== undefined) this.#noteProblem(row, damage);
     }
     for (const documentId of this.catalog.removedIds) {
-      if (this.#removed.has(documentId)) continue;
+      if (this.#removed.has(documentId) || this.#repairs.isRunning(documentId)) continue;
       await this.#deps.files.remove(documentId);
+      this.#problems.delete(documentId);
       this.#removed.add(documentId);
     }
-    const missing = this.catalog.documents.filter(({ documentId }) => !this.#open.has(documentId));
+    const missing = this.catalog.documents.filter(
+      ({ documentId }) => !this.#open.has(documentId) && !this.#repairs.isRunning(documentId),
+    );
     for (const row of missing) await this.#openCopy(row);
-    if (missing.length > 0) this.#values?.review(true);
+    if (missing.some(({ documentId }) => this.#open.has(documentId))) this.#protectValues(true);
   }
 
-  async #openCopy({ name, documentId, keys }: CatalogedDocument): Promise<void> {
-    const { files, clock, logger } = this.#deps;
+  #noteProblem(row: CatalogedDocument, cause: AspenError): void {
+    const { name, documentId } = row;
+    const isNew = !this.#problems.has(documentId);
+    if (isNew) this.#deps.logger.log("error", "a document cannot be opened", { name, reason: cause.message });
+    if (cause.code !== "corrupt") return void this.#problems.set(documentId, cause);
+    const remedy = "Ask another node. This node repairs its copy if it can, and otherwise logs what to do";
+    const message = `this node cannot use its copy of the document "${name}": ${cause.message}. ${remedy}`;
+    this.#problems.set(documentId, new AspenError("corrupt", message, { cause }));
+    if (isNew) this.#values?.protectAll();
+    return this.#repairs.startIfDue(row);
+  }
+
+  async #openCopy(row: CatalogedDocument): Promise<void> {
+    const { documentId, keys } = row;
+    const { files, clock } = this.#deps;
     const values = this.#values === undefined ? {} : { values: this.#values };
     this.#removed.delete(documentId);
     try {
@@ -206,10 +255,7 @@ export class NodeDocuments {
       this.#problems.delete(documentId);
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      if (!this.#problems.has(documentId)) {
-        logger.log("error", "a document cannot be opened", { name, reason: error.message });
-      }
-      this.#problems.set(documentId, error);
+      this.#noteProblem(row, error);
     }
   }
 }

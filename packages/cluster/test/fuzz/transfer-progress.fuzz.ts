@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { limits } from "@aspenjs/api";
 import { defineTarget, optional } from "@aspenjs/fuzz";
 import fc from "fast-check";
@@ -21,6 +22,8 @@ export const target = defineTarget<TransferProgress>({
   decode: optional(decodeTransferProgress),
   // A document may be named twice.
   encode: { form: "normal", write: encodeTransferProgress },
+  /** The checksum, which comes first. */
+  repair: (given) => new Uint8Array(Buffer.concat([hash("sha256", given.subarray(32), "buffer"), given.subarray(32)])),
   canaries: [
     {
       name: "cells behind the positions",

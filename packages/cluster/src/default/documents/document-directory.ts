@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { isMissingFile, makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/api/fs";
 import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
-import { openDocument } from "@aspenjs/docs-crdt/sqlite";
+import { openDocument, repairDocument, type RepairDocumentOptions } from "@aspenjs/docs-crdt/sqlite";
 import type { DocumentFiles } from "../../documents/document-files.ts";
 
 /** The copies of a node, a SQLite file each. */
@@ -18,11 +18,17 @@ export class DocumentDirectory implements DocumentFiles {
     return openDocument({ path: this.#pathOf(documentId), ...options });
   }
 
+  repair(documentId: string, options: Omit<RepairDocumentOptions, "path">): Promise<void> {
+    return onDisk(() => repairDocument({ path: this.#pathOf(documentId), ...options }));
+  }
+
   async remove(documentId: string): Promise<void> {
     const path = this.#pathOf(documentId);
     await onDisk(async () => {
       // The document itself comes last, so that an interrupted removal is repeated.
-      for (const file of [`${path}-wal`, `${path}-shm`, path]) await rm(file, { force: true });
+      for (const file of [`${path}-repair`, path]) {
+        for (const suffix of ["-synced", "-wal", "-shm", ""]) await rm(file + suffix, { force: true });
+      }
     });
   }
 
@@ -73,7 +79,7 @@ async function onDisk<Result>(work: () => Promise<Result>): Promise<Result> {
     return await work();
   } catch (error) {
     const code = systemErrorCode(error);
-    if (!(error instanceof Error) || code === "") throw error;
+    if (!(error instanceof Error) || error instanceof AspenError || code === "") throw error;
     const isFull = code === "ENOSPC" || code === "EDQUOT";
     throw new AspenError(isFull ? "disk_full" : "internal", `the directory of documents: ${error.message}`, {
       cause: error,

@@ -1,5 +1,6 @@
 /** The content of `secrets.json`, which exists once a cluster has replaced its first secret. */
 import { AspenError } from "@aspenjs/api";
+import { assertChecksum, withChecksum } from "@aspenjs/api/fs";
 import { ClusterSecret, protocolLimits } from "@aspenjs/protocol";
 import type { HeldSecrets } from "../../secrets/secret-store.ts";
 
@@ -8,7 +9,7 @@ const NAME = new RegExp(`^[0-9a-f]{${2 * protocolLimits.secretNameBytes}}$`);
 
 export function formatSecretRecord({ secrets, retired }: HeldSecrets): string {
   const record = { version: VERSION, secrets: secrets.map((secret) => secret.format()), retired };
-  return `${JSON.stringify(record, undefined, 2)}\n`;
+  return `${JSON.stringify(withChecksum(record), undefined, 2)}\n`;
 }
 
 /** @throws AspenError `corrupt`, or `unsupported` for another version; the message reveals nothing of a secret */
@@ -19,6 +20,7 @@ export function parseSecretRecord(path: string, text: string): HeldSecrets {
   if (version !== VERSION) {
     throw new AspenError("unsupported", `${path} has a version that this release does not know`);
   }
+  assertChecksum(path, value);
   const isWhole =
     isTextList(secrets, protocolLimits.secretsMax) &&
     isTextList(retired, protocolLimits.secretsRetiredMax) &&

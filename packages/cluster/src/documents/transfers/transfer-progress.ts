@@ -1,4 +1,5 @@
 /** How far a node has compared keys with documents. It continues there after a restart, if the history still reaches so far. */
+import { hash } from "node:crypto";
 import { limits, type Revision } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { protocolLimits } from "@aspenjs/protocol";
@@ -12,18 +13,23 @@ export interface TransferProgress {
   readonly positions: ReadonlyMap<string, number>;
 }
 
-const VERSION = 1;
+/** Version 1 had no checksum, and is not trusted. */
+const VERSION = 2;
+const CHECKSUM_BYTES = 32;
 const SETTINGS_BYTES_MAX = 64;
 const DOCUMENT_ID_BYTES_MAX = 64;
 
 export function encodeTransferProgress({ settings, revision, positions }: TransferProgress): Uint8Array {
-  return encodeRow([VERSION, settings, revision, Array.from(positions, ([id, position]) => [id, position])]);
+  const row = encodeRow([VERSION, settings, revision, Array.from(positions, ([id, position]) => [id, position])]);
+  return new Uint8Array(Buffer.concat([hash("sha256", row, "buffer"), row]));
 }
 
 /** @returns `undefined` for anything that `encodeTransferProgress` does not write: everything is compared again then */
 export function decodeTransferProgress(bytes: Uint8Array): TransferProgress | undefined {
+  const body = bytes.subarray(CHECKSUM_BYTES);
+  if (!hash("sha256", body, "buffer").equals(bytes.subarray(0, CHECKSUM_BYTES))) return undefined;
   try {
-    const row = decodeRow(bytes, limits.valueBytesMax);
+    const row = decodeRow(body, limits.valueBytesMax);
     row.integer("version", VERSION, VERSION);
     const settings = row.text("settings", SETTINGS_BYTES_MAX);
     const revision = row.integer("revision");
