@@ -77,6 +77,8 @@ export class ScriptedCluster {
   namedMembers: readonly NodeRecord[] | undefined;
   /** What nodes answer as witnesses. Default: the term and the leader. */
   witnessAnswer: TermAnswer | undefined;
+  /** The only node that gives that answer. Default: all. */
+  dissentingWitness: NodeId | undefined;
   /** The fault for a request. Default: none. */
   faultOf: (request: ClientRequest, nodeId: NodeId) => Fault | undefined = () => undefined;
 
@@ -212,8 +214,11 @@ export class ScriptedCluster {
           ...this.#label,
           entry: this.log.entries.get(request.key),
         });
-      case "getTerm":
-        return encodeClientAnswer("getTerm", this.witnessAnswer ?? { term: 1, leader: this.leader });
+      case "getTerm": {
+        const isDissenting = (this.dissentingWitness ?? node.record.nodeId) === node.record.nodeId;
+        const answer = isDissenting ? this.witnessAnswer : undefined;
+        return encodeClientAnswer("getTerm", answer ?? { term: 1, leader: this.leader });
+      }
       case "scan":
         return encodeClientAnswer("scan", { ...this.#label, entries: [], count: 0, isTruncated: false });
       case "getMulti":

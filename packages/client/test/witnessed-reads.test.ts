@@ -64,6 +64,13 @@ test.each([
   expect(await read(2)).toEqual(["getWitnessed", "getTerm", "get", "get"]);
 });
 
+test.each([0, 1, 2])("CT1: witness %i of three is enough to refute the leader", async (order) => {
+  const { cluster, read } = await startWitnessedReader({ nodeCount: 7 });
+  cluster.dissentingWitness = cluster.seenOf("getTerm")[order].nodeId;
+  cluster.witnessAnswer = { term: 2, leader: 3 };
+  expect(await read(1)).toEqual(["getWitnessed", "getTerm", "getTerm", "getTerm", "get"]);
+});
+
 test.each([
   ["getTerm", { isUnanswered: true }],
   ["getTerm", { refuse: new AspenError("unauthorized", "no hello yet") }],
