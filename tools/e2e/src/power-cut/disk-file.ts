@@ -7,6 +7,8 @@ const PER_MILLE = 1_000;
 export interface CutMercy {
   readonly random: Random;
   readonly keptPerMille: number;
+  /** Whether a file keeps the length of its unsynced appends, with zeros for lost data. Default: by chance, for each file. */
+  readonly isLengthKept?: boolean;
 }
 
 export function isSpared({ random, keptPerMille }: CutMercy): boolean {
@@ -47,11 +49,12 @@ export class DiskFile {
 
   /** As every process sees it now. */
   live(): Uint8Array {
-    return this.#afterCut(() => true);
+    return this.#afterCut(() => true, false);
   }
 
   afterCut(mercy: CutMercy): Uint8Array {
-    return this.#afterCut(() => isSpared(mercy));
+    const { random, isLengthKept = random.below(2) === 0 } = mercy;
+    return this.#afterCut(() => isSpared(mercy), isLengthKept);
   }
 
   /** Whether processes may see this content: of a call in which the process died, any part may have taken effect. */
@@ -70,9 +73,12 @@ export class DiskFile {
     this.#pending = this.#pending.filter((change) => !isDurable(change));
   }
 
-  #afterCut(isKept: () => boolean): Uint8Array {
+  #afterCut(isKept: () => boolean, isLengthKept: boolean): Uint8Array {
     const content = this.#durable.copy();
-    for (const change of this.#pending) apply(content, change, isKept);
+    for (const change of this.#pending) {
+      apply(content, change, isKept);
+      if (isLengthKept && change.kind === "write") content.extend(change.offset + change.bytes.length);
+    }
     return content.bytes();
   }
 }
@@ -106,7 +112,7 @@ class Content {
   }
 
   copy(): Content {
-    return new Content(this.bytes().slice());
+    return new Content(new Uint8Array(this.bytes()));
   }
 
   bytes(): Uint8Array {
@@ -117,6 +123,10 @@ class Content {
     this.#reserve(offset + bytes.length);
     this.#buffer.set(bytes, offset);
     this.#byteLength = Math.max(this.#byteLength, offset + bytes.length);
+  }
+
+  extend(byteLength: number): void {
+    if (byteLength > this.#byteLength) this.truncate(byteLength);
   }
 
   truncate(byteLength: number): void {

@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { SeededRandom } from "@aspenjs/api/deterministic";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { DiskCall } from "./disk-call.ts";
 import { DiskModel } from "./disk-model.ts";
@@ -30,6 +31,19 @@ function differences(model: DiskModel, content: string | undefined): readonly st
   const found = content === undefined ? [] : ([["file", Buffer.from(content)]] as const);
   return model.differencesFrom(new Map(found), () => true);
 }
+
+test("YD3: an append that was not synced may leave its length and only zeros, as on ext4", async () => {
+  const model = await played((path) => [
+    created(path),
+    written(path, "ab", 3),
+    { kind: "sync", path, startedMicros: 5, endedMicros: 6 },
+    { kind: "sync", path: folder, startedMicros: 7, endedMicros: 8 },
+    { ...written(path, "cde", 9), offset: 2 },
+  ]);
+  const random = new SeededRandom(1);
+  const cut = (): string => Buffer.from(model.afterCut({ random, keptPerMille: 0 }).get("file") ?? []).toString();
+  expect(new Set(Array.from({ length: 20 }, cut))).toEqual(new Set(["ab", "ab\0\0\0"]));
+});
 
 describe("what is found in the end", () => {
   test("is what the calls that returned have left, and nothing else", async () => {

@@ -6,8 +6,7 @@
  * YD2  A name (a new file or folder, a rename, a removal) is durable once a sync of its folder has returned, likewise.
  *      Syncing the file does not make its name durable.
  * YD3  Of everything else any part may survive: each sector of each write independently, and of the changes to one
- *      folder
- *      the first few.
+ *      folder the first few. The length of an append may survive without its data, which then reads as zeros, as on ext4.
  * YD4  A call in which the process died may have had no effect or a part of it: the tracer records the request before
  *      the
  *      system begins.
