@@ -28,6 +28,7 @@ import {
 } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
 import type { NodeDocuments } from "./node-documents.ts";
 import { documentOfOrigin } from "./transfers/document-of-origin.ts";
@@ -36,6 +37,7 @@ import type { TransferredDocument as OpenDocument } from "./transfers/key-compar
 export interface DocumentServiceDeps {
   readonly documents: NodeDocuments;
   readonly state: ReplicatedState;
+  readonly space?: SpaceGuard;
   readonly transport: Pick<Transport, "localPeerId">;
   readonly directory: Pick<PeerDirectory, "members">;
   readonly clock: Clock;
@@ -46,6 +48,8 @@ const TICKET_PEERS = 5;
 const TICKET_ADDRESSES = 3;
 /** More than fits is left for the next page. */
 const PAGE_BYTES_MAX = 1_048_576;
+/** About what the files of an empty document take. */
+const NEW_DOCUMENT_BYTES = 32_768;
 const NEWS_BOUNDS = { countMax: protocolLimits.documentChangesMax, byteLengthMax: PAGE_BYTES_MAX };
 
 export class DocumentService {
@@ -99,6 +103,7 @@ export class DocumentService {
     // In memory, only to get the keys and peers: every member opens a copy of its own.
     const { id, keys, peers } = createMemoryDocument(ticket === undefined ? {} : { ticket });
     const { documents } = this.#deps;
+    await this.#deps.space?.content.admitDocumentWrite(NEW_DOCUMENT_BYTES, false);
     await documents.catalog.add({ name, documentId: id, keys, peers }, settings);
     return this.#statusOf(await documents.find(name));
   }

@@ -17,6 +17,8 @@ import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
+import { documentRoom, exchangeWithinRoom } from "../space/document-space.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
 import { DocumentCatalog, documentMissing } from "./document-catalog.ts";
 import type { DocumentFiles } from "./document-files.ts";
 import { gatherDocuments } from "./document-gathering.ts";
@@ -28,6 +30,7 @@ import { KeyTransfers } from "./transfers/key-transfers.ts";
 
 export interface NodeDocumentsDeps {
   readonly files: DocumentFiles;
+  readonly space?: SpaceGuard;
   /** Without it, values have up to 4 KiB. */
   readonly blobStore: BlobStore | undefined;
   readonly config: Pick<NodeConfig, "blobGraceMs" | "inlineValueBytesMax" | "valueBytesMax">;
@@ -70,7 +73,9 @@ export class NodeDocuments {
       blobStore && new DocumentValues(blobStore, clock, deps.config.blobGraceMs, () => this.#open.values());
     this.peers = new DocumentPeers(deps);
     this.transfers = new KeyTransfers({ ...deps, documents: this });
-    const { transport, random, exchange } = deps;
+    const { transport, random, space } = deps;
+    const exchange = space && deps.exchange ? exchangeWithinRoom(space.content, deps.exchange) : deps.exchange;
+    space?.countDocuments(() => this.#open.values());
     this.sync = new DocumentSync({
       transport,
       clock,
@@ -140,7 +145,8 @@ export class NodeDocuments {
   }
 
   /** For copies that are needed for a short time. The caller removes it. */
-  createTemporaryDirectory(): Promise<string> {
+  async createTemporaryDirectory(): Promise<string> {
+    await this.#deps.space?.content.admitDocumentCopies();
     return this.#deps.files.createTemporaryDirectory();
   }
 
@@ -246,7 +252,9 @@ export class NodeDocuments {
   async #openCopy(row: CatalogedDocument): Promise<void> {
     const { documentId, keys } = row;
     const { files, clock } = this.#deps;
-    const values = this.#values === undefined ? {} : { values: this.#values };
+    const { space, directory } = this.#deps;
+    const room = space && documentRoom(space.content, (peerId) => directory.isMember(peerId));
+    const values = this.#values === undefined ? { room } : { room, values: this.#values };
     this.#removed.delete(documentId);
     try {
       const document = await files.open(documentId, { keys, wallMs: () => clock.wallMs(), ...values });
