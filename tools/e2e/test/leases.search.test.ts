@@ -8,7 +8,7 @@ const TTL_MS = 3_000;
 /** The leader is killed this long before the lease would end. */
 const LAST_MOMENT_MS = 300;
 const KEEP_ALIVES = 4;
-/** After the deadline: an election, another full time of the lease, and a margin for a busy machine. */
+/** After the deadline: an election, the grace to reconnect, and a margin for a busy machine. */
 const END_MS_MAX = TTL_MS + 20_000;
 const POLL_MS = 50;
 const LOCK = "lock";
@@ -34,7 +34,7 @@ async function acquire(store: KeyValueStore, owner: string, leaseId: LeaseId): P
   return succeeded;
 }
 
-test("a new leader gives a lease its full time again, then it ends, and its lock never has two owners", async () => {
+test("a lease outlives its leader, then it ends, and its lock never has two owners", async () => {
   const client = await cluster.connect({ deadlineMs: 60_000 });
   const { store } = client;
   for (let round = 1; round <= ROUNDS; round += 1) {

@@ -4,6 +4,7 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";
 import { LeaderTerms } from "../replication/leader-terms.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";
+import { RECONNECT_GRACE_MS, UNRECORDED_MS_MAX } from "./lease-timing.ts";
 
 let clock: VirtualClock;
 let consensus: LoneConsensus;
@@ -11,6 +12,20 @@ let keeper: LeaseKeeper;
 let terms: LeaderTerms;
 
 const kinds = (): readonly string[] => consensus.proposed.map(({ kind }) => kind);
+
+/** No node leads for a while. The next leader knows only what is in the log. */
+async function changeLeader(outageMs = 0): Promise<void> {
+  terms.setLeading(false);
+  await clock.advance(outageMs);
+  consensus.logClock.start();
+  terms.setLeading(true);
+  await clock.advance(0);
+}
+
+function remainingMs(leaseId: number): number | undefined {
+  const lease = consensus.machine.lease(leaseId);
+  return lease && keeper.statusOf(lease).remainingMs;
+}
 
 function grant(leaseId: number, ttlMs: number): Promise<void> {
   return consensus.apply({ kind: "leaseGrant", leaseId, ttlMs });
@@ -58,29 +73,60 @@ describe("keep-alives", () => {
 });
 
 describe("a new leader", () => {
-  test("KL1: extends all leases before it ends any, and tries again until it has", async () => {
-    await grant(1, 1_000);
-    await clock.advance(5_000);
-    consensus.failure = new AspenError("unavailable", "no quorum");
-    terms.setLeading(true);
-    await clock.advance(1_000);
-    expect(kinds()).toEqual([]);
-    consensus.failure = undefined;
-    await clock.advance(1_000);
-    expect(kinds()).toEqual(["extendLeases"]);
-    expect(consensus.machine.lease(1)).toMatchObject({ ttlMs: 1_000 });
-    await clock.advance(1_000);
-    expect(kinds()).toEqual(["extendLeases", "expireLeases"]);
-    expect(consensus.machine.lease(1)).toBeUndefined();
+  test("KL1, KL4: keeps the remaining time of a lease in an idle cluster, and changes no revision", async () => {
+    await grant(1, 3_600_000);
+    const { revision } = consensus.machine;
+    await changeLeader();
+    for (let change = 1; change <= 3; change += 1) {
+      await clock.advance(20_500);
+      const beforeMs = remainingMs(1) ?? 0;
+      await changeLeader(60_000);
+      expect(remainingMs(1)).toBeGreaterThanOrEqual(beforeMs);
+      expect(remainingMs(1)).toBeLessThanOrEqual(beforeMs + UNRECORDED_MS_MAX);
+    }
+    expect(consensus.machine.revision).toBe(revision);
+    expect(kinds().length).toBeLessThan(75);
   });
 
-  test("KL1, KT1: extends a lease that it had not applied yet when it was elected", async () => {
-    consensus.commit({ kind: "leaseGrant", leaseId: 1, ttlMs: 1_000 });
-    await clock.advance(900);
+  test.each([
+    [60_000, RECONNECT_GRACE_MS],
+    [2_000, 2_000],
+  ])("KL1: gives the holder of a lease of %i ms a grace of %i ms after an outage", async (ttlMs, graceMs) => {
+    await grant(1, ttlMs);
+    await grant(2, ttlMs);
+    await changeLeader();
+    await clock.advance(ttlMs - 100);
+    await changeLeader(600_000);
+    await clock.advance(graceMs - 100);
+    const kept = keeper.keepAlive(1);
+    await clock.advance(100);
+    expect(await kept).toMatchObject({ leaseId: 1 });
+    expect(remainingMs(2)).toBe(0);
+    await clock.advance(500);
+    expect([remainingMs(1) !== undefined, remainingMs(2)]).toEqual([true, undefined]);
+  });
+
+  test.each([500, 3_000])("KL1, KL4: ends a lease although the leader changes every %i ms", async (termMs) => {
+    const ttlMs = 10_000;
+    await grant(1, ttlMs);
+    while (remainingMs(1) !== undefined && clock.nowMs() < 10 * ttlMs) {
+      await changeLeader();
+      await clock.advance(termMs);
+    }
+    expect(clock.nowMs()).toBeGreaterThanOrEqual(ttlMs + RECONNECT_GRACE_MS);
+    expect(clock.nowMs()).toBeLessThan(1.5 * (ttlMs + RECONNECT_GRACE_MS));
+  });
+
+  test("KL1, KT1: begins the grace only when it can serve keep-alives", async () => {
+    await grant(1, 1_000);
+    consensus.failure = new AspenError("unavailable", "no quorum");
     terms.setLeading(true);
-    await clock.advance(900);
-    expect(kinds()).toEqual(["extendLeases"]);
-    expect(consensus.machine.lease(1)).toMatchObject({ deadlineMs: 1_900 });
+    await clock.advance(20_000);
+    consensus.failure = undefined;
+    await clock.advance(1_000);
+    expect(remainingMs(1)).toBe(0);
+    await clock.advance(2_000);
+    expect(remainingMs(1)).toBeUndefined();
   });
 
   test("adds nothing to the log of a store without leases", async () => {
@@ -122,10 +168,10 @@ describe("the leader", () => {
     await grant(1, 1_000);
     await grant(2, 1_000);
     terms.setLeading(true);
-    await clock.advance(100);
+    await clock.advance(1_300);
     const commit = Promise.withResolvers<void>();
     consensus.held = commit.promise;
-    await clock.advance(1_500);
+    await clock.advance(300);
     expect(consensus.proposed.at(-1)).toEqual({ kind: "expireLeases", leaseIds: [1, 2] });
     await consensus.apply({ kind: "renewLeases", leaseIds: [2] });
     commit.resolve();
@@ -139,7 +185,7 @@ describe("the leader", () => {
     await clock.advance(300);
     terms.setLeading(false);
     await clock.advance(10_000);
-    expect(kinds()).toEqual(["extendLeases"]);
+    expect(kinds()).not.toContain("expireLeases");
     expect(clock.pendingTimers).toBe(0);
   });
 });

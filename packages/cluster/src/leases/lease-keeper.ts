@@ -2,13 +2,16 @@
  * Renews leases for clients, and ends expired leases while this node leads. Both go through the log.
  *
  * Invariants
- * KL1  A new leader gives every lease its whole time again before it ends any.
+ * KL1  Under a new leader a lease keeps its remaining time, because log time stands still while no node leads. If little
+ *      is left, the holder gets a grace to reconnect. The graces of successive leaders do not add up.
  * KL2  A lease lives at least its whole time from the call of a keep-alive, and from this node's answer to it.
  * KL3  Leases are measured in log time. Where an end is applied, the state machine checks again that the lease is due,
  *      so one that was renewed in the meantime stays.
+ * KL4  While there are leases, the leader of an idle cluster records log time, from which the next leader continues.
  */
 import {
   AspenError,
+  SYSTEM_KEY_PREFIX,
   writeRefusalError,
   type CancelTimer,
   type Clock,
@@ -22,6 +25,13 @@ import { limits } from "../limits.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
 import type { LogClock } from "../replication/log-clock.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
+import { graceEndMs, shouldRecordTime, type TermStart } from "./lease-timing.ts";
+
+/**
+ * (KL4) Carries a log time and changes nothing, because the key never exists. Every release can apply it, and watches and
+ * log subscribers do not see it.
+ */
+const RECORD_TIME: LogAction = { kind: "delete", key: `${SYSTEM_KEY_PREFIX}log-time` };
 
 export interface LeaseKeeperDeps {
   readonly state: ReplicatedState;
@@ -48,16 +58,11 @@ export class LeaseKeeper {
     this.#deps = deps;
   }
 
-  /**
-   * A duty of the leader (KL1). Without leases there is nothing to extend: later ones begin with their whole time.
-   * @throws AspenError as `RaftNode.propose`
-   */
-  async beginTerm(term: LeaderTerm): Promise<void> {
-    if (term !== this.#term) this.#keptUntilMs = new Map();
+  /** A duty of the leader. */
+  beginTerm(term: LeaderTerm): void {
+    this.#keptUntilMs = new Map();
     this.#term = term;
-    const { machine } = this.#deps.state;
-    if (machine.leases(0, 1).length > 0) await this.#propose({ kind: "extendLeases" });
-    this.#endDueLater(term);
+    this.#pollLater(term, { readyMs: this.#nowMs(), recordedMs: this.#deps.state.machine.logTimeMs });
   }
 
   /** Keep-alives that wait fail with `shutting_down`. */
@@ -120,30 +125,37 @@ export class LeaseKeeper {
     }
   }
 
-  #endDueLater(term: LeaderTerm): void {
-    term.setTimer(limits.leasePollMs, () => void this.#endDue(term));
+  #pollLater(term: LeaderTerm, start: TermStart): void {
+    term.setTimer(limits.leasePollMs, () => void this.#poll(term, start));
   }
 
-  async #endDue(term: LeaderTerm): Promise<void> {
-    const { logger } = this.#deps;
+  async #poll(term: LeaderTerm, start: TermStart): Promise<void> {
+    const { state, logger } = this.#deps;
+    const { machine } = state;
     try {
-      const leaseIds = this.#dueLeases();
+      const leaseIds = this.#dueLeases(start);
       if (leaseIds.length > 0) {
         const ended = await this.#propose({ kind: "expireLeases", leaseIds });
         if (ended.length > 0) logger.log("debug", "leases expired", { count: ended.length });
+      } else if (shouldRecordTime(this.#nowMs(), machine.logTimeMs, start) && machine.leases(0, 1).length > 0) {
+        await state.propose(RECORD_TIME);
       }
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       logger.log("debug", "expired leases cannot be ended yet", { reason: error.message });
     }
-    this.#endDueLater(term);
+    this.#pollLater(term, start);
   }
 
-  #dueLeases(): readonly LeaseId[] {
+  #dueLeases(start: TermStart): readonly LeaseId[] {
+    const { machine } = this.#deps.state;
     const nowMs = this.#nowMs();
     for (const [leaseId, untilMs] of this.#keptUntilMs) if (untilMs <= nowMs) this.#keptUntilMs.delete(leaseId);
-    const due = this.#deps.state.machine.leasesDueBy(nowMs - limits.leaseGraceMs, protocolLimits.leaseBatchMax);
-    return due.filter((leaseId) => !this.#keptUntilMs.has(leaseId));
+    const dueMs = nowMs - limits.leaseGraceMs;
+    return machine.leasesDueBy(dueMs, protocolLimits.leaseBatchMax).filter((leaseId) => {
+      const lease = machine.lease(leaseId);
+      return lease !== undefined && graceEndMs(lease, start) <= dueMs && !this.#keptUntilMs.has(leaseId);
+    });
   }
 
   async #propose(action: LogAction): Promise<readonly LeaseId[]> {

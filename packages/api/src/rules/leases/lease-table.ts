@@ -6,7 +6,7 @@
  *
  * Invariants
  * AL1  A lease ends only when its deadline has passed by log time, or when it is revoked.
- * AL2  Every new leader first extends all leases by their whole time to live, before any of them can end in its term.
+ * AL2  `extendLeases` gives all leases their whole time to live again. Only leaders of earlier releases propose it.
  * AL3  Keys are bound to existing leases only: when a lease ends, its keys are deleted.
  * AL4  A key's own lease, made by the command that set the key, ends when the key is changed or deleted.
  */

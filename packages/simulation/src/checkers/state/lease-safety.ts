@@ -5,7 +5,7 @@ import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 
 /**
  * A lease lives at least its full TTL after it was granted or kept alive, also when the leader changes. So a lock never
- * has two holders.
+ * has two holders. A change of leader does not start its TTL again.
  */
 export class LeaseSafety implements ClusterObserver {
   readonly name = "lease-safety";
@@ -23,6 +23,7 @@ export class LeaseSafety implements ClusterObserver {
     this.#checked = index;
     if (payload.kind !== "command" || result?.kind !== "leasesTouched") return;
     const { action } = decodeLogCommand(payload.command);
+    assert(action.kind !== "extendLeases", `entry ${index} starts the TTL of every lease again`);
     if (action.kind === "expireLeases") this.expiredCount += result.leaseIds.length;
     if (action.kind !== "renewLeases") return;
     this.keptAliveCount += result.leaseIds.length;
