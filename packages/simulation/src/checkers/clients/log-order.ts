@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import { assert, type LogEntry, type LogIndex, type LogRecord, type NodeId } from "@aspenjs/api";
+import { assert, SYSTEM_KEY_PREFIX, type LogEntry, type LogIndex, type LogRecord, type NodeId } from "@aspenjs/api";
 import { decodeLogCommand } from "@aspenjs/protocol";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { LogDelivery } from "../../observation/client-events.ts";
 
 /**
  * A log subscription delivers every committed entry once, in order and as it was applied, also when nodes die and the
- * client continues at another one.
+ * client continues at another one. It leaves out only the entries that record log time for leases.
  */
 export class LogOrder implements ClusterObserver {
   readonly name = "log-order";
@@ -24,12 +24,13 @@ export class LogOrder implements ClusterObserver {
   onLogDelivery(delivery: LogDelivery): void {
     const { follower, nextIndex, records, throughIndex } = delivery;
     const indices = records.map(({ index }) => index);
+    const bounds = [nextIndex - 1, ...indices];
     assert(
-      indices.every((index, position) => index === nextIndex + position),
+      indices.every((index, position) => index > (bounds[position] ?? index)),
       `${follower} received entries ${indices.join(" ")}, but ${nextIndex} comes next`,
     );
-    const end = nextIndex + records.length - 1;
-    assert(throughIndex === end, `${follower} received entries up to ${end}, labelled as ${throughIndex}`);
+    const end = Math.max(...bounds);
+    assert(throughIndex >= end, `${follower} received entries up to ${end}, labelled as ${throughIndex}`);
     this.#unchecked.push(delivery);
     this.#checkPending();
   }
@@ -51,8 +52,13 @@ export class LogOrder implements ClusterObserver {
   }
 
   /** @returns false if an entry is not known yet */
-  #check({ follower, records }: LogDelivery): boolean {
-    if (!records.every(({ index }) => this.#committed.has(index))) return false;
+  #check({ follower, nextIndex, records, throughIndex }: LogDelivery): boolean {
+    const delivered = new Set(records.map(({ index }) => index));
+    for (let index = nextIndex; index <= throughIndex; index += 1) {
+      const entry = this.#committed.get(index);
+      if (entry === undefined) return false;
+      assert(delivered.has(index) || isHidden(entry), `${follower} did not receive entry ${index}`);
+    }
     for (const record of records) {
       const entry = this.#committed.get(record.index);
       const isSame = entry !== undefined && isDeepStrictEqual(record, expectedRecord(entry));
@@ -61,6 +67,12 @@ export class LogOrder implements ClusterObserver {
     this.deliveredCount += records.length;
     return true;
   }
+}
+
+function isHidden({ payload }: LogEntry): boolean {
+  if (payload.kind !== "command") return false;
+  const { action } = decodeLogCommand(payload.command);
+  return action.kind === "delete" && action.key.startsWith(SYSTEM_KEY_PREFIX);
 }
 
 function expectedRecord({ index, term, payload }: LogEntry): LogRecord {
