@@ -1,0 +1,58 @@
+/** Runs a node on a directory in this process, and collects its answers. */
+import { AspenError } from "@aspenjs/api";
+import type { AspenClient } from "@aspenjs/client";
+import { connect } from "@aspenjs/client/libp2p";
+import type { AspenNode } from "@aspenjs/cluster";
+import { openDefaultNode } from "@aspenjs/cluster/default";
+import { within } from "../bounded-wait.ts";
+import { QUESTIONS } from "./questions.ts";
+import type { Sample } from "./sample-directories.ts";
+
+export interface Answers {
+  readonly isStarted: boolean;
+  readonly answers: ReadonlyMap<string, unknown>;
+  /** The code and message of each error, by question. */
+  readonly refusals: ReadonlyMap<string, string>;
+}
+
+const DEADLINE_MS = 10_000;
+const STOP_MS_MAX = 60_000;
+const CONFIG = { heartbeatMs: 10, electionMsMin: 50, electionMsMax: 100, failoverMsMax: 0 };
+
+export async function askNode(dataDirectory: string, sample: Sample): Promise<Answers> {
+  const answers = new Map<string, unknown>();
+  const refusals = new Map<string, string>();
+  const failed = new AbortController();
+  let node: AspenNode | undefined;
+  let client: AspenClient | undefined;
+  try {
+    node = await openDefaultNode({
+      ...{ dataDirectory, secret: sample.secret, listen: ["/ip4/127.0.0.1/tcp/0"], config: CONFIG },
+      onFailed: () => failed.abort(),
+    });
+    await node.start();
+    client = await connect(node.issueTicket({ access: "admin" }), { deadlineMs: DEADLINE_MS, signal: failed.signal });
+  } catch (error) {
+    refusals.set("start", textOf(error));
+  }
+  for (const [name, question] of QUESTIONS) {
+    if (client === undefined) break;
+    try {
+      const asked = question(client, { signal: failed.signal }, sample);
+      answers.set(name, await within(DEADLINE_MS, "no answer", asked));
+    } catch (error) {
+      // These say that something does not exist, so they are answers.
+      if (AspenError.isCode(error, "not_found")) answers.set(name, textOf(error));
+      else refusals.set(name, failed.signal.aborted ? "stopped: the node has failed" : textOf(error));
+      if (!(error instanceof AspenError) || error.code === "timeout" || failed.signal.aborted) break;
+    }
+  }
+  await client?.close();
+  const stopped = node?.stop().catch((error: unknown) => void refusals.set("stop", textOf(error)));
+  await within(STOP_MS_MAX, "the node stops", Promise.resolve(stopped));
+  return { isStarted: client !== undefined, answers, refusals };
+}
+
+function textOf(error: unknown): string {
+  return error instanceof AspenError ? `${error.code}: ${error.message}` : `untyped: ${String(error)}`;
+}

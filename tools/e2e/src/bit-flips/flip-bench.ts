@@ -1,0 +1,105 @@
+/** Flips one bit in a copy of a data directory, and compares the node's answers with those from the intact directory. */
+import { cp, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { inspect, isDeepStrictEqual } from "node:util";
+import { SeededRandom } from "@aspenjs/api/deterministic";
+import { askNode } from "./ask-node.ts";
+import { chooseFlip } from "./flip-choice.ts";
+import { makeSamples, type Sample } from "./sample-directories.ts";
+
+export const VERDICTS = ["right", "refused at start", "refused read", "wrong"] as const;
+
+export interface FlipResult {
+  /** The sample and the file, without the numbers and hashes in its name. */
+  readonly fileKind: string;
+  readonly verdict: (typeof VERDICTS)[number];
+  /** The first error, as its code and message. */
+  readonly refusal: string | undefined;
+  readonly description: string;
+}
+
+interface Target {
+  readonly sample: Sample;
+  readonly truth: ReadonlyMap<string, unknown>;
+  readonly fileKind: string;
+  readonly paths: readonly string[];
+}
+
+export class FlipBench {
+  readonly #root: string;
+  readonly #targets: Target[] = [];
+
+  private constructor(root: string) {
+    this.#root = root;
+  }
+
+  /** The caller calls `prepare`, and `close` in any case. */
+  static async create(): Promise<FlipBench> {
+    return new FlipBench(await mkdtemp(join(tmpdir(), "aspen-bit-flips-")));
+  }
+
+  async prepare(): Promise<void> {
+    for (const sample of await makeSamples(this.#root, new SeededRandom(1))) {
+      const { answers: truth, refusals } = await askNode(await this.#copyOf(sample), sample);
+      if (refusals.size > 0) throw new Error(`an intact directory is refused: ${[...refusals].join("; ")}`);
+      const again = await askNode(await this.#copyOf(sample), sample);
+      if (!isDeepStrictEqual(again.answers, truth)) throw new Error("an intact directory gives different answers");
+      for (const [kind, paths] of await filesByKind(sample.directory)) {
+        // Databases and logs have the most structure.
+        const weight = /\.sqlite(-wal)?$|^log\//.test(kind) ? 5 : 1;
+        const target = { sample, truth, fileKind: `${sample.name} ${kind}`, paths };
+        this.#targets.push(...Array.from({ length: weight }, () => target));
+      }
+    }
+  }
+
+  /** The files hold random keys and times, so a seed repeats the kind of place but not always the byte. */
+  async flip(seed: number): Promise<FlipResult> {
+    const random = new SeededRandom(seed).child("flip");
+    const { sample, truth, fileKind, paths } = random.pick(this.#targets);
+    const path = random.pick(paths);
+    const bytes = await readFile(join(sample.directory, path));
+    const { offset, part } = chooseFlip(bytes, random);
+    const bit = random.below(8);
+    bytes.writeUInt8(bytes.readUInt8(offset) ^ (1 << bit), offset);
+    const directory = await this.#copyOf(sample);
+    await writeFile(join(directory, path), bytes);
+
+    const { isStarted, answers, refusals } = await askNode(directory, sample);
+    const wrong = [...answers].filter(([name, answer]) => !isDeepStrictEqual(answer, truth.get(name)));
+    const [refusal] = refusals.values();
+    const place = `seed ${seed}: ${sample.name} ${path}, byte ${offset} of ${bytes.length}, bit ${bit} (${part})`;
+    if (wrong.length > 0) {
+      const first = inspect(wrong[0]?.[1], { breakLength: Infinity, compact: true }).slice(0, 120);
+      const description = `${place}: wrong answers to ${wrong.map(([name]) => name).join(", ")}; the first is ${first}`;
+      return { fileKind, verdict: "wrong", refusal, description };
+    }
+    const refused = isStarted ? "refused read" : "refused at start";
+    const description = `${place}: ${[...refusals][0]?.join(": ") ?? "right"}`;
+    return { fileKind, verdict: refusal === undefined ? "right" : refused, refusal, description };
+  }
+
+  async close(): Promise<void> {
+    await rm(this.#root, { recursive: true, force: true });
+  }
+
+  async #copyOf(sample: Sample): Promise<string> {
+    const directory = join(this.#root, "copy");
+    await rm(directory, { recursive: true, force: true });
+    await cp(sample.directory, directory, { recursive: true });
+    return directory;
+  }
+}
+
+/** All files that have a bit to flip. */
+async function filesByKind(directory: string): Promise<ReadonlyMap<string, readonly string[]>> {
+  const files = new Map<string, string[]>();
+  for (const path of (await readdir(directory, { recursive: true })).toSorted()) {
+    const status = await stat(join(directory, path));
+    if (!status.isFile() || status.size === 0) continue;
+    const kind = path.replaceAll(/\b[\da-f]{2,}\b|\d+/g, "*");
+    files.set(kind, [...(files.get(kind) ?? []), path]);
+  }
+  return new Map([...files].toSorted(([left], [right]) => left.localeCompare(right)));
+}
