@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { AspenError, type Logger, type Transport } from "@aspenjs/api";
+import { assert, AspenError, type Logger, type Transport } from "@aspenjs/api";
 import { connectClient, type AspenClient } from "@aspenjs/client";
 import { ClusterSecret, decodeClusterMessage, PROTOCOL_IDS } from "@aspenjs/protocol";
 import { createSystemClock, createSystemRandom, readIdentity } from "@aspenjs/transport/libp2p";
@@ -104,6 +104,11 @@ export class DiskCluster {
     const row = Object.values(source.prepare("SELECT * FROM entries WHERE key = ?").get(key) ?? {});
     return () => {
       using target = new DatabaseSync(path);
+      const stored = Object.values(target.prepare("SELECT * FROM entries WHERE key = ?").get(key) ?? {});
+      assert(
+        row.length > 0 && JSON.stringify(stored) !== JSON.stringify(row),
+        "the row has changed since it was saved",
+      );
       target.prepare(`REPLACE INTO entries VALUES (${row.map(() => "?").join(", ")})`).run(...row);
     };
   }

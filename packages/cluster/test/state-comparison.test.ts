@@ -12,9 +12,9 @@ async function write(key: string, value: string): Promise<void> {
   await (await cluster.connect()).store.write({ kind: "set", key, value: bytes(value) });
 }
 
-/** A linearizable read, so the node has applied all earlier writes afterwards. */
+/** A linearizable read from this very node, which has therefore applied all earlier writes afterwards. */
 async function read(nodeId: number, key: string): Promise<string> {
-  const { entry } = await cluster.node(nodeId).store.get({ key });
+  const { entry } = await (await cluster.connect(nodeId)).store.get({ key });
   return new TextDecoder().decode(entry?.value);
 }
 
