@@ -24,11 +24,14 @@ import type { BlobExchange, BlobStore, FetchProgress } from "@aspenjs/blobs";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
+import { isLackOfSpace } from "../space/space-refusal.ts";
 import type { BlobsUnderWay } from "./blobs-under-way.ts";
 
 export interface BlobCopiesDeps {
   readonly nodeId: NodeId;
   readonly store: BlobStore;
+  readonly space?: SpaceGuard;
   readonly exchange: BlobExchange;
   readonly underWay: BlobsUnderWay;
   readonly directory: Pick<PeerDirectory, "membership" | "members">;
@@ -154,8 +157,10 @@ export class BlobCopies {
     const { hash, format = "raw" } = blob;
     const room = new AbortController();
     const signals = signal === undefined ? [room.signal] : [room.signal, signal];
+    using claim = await this.#deps.space?.content.claimCopy(blob);
     let checkedBytes = 0;
     const onProgress = ({ presentBytes }: FetchProgress): void => {
+      claim?.advance(presentBytes).catch((error: unknown) => room.abort(error));
       // The sizes of the files of a directory are known one after the other.
       if (presentBytes - checkedBytes < limits.blobReserveBytes / 4) return;
       checkedBytes = presentBytes;
@@ -251,7 +256,7 @@ class CopyCount {
 
   noteFailure(failure: AspenError): void {
     // What a full disk needs is more telling than that another node is away.
-    if (this.#failure === undefined || failure.code === "disk_full") this.#failure = failure;
+    if (this.#failure === undefined || isLackOfSpace(failure)) this.#failure = failure;
   }
 
   /** Once there are as many as needed, a member that takes far longer than the others is left behind. */
@@ -272,7 +277,7 @@ class CopyCount {
       signal?.removeEventListener("abort", onAbort);
     }
     if (this.count >= needed) return;
-    if (this.#failure?.code === "disk_full") throw this.#failure;
+    if (this.#failure !== undefined && isLackOfSpace(this.#failure)) throw this.#failure;
     throw new AspenError("unavailable", `${this.count} of ${needed} members have stored the value`, {
       cause: this.#failure,
       details: { outcome: "not_applied" },

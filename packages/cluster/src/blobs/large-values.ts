@@ -33,6 +33,7 @@ import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
 import { BlobCopies } from "./blob-copies.ts";
 import { BlobKeeper, type CollectedBlobs } from "./blob-keeper.ts";
 import { BlobScrub } from "./blob-scrub.ts";
@@ -46,6 +47,7 @@ import { ValueService } from "./value-service.ts";
 export interface LargeValuesDeps {
   readonly nodeId: NodeId;
   readonly store: BlobStore;
+  readonly space?: SpaceGuard;
   readonly references: ReferencedBlobs;
   readonly state: ReplicatedState;
   /** Not started yet. */

@@ -35,6 +35,7 @@ import {
   type WriteBlobStream,
 } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
 import type { BlobCopies } from "./blob-copies.ts";
 import type { BlobsUnderWay } from "./blobs-under-way.ts";
 import { sequenceError, type BlobClientTicket, type LargeValueGate } from "./large-value-gate.ts";
@@ -44,6 +45,7 @@ import { ValueUploads } from "./value-uploads.ts";
 export interface ValueServiceDeps {
   readonly transport: Pick<Transport, "handle">;
   readonly store: BlobStore;
+  readonly space?: SpaceGuard;
   readonly copies: BlobCopies;
   readonly underWay: BlobsUnderWay;
   readonly gate: LargeValueGate;
@@ -164,6 +166,7 @@ export class ValueService {
     if (isDirectory && ticket.keyPrefixes.length > 0) throw sequenceError();
     await gate.assertUnderstood();
     await copies.assertRoom(byteLength ?? 0);
+    await this.#deps.space?.content.assertRoomForValue(byteLength ?? 0);
     const upload = this.#uploads.open(`${ticket.id} ${Buffer.from(uploadId).toString("hex")}`, isDirectory);
     let isStored = false;
     try {

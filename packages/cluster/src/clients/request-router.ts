@@ -63,6 +63,7 @@ import { LeaseAccess } from "../leases/lease-access.ts";
 import type { LeaseKeeper } from "../leases/lease-keeper.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
 import type { SessionNumbers } from "../sessions/session-numbers.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
 
 /** The requests that `ClientService` does not answer itself. */
@@ -86,6 +87,7 @@ export type RoutedRequest = Exclude<
 export interface RequestRouterDeps {
   readonly raft: { readonly view: RaftView };
   readonly state: ReplicatedState;
+  readonly space?: Pick<SpaceGuard, "admitWrite">;
   readonly controller: ClusterController;
   readonly leases: LeaseKeeper;
   readonly sessions: SessionNumbers;
@@ -179,6 +181,7 @@ export class RequestRouter {
   /** Small writes lose no turn of the event loop here. */
   #write(request: WriteRequest, context: RequestContext): Promise<CommandResult> {
     assertWriteCommand(request.command);
+    this.#deps.space?.admitWrite(request.command, context.incoming.body.byteLength);
     const blobs = writtenBlobs(request.command);
     if (blobs === undefined) return this.#propose(request, context);
     const { largeValues } = this.#deps;

@@ -8,6 +8,7 @@ import { KnownPeers } from "../peers/known-peers.ts";
 import { LogClock } from "../replication/log-clock.ts";
 import { ReplicatedState } from "../replication/replicated-state.ts";
 import { tracedLogStore, tracedProposer, tracedStateMachine } from "../replication/trace-step.ts";
+import { SpaceGuard } from "../space/space-guard.ts";
 import { assembleNode, type NodeFoundation } from "./assemble-node.ts";
 import { AspenNode } from "./aspen-node.ts";
 import type { AspenNodeParts } from "./node-parts.ts";
@@ -28,6 +29,7 @@ export async function createAspenNode(
   const config = resolveNodeConfig(nodeId, overrides);
   const parts = { ...given, logger: given.logger.child({ nodeId }) };
   const { transport, directory, logStore, stateMachine, discovery, clock, random, logger, observer } = parts;
+  const space = new SpaceGuard({ ...parts, nodeId, config });
   const logClock = new LogClock(clock, stateMachine);
   const blobs = referencedBlobs(parts, config);
   const comparisonPoint = new ComparisonPoint(stateMachine);
@@ -65,13 +67,15 @@ export async function createAspenNode(
       random,
       logger: logger.child({ part: "raft" }),
       listener,
+      room: space,
     },
     raftOptions(nodeId, config),
   );
   if (created.kind === "fault") return created;
   const raft = created.node;
   const state = new ReplicatedState({ raft: tracedProposer(raft, parts.traceStep), machine: stateMachine, logClock });
-  const foundation = { config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };
+  space.attach(raft);
+  const foundation = { space, config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };
   const node = createNode({ ...parts, ...foundation });
   reportTo.node = node;
   return { kind: "created", node };

@@ -47,6 +47,13 @@ export interface RaftNodeDeps<Result> {
   readonly random: Random;
   readonly logger: Logger;
   readonly listener?: RaftListener;
+  /** Keeps other nodes from filling the disk of this one. Without it, the node stores whatever it is sent. */
+  readonly room?: {
+    /** `false` drops a message with entries, which the leader sends again later. */
+    admitEntries(byteLength: number): boolean;
+    /** Rejects if a snapshot of this size cannot be received and installed. */
+    admitSnapshot(byteLength: number): Promise<void>;
+  };
 }
 
 export interface RaftNodeOptions {

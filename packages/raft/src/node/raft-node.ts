@@ -240,6 +240,12 @@ export class RaftNode<Result> {
     return transferred;
   }
 
+  /** Compacts the log now, without a snapshot. Besides what followers still need, at most `retainedBytes` stay. */
+  compactLog(retainedBytes: number): Promise<void> {
+    this.#assertRunning();
+    return this.#compactor.flush(this.#applier.applied, retainedBytes);
+  }
+
   /** Writes a snapshot now, and compacts the log. */
   async takeSnapshot(): Promise<LogId> {
     this.#assertRunning();
@@ -305,6 +311,8 @@ export class RaftNode<Result> {
     if (from === undefined || from === this.#timing.core.nodeId) return;
     try {
       const message = decodeMessage(body, true);
+      const hasEntries = message.kind === "appendRequest" && message.entries.length > 0;
+      if (hasEntries && this.#deps.room?.admitEntries(body.byteLength) === false) return;
       this.#enqueue({ kind: "receive", from, message }, this.#core.isAwaiting(from, message));
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;

@@ -35,8 +35,8 @@ export class Compactor {
   }
 
   /** Makes everything durable that is applied. */
-  flush(through: LogIndex): Promise<void> {
-    return this.#compact(through, () => this.#deps.stateMachine.flush());
+  flush(through: LogIndex, bytesMax = Infinity): Promise<void> {
+    return this.#compact(through, () => this.#deps.stateMachine.flush(), bytesMax);
   }
 
   /** The state machine stores what it applies at times of its own. When it has stored half of the log, that is enough. */
@@ -49,13 +49,13 @@ export class Compactor {
     return isEnough ? synced : stateMachine.flush();
   }
 
-  async #compact(through: LogIndex, makeDurable: () => Promise<FlushOutcome>): Promise<void> {
+  async #compact(through: LogIndex, makeDurable: () => Promise<FlushOutcome>, bytesMax = Infinity): Promise<void> {
     this.#isFlushing = true;
     this.#attempted = through;
     try {
       const outcome = await makeDurable();
       if (outcome.kind === "fault") return this.#deps.onFault(outcome.fault);
-      this.#deps.onPurgeable(this.#purgeableThrough(outcome.durable.index));
+      this.#deps.onPurgeable(this.#purgeableThrough(outcome.durable.index, bytesMax));
     } catch (cause) {
       this.#deps.onFault({ code: "io_failed", message: "the state machine could not be made durable", cause });
     } finally {
@@ -90,9 +90,9 @@ export class Compactor {
    * A follower that catches up keeps what it lacks, up to the size of a snapshot: it would need one otherwise, and while that
    * is on its way as much may be written again.
    */
-  #purgeableThrough(durable: LogIndex): LogIndex {
+  #purgeableThrough(durable: LogIndex, bytesMax: number): LogIndex {
     const { logStore, retained, stateMachine, confirmed } = this.#deps;
-    const usual = purgeableThrough(logStore, durable, retained);
+    const usual = purgeableThrough(logStore, durable, { ...retained, bytes: Math.min(retained.bytes, bytesMax) });
     const held = confirmed().filter((index) => index >= logStore.state.purged.index);
     const slowest = Math.min(...held);
     if (slowest >= usual || logStore.byteLength === undefined) return usual;

@@ -32,6 +32,7 @@ export interface SnapshotDecision {
 
 export interface SnapshotReceiverDeps {
   readonly stateMachine: StateMachine<unknown>;
+  readonly room?: { admitSnapshot(byteLength: number): Promise<void> } | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly nodeIdOf: (peerId: PeerId) => NodeId | undefined;
@@ -75,6 +76,7 @@ export class SnapshotReceiver {
       await stream.end();
       return;
     }
+    await this.#deps.room?.admitSnapshot(meta.byteLength);
     this.#current?.abort(new AspenError("unavailable", "a newer snapshot replaces this one"));
     this.#current = stream;
     // The replaced transfer closes its sink first.

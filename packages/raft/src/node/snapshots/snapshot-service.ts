@@ -28,6 +28,7 @@ export function serveSnapshots(deps: RaftNodeDeps<unknown>, options: SnapshotSer
   });
   const repair = new StateRepair({ ...shared, sender });
   const receiver = new SnapshotReceiver({
+    room: deps.room,
     ...shared,
     repair,
     nodeIdOf: (peerId) => peers.nodeIdOf(peerId),
