@@ -10,7 +10,7 @@ import {
   type NodeMetrics,
   type NodeObservation,
   type PeerObservation,
-  type StateCheck,
+  type StateDetails,
 } from "@aspenjs/api";
 import type { MetricFamily, MetricSample, MetricType } from "./exposition.ts";
 
@@ -25,7 +25,7 @@ export interface NodeReading {
   readonly blobRepairs?: BlobRepairs | undefined;
   /** The damage that the node has found in its state. It counts only if the node tells `details`. */
   readonly damage?: string | undefined;
-  readonly details?: StateCheck["details"];
+  readonly details?: StateDetails | undefined;
 }
 
 interface FamilyRule {
@@ -248,7 +248,7 @@ function detail(
   name: string,
   type: MetricType,
   help: string,
-  value: (details: NonNullable<StateCheck["details"]>) => number | undefined,
+  value: (details: StateDetails) => number | undefined,
 ): FamilyRule {
   const samples = ({ details }: NodeReading): readonly MetricSample[] => {
     const present = details && value(details);

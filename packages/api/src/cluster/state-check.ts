@@ -22,7 +22,7 @@ export interface StateCheck extends BlobRepairs {
 }
 
 /** The results of a node's own checks. Counts begin at the start of the node. */
-interface StateDetails {
+export interface StateDetails {
   /** Comparisons in which the state of this node was that of a majority of the voters. */
   readonly matchedComparisons: number;
   /** Comparisons in which it differed from that of a majority. */

@@ -9,6 +9,7 @@ import {
   type PeerId,
   type RegisteredNode,
   type StateCheck,
+  type StateDetails,
   type Transport,
   type WatchFilter,
 } from "@aspenjs/api";
@@ -43,8 +44,6 @@ import type { RevokedTickets } from "../tickets/revoked-tickets.ts";
 import type { ShownTicket, TicketChecker } from "../tickets/ticket-checker.ts";
 import type { TicketIssuer } from "../tickets/ticket-issuer.ts";
 import type { RequestRouter, RoutedRequest } from "./request-router.ts";
-
-type StateDetails = NonNullable<StateCheck["details"]>;
 
 export interface ClientServiceDeps {
   readonly transport: Pick<Transport, "handle">;

@@ -15,7 +15,7 @@ import {
   type NodeId,
   type NodeRecord,
   type Random,
-  type StateCheck,
+  type StateDetails,
 } from "@aspenjs/api";
 import type { RaftNode } from "@aspenjs/raft";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
@@ -63,7 +63,7 @@ export class StateComparison {
     deps.comparisonPoint.isDisputed = () => this.details.disputedWith.length > 0;
   }
 
-  get details(): Omit<NonNullable<StateCheck["details"]>, "lostValues" | "lostKeys"> {
+  get details(): Omit<StateDetails, "lostValues" | "lostKeys"> {
     const { nodes } = this.#deps.directory.membership;
     const disputedWith = this.#disputedWith.filter((other) => nodes.some(({ nodeId }) => nodeId === other));
     return { ...this.#counts, disputedWith };

@@ -5,7 +5,7 @@ import {
   type NodeMetrics,
   type NodeObservation,
   type PeerContact,
-  type StateCheck,
+  type StateDetails,
 } from "@aspenjs/api";
 import { deniesMembership } from "@aspenjs/protocol";
 
@@ -20,7 +20,7 @@ export type Probe =
       readonly damage: string | undefined;
       /** `undefined` for nodes of a release that does not tell. */
       readonly blobRepairs?: BlobRepairs | undefined;
-      readonly details?: StateCheck["details"];
+      readonly details?: StateDetails | undefined;
       /** Documents whose keys the leader does not get on with copying. Other nodes do not know. */
       readonly stuckDocuments?: readonly StuckDocument[];
     }

@@ -1,5 +1,5 @@
 /** `checkStateDetails`: what the checks of a node have found. SPEC.md, section 2. */
-import { limits, type NodeId, type StateCheck } from "@aspenjs/api";
+import { limits, type NodeId, type NodeSpace, type StateDetails } from "@aspenjs/api";
 import type { Row, RowReader } from "@aspenjs/codec";
 import type { MessageCodec } from "../fields/message-codec.ts";
 import { keyCell, readKey } from "../fields/scalars.ts";
@@ -8,8 +8,7 @@ export interface CheckStateDetailsRequest {
   readonly kind: "checkStateDetails";
 }
 
-export type StateDetailsAnswer = NonNullable<StateCheck["details"]> & { readonly nodeId: NodeId };
-type Space = NonNullable<StateDetailsAnswer["space"]>;
+export type StateDetailsAnswer = StateDetails & { readonly nodeId: NodeId };
 
 const LOST_KEYS_MAX = 100;
 
@@ -37,12 +36,12 @@ export const STATE_DETAILS_CODEC: MessageCodec<StateDetailsAnswer> = {
 };
 
 /** A node that is inside its reserve has no room. */
-function spaceRow({ status, limit, reserveBytes, roomBytes, quota }: Space): Row {
+function spaceRow({ status, limit, reserveBytes, roomBytes, quota }: NodeSpace): Row {
   const bytes = [reserveBytes, roomBytes, ...(quota === undefined ? [] : [quota.quotaBytes, quota.usedBytes])];
   return [status, limit, ...bytes.map((count) => Math.max(0, Math.round(count)))];
 }
 
-function readSpace(row: RowReader): Space {
+function readSpace(row: RowReader): NodeSpace {
   const space = {
     status: row.word("status", ["ok", "reclaiming", "full"]),
     limit: row.word("limit", ["reserve", "quota"]),
