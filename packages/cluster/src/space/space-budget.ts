@@ -20,8 +20,8 @@ export const spaceLimits = {
   /** Below this, a reserve would not hold the log files and the WAL that writes need after a deletion. */
   reserveBytesMin: 64 * MIB,
   quotaBytesMin: MIB,
-  /** A written byte lands in the log, and as value and history in the WAL and the state file, and in a snapshot. */
-  writeAmplification: 6,
+  /** A written byte lands in the log, and as value and history in the WAL and the state file, and in a snapshot, with some slack. */
+  writeAmplification: 7,
   /** With less room, a node shrinks its log and WAL. Both exceed the cost of the largest command. */
   lowDiskBytes: 64 * MIB,
   lowQuotaBytes: 16 * MIB,
