@@ -82,6 +82,8 @@ cache-bytes-max = 145
 inline-value-bytes-max = 141
 value-replicas = 2
 blob-grace-ms = 142
+reserve-bytes = 100000000
+quota-bytes = 200000000
 [membership]
 membership-cooldown-ms = 15
 promote-learners = true
@@ -114,6 +116,8 @@ watch-queue-bytes-max = 18`;
     valueBytesMax: 171,
     valueReplicas: 2,
     blobGraceMs: 142,
+    reserveBytes: 100_000_000,
+    quotaBytes: 200_000_000,
   });
   expect(Object.keys(config).sort()).toEqual(Object.keys(NODE_CONFIG_DEFAULTS).sort());
 });

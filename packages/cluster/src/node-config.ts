@@ -80,6 +80,8 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
   valueBytesMax: limits.valueBytesMax,
   valueReplicas: undefined,
   blobGraceMs: limits.blobGraceMs,
+  reserveBytes: undefined,
+  quotaBytes: undefined,
 };
 
 /** The defaults with these overrides. @throws AspenError `invalid_request`: the values are inconsistent */

@@ -30,6 +30,7 @@ import { availableBytes, dataPaths, lockDataDirectory } from "./data-directory/d
 import { upgradeDirectory } from "./data-directory/directory-upgrade.ts";
 import { IdentityFile } from "./data-directory/identity-file.ts";
 import { openNodeLog } from "./data-directory/node-log.ts";
+import { measureDataDirectory } from "./disk-usage.ts";
 import { DocumentDirectory } from "./documents/document-directory.ts";
 import { faultError } from "./fault-error.ts";
 import { openDiscovery, type DiscoveryContext, type DiscoveryOptions } from "./discovery.ts";
@@ -192,6 +193,7 @@ export class NodeBuilder {
         secrets,
         discovery,
         observation: this.#observationParts(),
+        measureDisk: () => measureDataDirectory(dataDirectory),
         software: ownSoftware(identityStore.version),
         relayIds: relaysAmong(listen).map(({ peerId }) => peerId),
         ...(onFailed === undefined ? {} : { onFailed }),

@@ -19,6 +19,7 @@ import { ClusterBootstrap } from "../bootstrap/cluster-bootstrap.ts";
 import { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
 import { ClientService } from "../clients/client-service.ts";
 import { RequestRouter } from "../clients/request-router.ts";
+import type { StateComparison } from "../comparison/state-comparison.ts";
 import { LeaseKeeper } from "../leases/lease-keeper.ts";
 import { DocumentService } from "../documents/document-service.ts";
 import { NodeDocuments } from "../documents/node-documents.ts";
@@ -40,6 +41,7 @@ import type { ReplicatedState } from "../replication/replicated-state.ts";
 import { Keyring } from "../secrets/keyring.ts";
 import { SecretRotator } from "../secrets/secret-rotator.ts";
 import { settled, type Service, type StopReason } from "../service.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
 import { LogFeed } from "../streams/log/log-feed.ts";
 import { serveLog } from "../streams/log/log-service.ts";
 import { SessionNumbers } from "../sessions/session-numbers.ts";
@@ -55,6 +57,8 @@ export interface NodeFoundation extends AspenNodeParts {
   readonly config: NodeConfig;
   readonly raft: RaftNode<CommandResult>;
   readonly logClock: LogClock;
+  readonly space: SpaceGuard;
+  readonly comparison?: StateComparison;
   readonly state: ReplicatedState;
   readonly blobs: ReferencedBlobs | undefined;
   readonly knownPeers: KnownPeers | undefined;
@@ -110,6 +114,7 @@ function startOrderOf(foundation: NodeFoundation, services: BasicServices): read
     { name: "transport", start: () => transport.start(), stop: () => transport.stop() },
     // Before consensus, which dials the members: the registry may know newer addresses.
     { name: "node registry", start: () => registry.start(), stop: () => registry.stop() },
+    { name: "disk space", start: () => foundation.space.start(), stop: () => foundation.space.stop() },
     { name: "consensus", start: () => raft.start(), stop: () => raft.stop() },
     { name: "leader duties", stop: () => leaderTerms.setLeading(false) },
     { name: "leases", stop: () => leases.stop() },
@@ -295,8 +300,11 @@ function createObservation(foundation: NodeFoundation) {
       clock,
       logger: logger.child({ part: "observation" }),
     });
-  const observe = async (): Promise<NodeObservation> =>
-    observer?.observe() ?? { nodeId, diskAvailableBytes: undefined, peers: [], reach: undefined };
+  const observe = async (): Promise<NodeObservation> => {
+    const seen = (await observer?.observe()) ?? { nodeId, diskAvailableBytes: undefined, peers: [], reach: undefined };
+    const space = foundation.space.describe();
+    return space === undefined ? seen : { ...seen, space };
+  };
   const openWatches = { count: 0 };
   const memoryBytes = observation?.memoryBytes ?? (() => undefined);
   const activity = new ActivityRecorder({ nodeId, clock, memoryBytes, openWatches });
@@ -339,7 +347,9 @@ function createLargeValues(
     isLost,
     isShared,
     content: discovery?.content,
-    availableBytes: observation?.diskAvailableBytes ?? (() => Promise.resolve(undefined)),
+    // A node that measures its disk has its reserve instead.
+    availableBytes:
+      (foundation.measureDisk ? undefined : observation?.diskAvailableBytes) ?? (() => Promise.resolve(undefined)),
   });
 }
 
@@ -378,7 +388,7 @@ function serveClients(foundation: NodeFoundation, services: BasicServices) {
   const localClient = new LocalClient({ transport, directory, issuer, clock, random, logger });
   const clients = new ClientService({
     transport: localClient,
-    router: new RequestRouter({ raft: foundation.raft, state, controller, leases, sessions, clock, largeValues }),
+    router: new RequestRouter({ ...foundation, controller, leases, sessions, clock, largeValues }),
     largeValues,
     documents: documents && new DocumentService({ ...foundation, documents }),
     inlineValueBytesMax: foundation.config.inlineValueBytesMax,
@@ -399,6 +409,8 @@ function serveClients(foundation: NodeFoundation, services: BasicServices) {
       damage: state.machine.damage?.message,
       ...(largeValues?.repairs ?? { damagedBlobs: 0, repairedBlobs: 0 }),
     }),
+    comparison: foundation.comparison,
+    space: foundation.space,
     assertApplying: () => raft.assertApplying(),
     isRemoved: () => registry.isRemoved,
     onGreeted: (peerId) => {

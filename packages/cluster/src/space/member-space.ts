@@ -1,7 +1,6 @@
-import { AspenError, type Clock, type NodeId, type NodeRecord, type Transport } from "@aspenjs/api";
+import { AspenError, type Clock, type NodeId, type NodeRecord, type NodeSpace, type Transport } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
-import type { NodeSpace } from "./space-budget.ts";
 import type { LedgerMark, SpaceLedger } from "./space-ledger.ts";
 import { decodeSpaceReport } from "./space-report.ts";
 

@@ -1,4 +1,4 @@
-import { AspenError, type Clock, type FlushOutcome, type KeyValueStateMachine, type Logger } from "@aspenjs/api";
+import { AspenError, type Clock, type KeyValueStateMachine, type Logger } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
 import {
   budgetOf,
@@ -15,10 +15,7 @@ import type { SpaceReport } from "./space-report.ts";
 
 export interface OwnSpaceDeps {
   readonly measureDisk: () => Promise<DiskUsage>;
-  readonly stateMachine: Pick<KeyValueStateMachine, "appliedState" | "flush"> & {
-    readonly space?: StateUsage | undefined;
-    reclaimSpace?(): Promise<FlushOutcome>;
-  };
+  readonly stateMachine: Pick<KeyValueStateMachine, "appliedState" | "flush" | "space" | "reclaimSpace">;
   readonly blobStore?: Pick<BlobStore, "list"> | undefined;
   readonly config: SpaceSettings;
   readonly ledger: SpaceLedger;

@@ -7,9 +7,7 @@
  * KJ2  A node is full only after it has shrunk its log and WAL. Until then, writes that do not fit are told to retry.
  * KJ3  A full node takes writes again at twice the room at which it stopped, so that it does not flap.
  */
-import type { NodeObservation } from "@aspenjs/api";
-
-export type NodeSpace = NonNullable<NodeObservation["space"]>;
+import type { NodeSpace } from "@aspenjs/api";
 
 const MIB = 1_048_576;
 
@@ -51,6 +49,8 @@ export interface StateUsage {
   readonly reusableBytes: number;
   readonly pendingBytes: number;
   readonly historyBytes?: number;
+  /** What the next flush will write to the WAL. Scattered updates rewrite a page each. */
+  readonly walBytes?: number;
 }
 
 export interface Measurement {
@@ -81,13 +81,14 @@ export type Verdict =
 export function budgetOf(measurement: Measurement, settings: SpaceSettings): Budget {
   const { disk, state, blobBytes, documentUsedBytes = disk.documentBytes } = measurement;
   const { baseBytesMin, baseBytesMax, floorBytes } = spaceLimits;
-  const { usedBytes, reusableBytes, pendingBytes, historyBytes = 0 } = state;
+  const { usedBytes, reusableBytes, pendingBytes, historyBytes = 0, walBytes = 0 } = state;
   const baseBytes =
     settings.reserveBytes ?? Math.min(baseBytesMax, Math.max(baseBytesMin, Math.floor(disk.totalBytes / 8)));
+  // While a snapshot is written, it holds the history twice.
+  const snapshotBytes = usedBytes + pendingBytes + historyBytes;
   // New members, backups and compactions need a copy of the state. So does the WAL of a deletion of everything.
-  const copyBytes =
-    settings.reserveBytes === undefined ? Math.max(0, usedBytes + pendingBytes - disk.snapshotBytes) : 0;
-  const owedBytes = pendingBytes + Math.max(0, pendingBytes + disk.walBytes - reusableBytes);
+  const copyBytes = settings.reserveBytes === undefined ? Math.max(0, snapshotBytes - disk.snapshotBytes) : 0;
+  const owedBytes = Math.max(pendingBytes, walBytes) + Math.max(0, pendingBytes + disk.walBytes - reusableBytes);
   // Files do not shrink after deletions. Writes into their free pages borrow from the reserve for the log and the WAL.
   const borrowedBytes = Math.min(
     reusableBytes + Math.max(0, disk.documentBytes - documentUsedBytes),

@@ -10,6 +10,7 @@ import {
   type CancelTimer,
   type LogStore,
   type NodeId,
+  type NodeSpace,
   type Transport,
   type WriteCommand,
 } from "@aspenjs/api";
@@ -18,7 +19,7 @@ import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { ContentSpace } from "./content-space.ts";
 import { MemberSpace, type MemberReading, type MemberSpaceDeps } from "./member-space.ts";
 import { OwnSpace, type OwnReading, type OwnSpaceDeps } from "./own-space.ts";
-import { costOfWrite, verdictOf, type Cost, type NodeSpace } from "./space-budget.ts";
+import { costOfWrite, verdictOf, type Cost } from "./space-budget.ts";
 import { SpaceLedger } from "./space-ledger.ts";
 import { addsData, mebibytes, spaceRefusal } from "./space-refusal.ts";
 import { encodeSpaceReport } from "./space-report.ts";

@@ -1,5 +1,5 @@
-import { AspenError, type NodeId, type WriteCommand } from "@aspenjs/api";
-import type { NodeSpace, Verdict } from "./space-budget.ts";
+import { AspenError, type NodeId, type NodeSpace, type WriteCommand } from "@aspenjs/api";
+import type { Verdict } from "./space-budget.ts";
 
 /** A transaction counts if either branch sets a key, because only the state machine knows which one runs. */
 export function addsData(command: WriteCommand): boolean {

@@ -1,7 +1,6 @@
 /** The answer to an empty request on `/aspen/space/1`, which members send to each other. */
-import type { LogIndex } from "@aspenjs/api";
+import type { LogIndex, NodeSpace } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
-import type { NodeSpace } from "./space-budget.ts";
 
 export interface SpaceReport {
   readonly space: NodeSpace;

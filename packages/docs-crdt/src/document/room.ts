@@ -1,6 +1,5 @@
 import { DecodeError } from "@aspenjs/codec";
 import { decodeEntry } from "../entries/entry.ts";
-import type { DocumentRoom } from "../ports/document-room.ts";
 import { listValues, readValue } from "./queries.ts";
 import type { Replica } from "./replica.ts";
 
@@ -14,7 +13,7 @@ export function deletesValue({ set }: Replica, kind: string, key: string): boole
 export function acceptWithinRoom(
   replica: Replica,
   entries: readonly Uint8Array[],
-  admit: (byteLength: number) => ReturnType<DocumentRoom["admitEntries"]>,
+  admit: (byteLength: number) => void,
 ): number {
   try {
     if (entries.length > 0) admit(entries.reduce((sum, { byteLength }) => sum + byteLength, 0));

@@ -70,7 +70,7 @@ export async function synchronizeAs(
 ): Promise<SynchronizationReport> {
   if (left.id !== right.id) throw new AspenError("invalid_request", "these are copies of different documents");
   const prefixes = sharedPrefixes(left.replica.prefixes, right.replica.prefixes);
-  const seenByRight = new OtherCopy(right.replica, names.left);
+  const seenByRight = new OtherCopy(right.replica, names.left, right.room);
   const reconciler = new Reconciler(right.replica, prefixes, seenByRight);
   let byteLength = 0;
   const sent = (message: SyncMessage): SyncMessage => {
@@ -79,11 +79,16 @@ export async function synchronizeAs(
     return decodeMessage(bytes);
   };
   const { lastPosition } = right.replica.set;
-  const report = await reconcile(left.replica, prefixes, new OtherCopy(left.replica, names.right), async (message) => {
-    const { reply } = reconciler.answer(sent(message));
-    await right.replica.flush();
-    return sent(reply);
-  });
+  const report = await reconcile(
+    left.replica,
+    prefixes,
+    new OtherCopy(left.replica, names.right, left.room),
+    async (message) => {
+      const { reply } = reconciler.answer(sent(message));
+      await right.replica.flush();
+      return sent(reply);
+    },
+  );
   seenByRight.noteEqual(lastPosition);
   return { ...report, byteLength };
 }

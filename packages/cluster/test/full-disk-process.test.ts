@@ -1,0 +1,156 @@
+import { randomBytes } from "node:crypto";
+import { AspenError } from "@aspenjs/api";
+import type { AspenClient } from "@aspenjs/client";
+import { expect, test, vi } from "vitest";
+import { SmallDisks } from "./small-disks.ts";
+
+const MIB = 1_048_576;
+const WAIT = { timeout: 20_000, interval: 100 };
+const SLOW = { timeout: 120_000 };
+const VALUE = randomBytes(MIB / 4);
+
+const put = ({ store }: AspenClient, key: string, value: Uint8Array = VALUE) =>
+  store.write({ kind: "set", key, value });
+const deleteLogs = ({ store }: AspenClient) =>
+  store.write({ kind: "deleteRange", range: { kind: "prefix", prefix: "logs/" } });
+const refusal = (limit: string, nodeId?: number) => ({
+  code: "resource_exhausted",
+  retryable: false,
+  message: expect.stringContaining("Delete data"),
+  details: { limit, ...(nodeId === undefined ? {} : { nodeId }) },
+});
+
+/** Four callers write until each is refused. */
+async function fill(write: (key: string) => Promise<unknown>, countMax = 2_000) {
+  let next = 0;
+  let count = 0;
+  const errors = await Promise.all(
+    Array.from({ length: 4 }, async () => {
+      try {
+        for (; next < countMax; count += 1) await write(`logs/${(next += 1)}`);
+        return undefined;
+      } catch (error) {
+        if (error instanceof AspenError) return error;
+        throw error;
+      }
+    }),
+  );
+  return { count, error: errors[0] };
+}
+
+async function untilFull(disks: SmallDisks, nodeId: number, client: AspenClient): Promise<void> {
+  await vi.waitFor(async () => {
+    await fill((key) => put(client, `${key}-${randomBytes(4).toString("hex")}`));
+    expect((await disks.nodes.get(nodeId)?.observe())?.space?.status).toBe("full");
+  }, WAIT);
+}
+
+// The tests cover KJ1 to KJ5 on real disks.
+test(
+  "three full disks refuse what adds data, serve all else, and take writes after a deletion",
+  SLOW,
+  async (context) => {
+    await using disks = await SmallDisks.create();
+    for (const nodeId of [1, 2, 3]) await disks.mount(nodeId, 160, context);
+    const client = await disks.form(3);
+    const { leaseId } = await client.store.write({ kind: "leaseGrant", ttlMs: 600_000 });
+    const { count, error } = await fill((key) => put(client, key));
+    expect(error).toMatchObject(refusal("reserve"));
+    expect(count * VALUE.byteLength).toBeGreaterThan(16 * MIB);
+    await untilFull(disks, 1, client);
+
+    const newcomer = await disks.connect();
+    await expect(put(newcomer, "small", Buffer.from("x"))).rejects.toMatchObject(refusal("reserve"));
+    await expect(put(newcomer, "large", randomBytes(2 * MIB))).rejects.toMatchObject(refusal("reserve"));
+    expect((await newcomer.store.get({ key: "greeting" })).entry?.version).toBe(1);
+    await client.store.keepLeaseAlive(leaseId);
+    await client.store.write({ kind: "leaseRevoke", leaseId });
+    await newcomer.store.write({
+      kind: "transaction",
+      compares: [],
+      success: [{ kind: "delete", key: "greeting" }],
+      failure: [],
+    });
+
+    // The log was purged, so the learner needs a snapshot from a full disk.
+    const learner = await disks.start(4);
+    await client.cluster.addLearner(learner.record, { waitForCatchUp: true });
+    await client.cluster.removeNode(4);
+
+    await deleteLogs(newcomer);
+    await vi.waitFor(() => put(client, "again"), WAIT);
+    const second = await fill((key) => put(client, key));
+    expect(second.error).toMatchObject(refusal("reserve"));
+    expect(second.count).toBeGreaterThan(count / 2);
+    expect(disks.failures).toEqual([]);
+  },
+);
+
+test("a follower with the only small disk limits the writes, until it is removed", SLOW, async (context) => {
+  await using disks = await SmallDisks.create();
+  await disks.mount(3, 96, context);
+  const client = await disks.form(3);
+  expect((await fill((key) => put(client, key))).error).toMatchObject(refusal("reserve", 3));
+  await client.cluster.removeNode(3);
+  await vi.waitFor(() => put(client, "again", randomBytes(MIB)), WAIT);
+  expect(disks.failures).toEqual([]);
+});
+
+test.for([
+  ["too many entries", { compactionBytes: 1_024 * MIB }],
+  ["too large a snapshot", { compactionBytes: 4 * MIB }],
+] as const)("a follower that returns to %s stays up, and catches up with room", SLOW, async ([, config], context) => {
+  await using disks = await SmallDisks.create();
+  await disks.mount(3, 48, context);
+  const client = await disks.form(3, config);
+  await disks.stop(3);
+  await vi.waitFor(async () => expect((await fill((key) => put(client, key), 240)).error).toBeUndefined(), WAIT);
+  const follower = await disks.start(3, config);
+  const readLast = () => follower.store.get({ key: "logs/240", consistency: "stale" });
+  // Nothing marks the moment at which an unprotected node would have failed.
+  await new Promise((resolve) => setTimeout(resolve, 4_000));
+  expect(disks.failures).toEqual([]);
+  expect((await readLast()).entry).toBeUndefined();
+  await disks.mount(3, 512, context);
+  await vi.waitFor(async () => expect((await readLast()).entry).toBeDefined(), WAIT);
+  expect(disks.failures).toEqual([]);
+});
+
+test("large values stop at the reserve, and a refused stream leaves nothing", SLOW, async (context) => {
+  await using disks = await SmallDisks.create();
+  await disks.mount(1, 96, context);
+  const client = await disks.form(1);
+  await put(client, "fits", randomBytes(8 * MIB));
+  const before = await disks.availableBytes(1);
+  async function* endless() {
+    for (let count = 0; count < 1_000; count += 1) yield VALUE;
+  }
+  await expect(client.blobs.add(endless())).rejects.toMatchObject(refusal("reserve"));
+  await vi.waitFor(async () => expect(await disks.availableBytes(1)).toBeGreaterThan(before - 4 * MIB), WAIT);
+  await vi.waitFor(() => put(client, "again"), WAIT);
+  expect(disks.failures).toEqual([]);
+});
+
+test("a quota counts keys and large values, and not the history", SLOW, async () => {
+  await using disks = await SmallDisks.create();
+  const client = await disks.form(3, { quotaBytes: 16 * MIB });
+  for (let round = 0; round < 80; round += 1) await put(client, "overwritten");
+  await put(client, "large", randomBytes(6 * MIB));
+  await expect(put(client, "too large", randomBytes(12 * MIB))).rejects.toMatchObject(refusal("quota"));
+  const { count, error } = await fill((key) => put(client, key));
+  expect(error).toMatchObject(refusal("quota"));
+  expect(count * VALUE.byteLength).toBeGreaterThan(6 * MIB);
+  expect(count * VALUE.byteLength).toBeLessThan(10 * MIB);
+  await deleteLogs(client);
+  await vi.waitFor(() => put(client, "again", randomBytes(MIB)), WAIT);
+});
+
+test("documents stop at the quota, and take writes after a deletion", SLOW, async () => {
+  await using disks = await SmallDisks.create();
+  const client = await disks.form(1, { quotaBytes: 4 * MIB });
+  await client.documents.create("notes");
+  const write = (key: string) => client.documents.open("notes").put(key, randomBytes(4_000));
+  expect((await fill(write)).error).toMatchObject(refusal("quota"));
+  await client.documents.open("notes").write([{ kind: "deletePrefix", key: "logs/" }]);
+  await vi.waitFor(() => write("again"), WAIT);
+});

@@ -1,0 +1,40 @@
+import { defineTarget } from "@aspenjs/fuzz";
+import fc from "fast-check";
+import { decodeSpaceReport, encodeSpaceReport, type SpaceReport } from "../../src/space/space-report.ts";
+
+const quota = fc.record({ quotaBytes: fc.integer({ min: 1 }), usedBytes: fc.maxSafeNat() }, { noNullPrototype: true });
+const space = fc.record(
+  {
+    status: fc.constantFrom("ok", "reclaiming", "full"),
+    limit: fc.constantFrom("reserve", "quota"),
+    reserveBytes: fc.maxSafeNat(),
+    roomBytes: fc.maxSafeNat(),
+    quota: fc.option(quota, { nil: undefined }),
+  },
+  { noNullPrototype: true },
+);
+
+export const target = defineTarget<SpaceReport>({
+  name: "cluster/space-report",
+  decodes: "what another member says about its disk space",
+  covers: ["decodeSpaceReport"],
+  frameBytesMax: 256,
+  seeds: () => [
+    encodeSpaceReport({
+      appliedIndex: 7,
+      space: { status: "ok", limit: "reserve", reserveBytes: 300, roomBytes: 70_000, quota: undefined },
+    }),
+  ],
+  values: fc.record({ appliedIndex: fc.maxSafeNat(), space }, { noNullPrototype: true }),
+  decode: decodeSpaceReport,
+  // Used bytes without a quota are ignored.
+  encode: { form: "normal", write: encodeSpaceReport },
+  canaries: [
+    {
+      name: "cells behind the quota",
+      file: "packages/cluster/src/space/space-report.ts",
+      find: "  row.end();\n",
+      replace: "",
+    },
+  ],
+});

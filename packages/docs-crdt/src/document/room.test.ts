@@ -1,0 +1,31 @@
+import { AspenError } from "@aspenjs/api";
+import { expect, test } from "vitest";
+import { createMemoryDocument } from "../memory/create-memory-document.ts";
+import type { DocumentRoom } from "../ports/document-room.ts";
+import { synchronize } from "../reconciliation/reconciliation.ts";
+
+test("a copy without room refuses new values of peers and its own, takes deletions, and catches up later", async () => {
+  let isFull = false;
+  const admit = (): void => {
+    if (isFull) throw new AspenError("resource_exhausted", "full");
+  };
+  const room: DocumentRoom = { admitEntries: admit, admitWrite: async () => admit() };
+  const peer = createMemoryDocument();
+  const copy = createMemoryDocument({ ticket: peer.createTicket(), room });
+  await peer.put("old", "1");
+  await copy.put("own", "1");
+  await synchronize(peer, copy);
+
+  isFull = true;
+  await peer.put("new", "2");
+  await peer.delete("old");
+  await expect(synchronize(peer, copy)).rejects.toMatchObject({ code: "resource_exhausted" });
+  await expect(copy.put("more", "3")).rejects.toMatchObject({ code: "resource_exhausted" });
+  await copy.delete("own");
+  expect(copy.list()).toEqual([]);
+
+  isFull = false;
+  await synchronize(peer, copy);
+  expect(await copy.readText("new")).toBe("2");
+  expect(copy.fingerprint).toBe(peer.fingerprint);
+});
