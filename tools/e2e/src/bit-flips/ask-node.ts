@@ -19,7 +19,7 @@ const DEADLINE_MS = 10_000;
 const STOP_MS_MAX = 60_000;
 const CONFIG = { heartbeatMs: 10, electionMsMin: 50, electionMsMax: 100, failoverMsMax: 0 };
 
-export async function askNode(dataDirectory: string, sample: Sample): Promise<Answers> {
+export async function askNode(dataDirectory: string, sample: Sample, isSqlAsked = true): Promise<Answers> {
   const answers = new Map<string, unknown>();
   const refusals = new Map<string, string>();
   const failed = new AbortController();
@@ -37,6 +37,7 @@ export async function askNode(dataDirectory: string, sample: Sample): Promise<An
   }
   for (const [name, question] of QUESTIONS) {
     if (client === undefined) break;
+    if (!isSqlAsked && name.startsWith("sql")) continue;
     try {
       const asked = question(client, { signal: failed.signal }, sample);
       answers.set(name, await within(DEADLINE_MS, "no answer", asked));

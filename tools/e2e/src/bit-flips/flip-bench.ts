@@ -66,7 +66,9 @@ export class FlipBench {
     const directory = await this.#copyOf(sample);
     await writeFile(join(directory, path), bytes);
 
-    const { isStarted, answers, refusals } = await askNode(directory, sample);
+    // SQL reads only the state file, and starting its process takes longer than all other questions.
+    const isSqlAsked = path.startsWith("state/state.sqlite") && random.below(2) === 0;
+    const { isStarted, answers, refusals } = await askNode(directory, sample, isSqlAsked);
     const wrong = [...answers].filter(([name, answer]) => !isDeepStrictEqual(answer, truth.get(name)));
     const [refusal] = refusals.values();
     const place = `seed ${seed}: ${sample.name} ${path}, byte ${offset} of ${bytes.length}, bit ${bit} (${part})`;
