@@ -6,6 +6,7 @@ import { Compactor } from "./compactor.ts";
 const COMMAND_BYTES = 1_000;
 
 interface Setup {
+  readonly isFlushPostponed?: boolean;
   readonly confirmed?: readonly LogIndex[];
   readonly snapshotBytes?: number;
   /** The last entry that the state machine has stored by itself. Default: it does not tell. */
@@ -25,7 +26,7 @@ async function createLog() {
     return store.state.last.index;
   };
   /** A new process: what it knows comes from the log. */
-  const start = ({ confirmed = [], snapshotBytes, stored }: Setup = {}) => {
+  const start = ({ confirmed = [], snapshotBytes, stored, isFlushPostponed = false }: Setup = {}) => {
     let flushCount = 0;
     let applied = 0;
     const snapshot = snapshotBytes === undefined ? undefined : { byteLength: snapshotBytes };
@@ -36,7 +37,8 @@ async function createLog() {
         return Promise.resolve({ kind: "flushed", durable: { term: 1, index: applied } } as const);
       },
       ...(stored && {
-        sync: () => Promise.resolve({ kind: "flushed", durable: { term: 1, index: stored() } } as const),
+        sync: () =>
+          Promise.resolve({ kind: "flushed", durable: { term: 1, index: stored() }, isFlushPostponed } as const),
       }),
     };
     const compactor = new Compactor({
@@ -118,4 +120,11 @@ test("the log leaves behind what the state machine has stored, which is flushed 
   expect([await apply(write(10, 10)), flushes()]).toEqual([15, 0]);
   stored = 20;
   expect([await apply(write(30, 10)), flushes()]).toEqual([60, 1]);
+});
+
+test("a state machine that postpones its flush is not flushed, and the log keeps what it has not stored", async () => {
+  const { write, start } = await createLog();
+  const { apply, flushes } = start({ stored: () => 30, isFlushPostponed: true });
+  expect(await apply(write(100))).toBeLessThanOrEqual(30);
+  expect(flushes()).toBe(0);
 });

@@ -45,6 +45,8 @@ export class Compactor {
     const synced = await stateMachine.sync?.();
     if (synced?.kind === "fault") return synced;
     const purged = logStore.state.purged.index;
+    // A machine that postpones its flush bounds the log itself.
+    if (synced?.isFlushPostponed === true) return synced;
     const isEnough = synced !== undefined && synced.durable.index - purged >= (through - purged) / 2;
     return isEnough ? synced : stateMachine.flush();
   }
