@@ -59,7 +59,7 @@ export class DiskCluster {
     return join(this.#root, String(nodeId));
   }
 
-  async start(nodeId: number): Promise<AspenNode> {
+  async start(nodeId: number, config: Partial<NodeConfig> = {}): Promise<AspenNode> {
     const logger: Logger = {
       log: (_level, message) => {
         this.lines.push({ nodeId, message });
@@ -73,7 +73,7 @@ export class DiskCluster {
       nodeId,
       secret: this.#secret,
       listen: [],
-      config: FAST,
+      config: { ...FAST, ...config },
     })
       .withTransport(async ({ privateKey, gate }) => {
         const transport = this.#network.createTransport(readIdentity(privateKey).peerId, { gate });

@@ -1,4 +1,6 @@
 /** Real SQLite states in which a row has an earlier value with a valid checksum, so that only a comparison finds it. */
+import { cp, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { DiskCluster } from "./disk-cluster.ts";
 
@@ -100,5 +102,33 @@ test(
     await write("key", "later");
     await cluster.logged(2, REPLACED);
     expect(await read(2, "key")).toBe("later");
+  },
+);
+
+test(
+  "RS6: a damaged state that ends before the log starts gets the state and the membership",
+  { timeout: TIMEOUT_MS },
+  async () => {
+    cluster = await DiskCluster.form(1, 2, 3);
+    await write("key", "old");
+    await read(3, "key");
+    await cluster.stop(3);
+    const state = join(cluster.directory(3), "state");
+    await cp(state, `${cluster.directory(3)}-old`, { recursive: true });
+    const { appliedIndex } = (await cluster.start(3, { retainedEntriesMin: 0 })).metrics();
+    await cluster.node(1).controller.addLearner((await cluster.start(4)).record);
+    await write("key", "new");
+    await read(3, "key");
+    await cluster.node(3).controller.triggerSnapshot();
+    await cluster.eventually(() => expect(cluster.node(3).metrics().purgedLogId.index).toBeGreaterThan(appliedIndex));
+    await cluster.stop(3);
+    await rm(state, { recursive: true });
+    await cp(`${cluster.directory(3)}-old`, state, { recursive: true });
+    cluster.damage(3, "key");
+    await writeFile(join(state, "state.damage"), "an entry does not match its checksum");
+    await cluster.start(3);
+    await cluster.logged(3, REPLACED);
+    expect(await read(3, "key")).toBe("new");
+    expect((await cluster.node(3).controller.currentState()).membership.learners).toEqual([4]);
   },
 );

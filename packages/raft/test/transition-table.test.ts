@@ -256,12 +256,12 @@ describe("SPEC.md lists the names in the code", () => {
     expect([...named("Effects:")].sort()).toEqual([...effects].sort());
   });
 
-  test("invariants R1 to R14 and duties RS1 to RS6", () => {
+  test("invariants R1 to R14 and duties RS1 to RS7", () => {
     expect([...spec.matchAll(/^\| (R\d+)/gmu)].map(([, id]) => id)).toEqual(
       Array.from({ length: 14 }, (_, n) => `R${n + 1}`),
     );
     expect([...spec.matchAll(/^- \*\*(RS\d)\*\*/gmu)].map(([, id]) => id)).toEqual(
-      Array.from({ length: 6 }, (_, n) => `RS${n + 1}`),
+      Array.from({ length: 7 }, (_, n) => `RS${n + 1}`),
     );
   });
 });

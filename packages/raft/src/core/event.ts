@@ -44,7 +44,8 @@ export type RaftEvent =
   /** The state machine has applied everything up to here. */
   | { readonly kind: "applied"; readonly index: LogIndex }
   /** The state machine has found its state damaged, or a snapshot has replaced the damaged state. */
-  | { readonly kind: "stateDamaged"; readonly isDamaged: boolean }
+  /** `isBehindLog`: the state ends before the log starts, so this node may not know the membership. */
+  | { readonly kind: "stateDamaged"; readonly isDamaged: boolean; readonly isBehindLog?: boolean }
   /** The state machine's state up to here is durable: only slow followers still need the log up to here. */
   | { readonly kind: "stateDurable"; readonly through: LogIndex }
   /** A leader wants to send a snapshot; the answer is a `decideSnapshot` effect. */

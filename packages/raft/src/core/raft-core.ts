@@ -116,7 +116,7 @@ function take(raft: Raft, event: Exclude<RaftEvent, { readonly kind: "tick" }>):
     case "applied":
       return noteApplied(raft, event.index);
     case "stateDamaged":
-      return setStateDamaged(raft, event.isDamaged);
+      return setStateDamaged(raft, event.isDamaged, event.isBehindLog === true);
     case "stateDurable":
       return compactLog(raft, event.through);
     case "snapshotOffered":

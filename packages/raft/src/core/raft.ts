@@ -50,6 +50,8 @@ export interface StandingBack {
   /** When it first left an election to the others; `undefined` when a leader was heard since. */
   leaderlessSinceTick: number | undefined;
   handOver: HandOver;
+  /** The node may have missed changes of the membership, so it could be elected by the wrong quorum. */
+  readonly isBehindLog: boolean;
 }
 
 /** The attempts of a damaged leader to hand over in one term. */

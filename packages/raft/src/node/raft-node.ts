@@ -96,7 +96,7 @@ export class RaftNode<Result> {
     this.#deps = deps;
     this.#timing = timing;
     this.#core = new RaftCore(timing.core, deps.random, start);
-    this.#damage = new StateDamage(deps.stateMachine, deps.logger);
+    this.#damage = new StateDamage(deps.stateMachine, deps.logger, () => this.#applier.isBehindLog);
     const turnWhileRunning = () => {
       if (this.#state === "running") this.#steps.scheduleAfterInput();
     };

@@ -77,3 +77,17 @@ test("a snapshot that was installed earlier does not explain a shorter log", asy
   await machine.apply(ENTRIES.slice(2));
   expect(await recover(await logWith(ENTRIES.slice(0, 3)), machine)).toMatchObject({ kind: "fault" });
 });
+
+test("a damaged state that ends before the log starts is accepted only if another voter can replace it", async () => {
+  const damage = { code: "corrupt", message: "changes are lost" } as const;
+  for (const voters of [[1], [1, 2, 3]]) {
+    const script = new LogScript();
+    const entries = [script.membership(voters), ...script.sets(["a", "b", "c"])];
+    const log = await logWith(entries);
+    await log.append({ entries: [], committed: 4 });
+    await log.purge({ term: 1, index: 3 });
+    const { appliedState } = await stateWith(entries.slice(0, 1));
+    const outcome = await recover(log, { appliedState, damage } as KeyValueStateMachine);
+    expect(outcome).toMatchObject(voters.length === 1 ? { fault: damage } : { start: { applied: { index: 3 } } });
+  }
+});

@@ -22,7 +22,15 @@ const SCAN_ENTRIES_MAX = 4_096;
  * ahead (R5). A log that was restored from a copy has lost votes as well, and the node might vote twice: it is refused.
  */
 export async function recover(logStore: LogStore, stateMachine: StateMachine<unknown>): Promise<RecoveryOutcome> {
-  const { lastApplied, membership } = stateMachine.appliedState;
+  const { damage, appliedState } = stateMachine;
+  const { membership } = appliedState;
+  let { lastApplied } = appliedState;
+  if (damage !== undefined && lastApplied.index < logStore.state.purged.index) {
+    // Only another voter can supply the state. Until then the node votes and keeps its log, and applies nothing.
+    const { voters, outgoingVoters } = membership.membership;
+    if (new Set([...voters, ...outgoingVoters]).size < 2) return corrupt(damage.message);
+    lastApplied = logStore.state.purged;
+  }
   if (lastApplied.index < logStore.state.purged.index) {
     return corrupt(
       `the state machine ends at entry ${lastApplied.index}, but the log starts behind ${logStore.state.purged.index}: ` +

@@ -5,9 +5,11 @@ import type { RaftEvent } from "../core/event.ts";
 export class StateDamage {
   readonly #stateMachine: Pick<StateMachine<unknown>, "damage">;
   readonly #logger: Logger;
+  readonly #isBehindLog: () => boolean;
   #isReported = false;
 
-  constructor(stateMachine: Pick<StateMachine<unknown>, "damage">, logger: Logger) {
+  constructor(stateMachine: Pick<StateMachine<unknown>, "damage">, logger: Logger, isBehindLog: () => boolean) {
+    this.#isBehindLog = isBehindLog;
     this.#stateMachine = stateMachine;
     this.#logger = logger;
   }
@@ -23,7 +25,7 @@ export class StateDamage {
         "check its disk";
       this.#logger.log("error", message, { reason: damage.message });
     } else this.#logger.log("info", "a snapshot has replaced the damaged state");
-    return [{ kind: "stateDamaged", isDamaged }];
+    return [{ kind: "stateDamaged", isDamaged, isBehindLog: this.#isBehindLog() }];
   }
 }
 

@@ -147,6 +147,12 @@ const steps: ReadonlyMap<string, Step> = new Map<string, Step>([
   ["apply", forEachNode(({ cluster }, nodeId) => cluster.apply(nodeId))],
   ["flush", forEachNode(({ cluster }, nodeId) => cluster.flush(nodeId))],
   ["damage", forEachNode(({ cluster }, id) => void cluster.step(id, { kind: "stateDamaged", isDamaged: true }))],
+  [
+    "lose-state",
+    forEachNode(
+      ({ cluster }, id) => void cluster.step(id, { kind: "stateDamaged", isDamaged: true, isBehindLog: true }),
+    ),
+  ],
   ["crash", forEachNode(({ cluster }, nodeId) => cluster.crash(nodeId))],
   ["power-cut", forEachNode(({ cluster }, nodeId) => cluster.crash(nodeId, "unflushed"))],
   ["restart", forEachNode(({ cluster }, nodeId) => cluster.start(nodeId))],

@@ -4,6 +4,7 @@
  * - As the leader it hands over to one of them after the other. A target whose state is damaged too ignores that.
  * - Otherwise it does not campaign. Only when no other voter has been elected for several election timeouts it does: its log
  *   may be the one that the others need. Once they have it, it hands over again.
+ * - A node whose state ends before its log starts never campaigns.
  */
 import type { NodeId } from "@aspenjs/api";
 import type { HandOver, Raft } from "../raft.ts";
@@ -15,8 +16,10 @@ const ELECTIONS_LEFT_TO_OTHERS = 4;
 const ELECTIONS_BETWEEN_ROUNDS_MAX = 64;
 
 /** The state machine has found its state damaged, or a snapshot has replaced the damaged state. */
-export function setStateDamaged(raft: Raft, isDamaged: boolean): void {
-  raft.standingBack = isDamaged ? { leaderlessSinceTick: undefined, handOver: newHandOver(raft) } : undefined;
+export function setStateDamaged(raft: Raft, isDamaged: boolean, isBehindLog: boolean): void {
+  raft.standingBack = isDamaged
+    ? { leaderlessSinceTick: undefined, handOver: newHandOver(raft), isBehindLog }
+    : undefined;
   if (raft.role.kind === "leader") handOverIfDamaged(raft, raft.role);
 }
 
@@ -28,6 +31,7 @@ function newHandOver({ term, now, config }: Raft): HandOver {
 export function leavesElectionToOthers(raft: Raft): boolean {
   const { standingBack, membership, config, now } = raft;
   const isAlone = [...membership.voters, ...membership.outgoingVoters].every((nodeId) => nodeId === raft.nodeId);
+  if (standingBack?.isBehindLog === true) return true;
   if (standingBack === undefined || isAlone) return false;
   standingBack.leaderlessSinceTick ??= now;
   return now - standingBack.leaderlessSinceTick <= ELECTIONS_LEFT_TO_OTHERS * config.electionTicksMax;

@@ -56,7 +56,20 @@ export class Applier<Result> {
   }
 
   get isStuck(): boolean {
-    return this.#isPaused || this.#stuckAt === this.applied;
+    return this.#isPaused || this.#stuckAt === this.applied || this.isBehindLog;
+  }
+
+  /** The state is damaged, and ends before the log starts (RS6). */
+  get isBehindLog(): boolean {
+    return this.#deps.stateMachine.damage !== undefined && this.applied < this.#deps.logStore.state.purged.index;
+  }
+
+  /**
+   * The first index at which a snapshot may replace the state. If the state is behind the log, the core counts the purge
+   * point as applied, and takes the membership only from a later snapshot.
+   */
+  get neededIndex(): LogIndex {
+    return this.isBehindLog ? this.#deps.logStore.state.purged.index + 1 : this.applied;
   }
 
   /** Resolves when no entry is being applied. No more are applied until `resume`. */

@@ -135,8 +135,8 @@ export class SnapshotReceiver {
     switch (outcome.kind) {
       case "installed":
         this.#deps.logger.log("info", "installed snapshot", { index: meta.lastIncluded.index });
-        if (repairSource === undefined) this.#deps.onInstalled(meta);
-        else this.#deps.onRepaired(meta);
+        this.#deps.onInstalled(meta);
+        if (repairSource !== undefined) this.#deps.onRepaired(meta);
         return { isInstalled: true, matched: meta.lastIncluded.index, reason: "" };
       case "rejected":
         this.#deps.logger.log("warn", "snapshot rejected", { reason: outcome.reason });

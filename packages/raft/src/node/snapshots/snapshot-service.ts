@@ -8,7 +8,7 @@ export interface SnapshotServiceOptions
   extends
     Pick<SnapshotSenderDeps, "protocol" | "isOvertaken" | "onEvent">,
     Pick<SnapshotReceiverDeps, "nextToken" | "onInstalled" | "onRepaired" | "onFault"> {
-  readonly applier: Pick<Applier<unknown>, "applied" | "through" | "pause" | "resume" | "exclusive">;
+  readonly applier: Pick<Applier<unknown>, "neededIndex" | "through" | "pause" | "resume" | "exclusive">;
 }
 
 export interface SnapshotService {

@@ -18,7 +18,7 @@ export interface StateRepairDeps {
   readonly protocol: string;
   readonly peers: RaftPeers;
   readonly clock: Pick<Clock, "setTimer">;
-  readonly applier: Pick<Applier<unknown>, "applied" | "through" | "pause" | "resume">;
+  readonly applier: Pick<Applier<unknown>, "neededIndex" | "through" | "pause" | "resume">;
   readonly sender: Pick<SnapshotSender, "sendForRepair">;
 }
 
@@ -26,7 +26,7 @@ export interface StateRepairDeps {
  * Replaces a damaged state with a snapshot of another member, and serves such requests (RS7).
  *
  * The applier is paused meanwhile, and the snapshot ends between the applied and the committed index of this node. So
- * the core only sees that more entries were applied, and the log and the vote stay as they are.
+ * the log already has its last entry, and the log and the vote stay as they are.
  */
 export class StateRepair {
   readonly #deps: StateRepairDeps;
@@ -45,7 +45,7 @@ export class StateRepair {
     this.#source = source;
     try {
       await applier.pause();
-      const request = encodeRepairRequest(Math.max(indexMin, applier.applied));
+      const request = encodeRepairRequest(Math.max(indexMin, applier.neededIndex));
       await transport.request(peerId, protocol, request, { deadlineMs: limits.repairMsMax, signal });
     } finally {
       this.#source = undefined;
@@ -55,8 +55,8 @@ export class StateRepair {
 
   /** Whether this node has asked `from` for a snapshot, and can install this one now. */
   canInstall(from: NodeId, { lastIncluded: { index } }: SnapshotMeta): boolean {
-    const { applied, through } = this.#deps.applier;
-    return from === this.#source && applied <= index && index <= through;
+    const { neededIndex, through } = this.#deps.applier;
+    return from === this.#source && neededIndex <= index && index <= through;
   }
 
   /** Like `canInstall`, but waits briefly: the source may have learned of a commit before this node. */
