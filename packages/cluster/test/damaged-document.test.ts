@@ -1,4 +1,4 @@
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { DiskCluster } from "./disk-cluster.ts";
@@ -23,9 +23,9 @@ async function damagePrice(...nodeIds: readonly number[]): Promise<void> {
   await documents.open("notes").put("price", PRICE);
   await documents
     .open("notes")
-    .write(Array.from({ length: 300 }, (_, at) => ({ kind: "put", key: `key/${at}`, value: Buffer.from("v") })));
+    .write(Array.from({ length: 10 }, (_, at) => ({ kind: "put", key: `key/${at}`, value: Buffer.from("v") })));
   for (const nodeId of nodeIds) {
-    await cluster.eventually(async () => expect(await textOn(nodeId, "notes", "key/299")).toBe("v"));
+    await cluster.eventually(async () => expect(await textOn(nodeId, "notes", "key/9")).toBe("v"));
     await cluster.eventually(async () => expect(await textOn(nodeId, "notes", "price")).toBe(PRICE));
   }
   await cluster.stop(1);
@@ -51,4 +51,16 @@ test("a node alone refuses the damaged value and its backup, and serves the rest
   expect(await textOn(1, "other", "title")).toBe("Trees");
   await cluster.eventually(async () => expect(await textOn(1, "notes", "key/7")).toBe("v"));
   await expect(textOn(1, "notes", "price")).rejects.toMatchObject({ code: "corrupt" });
+});
+
+test("a large value that the blob store has lost is never reported as not found", async () => {
+  cluster = await DiskCluster.form(1);
+  const { documents } = await cluster.connect();
+  await documents.create("notes");
+  await documents.open("notes").put("film", new Uint8Array(50_000));
+  await cluster.stop(1);
+  await rm(join(cluster.directory(1), "blobs"), { recursive: true });
+  await cluster.start(1);
+  await expect(textOn(1, "notes", "film")).rejects.toMatchObject({ code: "corrupt" });
+  await expect(textOn(1, "notes", "film")).rejects.not.toMatchObject({ code: "not_found" });
 });

@@ -194,7 +194,23 @@ async function readValue(document: SharedDocument, key: string): Promise<Documen
   if (value.byteLength > apiLimits.valueBytesMax) {
     throw new AspenError("value_too_large", `the value has ${value.byteLength} bytes; read it from a copy of your own`);
   }
-  return { ...value, value: value.value ?? (await document.read(key)) };
+  return { ...value, value: value.value ?? (await readContent(document, key)) };
+}
+
+/** The key exists, so content that the blob store lacks must not reach the client as `not_found`. */
+async function readContent(document: SharedDocument, key: string): Promise<Uint8Array | undefined> {
+  const { set } = document.replica;
+  const isAwaited = set.blobs.isMissing(set.deciding(key)?.position ?? 0);
+  try {
+    return await document.read(key);
+  } catch (cause) {
+    if (!AspenError.isCode(cause, "not_found")) throw cause;
+    const problem = isAwaited
+      ? "this node is waiting for the content of the value"
+      : "the value is damaged on this node";
+    const message = `${problem}; the node fetches it from a peer that has it. Try again, or ask another node`;
+    throw new AspenError(isAwaited ? "unavailable" : "corrupt", message, { cause });
+  }
 }
 
 function scan(document: SharedDocument, { prefix, after, limit }: ScanDocumentRequest): DocumentPage {
