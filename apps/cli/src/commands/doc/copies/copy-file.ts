@@ -55,8 +55,11 @@ export function openValues(path: string): Promise<BlobStore> {
 
 export async function removeCopy(path: string): Promise<void> {
   // Fails while another command has it open.
-  await withCopy(path, () => Promise.resolve());
-  for (const file of [`${path}-values`, `${path}-wal`, `${path}-shm`, path]) {
+  await withCopy(path, () => Promise.resolve()).catch((error: unknown) => {
+    // A damaged copy can be removed too.
+    if (!AspenError.isCode(error, "corrupt")) throw error;
+  });
+  for (const file of [`${path}-values`, `${path}-synced`, `${path}-wal`, `${path}-shm`, path]) {
     await rm(file, { recursive: true, force: true });
   }
 }
