@@ -2,6 +2,7 @@ import type { Clock, CommandResult, Logger, NodeId, Transport } from "@aspenjs/a
 import type { RaftNode } from "@aspenjs/raft";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
+import { isQuorum } from "../secrets/rotation-steps.ts";
 
 export interface LeadershipTransferDeps {
   readonly raft: Pick<RaftNode<CommandResult>, "view" | "transferLeadership">;
@@ -19,7 +20,8 @@ export interface LeadershipTransferDeps {
  */
 export async function transferLeadershipBeforeStop(deps: LeadershipTransferDeps): Promise<void> {
   const { raft, clock, logger, transport } = deps;
-  if (raft.view.role !== "leader" || deps.directory.membership.voters.length < 2) return;
+  const { voters, outgoingVoters } = deps.directory.membership;
+  if (raft.view.role !== "leader" || new Set([...voters, ...outgoingVoters]).size < 2) return;
   const end = Promise.withResolvers<void>();
   const cancelTimer = clock.setTimer(limits.handOverMs, end.resolve);
   const endWithoutQuorum = (): void => {
@@ -37,9 +39,11 @@ export async function transferLeadershipBeforeStop(deps: LeadershipTransferDeps)
 }
 
 function canElectAnother({ transport, directory, nodeId }: LeadershipTransferDeps): boolean {
-  const { voters, nodes } = directory.membership;
+  const { membership } = directory;
   const connected = new Set(transport.connectedPeers);
-  const present = nodes.filter((node) => node.nodeId === nodeId || connected.has(node.peerId));
-  const voting = present.filter((node) => voters.includes(node.nodeId)).length;
-  return voting > voters.length / 2;
+  const present = membership.nodes.filter((node) => node.nodeId === nodeId || connected.has(node.peerId));
+  return isQuorum(
+    membership,
+    present.map((node) => node.nodeId),
+  );
 }

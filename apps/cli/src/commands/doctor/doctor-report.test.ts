@@ -139,3 +139,12 @@ test("damaged blobs are fetched again, unless no other node can have them", () =
   expect(alone).toContain("store the content again");
   expect(alone).not.toContain("other members\n");
 });
+
+test("a change of the voters that is only in the log needs the old majority too", () => {
+  const node = nodeWith([], { nodeId: 1, voters: [1] });
+  const { log } = node.examination;
+  const membership = { voters: [1], outgoingVoters: [1, 2], learners: [], nodes: [1, 2].map(nodeRecord) };
+  const changing = { ...node, examination: { ...node.examination, log: log && { ...log, membership } } };
+  const text = doctorReport([changing, nodeWith([LOG_DAMAGED])]).table(VIEW);
+  expect(text).toContain("1 of 2 voters have lost their data, and 2 with data are needed");
+});

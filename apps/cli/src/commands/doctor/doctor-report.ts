@@ -3,7 +3,7 @@ import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import type { JsonValue, Report, Style } from "../../output/report.ts";
 import type { ExaminedNode } from "./examine-nodes.ts";
 import { findingText, type FindingContext } from "./finding-text.ts";
-import { findLostMajority, lostMajorityText, type LostMajority } from "./lost-majority.ts";
+import { currentMembership, findLostMajority, lostMajorityText, type LostMajority } from "./lost-majority.ts";
 import type { DoctorFinding } from "./node-examination.ts";
 
 type Verdict = "healthy" | "disk full" | "not examined" | "damaged";
@@ -74,7 +74,10 @@ function nodeJson(node: ExaminedNode, lostMajority: LostMajority | undefined): J
     nodeId: node.nodeId === undefined ? null : String(node.nodeId),
     verdict: verdictOf(findings),
     formatVersion: version ?? null,
-    log: log === undefined ? null : { ...log, purged: { ...log.purged }, last: { ...log.last } },
+    log:
+      log === undefined
+        ? null
+        : { purged: { ...log.purged }, last: { ...log.last }, committed: log.committed, term: log.term },
     state:
       state === undefined
         ? null
@@ -85,6 +88,9 @@ function nodeJson(node: ExaminedNode, lostMajority: LostMajority | undefined): J
             byteLength: state.byteLength,
             checksum: state.checksum,
             voters: state.membership.voters.map(String),
+            ...(state.membership.outgoingVoters.length > 0
+              ? { outgoingVoters: state.membership.outgoingVoters.map(String) }
+              : {}),
           },
     blobs: blobs === undefined ? null : { ...blobs },
     documents: documents === undefined ? null : { ...documents },
@@ -100,8 +106,9 @@ function contextOf(
   { directory, nodeId, examination, pid, isRunByUp }: ExaminedNode,
   lostMajority: LostMajority | undefined,
 ): FindingContext {
-  const voters = examination.state?.membership.voters;
-  const isOnlyVoter = voters === undefined ? undefined : voters.length === 1 && voters[0] === nodeId;
+  const membership = currentMembership({ examination });
+  const voters = membership && [...membership.voters, ...membership.outgoingVoters];
+  const isOnlyVoter = voters && voters.length > 0 && voters.every((voter) => voter === nodeId);
   return { directory, nodeId, isOnlyVoter, pid, isRunByUp, isMajorityLost: lostMajority !== undefined };
 }
 

@@ -1,4 +1,5 @@
 /** Whether so many voters have lost their data that the cluster cannot work again. */
+import type { Membership } from "@aspenjs/api";
 import { printable, shellWord } from "@aspenjs/operator";
 import type { Style } from "../../output/report.ts";
 import type { ExaminedNode } from "./examine-nodes.ts";
@@ -22,11 +23,22 @@ export interface LostMajority {
 export function findLostMajority(nodes: readonly ExaminedNode[]): LostMajority | undefined {
   const isLost = ({ examination }: ExaminedNode): boolean => examination.findings.some(({ kind }) => LOSSES.has(kind));
   const [best] = nodes.filter((node) => !isLost(node) && node.examination.state !== undefined).toSorted(compareLogs);
-  const voters = best?.examination.state?.membership.voters ?? [];
-  const lost = nodes.filter((node) => node.nodeId !== undefined && voters.includes(node.nodeId) && isLost(node)).length;
-  const needed = Math.floor(voters.length / 2) + 1;
-  if (best === undefined || voters.length - lost >= needed) return undefined;
-  return { lost, voters: voters.length, needed, directory: best.directory };
+  const membership = best === undefined ? undefined : currentMembership(best);
+  if (best === undefined || membership === undefined) return undefined;
+  // A joint membership needs a majority of both sets.
+  for (const voters of [membership.voters, membership.outgoingVoters].filter(({ length }) => length > 0)) {
+    const lost = nodes.filter(
+      (node) => node.nodeId !== undefined && voters.includes(node.nodeId) && isLost(node),
+    ).length;
+    const needed = Math.floor(voters.length / 2) + 1;
+    if (voters.length - lost < needed) return { lost, voters: voters.length, needed, directory: best.directory };
+  }
+  return undefined;
+}
+
+/** A membership takes effect when it is in the log, whether it is committed or not. */
+export function currentMembership({ examination }: Pick<ExaminedNode, "examination">): Membership | undefined {
+  return examination.log?.membership ?? examination.state?.membership;
 }
 
 export function lostMajorityText({ lost, voters, needed, directory }: LostMajority, style: Style): string {

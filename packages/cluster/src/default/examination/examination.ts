@@ -47,6 +47,8 @@ export interface ExaminedLog {
   readonly last: LogId;
   readonly committed: LogIndex;
   readonly term: Term;
+  /** The last membership in the log, committed or not; `undefined` if it has none. */
+  readonly membership?: Membership | undefined;
 }
 
 export interface ExaminedState {
@@ -193,7 +195,7 @@ async function examineParts(
 function examinedLog(log: LogExamination): ExaminedLog | undefined {
   if (log.kind !== "intact") return undefined;
   const { purged, last, committed, hardState } = log.state;
-  return { purged, last, committed, term: hardState.term };
+  return { purged, last, committed, term: hardState.term, membership: log.membership };
 }
 
 function examinedState(state: StateExamination): ExaminedState | undefined {

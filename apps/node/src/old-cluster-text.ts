@@ -1,0 +1,24 @@
+import { isJoint, isVoter, type NodeId } from "@aspenjs/api";
+import type { RecoveryPreview } from "@aspenjs/cluster/default";
+
+/** What the old cluster needs to work again without a recovery. */
+export function oldClusterText(preview: Pick<RecoveryPreview, "nodeId" | "clusterId" | "membership">): string {
+  const { nodeId, clusterId, membership } = preview;
+  const { voters, outgoingVoters } = membership;
+  if (voters.length === 0) {
+    return "It has never had the data of a cluster, so the new one would be empty: check that this is the right directory.";
+  }
+  if ([...voters, ...outgoingVoters].every((voter) => voter === nodeId)) {
+    return `It is the only voter of its cluster ${clusterId} already, and needs no recovery: start it.`;
+  }
+  const needs = isJoint(membership)
+    ? `was changing its voters from ${outgoingVoters.join(", ")} to ${voters.join(", ")}, and works as soon as ` +
+      `${majorityOf(outgoingVoters)} of the former and ${majorityOf(voters)} of the latter run`
+    : `has the voters ${voters.join(", ")}, and works as soon as ${majorityOf(voters)} of them run`;
+  const role = isVoter(membership, nodeId) ? "" : " This node is no voter, and may lack writes that each voter has.";
+  return `Its cluster ${clusterId} ${needs}. Go on only if that is impossible.${role}`;
+}
+
+function majorityOf(voters: readonly NodeId[]): number {
+  return Math.floor(voters.length / 2) + 1;
+}
