@@ -14,6 +14,7 @@ import { DecodeError } from "@aspenjs/codec";
 import { decodeLogAsk, encodeLogTell, type LogAsk, type LogTell } from "@aspenjs/protocol";
 import { largeValueError, writesBlob } from "../../blobs/old-clients.ts";
 import { limits } from "../../limits.ts";
+import { isForeignPosition } from "../foreign-position.ts";
 import { LeaderWatchdog } from "../leader-watchdog.ts";
 import { writeFrames } from "../write-frames.ts";
 import type { LogFeed } from "./log-feed.ts";
@@ -63,7 +64,13 @@ export class LogSession {
     void this.#awaitDeparture();
     try {
       this.#nextIndex = this.#request.fromIndex ?? (await freshIndex()) + 1;
-      await this.#sendLog();
+      // This node may only lag, so it asks the leader before it refuses.
+      const isFar = isForeignPosition(this.#nextIndex, this.#deps.committedIndex());
+      const index = isFar ? await freshIndex() : this.#nextIndex;
+      if (isForeignPosition(this.#nextIndex, index)) {
+        const message = `entry ${this.#nextIndex} is from before a restore or a recovery; this cluster is at ${index}`;
+        await this.#send([{ kind: "ended", code: "index_not_available", message, firstIndex: index + 1 }]);
+      } else await this.#sendLog();
       await stream.end();
     } catch (error) {
       // Once the client has left, a failed write is expected.

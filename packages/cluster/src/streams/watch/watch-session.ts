@@ -27,6 +27,7 @@ import {
 } from "@aspenjs/protocol";
 import { hasBlob, largeValueError } from "../../blobs/old-clients.ts";
 import { limits } from "../../limits.ts";
+import { isForeignPosition } from "../foreign-position.ts";
 import { LeaderWatchdog } from "../leader-watchdog.ts";
 import { writeFrames } from "../write-frames.ts";
 import type { WatchHub, Watcher } from "./watch-hub.ts";
@@ -115,6 +116,8 @@ export class WatchSession {
     assertWatchFilter(filter);
     authorize(stream.peerId, filter);
     const fromRevision = request.fromRevision ?? (await freshRevision()) + 1;
+    // This node may only lag, so it asks the leader before it refuses.
+    if (isForeignPosition(fromRevision, hub.offered)) assertOwnRevision(fromRevision, await freshRevision());
     // The client may have closed it in the meantime.
     if (this.#watches.get(watchId) !== OPENING) return;
     const watcher = hub.open({
@@ -267,4 +270,11 @@ function partsOf(changes: readonly KeyChange[]): readonly (readonly KeyChange[])
     partBytes = 0;
   }
   return part.length === 0 ? parts : [...parts, part];
+}
+
+/** @throws AspenError `compacted` */
+function assertOwnRevision(fromRevision: Revision, revision: Revision): void {
+  if (!isForeignPosition(fromRevision, revision)) return;
+  const message = `revision ${fromRevision} is from before a restore or a recovery; this cluster is at ${revision}`;
+  throw new AspenError("compacted", message, { details: { firstRevision: revision + 1 } });
 }
