@@ -18,7 +18,9 @@ export type NodeCommand =
   /** Makes the first node of a new cluster from a backup, and ends. */
   | { readonly kind: "restore"; readonly file: string }
   /** Makes a node whose cluster has lost its majority the first of a new cluster, and ends. */
-  | { readonly kind: "recover"; readonly isConfirmed: boolean };
+  | { readonly kind: "recover"; readonly isConfirmed: boolean }
+  /** Makes a recovered node a member of its old cluster again, and ends. */
+  | { readonly kind: "undoRecovery" };
 
 export interface CommandLine {
   readonly command: NodeCommand;
@@ -70,6 +72,13 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     .addHelpText("after", RECOVER_NOTES)
     .action(({ yes = false }: { readonly yes?: boolean }) => {
       command = { kind: "recover", isConfirmed: yes };
+    });
+  program
+    .command("undo-recovery")
+    .description("put back the identity, log and state that a stopped node had before its recovery")
+    .usage("--data-dir <path>")
+    .action(() => {
+      command = { kind: "undoRecovery" };
     });
   let chosen: Supervisor | undefined;
   addServiceCommand(program, (supervisor) => {
@@ -159,7 +168,7 @@ tickets of the old cluster do not fit. Start the node afterwards as usual, and l
 const RECOVER_NOTES = `
 Check first whether the other voters can be started again: a cluster works as soon as a majority of them runs, and loses
 nothing. The command prints what the node has and what may be lost, and then asks. The old log and state stay in a folder of
-the data directory. Choose the node with the highest "last" entry in "aspen doctor".`;
+the data directory, and undo-recovery puts them back. Choose the node with the highest "last" entry in "aspen doctor".`;
 
 function helpNotes(): string {
   const secrets = SETTING_NAMES.filter((name) => settingOf(name).kind === "secret").map((name) => {

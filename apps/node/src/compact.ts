@@ -1,6 +1,12 @@
-import { compactDataDirectory, type CompactedPart, type CompactionProgress } from "@aspenjs/cluster/default";
+import {
+  asOwnerOfDataDirectory,
+  compactDataDirectory,
+  type CompactedPart,
+  type CompactionProgress,
+} from "@aspenjs/cluster/default";
 import type { Logger } from "@aspenjs/api";
 import { assertWritable } from "./data-access.ts";
+import { interruptionSignal } from "./interruption.ts";
 import type { NodeOptions } from "./node-options.ts";
 
 const MEGABYTE = 1_000_000;
@@ -17,13 +23,16 @@ export async function compact(
   write: (line: string) => void,
 ): Promise<void> {
   await assertWritable(dataDirectory);
-  const { state, log } = await compactDataDirectory({
-    directory: dataDirectory,
-    config,
-    isUpgrading,
-    logger,
-    onProgress: (progress) => logger.log("info", "compacting", describe(progress)),
-  });
+  const { state, log } = await asOwnerOfDataDirectory(dataDirectory, () =>
+    compactDataDirectory({
+      signal: interruptionSignal("no data was lost, and the node can be started"),
+      directory: dataDirectory,
+      config,
+      isUpgrading,
+      logger,
+      onProgress: (progress) => logger.log("info", "compacting", describe(progress)),
+    }),
+  );
   write(resultLine("state", state));
   write(resultLine("log", log));
 }

@@ -18,7 +18,7 @@ import { nodeOptionsOf, type NodeOptions } from "./node-options.ts";
 import { configurationSchema } from "./print-config/config-schema.ts";
 import { configurationRecord, formatConfiguration } from "./print-config/config-text.ts";
 import { onParentExit } from "./parent-process.ts";
-import { recover } from "./recover.ts";
+import { recover, undo } from "./recover.ts";
 import { restore } from "./restore.ts";
 import { runNode } from "./run-node.ts";
 import { changedSettings, hasTerminal } from "./service/reload.ts";
@@ -164,6 +164,7 @@ async function perform(task: Task, errors: LogOutput): Promise<number> {
   const write = (line: string): void => void process.stdout.write(`${line}\n`);
   if (command.kind === "compact") await compact(options, command.isUpgrading, logger, write);
   else if (command.kind === "restore") await restore(command.file, options, logger, write);
+  else if (command.kind === "undoRecovery") await undo(options, logger, write);
   else return (await recover(options, command.isConfirmed, logger, write)) ? 0 : EXIT_FAILED;
   return 0;
 }

@@ -1,10 +1,21 @@
 import { createInterface } from "node:readline/promises";
 import { AspenError, type Logger } from "@aspenjs/api";
-import { prepareRecovery, type PreparedRecovery, type RecoveryPreview } from "@aspenjs/cluster/default";
+import {
+  asOwnerOfDataDirectory,
+  prepareRecovery,
+  undoRecovery,
+  type PreparedRecovery,
+  type RecoveryPreview,
+} from "@aspenjs/cluster/default";
 import { assertWritable } from "./data-access.ts";
+import { interruptionSignal } from "./interruption.ts";
 import type { NodeOptions } from "./node-options.ts";
+import { oldClusterText } from "./old-cluster-text.ts";
 
 const MINUTE_MS = 60_000;
+
+export const IGNORED_CLUSTER_ID =
+  "the setting cluster-id was ignored, because a new cluster needs a new id; remove it from the settings of all nodes";
 
 /**
  * Says what may be lost, asks, and makes the node the first of a new cluster.
@@ -19,25 +30,42 @@ export async function recover(
   write: (line: string) => void,
 ): Promise<boolean> {
   await assertWritable(dataDirectory);
+  const signal = interruptionSignal("nothing was changed");
   logger.log("info", "reading the log and the state");
-  const recovery = await prepareRecovery({
-    directory: dataDirectory,
-    logger,
-    ...(clusterId === undefined ? {} : { clusterId }),
-  });
-  for (const line of previewLines(recovery.preview, Date.now())) write(line);
-  if (!isConfirmed && !(await isAgreed().catch(discardFirst(recovery)))) {
+  const recovered = await asOwnerOfDataDirectory(dataDirectory, async () => {
+    const recovery = await prepareRecovery({ directory: dataDirectory, logger, signal });
+    for (const line of previewLines(recovery.preview, Date.now())) write(line);
+    const isWanted = !signal.aborted && (isConfirmed || (await isAgreed(signal).catch(discardFirst(recovery))));
+    if (isWanted) return recovery.commit();
     await recovery.discard();
+    return undefined;
+  });
+  if (recovered === undefined) {
     write("nothing was changed");
     return false;
   }
-  const recovered = await recovery.commit();
   write(`node ${recovered.nodeId} is the only voter of the new cluster ${recovered.clusterId}`);
-  write(`the old log and state are in ${recovered.oldFiles}; delete them when the new cluster works`);
+  write(
+    `the old log and state are in ${recovered.oldFiles}; "aspen-node undo-recovery" puts them back; ` +
+      "delete them when the new cluster works",
+  );
   write(
     "start the node as before; tickets of the old cluster are refused, and other nodes join with empty directories",
   );
+  if (clusterId !== undefined) write(IGNORED_CLUSTER_ID);
   return true;
+}
+
+/** Makes the node a member of its old cluster again. @throws AspenError */
+export async function undo(
+  { dataDirectory }: Pick<NodeOptions, "dataDirectory">,
+  logger: Logger,
+  write: (line: string) => void,
+): Promise<void> {
+  await assertWritable(dataDirectory);
+  const undone = await asOwnerOfDataDirectory(dataDirectory, () => undoRecovery({ directory: dataDirectory, logger }));
+  write(`node ${undone.nodeId} belongs to the cluster ${undone.clusterId} again; start it as before`);
+  write(`the log and state of the recovered cluster, with all that was written to it, are in ${undone.undoneFiles}`);
 }
 
 function previewLines(preview: RecoveryPreview, nowMs: number): readonly string[] {
@@ -64,17 +92,6 @@ function previewLines(preview: RecoveryPreview, nowMs: number): readonly string[
   ];
 }
 
-function oldClusterText({ nodeId, clusterId, membership: { voters } }: RecoveryPreview): string {
-  if (voters.every((voter) => voter === nodeId)) {
-    return `It is the only voter of its cluster ${clusterId} already, and needs no recovery: start it.`;
-  }
-  const needed = Math.floor(voters.length / 2) + 1;
-  return (
-    `Its cluster ${clusterId} has the voters ${voters.join(", ")}, and works as soon as ${needed} of them run. ` +
-    "Go on only if that is impossible."
-  );
-}
-
 function lossText(lastNewsMs: number | undefined, nowMs: number): string {
   if (lastNewsMs === undefined) return "writes that the other voters accepted without it; it does not know since when.";
   const minutes = Math.max(0, Math.round((nowMs - lastNewsMs) / MINUTE_MS));
@@ -91,7 +108,7 @@ function discardFirst(recovery: PreparedRecovery): (error: unknown) => Promise<n
   };
 }
 
-async function isAgreed(): Promise<boolean> {
+async function isAgreed(stop: AbortSignal): Promise<boolean> {
   if (!process.stdin.isTTY) {
     throw new AspenError("invalid_request", "there is no terminal to ask; add --yes if that is what you want");
   }
@@ -99,12 +116,12 @@ async function isAgreed(): Promise<boolean> {
   const interruption = new AbortController();
   terminal.on("SIGINT", () => interruption.abort());
   terminal.on("close", () => interruption.abort());
+  const signal = AbortSignal.any([interruption.signal, stop]);
   try {
-    const { signal } = interruption;
     return (await terminal.question('Type "yes" to go on: ', { signal })).trim().toLowerCase() === "yes";
   } catch (error) {
     // Ctrl-C or Ctrl-D.
-    if (interruption.signal.aborted) return false;
+    if (signal.aborted) return false;
     throw error;
   } finally {
     terminal.close();

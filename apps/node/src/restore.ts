@@ -1,8 +1,10 @@
 import { open } from "node:fs/promises";
 import { AspenError, type Logger } from "@aspenjs/api";
 import { systemErrorCode } from "@aspenjs/api/fs";
-import { readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/cluster/default";
+import { asOwnerOfDataDirectory, readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/cluster/default";
+import { IGNORED_CLUSTER_ID } from "./recover.ts";
 import { assertWritable } from "./data-access.ts";
+import { interruptionSignal } from "./interruption.ts";
 import type { NodeOptions } from "./node-options.ts";
 
 const PROGRESS_MS = 2_000;
@@ -22,22 +24,25 @@ export async function restore(
   const { dataDirectory, secretFile, clusterId, nodeId } = options;
   await assertWritable(dataDirectory);
   const secret = options.secret ?? (secretFile === undefined ? undefined : await readSecretFile(secretFile));
-  const restored = await restoreBackup({
-    directory: dataDirectory,
-    source: interruptible(await openSource(file, logger)),
-    logger,
-    ...(secret === undefined ? {} : { secret }),
-    ...(clusterId === undefined ? {} : { clusterId }),
-    ...(nodeId === undefined ? {} : { nodeId }),
-    onBegun: ({ clusterId: oldId, createdMs, keyCount, blobCount }) =>
-      logger.log("info", "restoring a backup", {
-        cluster: oldId,
-        created: new Date(createdMs).toISOString(),
-        keys: keyCount,
-        largeValues: blobCount,
-      }),
-  });
+  const source = interruptible(await openSource(file, logger), interruptionSignal("nothing was restored"));
+  const restored = await asOwnerOfDataDirectory(dataDirectory, () =>
+    restoreBackup({
+      directory: dataDirectory,
+      source,
+      logger,
+      ...(secret === undefined ? {} : { secret }),
+      ...(nodeId === undefined ? {} : { nodeId }),
+      onBegun: ({ clusterId: oldId, createdMs, keyCount, blobCount }) =>
+        logger.log("info", "restoring a backup", {
+          cluster: oldId,
+          created: new Date(createdMs).toISOString(),
+          keys: keyCount,
+          largeValues: blobCount,
+        }),
+    }),
+  );
   for (const line of resultLines(restored, dataDirectory)) write(line);
+  if (clusterId !== undefined) write(IGNORED_CLUSTER_ID);
 }
 
 function resultLines({ head, nodeId, clusterId, revision, digest }: RestoredNode, directory: string): string[] {
@@ -47,19 +52,26 @@ function resultLines({ head, nodeId, clusterId, revision, digest }: RestoredNode
     `revision: ${head.revision} in the backup, ${revision} from now on`,
     `cluster:  ${clusterId}, new; the backup is of ${head.clusterId}`,
     `node:     ${nodeId}`,
-    `start it with "aspen-node --data-dir ${directory}" and your other settings; others join with a ticket of ` +
-      `"aspen cluster ticket --join"`,
+    `start it with "aspen-node --data-dir ${directory}" and your other settings; others join with the secret, ` +
+      `or with a ticket of "aspen cluster ticket --join"`,
   ];
 }
 
-/** Ctrl-C ends the restoration between two pieces, and what it has written is removed. */
-async function* interruptible(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
-  let signal: string | undefined;
-  const onSignal = (name: string): void => void (signal = name);
-  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(name, onSignal);
-  for await (const chunk of source) {
-    if (signal !== undefined) throw new AspenError("shutting_down", `interrupted by ${signal}: nothing was restored`);
-    yield chunk;
+/** Ctrl-C ends the restore, also while it waits for a pipe, and what it has written is removed. */
+async function* interruptible(
+  source: AsyncIterable<Uint8Array>,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void> {
+  const chunks = source[Symbol.asyncIterator]();
+  for (;;) {
+    signal.throwIfAborted();
+    const next = Promise.withResolvers<IteratorResult<Uint8Array>>();
+    const onAbort = (): void => next.reject(signal.reason);
+    signal.addEventListener("abort", onAbort);
+    chunks.next().then(next.resolve, next.reject);
+    const result = await next.promise.finally(() => signal.removeEventListener("abort", onAbort));
+    if (result.done === true) return;
+    yield result.value;
   }
 }
 

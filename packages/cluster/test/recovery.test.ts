@@ -53,10 +53,10 @@ test("the documents of a recovered cluster keep their settings, and imported key
   for (const nodeId of [1, 2, 3]) await nodes.stop(nodeId);
   const theirs = before.find(({ name }) => name === "theirs")?.documentId ?? "";
   await rm(join(nodes.directory(2), "documents", `${theirs}.sqlite`));
-  // The nodes of this test compute the id from their secret, and so need no join ticket.
+  // KFN1: the old id is ignored. The node that joins below learns the new one.
   const recovery = await prepareRecovery({ directory: nodes.directory(2), clusterId });
   expect(recovery.preview).toMatchObject({ documentCount: 3, missingDocuments: ["theirs"] });
-  await recovery.commit();
+  expect((await recovery.commit()).clusterId).not.toBe(clusterId);
 
   const node = await nodes.start(2);
   await nodes.eventually(async () => {

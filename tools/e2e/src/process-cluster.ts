@@ -68,8 +68,11 @@ export class ProcessCluster {
     return this.#secret;
   }
 
+  /** Set it after a restore or a recovery, which give the cluster an id that its secret does not tell. */
+  restoredClusterId: string | undefined;
+
   get clusterId(): string {
-    return clusterIdOf(this.#secret);
+    return this.restoredClusterId ?? clusterIdOf(this.#secret);
   }
 
   async startNode(

@@ -6,6 +6,8 @@ export { compactDataDirectory } from "./compaction/compact-data-directory.ts";
 export { examineDataDirectory } from "./examination/examine-data-directory.ts";
 export { prepareRecovery } from "./recovery/recover-directory.ts";
 export { restoreBackup } from "./recovery/restore-backup.ts";
+export { undoRecovery } from "./recovery/undo-recovery.ts";
+export { asOwnerOfDataDirectory } from "./data-directory/file-owners.ts";
 export { faultError } from "./fault-error.ts";
 export { NodeBuilder, openDefaultNode } from "./node-builder.ts";
 export type { DiscoveryOptions } from "./discovery.ts";
@@ -33,6 +35,7 @@ export type {
   RecoveryPreview,
 } from "./recovery/recover-directory.ts";
 export type { RestoreBackupOptions, RestoredNode } from "./recovery/restore-backup.ts";
+export type { UndoneRecovery, UndoRecoveryOptions } from "./recovery/undo-recovery.ts";
 export type {
   CreateTransport,
   DefaultNodeOptions,

@@ -2,7 +2,7 @@
  * The worst day of a cluster: a backup while clients write, the loss of every data directory, and the restoration into another
  * number of nodes. Everything must be equal on each of them.
  */
-import { rm, stat } from "node:fs/promises";
+import { readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { NodeId } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
@@ -101,9 +101,11 @@ async function backUpUnderLoad(
 async function restoreInto(cluster: ProcessCluster, file: string, options: WorstDayOptions): Promise<void> {
   const { programs, nodesAfter, report } = options;
   const directory = join(cluster.directory, "1");
-  const identity = ["--node-id", "1", "--cluster-id", cluster.clusterId, "--secret-file", cluster.secretFile];
+  const identity = ["--node-id", "1", "--secret-file", cluster.secretFile];
   const run = await runMeasured(programs.node, ["restore", file, "--data-dir", directory, ...identity]);
   report(measured("restored", run, await lengthOf(file)));
+  const record = JSON.parse(await readFile(join(directory, "identity.json"), "utf8")) as { clusterId: string };
+  cluster.restoredClusterId = record.clusterId;
   const startMs = performance.now();
   const others = Array.from({ length: nodesAfter - 1 }, (_item, position): NodeId => position + 2);
   await cluster.startNode(1);

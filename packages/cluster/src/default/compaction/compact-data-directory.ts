@@ -2,14 +2,16 @@
  * Gives the free space in the data directory of a stopped node back to the file system. Log and state are copied without
  * it, and each copy replaces its file when it is complete. So a kill at any instant loses nothing.
  */
-import { AspenError, SILENT_LOGGER, STORAGE_DONE, type LogId, type Logger, type LogStore } from "@aspenjs/api";
-import { compactSqliteState } from "@aspenjs/state-machine/sqlite";
+import { open } from "node:fs/promises";
+import { join } from "node:path";
+import { SILENT_LOGGER, STORAGE_DONE, type LogId, type Logger, type LogStore } from "@aspenjs/api";
+import { compactSqliteState, stateFileNames } from "@aspenjs/state-machine/sqlite";
 import { NODE_CONFIG_DEFAULTS, type NodeConfig } from "../../node-config.ts";
-import { dataPaths, lockDataDirectory } from "../data-directory/data-directory.ts";
-import { completeUpgrade, upgradeDirectory } from "../data-directory/directory-upgrade.ts";
-import { parseIdentityRecord } from "../data-directory/identity-record.ts";
-import { compactNodeLog } from "../data-directory/node-log.ts";
-import { readPrivateFile } from "../data-directory/private-file.ts";
+import { dataPaths } from "../data-directory/data-directory.ts";
+import { completeUpgrade } from "../data-directory/directory-upgrade.ts";
+import { assertRoom, bytesOfFiles } from "../data-directory/disk-room.ts";
+import { compactNodeLog, LMDB_VERSION, logCopyBytes } from "../data-directory/node-log.ts";
+import { StoppedDirectory } from "../data-directory/stopped-directory.ts";
 import { faultError } from "../fault-error.ts";
 
 export interface CompactDataDirectoryOptions {
@@ -19,6 +21,8 @@ export interface CompactDataDirectoryOptions {
   /** Also moves a log in LMDB, as release 0.1.0 had it, to segment files. That release can then no longer use the directory. */
   readonly isUpgrading?: boolean;
   readonly logger?: Logger;
+  /** Ends the compaction before its next step, which then throws the reason. */
+  readonly signal?: AbortSignal;
   readonly onProgress?: (progress: CompactionProgress) => void;
 }
 
@@ -37,45 +41,60 @@ export interface DirectoryCompaction {
 }
 
 /**
- * Needs free space for a copy of what is stored.
- * @throws AspenError `not_found`: no node has used the directory; `conflict`: one uses it now; `disk_full`, `corrupt`,
- * `forbidden`, `unsupported`
+ * Needs free space for a copy of what is stored. The files keep their owners and modes.
+ * @throws AspenError `not_found`: no node has used the directory; `conflict`: one uses it now; `resource_exhausted`: the
+ * copy would not fit; `disk_full`, `corrupt`, `forbidden`, `unsupported`
  */
 export async function compactDataDirectory(options: CompactDataDirectoryOptions): Promise<DirectoryCompaction> {
-  const { directory, logger = SILENT_LOGGER, onProgress = () => {} } = options;
-  const paths = dataPaths(directory);
-  // The lock would create the directory.
-  if ((await readPrivateFile(paths.identity)) === undefined) throw noNodeError(directory);
-  const lock = await lockDataDirectory(directory);
-  try {
-    await upgradeDirectory(directory, logger);
-    if (options.isUpgrading === true) await completeUpgrade(directory, logger);
-    const identity = await readPrivateFile(paths.identity);
-    if (identity === undefined) throw noNodeError(directory);
-    const { version, storeId, isLogExpected } = parseIdentityRecord(paths.identity, identity);
-    onProgress({ step: "state" });
-    const state = await compactSqliteState(paths.state);
-    if (state.kind === "fault") throw faultError(state.fault);
-    if (!isLogExpected) return { state, log: { bytesBefore: 0, bytesAfter: 0 } };
-    const log = await compactNodeLog({
-      directory: paths.log,
-      version,
-      storeId,
-      logger,
-      prepare: (store) => {
-        const through = purgeableEntry(store, state.lastApplied, { ...NODE_CONFIG_DEFAULTS, ...options.config });
-        return through === undefined ? Promise.resolve(STORAGE_DONE) : store.purge(through);
-      },
-      onProgress: (entriesDone, entriesTotal) => onProgress({ step: "log", entriesDone, entriesTotal }),
-    });
-    return { state, log };
-  } finally {
-    lock.release();
-  }
+  const stopped = await StoppedDirectory.ofNode(options.directory, options.logger ?? SILENT_LOGGER);
+  const compaction = await compact(stopped, options).catch((error: unknown) => stopped.closeAfter(error));
+  await stopped.close();
+  return compaction;
 }
 
-function noNodeError(directory: string): AspenError {
-  return new AspenError("not_found", `${directory} is not the data directory of a node: it has no identity.json`);
+async function compact(stopped: StoppedDirectory, options: CompactDataDirectoryOptions): Promise<DirectoryCompaction> {
+  const { directory, signal, logger = SILENT_LOGGER, onProgress = () => {} } = options;
+  const paths = dataPaths(directory);
+  await assertRoom(directory, "the compaction of the state", await usedStateBytes(paths.state));
+  if (options.isUpgrading === true) await completeUpgrade(directory, logger);
+  const { version, storeId, isLogExpected } = await stopped.readIdentity();
+  signal?.throwIfAborted();
+  onProgress({ step: "state" });
+  const state = await compactSqliteState(paths.state);
+  if (state.kind === "fault") throw faultError(state.fault);
+  await stopped.restoreOwners();
+  if (!isLogExpected) return { state, log: { bytesBefore: 0, bytesAfter: 0 } };
+  signal?.throwIfAborted();
+  const log = await compactNodeLog({
+    directory: paths.log,
+    version,
+    storeId,
+    logger,
+    prepare: async (store) => {
+      const through = purgeableEntry(store, state.lastApplied, { ...NODE_CONFIG_DEFAULTS, ...options.config });
+      const outcome = through === undefined ? STORAGE_DONE : await store.purge(through);
+      // Segment files are only removed, and need no room.
+      if (version === LMDB_VERSION) await assertRoom(directory, "the compaction of the log", logCopyBytes(store));
+      return outcome;
+    },
+    onProgress: (entriesDone, entriesTotal) => onProgress({ step: "log", entriesDone, entriesTotal }),
+  });
+  return { state, log };
+}
+
+/** The size of the state's files without the free pages that the header of the SQLite file counts. */
+async function usedStateBytes(folder: string): Promise<number> {
+  const names = stateFileNames(folder);
+  if (names[0] === undefined) return 0;
+  const header = Buffer.alloc(40);
+  const file = await open(join(folder, names[0]), "r");
+  try {
+    await file.read(header, 0, header.byteLength, 0);
+  } finally {
+    await file.close();
+  }
+  const pageBytes = header.readUInt16BE(16) === 1 ? 65_536 : header.readUInt16BE(16);
+  return Math.max(0, (await bytesOfFiles(folder, names)) - header.readUInt32BE(36) * pageBytes);
 }
 
 /**

@@ -4,6 +4,7 @@
  * start without it. So no directory has an identity but no version.
  */
 import { AspenError } from "@aspenjs/api";
+import { assertChecksum, withChecksum } from "@aspenjs/api/fs";
 
 /** Paths relative to the directory, with `/` between names. */
 export interface PendingChanges {
@@ -21,7 +22,8 @@ export interface DirectoryRecord {
 }
 
 export function formatDirectoryRecord({ version, pending, fields }: DirectoryRecord): string {
-  return `${JSON.stringify({ version, ...fields, ...(pending === undefined ? {} : { pending }) }, undefined, 2)}\n`;
+  const checked = "checksum" in fields ? withChecksum(fields) : fields;
+  return `${JSON.stringify({ version, ...checked, ...(pending === undefined ? {} : { pending }) }, undefined, 2)}\n`;
 }
 
 /** @throws AspenError `corrupt` */
@@ -33,6 +35,7 @@ export function parseDirectoryRecord(path: string, text: string): DirectoryRecor
     throw new AspenError("corrupt", `${path} is not JSON`, { cause });
   }
   if (!isRecord(value)) throw new AspenError("corrupt", `${path} holds no record`);
+  assertChecksum(path, value);
   const { version, pending, ...fields } = value;
   if (!Number.isSafeInteger(version) || Number(version) < 1) {
     throw new AspenError("corrupt", `${path} has no valid version`);

@@ -11,10 +11,17 @@
  *      opened.
  * KD3  A directory of a later version than this release knows is refused, and not changed.
  */
-import { mkdir, rename, rm, stat } from "node:fs/promises";
+import { copyFile, mkdir, rename, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { assert, AspenError, type Logger } from "@aspenjs/api";
-import { isMissingFile, PRIVATE_DIRECTORY_MODE, replaceFile, syncDirectory, syncFile } from "@aspenjs/api/fs";
+import {
+  isMissingFile,
+  PRIVATE_DIRECTORY_MODE,
+  replaceFile,
+  syncDirectory,
+  syncFile,
+  systemErrorCode,
+} from "@aspenjs/api/fs";
 import { dataPaths } from "./data-directory.ts";
 import {
   formatDirectoryRecord,
@@ -23,6 +30,7 @@ import {
   type DirectoryRecord,
   type PendingChanges,
 } from "./directory-record.ts";
+import { FileOwners } from "./file-owners.ts";
 import { LOG_IN_SEGMENTS } from "./log-upgrade.ts";
 import { readPrivateFile } from "./private-file.ts";
 import type { UpgradeChanges, UpgradeStep } from "./upgrade-step.ts";
@@ -65,26 +73,60 @@ export async function upgradeDirectory(
   const { identity, staging } = dataPaths(directory);
   for (;;) {
     const text = await readPrivateFile(identity);
-    if (text === undefined) return removeLeftovers(staging);
+    if (text === undefined) return removeLeftovers(staging, logger);
     const record = parseDirectoryRecord(identity, text);
     const { version, pending } = record;
     if (version > currentVersion(steps)) throw laterVersionError(directory, version, currentVersion(steps));
     if (pending !== undefined) {
       await putInPlace(directory, pending);
-      await rm(staging, { recursive: true, force: true });
-      await replaceFile(identity, formatDirectoryRecord({ ...record, pending: undefined }));
+      await replaceIdentity(directory, { ...record, pending: undefined });
       continue;
     }
     const step = isUpgradeNeeded(version, steps) ? steps[version - FIRST_VERSION] : undefined;
-    if (step === undefined) return removeLeftovers(staging);
+    if (step === undefined) return removeLeftovers(staging, logger);
     logger.log("info", "upgrading the data directory", { from: version, to: version + 1, step: step.name });
     await commitStep(directory, step, record);
   }
 }
 
-/** Of an upgrade, a restoration or a recovery that ended before its commit. */
-async function removeLeftovers(staging: string): Promise<void> {
+/** Removes what an upgrade, a restore or a recovery has staged. Those of root must not keep a node from starting. */
+async function removeLeftovers(staging: string, logger: Logger): Promise<void> {
+  try {
+    await rm(staging, { recursive: true, force: true });
+  } catch (error) {
+    if (systemErrorCode(error) !== "EACCES") throw error;
+    logger.log("warn", "a command of another user was interrupted; delete the files that it has left", { staging });
+  }
+}
+
+/** Removes the staging directory, unless a commit still needs its files. */
+export async function discardStaged(directory: string): Promise<void> {
+  const { identity, staging } = dataPaths(directory);
+  const text = await readPrivateFile(identity);
+  if (text !== undefined) {
+    const { version, pending } = parseDirectoryRecord(identity, text);
+    if (pending !== undefined || version > currentVersion()) return;
+  }
   await rm(staging, { recursive: true, force: true });
+}
+
+/** @returns the staging directory, which is empty */
+export async function makeStaging(directory: string): Promise<string> {
+  const { staging } = dataPaths(directory);
+  await rm(staging, { recursive: true, force: true });
+  await mkdir(staging, { mode: PRIVATE_DIRECTORY_MODE });
+  await (await FileOwners.note(directory)).giveNew(staging);
+  return staging;
+}
+
+/** Atomic. The new file and all other staged ones get their owners first. */
+async function replaceIdentity(directory: string, record: DirectoryRecord): Promise<void> {
+  const { identity, staging } = dataPaths(directory);
+  const staged = dataPaths(staging).identity;
+  await replaceFile(staged, formatDirectoryRecord(record));
+  await (await FileOwners.note(directory)).prepareStaged();
+  await rename(staged, identity);
+  await syncDirectory(directory);
 }
 
 function laterVersionError(directory: string, version: number, known: number): AspenError {
@@ -93,21 +135,25 @@ function laterVersionError(directory: string, version: number, known: number): A
 }
 
 async function commitStep(directory: string, step: UpgradeStep, { version, fields }: DirectoryRecord): Promise<void> {
-  const { staging } = dataPaths(directory);
-  await rm(staging, { recursive: true, force: true });
-  await mkdir(staging, { mode: PRIVATE_DIRECTORY_MODE });
-  await commitStaged(directory, version + 1, await step.prepare({ directory, stagingDirectory: staging, fields }));
+  const stagingDirectory = await makeStaging(directory);
+  try {
+    await commitStaged(directory, version + 1, await step.prepare({ directory, stagingDirectory, fields }));
+  } catch (error) {
+    // The first error says why. The next start removes what could not be removed here.
+    await discardStaged(directory).catch(() => {});
+    throw error;
+  }
 }
 
 /** (KD1) Makes what is in the staging directory the content of the data directory. `upgradeDirectory` puts it in place. */
 export async function commitStaged(directory: string, version: number, changes: UpgradeChanges): Promise<void> {
-  const { identity, staging } = dataPaths(directory);
+  const { staging } = dataPaths(directory);
   const { replaced, removed, fields } = changes;
   assertChanges(changes);
   for (const path of replaced) await syncStaged(join(staging, path));
   await syncFolders(staging, replaced);
   await syncDirectory(directory);
-  await replaceFile(identity, formatDirectoryRecord({ version, pending: { replaced, removed }, fields }));
+  await replaceIdentity(directory, { version, pending: { replaced, removed }, fields });
 }
 
 /** A whole directory is durable inside already. */
@@ -130,9 +176,24 @@ async function putInPlace(directory: string, { replaced, removed }: PendingChang
   for (const path of replaced) {
     const target = join(directory, path);
     await mkdir(dirname(target), { recursive: true, mode: PRIVATE_DIRECTORY_MODE });
-    await rename(join(staging, path), target).catch(ignoreMissing);
+    await move(directory, join(staging, path), target).catch(ignoreMissing);
   }
   await syncFolders(directory, replaced);
+}
+
+/** The log or the state may be on a disk of its own. */
+async function move(directory: string, staged: string, target: string): Promise<void> {
+  try {
+    await rename(staged, target);
+  } catch (error) {
+    if (systemErrorCode(error) !== "EXDEV") throw error;
+    const copy = `${target}.moving`;
+    await rm(copy, { force: true });
+    await copyFile(staged, copy);
+    await (await FileOwners.note(directory)).giveNew(copy);
+    await syncFile(copy);
+    await rename(copy, target);
+  }
 }
 
 /** Syncs every folder between the root and one of the paths. */

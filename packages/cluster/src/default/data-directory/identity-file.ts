@@ -1,5 +1,5 @@
 import { assert, AspenError, utf8ByteLength, type NodeId, type Random } from "@aspenjs/api";
-import { replaceFile } from "@aspenjs/api/fs";
+import { replaceFile, systemErrorCode } from "@aspenjs/api/fs";
 import { protocolLimits } from "@aspenjs/protocol";
 import { generateIdentity, readIdentity } from "@aspenjs/transport/libp2p";
 import { FOUNDING_LEARNED, type IdentityStore, type NodeIdentity } from "../../node-identity.ts";
@@ -48,6 +48,7 @@ export class IdentityFile implements IdentityStore {
     if (options.nodeId !== undefined && options.nodeId !== nodeId) {
       throw new AspenError("invalid_request", `${path} is node ${nodeId}'s, not node ${options.nodeId}'s`);
     }
+    if (!text.includes('"checksum"')) await file.#addChecksum();
     return file;
   }
 
@@ -102,6 +103,15 @@ export class IdentityFile implements IdentityStore {
 
   async recordLogMade(): Promise<void> {
     if (!this.#record.isLogExpected) await this.#update({ ...this.#record, isLogExpected: true });
+  }
+
+  /** Earlier releases wrote none. On a full disk the node starts without it, and a later start adds it. */
+  async #addChecksum(): Promise<void> {
+    try {
+      await this.#update(this.#record);
+    } catch (error) {
+      if (!["ENOSPC", "EDQUOT"].includes(systemErrorCode(error))) throw error;
+    }
   }
 
   async #update(record: IdentityRecord): Promise<void> {

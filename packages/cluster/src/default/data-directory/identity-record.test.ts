@@ -1,3 +1,4 @@
+import { AspenError } from "@aspenjs/api";
 import { expect, test } from "vitest";
 import { formatIdentityRecord, parseIdentityRecord, type IdentityRecord } from "./identity-record.ts";
 
@@ -17,4 +18,22 @@ test("a record reads back as it was written", () => {
 
 test.each(["null", "7", '"text"', "true"])("a file with the JSON value %s is `corrupt`", (text) => {
   expect(() => parseIdentityRecord("file", text)).toThrow(expect.objectContaining({ code: "corrupt" }));
+});
+
+test("a flipped bit never gives another identity", async () => {
+  const record = {
+    version: 2,
+    nodeId: "7",
+    clusterId: "c1",
+    storeId: "s1",
+    privateKey: "a2V5",
+    founding: null,
+    isLogExpected: true,
+  };
+  const bytes = Buffer.from(formatIdentityRecord(record));
+  for (let bit = 0; bit < bytes.byteLength * 8; bit += 1) {
+    const flipped = bytes.map((byte, at) => (at === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte));
+    const outcome = Promise.resolve().then(() => parseIdentityRecord("identity.json", flipped.toString()));
+    expect(await outcome.catch((error: unknown) => (error instanceof AspenError ? record : error))).toEqual(record);
+  }
 });

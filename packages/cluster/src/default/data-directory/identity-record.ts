@@ -1,5 +1,6 @@
 /** The content of `identity.json`. */
 import { AspenError, isNodeId } from "@aspenjs/api";
+import { assertChecksum, withChecksum } from "@aspenjs/api/fs";
 
 export interface IdentityRecord {
   /** The version of the whole data directory, see `DirectoryRecord`. */
@@ -15,7 +16,7 @@ export interface IdentityRecord {
 }
 
 export function formatIdentityRecord(record: IdentityRecord): string {
-  return `${JSON.stringify(record, undefined, 2)}\n`;
+  return `${JSON.stringify(withChecksum(record), undefined, 2)}\n`;
 }
 
 /** @throws AspenError `corrupt`, or `unsupported` for another version */
@@ -31,6 +32,7 @@ export function parseIdentityRecord(path: string, text: string): IdentityRecord 
   if (version !== 1 && version !== 2) {
     throw new AspenError("unsupported", `${path} has a version that this release does not know`);
   }
+  assertChecksum(path, value);
   const isWhole =
     typeof nodeId === "string" &&
     isNodeId(Number(nodeId)) &&

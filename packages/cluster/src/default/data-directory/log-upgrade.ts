@@ -2,7 +2,8 @@
 import type { LogStore, StorageOutcome } from "@aspenjs/api";
 import { faultError } from "../fault-error.ts";
 import { dataPaths } from "./data-directory.ts";
-import { logFileNames, openNodeLog } from "./node-log.ts";
+import { assertRoom } from "./disk-room.ts";
+import { logCopyBytes, logFileNames, openNodeLog } from "./node-log.ts";
 import type { UpgradeStep } from "./upgrade-step.ts";
 
 const READ_BYTES = 4 * 1_048_576;
@@ -18,6 +19,7 @@ export const LOG_IN_SEGMENTS: UpgradeStep = {
     const storeId = String(fields["storeId"]);
     const source = await openNodeLog({ directory: from, version: 1, storeId, mustExist: true });
     try {
+      await assertRoom(directory, "the upgrade of the log", logCopyBytes(source));
       const target = await openNodeLog({ directory: to, version: 2, storeId });
       try {
         await copyLog(source, target);

@@ -16,10 +16,11 @@ import {
 } from "@aspenjs/log-store/segments";
 import { faultError } from "../fault-error.ts";
 
-const LMDB_VERSION = 1;
+export const LMDB_VERSION = 1;
 /** A log that is compacted after so many bytes has about this many files. */
 const FILES_PER_COMPACTION = 4;
 const FILE_BYTES_MIN = 1_048_576;
+const ROW_OVERHEAD_BYTES = 64;
 const OLDER_IDENTITY = "the log has a later format than identity.json names: that file is an old copy";
 
 export interface NodeLogOptions {
@@ -79,6 +80,13 @@ export async function examineNodeLog(version: number | undefined, options: Exami
   if (version === LMDB_VERSION && hasSegments) return { kind: "damaged", problem: OLDER_IDENTITY };
   if (hasSegments || (version ?? LMDB_VERSION) !== LMDB_VERSION) return examineSegmentLog(options);
   return (await import("@aspenjs/log-store/lmdb")).examineLmdbLog(options);
+}
+
+/** About how much disk space a copy of the entries takes. */
+export function logCopyBytes(store: LogStore): number {
+  const { purged, last } = store.state;
+  const entryBytes = last.index === purged.index ? 0 : (store.byteLength?.(purged.index + 1, last.index + 1) ?? 0);
+  return entryBytes + (last.index - purged.index) * ROW_OVERHEAD_BYTES;
 }
 
 /** The names of the files that hold the log or stand in its place, without those that only serve as locks. */

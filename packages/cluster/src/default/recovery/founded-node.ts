@@ -3,23 +3,25 @@
  *
  * Invariants
  * KFN1  The new cluster has an id of its own. Members and tickets of the other one are refused.
- * KFN2  Revisions and log indexes continue far above those of the other cluster. What its clients have seen last, or number
- *      by the log, such as leases, never means something else here.
+ * KFN2  Revisions and log indexes continue above those of the other cluster, and of all that were made from it before. What
+ *      their clients have seen last, or number by the log, such as leases, never means something else here.
  * KFN3  Until the identity is replaced, the data directory is unchanged. From then on the next start completes it.
  */
-import { mkdir, readFile, rm } from "node:fs/promises";
-import { assert, type LogId, type NodeId, type Random, type Revision, type StorageOutcome } from "@aspenjs/api";
-import { PRIVATE_DIRECTORY_MODE } from "@aspenjs/api/fs";
+import { readFile } from "node:fs/promises";
+import type { Logger, LogId, NodeId, Random, Revision, StorageOutcome } from "@aspenjs/api";
 import { SqliteStateBuilder, type FoundingState } from "@aspenjs/state-machine/sqlite";
+import { createSystemClock } from "@aspenjs/transport/libp2p";
 import { dataPaths } from "../data-directory/data-directory.ts";
 import { parseDirectoryRecord, type PendingChanges } from "../data-directory/directory-record.ts";
-import { commitStaged, newVersion } from "../data-directory/directory-upgrade.ts";
+import { commitStaged, makeStaging, newVersion } from "../data-directory/directory-upgrade.ts";
 import { IdentityFile } from "../data-directory/identity-file.ts";
 import { logFileNames, openNodeLog } from "../data-directory/node-log.ts";
 import { faultError } from "../fault-error.ts";
+import { firstNumber } from "./first-number.ts";
 
-/** More writes than a cluster makes between a backup and the moment at which it is lost. */
-const LEAP = 1_000_000_000;
+const WRONG_CLOCK =
+  "the clock of this machine is wrong, or that of the old cluster was; revisions continue at a random point above the old " +
+  "ones, which may be below those of an earlier restore or recovery";
 
 export interface FoundedNodeOptions {
   /** Locked by this process. */
@@ -28,6 +30,7 @@ export interface FoundedNodeOptions {
   /** A random one if left out. */
   readonly nodeId: NodeId | undefined;
   readonly random: Random;
+  readonly logger: Logger;
   /** Called when the staging directory is there, and has no identity yet. */
   readonly prepare?: (staging: string) => Promise<void>;
 }
@@ -39,28 +42,29 @@ export interface Founded {
 }
 
 /** What the old cluster had applied. */
-export type OldState = Omit<FoundingState, "membership">;
+export interface OldState extends Omit<FoundingState, "membership"> {
+  /** When that was, by the clock of the old cluster, if it is known. */
+  readonly wallMs: number | undefined;
+}
 
 export class FoundedNode {
   /** Add the entries to it. */
   readonly state: SqliteStateBuilder;
-  readonly #directory: string;
+  readonly #options: FoundedNodeOptions;
   readonly #identity: IdentityFile;
 
-  private constructor(directory: string, identity: IdentityFile, state: SqliteStateBuilder) {
-    this.#directory = directory;
+  private constructor(options: FoundedNodeOptions, identity: IdentityFile, state: SqliteStateBuilder) {
+    this.#options = options;
     this.#identity = identity;
     this.state = state;
   }
 
-  /** Begins in an empty staging directory. Call `discard` if anything fails. @throws AspenError */
-  static async begin({ directory, prepare, ...options }: FoundedNodeOptions): Promise<FoundedNode> {
-    const { staging } = dataPaths(directory);
-    await rm(staging, { recursive: true, force: true });
-    await mkdir(staging, { mode: PRIVATE_DIRECTORY_MODE });
-    await prepare?.(staging);
-    const identity = await IdentityFile.open({ directory: staging, ...options });
-    return new FoundedNode(directory, identity, await SqliteStateBuilder.create(dataPaths(staging).state));
+  /** Begins in an empty staging directory. If anything fails, call `state.discard`, and close the directory. @throws AspenError */
+  static async begin(options: FoundedNodeOptions): Promise<FoundedNode> {
+    const staging = await makeStaging(options.directory);
+    await options.prepare?.(staging);
+    const identity = await IdentityFile.open({ ...options, directory: staging });
+    return new FoundedNode(options, identity, await SqliteStateBuilder.create(dataPaths(staging).state));
   }
 
   /**
@@ -68,12 +72,14 @@ export class FoundedNode {
    * @param choose which files and directories of the staging directory replace others, and which of the data directory are
    * removed. It is given the files of the new log
    */
-  async commit(old: OldState, choose: (newLog: readonly string[]) => PendingChanges): Promise<Founded> {
+  async commit(old: OldState, choose: (newLog: readonly string[]) => Promise<PendingChanges>): Promise<Founded> {
+    const { directory, random, logger } = this.#options;
     const { nodeId, peerId, clusterId, storeId } = this.#identity.identity;
-    const staging = dataPaths(dataPaths(this.#directory).staging);
-    const revision = old.revision + LEAP;
-    const lastApplied = { term: old.lastApplied.term, index: old.lastApplied.index + LEAP };
-    assert(Number.isSafeInteger(revision) && Number.isSafeInteger(lastApplied.index), "a cluster is restored rarely");
+    const staging = dataPaths(dataPaths(directory).staging);
+    const source = { highest: Math.max(old.revision, old.lastApplied.index), wallMs: old.wallMs };
+    const { number: revision, isFromClock } = firstNumber(source, createSystemClock().wallMs(), random);
+    if (!isFromClock) logger.log("warn", WRONG_CLOCK);
+    const lastApplied = { term: old.lastApplied.term, index: revision };
     // The node writes its addresses into the registry as soon as it runs.
     const nodes = [{ nodeId, peerId, addresses: [] }];
     const membership = { voters: [nodeId], outgoingVoters: [], learners: [], nodes };
@@ -82,14 +88,15 @@ export class FoundedNode {
     const newLog = (await logFileNames(staging.log)).map((name) => `log/${name}`);
     await this.#identity.recordLogMade();
     const { fields } = parseDirectoryRecord(staging.identity, await readFile(staging.identity, "utf8"));
-    await commitStaged(this.#directory, newVersion(), { fields, ...choose(newLog) });
+    const { replaced, removed } = await choose(newLog);
+    await commitStaged(directory, newVersion(), { fields, replaced, removed });
     return { nodeId, clusterId, revision };
   }
+}
 
-  async discard(): Promise<void> {
-    this.state.discard();
-    await rm(dataPaths(this.#directory).staging, { recursive: true, force: true });
-  }
+/** (KFN1) Never an id from the settings: they are those of the old cluster, or of an earlier restore. */
+export function randomId(random: Random): string {
+  return Buffer.from(random.bytes(16)).toString("hex");
 }
 
 /** An empty log that continues behind the state. */

@@ -4,7 +4,7 @@
  * The new state and log are built beside the old ones, from copies. Only `commit` changes what the next start finds, and it
  * keeps the old files in a folder of their own. Blobs stay where they are: both clusters name the same ones.
  */
-import { constants, copyFile, link, mkdir, readdir, rm, stat } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import {
   AspenError,
@@ -18,26 +18,30 @@ import {
   type SnapshotReader,
   type ValueBlob,
 } from "@aspenjs/api";
-import { isMissingFile, PRIVATE_DIRECTORY_MODE, replaceFile, syncDirectory } from "@aspenjs/api/fs";
+import { replaceFile } from "@aspenjs/api/fs";
 import { decodeBackupEntries, decodeNodeRegistry, NODE_REGISTRY_KEY } from "@aspenjs/protocol";
-import { openSqliteStateMachine, stateFileNames, type FileLock } from "@aspenjs/state-machine/sqlite";
+import { openSqliteStateMachine, stateFileNames } from "@aspenjs/state-machine/sqlite";
 import { createSystemRandom } from "@aspenjs/transport/libp2p";
-import { availableBytes, dataPaths, lockDataDirectory, type DataPaths } from "../data-directory/data-directory.ts";
+import { dataPaths, type DataPaths } from "../data-directory/data-directory.ts";
 import { upgradeDirectory } from "../data-directory/directory-upgrade.ts";
-import { formatIdentityRecord, parseIdentityRecord, type IdentityRecord } from "../data-directory/identity-record.ts";
+import { assertRoom, bytesOfFiles } from "../data-directory/disk-room.ts";
+import { formatIdentityRecord, type IdentityRecord } from "../data-directory/identity-record.ts";
 import { logFileNames, openNodeLog } from "../data-directory/node-log.ts";
-import { isPresent, readPrivateFile } from "../data-directory/private-file.ts";
+import { StoppedDirectory } from "../data-directory/stopped-directory.ts";
 import { faultError } from "../fault-error.ts";
-import { FoundedNode, type Founded, type OldState } from "./founded-node.ts";
+import { FoundedNode, randomId, type Founded, type OldState } from "./founded-node.ts";
+import { copyFiles, keepCurrentFiles, storeFiles } from "./kept-files.ts";
 import { MissingBlobs, type MissingValues } from "./missing-blobs.ts";
 import { findDocuments, type RecoveredDocuments } from "./missing-documents.ts";
 
 export interface PrepareRecoveryOptions {
   /** The data directory of a stopped node. */
   readonly directory: string;
-  /** Of the new cluster; a new one if left out. */
+  /** Ignored: the new cluster always gets a new id, which keeps the old members and tickets out. */
   readonly clusterId?: string;
   readonly logger?: Logger;
+  /** Ends the preparation, which then throws the reason. */
+  readonly signal?: AbortSignal;
 }
 
 /** What the new cluster will have, and what may be lost. */
@@ -71,86 +75,61 @@ export interface PreparedRecovery {
 }
 
 const READ_BYTES = 1_048_576;
-/** The copies of the state that exist at the same time, and a reserve. */
+/** The copies of the state that exist at the same time. */
 const STATE_COPIES = 2;
-const RESERVE_BYTES = 64 * 1_048_576;
-/** They belong to the old state or log, or describe the old cluster. The other files of the state are removed too. */
-const REMOVED = [
-  ...["state/state.sqlite-shm", "state/state.damage", "state/snapshots"],
-  ...["log/raft-log.mdb-lock", "peers.book", "node.json"],
-];
 
 /**
  * Reads the whole directory, and changes nothing that a node uses.
- * @throws AspenError `not_found`: no node has used the directory; `conflict`: one uses it now; `disk_full`, `corrupt`,
- * `forbidden`, `unsupported`
+ * @throws AspenError `not_found`: no node has used the directory; `conflict`: one uses it now; `resource_exhausted`: the
+ * copies would not fit; `disk_full`, `corrupt`, `forbidden`, `unsupported`
  */
 export async function prepareRecovery(options: PrepareRecoveryOptions): Promise<PreparedRecovery> {
-  const { directory, logger = SILENT_LOGGER } = options;
-  const { identity } = dataPaths(directory);
-  // The lock would create the directory.
-  if (!(await isPresent(identity))) {
-    throw new AspenError("not_found", `${directory} is not the data directory of a node: it has no identity.json`);
-  }
-  const lock = await lockDataDirectory(directory);
-  try {
-    await upgradeDirectory(directory, logger);
-    const text = await readPrivateFile(identity);
-    if (text === undefined) throw new AspenError("conflict", `${identity} has just been removed`);
-    return await prepare(options, parseIdentityRecord(identity, text), lock);
-  } catch (error) {
-    lock.release();
-    throw error;
-  }
+  const stopped = await StoppedDirectory.ofNode(options.directory, options.logger ?? SILENT_LOGGER);
+  return prepare(options, stopped).catch((error: unknown) => stopped.closeAfter(error));
 }
 
-async function prepare(
-  { directory, clusterId, logger = SILENT_LOGGER }: PrepareRecoveryOptions,
-  record: IdentityRecord,
-  lock: FileLock,
-): Promise<PreparedRecovery> {
+async function prepare(options: PrepareRecoveryOptions, stopped: StoppedDirectory): Promise<PreparedRecovery> {
+  const { directory, logger = SILENT_LOGGER } = options;
+  const { state, log } = dataPaths(directory);
+  const record = await stopped.readIdentity();
+  const stateBytes = await bytesOfFiles(state, stateFileNames(state));
+  const logBytes = await bytesOfFiles(log, await logFileNames(log));
+  // The log may hold entries that the state does not have yet.
+  await assertRoom(directory, "the recovery", STATE_COPIES * (stateBytes + logBytes));
   const random = createSystemRandom();
-  const randomId = (): string => Buffer.from(random.bytes(16)).toString("hex");
-  await assertRoom(directory);
   // Members of the old cluster that reach this node get a clear refusal, because they find the peer that they look for.
   const next = {
     ...record,
-    clusterId: clusterId ?? randomId(),
-    storeId: randomId(),
+    clusterId: randomId(random),
+    storeId: randomId(random),
     founding: null,
     isLogExpected: false,
   };
   const node = await FoundedNode.begin({
-    directory,
-    clusterId: next.clusterId,
-    nodeId: Number(record.nodeId),
-    random,
+    ...{ directory, clusterId: next.clusterId, nodeId: Number(record.nodeId), random, logger },
     prepare: (staging) => replaceFile(dataPaths(staging).identity, formatIdentityRecord(next)),
   });
-  const discard = async (): Promise<void> => {
-    await node.discard();
-    lock.release();
+  const fail = (error: unknown): Promise<never> => {
+    node.state.discard();
+    return stopped.closeAfter(error);
   };
-  try {
-    const { old, preview } = await takeOldState(directory, record, node);
-    const commit = async (): Promise<RecoveredNode> => {
-      const oldFiles = await keepOldFiles(directory);
-      const paths = dataPaths(directory);
-      const oldLog = (await logFileNames(paths.log)).map((name) => `log/${name}`);
-      const [stateFile, ...oldState] = stateFileNames(paths.state).map((name) => `state/${name}`);
-      const founded = await node.commit(old, (newLog) => ({
-        replaced: [stateFile ?? "state/state.sqlite", ...newLog],
-        removed: [...REMOVED, ...oldState, ...oldLog.filter((path) => !newLog.includes(path))],
-      }));
-      await upgradeDirectory(directory, logger);
-      lock.release();
-      return { ...founded, oldFiles };
-    };
-    return { preview, commit, discard };
-  } catch (error) {
-    await node.discard();
-    throw error;
-  }
+  const { old, preview } = await takeOldState(options, record, node).catch(fail);
+  const commit = async (): Promise<RecoveredNode> => {
+    let oldFiles = "";
+    const founded = await node.commit(old, async (newLog) => {
+      const changes = await keepCurrentFiles(directory, "before-recovery", ["state/state.sqlite", ...newLog]);
+      oldFiles = join(directory, changes.folder);
+      return changes;
+    });
+    await upgradeDirectory(directory, logger);
+    await stopped.close();
+    return { ...founded, oldFiles };
+  };
+  const discard = async (): Promise<void> => {
+    node.state.discard();
+    await stopped.close();
+  };
+  return { preview, commit: () => commit().catch(fail), discard };
 }
 
 interface TakenState {
@@ -159,15 +138,25 @@ interface TakenState {
 }
 
 /** Gives the entries to the new node. */
-async function takeOldState(directory: string, record: IdentityRecord, node: FoundedNode): Promise<TakenState> {
+async function takeOldState(
+  options: PrepareRecoveryOptions,
+  record: IdentityRecord,
+  node: FoundedNode,
+): Promise<TakenState> {
+  const { directory, signal } = options;
   const paths = dataPaths(directory);
   const copies = join(paths.staging, "old");
   try {
-    const { reader, preview } = await snapshotOldState(paths, dataPaths(copies), record);
+    const files = (await storeFiles(directory)).filter((path) => path !== "state/state.damage");
+    await copyFiles(directory, copies, files);
+    const { reader, preview } = await snapshotOldState(paths, dataPaths(copies), record, signal);
     try {
       const missing = await MissingBlobs.find(paths.blobs, reader.contents.blobs);
-      await takeEntries(reader, node, missing);
-      return { old: reader.contents, preview: { ...preview, missing: missing.values } };
+      await takeEntries(reader, node, missing, signal);
+      return {
+        old: { ...reader.contents, wallMs: preview.lastNewsMs },
+        preview: { ...preview, missing: missing.values },
+      };
     } finally {
       await reader.close();
     }
@@ -182,9 +171,12 @@ interface OldSnapshot {
 }
 
 /** Applies the rest of the log to a copy of the state. Of the copies only a snapshot remains, since the next one needs space. */
-async function snapshotOldState(paths: DataPaths, copies: DataPaths, record: IdentityRecord): Promise<OldSnapshot> {
-  await copyFiles(paths.state, copies.state, stateFileNames(paths.state));
-  await copyFiles(paths.log, copies.log, await logFileNames(paths.log));
+async function snapshotOldState(
+  paths: DataPaths,
+  copies: DataPaths,
+  record: IdentityRecord,
+  signal?: AbortSignal,
+): Promise<OldSnapshot> {
   const { version, storeId } = record;
   const log = await openNodeLog({ directory: copies.log, version, storeId, mustExist: true });
   try {
@@ -192,7 +184,7 @@ async function snapshotOldState(paths: DataPaths, copies: DataPaths, record: Ide
     if (state.kind === "fault") throw faultError(state.fault);
     const { machine } = state;
     try {
-      await applyRest(log, machine);
+      await applyRest(log, machine, signal);
       const documents = await findDocuments(paths.documents, machine);
       const reader = await openReader(machine);
       return { reader, preview: { ...previewOf(record, log, machine, reader.contents), ...documents } };
@@ -210,7 +202,7 @@ async function snapshotOldState(paths: DataPaths, copies: DataPaths, record: Ide
  * All entries, also those that this node does not know to be committed: an acknowledged write may be among them, and no other
  * node is left that could have decided otherwise.
  */
-async function applyRest(log: LogStore, machine: KeyValueStateMachine): Promise<void> {
+async function applyRest(log: LogStore, machine: KeyValueStateMachine, signal?: AbortSignal): Promise<void> {
   const { purged, last } = log.state;
   const applied = machine.appliedState.lastApplied.index;
   if (applied < purged.index) {
@@ -218,6 +210,7 @@ async function applyRest(log: LogStore, machine: KeyValueStateMachine): Promise<
     throw new AspenError("corrupt", `${message}: recover from the directory of another node`);
   }
   for (let next = applied + 1; next <= last.index;) {
+    signal?.throwIfAborted();
     const read = log.read(next, last.index + 1, READ_BYTES);
     if (read.kind === "fault") throw faultError(read.fault);
     if (read.kind === "purged") throw new AspenError("corrupt", `the log lacks entry ${next}`);
@@ -237,8 +230,14 @@ async function openReader(machine: KeyValueStateMachine): Promise<SnapshotReader
   return reader;
 }
 
-async function takeEntries(reader: SnapshotReader, node: FoundedNode, missing: MissingBlobs): Promise<void> {
+async function takeEntries(
+  reader: SnapshotReader,
+  node: FoundedNode,
+  missing: MissingBlobs,
+  signal?: AbortSignal,
+): Promise<void> {
   for (let page = await reader.entriesAfter(""); page !== undefined; page = await reader.entriesAfter(page.lastKey)) {
+    signal?.throwIfAborted();
     const entries = decodeBackupEntries(page.part);
     await node.state.add(entries);
     missing.noteEntries(entries);
@@ -268,60 +267,4 @@ function lastNewsMs(machine: KeyValueStateMachine): number | undefined {
   if (registry === undefined) return undefined;
   const seen = decodeNodeRegistry(registry.value).nodes.flatMap(({ lastSeenWallMs }) => lastSeenWallMs ?? []);
   return seen.length === 0 ? undefined : Math.max(...seen);
-}
-
-/** Keeps what the recovery replaces or removes, in a new folder. */
-async function keepOldFiles(directory: string): Promise<string> {
-  const paths = dataPaths(directory);
-  const names = await readdir(directory);
-  let folder = "before-recovery";
-  for (let number = 2; names.includes(folder); number += 1) folder = `before-recovery-${number}`;
-  const kept = dataPaths(join(directory, folder));
-  await copyFiles(paths.state, kept.state, [...stateFileNames(paths.state), "state.damage"], link);
-  await copyFiles(paths.log, kept.log, await logFileNames(paths.log), link);
-  await copyFiles(directory, join(directory, folder), ["identity.json"], link);
-  for (const path of [kept.state, kept.log, join(directory, folder), directory]) await syncDirectory(path);
-  return join(directory, folder);
-}
-
-type Copy = (from: string, to: string) => Promise<void>;
-
-/** Files that are missing are left out. File systems without links get copies. */
-async function copyFiles(from: string, to: string, names: readonly string[], copy: Copy = cloneFile): Promise<void> {
-  await mkdir(to, { recursive: true, mode: PRIVATE_DIRECTORY_MODE });
-  for (const name of names) {
-    await copy(join(from, name), join(to, name))
-      .catch((error: unknown) => {
-        if (copy === cloneFile || isMissingFile(error)) throw error;
-        return cloneFile(join(from, name), join(to, name));
-      })
-      .catch((error: unknown) => {
-        if (!isMissingFile(error)) throw error;
-      });
-  }
-}
-
-/** File systems that can share the blocks do. */
-function cloneFile(from: string, to: string): Promise<void> {
-  return copyFile(from, to, constants.COPYFILE_FICLONE);
-}
-
-async function assertRoom(directory: string): Promise<void> {
-  const { state, log } = dataPaths(directory);
-  const sizeOf = (path: string): Promise<number> =>
-    stat(path).then(
-      ({ size }) => size,
-      () => 0,
-    );
-  const sizeOfAll = async (folder: string, names: readonly string[]): Promise<number> => {
-    const sizes = await Promise.all(names.map((name) => sizeOf(join(folder, name))));
-    return sizes.reduce((sum, size) => sum + size, 0);
-  };
-  const stateBytes = await sizeOfAll(state, stateFileNames(state));
-  const logBytes = await sizeOfAll(log, await logFileNames(log));
-  const neededBytes = STATE_COPIES * stateBytes + logBytes + RESERVE_BYTES;
-  const leftBytes = await availableBytes(directory);
-  if (leftBytes >= neededBytes) return;
-  const message = `the recovery needs ${neededBytes} bytes for copies, and ${leftBytes} are free in ${directory}`;
-  throw new AspenError("disk_full", `${message}; free disk space, or copy the directory to a larger disk`);
 }

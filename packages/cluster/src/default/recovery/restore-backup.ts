@@ -1,4 +1,4 @@
-import { rm, writeFile } from "node:fs/promises";
+import { rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, SILENT_LOGGER, type Logger, type NodeId, type ValueBlob } from "@aspenjs/api";
 import { createFile, makeDirectory, PRIVATE_FILE_MODE, syncDirectory, syncFile } from "@aspenjs/api/fs";
@@ -13,11 +13,14 @@ import {
   type BackupLease,
 } from "@aspenjs/protocol";
 import { createSystemRandom } from "@aspenjs/transport/libp2p";
-import { dataPaths, lockDataDirectory, type DataPaths } from "../data-directory/data-directory.ts";
+import { dataPaths, type DataPaths } from "../data-directory/data-directory.ts";
 import { upgradeDirectory } from "../data-directory/directory-upgrade.ts";
+import { assertRoom } from "../data-directory/disk-room.ts";
+import { FileOwners } from "../data-directory/file-owners.ts";
 import { isPresent } from "../data-directory/private-file.ts";
+import { StoppedDirectory } from "../data-directory/stopped-directory.ts";
 import { clusterIdOf } from "../secrets/secret-file.ts";
-import { FoundedNode, type Founded } from "./founded-node.ts";
+import { FoundedNode, randomId, type Founded } from "./founded-node.ts";
 
 export interface RestoreBackupOptions {
   /** Becomes the data directory of the first node of a new cluster. It must not hold a node. */
@@ -26,7 +29,7 @@ export interface RestoreBackupOptions {
   readonly source: AsyncIterable<Uint8Array>;
   /** Of the new cluster. Left out: a new one, which `cluster.secret` in the directory holds. */
   readonly secret?: ClusterSecret;
-  /** Left out: a new one. */
+  /** Ignored: the new cluster always gets a new id, which keeps the old members and tickets out. */
   readonly clusterId?: string;
   readonly nodeId?: NodeId;
   readonly logger?: Logger;
@@ -37,30 +40,39 @@ export interface RestoredNode extends Founded {
   readonly head: BackupHead;
   /** SHA-256 of the backup. */
   readonly digest: string;
-  /** Other nodes can compute the id of the cluster from its secret, and need no join ticket. */
+  /** Other nodes can compute the id of the cluster from its secret. If not, they learn it from a member. */
   readonly isClusterIdOfSecret: boolean;
 }
 
 type Items = AsyncGenerator<BackupItem, void>;
 
+/** SQLite's pages are not full, and each row has its revisions and its checksum. */
+const PAGE_FACTOR = 1.2;
+const ROW_BYTES = 40;
+
 /**
- * Makes the first node of a new cluster from a backup. If anything fails, the directory stays as it was.
+ * Makes the first node of a new cluster from a backup. If anything fails, the directory stays as it was. The files belong to
+ * the owner of the directory.
  * @throws AspenError `conflict`: the directory holds a node; `corrupt`, `unsupported`, `invalid_request`: the backup cannot be
- * used; `disk_full`, `forbidden`
+ * used; `resource_exhausted`: it would not fit; `disk_full`, `forbidden`
  */
 export async function restoreBackup(options: RestoreBackupOptions): Promise<RestoredNode> {
   const { directory } = options;
-  const isNew = !(await isPresent(directory));
+  const paths = dataPaths(directory);
+  const wasMissing = async (path: string): Promise<readonly string[]> => ((await isPresent(path)) ? [] : [path]);
+  const created = (await Promise.all([paths.ownSecret, paths.lock, directory].map(wasMissing))).flat();
   await assertWithoutNode(directory);
-  const lock = await lockDataDirectory(directory);
+  const stopped = await StoppedDirectory.lock(directory);
   try {
     await assertWithoutNode(directory);
-    return await restore(options);
+    const restored = await restore(options);
+    await stopped.close();
+    return restored;
   } catch (error) {
-    if (isNew) await rm(directory, { recursive: true, force: true });
-    throw error;
-  } finally {
-    lock.release();
+    // With an identity the directory is committed, by this process or by one that had the lock before.
+    const isCommitted = await isPresent(paths.identity);
+    for (const path of isCommitted ? [] : created) await rm(path, { recursive: true, force: true });
+    return stopped.closeAfter(error);
   }
 }
 
@@ -81,32 +93,39 @@ async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
   if (first.done === true || first.value.kind !== "head") throw new AspenError("corrupt", "the backup has no head");
   const { head } = first.value;
   onBegun?.(head);
-  const hasSecret = options.secret !== undefined || (await isPresent(dataPaths(directory).ownSecret));
+  const stateBytes = PAGE_FACTOR * (head.entryBytes + head.entryCount * ROW_BYTES);
+  await assertRoom(directory, "the restore", stateBytes + head.blobBytes + head.documentBytes);
+  const { ownSecret, staging } = dataPaths(directory);
+  const hasSecret = options.secret !== undefined || (await isPresent(ownSecret));
   const secret = hasSecret ? undefined : ClusterSecret.generate(random);
   // The id that belongs to a given secret may be that of the old cluster, or of another one from the same backup.
-  const newId = secret === undefined ? Buffer.from(random.bytes(16)).toString("hex") : clusterIdOf(secret);
-  const { clusterId = newId } = options;
-  const node = await FoundedNode.begin({ directory, clusterId, nodeId, random });
-  let founded: Founded;
-  let digest: string;
+  const clusterId = secret === undefined ? randomId(random) : clusterIdOf(secret);
+  const node = await FoundedNode.begin({ directory, clusterId, nodeId, random, logger });
   try {
-    const staging = dataPaths(dataPaths(directory).staging);
-    if (secret !== undefined) await createFile(staging.ownSecret, `${secret.format()}\n`);
-    const taken = await takeItems(items, node, staging);
-    digest = taken.digest;
-    const staged = [
+    const { leases, digest } = await takeItems(items, node, dataPaths(staging));
+    if (secret !== undefined) await placeSecret(directory, secret);
+    const replaced = [
       ...["state", "log"],
       ...(head.blobCount > 0 ? ["blobs"] : []),
       ...(head.documentCount > 0 ? ["documents"] : []),
-      ...(hasSecret ? [] : ["cluster.secret"]),
     ];
-    founded = await node.commit({ ...head, leases: taken.leases }, () => ({ replaced: staged, removed: [] }));
+    const old = { ...head, leases, wallMs: head.createdMs };
+    const founded = await node.commit(old, async () => ({ replaced, removed: [] }));
+    await upgradeDirectory(directory, logger);
+    return { ...founded, head, digest, isClusterIdOfSecret: secret !== undefined };
   } catch (error) {
-    await node.discard();
+    node.state.discard();
     throw error;
   }
-  await upgradeDirectory(directory, logger);
-  return { ...founded, head, digest, isClusterIdOfSecret: secret !== undefined && clusterId === newId };
+}
+
+/** Before the commit: a node reads its secret before it completes an interrupted restore, and would create another one. */
+async function placeSecret(directory: string, secret: ClusterSecret): Promise<void> {
+  const { ownSecret, staging } = dataPaths(directory);
+  const staged = dataPaths(staging).ownSecret;
+  await createFile(staged, `${secret.format()}\n`);
+  await (await FileOwners.note(directory)).giveNew(staged);
+  await rename(staged, ownSecret);
 }
 
 /** Stores what follows the head. @returns what is stored in the end */

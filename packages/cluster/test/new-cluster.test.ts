@@ -1,0 +1,102 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { SILENT_LOGGER, type Logger } from "@aspenjs/api";
+import { connect } from "@aspenjs/client/libp2p";
+import { ClusterSecret } from "@aspenjs/protocol";
+import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { clusterIdOf, openDefaultNode, restoreBackup, type DefaultNodeOptions } from "../src/default/index.ts";
+import type { AspenNode } from "../src/node/aspen-node.ts";
+
+const secret = ClusterSecret.parse("cd".repeat(32));
+const OLD_ID = clusterIdOf(secret);
+const PATIENCE = { timeout: 30_000 };
+const EVERY_KEY = { kind: "prefix", prefix: "" } as const;
+const running: AspenNode[] = [];
+let root: string;
+let backup: Buffer;
+
+async function start(name: string, options: Partial<DefaultNodeOptions> = {}): Promise<AspenNode> {
+  const listen = ["/ip4/127.0.0.1/tcp/0"];
+  const node = await openDefaultNode({ dataDirectory: join(root, name), secret, listen, ...options });
+  running.push(node);
+  await node.start();
+  return node;
+}
+
+async function restored(name: string, bytes = backup): Promise<AspenNode> {
+  await restoreBackup({ directory: join(root, name), source: Readable.from([bytes]), secret, clusterId: OLD_ID });
+  return start(name, { clusterId: OLD_ID, discovery: {} });
+}
+
+async function backupOf(node: AspenNode): Promise<Buffer> {
+  await using client = await connect(node.issueTicket({ access: "admin" }));
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of client.backup()) chunks.push(chunk);
+  return Buffer.concat(chunks);
+}
+
+beforeAll(async () => {
+  root = await mkdtemp(join(tmpdir(), "aspen-new-cluster-"));
+  const old = await start("old");
+  await old.controller.init([old.record]);
+  await old.store.write({ kind: "set", key: "kept", value: Uint8Array.of(1) });
+  backup = await backupOf(old);
+  await old.stop();
+});
+
+afterEach(() => Promise.all(running.splice(0).map((node) => node.stop())));
+afterAll(() => rm(root, { recursive: true }));
+
+test("KFN2: restores never share revisions or lease ids, and a watch from another one ends", async () => {
+  const first = await restored("first");
+  const second = await restored("second");
+  const ofFirst = await backupOf(first);
+  const nodes = [first, second, await restored("third", ofFirst), await restored("fourth", ofFirst)];
+  const numbers: number[] = [];
+  for (const { store } of nodes) {
+    const { leaseId } = await store.write({ kind: "leaseGrant", ttlMs: 60_000 });
+    const { revision } = await store.write({ kind: "set", key: "new", value: new Uint8Array(), leaseId });
+    expect(Math.min(leaseId, revision)).toBeGreaterThan(Math.max(0, ...numbers) + 1_000);
+    numbers.push(leaseId, revision);
+  }
+  expect(new Set([OLD_ID, ...nodes.map(({ identity }) => identity.clusterId)]).size).toBe(5);
+  // The second is what a client brings from a restore on a machine whose clock was an hour ahead.
+  for (const fromRevision of [Math.min(...numbers), Math.max(...numbers) + 3_600_000_000]) {
+    await expect(second.store.watch({ filter: EVERY_KEY, fromRevision })).rejects.toMatchObject({ code: "compacted" });
+  }
+});
+
+test("empty nodes with the secret join a restored cluster, and found no other", async () => {
+  const first = await restored("joined");
+  const found = await start("found", { discovery: { peers: first.addresses } });
+  found.bootstrap({ foundingNodeCount: 1 });
+  await vi.waitUntil(() => found.isInitialized, PATIENCE);
+  const added = await start("added");
+  await first.controller.addLearner(added.record, { waitForCatchUp: true });
+  for (const node of [found, added]) {
+    expect(node.identity.clusterId).toBe(first.identity.clusterId);
+    await using client = await connect(node.issueTicket({ access: "read" }), { endpoint: node.addresses[0] ?? "" });
+    expect((await client.store.get({ key: "kept" })).entry).toBeDefined();
+  }
+  await added.stop();
+  expect((await start("added", { clusterId: OLD_ID })).identity.clusterId).toBe(first.identity.clusterId);
+});
+
+test("an old member is refused, and a node that is given another id says why it founds nothing", async () => {
+  const first = await restored("refusing");
+  const old = await start("old");
+  await expect(old.join(first.addresses)).rejects.toThrow(/belongs to another cluster.*empty data directories/);
+  expect(old.identity.clusterId).toBe(OLD_ID);
+  const lines: string[] = [];
+  const logger: Logger = {
+    ...SILENT_LOGGER,
+    log: (...line) => void lines.push(JSON.stringify(line)),
+    child: () => logger,
+  };
+  const pinned = await start("pinned", { clusterId: "pinned", logger, discovery: { peers: first.addresses } });
+  pinned.bootstrap({ foundingNodeCount: 1 });
+  await vi.waitUntil(() => lines.some((line) => /waiting for a cluster.*another cluster/.test(line)), PATIENCE);
+  expect(pinned.isInitialized).toBe(false);
+});
