@@ -17,7 +17,7 @@ function directoryOf(...nodeIds: readonly number[]): PeerDirectory {
 const openTo = (directory: PeerDirectory, peerId: string): string[] =>
   Object.values(PROTOCOL_IDS).filter((protocol) => directory.mayUse(peerId, protocol));
 
-const { admission, client, cluster, raft, snapshot } = PROTOCOL_IDS;
+const { admission, client, cluster, raft, snapshot, space } = PROTOCOL_IDS;
 
 test("an unauthenticated peer may only prove the secret or show a ticket", () => {
   const directory = directoryOf(1, 2);
@@ -39,7 +39,7 @@ test("members and clients with a ticket may connect through a relay, but only me
 
 test("a member may use the consensus protocol at once, and the cluster protocol after it has proved the secret", () => {
   const directory = directoryOf(1, 2);
-  expect(openTo(directory, "peer-2").toSorted()).toEqual([admission, client, raft, snapshot].toSorted());
+  expect(openTo(directory, "peer-2").toSorted()).toEqual([admission, client, raft, snapshot, space].toSorted());
   directory.admit("peer-2", 2);
   expect(openTo(directory, "peer-2")).toContain(cluster);
   directory.forget("peer-2");
