@@ -58,8 +58,10 @@ test("a disk that fills up", async (context) => {
   const node = await cluster.startNode(1);
   const client = await cluster.connect();
   await client.cluster.init([node.record]);
-  await writeFile(join(disk, "other"), new Uint8Array(50_000_000)).catch(() => {});
-  await writeUntilFailure(client, node);
+  // A running node refuses writes before they fail, so another program fills the disk while it is stopped.
+  await node.stop();
+  await expect(writeFile(join(disk, "other"), new Uint8Array(50_000_000))).rejects.toThrow("ENOSPC");
+  await expect(node.start()).rejects.toThrow("disk_full");
   expect(node.log).toContain(`what to do: ${rowAbout("disk_full").remedy}`);
 });
 
