@@ -79,6 +79,9 @@ function previewLines(preview: RecoveryPreview, nowMs: number): readonly string[
       "never have been committed. It keeps them.",
     `  May be lost: ${lossText(lastNewsMs, nowMs)}`,
   ];
+  if (preview.isStateDamaged === true) {
+    lines.push("  Damaged:     this node had found its state damaged or wrong. Prefer another node, or a backup.");
+  }
   if (preview.missingDocuments.length > 0) {
     const names = preview.missingDocuments.map((name) => JSON.stringify(name)).join(", ");
     lines.push(`  Missing:     the content of the documents ${names}, which is on other nodes only.`);

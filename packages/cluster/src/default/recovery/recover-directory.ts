@@ -59,6 +59,8 @@ export interface RecoveryPreview extends RecoveredDocuments {
   /** About when this node last got news from a leader; `undefined` if it does not know. */
   readonly lastNewsMs: number | undefined;
   readonly missing: MissingValues;
+  /** The node had found its state damaged, or different from that of the others. */
+  readonly isStateDamaged?: boolean;
 }
 
 export interface RecoveredNode extends Founded {
@@ -147,7 +149,10 @@ async function takeOldState(
   const paths = dataPaths(directory);
   const copies = join(paths.staging, "old");
   try {
-    const files = (await storeFiles(directory)).filter((path) => path !== "state/state.damage");
+    const all = await storeFiles(directory);
+    // With the mark the copy would refuse all reads. What is read here is verified.
+    const files = all.filter((path) => path !== "state/state.damage");
+    const isStateDamaged = files.length < all.length;
     await copyFiles(directory, copies, files);
     const { reader, preview } = await snapshotOldState(paths, dataPaths(copies), record, signal);
     try {
@@ -155,7 +160,7 @@ async function takeOldState(
       await takeEntries(reader, node, missing, signal);
       return {
         old: { ...reader.contents, wallMs: preview.lastNewsMs },
-        preview: { ...preview, missing: missing.values },
+        preview: { ...preview, missing: missing.values, isStateDamaged },
       };
     } finally {
       await reader.close();
@@ -180,7 +185,7 @@ async function snapshotOldState(
   const { version, storeId } = record;
   const log = await openNodeLog({ directory: copies.log, version, storeId, mustExist: true });
   try {
-    const state = await openSqliteStateMachine({ directory: copies.state });
+    const state = await openSqliteStateMachine({ directory: copies.state, log });
     if (state.kind === "fault") throw faultError(state.fault);
     const { machine } = state;
     try {
