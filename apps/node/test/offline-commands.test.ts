@@ -142,6 +142,14 @@ test("a restore is complete or absent at every step, with its own secret", { tim
   }
 });
 
+test.for([
+  { version: 1, afterStart: 1 },
+  { version: 2, afterStart: 3 },
+])("a start leaves a directory of version $version at version $afterStart", async ({ version, afterStart }) => {
+  const { data } = await createService(version);
+  expect(JSON.parse(await readFile(join(data, "identity.json"), "utf8"))).toMatchObject({ version: afterStart });
+});
+
 test("a killed recovery can be repeated, and an undo that was begun by hand is completed", async () => {
   const { root, data, start } = await createService();
   const variables = { NODE_OPTIONS: `--import=${PRELOAD}`, KILL_AT_STEP: "25" };

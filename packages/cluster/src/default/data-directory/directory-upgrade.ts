@@ -37,8 +37,15 @@ import type { UpgradeChanges, UpgradeStep } from "./upgrade-step.ts";
 
 const FIRST_VERSION = 1;
 
+/** From version 2 to 3. Earlier releases would take the new formats for damage, instead of refusing the directory. */
+const CHECKED_STORES: UpgradeStep = {
+  name: "the state, the documents and the catalog of blobs get new formats",
+  isVersionOnly: true,
+  prepare: async ({ fields }) => ({ fields, replaced: [], removed: [] }),
+};
+
 /** The first step makes version 2. Each change that an older release would misread needs a step. */
-const UPGRADE_STEPS: readonly UpgradeStep[] = [LOG_IN_SEGMENTS];
+const UPGRADE_STEPS: readonly UpgradeStep[] = [LOG_IN_SEGMENTS, CHECKED_STORES];
 
 /** The latest that this release knows. */
 export function currentVersion(steps: readonly UpgradeStep[] = UPGRADE_STEPS): number {
@@ -50,9 +57,9 @@ export function newVersion(): number {
   return currentVersion();
 }
 
-/** Whether this release must upgrade a directory of the version before it can use it. */
+/** Whether this release must upgrade a directory of the version before it can read it. */
 export function isUpgradeNeeded(version: number, steps: readonly UpgradeStep[] = UPGRADE_STEPS): boolean {
-  return steps.slice(version - FIRST_VERSION).some(({ isOptional }) => isOptional !== true);
+  return steps.slice(version - FIRST_VERSION).some((step) => step.isOptional !== true && step.isVersionOnly !== true);
 }
 
 /** Also takes the optional steps. Call it after `upgradeDirectory`. @throws AspenError */
@@ -82,7 +89,8 @@ export async function upgradeDirectory(
       await replaceIdentity(directory, { ...record, pending: undefined });
       continue;
     }
-    const step = isUpgradeNeeded(version, steps) ? steps[version - FIRST_VERSION] : undefined;
+    const next = steps[version - FIRST_VERSION];
+    const step = next?.isVersionOnly === true || isUpgradeNeeded(version, steps) ? next : undefined;
     if (step === undefined) return removeLeftovers(staging, logger);
     logger.log("info", "upgrading the data directory", { from: version, to: version + 1, step: step.name });
     await commitStep(directory, step, record);

@@ -29,7 +29,7 @@ export function parseIdentityRecord(path: string, text: string): IdentityRecord 
   }
   if (typeof value !== "object" || value === null) throw new AspenError("corrupt", `${path} holds no record`);
   const { version, nodeId, clusterId, storeId, privateKey, founding, isLogExpected } = value;
-  if (version !== 1 && version !== 2) {
+  if (version !== 1 && version !== 2 && version !== 3) {
     throw new AspenError("unsupported", `${path} has a version that this release does not know`);
   }
   assertChecksum(path, value);
