@@ -51,44 +51,30 @@ export const stateMachineLimits = {
   snapshotReadBytesMax: 16 * 1_048_576,
   /** Free disk space that taking a snapshot leaves for the log. */
   snapshotReserveBytes: 16 * 1_048_576,
-  /** A flush of the state starts after so many entries, bytes in memory, or milliseconds. */
-  flushAfterEntries: 131_072,
+  /** A flush of the state starts after so many entries, bytes of log, bytes in memory, or milliseconds. */
+  flushAfterEntries: 400_000,
+  flushAfterLogBytes: 256 * 1_048_576,
   flushAfterBytes: 32 * 1_048_576,
   flushAfterMs: 10_000,
-  /**
-   * With a large cache, a flush starts after this share of it instead, up to the bound below. Each flush also writes the history
-   * of changes, so fewer flushes write less.
-   */
-  flushCacheShare: 1 / 32,
-  flushAfterBytesMax: 64 * 1_048_576,
-  /** Files of saved changes from this length on are replaced by shorter ones, at once or a part with each flush. */
-  savedBytesMax: 64 * 1_048_576,
-  savedAtOnceKeysMax: 65_536,
-  savedAgainBytesMax: 128 * 1_048_576,
-  /** A merge of saved changes starts after so many new or deleted keys, or bytes in memory. */
-  mergeAfterKeyChanges: 32_768,
-  mergeKeyChangesAfterBytes: 48 * 1_048_576,
-  mergeAfterBytes: 32 * 1_048_576,
-  mergeUpdatesMax: 20_000,
-  mergeBelowShare: 1 / 32,
-  /** Supervisors kill a process that takes longer to stop than 10 s (Docker) to 90 s (systemd). */
-  mergeAtCloseMsMax: 5_000,
-  /** About what can be merged, or saved again, in that time. */
-  mergeAtCloseKeysMax: 500_000,
-  savedAtCloseBytesMax: 2 * 2 ** 30,
-  /** Changes that are not merged take at most this part of the memory for entries, or the least bound. */
-  mergeCacheShare: 3 / 4,
+  /** With a large cache, the memtable may take this share of it instead, up to the bound below. */
+  flushCacheShare: 1 / 8,
+  flushAfterBytesMax: 192 * 1_048_576,
+  /** A flush that writes so much of the file again is postponed, until at most so many entries come in `flushAfterMs`. */
+  expensiveFlushBytesMin: 128 * 1_048_576,
+  quietEntriesMax: 1_000,
+  /** With more changed keys, closing leaves them to the log. Supervisors kill a process that takes 10 s to stop. */
+  flushedAtCloseKeysMax: 100_000,
+  /** A checksum is cancelled when it has made the WAL this much longer than twice the state. */
+  pinnedWalBytesMax: 1_073_741_824,
   /** Entries in memory take at most this part of what the process may use, or the least bound. */
   cacheMemoryShare: 1 / 8,
   cacheBytesMin: 16 * 1_048_576,
-  /** Length of the write-ahead file after which a checkpoint starts. */
+  /** Length of the WAL after which a checkpoint starts. */
   checkpointAfterBytes: 32 * 1_048_576,
   /** A state file with at least so many free bytes, and more free than used, is rewritten when it is opened. */
   freeBytesMin: 64 * 1_048_576,
   /** Used bytes up to which that happens at a start, which waits for it. */
   compactedAtStartBytesMax: 1_073_741_824,
-  /** When queries follow each other within this time, flushes merge everything for as long after the last one. */
-  sqlLingerMs: 60_000,
   sqlProcessesDefault: 4,
   sqlProcessesMax: 10,
   /** Queries that wait for a process. Beyond it a query fails with `resource_exhausted`. */
@@ -101,6 +87,20 @@ export const stateMachineLimits = {
   lockPatienceMs: 2_000,
   /** Checkpoints in a row that queries may keep from finishing before they must wait for one. */
   checkpointsHeldUpMax: 2,
+  // These have no effect. Earlier releases exported them.
+  savedBytesMax: 64 * 1_048_576,
+  savedAtOnceKeysMax: 65_536,
+  savedAgainBytesMax: 128 * 1_048_576,
+  mergeAfterKeyChanges: 32_768,
+  mergeKeyChangesAfterBytes: 48 * 1_048_576,
+  mergeAfterBytes: 32 * 1_048_576,
+  mergeUpdatesMax: 20_000,
+  mergeBelowShare: 1 / 32,
+  mergeAtCloseMsMax: 5_000,
+  mergeAtCloseKeysMax: 500_000,
+  savedAtCloseBytesMax: 2 * 2 ** 30,
+  mergeCacheShare: 3 / 4,
+  sqlLingerMs: 60_000,
 } as const;
 
 /** The bounds of the session table. */

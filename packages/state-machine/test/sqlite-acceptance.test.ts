@@ -1,11 +1,10 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { stateMachineCases } from "../src/testing/index.ts";
-import { SAVING_OPTIONS, SqliteSubject } from "./sqlite/sqlite-subject.ts";
+import { SqliteSubject } from "./sqlite/sqlite-subject.ts";
 
 describe("the state machine on SQLite", () => {
   const subject = new SqliteSubject({
     maintenance: "inline",
-    format: 4,
     checkpointAfterBytes: 1,
     // Some entries are in the file, and some in memory.
     flushBounds: { flushAfterEntries: 3 },
@@ -15,8 +14,8 @@ describe("the state machine on SQLite", () => {
   for (const { name, run } of stateMachineCases) test(name, () => run(subject));
 });
 
-describe("the state machine on SQLite that saves changes and merges them later", () => {
-  const subject = new SqliteSubject({ ...SAVING_OPTIONS, maintenance: "inline", checkpointAfterBytes: 1 });
+describe("the state machine on SQLite in the format of release 0.1.0", () => {
+  const subject = new SqliteSubject({ format: 3, maintenance: "inline", flushBounds: { flushAfterEntries: 3 } });
   afterEach(() => subject.dispose());
 
   for (const { name, run } of stateMachineCases) test(name, () => run(subject));
@@ -30,7 +29,7 @@ const THREAD_CASES = [
 ];
 
 describe("the state machine on SQLite with its maintenance thread", () => {
-  const subject = new SqliteSubject({ format: 4 });
+  const subject = new SqliteSubject();
   afterEach(() => subject.dispose());
 
   test.each(THREAD_CASES)("%s", async (name) => {

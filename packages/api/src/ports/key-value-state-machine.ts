@@ -72,6 +72,8 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
         readonly pendingBytes: number;
         /** The part of the used and pending bytes that is the history of changes. */
         readonly historyBytes?: number;
+        /** The pages of the file that the next flush writes again. They are in the WAL until the next checkpoint. */
+        readonly walBytes?: number;
       }
     | undefined;
   /** As `flush`. Also frees the disk space of the WAL, and of a snapshot that is older than the state. */

@@ -6,16 +6,8 @@ import type { StateDisk } from "../disk/state-disk.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";
 import { RealTimeStateMachine } from "./real-time-state-machine.ts";
 
-/** Small, so that processes die at any distance from the last flush and merge. */
-const FLUSH_BOUNDS = {
-  flushAfterEntries: 30,
-  mergeAfterBytes: 1_200,
-  mergeAfterKeyChanges: Number.POSITIVE_INFINITY,
-  savedBytesMax: 2_000,
-  savedAtOnceKeysMax: 3,
-  mergeUpdatesMax: 5,
-  mergeBelowShare: 0,
-};
+/** Small, so that processes die at any distance from the last flush. */
+const FLUSH_BOUNDS = { flushAfterEntries: 30, flushAfterBytes: 1_200 };
 
 /**
  * The SQLite state machine on a real file system. When a process dies, the next one continues with a copy of the files
@@ -40,7 +32,7 @@ export class SqliteStateDisk implements StateDisk {
     mkdirSync(directory, { recursive: true });
     this.#current = directory;
     const opened = await time.hold(
-      openSqliteStateMachine({ directory, log, format: 5, maintenance: "inline", flushBounds: FLUSH_BOUNDS }),
+      openSqliteStateMachine({ directory, log, maintenance: "inline", flushBounds: FLUSH_BOUNDS }),
     );
     if (opened.kind === "fault") throw new AspenError("internal", opened.fault.message);
     this.#machine = new RealTimeStateMachine(opened.machine, time);

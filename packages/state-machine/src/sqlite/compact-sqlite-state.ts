@@ -2,11 +2,13 @@ import { join } from "node:path";
 import { LOG_ID_ZERO, SILENT_LOGGER, type LogId, type StorageFault } from "@aspenjs/api";
 import { stateMachineLimits } from "../limits.ts";
 import { DamageRecord } from "./damage-record.ts";
-import { StateDatabase } from "./database/state-database.ts";
+import { openWriter } from "./database/open-database.ts";
+import { fileLength, withDatabase } from "./database/state-files.ts";
+import { checkSchema } from "./database/state-schema.ts";
+import { loadState } from "./database/state-tables.ts";
 import { FileLock } from "./file-lock.ts";
 import { compactStateFile } from "./maintenance/state-compaction.ts";
 import { SnapshotDirectory } from "./snapshots/snapshot-directory.ts";
-import { fileLength } from "./snapshots/snapshot-meta-file.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { DAMAGE_FILE, LOCK_FILE, SNAPSHOTS_FOLDER, STATE_FILE } from "./state-directory.ts";
 
@@ -42,10 +44,10 @@ export async function compactSqliteState(directory: string): Promise<CompactSqli
     const snapshotBytes = (): number => snapshots.latest?.meta.byteLength ?? 0;
     const bytesBefore = byteLength + snapshotBytes();
     await compactStateFile(databasePath);
-    // Opening checks the new file.
-    const database = await StateDatabase.open(databasePath);
-    const { lastApplied } = database.state;
-    await database.close();
+    const { lastApplied } = withDatabase(openWriter(databasePath), (database) => {
+      checkSchema(database);
+      return loadState(database);
+    });
     await snapshots.dropOlderThan(lastApplied.index);
     await snapshots.dropPassedIncoming(lastApplied.index);
     const bytesAfter = ((await fileLength(databasePath)) ?? 0) + snapshotBytes();

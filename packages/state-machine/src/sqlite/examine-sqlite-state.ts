@@ -4,20 +4,18 @@
  */
 import { constants, copyFile, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import { SYSTEM_KEY_PREFIX, type LogId, type Revision, type StoredMembership } from "@aspenjs/api";
+import type { LogId, Revision, StoredMembership } from "@aspenjs/api";
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../history/change-row.ts";
-import { stateChecksum } from "../snapshots/state-checksum.ts";
-import { allEntries, EntryTable } from "./database/entry-table.ts";
-import { assertIntact } from "./maintenance/maintenance.ts";
-import { openFinished } from "./database/open-database.ts";
-import { Memtable } from "./flushing/memtable.ts";
-import { stateFilePaths } from "./saved-changes/change-files.ts";
-import { loadSavedState } from "./saved-changes/load-state.ts";
-import { fileLength } from "./snapshots/snapshot-meta-file.ts";
+import { openWriter } from "./database/open-database.ts";
+import { fileLength } from "./database/state-files.ts";
+import { assertIntact, checkSchema, formatOf } from "./database/state-schema.ts";
+import { verifyState } from "./maintenance/verify-state.ts";
+import { CorruptStateError } from "./sqlite-fault.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { STATE_FILE } from "./state-directory.ts";
-import { checkSchema } from "./database/state-schema.ts";
+import { stateFileNames } from "./upgrade/change-files.ts";
+import { importChanges, planImport } from "./upgrade/import-changes.ts";
 
 export interface ExamineSqliteStateOptions {
   /** The directory of a state machine. The caller makes sure that no machine has it open. */
@@ -65,7 +63,9 @@ export async function examineSqliteState(options: ExamineSqliteStateOptions): Pr
     if (byteLength === undefined) return { kind: "missing" };
     // SQLite would take an empty file for a new database.
     if (byteLength === 0) return { kind: "damaged", problem: "the file is empty" };
-    const companions = stateFilePaths(original).slice(1);
+    const companions = stateFileNames(directory)
+      .slice(1)
+      .map((name) => join(directory, name));
     neededBytes = byteLength;
     for (const path of companions) neededBytes += (await fileLength(path)) ?? 0;
     const availableBytes = await availableBytesAt(scratchDirectory);
@@ -87,7 +87,7 @@ export async function examineSqliteState(options: ExamineSqliteStateOptions): Pr
 }
 
 async function examineFile(path: string, onProgress: (step: StateExaminationStep) => void): Promise<StateContent> {
-  const database = openFinished(path);
+  const database = openWriter(path);
   try {
     return await examineDatabase(database, onProgress);
   } finally {
@@ -103,17 +103,15 @@ async function examineDatabase(
   checkSchema(database);
   assertIntact(database, "integrity_check");
   onProgress("rows");
-  const changes = new Memtable(new EntryTable(database));
-  const { saved: state } = loadSavedState(database, database.name, changes);
-  for (const changes of state.changes) void decodeChanges(changes);
-  let entryCount = 0;
-  const counted = function* () {
-    for (const entry of allEntries(database, changes)) {
-      if (!entry.key.startsWith(SYSTEM_KEY_PREFIX)) entryCount += 1;
-      yield entry;
+  if (formatOf(database) === 5) {
+    const plan = planImport(database);
+    if (plan.through === undefined) {
+      throw new CorruptStateError(`the files ${STATE_FILE}.changes-* are damaged or lost`);
     }
-  };
-  const checksum = await stateChecksum(counted(), state);
+    importChanges(database, plan);
+  }
+  const { state, entryCount, checksum } = await verifyState(database);
+  for (const changes of state.changes) void decodeChanges(changes);
   const { lastApplied, membership, revision, sessions, leases } = state;
   const counts = { entryCount, sessionCount: sessions.length, leaseCount: leases.leases.length };
   return { lastApplied, membership, revision, ...counts, checksum };

@@ -9,10 +9,10 @@ export { FileLock } from "./file-lock.ts";
 export { openSqliteStateMachine } from "./open-sqlite-state-machine.ts";
 export { SqliteStateBuilder } from "./sqlite-state-builder.ts";
 
-export { stateFileNames } from "./saved-changes/change-files.ts";
+export { stateFileNames } from "./upgrade/change-files.ts";
 
 export type { CompactSqliteStateOutcome } from "./compact-sqlite-state.ts";
-export type { FlushBounds } from "./flushing/flusher.ts";
+export type { FlushBounds } from "./flush-bounds.ts";
 export type { FoundingState } from "./sqlite-state-builder.ts";
 export type { SnapshotExamination } from "./snapshots/examine-snapshots.ts";
 export type { ExamineSqliteStateOptions, StateExamination, StateExaminationStep } from "./examine-sqlite-state.ts";

@@ -1,6 +1,5 @@
 import { totalmem } from "node:os";
 import { join } from "node:path";
-import { setImmediate } from "node:timers/promises";
 import {
   assert,
   SILENT_LOGGER,
@@ -13,11 +12,10 @@ import { makeDirectory } from "@aspenjs/api/fs";
 import { stateMachineLimits } from "../limits.ts";
 import { DamageRecord } from "./damage-record.ts";
 import { FileLock } from "./file-lock.ts";
-import type { FlushBounds } from "./flushing/flusher.ts";
+import type { FlushBounds } from "./flush-bounds.ts";
+import type { FlushLimits } from "./flushing/flush-plan.ts";
+import { LiveState } from "./flushing/live-state.ts";
 import { InlineMaintenance } from "./maintenance/inline-maintenance.ts";
-import { stagedPath } from "./snapshots/install-snapshot.ts";
-import { fileLength } from "./snapshots/snapshot-meta-file.ts";
-import { removeDatabase } from "./maintenance/maintenance.ts";
 import { MaintenanceThread } from "./maintenance/maintenance-thread.ts";
 import { compactMostlyFreeState, isWorthwhile } from "./maintenance/state-compaction.ts";
 import { SnapshotDirectory } from "./snapshots/snapshot-directory.ts";
@@ -25,7 +23,8 @@ import { storageFaultOf } from "./state-fault.ts";
 import { SqlProcessPool } from "./queries/sql-process-pool.ts";
 import { SqliteStateMachine } from "./sqlite-state-machine.ts";
 import { DAMAGE_FILE, LOCK_FILE, SNAPSHOTS_FOLDER, STATE_FILE } from "./state-directory.ts";
-import { StateDatabase } from "./database/state-database.ts";
+import { prepareState } from "./upgrade/prepare-state.ts";
+import { fileLength, removeDatabase, stagedPath } from "./database/state-files.ts";
 import type { StateFormat } from "./database/state-schema.ts";
 
 export interface SqliteStateMachineOptions {
@@ -38,16 +37,16 @@ export interface SqliteStateMachineOptions {
    * called them durable.
    */
   readonly log?: Pick<LogStore, "read">;
-  /** About how long the write-ahead file grows before a checkpoint. Default 32 MiB. */
+  /** About how long the WAL grows before a checkpoint. Default 32 MiB. */
   readonly checkpointAfterBytes?: number;
   /**
-   * What starts a flush. By default 131,072 entries, 32 to 64 MiB of memory, or 10 s, and on each machine up to a
-   * quarter less.
+   * What starts a flush. By default 400,000 entries, 256 MiB of log, 32 to 192 MiB of memory, or 10 s, and on each
+   * machine up to a quarter less.
    */
   readonly flushBounds?: Partial<FlushBounds>;
   /**
-   * Format of the state file: 3, which release 0.1.0 reads too, 4, in which the history takes less time to write, or 5, in
-   * which changes of many keys do too. A file is raised to it, and never lowered. Default 3.
+   * 3 keeps the state file readable for release 0.1.0, with fewer checksums. Any later format gives the current one, which
+   * is 6. By default a file of format 3 stays as it is, and all others get the current format.
    */
   readonly format?: StateFormat;
   /**
@@ -116,26 +115,25 @@ async function openMachine(
   if (damage.fault === undefined) await compactMostlyFreeState(databasePath, logger);
   const isInline = options.maintenance === "inline";
   const { log, cacheBytesMax = isInline ? stateMachineLimits.cacheBytesMin : cacheBytesDefault() } = options;
-  const database = await StateDatabase.open(databasePath, { formatMin: options.format, log, cacheBytesMax });
+  const { database, problem } = await prepareState(databasePath, options);
+  const live = await LiveState.open(database, { log, cacheBytesMax });
+  if (problem !== undefined) damage.noteTotal(problem, false);
   try {
-    await snapshots.dropPassedIncoming(database.state.lastApplied.index);
-    await dropLargeSnapshot(snapshots, databasePath, database);
+    await snapshots.dropPassedIncoming(live.state.lastApplied.index);
+    await dropLargeSnapshot(snapshots, databasePath, live);
   } catch (error) {
-    await database.close();
+    await live.close();
     throw error;
   }
-  const [maintenance, writing] = isInline
-    ? [new InlineMaintenance(), new InlineMaintenance()]
-    : [new MaintenanceThread("maintenance-worker"), new MaintenanceThread("writing-worker")];
   const checkpointAfterBytes = options.checkpointAfterBytes ?? stateMachineLimits.checkpointAfterBytes;
   assert(checkpointAfterBytes > 0, "checkpointAfterBytes is positive");
   const machine = new SqliteStateMachine({
-    ...{ databasePath, lock, database, snapshots, damage, maintenance, writing, sqlProcesses, logger },
-    checkpointAfterBytes,
+    ...{ databasePath, lock, live, snapshots, damage, sqlProcesses, logger, checkpointAfterBytes },
+    writing: isInline ? new InlineMaintenance() : new MaintenanceThread("writing-worker"),
+    newMaintenance: () => (isInline ? new InlineMaintenance() : new MaintenanceThread("maintenance-worker")),
     // Simulations run on virtual time, and choose nothing at random.
-    flushBounds: { ...(isInline ? stateMachineLimits : spreadBounds(cacheBytesMax)), ...options.flushBounds },
+    limits: { ...(isInline ? stateMachineLimits : spreadLimits(cacheBytesMax)), ...options.flushBounds },
     setTimer: isInline ? undefined : setIdleTimer,
-    pause: isInline ? undefined : () => setImmediate(),
   });
   if (damage.fault !== undefined) void machine.verify();
   return machine;
@@ -149,19 +147,15 @@ function cacheBytesDefault(): number {
 }
 
 /** All replicas apply the same entries at the same time. They should not store them at the same time too. */
-function spreadBounds(cacheBytesMax: number): FlushBounds {
+function spreadLimits(cacheBytesMax: number): FlushLimits {
   const limits = stateMachineLimits;
   const share = 1 - Math.random() / 4;
   const flushBytesMax = Math.min(limits.flushAfterBytesMax, cacheBytesMax * limits.flushCacheShare);
-  const flushAfterBytes = Math.max(limits.flushAfterBytes, flushBytesMax);
-  const mergeAfterBytes = Math.max(limits.mergeAfterBytes, cacheBytesMax * limits.mergeCacheShare);
   return {
-    ...limits,
-    flushAfterEntries: Math.round(limits.flushAfterEntries * share),
-    flushAfterBytes: Math.round(flushAfterBytes * share),
+    flushAfterEntries: limits.flushAfterEntries * share,
+    flushAfterLogBytes: limits.flushAfterLogBytes * share,
+    flushAfterBytes: Math.max(limits.flushAfterBytes, flushBytesMax) * share,
     flushAfterMs: Math.round(limits.flushAfterMs * share),
-    mergeAfterBytes: Math.round(mergeAfterBytes * share),
-    mergeKeyChangesAfterBytes: Math.round(limits.mergeKeyChangesAfterBytes * share),
   };
 }
 
@@ -175,7 +169,7 @@ function setIdleTimer(delayMs: number, callback: () => void): () => void {
 async function dropLargeSnapshot(
   snapshots: SnapshotDirectory,
   databasePath: string,
-  { state }: StateDatabase,
+  { state }: LiveState,
 ): Promise<void> {
   const stateBytes = (await fileLength(databasePath)) ?? 0;
   const snapshotBytes = snapshots.latest?.meta.byteLength ?? 0;

@@ -17,11 +17,12 @@ export class FaultError extends Error {
   }
 }
 
-/** The value or the checksum of one entry has changed on the disk. */
+/** An entry, or a part of the index of keys, has changed on the disk. */
 export class DamagedEntryError extends CorruptStateError {}
 
 const FULL_CODES: ReadonlySet<string> = new Set(["SQLITE_FULL", "ENOSPC", "EDQUOT", "EFBIG"]);
-const CORRUPT_CODE_START = /^SQLITE_(CORRUPT|NOTADB|FORMAT)/;
+/** The machine breaks no constraint, unless it has read a damaged index. */
+const CORRUPT_CODE_START = /^SQLITE_(CORRUPT|CONSTRAINT|NOTADB|FORMAT)/;
 
 /**
  * The fault that an error of SQLite or of the file system stands for. Any other error is a bug, and is thrown again.
@@ -41,7 +42,9 @@ export function diskFaultOf(error: unknown): StorageFault {
 /** Whether one part of the file cannot be read, while the rest can. */
 export function isDamagedPart(error: unknown): boolean {
   if (error instanceof DamagedEntryError) return true;
-  return error instanceof SqliteError && /^SQLITE_(CORRUPT|IOERR_(READ|SHORT_READ|CORRUPTFS))/.test(error.code);
+  return (
+    error instanceof SqliteError && /^SQLITE_(CORRUPT|CONSTRAINT|IOERR_(READ|SHORT_READ|CORRUPTFS))/.test(error.code)
+  );
 }
 
 /** `undefined` for errors that are bugs, such as a wrong SQL statement (`SQLITE_ERROR`). */

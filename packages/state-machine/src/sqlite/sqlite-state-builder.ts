@@ -2,13 +2,12 @@ import { join } from "node:path";
 import type { KeyValueEntry, LeaseId, LogId, Membership, Revision } from "@aspenjs/api";
 import { makeDirectory, syncDirectory, syncFile } from "@aspenjs/api/fs";
 import { encodeRow } from "@aspenjs/codec";
-import type { Database, Statement } from "better-sqlite3";
+import type { Database } from "better-sqlite3";
 import { storageFaultError } from "../storage-fault-error.ts";
-import { StateDatabase } from "./database/state-database.ts";
+import { insertEntries } from "./database/entry-writer.ts";
 import { createPrivateFile, openBuilder } from "./database/open-database.ts";
-import { createSchema, entryCrc } from "./database/state-schema.ts";
-import { insertState } from "./database/state-tables.ts";
-import { statementText, type Cell } from "./flushing/statements.ts";
+import { createSchema } from "./database/state-schema.ts";
+import { insertState, loadState } from "./database/state-tables.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { STATE_FILE } from "./state-directory.ts";
 
@@ -31,7 +30,6 @@ export class SqliteStateBuilder {
   readonly #directory: string;
   readonly #path: string;
   readonly #database: Database;
-  readonly #insert: Statement<Cell[]>;
 
   private constructor(directory: string, path: string) {
     this.#directory = directory;
@@ -39,7 +37,6 @@ export class SqliteStateBuilder {
     this.#database = openBuilder(path);
     this.#database.exec("BEGIN");
     createSchema(this.#database);
-    this.#insert = this.#database.prepare<Cell[]>(statementText("insertEntry").sql);
   }
 
   /** @param directory without a state @throws AspenError `disk_full`, `internal` */
@@ -54,12 +51,7 @@ export class SqliteStateBuilder {
 
   /** @throws AspenError */
   add(entries: readonly KeyValueEntry[]): Promise<void> {
-    return guarded(async () => {
-      for (const entry of entries) {
-        const { key, value, createRevision, modRevision, version, leaseId = null } = entry;
-        this.#insert.run(createRevision, modRevision, version, leaseId, entryCrc(entry), value, key);
-      }
-    });
+    return guarded(async () => insertEntries(this.#database, entries, 3));
   }
 
   /** Makes the state durable, and checks that keys and leases belong together. @throws AspenError */
@@ -76,10 +68,9 @@ export class SqliteStateBuilder {
         changes: [{ revision, logTimeMs, content: encodeRow([]) }],
       });
       this.#database.exec("COMMIT");
+      loadState(this.#database);
       this.#database.close();
       await syncFile(this.#path);
-      const opened = await StateDatabase.open(this.#path);
-      await opened.close();
       await syncDirectory(this.#directory);
     });
   }

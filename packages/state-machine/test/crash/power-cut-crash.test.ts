@@ -4,22 +4,12 @@
  */
 import { readdirSync } from "node:fs";
 import type * as FileSystem from "node:fs/promises";
-import { cp, readdir, rm } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { applied, installFrom, takenSnapshot } from "../../src/testing/applying.ts";
 import { LogScript } from "../../src/testing/index.ts";
-import { stateMachineLimits } from "../../src/limits.ts";
-import { InlineMaintenance } from "../../src/sqlite/maintenance/inline-maintenance.ts";
-import type { Maintenance } from "../../src/sqlite/maintenance/maintenance.ts";
-import type { SqliteStateMachine } from "../../src/sqlite/sqlite-state-machine.ts";
-import {
-  assembleMachine,
-  newDirectory,
-  SAVING_OPTIONS,
-  SqliteSubject,
-  type SqliteReplica,
-} from "../sqlite/sqlite-subject.ts";
+import { SqliteSubject, type SqliteReplica } from "../sqlite/sqlite-subject.ts";
 
 /** A call that creates, renames or removes a file. */
 interface Change {
@@ -33,6 +23,7 @@ const disk = vi.hoisted(() => ({
   onSync: (_path: string): void => {},
   onChange: (_call: string, _path: string): void => {},
   failure: undefined as Error | undefined,
+  syncEnd: Promise.resolve(),
 }));
 
 vi.mock("node:fs/promises", async (importOriginal) => {
@@ -46,6 +37,7 @@ vi.mock("node:fs/promises", async (importOriginal) => {
       handle.sync = async () => {
         if (disk.failure !== undefined) throw disk.failure;
         await sync();
+        await disk.syncEnd;
         disk.onSync(path);
       };
       return handle;
@@ -182,81 +174,14 @@ test("MQ3: after a failed sync nothing is tried again and nothing is answered", 
   expect(() => machine.get("k")).toThrow(expect.objectContaining({ code: "internal" }));
 });
 
-test("MQ2: a sync during a flush does not count for what the flush saves after it", async () => {
-  const directory = await newDirectory();
-  const inline = new InlineMaintenance();
-  const saving = {
-    run: async (task: Parameters<InlineMaintenance["run"]>[0]) => {
-      if (task.kind === "save") await machine.sync();
-      syncedFiles.clear();
-      return inline.run(task);
-    },
-    close: () => inline.close(),
-  } as Maintenance;
-  const flushBounds = { ...stateMachineLimits, ...SAVING_OPTIONS.flushBounds };
-  const machine: SqliteStateMachine = await assembleMachine(directory, { writing: saving, flushBounds, formatMin: 5 });
-  root = directory;
-  await applied(machine, [new LogScript().set("k", "v")]);
-  expect(await machine.flush()).toMatchObject({ kind: "flushed", durable: { index: 1 } });
-  expect([...syncedFiles].toSorted()).toEqual(["state.sqlite-wal", "state.sqlite.changes-0"]);
-  await machine.close();
-  await rm(directory, { recursive: true });
-});
-
-test("MQ2: a sync after a start includes changes that a killed process has saved", async () => {
-  const directory = await newDirectory();
-  const flushBounds = { ...stateMachineLimits, ...SAVING_OPTIONS.flushBounds };
-  const killed = await assembleMachine(directory, { flushBounds, formatMin: 5 });
-  await applied(killed, [new LogScript().set("k", "v")]);
-  await killed.flush();
-  root = `${directory}-copy`;
-  await cp(directory, root, { recursive: true });
-  await killed.close();
-  syncedFiles.clear();
-  const machine = await assembleMachine(root, { flushBounds, formatMin: 5 });
-  expect(await machine.sync()).toMatchObject({ kind: "flushed", durable: { index: 1 } });
-  expect([...syncedFiles].toSorted()).toEqual(["state.sqlite-wal", "state.sqlite.changes-0"]);
-  await machine.close();
-  for (const each of [directory, root]) await rm(each, { recursive: true });
-});
-
-test("MQ2: a file of changes is replaced and removed after everything that takes its place is durable", async () => {
-  const directory = await newDirectory();
-  const inline = new InlineMaintenance();
-  let savedFile = "";
-  const saving = {
-    run: (task: Parameters<InlineMaintenance["run"]>[0]) => {
-      if (task.kind === "save") savedFile = relative(directory, task.changeFile.path);
-      if (task.kind === "save") syncedFiles.delete(savedFile);
-      return inline.run(task);
-    },
-    close: () => inline.close(),
-  } as Maintenance;
-  const bounds = {
-    ...SAVING_OPTIONS.flushBounds,
-    mergeAfterBytes: Number.POSITIVE_INFINITY,
-    savedBytesMax: 500,
-  };
-  const flushBounds = { ...stateMachineLimits, ...bounds };
-  const machine = await assembleMachine(directory, { writing: saving, flushBounds, formatMin: 5 });
-  recordFrom({ directory } as SqliteReplica);
-  const { onChange } = disk;
-  const notDurable: string[] = [];
-  disk.onChange = (call, path) => {
-    onChange(call, path);
-    const needed = ["state.sqlite.changes-new", savedFile];
-    if (call === "rename") notDurable.push(...needed.filter((name) => !syncedFiles.has(name)));
-  };
-  const log = new LogScript();
-  for (let round = 0; round < 20; round += 1) {
-    await applied(machine, log.sets(["a", "b", "c", "d", "e"]));
-    await machine.flush();
-  }
-  expect(notDurable).toEqual([]);
-  const removed = changes.filter(({ call }) => /^rm state.sqlite.changes-\d/.test(call));
-  expect(removed.length).toBeGreaterThan(0);
-  // The new first file has its name durably.
-  for (const { durableNames: names } of removed) expect(names).not.toContain("state.sqlite.changes-new");
-  await machine.close();
-  await rm(directory, { recursive: true });
+test("MQ2: a sync does not name what a flush has stored after the sync began", async () => {
+  const { machine } = await openedReplica();
+  const gate = Promise.withResolvers<void>();
+  disk.syncEnd = gate.promise;
+  const early = machine.sync?.();
+  // A checksum flushes, and does not sync.
+  await machine.checksum();
+  gate.resolve();
+  expect(await early).toMatchObject({ kind: "flushed", durable: { index: 0 } });
+  expect(await machine.sync?.()).toMatchObject({ kind: "flushed", durable: { index: 1 } });
 });

@@ -10,19 +10,17 @@ import { SeededRandom } from "@aspenjs/api/deterministic";
 import { installFrom } from "../../src/testing/applying.ts";
 import { crashLog } from "../crash/crash-log.ts";
 import { scriptLog } from "../sqlite/script-log.ts";
-import { openMachine, SAVING_OPTIONS } from "../sqlite/sqlite-subject.ts";
+import { openMachine } from "../sqlite/sqlite-subject.ts";
 
 const [directory = "", seed = "0", donorDirectory] = process.argv.slice(2);
 const log = crashLog();
 const random = new SeededRandom(Number(seed));
 /** In some runs no entry is stored before the next explicit flush. */
 const flushBounds = {
-  ...SAVING_OPTIONS.flushBounds,
   flushAfterEntries: random.pick([random.between(1, 500), 1_000_000]),
-  mergeAfterBytes: random.pick([5_000, 100_000, 10_000_000]),
-  mergeUpdatesMax: random.between(1, 200),
+  flushAfterBytes: random.pick([5_000, 100_000, 10_000_000]),
 };
-const format = random.pick([3, 4, 5, 5] as const);
+const format = random.pick([3, 6, 6] as const);
 const machine = await openMachine({
   directory,
   format,

@@ -5,7 +5,7 @@ import type { CommandResult, KeyValueStateMachine } from "@aspenjs/api";
 import { createMemoryStateMachine, MemoryStateDisk } from "../../src/memory/index.ts";
 import { historyOf, leasesOf } from "../../src/testing/applying.ts";
 import { LogScript } from "../../src/testing/index.ts";
-import { SAVING_OPTIONS, SqliteSubject } from "../sqlite/sqlite-subject.ts";
+import { SqliteSubject } from "../sqlite/sqlite-subject.ts";
 import { applyInBatches } from "./batches.ts";
 import { batchSizes, KEYS, leaseAction, plainSet, scanQuery, waitMs, write } from "./command-arbitraries.ts";
 import { randomLog } from "./random-log.ts";
@@ -15,7 +15,7 @@ import { randomLog } from "./random-log.ts";
  * restart.
  */
 export async function backendsAgree(seed: number, numRuns: number): Promise<void> {
-  const subject = new SqliteSubject({ maintenance: "inline", ...SAVING_OPTIONS });
+  const subject = new SqliteSubject({ maintenance: "inline", flushBounds: { flushAfterEntries: 3 } });
   const queries = fc.array(scanQuery, { minLength: 5, maxLength: 20 });
   const property = fc.asyncProperty(
     randomLog,

@@ -22,7 +22,7 @@ class ObservedMaintenance implements Maintenance {
     task: Extract<MaintenanceTask, { kind: Kind }>,
   ): Promise<MaintenanceOutcome<Kind>> {
     const outcome = await this.#inline.run<Kind>(task);
-    if (task.kind === "checkpoint") await this.#onCheckpoint();
+    if (task.kind === "checkpoint" && task.mode === "PASSIVE") await this.#onCheckpoint();
     return outcome;
   }
 

@@ -9,7 +9,7 @@ import { encodeRow } from "@aspenjs/codec";
 import { Blake3 } from "../../src/snapshots/blake3.ts";
 import { assertNodeVersion } from "../../src/sqlite/database/open-database.ts";
 import { openSqliteStateMachine } from "../../src/sqlite/index.ts";
-import { chunkCrc } from "../../src/sqlite/database/state-schema.ts";
+import { chunkCrc } from "../../src/sqlite/database/checksums.ts";
 import { applied, historyOf, installFrom, takenSnapshot, transfer } from "../../src/testing/applying.ts";
 import { boundSet, grantOf, timedSet } from "../../src/testing/commands.ts";
 import { LogScript } from "../../src/testing/index.ts";
@@ -43,7 +43,7 @@ function leaseEntries(log: LogScript): readonly LogEntry[] {
 }
 
 describe("the files of the SQLite state machine", () => {
-  const subject = new SqliteSubject({ maintenance: "inline", format: 4 });
+  const subject = new SqliteSubject({ maintenance: "inline", format: 5 });
   afterEach(() => subject.dispose());
 
   const statePath = (replica: SqliteReplica): string => join(replica.directory, "state.sqlite");
@@ -162,7 +162,7 @@ describe("the files of the SQLite state machine", () => {
     const attempts: readonly (readonly [string, () => Promise<void> | void])[] = [
       ["NOTADB", () => writeFile(path, "not a database, but long enough to look like a header of one".repeat(20))],
       ["format 2", () => change(path, "PRAGMA user_version = 2")],
-      ["format 6", () => change(path, "PRAGMA user_version = 6")],
+      ["format 7", () => change(path, "PRAGMA user_version = 7")],
       ["not an Aspen state file", () => change(path, "PRAGMA application_id = 1")],
       ["schema", () => change(path, "CREATE TRIGGER t AFTER DELETE ON entries BEGIN DELETE FROM sessions; END")],
       ["position", () => change(path, "DELETE FROM applied")],
@@ -212,8 +212,8 @@ describe("the files of the SQLite state machine", () => {
     }
   }
 
-  test("a file of format 3 is raised to 4 only where that is asked for, and both formats exchange snapshots", async () => {
-    const earlier = new SqliteSubject({ maintenance: "inline" });
+  test("a file of format 3 is upgraded only where that is asked for, and both formats exchange snapshots", async () => {
+    const earlier = new SqliteSubject({ maintenance: "inline", format: 3 });
     const { replica, log } = await openFilled(subject);
     const old = await earlier.openReplica();
     await applied(old.machine, log.entries);
@@ -238,7 +238,7 @@ describe("the files of the SQLite state machine", () => {
       expect(await target.machine.checksum()).toBe(await source.machine.checksum());
     }
     await Promise.all([replica.machine.close(), old.machine.close()]);
-    expect([formatOf(statePath(old)), formatOf(statePath(replica))]).toEqual([3, 4]);
+    expect([formatOf(statePath(old)), formatOf(statePath(replica))]).toEqual([3, 6]);
     await earlier.dispose();
   });
 

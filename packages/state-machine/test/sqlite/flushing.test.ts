@@ -1,4 +1,4 @@
-import { cp, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { KeyValueStateMachine } from "@aspenjs/api";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -22,16 +22,12 @@ type Outcome = MaintenanceOutcome<MaintenanceTask["kind"]>;
 class ControlledWriting implements Maintenance {
   readonly #inline = new InlineMaintenance();
   onWrite: (write: () => Promise<Outcome>) => Promise<Outcome> = (write) => write();
-  /** Of the last batch for a file of changes beside the state file. */
-  onSaveEnd: (write: () => Promise<Outcome>, path: string) => Promise<Outcome> = (write) => write();
 
   run<Kind extends MaintenanceTask["kind"]>(
     task: Extract<MaintenanceTask, { kind: Kind }>,
   ): Promise<MaintenanceOutcome<Kind>> {
     const write = (): Promise<MaintenanceOutcome<Kind>> => this.#inline.run<Kind>(task);
-    if (task.kind === "write") return this.onWrite(write) as Promise<MaintenanceOutcome<Kind>>;
-    if (task.kind !== "save" || task.through === undefined) return write();
-    return this.onSaveEnd(write, task.changeFile.path) as Promise<MaintenanceOutcome<Kind>>;
+    return task.kind === "write" ? (this.onWrite(write) as Promise<MaintenanceOutcome<Kind>>) : write();
   }
 
   close(): Promise<void> {
@@ -60,7 +56,6 @@ async function expectReplay(machine: KeyValueStateMachine): Promise<void> {
 test("entries that are applied during flushes on another thread are read, counted and stored", async () => {
   const machine = await openMachine({
     directory,
-    format: 4,
     flushBounds: { flushAfterEntries: 150 },
     checkpointAfterBytes: 500_000,
   });
@@ -89,6 +84,11 @@ test("MQ2, MQ3: a fault in the middle of a flush stops the machine, and the file
   await applied(machine, [log.set("first", "1")]);
   await machine.flush();
   await applied(machine, log.sets(MANY_KEYS));
+  // Its history needs a batch of its own.
+  await applied(
+    machine,
+    [0, 1, 2].map(() => log.write({ kind: "set", key: "large", value: new Uint8Array(900_000) })),
+  );
   let count = 0;
   const fault = { code: "disk_full", message: "SQLITE_FULL" } as const;
   writing.onWrite = async (write) => {
@@ -106,12 +106,12 @@ test("MQ2, MQ3: a fault in the middle of a flush stops the machine, and the file
   await next.close();
 });
 
-test("MQ6: however often a flush is asked for while one runs, a checkpoint waits for one more at most", async () => {
+test("MQ6: however often a flush is asked for while one runs, a checkpoint waits for none of them", async () => {
   const tasks: string[] = [];
   const machine = await assembleMachine(directory, {
     writing: {
       run: async (task) => {
-        if ("isLast" in task && !task.isLast) return writing.run(task);
+        if (task.kind === "write" && task.memtable === undefined) return writing.run(task);
         tasks.push(task.kind);
         if (tasks.length < 4) {
           await applied(machine, log.sets(MANY_KEYS));
@@ -126,7 +126,7 @@ test("MQ6: however often a flush is asked for while one runs, a checkpoint waits
   await applied(machine, log.sets(MANY_KEYS));
   await machine.flush();
   await machine.close();
-  expect(tasks.slice(0, 3)).toEqual(["write", "write", "checkpoint"]);
+  expect(tasks.slice(0, 3)).toEqual(["write", "checkpoint", "checkpoint"]);
 });
 
 /** A state with the key `marked`, whose value is damaged. */
@@ -166,70 +166,6 @@ test.each([
     expect(await machine.flush()).toMatchObject({ kind: "flushed", durable: { index: MANY_KEYS.length + 3 } });
     const versions = ["during", "key/7", "key/8"].map((key) => machine.get(key)?.version);
     expect(versions).toEqual([1, 2, 1]);
-    await machine.close();
-  },
-);
-
-/** A machine that opens the same files has what this one calls durable. */
-async function expectDurable(
-  machine: KeyValueStateMachine,
-  check: (next: KeyValueStateMachine) => void,
-): Promise<void> {
-  const outcome = await machine.sync?.();
-  const copy = await mkdtemp(join(directory, "copy-"));
-  const names = (await readdir(directory)).filter((name) => name.startsWith("state.sqlite"));
-  for (const name of names) await cp(join(directory, name), join(copy, name));
-  const next = await openMachine({ directory: copy, maintenance: "inline" });
-  expect(outcome).toEqual({ kind: "flushed", durable: next.appliedState.lastApplied });
-  check(next);
-  await next.close();
-}
-
-test.for([
-  { change: "appended", moment: "before", savedAtOnceKeysMax: 0, savedBytesMax: 1e9 },
-  { change: "appended", moment: "after", savedAtOnceKeysMax: 0, savedBytesMax: 1e9 },
-  { change: "saved again", moment: "before", savedAtOnceKeysMax: 0, savedBytesMax: 1_000 },
-  { change: "saved again", moment: "after", savedAtOnceKeysMax: 0, savedBytesMax: 1_000 },
-  { change: "saved at once", moment: "before", savedAtOnceKeysMax: 1_000, savedBytesMax: 1_000 },
-  { change: "saved at once", moment: "after", savedAtOnceKeysMax: 1_000, savedBytesMax: 1_000 },
-])(
-  "MQ7: an entry that needs a damaged value $moment changes are $change leaves the state after the last batch",
-  async ({ change, moment, ...saved }) => {
-    await damageValue();
-    const flushBounds = { ...stateMachineLimits, mergeAfterKeyChanges: 1e9, ...saved };
-    const machine: KeyValueStateMachine = await assembleMachine(directory, { writing, flushBounds, formatMin: 5 });
-    const expectState = (of: KeyValueStateMachine, version: number): void => {
-      const keys = ["during", "key/0", "key/7", "late"];
-      expect(keys.map((key) => of.get(key)?.version)).toEqual([1, version, version + 1, undefined]);
-    };
-    let version = 0;
-    const stop = async (): Promise<void> => {
-      writing.onSaveEnd = (write) => write();
-      await applied(machine, [log.set("during", "1"), log.set("key/7", "once more")]);
-      const outcome = await machine.apply([log.set("during", "2"), log.set("marked", "2")]);
-      expect(outcome).toMatchObject({ kind: "damaged", fault: { code: "corrupt" } });
-      expectState(machine, version);
-    };
-    writing.onSaveEnd = async (write, path) => {
-      const isStopping = version > 1 && path.endsWith("new") === (change !== "appended");
-      if (isStopping && moment === "before") await stop();
-      const outcome = await write();
-      if (isStopping && moment === "after") await stop();
-      return outcome;
-    };
-    while (machine.damage === undefined) {
-      version += 1;
-      expect(version).toBeLessThan(20);
-      await applied(machine, log.sets(MANY_KEYS));
-      await machine.flush();
-    }
-    await expectDurable(machine, () => {});
-    await machine.flush();
-    expectState(machine, version);
-    await expectDurable(machine, (next) => {
-      expect(next.appliedState.lastApplied.index).toBe(1 + version * MANY_KEYS.length + 2);
-      expectState(next, version);
-    });
     await machine.close();
   },
 );
@@ -292,8 +228,8 @@ async function expectToWait(machine: KeyValueStateMachine, gate: PromiseWithReso
 }
 
 test("MQ8: while a flush is held up, little more is applied than starts the next one", async () => {
-  const flushBounds = { ...stateMachineLimits, flushAfterEntries: 100 };
-  const machine = await assembleMachine(directory, { writing, flushBounds });
+  const limits = { ...stateMachineLimits, flushAfterEntries: 100 };
+  const machine = await assembleMachine(directory, { writing, limits });
   const gate = Promise.withResolvers<void>();
   writing.onWrite = async (write) => {
     await gate.promise;
@@ -306,8 +242,8 @@ test("MQ8: while a flush is held up, little more is applied than starts the next
 });
 
 test("MQ8: without a log, entries that change nothing count too, and those of the flush under way do not", async () => {
-  const flushBounds = { ...stateMachineLimits, flushAfterBytes: 100_000 };
-  const machine = await assembleMachine(directory, { writing, flushBounds });
+  const limits = { ...stateMachineLimits, flushAfterBytes: 100_000 };
+  const machine = await assembleMachine(directory, { writing, limits });
   const gate = Promise.withResolvers<void>();
   let writes = 0;
   writing.onWrite = async (write) => {
@@ -362,6 +298,26 @@ test("MQ1: a flush stores the history as it was, while later revisions take the 
   expect(stored.revision).toBe(2 * fullHistoryCount);
   await expectReplay(stored);
   await stored.close();
+  await expectReplay(machine);
+  await machine.close();
+});
+
+test("a checksum describes the state at its call, while a flush runs and more is applied", async () => {
+  const machine = await assembleMachine(directory, { writing });
+  const memory = createMemoryStateMachine();
+  const gate = Promise.withResolvers<void>();
+  writing.onWrite = (write) => gate.promise.then(write);
+  const [checksums, expected]: [Promise<string>[], string[]] = [[], []];
+  for (let round = 0; round < 4; round += 1) {
+    const entries = log.sets(MANY_KEYS.slice(round * 100));
+    for (const each of [machine, memory]) await applied(each, entries);
+    void machine.flush();
+    checksums.push(machine.checksum());
+    expected.push(await memory.checksum());
+  }
+  await applied(machine, [log.set("late", "1")]);
+  gate.resolve();
+  expect(await Promise.all(checksums)).toEqual(expected);
   await expectReplay(machine);
   await machine.close();
 });

@@ -6,29 +6,16 @@ import { SILENT_LOGGER, type KeyValueStateMachine } from "@aspenjs/api";
 import { openSqliteStateMachine, type SqliteStateMachineOptions } from "../../src/sqlite/index.ts";
 import { stateMachineLimits } from "../../src/limits.ts";
 import { DamageRecord } from "../../src/sqlite/damage-record.ts";
-import { StateDatabase, type StateDatabaseOptions } from "../../src/sqlite/database/state-database.ts";
+import { LiveState, type LiveStateOptions } from "../../src/sqlite/flushing/live-state.ts";
+import { prepareState } from "../../src/sqlite/upgrade/prepare-state.ts";
 import { InlineMaintenance } from "../../src/sqlite/maintenance/inline-maintenance.ts";
 import { SnapshotDirectory } from "../../src/sqlite/snapshots/snapshot-directory.ts";
-import type { SqliteStateMachineParts } from "../../src/sqlite/sqlite-state-machine-parts.ts";
+import type { MachineParts } from "../../src/sqlite/machine-parts.ts";
 import { SqliteStateMachine } from "../../src/sqlite/sqlite-state-machine.ts";
 import type { StateMachineReplica, StateMachineSubject } from "../../src/testing/index.ts";
 
 const MEMORY_DISK = "/dev/shm";
 const MEMORY_DISK_BYTES_MIN = 2 ** 30;
-
-/** Most flushes save changed entries as they are in memory, their files are soon replaced, and merges take several transactions. */
-export const SAVING_OPTIONS = {
-  format: 5,
-  flushBounds: {
-    flushAfterEntries: 3,
-    mergeAfterBytes: 5_000,
-    mergeAfterKeyChanges: Number.POSITIVE_INFINITY,
-    savedBytesMax: 2_000,
-    savedAtOnceKeysMax: 10,
-    mergeUpdatesMax: 2,
-    mergeBelowShare: 0,
-  },
-} as const satisfies Partial<SqliteStateMachineOptions>;
 
 /** In memory where the system has room there: a sync then takes no time, and most tests do nothing else for longer. */
 export function newDirectory(): Promise<string> {
@@ -50,21 +37,21 @@ export async function openMachine(options: SqliteStateMachineOptions): Promise<K
 /** A machine without a lock and a thread, of which a test can replace some parts. */
 export async function assembleMachine(
   directory: string,
-  { log, formatMin, ...parts }: Partial<SqliteStateMachineParts> & Omit<StateDatabaseOptions, "cacheBytesMax"> = {},
+  { log, ...parts }: Partial<MachineParts> & Pick<LiveStateOptions, "log"> = {},
 ): Promise<SqliteStateMachine> {
   const snapshots = await SnapshotDirectory.open(join(directory, "snapshots"), SILENT_LOGGER);
   const databasePath = join(directory, "state.sqlite");
   return new SqliteStateMachine({
     databasePath,
     lock: { release: () => {} },
-    database: await StateDatabase.open(databasePath, { log, formatMin }),
+    live: await LiveState.open((await prepareState(databasePath, {})).database, { log }),
     snapshots,
-    maintenance: new InlineMaintenance(),
+    newMaintenance: () => new InlineMaintenance(),
     writing: new InlineMaintenance(),
     damage: await DamageRecord.open(join(directory, "state.damage"), SILENT_LOGGER),
     logger: SILENT_LOGGER,
     checkpointAfterBytes: 1_000_000_000,
-    flushBounds: stateMachineLimits,
+    limits: stateMachineLimits,
     ...parts,
   });
 }

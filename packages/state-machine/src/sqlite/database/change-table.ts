@@ -6,9 +6,10 @@ import { changeHistoryProblem, keptChanges, type ChangeHistory } from "../../his
 import type { SavedChanges } from "../../history/change-row.ts";
 import type { SegmentPart } from "../../history/change-segment.ts";
 import type { SavedState } from "../../replicated-state.ts";
-import { statementText, type BoundStatement, type Cell } from "../flushing/statements.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
-import { changesCrc, chunkCrc, formatOf, lowerFormat, plainBytes, type StateFormat } from "./state-schema.ts";
+import { changesCrc, chunkCrc, plainBytes } from "./checksums.ts";
+import { formatOf, type StateFormat } from "./state-schema.ts";
+import { statementRunner, type BoundStatement, type Cell } from "./statements.ts";
 
 type ChangeRow = [revision: number, logTimeMs: number, crc: number, content: Buffer];
 type ChunkRow = [lastRevision: number, crc: number, content: Buffer];
@@ -50,16 +51,6 @@ export class ChangeTable {
     return this.#statements(added, this.#takeStale(history, isPassed));
   }
 
-  /** The same, without noting it. */
-  peek(history: ChangeHistory): Iterable<BoundStatement> {
-    return this.#statements(history.partsFrom(this.#lastStored + 1), history.firstRevision);
-  }
-
-  /** Another file has the changes up to now. */
-  skip(history: ChangeHistory): void {
-    this.#lastStored = history.lastRevision;
-  }
-
   /** The revision below which rows are to be deleted, if it must be or so many have gathered. */
   #takeStale({ firstRevision, byteLength }: ChangeHistory, isNeeded: boolean): Revision | undefined {
     const isDue =
@@ -85,7 +76,7 @@ export class ChangeTable {
   }
 }
 
-/** Of a chunk, its last revision. */
+/** A chunk counts with its last revision. */
 function oldestStored(database: Database): Revision | undefined {
   const tables =
     formatOf(database) >= 4 ? ["revision FROM changes", "last_revision FROM change_chunks"] : ["revision FROM changes"];
@@ -101,16 +92,14 @@ function addedCells(changes: SavedChanges): readonly Cell[] {
 
 /** In a transaction on a copy of the state: gives each revision a row of its own, as snapshots have it. */
 export function divideChunks(database: Database): void {
-  if (formatOf(database) === 3) return;
-  const addChanges = database.prepare<Cell[]>(statementText("addChanges").sql);
+  const run = statementRunner(database);
   const deleteChunk = database.prepare("DELETE FROM change_chunks WHERE last_revision = ?");
   const nextChunk = database.prepare<[], ChunkRow>(`SELECT ${CHUNK_COLUMNS} FROM change_chunks LIMIT 1`).raw();
   for (let chunk = nextChunk.get(); chunk !== undefined; chunk = nextChunk.get()) {
     // First, so that the rows take its place in the file.
     deleteChunk.run(chunk[0]);
-    for (const changes of changesIn(chunk)) addChanges.run(...addedCells(changes));
+    for (const changes of changesIn(chunk)) run(["addChanges", ...addedCells(changes)]);
   }
-  lowerFormat(database);
 }
 
 /**

@@ -1,172 +1,131 @@
-import type { Buffer } from "node:buffer";
-import type { KeyValueEntry, LeaseId } from "@aspenjs/api";
-import type { KeyBounds } from "@aspenjs/api/rules";
+import type { KeyValueEntry, LeaseId, Revision } from "@aspenjs/api";
+import type { EntryOrder, KeyBounds } from "@aspenjs/api/rules";
 import type { Database, Statement } from "better-sqlite3";
-import type { Memtable, TableBelow, TableOrder } from "../flushing/memtable.ts";
-import type { EntryCache } from "../entry-memory/entry-cache.ts";
 import { DamagedEntryError } from "../sqlite-fault.ts";
-import { ABOVE_ALL_KEYS, KeyCounter, type UpperBound } from "./key-counter.ts";
-import { entryCrc, plainBytes } from "./state-schema.ts";
+import { CRC32_RANGE, entryChecksum, numbersChecksum, plainBytes } from "./checksums.ts";
+import { ABOVE_ALL_KEYS, damagedIndex, KeyBlocks, type UpperBound } from "./key-blocks.ts";
+import { formatOf, type StateFormat } from "./state-schema.ts";
 
-type KeyRow = [
+type Row = [
   key: string,
   createRevision: number,
   modRevision: number,
   version: number,
   leaseId: number | null,
-  crc: number,
+  checksum: number,
+  value?: Uint8Array,
 ];
-type EntryRow = [...KeyRow, value: Buffer];
-/** Of a known key. */
-type StoredRow = [rowId: number, ...Tail<KeyRow>, value: Buffer];
-type Tail<Row extends readonly unknown[]> = Row extends [unknown, ...infer Rest] ? Rest : never;
+type Scan = Statement<[string, UpperBound, number], Row>;
+
+interface ScanOrder extends EntryOrder {
+  /** Entries of these keys come without their values, unchecked. */
+  readonly isReplaced?: (key: string) => boolean;
+}
+
 const EMPTY = new Uint8Array();
-const KEY_COLUMNS = "key, create_revision, mod_revision, version, lease_id, crc32";
-const ENTRY_COLUMNS = `${KEY_COLUMNS}, value`;
-const STORED_COLUMNS = "rowid, create_revision, mod_revision, version, lease_id, crc32, value";
-const IN_BOUNDS = "FROM entries WHERE key >= ? AND key < ?";
+const EVERY_KEY: KeyBounds = { lower: "", upper: undefined };
+const COLUMNS = "t.key, t.create_revision, t.mod_revision, t.version, t.lease_id, t.crc32";
+/** Without the join, SQLite would take the key from the index, and never read the one in the table. */
+const FROM = "FROM entries AS i CROSS JOIN entries AS t ON t.rowid = i.rowid";
 
-/** The stored entries, with prepared statements. */
-export class EntryTable implements TableBelow {
-  readonly #get: Statement<[string], StoredRow>;
-  readonly #counter: KeyCounter;
-  readonly #entries: Record<"ascending" | "descending", Statement<[string, UpperBound, number], EntryRow>>;
-  readonly #leaseKeys: Statement<[number, number], string>;
-  readonly #keys: Record<"ascending" | "descending", Statement<[string, UpperBound, number], KeyRow>>;
-  readonly #cache: EntryCache | undefined;
-  #readRowId = 0;
+/** Reads the stored entries, and verifies all that it returns (MQ9). Its methods throw DamagedEntryError. */
+export class EntryTable {
+  readonly #database: Database;
+  readonly #format: StateFormat;
+  /** An entry that is newer than the file shows that SQLite has lost a part of the WAL. */
+  readonly #revision: Revision;
+  /** Only format 6 has them. */
+  readonly #blocks: KeyBlocks | undefined;
+  readonly #statements = new Map<string, Statement>();
+  readonly #get: Statement<[string], Row>;
 
-  /** @param cache gets the entries that are read. It may have newer ones for keys that a memtable hides */
-  constructor(database: Database, cache?: EntryCache) {
-    this.#cache = cache;
-    this.#get = database.prepare<[string], StoredRow>(`SELECT ${STORED_COLUMNS} FROM entries WHERE key = ?`).raw();
-    this.#leaseKeys = database
-      .prepare<[], string>("SELECT key FROM entries WHERE lease_id = ? ORDER BY key LIMIT ?")
-      .pluck();
-    this.#counter = new KeyCounter(database);
-    this.#entries = {
-      ascending: database.prepare<[], EntryRow>(`SELECT ${ENTRY_COLUMNS} ${IN_BOUNDS} ORDER BY key LIMIT ?`).raw(),
-      descending: database
-        .prepare<[], EntryRow>(`SELECT ${ENTRY_COLUMNS} ${IN_BOUNDS} ORDER BY key DESC LIMIT ?`)
-        .raw(),
-    };
-    this.#keys = {
-      ascending: database.prepare<[], KeyRow>(`SELECT ${KEY_COLUMNS} ${IN_BOUNDS} ORDER BY key LIMIT ?`).raw(),
-      descending: database.prepare<[], KeyRow>(`SELECT ${KEY_COLUMNS} ${IN_BOUNDS} ORDER BY key DESC LIMIT ?`).raw(),
-    };
+  /** The connection must not see a later commit while this table is used. */
+  constructor(database: Database) {
+    this.#database = database;
+    this.#format = formatOf(database);
+    this.#revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
+    this.#blocks = this.#format === 6 ? new KeyBlocks(database, this.#revision) : undefined;
+    this.#get = database.prepare<[string], Row>(`SELECT ${COLUMNS}, t.value FROM entries AS t WHERE key = ?`).raw();
   }
 
-  /** Where the file has the entry that was returned last by its key. */
-  get readRowId(): number {
-    return this.#readRowId;
-  }
-
-  /** The value is the caller's own. */
   get(key: string): KeyValueEntry | undefined {
-    return this.#noteCached(this.#cache?.get(key)) ?? this.#read(key);
-  }
-
-  /** The value may change with the next call of any method. */
-  peek(key: string): KeyValueEntry | undefined {
-    return this.#noteCached(this.#cache?.peek(key)) ?? this.#read(key);
-  }
-
-  #noteCached(entry: KeyValueEntry | undefined): KeyValueEntry | undefined {
-    if (entry !== undefined) this.#readRowId = this.#cache?.readRowId ?? 0;
-    return entry;
-  }
-
-  #read(key: string): KeyValueEntry | undefined {
-    // Searching the file for a new key takes several times as long as all the rest of setting it.
-    if (this.#cache?.isWhole === true) return undefined;
     // The driver would replace an unpaired surrogate by U+FFFD, and so find another key.
     if (!key.isWellFormed()) return undefined;
     const row = this.#get.get(key);
-    if (row === undefined) return undefined;
-    const [rowId, ...rest] = row;
-    const entry = entryOf([key, ...rest]);
-    this.#readRowId = rowId;
-    this.#cache?.put(entry, rowId);
-    return entry;
+    if (row !== undefined) return this.#verified(row, false);
+    if (this.#blocks?.has(key) === true) throw damagedIndex();
+    return undefined;
   }
 
   count(bounds: KeyBounds): number {
-    return this.#counter.count(bounds);
-  }
-
-  /** The changes of the table in front of this one are stored now. */
-  noteStored(changes: Pick<Memtable, "countChange">): void {
-    this.#counter.noteChanges((bounds) => changes.countChange(bounds));
+    if (this.#blocks !== undefined) return this.#blocks.count(bounds);
+    const count = this.#prepared("SELECT count(*) FROM entries WHERE key >= ? AND key < ?").pluck();
+    return count.get(bounds.lower, bounds.upper ?? ABOVE_ALL_KEYS) as number;
   }
 
   *entriesIn(
-    { lower, upper }: KeyBounds,
-    { reverse, keysOnly, isReplaced }: TableOrder,
+    bounds: KeyBounds,
+    { reverse, keysOnly, isReplaced }: ScanOrder,
     entriesMax: number,
   ): Generator<KeyValueEntry> {
-    const direction = reverse ? "descending" : "ascending";
-    const end = upper ?? ABOVE_ALL_KEYS;
-    if (keysOnly) {
-      for (const row of this.#keys[direction].iterate(lower, end, entriesMax)) yield entryWith(row, EMPTY);
-      return;
+    const order = `ORDER BY i.key ${reverse ? "DESC" : "ASC"} LIMIT ?`;
+    const sql = `SELECT ${COLUMNS}${keysOnly ? "" : ", t.value"} ${FROM} WHERE i.key >= ? AND i.key < ? ${order}`;
+    const scan = this.#prepared(sql).raw() as Scan;
+    const keys = this.#blocks?.keysIn(bounds, reverse);
+    let count = 0;
+    for (const row of scan.iterate(bounds.lower, bounds.upper ?? ABOVE_ALL_KEYS, entriesMax)) {
+      if (keys !== undefined && keys.next().value !== row[0]) throw damagedIndex();
+      count += 1;
+      yield isReplaced?.(row[0]) === true ? entryIn(row, EMPTY) : this.#verified(row, keysOnly);
     }
-    for (const row of this.#entries[direction].iterate(lower, end, entriesMax)) {
-      yield isReplaced?.(row[0]) === true ? entryWith(row, EMPTY) : entryOf(row);
-    }
+    if (count < entriesMax && keys?.next().done === false) throw damagedIndex();
   }
 
+  /** Every entry, system keys included, in key order. */
+  all(): Iterable<KeyValueEntry> {
+    return this.entriesIn(EVERY_KEY, { reverse: false, keysOnly: false }, Number.MAX_SAFE_INTEGER);
+  }
+
+  /** The caller knows how many keys the lease has, and so notices one that is missing. */
   leaseKeys(leaseId: LeaseId, keysMax: number): readonly string[] {
-    return this.#leaseKeys.all(leaseId, keysMax);
+    const sql = `SELECT i.key, t.key, t.lease_id ${FROM} WHERE i.lease_id = ? ORDER BY i.key LIMIT ?`;
+    const rows = this.#prepared(sql).raw().all(leaseId, keysMax) as [string, string, LeaseId][];
+    const keys = new Set(
+      rows.flatMap(([key, rowKey, rowLease]) => (key === rowKey && rowLease === leaseId ? key : [])),
+    );
+    if (keys.size !== rows.length) throw damagedIndex();
+    return [...keys];
+  }
+
+  #verified(row: Row, keysOnly: boolean): KeyValueEntry {
+    const entry = entryIn(row, keysOnly ? EMPTY : plainBytes(row[6]));
+    const [key, , modRevision, , , checksum] = row;
+    const isIntact = keysOnly
+      ? this.#format < 6 || numbersChecksum(entry) === Math.floor(checksum / CRC32_RANGE)
+      : typeof key === "string" && entryChecksum(entry, this.#format) === checksum;
+    if (isIntact && modRevision <= this.#revision && hasNumbers(entry)) return entry;
+    throw new DamagedEntryError(`the entry at revision ${modRevision} does not match its checksum`);
+  }
+
+  #prepared(sql: string): Statement {
+    const statement = this.#statements.get(sql) ?? this.#database.prepare(sql);
+    this.#statements.set(sql, statement);
+    return statement;
   }
 }
 
-function entryOf([key, createRevision, modRevision, version, leaseId, crc, value]: EntryRow): KeyValueEntry {
-  const entry = entryWith([key, createRevision, modRevision, version, leaseId, crc], plainBytes(value));
-  if (entryCrc(entry) === crc) return entry;
-  throw new DamagedEntryError(`the entry at revision ${modRevision} does not match its checksum`);
-}
-
-function entryWith(
-  [key, createRevision, modRevision, version, leaseId]: KeyRow | EntryRow,
-  value: Uint8Array,
-): KeyValueEntry {
+function entryIn([key, createRevision, modRevision, version, leaseId]: Row, value: Uint8Array): KeyValueEntry {
   const entry = { key, value, createRevision, modRevision, version };
   return leaseId === null ? entry : { ...entry, leaseId };
 }
 
-/**
- * How many keys are bound to each lease that has any, in the order of the leases.
- * @param changes in front of the table
- */
-export function leaseKeyCounts(
-  database: Database,
-  changes?: Pick<Memtable, "rowCount" | "has" | "keysByLease">,
-): readonly (readonly [LeaseId, number])[] {
-  if (changes === undefined || changes.rowCount === 0) {
-    return database
-      .prepare<[], [number, number]>(
-        "SELECT lease_id, count(*) FROM entries WHERE lease_id IS NOT NULL GROUP BY lease_id ORDER BY lease_id",
-      )
-      .raw()
-      .all();
-  }
-  const counts = new Map(Array.from(changes.keysByLease, ([leaseId, keys]) => [leaseId, keys.size]));
-  const bound = database.prepare<[], [number, string]>("SELECT lease_id, key FROM entries WHERE lease_id IS NOT NULL");
-  for (const [leaseId, key] of bound.raw().iterate()) {
-    if (!changes.has(key)) counts.set(leaseId, (counts.get(leaseId) ?? 0) + 1);
-  }
-  return [...counts].sort(([left], [right]) => left - right);
+/** A flipped bit can give a cell another type. */
+function hasNumbers({ createRevision, modRevision, version, leaseId = 1 }: KeyValueEntry): boolean {
+  return [createRevision, modRevision, version, leaseId].every((number) => Number.isSafeInteger(number) && number > 0);
 }
 
-const EVERY_KEY: KeyBounds = { lower: "", upper: undefined };
-
-/**
- * Every entry of a file, system keys included, in key order. Each one is checked against its CRC.
- * @param changes in front of the table
- */
-export function allEntries(
-  database: Database,
-  changes: Pick<Memtable, "entriesIn"> = new EntryTable(database),
-): Iterable<KeyValueEntry> {
-  return changes.entriesIn(EVERY_KEY, { reverse: false, keysOnly: false }, Number.MAX_SAFE_INTEGER);
+/** How many keys are bound to each lease that has any, in the order of the leases. */
+export function leaseKeyCounts(database: Database): readonly (readonly [LeaseId, number])[] {
+  const sql = "SELECT lease_id, count(*) FROM entries WHERE lease_id IS NOT NULL GROUP BY lease_id ORDER BY lease_id";
+  return database.prepare<[], [number, number]>(sql).raw().all();
 }

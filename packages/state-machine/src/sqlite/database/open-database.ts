@@ -50,6 +50,12 @@ export function openWriter(path: string): Database {
   }
 }
 
+/** Moves everything into the database file, durably. */
+export function emptyWal(database: Database): void {
+  const busy = database.pragma("wal_checkpoint(TRUNCATE)", { simple: true });
+  if (busy !== 0) throw new SqliteError("another connection holds the WAL", "SQLITE_BUSY");
+}
+
 /** Another connection to a file that a writer has open, for checkpoints and long reads. */
 export function openBeside(path: string): Database {
   const database = openAny(path, { fileMustExist: true });

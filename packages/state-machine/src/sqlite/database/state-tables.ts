@@ -1,5 +1,5 @@
 import type { Buffer } from "node:buffer";
-import type { LeaseId, LogId, LogIndex, Revision, StoredMembership } from "@aspenjs/api";
+import type { LeaseId, LogId, LogIndex, StoredMembership } from "@aspenjs/api";
 import type { SavedLease } from "@aspenjs/api/rules";
 import { decodeRow, encodeRow, storedMembershipToRow } from "@aspenjs/codec";
 import type { Database } from "better-sqlite3";
@@ -10,9 +10,10 @@ import type { ReplicatedState, SavedState } from "../../replicated-state.ts";
 import { decodeSession, encodeSession, type SavedSession } from "../../sessions/session-row.ts";
 import { ChangeTable, loadChanges } from "./change-table.ts";
 import { leaseKeyCounts } from "./entry-table.ts";
-import { statementText, type BoundStatement, type Cell } from "../flushing/statements.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
-import { changesCrc, contentCrc, plainBytes } from "./state-schema.ts";
+import { changesCrc, contentCrc, plainBytes } from "./checksums.ts";
+import { formatOf } from "./state-schema.ts";
+import { ROW_SUM, statementRunner, type BoundStatement } from "./statements.ts";
 
 type AppliedRow = [
   term: number,
@@ -28,106 +29,77 @@ type ContentRow = [content: Buffer, crc: number];
 const APPLIED_COLUMNS = "log_term, log_index, revision, log_time_ms, leases_extended_at_ms, crc32";
 const LEASE_COLUMNS = "lease_id, ttl_ms, deadline_ms, is_owned_by_key, crc32";
 
-/** The part of the state that a state file has, or a file of saved changes. */
-export type TablesPosition = Pick<SavedState, "revision" | "changes"> & {
-  readonly appliedIndex: LogIndex;
-  /** `undefined` when the membership must be written. */
-  readonly membershipIndex: LogIndex | undefined;
-};
-
 /**
  * The state without the entries: the applied position, which every flush updates, the membership, one row per session
  * and lease, and the history.
  */
 export class StateTables {
   readonly #changes: ChangeTable;
+  readonly #hasSummary: boolean;
   #appliedIndex: LogIndex;
-  #membershipIndex: LogIndex | undefined;
-  readonly #sessions = new Set<number>();
-  readonly #leases = new Set<LeaseId>();
+  #membershipIndex: LogIndex;
 
-  constructor(database: Database, position: TablesPosition) {
-    this.#changes = new ChangeTable(database, position);
-    this.#appliedIndex = position.appliedIndex;
-    this.#membershipIndex = position.membershipIndex;
-  }
-
-  /** The next call of `take` includes them. */
-  noteChanges(sessions: Iterable<number>, leases: Iterable<LeaseId>): void {
-    for (const sessionId of sessions) this.#sessions.add(sessionId);
-    for (const leaseId of leases) this.#leases.add(leaseId);
-  }
-
-  /** Sessions and leases that the next call of `take` includes. */
-  get changedCount(): number {
-    return this.#sessions.size + this.#leases.size;
-  }
-
-  /** Forgets those that have ended and that the file does not have. Otherwise they gather for as long as nothing is merged. */
-  forgetEnded(database: Database, { sessions, leases }: ReplicatedState): void {
-    const stored = (column: string, table: string): ReadonlySet<number> =>
-      new Set(database.prepare<[], number>(`SELECT ${column} FROM main.${table}`).pluck().all());
-    const storedSessions = stored("session_id", "sessions");
-    for (const sessionId of this.#sessions) {
-      if (!sessions.has(sessionId) && !storedSessions.has(sessionId)) this.#sessions.delete(sessionId);
-    }
-    const storedLeases = stored("lease_id", "leases");
-    for (const leaseId of this.#leases) {
-      if (leases.find(leaseId) === undefined && !storedLeases.has(leaseId)) this.#leases.delete(leaseId);
-    }
+  /** @param saved what the file has */
+  constructor(database: Database, saved: SavedState) {
+    this.#changes = new ChangeTable(database, saved);
+    this.#hasSummary = formatOf(database) === 6;
+    this.#appliedIndex = saved.lastApplied.index;
+    this.#membershipIndex = saved.membership.logId.index;
   }
 
   /** What has changed since the last call, as it is now, even if the state changes before the statements are read. */
   take(state: ReplicatedState): Iterable<BoundStatement> {
-    const statements = this.#statements(state, this.#changes.take(state.history));
-    this.#moveTo(state);
-    return statements;
-  }
-
-  /** The same, without noting it. */
-  peek(state: ReplicatedState): Iterable<BoundStatement> {
-    return this.#statements(state, this.#changes.peek(state.history));
-  }
-
-  #statements(state: ReplicatedState, changes: Iterable<BoundStatement>): Iterable<BoundStatement> {
-    const { leases, sessions } = state;
-    const applied = appliedRow(state.lastApplied, state.revision, state.logTimeMs, leases.extendedAtMs);
+    const { leases, sessions, lastApplied, membership } = state;
+    const applied = appliedRow(lastApplied, state.revision, state.logTimeMs, leases.extendedAtMs);
     const positions: BoundStatement[] = [["saveApplied", ...applied, this.#appliedIndex]];
-    if (state.membership.logId.index !== this.#membershipIndex) {
-      const content = encodeMembership(state.membership);
+    if (membership.logId.index !== this.#membershipIndex) {
+      const content = encodeMembership(membership);
       positions.push(["saveMembership", content, contentCrc(content)]);
     }
-    return rowStatements({
-      positions,
-      changes,
-      sessions: Array.from(this.#sessions, (sessionId) => [sessionId, sessions.saved(sessionId)] as const),
-      leases: Array.from(this.#leases, (leaseId) => [leaseId, leases.find(leaseId)] as const),
-    });
-  }
-
-  /** Another file has everything up to now. */
-  skip(state: ReplicatedState): void {
-    this.#changes.skip(state.history);
-    this.#moveTo(state);
-  }
-
-  #moveTo({ lastApplied, membership }: ReplicatedState): void {
+    const summary: BoundStatement[] = [];
+    if (this.#hasSummary) {
+      const keyCounts = leases.saved().leases.map(({ leaseId }) => [leaseId, leases.keyCount(leaseId)] as const);
+      const counts = [lastApplied.index, state.history.firstRevision, sessions.sessionIds().length, keyCounts.length];
+      summary.push(["saveSummary", summaryCrc(counts, keyCounts)]);
+    }
     this.#appliedIndex = lastApplied.index;
     this.#membershipIndex = membership.logId.index;
-    this.#sessions.clear();
-    this.#leases.clear();
+    return rowStatements({
+      positions,
+      summary,
+      changes: this.#changes.take(state.history),
+      sessions: Array.from(sessions.takeChanges(), (sessionId) => [sessionId, sessions.saved(sessionId)] as const),
+      leases: Array.from(leases.takeChanges(), (leaseId) => [leaseId, leases.find(leaseId)] as const),
+    });
   }
+}
+
+type KeyCounts = ReturnType<typeof leaseKeyCounts>;
+
+/** The checksums of rows do not show that a row is missing. The summary does. */
+function summaryCrc(counts: readonly number[], keyCounts: KeyCounts): number {
+  const bindings = keyCounts.reduce((sum, [leaseId, count]) => (sum + Math.imul(2 * leaseId + 1, count)) >>> 0, 0);
+  return contentCrc(`${counts.join(" ")} ${bindings}`);
+}
+
+export function summaryOf(
+  { lastApplied, revision, changes, sessions, leases }: SavedState,
+  keyCounts: KeyCounts,
+): number {
+  const firstRevision = revision - changes.length + 1;
+  return summaryCrc([lastApplied.index, firstRevision, sessions.length, leases.leases.length], keyCounts);
 }
 
 interface ChangedRows {
   readonly positions: readonly BoundStatement[];
+  readonly summary: readonly BoundStatement[];
   readonly changes: Iterable<BoundStatement>;
   /** `undefined` when it has ended. */
   readonly sessions: readonly (readonly [number, SavedSession | undefined])[];
   readonly leases: readonly (readonly [LeaseId, SavedLease | undefined])[];
 }
 
-function* rowStatements({ positions, changes, sessions, leases }: ChangedRows): Generator<BoundStatement> {
+function* rowStatements({ positions, summary, changes, sessions, leases }: ChangedRows): Generator<BoundStatement> {
   yield* positions;
   yield* changes;
   for (const [sessionId, session] of sessions) {
@@ -140,6 +112,8 @@ function* rowStatements({ positions, changes, sessions, leases }: ChangedRows): 
   for (const [leaseId, lease] of leases) {
     yield lease === undefined ? ["deleteLease", leaseId] : ["saveLease", ...leaseRow(lease)];
   }
+  // Last, because the summary adds up the rows above.
+  yield* summary;
 }
 
 /** Fills the tables of a new file, without its entries. Sessions are not stored: a new file has none. */
@@ -150,21 +124,9 @@ export function insertState(database: Database, saved: Omit<SavedState, "session
     .run(...appliedRow(lastApplied, revision, logTimeMs, leases.extendedAtMs));
   const content = encodeMembership(membership);
   database.prepare("INSERT INTO membership (id, content, crc32) VALUES (1, ?, ?)").run(content, contentCrc(content));
-  const saveLease = database.prepare<LeaseRow>(statementText("saveLease").sql);
-  for (const lease of leases.leases) saveLease.run(...leaseRow(lease));
-  const addChanges = database.prepare<Cell[]>(statementText("addChanges").sql);
-  for (const row of changes) addChanges.run(row.revision, row.logTimeMs, changesCrc(row), row.content);
-}
-
-/** The last entry whose effect the state file has, without the changes saved beside it. */
-export function storedPosition(database: Database): LogId & { readonly revision: Revision } {
-  const row = database
-    .prepare<[], [number, number, number]>("SELECT log_term, log_index, revision FROM main.applied")
-    .raw()
-    .get();
-  if (row === undefined) throw new CorruptStateError("the applied position is missing");
-  const [term, index, revision] = row;
-  return { term, index, revision };
+  const run = statementRunner(database);
+  for (const lease of leases.leases) run(["saveLease", ...leaseRow(lease)]);
+  for (const row of changes) run(["addChanges", row.revision, row.logTimeMs, changesCrc(row), row.content]);
 }
 
 /** @param keyCounts of the leases @throws CorruptStateError, DecodeError */
@@ -177,7 +139,7 @@ export function loadState(database: Database, keyCounts = leaseKeyCounts(databas
   if (appliedRow(lastApplied, revision, logTimeMs, extendedAtMs)[5] !== crc) {
     throw new CorruptStateError("the applied position does not match its checksum");
   }
-  return {
+  const saved = {
     lastApplied,
     revision,
     logTimeMs,
@@ -186,9 +148,13 @@ export function loadState(database: Database, keyCounts = leaseKeyCounts(databas
     leases: { leases: loadLeases(database, keyCounts), extendedAtMs },
     changes: loadChanges(database, { revision, logTimeMs }),
   };
+  if (formatOf(database) < 6) return saved;
+  const summary = database.prepare(`SELECT crc32 FROM summary WHERE row_sum = ${ROW_SUM}`).pluck().get();
+  if (summary === summaryOf(saved, keyCounts)) return saved;
+  throw new CorruptStateError("sessions, leases or the history do not match their summary");
 }
 
-function loadLeases(database: Database, keyCounts: ReturnType<typeof leaseKeyCounts>): SavedLease[] {
+function loadLeases(database: Database, keyCounts: KeyCounts): SavedLease[] {
   const rows = database.prepare<[], LeaseRow>(`SELECT ${LEASE_COLUMNS} FROM leases ORDER BY lease_id`).raw().iterate();
   const leases = Array.from(rows, ([leaseId, ttlMs, deadlineMs, isOwnedByKey, crc]) => {
     const lease = { leaseId, ttlMs, deadlineMs, isOwnedByKey: isOwnedByKey === 1 };
@@ -214,7 +180,7 @@ function loadSessions(database: Database): SavedSession[] {
 }
 
 function checkedContent(name: string, [content, crc]: ContentRow): Uint8Array {
-  if (contentCrc(content) !== crc) throw new CorruptStateError(`${name} does not match its checksum`);
+  if (contentCrc(plainBytes(content)) !== crc) throw new CorruptStateError(`${name} does not match its checksum`);
   return plainBytes(content);
 }
 

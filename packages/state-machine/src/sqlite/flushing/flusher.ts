@@ -1,405 +1,196 @@
 import type { StorageFault } from "@aspenjs/api";
-import type { StateDatabase } from "../database/state-database.ts";
-import { Checkpointer, type CheckpointerParts } from "../maintenance/checkpointer.ts";
-import type { WriteResult, WritingResults, WritingTask } from "../maintenance/writing-work.ts";
+import type { BoundStatement } from "../database/statements.ts";
+import type { WritingResults, WritingTask } from "../maintenance/writing-work.ts";
 import { SerialQueue } from "../serial-queue.ts";
-import { flushBatches, saveBatches, type ChangeFileFlush, type StateSave } from "./flush-batch.ts";
-import type { Committed } from "./flush-transaction.ts";
-import { MergeProgress } from "./merge-progress.ts";
-import { areFilesTooLong, isMergeDue, isSavedAtOnce, isWorthShortening, type MergeBounds } from "./merge-bounds.ts";
+import { decideFlush, type FlushLimits } from "./flush-plan.ts";
+import type { Frozen, LiveState } from "./live-state.ts";
 
-/** A flush starts when so much was applied since the last one, or when the oldest of it was applied so long ago. */
-export interface FlushBounds extends MergeBounds {
-  /** Entries of the log. After a crash up to three times as many are applied again. */
-  readonly flushAfterEntries: number;
-  /** In memory, for changed keys, and for entries that no log has. It holds up to three times as many. */
-  readonly flushAfterBytes: number;
-  readonly flushAfterMs: number;
-}
-
-/** On another thread, or on this one: a small flush takes less time than starting another thread. */
-export type WritingPlace = "beside" | "here";
-
-/** `undefined` after a fault, which has stopped the machine. */
-type Write = <Kind extends WritingTask["kind"]>(
-  task: Extract<WritingTask, { kind: Kind }>,
-  place: WritingPlace,
-) => Promise<WritingResults[Kind] | undefined>;
-
-export interface FlusherParts extends Pick<CheckpointerParts, "queries" | "logger" | "checkpointAfterBytes"> {
+export interface FlusherParts {
   readonly databasePath: string;
-  readonly bounds: FlushBounds;
-  readonly write: Write;
+  readonly limits: FlushLimits;
+  readonly checkpointAfterBytes: number;
+  /** Gives `undefined` after a fault, which has stopped the machine. A small task runs on the calling thread. */
+  readonly write: <Kind extends WritingTask["kind"]>(
+    task: Extract<WritingTask, { kind: Kind }>,
+    isSmall: boolean,
+  ) => Promise<WritingResults[Kind] | undefined>;
   /** `undefined` when the machine was stopped. */
-  readonly database: () => StateDatabase | undefined;
-  /** Runs a checkpoint when no long maintenance reads the file, which would keep the checkpoint from finishing. */
-  readonly afterMaintenance: (checkpoint: () => Promise<void>) => Promise<void>;
+  readonly live: () => LiveState | undefined;
+  /** A reader has kept a checkpoint from finishing. */
+  readonly onLongWal: (walBytes: number) => void;
   readonly onDamage: (fault: StorageFault) => void;
   readonly onError: (error: unknown) => void;
   /** Returns what cancels the timer. Without timers the other bounds alone start a flush. */
   readonly setTimer: ((delayMs: number, callback: () => void) => () => void) | undefined;
-  /** Lets the event loop do what waits, in the middle of longer work. */
-  readonly pause: (() => Promise<void>) | undefined;
 }
 
-/**
- * Of what starts a flush or a merge, this much is applied before `apply` waits for it. An earlier one may take long on a
- * busy processor.
- */
-const HELD_SHARE_MAX = 1.5;
-/**
- * A merge adds and deletes keys in its last transaction, during which nothing can be saved. With many times
- * `mergeAfterKeyChanges`, writes would have to wait for it.
- */
-const KEY_CHANGES_HELD = 6;
-/** After a flush, the cache takes over so many changed entries at a time, each in up to a microsecond. */
-const ROWS_PER_TURN = 2_048;
+/** Where the active memtable is on its way to the file. */
+type FlushState =
+  | { readonly kind: "empty" }
+  | { readonly kind: "collecting"; readonly cancelTimer: (() => void) | undefined }
+  /** Its flush waits for an earlier flush or a checkpoint. */
+  | { readonly kind: "due"; readonly begun: PromiseWithResolvers<void>; readonly ended: Promise<void> }
+  /** The file is damaged and cannot take it. */
+  | { readonly kind: "stuck" };
+
+/** A small flush takes less time than starting another thread. */
 const SMALL_ROWS_MAX = 64;
 const SMALL_BYTES_MAX = 131_072;
-/** Up to this size, closing moves the write-ahead file on the event loop. Beyond it the other thread is faster. */
-const CLOSING_BYTES_MAX = 1_048_576;
+/** Each batch is encoded without a pause of the event loop. */
+const BATCH_BYTES_MAX = 2_097_152;
+const STATEMENT_BYTES = 512;
 
-/** A merge takes longer than a flush. The write-ahead file is moved between two of its parts when it has grown so long. */
-const UNMOVED_BYTES_MAX = 134_217_728;
-
-/**
- * Stores what was applied, in large transactions, while more is applied, and keeps the write-ahead file short.
- *
- * A flush brings changed entries into their table when there is time for it. Under load it saves them as they are in memory,
- * and they are merged into the table later (`merge-bounds.ts`).
- */
+/** Writes frozen memtables to the file, one transaction each, and runs checkpoints between them. */
 export class Flusher {
   readonly #parts: FlusherParts;
-  readonly #checkpointer: Checkpointer;
   readonly #queue = new SerialQueue();
-  /** A flush that has not begun. */
-  #next: Promise<void> | undefined;
-  /** Whether it must merge everything. */
-  #isMergeNext = false;
-  /** Whether a timer started it. */
-  #isTimedNext = false;
-  /** Tasks that read the table of entries, and need all of them there. */
-  #readerCount = 0;
-  /** Resolves when there is room. Nothing more may be applied before. */
-  #start: PromiseWithResolvers<void> | undefined;
-  /** Of the write-ahead file, which no checkpoint has moved yet. */
-  #unmovedBytes = 0;
-  #cancelTimer: (() => void) | undefined;
-  /** The file cannot take what is in memory. */
-  #isDamaged = false;
-  readonly #progress = new MergeProgress();
-  /** The machine closes, and leaves what is not merged to the next one. */
-  #isMergingOver = false;
+  /** In order: the writes of frozen memtables, and tasks that need the file as it is between two of them. */
+  readonly #steps: (() => Promise<void>)[] = [];
+  #state: FlushState = { kind: "empty" };
 
   constructor(parts: FlusherParts) {
     this.#parts = parts;
-    this.#checkpointer = new Checkpointer({
-      ...parts,
-      checkpoint: () => this.#queue.run(() => this.moveWriteAhead()),
-    });
   }
 
-  /**
-   * Nothing may be applied until it resolves: a flush is due for some time, and waits for an earlier one or for a
-   * checkpoint. `undefined` when there is room.
-   */
+  /** Nothing may be applied until it resolves (MQ8). `undefined` when there is room. */
   get room(): Promise<void> | undefined {
-    return this.#start?.promise;
+    return this.#state.kind === "due" && this.#decide() === "stall" ? this.#state.begun.promise : undefined;
   }
 
   noteApplied(): void {
-    const share = this.#heldShare();
-    if (share < 1) {
-      this.#startTimer();
-      return;
-    }
-    void this.flush();
-    if (share >= HELD_SHARE_MAX) this.#start ??= Promise.withResolvers();
+    if (this.#decide() !== "wait") void this.flush();
+    else if (this.#state.kind === "empty") this.#collect(0);
   }
 
-  /** Resolves when the file has everything that was applied before the call, or when the machine was stopped. */
+  /** Resolves when the file has everything that was applied before the call, or when it never will. */
   flush(): Promise<void> {
-    // One that has not begun stores everything too. More of them would delay the checkpoint that follows.
-    this.#next ??= this.#queue.run(() => {
-      const isMerging = this.#isMergeNext || (this.#isTimedNext && this.#hasLittle());
-      this.#next = undefined;
-      this.#isMergeNext = false;
-      this.#isTimedNext = false;
-      return this.#run(isMerging);
+    const state = this.#state;
+    if (state.kind === "stuck") return Promise.resolve();
+    if (state.kind === "due") return state.ended;
+    if (state.kind === "collecting") state.cancelTimer?.();
+    const begun = Promise.withResolvers<void>();
+    const ended = this.#queue.run(() => {
+      if (this.#state.kind === "due") this.#state = { kind: "empty" };
+      this.#freeze();
+      begun.resolve();
+      return this.#runSteps();
     });
-    return this.#next;
+    this.#state = { kind: "due", begun, ended };
+    return ended;
   }
 
-  #startTimer(): void {
-    this.#cancelTimer ??= this.#parts.setTimer?.(this.#parts.bounds.flushAfterMs, () => {
-      this.#isTimedNext = true;
-      void this.flush();
-    });
-  }
-
-  #hasLittle(): boolean {
-    return this.#unstoredShare() < this.#parts.bounds.mergeBelowShare;
-  }
-
-  /**
-   * Runs a task that reads the table of entries. It finds there what was applied before the call, and all entries of the
-   * position that it reads.
-   */
-  async withWholeTable<Result>(task: () => Promise<Result>, lingerMs = 0): Promise<Result> {
-    this.#readerCount += 1;
-    const end = (): void => {
-      this.#readerCount -= 1;
-    };
-    try {
-      await this.#mergeAll();
-      return await task();
-    } finally {
-      if (lingerMs === 0 || this.#parts.setTimer === undefined) end();
-      else this.#parts.setTimer(lingerMs, end);
-    }
-  }
-
-  /** About how long the merge under way still takes. `undefined` when that is not known. */
-  get mergeLeftMs(): number | undefined {
-    return this.#progress.leftMs;
-  }
-
-  /** Stores everything, and leaves little for the last connection to do. What cannot be merged in time stays saved. */
-  async finish(): Promise<void> {
-    const { bounds, logger, setTimer } = this.#parts;
-    const keys = this.#parts.database()?.unmerged.rowCount ?? 0;
-    if (keys > bounds.mergeAtCloseKeysMax) return this.#finishSaving(keys);
-    if (keys >= bounds.mergeAfterKeyChanges) logger.log("info", "the newest changes reach the state file", { keys });
-    const cancelTimer = setTimer?.(bounds.mergeAtCloseMsMax, () => {
-      this.#isMergingOver = true;
-    });
-    await this.#mergeAll();
-    cancelTimer?.();
-    if (this.#unmovedBytes > CLOSING_BYTES_MAX) await this.moveWriteAhead();
-  }
-
-  /** Leaves the changes beside the state file, in one short file if that takes little time. */
-  async #finishSaving(keys: number): Promise<void> {
-    const { bounds, logger } = this.#parts;
-    this.#isMergingOver = true;
-    await this.flush();
-    await this.#queue.run(async () => {
-      const database = this.#parts.database();
-      if (database === undefined || this.#isDamaged || database.isMerging) return;
-      if (!isWorthShortening(database, bounds)) return;
-      logger.log("info", "the newest changes are saved for the next start", { keys });
-      await this.#save(database, database.startWholeSave());
+  /** Runs the task while the file has exactly the state of this moment, unless the machine is stopped or stuck by then. */
+  atThisPosition<Result>(task: () => Promise<Result>): Promise<Result> {
+    this.#freeze();
+    return new Promise((resolve, reject) => {
+      this.#steps.push(() => task().then(resolve, reject));
+      void this.#queue.run(() => this.#runSteps());
     });
   }
 
-  /** Only while there is no flush. `undefined` after a fault, and when the machine was stopped. */
-  async moveWriteAhead(): Promise<WritingResults["checkpoint"] | undefined> {
-    const { database, databasePath, write } = this.#parts;
-    if (database() === undefined) return undefined;
-    const result = await write({ kind: "checkpoint", databasePath }, "beside");
-    // SQLite writes from the start of the write-ahead file again when no reader needs it.
-    database()?.readAnew();
-    if (result?.isComplete === true) this.#unmovedBytes = 0;
-    return result;
+  /** Runs the task after a checkpoint, while there is no flush. */
+  afterCheckpoint<Result>(task: () => Promise<Result>): Promise<Result> {
+    return this.#queue.run(async () => {
+      await this.#checkpoint();
+      return task();
+    });
   }
 
-  /** Runs the task while there is no flush. */
-  exclusive<Result>(task: () => Promise<Result>): Promise<Result> {
-    return this.#queue.run(task);
+  /** Resolves when the flushes that are due have ended. */
+  settled(): Promise<void> {
+    return this.#queue.run(() => this.#runSteps());
   }
 
-  /** Another state takes the place of the present one. */
-  reset(): void {
-    this.#restartBounds();
-    this.#isDamaged = false;
-    this.#unmovedBytes = 0;
+  /** Call it in `afterCheckpoint` while a snapshot replaces the state. The waiting steps find the machine stopped. */
+  reset(): Promise<void> {
+    if (this.#state.kind === "stuck") this.#state = { kind: "empty" };
+    return this.#runSteps();
   }
 
-  /** What is saved during a merge needs another one, which is shorter. */
-  async #mergeAll(): Promise<void> {
-    do {
-      this.#isMergeNext = true;
-      await this.flush();
-    } while (!this.#isDamaged && !this.#isMergingOver && this.#parts.database()?.unmerged.isSaved === true);
+  #decide(recentEntryCount?: number): ReturnType<typeof decideFlush> {
+    const backlog = this.#parts.live()?.backlog;
+    return backlog === undefined ? "wait" : decideFlush(backlog, this.#parts.limits, recentEntryCount);
   }
 
-  /** Of what starts a flush. */
-  #unstoredShare(): number {
-    const { flushAfterBytes, flushAfterEntries } = this.#parts.bounds;
-    const { entryCount, byteLength } = this.#parts.database()?.unstored ?? { entryCount: 0, byteLength: 0 };
-    return Math.max(entryCount / flushAfterEntries, byteLength / flushAfterBytes);
+  /** @param entryCount the backlog when the timer starts */
+  #collect(entryCount: number): void {
+    const cancelTimer = this.#parts.setTimer?.(this.#parts.limits.flushAfterMs, () => {
+      const current = this.#parts.live()?.backlog.entryCount;
+      if (current === undefined || this.#decide(current - entryCount) !== "wait") void this.flush();
+      else this.#collect(current);
+    });
+    this.#state = { kind: "collecting", cancelTimer };
   }
 
-  /** Of what starts a flush or a merge. */
-  #heldShare(): number {
-    const database = this.#parts.database();
-    if (database === undefined) return 0;
-    const { mergeAfterBytes, mergeAfterKeyChanges, mergeKeyChangesAfterBytes, flushAfterBytes } = this.#parts.bounds;
-    const { byteLength, keyChangeCount } = database.unmerged;
-    // What is being merged stays in memory too. With the share that may be held, both take the same at most.
-    const bytesMax = database.isMerging ? Math.max(flushAfterBytes, mergeAfterBytes / HELD_SHARE_MAX) : mergeAfterBytes;
-    const keyShare = keyChangeCount / (KEY_CHANGES_HELD * mergeAfterKeyChanges);
-    const keyBytes = keyChangeCount < mergeAfterKeyChanges ? 0 : database.unstored.byteLength;
-    return Math.max(this.#unstoredShare(), byteLength / bytesMax, keyShare, keyBytes / mergeKeyChangesAfterBytes);
+  #freeze(): void {
+    const live = this.#parts.live();
+    if (live === undefined || this.#state.kind === "stuck") return;
+    const { entryCount, memoryBytes } = live.backlog;
+    if (entryCount === 0) return;
+    const frozen = live.freeze();
+    this.#steps.push(() =>
+      this.#write(live, frozen, frozen.table.rowCount <= SMALL_ROWS_MAX && memoryBytes <= SMALL_BYTES_MAX),
+    );
   }
 
-  #restartBounds(): void {
-    this.#cancelTimer?.();
-    this.#cancelTimer = undefined;
-    if (this.#heldShare() >= HELD_SHARE_MAX) return;
-    this.#start?.resolve();
-    this.#start = undefined;
-  }
-
-  async #run(mustMerge: boolean): Promise<void> {
-    const database = this.#parts.database();
-    if (database === undefined || this.#isDamaged) return this.#giveWay();
-    const { unstored, unmerged } = database;
-    const isMerging =
-      !this.#isMergingOver && (mustMerge || this.#readerCount > 0 || isMergeDue(database, this.#parts.bounds));
-    const hasWork = unstored.entryCount > 0 || (isMerging && unmerged.isSaved);
-    try {
-      if (!hasWork) this.#restartBounds();
-      else if (database.format < 5 || (isMerging && !unmerged.isSaved)) await this.#flushDirectly(database);
-      else if (isMerging) await this.#saveAndMerge(database);
-      else await this.#saveAll(database);
-      // Merges what was saved, if nothing more is applied.
-      if (this.#parts.database()?.unmerged.isSaved === true) this.#startTimer();
-    } catch (error) {
-      this.#parts.onError(error);
+  async #runSteps(): Promise<void> {
+    for (let step = this.#steps.shift(); step !== undefined; step = this.#steps.shift()) {
+      await step().catch(this.#parts.onError);
     }
   }
 
-  /** No flush will make room any more. Callers that wait for it are refused. */
-  #giveWay(): void {
-    this.#cancelTimer?.();
-    this.#start?.resolve();
-    this.#start = undefined;
-  }
-
-  async #flushDirectly(database: StateDatabase): Promise<void> {
-    const { databasePath, write } = this.#parts;
-    const { byteLength } = database.unstored;
-    const flush = database.startFlush();
-    this.#restartBounds();
-    const place = placeOf(flush.rowCount, byteLength);
-    let result: WriteResult | undefined;
-    for (const [batch, isLast] of withLast(flushBatches(flush))) {
-      result = await write({ kind: "write", databasePath, batch, isLast }, place);
-      if (result?.kind !== "written") break;
-    }
-    if (result?.kind === "committed") await this.#endFlush(database, result);
-    else if (result?.kind === "damaged") this.#abandon(database, result.fault);
-  }
-
-  async #saveAll(database: StateDatabase): Promise<void> {
-    const { bounds } = this.#parts;
-    const mustSaveAgain = !database.isMerging && !database.isSavingAgain && areFilesTooLong(database, bounds);
-    if (mustSaveAgain && isSavedAtOnce(database, bounds)) {
-      await this.#save(database, database.startWholeSave());
-      return;
-    }
-    const save = database.startSave(bounds.savedAgainBytesMax);
-    // Nothing may be applied between the two.
-    const firstFile = mustSaveAgain ? database.startSavingAgain() : undefined;
-    await this.#save(database, save, firstFile);
-  }
-
-  /** @param firstFile is also written @returns whether it was saved */
-  async #save(database: StateDatabase, save: StateSave, firstFile?: ChangeFileFlush): Promise<boolean> {
-    this.#restartBounds();
-    for (const flush of firstFile === undefined ? [save] : [save, firstFile]) {
-      if (!(await this.#write(database, flush))) return false;
-    }
-    await database.endSave(save);
-    return this.#parts.database() === database;
-  }
-
-  /** @returns whether it was written, and the machine goes on */
-  async #write(database: StateDatabase, save: ChangeFileFlush): Promise<boolean> {
-    const { changeFile, through } = save;
-    for (const [batch, isLast] of withLast(saveBatches(save))) {
-      const task = { kind: "save", changeFile, batch, through: isLast ? through : undefined } as const;
-      if ((await this.#parts.write(task, "beside")) === undefined) return false;
-    }
-    return this.#parts.database() === database;
-  }
-
-  async #saveAndMerge(database: StateDatabase): Promise<void> {
-    const { databasePath, write } = this.#parts;
-    const { mergeUpdatesMax: updatesMax } = this.#parts.bounds;
-    // Nothing may be applied between the two.
-    const save = database.startSave();
-    const changes = database.startMerge();
-    if (!(await this.#save(database, save))) return;
-    // The first part of the merge may become durable alone.
-    await database.sync();
-    this.#progress.begin(changes.rowCount);
-    for (const batch of flushBatches(changes)) await write({ kind: "addToMerge", databasePath, batch }, "beside");
-    for (;;) {
-      if (this.#parts.database() !== database) return;
-      const task = { kind: "merge", databasePath, updatesMax, through: save.through.index } as const;
-      const step = await write(task, "beside");
-      this.#progress.note(step?.kind === "merging" ? step.leftCount : 0);
-      if (step?.kind === "committed") return this.#endFlush(database, step);
-      if (step?.kind === "damaged") return this.#abandon(database, step.fault);
-      if (step === undefined) return;
-      if (!(await this.#continueMerge(database, step.unmovedBytes))) return;
+  async #write(live: LiveState, { table, statements }: Frozen, isSmall: boolean): Promise<void> {
+    const { databasePath, write, checkpointAfterBytes } = this.#parts;
+    for (const [batch, isLast] of batchesOf(statements)) {
+      if (this.#parts.live() !== live || this.#state.kind === "stuck") return;
+      const memtable = isLast ? table.pieces() : undefined;
+      const result = await write({ kind: "write", databasePath, statements: batch, memtable }, isSmall);
+      if (result?.kind === "damaged") return this.#giveUp(result.fault);
+      if (result?.kind !== "committed" || this.#parts.live() !== live) continue;
+      live.endFlush();
+      if (result.walBytes >= checkpointAfterBytes && !(await this.#checkpoint())) {
+        this.#parts.onLongWal(result.walBytes);
+      }
     }
   }
 
-  /** Between two parts of a merge. */
-  async #continueMerge(database: StateDatabase, unmovedBytes: number): Promise<boolean> {
-    database.readAnew();
-    this.#unmovedBytes = unmovedBytes;
-    if (this.#isMergingOver) return false;
-    if (unmovedBytes >= UNMOVED_BYTES_MAX) await this.moveWriteAhead();
-    return this.#unstoredShare() < 1 || this.#save(database, database.startSave());
-  }
-
-  async #endFlush(database: StateDatabase, { rowIds, unmovedBytes }: Committed): Promise<void> {
-    await this.#takeOver(database, rowIds);
-    if (this.#parts.database() !== database) return;
-    await database.endFlush();
-    this.#noteStored(database, unmovedBytes);
-  }
-
-  #abandon(database: StateDatabase, fault: StorageFault): void {
-    database.abandonFlush();
-    this.#isDamaged = true;
-    this.#giveWay();
+  #giveUp(fault: StorageFault): void {
+    if (this.#state.kind === "collecting") this.#state.cancelTimer?.();
+    this.#state = { kind: "stuck" };
     this.#parts.onDamage(fault);
   }
 
-  async #takeOver(database: StateDatabase, rowIds: Float64Array): Promise<void> {
-    let left = ROWS_PER_TURN;
-    for (const rowCount of database.takeOver(rowIds)) {
-      left -= rowCount;
-      if (left > 0) continue;
-      left = ROWS_PER_TURN;
-      await this.#parts.pause?.();
+  /** Empties the WAL (MQ6). @returns whether no reader has kept it from that */
+  async #checkpoint(): Promise<boolean> {
+    const { live, databasePath, write } = this.#parts;
+    for (const mode of ["PASSIVE", "TRUNCATE"] as const) {
+      if (live() === undefined) return true;
+      const result = await write({ kind: "checkpoint", databasePath, mode }, false);
+      // A transaction that begins after a complete checkpoint does not need the WAL, which can then be truncated.
+      live()?.readAnew();
+      if (result?.isComplete !== true) return false;
     }
-  }
-
-  #noteStored(database: StateDatabase, unmovedBytes: number): void {
-    this.#unmovedBytes = unmovedBytes;
-    const { bounds, afterMaintenance, onError } = this.#parts;
-    const isNextMergeDue = this.#parts.database() === database && isMergeDue(database, bounds);
-    // Synced now, these pages do not lengthen the checkpoint, during which nothing is stored.
-    if (isNextMergeDue && this.#checkpointer.mayPostpone(unmovedBytes)) database.sync().catch(onError);
-    else if (this.#checkpointer.schedule(unmovedBytes)) void afterMaintenance(() => this.#checkpointer.run());
+    return true;
   }
 }
 
-/** Each with whether it is the last one. */
-function* withLast<Item>(items: Iterator<Item>): Generator<readonly [item: Item, isLast: boolean]> {
-  for (let item = items.next(); item.done !== true;) {
-    const next = items.next();
-    yield [item.value, next.done === true];
-    item = next;
+/** At least one batch. Each has the memory of its values to itself, so that it can move to another thread. */
+function* batchesOf(statements: Iterable<BoundStatement>): Generator<[batch: BoundStatement[], isLast: boolean]> {
+  let [batch, byteLength]: [BoundStatement[], number] = [[], 0];
+  for (const [name, ...cells] of statements) {
+    if (byteLength >= BATCH_BYTES_MAX) {
+      yield [batch, false];
+      [batch, byteLength] = [[], 0];
+    }
+    byteLength += cells.reduce<number>(
+      (sum, cell) => sum + (cell instanceof Uint8Array ? cell.length : 0),
+      STATEMENT_BYTES,
+    );
+    batch.push([name, ...cells.map((cell) => (isShared(cell) ? new Uint8Array(cell) : cell))]);
   }
+  yield [batch, true];
 }
 
-function placeOf(rowCount: number, byteLength: number): WritingPlace {
-  return rowCount <= SMALL_ROWS_MAX && byteLength <= SMALL_BYTES_MAX ? "here" : "beside";
+function isShared(cell: unknown): cell is Uint8Array {
+  return cell instanceof Uint8Array && cell.byteLength < cell.buffer.byteLength;
 }

@@ -1,6 +1,7 @@
 import { Worker } from "node:worker_threads";
 import { assert, type StorageFault } from "@aspenjs/api";
 import type { AnyMaintenanceOutcome, Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance.ts";
+import { buffersOf, type WriteTask } from "./writing-work.ts";
 
 type Script = "maintenance-worker" | "writing-worker";
 
@@ -32,7 +33,7 @@ export class MaintenanceThread implements Maintenance {
       // The thread answers in order, so this outcome belongs to this task.
       this.#waiting.push((outcome) => resolve(outcome as MaintenanceOutcome<Kind>));
       worker.ref();
-      worker.postMessage(task, transferredWith(task));
+      worker.postMessage(task, task.kind === "write" ? buffersOf(task as WriteTask) : []);
     });
   }
 
@@ -78,10 +79,4 @@ export class MaintenanceThread implements Maintenance {
 /** The scripts are beside this module, in the sources and in the build. */
 function urlOf(script: Script): URL {
   return new URL(`./${script}${import.meta.url.endsWith(".ts") ? ".ts" : ".js"}`, import.meta.url);
-}
-
-/** The bytes of a flush are not needed here any more. */
-function transferredWith(task: MaintenanceTask): readonly ArrayBuffer[] {
-  if (task.kind !== "write" && task.kind !== "save" && task.kind !== "addToMerge") return [];
-  return task.batch.kind === "statements" ? task.batch.statements.owned : [];
 }

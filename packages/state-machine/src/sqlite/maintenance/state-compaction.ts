@@ -6,13 +6,11 @@ import { statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Logger } from "@aspenjs/api";
 import { syncFile } from "@aspenjs/api/fs";
-import { SqliteError, type Database } from "better-sqlite3";
 import { stateMachineLimits } from "../../limits.ts";
-import { createPrivateFile, openFinished, openWriter } from "../database/open-database.ts";
-import { stagedPath, swapState } from "../snapshots/install-snapshot.ts";
-import { fileLength } from "../snapshots/snapshot-meta-file.ts";
+import { createPrivateFile, emptyWal, openFinished, openWriter } from "../database/open-database.ts";
+import { fileLength, removeDatabase, stagedPath, swapState, withDatabase } from "../database/state-files.ts";
+import { assertIntact, spaceOf } from "../database/state-schema.ts";
 import { storageFaultOf } from "../state-fault.ts";
-import { assertIntact, removeDatabase } from "./maintenance.ts";
 
 /** Rewrites a state file that no connection has open. @throws the errors of SQLite and of the file system */
 export async function compactStateFile(databasePath: string): Promise<void> {
@@ -26,8 +24,8 @@ export async function compactMostlyFreeState(databasePath: string, logger: Logge
   if (before === undefined || before < stateMachineLimits.freeBytesMin) return;
   try {
     // A connection that may write would move the whole write-ahead file of a killed process when it closes.
-    const { freeBytes, usedBytes } = withClosed(openFinished(databasePath), measure);
-    if (!isWorthwhile(freeBytes, usedBytes) || usedBytes > stateMachineLimits.compactedAtStartBytesMax) return;
+    const { reusableBytes, usedBytes } = withDatabase(openFinished(databasePath), spaceOf);
+    if (!isWorthwhile(reusableBytes, usedBytes) || usedBytes > stateMachineLimits.compactedAtStartBytesMax) return;
     const { bavail, bsize } = await statfs(dirname(databasePath));
     if (bavail * bsize < 2 * usedBytes) return;
     await stageCompactCopy(databasePath);
@@ -47,12 +45,11 @@ async function stageCompactCopy(databasePath: string): Promise<void> {
   try {
     await removeDatabase(staged);
     await createPrivateFile(staged);
-    withClosed(openWriter(databasePath), (database) => {
+    withDatabase(openWriter(databasePath), (database) => {
       database.prepare("VACUUM INTO ?").run(staged);
-      const busy = database.pragma("wal_checkpoint(TRUNCATE)", { simple: true });
-      if (busy !== 0) throw new SqliteError("another connection holds the write-ahead file", "SQLITE_BUSY");
+      emptyWal(database);
     });
-    withClosed(openFinished(staged), (copy) => assertIntact(copy, "quick_check"));
+    withDatabase(openFinished(staged), (copy) => assertIntact(copy, "quick_check"));
     await syncFile(staged);
   } catch (error) {
     await removeDatabase(staged);
@@ -63,18 +60,4 @@ async function stageCompactCopy(databasePath: string): Promise<void> {
 /** Whether so much can be given back that a copy of the rest is worth it. */
 export function isWorthwhile(freeBytes: number, usedBytes: number): boolean {
   return freeBytes >= Math.max(stateMachineLimits.freeBytesMin, usedBytes);
-}
-
-function measure(database: Database): { readonly freeBytes: number; readonly usedBytes: number } {
-  const read = (pragma: string): number => Number(database.pragma(pragma, { simple: true }));
-  const freeBytes = read("freelist_count") * read("page_size");
-  return { freeBytes, usedBytes: read("page_count") * read("page_size") - freeBytes };
-}
-
-function withClosed<Result>(database: Database, use: (database: Database) => Result): Result {
-  try {
-    return use(database);
-  } finally {
-    database.close();
-  }
 }

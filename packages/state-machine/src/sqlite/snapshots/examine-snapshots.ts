@@ -1,9 +1,8 @@
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import type { LogId } from "@aspenjs/api";
-import { stagedPath } from "./install-snapshot.ts";
-import { digestFile } from "../maintenance/maintenance.ts";
-import { fileLength } from "./snapshot-meta-file.ts";
+import { fileLength, stagedPath } from "../database/state-files.ts";
+import { digestFile } from "../maintenance/snapshot-tasks.ts";
 import { INCOMING_FILE, takeSnapshotInventory } from "./snapshot-inventory.ts";
 import { SNAPSHOTS_FOLDER, STATE_FILE } from "../state-directory.ts";
 

@@ -14,7 +14,7 @@ import type { LogIndex, Logger, SnapshotMeta } from "@aspenjs/api";
 import { makeDirectory, replaceFile, syncDirectory } from "@aspenjs/api/fs";
 import { isSameSnapshot } from "../../snapshots/snapshot-meta.ts";
 import { createPrivateFile } from "../database/open-database.ts";
-import { removeDatabase } from "../maintenance/maintenance.ts";
+import { fileLength, removeDatabase } from "../database/state-files.ts";
 import {
   INCOMING_FILE,
   INCOMING_META_FILE,
@@ -23,7 +23,7 @@ import {
   takeSnapshotInventory,
   type StoredSnapshot,
 } from "./snapshot-inventory.ts";
-import { fileLength, readSnapshotMeta, sealSnapshotMeta } from "./snapshot-meta-file.ts";
+import { readSnapshotMeta, sealSnapshotMeta } from "./snapshot-meta-file.ts";
 
 export class SnapshotDirectory {
   readonly takingPath: string;

@@ -5,7 +5,7 @@ import { isMissingFile } from "@aspenjs/api/fs";
 import { storageFaultError } from "../../storage-fault-error.ts";
 import type { MaintenanceOutcome, MaintenanceTask } from "../maintenance/maintenance.ts";
 import { MaintenanceThread } from "../maintenance/maintenance-thread.ts";
-import type { EntryPage } from "./snapshot-contents.ts";
+import type { EntryPage } from "../maintenance/snapshot-contents.ts";
 
 let readerCount = 0;
 

@@ -2,7 +2,8 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { SnapshotMeta } from "@aspenjs/api";
-import { fileLength, readSnapshotMeta } from "./snapshot-meta-file.ts";
+import { fileLength } from "../database/state-files.ts";
+import { readSnapshotMeta } from "./snapshot-meta-file.ts";
 
 export interface StoredSnapshot {
   readonly meta: SnapshotMeta;

@@ -1,11 +1,11 @@
 /** The `.meta` file of a snapshot: CRC-32 (4 bytes, big-endian) and the row of its meta. */
 import { Buffer } from "node:buffer";
-import { readFile, stat } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import type { SnapshotMeta } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/api/fs";
 import { DecodeError } from "@aspenjs/codec";
 import { decodeSnapshotMeta, encodeSnapshotMeta } from "../../snapshots/snapshot-meta.ts";
-import { contentCrc, plainBytes } from "../database/state-schema.ts";
+import { contentCrc, plainBytes } from "../database/checksums.ts";
+import { fileLength } from "../database/state-files.ts";
 
 const CRC_BYTES = 4;
 
@@ -30,13 +30,4 @@ export async function readSnapshotMeta(path: string): Promise<SnapshotMeta | und
     if (error instanceof DecodeError) return undefined;
     throw error;
   }
-}
-
-/** `undefined` when the file does not exist. */
-export async function fileLength(path: string): Promise<number | undefined> {
-  const stats = await stat(path).catch((error: unknown) => {
-    if (isMissingFile(error)) return undefined;
-    throw error;
-  });
-  return stats?.size;
 }

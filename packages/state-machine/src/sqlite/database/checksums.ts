@@ -1,0 +1,52 @@
+/** SQLite does not detect a flipped bit in a row, so every row has a checksum. */
+import { crc32 } from "node:zlib";
+import type { KeyValueEntry } from "@aspenjs/api";
+import type { ChangeChunk } from "../../history/change-chunk.ts";
+import type { SavedChanges } from "../../history/change-row.ts";
+import { DamagedEntryError } from "../sqlite-fault.ts";
+import type { StateFormat } from "./state-schema.ts";
+
+export const CRC32_RANGE: number = 2 ** 32;
+/** A prime, so that every flipped bit changes the remainder. With it, SQLite stores a checksum in six bytes. */
+const PRIME = 32_749;
+
+/** The checksum of an entry's numbers. A scan of keys compares it without reading the value. */
+export function numbersChecksum({ createRevision, modRevision, version, leaseId = -1 }: KeyValueEntry): number {
+  const sum = (createRevision % PRIME) * 3 + (modRevision % PRIME) * 257 + (version % PRIME) * 4_099;
+  return (sum + ((leaseId + 1) % PRIME)) % PRIME;
+}
+
+/** The same in SQL. */
+export const NUMBERS_CHECKSUM: string =
+  `(create_revision % ${PRIME} * 3 + mod_revision % ${PRIME} * 257 + version % ${PRIME} * 4099` +
+  ` + ifnull(lease_id + 1, 0) % ${PRIME}) % ${PRIME}`;
+
+/** A CRC-32 of key, value, `modRevision` and lease. Format 6 has `numbersChecksum` in the bits above it. */
+export function entryChecksum(entry: KeyValueEntry, format: StateFormat): number {
+  const start = (folded(entry.modRevision) ^ folded(entry.leaseId ?? 0)) >>> 0;
+  const crc = crc32(entry.value, crc32(entry.key, start));
+  return format === 6 ? crc + CRC32_RANGE * numbersChecksum(entry) : crc;
+}
+
+export function changesCrc({ revision, logTimeMs, content }: SavedChanges): number {
+  return crc32(content, (folded(revision) ^ folded(logTimeMs)) >>> 0);
+}
+
+export function chunkCrc({ lastRevision, content }: ChangeChunk): number {
+  return crc32(content, folded(lastRevision));
+}
+
+/** A number of up to 53 bits as one of 32. */
+function folded(number: number): number {
+  return ((number % CRC32_RANGE) ^ Math.floor(number / CRC32_RANGE)) >>> 0;
+}
+
+export function contentCrc(content: Uint8Array | string): number {
+  return crc32(content);
+}
+
+/** The driver returns Buffers, and the machine plain arrays. A flipped bit can give a cell any other type. */
+export function plainBytes(cell: unknown): Uint8Array {
+  if (!(cell instanceof Uint8Array)) throw new DamagedEntryError("a stored value has the wrong type");
+  return new Uint8Array(cell.buffer, cell.byteOffset, cell.byteLength);
+}

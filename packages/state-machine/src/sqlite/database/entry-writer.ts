@@ -1,0 +1,112 @@
+import type { KeyValueEntry, Revision } from "@aspenjs/api";
+import type { KeyBounds } from "@aspenjs/api/rules";
+import type { Database, Statement } from "better-sqlite3";
+import { entryChecksum } from "./checksums.ts";
+import { ABOVE_ALL_KEYS, blockRow, damagedIndex, isWithin, KeyBlocks, withKey, type KeyBlock } from "./key-blocks.ts";
+import type { StateFormat } from "./state-schema.ts";
+import type { Cell } from "./statements.ts";
+
+const COLUMNS = "create_revision, mod_revision, version, lease_id, crc32, value, key";
+/** One call of the driver for each row would take a third longer. */
+const ROWS_PER_INSERT = 32;
+/** A read of an absent key verifies a whole block, so blocks are small. */
+const BLOCK_KEYS = 64;
+const BLOCK_KEYS_MIN = 16;
+const BLOCK_KEYS_MAX = 96;
+
+/** The values of `COLUMNS`. */
+export function entryCells(entry: KeyValueEntry, format: StateFormat): Cell[] {
+  const { createRevision, modRevision, version, leaseId = null, value, key } = entry;
+  return [createRevision, modRevision, version, leaseId, entryChecksum(entry, format), value, key];
+}
+
+/** Call it in a transaction, which must be rolled back after an error. */
+export function insertEntries(database: Database, entries: Iterable<KeyValueEntry>, format: StateFormat): void {
+  // With `OR FAIL`, SQLite keeps no journal to undo the statement.
+  const insert = (rowCount: number): Statement<Cell[]> =>
+    database.prepare(
+      `INSERT OR FAIL INTO entries (${COLUMNS}) VALUES ${"(?,?,?,?,?,?,?),".repeat(rowCount).slice(0, -1)}`,
+    );
+  let insertMany: Statement<Cell[]> | undefined;
+  let [cells, rowCount]: [Cell[], number] = [[], 0];
+  for (const entry of entries) {
+    cells.push(...entryCells(entry, format));
+    rowCount += 1;
+    if (rowCount < ROWS_PER_INSERT) continue;
+    (insertMany ??= insert(ROWS_PER_INSERT)).run(...cells);
+    [cells, rowCount] = [[], 0];
+  }
+  if (rowCount > 0) insert(rowCount).run(...cells);
+}
+
+/** Keeps the blocks of keys in step with the table. Use it in the transaction that changes the keys. */
+export class KeyBlockWriter {
+  readonly #revision: Revision;
+  readonly #blocks: KeyBlocks;
+  readonly #save: Statement<Cell[]>;
+  readonly #delete: Statement<[string]>;
+  readonly #keys: Statement<Cell[], string>;
+
+  /** The transaction must have stored its applied position already. */
+  constructor(database: Database) {
+    this.#revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
+    this.#blocks = new KeyBlocks(database, this.#revision);
+    this.#save = database.prepare("INSERT OR REPLACE INTO key_blocks VALUES (?, ?, ?, ?, ?, ?)");
+    this.#delete = database.prepare("DELETE FROM key_blocks WHERE lower = ?");
+    this.#keys = database
+      .prepare<Cell[], string>("SELECT key FROM entries WHERE key >= ? AND key < ? ORDER BY key")
+      .pluck();
+  }
+
+  /** Call it when the table has these changes. It is fastest with sorted keys. */
+  update(added: readonly string[], deleted: readonly string[]): void {
+    for (const lower of [...this.#count(added, 1), ...this.#count(deleted, -1)]) {
+      let block = this.#blocks.at(lower);
+      if (block.keyCount < BLOCK_KEYS_MIN && block.lower !== "") block = this.#joinWithPrevious(block);
+      if (block.keyCount <= BLOCK_KEYS_MAX) continue;
+      const found = this.divide(block, block.keyCount);
+      if (found.keyCount !== block.keyCount || found.keySum !== block.keySum) throw damagedIndex();
+    }
+  }
+
+  /** Makes blocks of the keys that the table has in a range. @returns the totals of those keys */
+  divide({ lower, upper }: KeyBounds, keyCount: number): Pick<KeyBlock, "keyCount" | "keySum"> {
+    const keysMax = Math.ceil(keyCount / Math.ceil(keyCount / BLOCK_KEYS));
+    let block = { lower, upper, keyCount: 0, keySum: 0 };
+    const blocks = [block];
+    for (const key of this.#keys.iterate(lower, upper ?? ABOVE_ALL_KEYS)) {
+      if (block.keyCount === keysMax) {
+        block.upper = key;
+        block = { lower: key, upper, keyCount: 0, keySum: 0 };
+        blocks.push(block);
+      }
+      block.keyCount += 1;
+      block.keySum = withKey(block.keySum, key);
+    }
+    for (const made of blocks) this.#save.run(...blockRow(made, this.#revision));
+    return blocks.reduce<KeyBlock>(joined, { lower, upper, keyCount: 0, keySum: 0 });
+  }
+
+  /** @returns the starts of the blocks that have become too small or too large */
+  *#count(keys: readonly string[], sign: 1 | -1): Generator<string> {
+    for (let next = 0; next < keys.length;) {
+      const [first, block] = [next, this.#blocks.at(keys[next] as string)];
+      let sum = 0;
+      for (; next < keys.length && isWithin(keys[next] as string, block); next += 1) sum = withKey(sum, keys[next]);
+      const keyCount = block.keyCount + sign * (next - first);
+      this.#save.run(...blockRow({ ...block, keyCount, keySum: (block.keySum + sign * sum) | 0 }, this.#revision));
+      if (keyCount < BLOCK_KEYS_MIN || keyCount > BLOCK_KEYS_MAX) yield block.lower;
+    }
+  }
+
+  #joinWithPrevious(block: KeyBlock): KeyBlock {
+    const both = joined(this.#blocks.before(block.lower), block);
+    this.#delete.run(block.lower);
+    this.#save.run(...blockRow(both, this.#revision));
+    return both;
+  }
+}
+
+function joined({ lower, keyCount, keySum }: KeyBlock, next: KeyBlock): KeyBlock {
+  return { lower, upper: next.upper, keyCount: keyCount + next.keyCount, keySum: (keySum + next.keySum) | 0 };
+}

@@ -1,0 +1,151 @@
+/**
+ * Proves which keys the file has. With a flipped bit in a B-tree, SQLite reports a key as absent, or leaves it out of a
+ * scan, and no checksum of a row can show that. So the keys are divided into blocks of neighbours. The row of a block has
+ * its range, the number of its keys and the sum of their hashes. A flush changes these by the keys that it adds and
+ * deletes, never by what it reads, so damage stays visible.
+ */
+import { Buffer } from "node:buffer";
+import { compareKeys, type Revision } from "@aspenjs/api";
+import type { KeyBounds } from "@aspenjs/api/rules";
+import type { Database, Statement } from "better-sqlite3";
+import { DamagedEntryError } from "../sqlite-fault.ts";
+import { contentCrc } from "./checksums.ts";
+
+export type UpperBound = string | Buffer;
+
+/** SQLite orders every blob after every text, so an empty blob is an upper bound above all keys. */
+export const ABOVE_ALL_KEYS: UpperBound = Buffer.alloc(0);
+
+export interface KeyBlock extends KeyBounds {
+  readonly keyCount: number;
+  readonly keySum: number;
+}
+
+type BlockRow = [
+  lower: string,
+  upper: string | null,
+  keyCount: number,
+  keySum: number,
+  revision: Revision,
+  crc: number,
+];
+
+const SELECT = "SELECT lower, upper, key_count, key_sum, revision, crc32 FROM key_blocks";
+
+export class KeyBlocks {
+  readonly #database: Database;
+  readonly #revision: Revision;
+  readonly #at: Statement<[string], BlockRow>;
+  readonly #before: Statement<[UpperBound], BlockRow>;
+  readonly #keys: Statement<[string, UpperBound], string>;
+  /** The block that was read last. New keys often follow each other. */
+  #last: { readonly block: KeyBlock; readonly keys: readonly string[] } | undefined;
+  /** The number of keys below each block. A transaction may count 1,000 ranges, and must not visit all of their keys. */
+  #ranks: ReadonlyMap<string, number> | undefined;
+
+  /** @param revision that of the file */
+  constructor(database: Database, revision: Revision) {
+    this.#database = database;
+    this.#revision = revision;
+    this.#at = database.prepare<[], BlockRow>(`${SELECT} WHERE lower <= ? ORDER BY lower DESC LIMIT 1`).raw();
+    this.#before = database.prepare<[], BlockRow>(`${SELECT} WHERE lower < ? ORDER BY lower DESC LIMIT 1`).raw();
+    this.#keys = database
+      .prepare<[], string>("SELECT json_group_array(key) FROM entries WHERE key >= ? AND key < ?")
+      .pluck();
+  }
+
+  /** The block whose range has the key. */
+  at(key: string): KeyBlock {
+    const block = this.#verified(this.#at.get(key));
+    if (!isWithin(key, block)) throw damagedIndex();
+    return block;
+  }
+
+  /** The block with the greatest keys below this bound, which is not empty. */
+  before(upper: string | undefined): KeyBlock {
+    const block = this.#verified(this.#before.get(upper ?? ABOVE_ALL_KEYS));
+    const reaches = block.upper === undefined || (upper !== undefined && compareKeys(upper, block.upper) <= 0);
+    if (!reaches || (upper !== undefined && compareKeys(block.lower, upper) >= 0)) throw damagedIndex();
+    return block;
+  }
+
+  has(key: string): boolean {
+    const last = this.#last;
+    return (last !== undefined && isWithin(key, last.block) ? last.keys : this.#keysOf(this.at(key))).includes(key);
+  }
+
+  *keysIn(bounds: KeyBounds, reverse: boolean): Generator<string, undefined> {
+    const { lower, upper } = bounds;
+    if (upper !== undefined && compareKeys(lower, upper) >= 0) return;
+    for (let block = reverse ? this.before(upper) : this.at(lower); ;) {
+      const keys = this.#keysOf(block).filter((key) => isWithin(key, bounds));
+      yield* reverse ? keys.reverse() : keys;
+      const edge = reverse ? block.lower : block.upper;
+      if (edge === undefined || edge === lower || !isWithin(edge, bounds)) return;
+      block = reverse ? this.before(edge) : this.at(edge);
+    }
+  }
+
+  count(bounds: KeyBounds): number {
+    if (bounds.upper !== undefined && compareKeys(bounds.lower, bounds.upper) >= 0) return 0;
+    const [first, last] = [this.at(bounds.lower), this.before(bounds.upper)];
+    const within = (block: KeyBlock): number => this.#keysOf(block).filter((key) => isWithin(key, bounds)).length;
+    if (first.lower === last.lower) return within(first);
+    const ranks = (this.#ranks ??= this.#readRanks());
+    const [from, to] = [ranks.get(first.lower), ranks.get(last.lower)];
+    if (from === undefined || to === undefined) throw damagedIndex();
+    return within(first) + (to - from - first.keyCount) + within(last);
+  }
+
+  #readRanks(): ReadonlyMap<string, number> {
+    const ranks = new Map<string, number>();
+    let next: string | undefined = "";
+    let rank = 0;
+    for (const row of this.#database.prepare<[], BlockRow>(`${SELECT} ORDER BY lower`).raw().iterate()) {
+      const { lower, upper, keyCount } = this.#verified(row);
+      if (lower !== next) throw damagedIndex();
+      ranks.set(lower, rank);
+      rank += keyCount;
+      next = upper;
+    }
+    return ranks;
+  }
+
+  #keysOf(block: KeyBlock): readonly string[] {
+    if (this.#last?.block.lower === block.lower) return this.#last.keys;
+    const keys = JSON.parse(this.#keys.get(block.lower, block.upper ?? ABOVE_ALL_KEYS) ?? "[]") as string[];
+    const keySum = keys.reduce(withKey, 0);
+    if (keys.length !== block.keyCount || keySum !== block.keySum) throw damagedIndex();
+    this.#last = { block, keys };
+    return keys;
+  }
+
+  #verified(row: BlockRow | undefined): KeyBlock {
+    if (row === undefined) throw damagedIndex();
+    const [lower, upper, keyCount, keySum, revision, crc] = row;
+    const block = { lower, upper: upper ?? undefined, keyCount, keySum };
+    if (blockRow(block, revision)[5] !== crc || revision > this.#revision) throw damagedIndex();
+    return block;
+  }
+}
+
+export function blockRow({ lower, upper, keyCount, keySum }: KeyBlock, revision: Revision): BlockRow {
+  const cells = [lower, upper ?? null, keyCount, keySum, revision] as const;
+  return [...cells, contentCrc(JSON.stringify(cells))];
+}
+
+/** Adds the hash of a key to a sum. The hash is FNV-1a of the UTF-16 units, with its high bits mixed into the low ones. */
+export function withKey(keySum: number, key: unknown): number {
+  if (typeof key !== "string") throw damagedIndex();
+  let hash = 0x81_1c_9d_c5;
+  for (let index = 0; index < key.length; index += 1) hash = Math.imul(hash ^ key.charCodeAt(index), 0x01_00_01_93);
+  return (keySum + Math.imul(hash ^ (hash >>> 15), 0x2c_1b_3c_6d)) | 0;
+}
+
+export function isWithin(key: string, { lower, upper }: KeyBounds): boolean {
+  return compareKeys(lower, key) <= 0 && (upper === undefined || compareKeys(key, upper) < 0);
+}
+
+export function damagedIndex(): DamagedEntryError {
+  return new DamagedEntryError("the index of keys does not match its checksums");
+}

@@ -1,0 +1,44 @@
+/** Replaces and removes the files of a database that no connection has open. */
+import { rename, rm, stat } from "node:fs/promises";
+import { dirname } from "node:path";
+import { isMissingFile, syncDirectory } from "@aspenjs/api/fs";
+import type { Database } from "better-sqlite3";
+
+/**
+ * Replaces the state by the staged file. The caller has emptied the WAL, so a crash before the rename leaves the old state
+ * whole. The old WAL must be gone durably before the new state gets its name, and that name must be durable before SQLite
+ * creates files beside it: SQLite would apply the files of one state to the other.
+ */
+export async function swapState(databasePath: string): Promise<void> {
+  for (const suffix of ["-wal", "-shm"]) await rm(`${databasePath}${suffix}`, { force: true });
+  await syncDirectory(dirname(databasePath));
+  await rename(stagedPath(databasePath), databasePath);
+  await syncDirectory(dirname(databasePath));
+}
+
+export function stagedPath(databasePath: string): string {
+  return `${databasePath}.staged`;
+}
+
+/** Also removes the files that a crash may have left beside it. */
+export async function removeDatabase(path: string): Promise<void> {
+  for (const suffix of ["", "-journal", "-wal", "-shm"]) await rm(`${path}${suffix}`, { force: true });
+}
+
+/** `undefined` when the file does not exist. */
+export async function fileLength(path: string): Promise<number | undefined> {
+  const stats = await stat(path).catch((error: unknown) => {
+    if (isMissingFile(error)) return undefined;
+    throw error;
+  });
+  return stats?.size;
+}
+
+/** Closes the connection after its use. */
+export function withDatabase<Result>(database: Database, use: (database: Database) => Result): Result {
+  try {
+    return use(database);
+  } finally {
+    database.close();
+  }
+}

@@ -1,0 +1,21 @@
+import type { FlushLimits } from "./flushing/flush-plan.ts";
+
+type RetiredBound =
+  | "savedBytesMax"
+  | "savedAtOnceKeysMax"
+  | "savedAgainBytesMax"
+  | "mergeAfterKeyChanges"
+  | "mergeKeyChangesAfterBytes"
+  | "mergeAfterBytes"
+  | "mergeUpdatesMax"
+  | "mergeBelowShare"
+  | "mergeAtCloseMsMax"
+  | "mergeAtCloseKeysMax"
+  | "savedAtCloseBytesMax";
+
+/** What starts a flush. The bounds whose names begin with `merge` or `saved` are accepted and have no effect. */
+export interface FlushBounds
+  extends
+    Omit<FlushLimits, "flushAfterLogBytes">,
+    Partial<Pick<FlushLimits, "flushAfterLogBytes">>,
+    Readonly<Record<RetiredBound, number>> {}

@@ -1,0 +1,243 @@
+import { open, type FileHandle } from "node:fs/promises";
+import { assert, type CommandResult, type LogEntry, type LogId, type LogIndex, type LogStore } from "@aspenjs/api";
+import type { Database } from "better-sqlite3";
+import { decodeEntries, type DecodedEntry } from "../../decoded-entry.ts";
+import { stateMachineLimits } from "../../limits.ts";
+import { ReplicatedState, type SavedState } from "../../replicated-state.ts";
+import { EntryTable, leaseKeyCounts } from "../database/entry-table.ts";
+import { emptyWal } from "../database/open-database.ts";
+import { formatOf, spaceOf, type FileSpace, type StateFormat } from "../database/state-schema.ts";
+import { loadState, StateTables } from "../database/state-tables.ts";
+import type { BoundStatement } from "../database/statements.ts";
+import { EntryCache } from "../memtable/entry-cache.ts";
+import { Memtable, type TableBelow } from "../memtable/memtable.ts";
+import { RowMemoryPool } from "../memtable/row-memory.ts";
+import { FaultError } from "../sqlite-fault.ts";
+import type { Backlog } from "./flush-plan.ts";
+
+export interface LiveStateOptions {
+  /** Has every entry that the file lacks. Without it they stay in memory. */
+  readonly log?: Pick<LogStore, "read"> | undefined;
+  /** Memory for entries that were read or written. */
+  readonly cacheBytesMax?: number | undefined;
+}
+
+/** A memtable that no longer changes, with the rest of the state at its position. */
+export interface Frozen {
+  readonly table: Memtable;
+  readonly through: LogId;
+  /** Can be read once. */
+  readonly statements: Iterable<BoundStatement>;
+}
+
+/** What an entry takes in memory besides its command. */
+const ENTRY_BYTES = 256;
+const LOG_READ_BYTES_MAX = 4 * 1_048_576;
+
+/**
+ * The state as reads and `apply` see it: the active memtable, the frozen ones, the cache and the file, in this order.
+ * Its connection only reads, in one transaction that `endFlush` renews, so a commit never changes what lies below a
+ * memtable. Methods throw the errors of SQLite.
+ */
+export class LiveState {
+  readonly options: LiveStateOptions;
+  readonly format: StateFormat;
+  readonly #database: Database;
+  readonly #wal: FileHandle;
+  readonly #cache: EntryCache;
+  readonly #rowMemory = new RowMemoryPool();
+  readonly #tables: StateTables;
+  #state: ReplicatedState;
+  #active: Memtable;
+  /** The oldest first. */
+  readonly #frozen: Frozen[] = [];
+  #stored: TableBelow;
+  #storedThrough: LogId;
+  #fileSpace: FileSpace;
+  /** The bytes of the commands in the active memtable. */
+  #logBytes = 0;
+  /** Without a log, the entries that the file lacks. */
+  #heldEntries: LogEntry[] = [];
+  /** After a failed sync, all later ones fail too. */
+  #lastSync = Promise.resolve();
+
+  private constructor(database: Database, wal: FileHandle, options: LiveStateOptions) {
+    this.options = options;
+    this.format = formatOf(database);
+    this.#database = database;
+    this.#wal = wal;
+    this.#cache = new EntryCache(options.cacheBytesMax ?? stateMachineLimits.cacheBytesMin);
+    database.exec("BEGIN");
+    const { saved, state } = this.#load();
+    // Every entry comes with a revision.
+    if (saved.revision === 0) this.#cache.beginWhole();
+    this.#state = state;
+    this.#tables = new StateTables(database, saved);
+    this.#stored = cached(new EntryTable(database), this.#cache);
+    this.#storedThrough = saved.lastApplied;
+    this.#fileSpace = spaceOf(database);
+    this.#active = this.#newMemtable(this.#stored);
+  }
+
+  /** Takes over a connection to a file whose schema was checked. */
+  static async open(database: Database, options: LiveStateOptions = {}): Promise<LiveState> {
+    let wal: FileHandle | undefined;
+    try {
+      // The handle only syncs the file. SQLite holds no locks on it, so closing the handle drops none.
+      wal = await open(`${database.name}-wal`, "r+");
+      return new LiveState(database, wal, options);
+    } catch (error) {
+      await wal?.close();
+      database.close();
+      throw error;
+    }
+  }
+
+  get state(): ReplicatedState {
+    return this.#state;
+  }
+
+  /** All keys, as they are now. */
+  get table(): Memtable {
+    return this.#active;
+  }
+
+  /** The last entry that the file has. */
+  get storedThrough(): LogId {
+    return this.#storedThrough;
+  }
+
+  get backlog(): Backlog {
+    const entryCount = this.#state.lastApplied.index - (this.#frozen.at(-1)?.through ?? this.#storedThrough).index;
+    const heldBytes = this.options.log === undefined ? this.#logBytes + entryCount * ENTRY_BYTES : 0;
+    const memoryBytes = this.#active.byteLength + heldBytes;
+    return { entryCount, logBytes: this.#logBytes, memoryBytes, rewrittenBytes: this.#rewrittenBy(this.#active) };
+  }
+
+  get space(): Record<"usedBytes" | "reusableBytes" | "pendingBytes" | "historyBytes" | "walBytes", number> {
+    const { usedBytes, reusableBytes } = this.#fileSpace;
+    const historyBytes = this.#state.history.byteLength;
+    const changedBytes = this.#frozen.reduce((sum, { table }) => sum + table.byteLength, this.#active.byteLength);
+    // A flush also writes the changes to the history.
+    const pendingBytes = changedBytes + Math.min(historyBytes, changedBytes);
+    return { usedBytes, reusableBytes, pendingBytes, historyBytes, walBytes: this.#rewrittenBy(this.#active) };
+  }
+
+  /** @param decoded the same entries */
+  apply(entries: readonly LogEntry[], decoded: readonly DecodedEntry[]): (CommandResult | undefined)[] {
+    const results = decoded.map((entry) => this.#state.apply(entry, this.#active));
+    for (const entry of entries) {
+      if (entry.payload.kind === "command") this.#logBytes += entry.payload.command.byteLength;
+      if (this.options.log === undefined) this.#heldEntries.push(entry);
+    }
+    return results;
+  }
+
+  /** After a batch that failed: builds the state at this entry again, from the file and the entries that it lacks (MQ7). */
+  restore(through: LogIndex): void {
+    this.#cache.clear();
+    this.#state = this.#load().state;
+    this.#active = this.#newMemtable(this.#stored);
+    const frozen = this.#frozen.at(-1);
+    if (frozen !== undefined) {
+      this.#applyAgain(frozen.through.index);
+      this.#active = this.#newMemtable(frozen.table);
+    }
+    this.#applyAgain(through);
+  }
+
+  /** What is applied from now on goes to a new memtable. */
+  freeze(): Frozen {
+    const table = this.#active;
+    const frozen = { table, through: this.#state.lastApplied, statements: this.#tables.take(this.#state) };
+    this.#frozen.push(frozen);
+    this.#active = new Memtable(table, this.#cache, table.rowCount, this.#rowMemory);
+    this.#logBytes = 0;
+    return frozen;
+  }
+
+  /** The oldest frozen memtable was committed. */
+  endFlush(): void {
+    const flushed = this.#frozen.shift();
+    assert(flushed !== undefined, "a memtable was frozen");
+    this.readAnew();
+    this.#stored = cached(new EntryTable(this.#database), this.#cache);
+    this.#storedThrough = flushed.through;
+    this.#fileSpace = spaceOf(this.#database);
+    this.#heldEntries = this.#heldEntries.filter(({ index }) => index > flushed.through.index);
+    (this.#frozen[0]?.table ?? this.#active).moveTo(this.#stored);
+    flushed.table.release();
+    if (this.#active.rowCount === 0) this.#rowMemory.clear();
+  }
+
+  /** Lets go of the WAL. Call it only while no flush runs. */
+  readAnew(): void {
+    this.#database.exec("COMMIT; BEGIN; SELECT log_index FROM applied");
+  }
+
+  /** Makes all flushes durable. Those that are no longer in the WAL are in the database file, synced. */
+  sync(): Promise<void> {
+    // Syncs must not overlap: Linux may report a failed write to only one of them.
+    this.#lastSync = this.#lastSync.then(() => this.#wal.sync());
+    return this.#lastSync;
+  }
+
+  /** Moves everything into the database file, durably. Takes little time right after a checkpoint. Ends all reads. */
+  emptyWal(): void {
+    this.#database.exec("COMMIT");
+    emptyWal(this.#database);
+  }
+
+  /** When the last connection closes, SQLite empties the WAL and removes it, unless the disk fails. */
+  async close(): Promise<void> {
+    // The caller of `sync` handles a failure.
+    await Promise.allSettled([this.#lastSync]);
+    await this.#wal.close();
+    this.#database.close();
+  }
+
+  #load(): { readonly saved: SavedState; readonly state: ReplicatedState } {
+    const keyCounts = leaseKeyCounts(this.#database);
+    const saved = loadState(this.#database, keyCounts);
+    return { saved, state: new ReplicatedState(saved, keyCounts) };
+  }
+
+  #newMemtable(below: TableBelow): Memtable {
+    return new Memtable(below, this.#cache, 0, this.#rowMemory);
+  }
+
+  #rewrittenBy({ rowCount }: Memtable): number {
+    return Math.min(this.#fileSpace.usedBytes, rowCount * this.#fileSpace.pageBytes);
+  }
+
+  #applyAgain(through: LogIndex): void {
+    while (this.#state.lastApplied.index < through) {
+      const outcome = decodeEntries(this.#readEntries(this.#state.lastApplied.index + 1, through));
+      assert(outcome.kind === "decoded" && outcome.entries.length > 0, "MQ2: the log has what the file lacks");
+      for (const entry of outcome.entries) this.#state.apply(entry, this.#active);
+    }
+  }
+
+  #readEntries(from: LogIndex, through: LogIndex): readonly LogEntry[] {
+    const outcome = this.options.log?.read(from, through + 1, LOG_READ_BYTES_MAX);
+    if (outcome === undefined) return this.#heldEntries.filter(({ index }) => index >= from && index <= through);
+    if (outcome.kind === "fault") throw new FaultError(outcome.fault);
+    return outcome.kind === "entries" ? outcome.entries : [];
+  }
+}
+
+function cached(file: EntryTable, cache: EntryCache): TableBelow {
+  const read: TableBelow["get"] = (key) => {
+    // Searching the file for a new key takes several times as long as all the rest of setting it.
+    const entry = cache.isWhole ? undefined : file.get(key);
+    if (entry !== undefined) cache.put(entry);
+    return entry;
+  };
+  return {
+    get: (key) => cache.get(key) ?? read(key),
+    peek: (key) => cache.peek(key) ?? read(key),
+    count: file.count.bind(file),
+    entriesIn: file.entriesIn.bind(file),
+    leaseKeys: file.leaseKeys.bind(file),
+  };
+}

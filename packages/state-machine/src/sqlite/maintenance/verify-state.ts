@@ -1,0 +1,36 @@
+import { SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/api";
+import type { Database } from "better-sqlite3";
+import type { SavedState } from "../../replicated-state.ts";
+import { stateChecksum } from "../../snapshots/state-checksum.ts";
+import { EntryTable, leaseKeyCounts } from "../database/entry-table.ts";
+import { damagedIndex } from "../database/key-blocks.ts";
+import { loadState } from "../database/state-tables.ts";
+import { FaultError } from "../sqlite-fault.ts";
+
+export interface VerifiedState {
+  readonly state: SavedState;
+  /** Without system keys, like a scan. */
+  readonly entryCount: number;
+  readonly checksum: string;
+}
+
+/** Reads every row and both indexes. @param stop ends it when another thread sets the first number */
+export async function verifyState(database: Database, stop: Int32Array = new Int32Array(1)): Promise<VerifiedState> {
+  const table = new EntryTable(database);
+  const keyCounts = leaseKeyCounts(database);
+  const state = loadState(database, keyCounts);
+  let [rowCount, entryCount] = [0, 0];
+  const counted = function* (): Generator<KeyValueEntry> {
+    for (const entry of table.all()) {
+      if (Atomics.load(stop, 0) !== 0) throw new FaultError({ code: "closed", message: "the checksum was cancelled" });
+      rowCount += 1;
+      if (!entry.key.startsWith(SYSTEM_KEY_PREFIX)) entryCount += 1;
+      yield entry;
+    }
+  };
+  const checksum = await stateChecksum(counted(), state);
+  // A query in SQL would also see rows that the index does not name.
+  if (database.prepare("SELECT count(*) FROM entries NOT INDEXED").pluck().get() !== rowCount) throw damagedIndex();
+  for (const [leaseId, count] of keyCounts) if (table.leaseKeys(leaseId, count).length !== count) throw damagedIndex();
+  return { state, entryCount, checksum };
+}

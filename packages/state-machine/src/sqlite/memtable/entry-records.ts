@@ -1,0 +1,176 @@
+/** The layout of an entry in the cache and in a memtable. It is never stored in a file. */
+import type { Buffer } from "node:buffer";
+import type { KeyValueEntry } from "@aspenjs/api";
+import { SlabAllocator } from "@aspenjs/codec";
+import { stateMachineLimits } from "../../limits.ts";
+import { HashIndex } from "./hash-index.ts";
+import { hashOf } from "./key-hash.ts";
+import { HEAD_WORDS, type RecordMemory } from "./record-memory.ts";
+
+/** In words of four bytes. */
+const KEY_LENGTH = HEAD_WORDS;
+const VALUE_LENGTH = HEAD_WORDS + 1;
+const FLAGS = HEAD_WORDS + 2;
+/** In numbers of eight bytes. */
+const CREATE_REVISION = 3;
+const MOD_REVISION = 4;
+const VERSION = 5;
+export const LEASE_ID = 6;
+const RECORD_HEAD_BYTES = 56;
+
+/** The record can be found. Others are not used any more. */
+export const IS_LINKED = 1;
+export const HAS_LEASE = 2;
+/** The key has other characters than those of ASCII, and is in UTF-16. */
+const IS_WIDE = 4;
+/** In a memtable: the table below has the key. */
+export const IS_BELOW = 8;
+/** In a memtable: the record is a tombstone. */
+export const IS_DELETED = 16;
+
+/** Entries are read from it, and found by their keys. */
+export class EntryRecords<Memory extends RecordMemory> {
+  readonly memory: Memory;
+  readonly index: HashIndex;
+  readonly #values = new SlabAllocator(stateMachineLimits.valueSlabBytes);
+
+  constructor(memory: Memory, expectedCount?: number) {
+    this.memory = memory;
+    this.index = new HashIndex(expectedCount);
+  }
+
+  /** Zero when there is none. */
+  find(key: string): number {
+    const hash = hashOf(key);
+    let position = this.index.first(hash);
+    while (position !== 0) {
+      if (this.#hasKey(position, key)) return position;
+      position = this.index.next(hash);
+    }
+    return 0;
+  }
+
+  hasFlag(position: number, flag: number): boolean {
+    return (this.memory.word(position, FLAGS) & flag) !== 0;
+  }
+
+  setFlag(position: number, flag: number): void {
+    this.memory.setWord(position, FLAGS, this.memory.word(position, FLAGS) | flag);
+  }
+
+  /** The value is the caller's own. */
+  read(position: number, key: string): KeyValueEntry {
+    const value = this.#values.take(this.memory.word(position, VALUE_LENGTH));
+    value.set(this.#valueAt(position));
+    return this.#entryWith(position, key, value);
+  }
+
+  /** The value is not copied, and changes with the record. */
+  view(position: number, key: string): KeyValueEntry {
+    return this.#entryWith(position, key, this.#valueAt(position));
+  }
+
+  keyAt(position: number): string {
+    const bytes = this.memory.bytesOf(position);
+    const start = this.memory.byteOffsetOf(position) + RECORD_HEAD_BYTES;
+    const keyLength = this.memory.word(position, KEY_LENGTH);
+    return this.hasFlag(position, IS_WIDE)
+      ? bytes.toString("utf16le", start, start + 2 * keyLength)
+      : bytes.toString("latin1", start, start + keyLength);
+  }
+
+  canHold(position: number, { key, value }: KeyValueEntry): boolean {
+    return (
+      this.memory.capacityAt(position) >= valueStart(0, key.length, this.hasFlag(position, IS_WIDE)) + value.byteLength
+    );
+  }
+
+  /** Fills a record that has room for it, and links it. @param flags of a row in a memtable */
+  add(position: number, entry: KeyValueEntry, flags = 0): void {
+    const { memory } = this;
+    const { key } = entry;
+    const isWide = !isNarrow(key);
+    memory.setWord(position, KEY_LENGTH, key.length);
+    memory.setWord(position, FLAGS, IS_LINKED | (isWide ? IS_WIDE : 0));
+    const start = memory.byteOffsetOf(position) + RECORD_HEAD_BYTES;
+    memory.bytesOf(position).write(key, start, isWide ? "utf16le" : "latin1");
+    this.replace(position, entry);
+    if (flags !== 0) this.setFlag(position, flags);
+    this.index.add(memory.hashAt(position), position);
+  }
+
+  /** Another entry of the same key, for which the record has room. */
+  replace(position: number, { value, createRevision, modRevision, version, leaseId }: KeyValueEntry): void {
+    const { memory } = this;
+    const flags = memory.word(position, FLAGS) & ~(HAS_LEASE | IS_DELETED);
+    memory.setWord(position, VALUE_LENGTH, value.byteLength);
+    memory.setWord(position, FLAGS, leaseId === undefined ? flags : flags | HAS_LEASE);
+    memory.setNumber(position, CREATE_REVISION, createRevision);
+    memory.setNumber(position, MOD_REVISION, modRevision);
+    memory.setNumber(position, VERSION, version);
+    if (leaseId !== undefined) memory.setNumber(position, LEASE_ID, leaseId);
+    memory.bytesOf(position).set(value, this.#valueStartAt(position));
+  }
+
+  /** The record is not found any more. */
+  unlink(position: number): void {
+    this.index.remove(this.memory.hashAt(position), position);
+  }
+
+  /** The record is of no more use. */
+  remove(position: number): void {
+    this.unlink(position);
+    this.memory.setWord(position, FLAGS, 0);
+  }
+
+  #entryWith(position: number, key: string, value: Uint8Array): KeyValueEntry {
+    const { memory } = this;
+    const entry = {
+      key,
+      value,
+      createRevision: memory.number(position, CREATE_REVISION),
+      modRevision: memory.number(position, MOD_REVISION),
+      version: memory.number(position, VERSION),
+    };
+    return this.hasFlag(position, HAS_LEASE) ? { ...entry, leaseId: memory.number(position, LEASE_ID) } : entry;
+  }
+
+  #valueAt(position: number): Uint8Array {
+    return this.memory.viewOf(position, this.#valueStartAt(position), this.memory.word(position, VALUE_LENGTH));
+  }
+
+  #valueStartAt(position: number): number {
+    const { memory } = this;
+    const keyLength = memory.word(position, KEY_LENGTH);
+    return valueStart(memory.byteOffsetOf(position), keyLength, this.hasFlag(position, IS_WIDE));
+  }
+
+  #hasKey(position: number, key: string): boolean {
+    const { memory } = this;
+    if (memory.word(position, KEY_LENGTH) !== key.length) return false;
+    const bytes = memory.bytesOf(position);
+    const start = memory.byteOffsetOf(position) + RECORD_HEAD_BYTES;
+    if (this.hasFlag(position, IS_WIDE)) return hasWideKey(bytes, start, key);
+    for (let index = 0; index < key.length; index += 1) {
+      if (bytes[start + index] !== key.charCodeAt(index)) return false;
+    }
+    return true;
+  }
+}
+
+function hasWideKey(bytes: Buffer, start: number, key: string): boolean {
+  return bytes.toString("utf16le", start, start + 2 * key.length) === key;
+}
+
+export function recordBytes({ key, value }: KeyValueEntry): number {
+  return valueStart(0, key.length, !isNarrow(key)) + value.byteLength;
+}
+
+function valueStart(recordStart: number, keyLength: number, isWide: boolean): number {
+  return recordStart + RECORD_HEAD_BYTES + (isWide ? 2 : 1) * keyLength;
+}
+
+function isNarrow(key: string): boolean {
+  for (let index = 0; index < key.length; index += 1) if (key.charCodeAt(index) > 0x7f) return false;
+  return true;
+}

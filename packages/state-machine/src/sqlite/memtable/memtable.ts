@@ -1,0 +1,218 @@
+/**
+ * Changes of keys that the table below does not have yet. Reads see both as one table.
+ *
+ * Invariants
+ * MM1  A key has a row here exactly when its entry differs from the one below, or was set or deleted since.
+ * MM2  `#added` has the keys that exist here and not below, and `#deleted` those that exist below and not here. Counts
+ *      and scans rely on it, so no key may be added or deleted below while this table is in front of it.
+ * MM3  The entry below a row is never read: it may be damaged, and is about to be replaced.
+ */
+import { assert, compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/api";
+import { SortedKeys, type EntryOrder, type KeyBounds, type KeyValueTable } from "@aspenjs/api/rules";
+import type { EntryCache } from "./entry-cache.ts";
+import { EntryRecords, HAS_LEASE, IS_BELOW, IS_DELETED, LEASE_ID, recordBytes } from "./entry-records.ts";
+import { hashOf } from "./key-hash.ts";
+import { RowMemory, type RowMemoryPool, type RowPiece } from "./row-memory.ts";
+
+export interface TableOrder extends EntryOrder {
+  /** Entries of these keys come without their values, unchecked. */
+  readonly isReplaced?: (key: string) => boolean;
+}
+
+/** What a memtable reads of the table below. */
+export interface TableBelow extends Pick<KeyValueTable, "get" | "count" | "leaseKeys"> {
+  peek(key: string): KeyValueEntry | undefined;
+  entriesIn(bounds: KeyBounds, order: TableOrder, entriesMax: number): Iterable<KeyValueEntry>;
+}
+
+const EMPTY = new Uint8Array();
+/** A value that grows gets spare room, so that it does not need a new record each time. */
+const GROWTH_FACTOR = 1.25;
+
+export class Memtable implements KeyValueTable, TableBelow {
+  #below: TableBelow;
+  /** Gets every change too, so that it is current when this table has been flushed. */
+  readonly #cache: EntryCache | undefined;
+  /** A row is named by its position there. Zero stands for no row. */
+  readonly #rows: EntryRecords<RowMemory>;
+  #rowCount = 0;
+  readonly #added = new SortedKeys();
+  readonly #deleted = new SortedKeys();
+  readonly #keysByLease = new Map<LeaseId, Set<string>>();
+  /** The last key that was read, its row, and whether it exists below. Commands read a key before they change it. */
+  #readKey: string | undefined;
+  #readRow = 0;
+  #isReadBelow = false;
+
+  /** @param expectedCount about how many keys will change */
+  constructor(below: TableBelow, cache?: EntryCache, expectedCount?: number, pool?: RowMemoryPool) {
+    this.#rows = new EntryRecords(new RowMemory(pool), expectedCount);
+    this.#below = below;
+    this.#cache = cache;
+  }
+
+  get rowCount(): number {
+    return this.#rowCount;
+  }
+
+  /** About what the rows take in memory. */
+  get byteLength(): number {
+    return this.#rows.memory.byteLength;
+  }
+
+  /** @param below has the same entries as the current table below */
+  moveTo(below: TableBelow): void {
+    this.#below = below;
+  }
+
+  get(key: string): KeyValueEntry | undefined {
+    const row = this.#rows.find(key);
+    if (row === 0) return this.#noteBelow(key, this.#below.get(key));
+    return this.#noteRow(key, row) ? this.#rows.read(row, key) : undefined;
+  }
+
+  peek(key: string): KeyValueEntry | undefined {
+    const row = this.#rows.find(key);
+    if (row === 0) return this.#noteBelow(key, this.#below.peek(key));
+    return this.#noteRow(key, row) ? this.#rows.view(row, key) : undefined;
+  }
+
+  put(entry: KeyValueEntry): void {
+    const { key } = entry;
+    if (this.#readKey !== key) this.peek(key);
+    const row = this.#readRow;
+    if (row === 0) {
+      this.#addRow(entry, 1);
+      if (!this.#isReadBelow) this.#added.add(key);
+    } else {
+      if (this.#rows.hasFlag(row, IS_DELETED)) this.#deleted.delete(key);
+      else this.#unbind(key, row);
+      if (this.#rows.canHold(row, entry)) this.#rows.replace(row, entry);
+      else {
+        this.#removeRow(row);
+        this.#addRow(entry, GROWTH_FACTOR);
+      }
+    }
+    this.#bind(key, entry.leaseId);
+    this.#cache?.put(entry);
+  }
+
+  delete(key: string): void {
+    if (this.peek(key) === undefined) return;
+    const row = this.#readRow;
+    this.#cache?.delete(key);
+    if (row !== 0) this.#unbind(key, row);
+    if (!this.#isReadBelow) {
+      this.#removeRow(row);
+      return this.#added.delete(key);
+    }
+    if (row === 0) this.#addRow({ key, value: EMPTY, createRevision: 0, modRevision: 0, version: 0 }, 1);
+    this.#rows.setFlag(this.#readRow, IS_DELETED);
+    this.#deleted.add(key);
+  }
+
+  #noteBelow(key: string, entry: KeyValueEntry | undefined): KeyValueEntry | undefined {
+    this.#readKey = key;
+    this.#readRow = 0;
+    this.#isReadBelow = entry !== undefined;
+    return entry;
+  }
+
+  /** @returns whether the row has an entry, and not a tombstone */
+  #noteRow(key: string, row: number): boolean {
+    this.#readKey = key;
+    this.#readRow = row;
+    this.#isReadBelow = this.#rows.hasFlag(row, IS_BELOW);
+    return !this.#rows.hasFlag(row, IS_DELETED);
+  }
+
+  #addRow(entry: KeyValueEntry, roomFactor: number): void {
+    this.#readRow = this.#rows.memory.take(recordBytes(entry) * roomFactor, hashOf(entry.key));
+    this.#rows.add(this.#readRow, entry, this.#isReadBelow ? IS_BELOW : 0);
+    this.#rowCount += 1;
+  }
+
+  #removeRow(row: number): void {
+    this.#rows.remove(row);
+    this.#readRow = 0;
+    this.#rowCount -= 1;
+  }
+
+  #has(key: string): boolean {
+    return this.#rows.find(key) !== 0;
+  }
+
+  count(bounds: KeyBounds): number {
+    return this.#below.count(bounds) + this.#added.count(bounds) - this.#deleted.count(bounds);
+  }
+
+  *entriesIn(bounds: KeyBounds, order: TableOrder, entriesMax: number): Generator<KeyValueEntry> {
+    let left = entriesMax;
+    if (left === 0) return;
+    const { reverse, keysOnly, isReplaced } = order;
+    const added = reverse ? this.#added.descending(bounds) : this.#added.ascending(bounds);
+    let next = added.next();
+    const orderBelow = {
+      reverse,
+      keysOnly,
+      isReplaced: (key: string) => this.#has(key) || isReplaced?.(key) === true,
+    };
+    const belowMax = Math.min(Number.MAX_SAFE_INTEGER, entriesMax + this.#deleted.count(bounds));
+    for (const below of this.#below.entriesIn(bounds, orderBelow, belowMax)) {
+      while (next.done !== true && compareKeys(next.value, below.key) < 0 !== reverse) {
+        yield this.#held(next.value, keysOnly);
+        left -= 1;
+        if (left === 0) return;
+        next = added.next();
+      }
+      const row = this.#rows.find(below.key);
+      if (row !== 0 && this.#rows.hasFlag(row, IS_DELETED)) continue;
+      yield row === 0 ? below : this.#held(below.key, keysOnly);
+      left -= 1;
+      if (left === 0) return;
+    }
+    for (; next.done !== true && left > 0; next = added.next()) {
+      yield this.#held(next.value, keysOnly);
+      left -= 1;
+    }
+  }
+
+  leaseKeys(leaseId: LeaseId, keysMax: number): readonly string[] {
+    if (keysMax === 0) return [];
+    const below = this.#below.leaseKeys(leaseId, keysMax + this.#rowCount).filter((key) => !this.#has(key));
+    const held = this.#keysByLease.get(leaseId);
+    if (held === undefined) return below.slice(0, keysMax);
+    return [...below, ...held].sort(compareKeys).slice(0, keysMax);
+  }
+
+  /** The memory of all rows, for the thread that stores them. No row may change any more. */
+  pieces(): readonly RowPiece[] {
+    return this.#rows.memory.all();
+  }
+
+  /** Gives the memory back. Neither this nor the pieces may be used any more. */
+  release(): void {
+    this.#rows.memory.release();
+  }
+
+  #held(key: string, keysOnly: boolean): KeyValueEntry {
+    const row = this.#rows.find(key);
+    assert(row !== 0, "MM2: an added key has a row");
+    return keysOnly ? { ...this.#rows.view(row, key), value: EMPTY } : this.#rows.read(row, key);
+  }
+
+  #bind(key: string, leaseId: LeaseId | undefined): void {
+    if (leaseId === undefined) return;
+    const keys = this.#keysByLease.get(leaseId);
+    if (keys === undefined) this.#keysByLease.set(leaseId, new Set([key]));
+    else keys.add(key);
+  }
+
+  #unbind(key: string, row: number): void {
+    if (!this.#rows.hasFlag(row, HAS_LEASE)) return;
+    const leaseId = this.#rows.memory.number(row, LEASE_ID);
+    const keys = this.#keysByLease.get(leaseId);
+    keys?.delete(key);
+    if (keys?.size === 0) this.#keysByLease.delete(leaseId);
+  }
+}

@@ -1,0 +1,124 @@
+/**
+ * Records in large pieces of memory. Millions of small objects would keep the garbage collector busy, and take twice the
+ * space. A record is named by its position, a number greater than zero.
+ */
+import { Buffer } from "node:buffer";
+
+/** Positions count units of this size, so that numbers are aligned. With 32 bits they reach 32 GiB, the most there is. */
+export const UNIT_BYTES = 8;
+const POSITION_BITS = 32;
+const WORDS_PER_UNIT = 2;
+/** The first unit of a piece stays unused, so that no position is zero. */
+export const FIRST_UNIT = 1;
+
+/** The words at the head of a record. */
+const HASH = 0;
+const UNITS = 1;
+export const HEAD_WORDS = 2;
+
+export class Piece {
+  readonly memory: ArrayBufferLike;
+  readonly words: Uint32Array;
+  readonly numbers: Float64Array;
+  readonly bytes: Buffer;
+  /** Where the next record begins. */
+  end: number;
+
+  constructor(memory: ArrayBufferLike, end = FIRST_UNIT) {
+    this.memory = memory;
+    this.end = end;
+    this.words = new Uint32Array(memory);
+    this.numbers = new Float64Array(memory);
+    this.bytes = Buffer.from(memory);
+  }
+
+  /** The units at which its records begin. */
+  *records(): Generator<number> {
+    for (let unit = FIRST_UNIT; unit < this.end;) {
+      const units = this.words[unit * WORDS_PER_UNIT + UNITS] as number;
+      yield unit;
+      unit += units;
+    }
+  }
+}
+
+/** Reads and changes records. Where new ones go is for the derived classes to decide. */
+export abstract class RecordMemory {
+  protected readonly pieces: Piece[] = [];
+  protected readonly unitsBits: number;
+  readonly #unitMask: number;
+  /** Positions can name no more. */
+  protected readonly piecesMax: number;
+
+  /** @param pieceBytes a power of two */
+  constructor(pieceBytes: number) {
+    this.unitsBits = Math.log2(pieceBytes / UNIT_BYTES);
+    this.#unitMask = pieceBytes / UNIT_BYTES - 1;
+    this.piecesMax = 2 ** (POSITION_BITS - this.unitsBits);
+  }
+
+  /** How many bytes the record can hold. */
+  capacityAt(position: number): number {
+    return this.word(position, UNITS) * UNIT_BYTES;
+  }
+
+  hashAt(position: number): number {
+    return this.word(position, HASH);
+  }
+
+  word(position: number, index: number): number {
+    return this.#pieceOf(position).words[this.#unitOf(position) * WORDS_PER_UNIT + index] as number;
+  }
+
+  setWord(position: number, index: number, word: number): void {
+    this.#pieceOf(position).words[this.#unitOf(position) * WORDS_PER_UNIT + index] = word;
+  }
+
+  number(position: number, index: number): number {
+    return this.#pieceOf(position).numbers[this.#unitOf(position) + index] as number;
+  }
+
+  setNumber(position: number, index: number, number: number): void {
+    this.#pieceOf(position).numbers[this.#unitOf(position) + index] = number;
+  }
+
+  /** The piece that has the record, and where the record begins there. */
+  bytesOf(position: number): Buffer {
+    return this.#pieceOf(position).bytes;
+  }
+
+  /** Bytes of the piece that has the record, not copied. Faster than `subarray` of a `Buffer`. */
+  viewOf(position: number, byteOffset: number, byteLength: number): Uint8Array {
+    return new Uint8Array(this.#pieceOf(position).memory, byteOffset, byteLength);
+  }
+
+  byteOffsetOf(position: number): number {
+    return this.#unitOf(position) * UNIT_BYTES;
+  }
+
+  /** The piece must have room for it. */
+  protected begin(pieceIndex: number, units: number, hash: number): number {
+    const piece = this.pieces[pieceIndex] as Piece;
+    const unit = piece.end;
+    piece.end += units;
+    piece.words[unit * WORDS_PER_UNIT + HASH] = hash;
+    piece.words[unit * WORDS_PER_UNIT + UNITS] = units;
+    return this.positionOf(pieceIndex, unit);
+  }
+
+  protected positionOf(pieceIndex: number, unit: number): number {
+    return ((pieceIndex << this.unitsBits) | unit) >>> 0;
+  }
+
+  #pieceOf(position: number): Piece {
+    return this.pieces[position >>> this.unitsBits] as Piece;
+  }
+
+  #unitOf(position: number): number {
+    return position & this.#unitMask;
+  }
+}
+
+export function unitsFor(byteLength: number): number {
+  return Math.ceil(byteLength / UNIT_BYTES);
+}

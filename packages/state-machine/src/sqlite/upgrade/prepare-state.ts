@@ -1,0 +1,92 @@
+import { rm } from "node:fs/promises";
+import { basename, dirname } from "node:path";
+import { SILENT_LOGGER, type Logger, type LogStore } from "@aspenjs/api";
+import { syncDirectory } from "@aspenjs/api/fs";
+import { SqliteError, type Database } from "better-sqlite3";
+import { SAVED_STATE_EMPTY } from "../../replicated-state.ts";
+import { createPrivateFile, emptyWal, openWriter } from "../database/open-database.ts";
+import { upgradeFormat } from "../database/state-format.ts";
+import { assertIntact, checkSchema, createSchema, formatOf, isSchemaMissing } from "../database/state-schema.ts";
+import { insertState } from "../database/state-tables.ts";
+import { CorruptStateError, FaultError, isDamagedPart } from "../sqlite-fault.ts";
+import { changeFilePaths, unfinishedChangeFilePath } from "./change-files.ts";
+import { importChanges, planImport } from "./import-changes.ts";
+
+export interface PrepareOptions {
+  /** 3 keeps a file readable for release 0.1.0. Without it, only an existing file of format 3 stays so. */
+  readonly format?: number | undefined;
+  readonly log?: Pick<LogStore, "read"> | undefined;
+  readonly logger?: Logger | undefined;
+}
+
+export interface PreparedState {
+  /** Still open: closing it would make the start wait for a checkpoint. */
+  readonly database: Database;
+  /** Why no part of the state can be trusted. The files were then left as they are. */
+  readonly problem: string | undefined;
+}
+
+/** Creates the state file, or upgrades one of an earlier release. It may be interrupted at any moment. */
+export async function prepareState(path: string, options: PrepareOptions): Promise<PreparedState> {
+  await createPrivateFile(path);
+  const database = openWriter(path);
+  try {
+    const isNew = isSchemaMissing(database);
+    if (isNew) createEmptyState(database, options.format !== 3);
+    checkSchema(database);
+    const isEarlier = formatOf(database) < 6 && !isNew;
+    const problem = isEarlier ? upgrade(database, options) : undefined;
+    if (problem !== undefined) return { database, problem };
+    const obsolete = changeFilePaths(path);
+    // What replaces these files must be durable first.
+    if (isNew || isEarlier || obsolete.length > 0) emptyWal(database);
+    for (const file of [...obsolete, unfinishedChangeFilePath(path)]) await rm(file, { force: true });
+    await syncDirectory(dirname(path));
+    return { database, problem };
+  } catch (error) {
+    database.close();
+    // One of our statements failed: the file does not have the tables that its schema promises.
+    throw error instanceof SqliteError && error.code === "SQLITE_ERROR" ? new CorruptStateError(error.message) : error;
+  }
+}
+
+function createEmptyState(database: Database, isCurrent: boolean): void {
+  database.transaction(() => {
+    createSchema(database);
+    insertState(database, SAVED_STATE_EMPTY);
+    if (isCurrent) upgradeFormat(database);
+  })();
+}
+
+function upgrade(database: Database, { format = 3, log, logger = SILENT_LOGGER }: PrepareOptions): string | undefined {
+  const found = formatOf(database);
+  const isUpgrading = found > 3 || format > 3;
+  if (isUpgrading) logger.log("info", "the state is upgraded, which reads all of it", { from: found, to: 6 });
+  // These formats have no checksums of the index, and an upgrade would compute them from damage.
+  const problem = structureProblem(database) ?? (found === 5 ? importOrProblem(database, log) : undefined);
+  if (problem === undefined && isUpgrading) upgradeFormat(database);
+  return problem;
+}
+
+function structureProblem(database: Database): string | undefined {
+  try {
+    assertIntact(database, "integrity_check");
+    return undefined;
+  } catch (error) {
+    if (error instanceof CorruptStateError || isDamagedPart(error)) return (error as Error).message;
+    throw error;
+  }
+}
+
+function importOrProblem(database: Database, log: PrepareOptions["log"]): string | undefined {
+  const plan = planImport(database);
+  const { through } = plan;
+  // No log has entry 0, so the answer says where this one begins.
+  const start = log?.read(0, 0, 1);
+  if (start?.kind === "fault") throw new FaultError(start.fault);
+  if (through === undefined || (start?.kind === "purged" && start.purged.index > through)) {
+    return `the files ${basename(database.name)}.changes-* are damaged or lost, and the log cannot replace them`;
+  }
+  importChanges(database, plan);
+  return undefined;
+}
