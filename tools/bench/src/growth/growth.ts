@@ -42,7 +42,7 @@ export interface GrowthReport {
 /** Node.js compiles code while it runs, and a cluster runs for weeks. */
 const WARM_UP_MS = 15_000;
 const IMPORT_REPETITIONS = 25;
-/** Much longer than a flush, and too short for the cluster that waits to merge its changes as an idle one does. */
+/** Too short for the cluster that waits to flush its changes as an idle one does. */
 const TURN_MS = 2_500;
 
 export async function measureGrowth(options: GrowthOptions): Promise<GrowthReport> {
@@ -84,10 +84,7 @@ async function warmUpImport(cluster: SizedCluster): Promise<void> {
   }
 }
 
-/**
- * One import of few keys is too short to be measured. The repetitions get a cluster of their own, because repeated queries
- * make a node write more slowly for a minute.
- */
+/** One import of few keys is too short to be measured. */
 function repeatImport(keys: number): Promise<readonly ImportRun[]> {
   return SizedCluster.run(async (cluster) => {
     const runs: ImportRun[] = [];

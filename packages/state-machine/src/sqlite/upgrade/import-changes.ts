@@ -7,9 +7,13 @@
 import type { LogId, LogIndex } from "@aspenjs/api";
 import type { Database } from "better-sqlite3";
 import { entryCells } from "../database/entry-writer.ts";
+import { readNumber } from "../database/state-schema.ts";
 import { statementRunner, type Cell } from "../database/statements.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 import { framesAfter, type Frame } from "./change-files.ts";
+
+/** The rows come in no order. With a small cache, SQLite would write a page for each of them. */
+const IMPORT_CACHE_KIBIBYTES = 262_144;
 
 interface FlushSummary {
   readonly position: LogId;
@@ -52,6 +56,8 @@ export function importChanges(database: Database, { from, flushes }: ImportPlan)
       "crc32, value) = (excluded.create_revision, excluded.mod_revision, excluded.version, excluded.lease_id, " +
       "excluded.crc32, excluded.value)",
   );
+  const cacheSize = readNumber(database, "cache_size");
+  database.pragma(`cache_size = -${IMPORT_CACHE_KIBIBYTES}`);
   database.transaction(() => {
     let [frameNumber, next] = [0, 0];
     for (const frame of framesAfter(database.name, from)) {
@@ -69,6 +75,7 @@ export function importChanges(database: Database, { from, flushes }: ImportPlan)
     if (next < flushes.length) throw new CorruptStateError("the files of changes have changed while they were read");
     database.exec("DELETE FROM merging");
   })();
+  database.pragma(`cache_size = ${cacheSize}`);
 }
 
 function summarize(frames: Iterable<Frame | undefined>): readonly FlushSummary[] {
