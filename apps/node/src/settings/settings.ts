@@ -58,8 +58,8 @@ export const SETTINGS = {
     kind: "word",
     section: "top",
     default: undefined,
-    unset: "from the join ticket, or derived from the secret",
-    help: "ID of the cluster; needed for a first start without a join ticket if the cluster has rotated its secret",
+    unset: "from the join ticket, or learned from a member",
+    help: "ID of the cluster, for the first start; a join ticket overrides it, and restore and recover ignore it",
   },
   nodeId: {
     ...COUNT,
