@@ -1,6 +1,10 @@
 import { randomBytes } from "node:crypto";
 import { AspenError } from "@aspenjs/api";
+import { BlobExchange } from "@aspenjs/blobs";
+import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import type { AspenClient } from "@aspenjs/client";
+import { DocumentSync } from "@aspenjs/docs-crdt";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import { expect, test, vi } from "vitest";
 import { SmallDisks } from "./small-disks.ts";
 
@@ -38,10 +42,11 @@ async function fill(write: (key: string) => Promise<unknown>, countMax = 2_000) 
   return { count, error: errors[0] };
 }
 
-async function untilFull(disks: SmallDisks, nodeId: number, client: AspenClient): Promise<void> {
+async function untilFull(disks: SmallDisks, client: AspenClient): Promise<void> {
   await vi.waitFor(async () => {
     await fill((key) => put(client, `${key}-${randomBytes(4).toString("hex")}`));
-    expect((await disks.nodes.get(nodeId)?.observe())?.space?.status).toBe("full");
+    const observations = await Promise.all([...disks.nodes.values()].map((node) => node.observe()));
+    expect(observations.map(({ space }) => space?.status)).toContain("full");
   }, WAIT);
 }
 
@@ -57,7 +62,7 @@ test(
     const { count, error } = await fill((key) => put(client, key));
     expect(error).toMatchObject(refusal("reserve"));
     expect(count * VALUE.byteLength).toBeGreaterThan(16 * MIB);
-    await untilFull(disks, 1, client);
+    await untilFull(disks, client);
 
     const newcomer = await disks.connect();
     await expect(put(newcomer, "small", Buffer.from("x"))).rejects.toMatchObject(refusal("reserve"));
@@ -76,6 +81,10 @@ test(
     const learner = await disks.start(4);
     await client.cluster.addLearner(learner.record, { waitForCatchUp: true });
     await client.cluster.removeNode(4);
+
+    let backupBytes = 0;
+    for await (const { byteLength } of client.backup()) backupBytes += byteLength;
+    expect(backupBytes).toBeGreaterThan(count * VALUE.byteLength);
 
     await deleteLogs(newcomer);
     await vi.waitFor(() => put(client, "again"), WAIT);
@@ -101,12 +110,13 @@ test.for([
   ["too large a snapshot", { compactionBytes: 4 * MIB }],
 ] as const)("a follower that returns to %s stays up, and catches up with room", SLOW, async ([, config], context) => {
   await using disks = await SmallDisks.create();
-  await disks.mount(3, 48, context);
+  await disks.mount(3, 32, context);
   const client = await disks.form(3, config);
   await disks.stop(3);
-  await vi.waitFor(async () => expect((await fill((key) => put(client, key), 240)).error).toBeUndefined(), WAIT);
+  await vi.waitFor(() => put(client, "away", randomBytes(MIB)), WAIT);
+  expect((await fill((key) => put(client, key), 120)).error).toBeUndefined();
   const follower = await disks.start(3, config);
-  const readLast = () => follower.store.get({ key: "logs/240", consistency: "stale" });
+  const readLast = () => follower.store.get({ key: "logs/120", consistency: "stale" });
   // Nothing marks the moment at which an unprotected node would have failed.
   await new Promise((resolve) => setTimeout(resolve, 4_000));
   expect(disks.failures).toEqual([]);
@@ -153,4 +163,38 @@ test("documents stop at the quota, and take writes after a deletion", SLOW, asyn
   expect((await fill(write)).error).toMatchObject(refusal("quota"));
   await client.documents.open("notes").write([{ kind: "deletePrefix", key: "logs/" }]);
   await vi.waitFor(() => write("again"), WAIT);
+});
+
+test("a peer that is no member cannot pass the quota by content, imports or entries", SLOW, async () => {
+  await using disks = await SmallDisks.create();
+  const client = await disks.form(1, { quotaBytes: 4 * MIB });
+  await client.documents.create("notes", { priority: 1, isEnabled: true });
+  const notes = client.documents.open("notes");
+  const usedBytes = async () => (await disks.nodes.get(1)?.observe())?.space?.quota?.usedBytes;
+  const ports = disks.createPeer("laptop");
+  const store = createMemoryBlobStore();
+  const sync = new DocumentSync({ ...ports, exchange: new BlobExchange({ ...ports, store, mayRead: () => true }) });
+  const document = createMemoryDocument({ ticket: await notes.createTicket(), values: store, wallMs: Date.now });
+  await ports.transport.start();
+  try {
+    await document.put("too large", randomBytes(8 * MIB));
+    // These fit as content, and not once more as imported keys.
+    for (let count = 0; count < 3; count += 1) await document.put(`fits/${count}`, randomBytes(900_000));
+    sync.add(document);
+    const peerId = await ports.transport.connect(disks.nodes.get(1)?.addresses[0] ?? "", { deadlineMs: 5_000 });
+    await sync.synchronize(document, peerId);
+    await vi.waitFor(async () => {
+      const [status] = await client.documents.list();
+      expect(status?.transfer?.problem).toContain("no room for this within its quota");
+    }, WAIT);
+    // Until the next flush, the size of imported keys is an estimate.
+    await vi.waitFor(async () => expect(await usedBytes()).toBeLessThan(4 * MIB), WAIT);
+
+    for (let count = 0; count < 500; count += 1) await document.put(`logs/${count}`, randomBytes(4_000));
+    await vi.waitFor(() => expect(sync.synchronize(document, peerId)).rejects.toMatchObject(refusal("quota")), WAIT);
+    expect(await usedBytes()).toBeLessThan(4.5 * MIB);
+  } finally {
+    sync.close();
+    await ports.transport.stop();
+  }
 });

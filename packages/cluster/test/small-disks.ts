@@ -82,12 +82,16 @@ export class SmallDisks implements AsyncDisposable {
     return client;
   }
 
-  async connect(): Promise<AspenClient> {
+  /** The ports of a program that is no member. Its transport is not started yet. */
+  createPeer(name: string) {
     const gate = { mayConnect: () => true, mayUse: () => true };
-    const transport = this.#network.createTransport(`client-${this.#clients.length}`, { gate });
+    return { transport: this.#network.createTransport(name, { gate }), clock: this.#clock, random: this.#random };
+  }
+
+  async connect(): Promise<AspenClient> {
+    const { transport, ...ports } = this.createPeer(`client-${this.#clients.length}`);
     await transport.start();
     const ticket = this.nodes.get(1)?.issueTicket({ access: "admin" }) ?? "";
-    const ports = { clock: this.#clock, random: this.#random };
     const client = await connectClient({ ticket, transport, ownsTransport: true, ...ports });
     this.#clients.push(client);
     return client;
