@@ -97,13 +97,15 @@ export class KeyImport implements KeyComparison {
     for (const key of keys) {
       const write = await this.#writeOf(key);
       if (write === "later") again.push(key);
-      else if (write !== undefined && !this.#hasRoom(write)) again.push(key);
       else if (write?.blob !== undefined) {
-        this.#contents.write(key, write.blob, () => this.#write([write]));
+        if (this.#hasRoom(write)) this.#contents.write(key, write.blob, () => this.#write([write]));
         again.push(key);
       } else if (write !== undefined) writes.push(write);
     }
-    const outcomes = await Promise.all(inTransactions(writes).map((together) => this.#write(together)));
+    // In the same turn as the proposal: a measurement in between would find these bytes neither in the log nor on the disk.
+    const fitting = writes.filter((write) => this.#hasRoom(write));
+    again.push(...writes.filter((write) => !fitting.includes(write)).map(({ key }) => key));
+    const outcomes = await Promise.all(inTransactions(fitting).map((together) => this.#write(together)));
     return [...again, ...outcomes.flat()];
   }
 
