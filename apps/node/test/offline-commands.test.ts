@@ -81,7 +81,8 @@ async function stepsOf(root: string, words: readonly string[]): Promise<readonly
     const { stdout } = await run("find", [path, "-type", "f", "-printf", "%P %s\n"]);
     different.set(stdout.split("\n").toSorted().join(), path);
   }
-  expect(different.size).toBeGreaterThan(2);
+  // The steps must include moments at which the new files are only staged.
+  expect([...different.keys()].join()).toMatch(/upgrade\/|state\/state\.sqlite\.\w+ [1-9]/);
   return [...different.values()];
 }
 
