@@ -74,10 +74,12 @@ test("MQ9: a flipped bit in the structure of any page gives the right answers or
     if (opened.kind === "fault") continue;
     for (const [place, read] of READS.entries()) {
       const [outcome] = await Promise.allSettled([(async () => JSON.stringify(await read(opened.machine)))()]);
-      if (outcome.status === "fulfilled")
+      if (outcome.status === "fulfilled") {
         expect(outcome.value === expected[place], `read ${place} at ${at}`).toBe(true);
-      else expect(outcome.reason).toEqual(CORRUPT);
-      if (outcome.status === "rejected") refusedCount += 1;
+      } else {
+        expect(outcome.reason).toEqual(CORRUPT);
+        refusedCount += 1;
+      }
     }
     await opened.machine.close();
   }

@@ -106,7 +106,7 @@ export class CheckedTable {
 
   /** All rows whose keys sort before `before`, page by page. */
   *pages(before: Uint8Array): Generator<readonly CheckedRow[], void> {
-    for (let from: Uint8Array = NO_BYTES; ; ) {
+    for (let from: Uint8Array = NO_BYTES; ;) {
       const page = this.range({ from, before, limit: PAGE_ROWS });
       const last = page.at(-1);
       if (last === undefined) return;

@@ -24,7 +24,7 @@ export function copyState(databasePath: string, targetPath: string): Promise<Sna
   return writeAnew(targetPath, async () => {
     await assertRoom(withDatabase(openBeside(databasePath), spaceOf).usedBytes, targetPath);
     await createPrivateFile(targetPath);
-    // One statement is one read transaction, so entries, sessions and position belong to the same commit.
+    // One statement is one read transaction, so entries, sessions and position belong to the same commit (MQ4).
     withDatabase(openBeside(databasePath), (database) => database.prepare("VACUUM INTO ?").run(targetPath));
     const { lastApplied, membership } = withDatabase(openBuilder(targetPath), (copy) => {
       assertIntact(copy, "integrity_check");
