@@ -64,7 +64,8 @@ test(
     await cluster.stop(3);
     const pinned = await cluster.connect(1);
     await cluster.eventually(async () => {
-      await expect(backUp(pinned, { skipLostValues: true, deadlineMs: 500 })).rejects.toMatchObject({
+      // The deadline must exceed the second after which a working node gives a sign.
+      await expect(backUp(pinned, { skipLostValues: true, deadlineMs: 3_000 })).rejects.toMatchObject({
         code: "unavailable",
         message: expect.stringMatching(/"a\/film".+away \(3\)/),
       });

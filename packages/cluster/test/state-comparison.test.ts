@@ -41,23 +41,35 @@ const REPLACED = "the state was replaced with a snapshot of another member";
 const nodesThatLogged = (text: string) =>
   cluster.lines.flatMap(({ nodeId, message }) => (message === text ? [nodeId] : []));
 
-test("RS7: a leader that differs replaces its state, and the others keep theirs", { timeout: TIMEOUT_MS }, async () => {
-  cluster = await DiskCluster.form(1, 2, 3);
-  await revert(3, "key");
-  cluster.lines.length = 0;
-  await cluster.start(3);
-  const client = await cluster.connect();
-  await cluster.eventually(() => client.cluster.transferLeadership(3));
-  await cluster.logged(3, REPLACED);
-  await write("later", "1");
-  expect([await read(3, "key"), await read(3, "later")]).toEqual(["new", "1"]);
-  expect([nodesThatLogged(DIFFERS), nodesThatLogged(REPLACED)]).toEqual([[3], [3]]);
-  // The log was kept.
-  expect(cluster.node(3).metrics().purgedLogId.index).toBe(0);
-  await cluster.stop(3);
-  await cluster.start(3);
-  expect(await read(3, "key")).toBe("new");
-});
+test(
+  "RS7: a leader that differs replaces its state under load, and the others keep theirs",
+  { timeout: TIMEOUT_MS },
+  async () => {
+    cluster = await DiskCluster.form(1, 2, 3);
+    await revert(3, "key");
+    cluster.lines.length = 0;
+    await cluster.start(3);
+    const client = await cluster.connect();
+    await cluster.eventually(() => client.cluster.transferLeadership(3));
+    let count = 0;
+    while (nodesThatLogged(REPLACED).length === 0) {
+      count += 1;
+      await client.store.write({ kind: "set", key: "count", value: bytes(String(count)) });
+    }
+    expect([await read(3, "key"), await read(3, "count")]).toEqual(["new", String(count)]);
+    expect(cluster.node(3).metrics().role).toBe("follower");
+    expect([nodesThatLogged(DIFFERS), nodesThatLogged(REPLACED)]).toEqual([[3], [3]]);
+    expect(await (await cluster.connect(3)).checkState({ withDetails: true })).toMatchObject({
+      damage: undefined,
+      details: { failedComparisons: 1, stateRepairs: 1 },
+    });
+    // The log was kept.
+    expect(cluster.node(3).metrics().purgedLogId.index).toBe(0);
+    await cluster.stop(3);
+    await cluster.start(3);
+    expect(await read(3, "key")).toBe("new");
+  },
+);
 
 test("without a majority nothing is replaced, until a third voter decides", { timeout: TIMEOUT_MS }, async () => {
   cluster = await DiskCluster.form(1, 2, 3);
@@ -71,6 +83,27 @@ test("without a majority nothing is replaced, until a third voter decides", { ti
   expect([await read(2, "key"), await read(3, "key")]).toEqual(["new", "new"]);
   expect(nodesThatLogged(REPLACED)).toEqual([3]);
 });
+
+test(
+  "a node that is restarted before its repair does not answer from the wrong state",
+  { timeout: TIMEOUT_MS },
+  async () => {
+    cluster = await DiskCluster.form(1, 2, 3);
+    await revert(3, "key");
+    await cluster.start(3);
+    await cluster.logged(3, DIFFERS);
+    await cluster.stop(3);
+    await cluster.start(3);
+    const { store } = await cluster.connect(3);
+    const stale = store.get({ key: "key", consistency: "stale" }).then(
+      ({ entry }) => entry?.value,
+      () => "refused",
+    );
+    expect(await stale).not.toEqual(bytes("old"));
+    await cluster.logged(3, REPLACED);
+    expect(await read(3, "key")).toBe("new");
+  },
+);
 
 test("a member that cannot compare is not judged, and goes on applying the log", { timeout: TIMEOUT_MS }, async () => {
   cluster = await DiskCluster.formWith({ withoutComparison: [1] }, 1, 2, 3);

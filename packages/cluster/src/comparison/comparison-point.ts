@@ -21,9 +21,7 @@ export function markerAction(comparisonId: number): LogAction {
   return { kind: "delete", key: `${SYSTEM_KEY_PREFIX}comparisons/${comparisonId}` };
 }
 
-export type ComparedState = Pick<KeyValueStateMachine, "checksum" | "appliedState"> & {
-  markDamaged?(message: string): void;
-};
+type ComparedState = Pick<KeyValueStateMachine, "checksum" | "appliedState" | "markDamaged">;
 
 export type OnReached = (index: LogIndex, checksum: Promise<string>) => void;
 

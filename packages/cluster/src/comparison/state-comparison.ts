@@ -21,7 +21,7 @@ import type { RaftNode } from "@aspenjs/raft";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
-import { markerAction, type ComparedState, type ComparisonPoint } from "./comparison-point.ts";
+import { markerAction, type ComparisonPoint } from "./comparison-point.ts";
 import { collectVerdict, type ChecksumAnswer } from "./comparison-round.ts";
 import { ComparisonSchedule, comparisonTiming } from "./comparison-schedule.ts";
 import type { Verdict } from "./verdict.ts";
@@ -187,8 +187,7 @@ export class StateComparison {
         this.#counts.failedComparisons += 1;
         const message = `at log index ${index} the state differed from that of nodes ${verdict.sources.join(", ")}`;
         logger.log("error", "the state differs from that of the majority, and will be replaced", { index });
-        const machine: ComparedState = state.machine;
-        machine.markDamaged?.(message);
+        state.machine.markDamaged?.(message);
         return this.#replace(verdict.sources, index);
       }
       case "repairable":
