@@ -41,7 +41,7 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 test.each([
   { release: "0.1.0", version: 1 },
-  { release: "0.1.0", isUpgrading: true, version: 2 },
+  { release: "0.1.0", isUpgrading: true, version: 3 },
   { release: "next", version: 2 },
 ])(
   "$release: a node starts on its data directory, has all of its data, and writes more (format $version)",
