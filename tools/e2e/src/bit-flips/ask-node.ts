@@ -15,7 +15,8 @@ export interface Answers {
   readonly refusals: ReadonlyMap<string, string>;
 }
 
-const DEADLINE_MS = 10_000;
+/** The longest that SQL allows. The first query waits for a flush, a verification and a new process. */
+const DEADLINE_MS = 30_000;
 const STOP_MS_MAX = 60_000;
 const CONFIG = { heartbeatMs: 10, electionMsMin: 50, electionMsMax: 100, failoverMsMax: 0 };
 
@@ -39,7 +40,7 @@ export async function askNode(dataDirectory: string, sample: Sample, isSqlAsked 
     if (client === undefined) break;
     if (!isSqlAsked && name.startsWith("sql")) continue;
     try {
-      const asked = question(client, { signal: failed.signal }, sample);
+      const asked = question(client, { deadlineMs: DEADLINE_MS, signal: failed.signal }, sample);
       answers.set(name, await within(DEADLINE_MS, "no answer", asked));
     } catch (error) {
       // These say that something does not exist, so they are answers.
