@@ -50,7 +50,7 @@ async function untilFull(disks: SmallDisks, client: AspenClient): Promise<void> 
   }, WAIT);
 }
 
-// The tests cover KJ1 to KJ5 on real disks.
+// The tests cover FS1, FS2, FS4 and FS5 on real disks.
 test(
   "three full disks refuse what adds data, serve all else, and take writes after a deletion",
   SLOW,
@@ -117,8 +117,15 @@ test.for([
   expect((await fill((key) => put(client, key), 120)).error).toBeUndefined();
   const follower = await disks.start(3, config);
   const readLast = () => follower.store.get({ key: "logs/120", consistency: "stale" });
-  // Nothing marks the moment at which an unprotected node would have failed.
-  await new Promise((resolve) => setTimeout(resolve, 4_000));
+  // An unprotected node would go on until it fails. This one stops taking bytes.
+  await vi.waitFor(
+    async () => {
+      const before = await disks.availableBytes(3);
+      await new Promise((resolve) => setTimeout(resolve, 4_000));
+      expect(await disks.availableBytes(3)).toBe(before);
+    },
+    { timeout: 60_000 },
+  );
   expect(disks.failures).toEqual([]);
   expect((await readLast()).entry).toBeUndefined();
   await disks.mount(3, 512, context);

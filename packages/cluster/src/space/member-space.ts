@@ -57,7 +57,7 @@ export class MemberSpace {
     try {
       const answer = await transport.request(peerId, PROTOCOL_IDS.space, new Uint8Array(0), { deadlineMs: ANSWER_MS });
       const { space, appliedIndex } = decodeSpaceReport(answer);
-      this.readings.set(nodeId, { space, mark: ledger.withoutUnapplied(begun, appliedIndex) });
+      this.readings.set(nodeId, { space, mark: ledger.markOfMember(begun, appliedIndex) });
     } catch (error) {
       if (!(error instanceof AspenError || error instanceof DecodeError)) throw error;
       this.readings.delete(nodeId);

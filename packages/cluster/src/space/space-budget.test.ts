@@ -49,13 +49,13 @@ test("scattered updates count with the pages that their flush writes, but not fo
   expect(scattered).toMatchObject({ roomBytes: (few?.roomBytes ?? 0) - 49 * MIB, quota: few?.quota });
 });
 
-test("a node is full only after it has reclaimed space (KJ2)", () => {
+test("a node is full only after it has reclaimed space (FS2)", () => {
   const reclaiming = spaceOf(budget(41), undefined, false);
   expect(verdictOf(reclaiming, NOTHING, costOfWrite(MIB)).kind).toBe("retry");
   expect(verdictOf(spaceOf(budget(41), reclaiming, true), NOTHING, costOfWrite(1)).kind).toBe("refuse");
 });
 
-test("a full node resumes at twice the room at which it stopped (KJ3)", () => {
+test("a full node resumes at twice the room at which it stopped (FS3)", () => {
   const full = spaceOf(budget(47), undefined, true);
   expect(full).toMatchObject({ status: "full", limit: "reserve" });
   expect(spaceOf(budget(50), undefined, true).status).toBe("ok");
@@ -71,7 +71,7 @@ test("free pages end the refusal although the file has not shrunk", () => {
   expect(spaceOf(deleted, full, true)).toMatchObject({ status: "ok", roomBytes: 32 * MIB });
 });
 
-test("accepted writes count until a measurement includes them (KJ1)", () => {
+test("accepted writes count until a measurement includes them (FS1)", () => {
   const space = spaceOf(budget(140), undefined, true);
   expect(verdictOf(space, costOfWrite(10 * MIB), costOfWrite(MIB)).kind).toBe("fits");
   expect(verdictOf(space, costOfWrite(14 * MIB), costOfWrite(MIB))).toEqual({ kind: "retry", limit: "reserve" });

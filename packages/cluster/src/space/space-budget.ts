@@ -2,16 +2,16 @@
  * Decides how much more a node may store. All functions are pure.
  *
  * Invariants
- * KJ1  A write that adds data is accepted only if it fits every member that answers, together with all writes that were
+ * FS1  A write that adds data is accepted only if it fits every member that answers, together with all writes that were
  *      accepted since that member measured its disk.
- * KJ2  A node is full only after it has shrunk its log and WAL. Until then, writes that do not fit are told to retry.
- * KJ3  A full node takes writes again at twice the room at which it stopped, so that it does not flap.
+ * FS2  A node is full only after it has shrunk its log and WAL. Until then, writes that do not fit are told to retry.
+ * FS3  A full node takes writes again at twice the room at which it stopped, so that it does not flap.
  */
 import type { NodeSpace } from "@aspenjs/api";
 
 const MIB = 1_048_576;
 
-export const spaceLimits = {
+const spaceLimits = {
   /** The default reserve is an eighth of the disk within these bounds, plus room for a snapshot. */
   baseBytesMin: 16 * MIB,
   baseBytesMax: 256 * MIB,
@@ -23,8 +23,8 @@ export const spaceLimits = {
   /** With less room, a node shrinks its log and WAL. Both exceed the cost of the largest command. */
   lowDiskBytes: 64 * MIB,
   lowQuotaBytes: 16 * MIB,
-  /** Deletions and the entries of a leader may use the reserve down to this. */
-  floorBytes: 2 * MIB,
+  /** Deletions and the entries of a leader may use the reserve down to this. A log file grows by up to 8 MiB at once. */
+  floorBytes: 10 * MIB,
 } as const;
 
 export interface SpaceSettings {
@@ -101,12 +101,13 @@ export function budgetOf(measurement: Measurement, settings: SpaceSettings): Bud
     baseBytes,
     reserveBytes,
     roomBytes: disk.availableBytes - owedBytes - reserveBytes + borrowedBytes,
-    spareBytes: disk.availableBytes - owedBytes - floorBytes,
+    // No reserve lies behind this limit, so it allows for an estimate that is too low.
+    spareBytes: disk.availableBytes - owedBytes - pendingBytes - floorBytes,
     quota: quotaBytes === undefined ? undefined : { quotaBytes, usedBytes: dataBytes },
   };
 }
 
-export function quotaRoomOf({ quota }: Pick<NodeSpace, "quota">): number {
+function quotaRoomOf({ quota }: Pick<NodeSpace, "quota">): number {
   return quota === undefined ? Infinity : quota.quotaBytes - quota.usedBytes;
 }
 
@@ -127,7 +128,7 @@ export function isLow(budget: Budget): boolean {
 }
 
 /**
- * (KJ2, KJ3)
+ * (FS2, FS3)
  * @param isSettled hardly anything was written since the node last shrank its log and WAL
  */
 export function spaceOf(budget: Budget, previous: NodeSpace | undefined, isSettled: boolean): NodeSpace {
@@ -148,7 +149,7 @@ export function spaceOf(budget: Budget, previous: NodeSpace | undefined, isSettl
 }
 
 /**
- * (KJ1)
+ * (FS1)
  * @param debt what was accepted and is not part of `space`
  */
 export function verdictOf(space: NodeSpace, debt: Cost, cost: Cost): Verdict {

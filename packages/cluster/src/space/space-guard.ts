@@ -2,8 +2,8 @@
  * Decides what may reach the disks of the cluster.
  *
  * Invariants
- * KJ4  Commands that add no data may use the reserve. They wait only while the disk is about to be really full.
- * KJ5  A node takes no entries and no snapshot that do not fit its disk, whatever the sender knows. It falls behind instead.
+ * FS4  Commands that add no data may use the reserve. They wait only while the disk is about to be really full.
+ * FS5  A node takes no entries and no snapshot that do not fit its disk, whatever the sender knows. It falls behind instead.
  */
 import {
   AspenError,
@@ -111,7 +111,7 @@ export class SpaceGuard {
     return this.#own?.reading?.space;
   }
 
-  /** (KJ1, KJ4) Call it before a command is proposed. @throws AspenError `resource_exhausted` */
+  /** (FS1, FS4) Call it before a command is proposed. @throws AspenError `resource_exhausted` */
   admitWrite(command: WriteCommand, commandBytes: number): void {
     // Another node answers with the name of the leader.
     if (this.#own === undefined || this.#consensus?.view.role !== "leader") return;
@@ -123,7 +123,7 @@ export class SpaceGuard {
     this.#noteCharged();
   }
 
-  /** (KJ5) */
+  /** (FS5) */
   admitEntries(byteLength: number): boolean {
     if (this.#own === undefined) return true;
     const isDropping = this.#refusalAtFloor(costOfWrite(byteLength)) !== undefined;
@@ -137,7 +137,7 @@ export class SpaceGuard {
     return true;
   }
 
-  /** (KJ5) The snapshot is stored, and copied beside the state that it replaces. @throws AspenError `resource_exhausted` */
+  /** (FS5) The snapshot is stored, and copied beside the state that it replaces. @throws AspenError `resource_exhausted` */
   async admitSnapshot(byteLength: number): Promise<void> {
     await this.#own?.refresh();
     const reading = this.#own?.reading;

@@ -27,12 +27,13 @@ export class SpaceLedger {
     return { logBytes: this.logBytes, fileBytes: this.fileBytes };
   }
 
-  /**
-   * Takes the entries out of the mark that the measured node had not applied yet. A member that waits for a snapshot gets no
-   * entries, and must not hold up writes meanwhile.
-   */
+  /** As `withoutUnapplied`. A member that waits for a snapshot gets no entries, and must not hold up writes meanwhile. */
+  markOfMember(mark: LedgerMark, appliedIndex: LogIndex): LedgerMark {
+    return appliedIndex < this.#log.state.purged.index ? mark : this.withoutUnapplied(mark, appliedIndex);
+  }
+
+  /** Takes the entries out of the mark that the measured node had not applied yet. */
   withoutUnapplied(mark: LedgerMark, appliedIndex: LogIndex): LedgerMark {
-    if (appliedIndex < this.#log.state.purged.index) return mark;
     const end = this.#log.state.last.index + 1;
     const unappliedBytes = appliedIndex + 1 < end ? (this.#log.byteLength?.(appliedIndex + 1, end) ?? 0) : 0;
     return { ...mark, logBytes: mark.logBytes - unappliedBytes };
