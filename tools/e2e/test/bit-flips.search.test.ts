@@ -10,8 +10,9 @@ test("a flipped bit in a data directory gives right answers or a refusal", async
     await bench.prepare();
     await searchSeeds(async (seed) => {
       for (let flip = 0; flip < FLIPS_PER_SEED; flip += 1) {
-        const { verdict, description } = await bench.flip(seed * FLIPS_PER_SEED + flip);
+        const { verdict, refusal = "", description } = await bench.flip(seed * FLIPS_PER_SEED + flip);
         expect(verdict, description).not.toBe("wrong");
+        expect(refusal, description).not.toMatch(/^hang:/);
       }
     });
   } finally {

@@ -17,7 +17,7 @@ export interface Answers {
 
 /** The longest that SQL allows. The first query waits for a flush, a verification and a new process. */
 const DEADLINE_MS = 30_000;
-const STOP_MS_MAX = 60_000;
+const STEP_MS_MAX = 60_000;
 const CONFIG = { heartbeatMs: 10, electionMsMin: 50, electionMsMax: 100, failoverMsMax: 0 };
 
 export async function askNode(dataDirectory: string, sample: Sample, isSqlAsked = true): Promise<Answers> {
@@ -31,8 +31,12 @@ export async function askNode(dataDirectory: string, sample: Sample, isSqlAsked 
       ...{ dataDirectory, secret: sample.secret, listen: ["/ip4/127.0.0.1/tcp/0"], config: CONFIG },
       onFailed: () => failed.abort(),
     });
-    await node.start();
-    client = await connect(node.issueTicket({ access: "admin" }), { deadlineMs: DEADLINE_MS, signal: failed.signal });
+    await within(STEP_MS_MAX, "the node starts", node.start());
+    const connecting = connect(node.issueTicket({ access: "admin" }), {
+      deadlineMs: DEADLINE_MS,
+      signal: failed.signal,
+    });
+    client = await within(STEP_MS_MAX, "the client connects", connecting);
   } catch (error) {
     refusals.set("start", textOf(error));
   }
@@ -49,9 +53,10 @@ export async function askNode(dataDirectory: string, sample: Sample, isSqlAsked 
       if (!(error instanceof AspenError) || error.code === "timeout" || failed.signal.aborted) break;
     }
   }
-  await client?.close();
+  const onHang = (error: unknown): void => void refusals.set("hang", textOf(error));
+  await within(STEP_MS_MAX, "the client closes", Promise.resolve(client?.close())).catch(onHang);
   const stopped = node?.stop().catch((error: unknown) => void refusals.set("stop", textOf(error)));
-  await within(STOP_MS_MAX, "the node stops", Promise.resolve(stopped));
+  await within(STEP_MS_MAX, "the node stops", Promise.resolve(stopped)).catch(onHang);
   return { isStarted: client !== undefined, answers, refusals };
 }
 

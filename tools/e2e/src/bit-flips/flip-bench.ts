@@ -70,7 +70,8 @@ export class FlipBench {
     const isSqlAsked = path.startsWith("state/state.sqlite") && random.below(2) === 0;
     const { isStarted, answers, refusals } = await askNode(directory, sample, isSqlAsked);
     const wrong = [...answers].filter(([name, answer]) => !isDeepStrictEqual(answer, truth.get(name)));
-    const [refusal] = refusals.values();
+    const hang = refusals.get("hang") ?? [...refusals.values()].find((text) => text.includes("not within"));
+    const refusal = hang === undefined ? [...refusals.values()][0] : `hang: ${hang}`;
     const place = `seed ${seed}: ${sample.name} ${path}, byte ${offset} of ${bytes.length}, bit ${bit} (${part})`;
     if (wrong.length > 0) {
       const first = inspect(wrong[0]?.[1], { breakLength: Infinity, compact: true }).slice(0, 120);
@@ -78,7 +79,7 @@ export class FlipBench {
       return { fileKind, verdict: "wrong", refusal, description };
     }
     const refused = isStarted ? "refused read" : "refused at start";
-    const description = `${place}: ${[...refusals][0]?.join(": ") ?? "right"}`;
+    const description = `${place}: ${refusal ?? "right"}`;
     return { fileKind, verdict: refusal === undefined ? "right" : refused, refusal, description };
   }
 

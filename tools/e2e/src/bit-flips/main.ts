@@ -25,7 +25,7 @@ try {
     if (signal.aborted) break;
     results.push(result);
     if (result.verdict === "wrong") print(`WRONG ${result.description}`);
-    else if (/^(untyped|timeout):/.test(result.refusal ?? "")) print(`unclear refusal, ${result.description}`);
+    else if (/^(untyped|timeout|hang):/.test(result.refusal ?? "")) print(`unclear refusal, ${result.description}`);
     const seconds = Math.round((performance.now() - beganMs) / 1_000);
     if (results.length % PROGRESS_FLIPS === 0) print(`${results.length} of ${count} flips after ${seconds} s`);
   }
@@ -49,5 +49,6 @@ for (const kind of [...kinds, "all"]) {
 const codes = results.flatMap(({ refusal }) => refusal?.split(":", 1) ?? []);
 const counts = [...new Set(codes)].map((code) => `${codes.filter((other) => other === code).length} ${code}`);
 print(`refusals: ${counts.join(", ") || "none"}; crashes: ${crashCount}`);
-const failure = crashCount > 0 || results.some(({ verdict }) => verdict === "wrong") ? 1 : 0;
+const failure =
+  crashCount > 0 || results.some(({ verdict, refusal }) => verdict === "wrong" || refusal?.startsWith("hang:")) ? 1 : 0;
 process.exit(signal.aborted ? 130 : failure);
