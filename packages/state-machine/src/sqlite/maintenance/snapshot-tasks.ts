@@ -63,7 +63,9 @@ async function writeAnew<Result>(path: string, write: () => Promise<Result>): Pr
 
 /** A copy that fills the disk would stop the node, because its log finds no room then. */
 async function assertRoom(usedBytes: number, targetPath: string): Promise<void> {
-  const neededBytes = usedBytes + stateMachineLimits.snapshotReserveBytes;
+  const { historyBytesMax, snapshotReserveBytes } = stateMachineLimits;
+  // The copy may hold the history twice while it gets the format of snapshots.
+  const neededBytes = usedBytes + Math.min(usedBytes, historyBytesMax) + snapshotReserveBytes;
   const { bavail, bsize } = await statfs(dirname(targetPath));
   if (bavail * bsize >= neededBytes) return;
   const message = `a snapshot needs ${neededBytes} bytes of free disk space, and there are ${bavail * bsize}`;
