@@ -1,7 +1,7 @@
 /** ext4 file systems on loop devices, which can be shut down as a power cut does it. */
 import { execFile, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdir, truncate, writeFile } from "node:fs/promises";
+import { mkdir, rename, truncate, writeFile } from "node:fs/promises";
 import { promisify } from "node:util";
 import { timeUntil } from "../bounded-wait.ts";
 
@@ -52,7 +52,15 @@ export class LoopDisks {
   /** Drops the page cache and replays the journals. The processes that use the disks must have ended. */
   async restorePower(): Promise<void> {
     await this.unmount();
-    for (const mountPoint of this.#mountPoints) await this.#mount(mountPoint);
+    for (const mountPoint of this.#mountPoints) {
+      const image = `${mountPoint}.img`;
+      // A mount namespace of another test may still hold the dead file system. Mounting the same image would return it.
+      if ((await run("losetup", ["--associated", image])).stdout !== "") {
+        await run("cp", ["--sparse=always", image, `${image}.copy`]);
+        await rename(`${image}.copy`, image);
+      }
+      await this.#mount(mountPoint);
+    }
   }
 
   async unmount(): Promise<void> {
