@@ -15,8 +15,9 @@ beforeEach(async () => {
 afterEach(() => rm(root, { recursive: true }));
 
 test("a lock that another aspen up holds is respected", async () => {
-  const holder = spawn(process.execPath, ["-e", "process.stdin.resume()", "up"]);
-  await once(holder, "spawn");
+  const holder = spawn(process.execPath, ["-e", "console.log(); process.stdin.resume()", "up"]);
+  // Right after the spawn, the system may not show its arguments yet.
+  await once(holder.stdout, "data");
   await writeFile(join(root, "up.lock.3"), `${holder.pid}\n`);
   await expect(takeUpLock(root)).rejects.toSatisfy((error) => AspenError.isCode(error, "conflict"));
   expect(await readdir(root)).toEqual(["up.lock.3"]);
