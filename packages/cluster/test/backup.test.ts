@@ -201,7 +201,11 @@ test("KK4: a node that was away copies what the others have, and refuses a backu
   const changes = Array.from({ length: 900 }, (_item, number) => {
     return { kind: "put", key: `key/${number}`, value: new Uint8Array(1_000) } as const;
   });
-  await (await cluster.connect(leader === 3 ? 1 : leader)).documents.open("notes").write(changes);
+  await (
+    await cluster.connect(leader === 3 ? 1 : leader)
+  ).documents
+    .open("notes")
+    .write(changes, { deadlineMs: 60_000 });
   const node = await cluster.start(3);
   await node.store.get({ key: "key/1" });
   await node.copyDocuments(root);

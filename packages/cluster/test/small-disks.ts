@@ -92,7 +92,8 @@ export class SmallDisks implements AsyncDisposable {
     const { transport, ...ports } = this.createPeer(`client-${this.#clients.length}`);
     await transport.start();
     const ticket = this.nodes.get(1)?.issueTicket({ access: "admin" }) ?? "";
-    const client = await connectClient({ ticket, transport, ownsTransport: true, ...ports });
+    // All nodes share this process, and flush each time that they come near their limit.
+    const client = await connectClient({ ticket, transport, ownsTransport: true, deadlineMs: 60_000, ...ports });
     this.#clients.push(client);
     return client;
   }

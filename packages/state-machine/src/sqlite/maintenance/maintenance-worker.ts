@@ -2,7 +2,6 @@
 import { parentPort } from "node:worker_threads";
 import { assert } from "@aspenjs/api";
 import { MaintenanceWork, type MaintenanceTask } from "./maintenance.ts";
-import { yieldToEventLoop } from "./thread-priority.ts";
 
 assert(parentPort !== null, "the maintenance worker runs in a worker thread");
 const port = parentPort;
@@ -10,7 +9,5 @@ const work = new MaintenanceWork();
 let previous: Promise<void> = Promise.resolve();
 
 port.on("message", (task: MaintenanceTask) => {
-  // A checksum has a thread of its own, and no caller is in a hurry.
-  if (task.kind === "pin") yieldToEventLoop();
   previous = previous.then(async () => port.postMessage(await work.perform(task)));
 });

@@ -6,6 +6,10 @@ import { EntryTable, leaseKeyCounts } from "../database/entry-table.ts";
 import { damagedIndex } from "../database/key-blocks.ts";
 import { loadState } from "../database/state-tables.ts";
 import { FaultError } from "../sqlite-fault.ts";
+import { yieldToEventLoop } from "./thread-priority.ts";
+
+/** Beyond so many rows the thread lowers its priority. A small state is done soon, and a query may wait for it. */
+const URGENT_ROWS_MAX = 20_000;
 
 export interface VerifiedState {
   readonly state: SavedState;
@@ -24,6 +28,7 @@ export async function verifyState(database: Database, stop: Int32Array = new Int
     for (const entry of table.all()) {
       if (Atomics.load(stop, 0) !== 0) throw new FaultError({ code: "closed", message: "the checksum was cancelled" });
       rowCount += 1;
+      if (rowCount === URGENT_ROWS_MAX) yieldToEventLoop();
       if (!entry.key.startsWith(SYSTEM_KEY_PREFIX)) entryCount += 1;
       yield entry;
     }
