@@ -1,4 +1,5 @@
-import { defineTarget } from "@aspenjs/fuzz";
+import { DecodeError } from "@aspenjs/codec";
+import { defineTarget, throwing } from "@aspenjs/fuzz";
 import fc from "fast-check";
 import { decodeSpaceReport, encodeSpaceReport, type SpaceReport } from "../../src/space/space-report.ts";
 
@@ -26,7 +27,7 @@ export const target = defineTarget<SpaceReport>({
     }),
   ],
   values: fc.record({ appliedIndex: fc.maxSafeNat(), space }, { noNullPrototype: true }),
-  decode: decodeSpaceReport,
+  decode: throwing(decodeSpaceReport, DecodeError),
   // Used bytes without a quota are ignored.
   encode: { form: "normal", write: encodeSpaceReport },
   canaries: [
