@@ -178,7 +178,8 @@ async function initAgain(client: AspenClient, nodes: readonly NodeProcess[]): Pr
 }
 
 async function appliedAlike(of: ProcessCluster, nodes: readonly NodeProcess[]): Promise<void> {
-  const clients = await Promise.all(nodes.map((node) => of.connect({ endpoint: node.address })));
+  const connect = ({ address }: NodeProcess) => of.connect({ endpoint: address, deadlineMs: RECOVERY_MS_MAX });
+  const clients = await Promise.all(nodes.map(connect));
   await expect
     .poll(async () => new Set(await Promise.all(clients.map(appliedIndexOf))).size, { timeout: RECOVERY_MS_MAX })
     .toBe(1);
