@@ -28,6 +28,7 @@ import {
   scanResult,
 } from "../../test/values/message-values.ts";
 import { decodeClientAnswer, encodeClientAnswer, type AnswerOfKind } from "./client-answer.ts";
+import { STATE_CHECK, STATE_DETAILS } from "../../test/state-check-samples.ts";
 import { REQUEST_KINDS, type RequestKind } from "./request-kind.ts";
 
 const documentId = "ab".repeat(32);
@@ -239,28 +240,9 @@ const GOLDEN: readonly Golden[] = [
     ],
     "8301181a81" + "8601617081622f6104" + "8265302e312e3001" + "1903e8",
   ),
-  golden(
-    "checkState",
-    "checkState",
-    { nodeId: 2, damage: "no", damagedBlobs: 3, repairedBlobs: 1 },
-    "8601181c02626e6f0301",
-  ),
+  golden("checkState", "checkState", STATE_CHECK, "8601181c02626e6f0301"),
   golden("checkState of whole data", "checkState", { nodeId: 2, damage: undefined, ...whole }, "8601181c02f60000"),
-  golden(
-    "checkStateDetails",
-    "checkStateDetails",
-    {
-      nodeId: 2,
-      matchedComparisons: 3,
-      failedComparisons: 1,
-      stateRepairs: 1,
-      disputedWith: [4],
-      lostValues: 1,
-      lostKeys: ["a"],
-      space: undefined,
-    },
-    "8a01183002030101810401816161f6",
-  ),
+  golden("checkStateDetails", "checkStateDetails", STATE_DETAILS, "8a01183002030101810401816161f6"),
   golden("triggerSnapshot", "triggerSnapshot", { term: 2, index: 40 }, "83010e82021828"),
   golden("getLeader", "getLeader", { nodeId: 2, addresses: ["/a"] }, "83010f820281622f61"),
   golden("getLeader without one", "getLeader", undefined, "83010ff6"),
