@@ -263,7 +263,8 @@ export class SqliteStateMachine implements KeyValueStateMachine {
       if (latest?.isVerified === true && isSameLogId(latest.meta.lastIncluded, live.storedThrough)) {
         return { kind: "taken", meta: latest.meta };
       }
-      const copy = await this.#maintain({ kind: "copy", databasePath, targetPath });
+      const { historyBytes } = live.space;
+      const copy = await this.#maintain({ kind: "copy", databasePath, targetPath, historyBytes });
       try {
         if (copy.kind === "fault") {
           // The next attempt may fit without it.

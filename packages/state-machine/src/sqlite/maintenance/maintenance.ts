@@ -18,7 +18,7 @@ import { WritingWork, type WritingResults, type WritingTask } from "./writing-wo
 export type MaintenanceTask =
   | WritingTask
   /** Writes a compact copy of the state at one position, checks and syncs it. */
-  | { readonly kind: "copy"; readonly databasePath: string; readonly targetPath: string }
+  | { readonly kind: "copy"; readonly databasePath: string; readonly targetPath: string; readonly historyBytes: number }
   /** Checks the file of a received snapshot against its meta. */
   | { readonly kind: "verify"; readonly path: string; readonly meta: SnapshotMeta }
   | { readonly kind: "digest"; readonly path: string }
@@ -80,7 +80,7 @@ export class MaintenanceWork {
       case "checkpoint":
         return this.#writing.run(task);
       case "copy":
-        return copyState(task.databasePath, task.targetPath);
+        return copyState(task.databasePath, task.targetPath, task.historyBytes);
       case "verify":
         return verifySnapshot(task.path, task.meta);
       case "digest":

@@ -20,9 +20,9 @@ import { assertIntact, checkSchema, formatOf, spaceOf, type StateFormat } from "
 import { loadState } from "../database/state-tables.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 
-export function copyState(databasePath: string, targetPath: string): Promise<SnapshotMeta> {
+export function copyState(databasePath: string, targetPath: string, historyBytes: number): Promise<SnapshotMeta> {
   return writeAnew(targetPath, async () => {
-    await assertRoom(withDatabase(openBeside(databasePath), spaceOf).usedBytes, targetPath);
+    await assertRoom(withDatabase(openBeside(databasePath), spaceOf).usedBytes, historyBytes, targetPath);
     await createPrivateFile(targetPath);
     // One statement is one read transaction, so entries, sessions and position belong to the same commit (MQ4).
     withDatabase(openBeside(databasePath), (database) => database.prepare("VACUUM INTO ?").run(targetPath));
@@ -62,10 +62,10 @@ async function writeAnew<Result>(path: string, write: () => Promise<Result>): Pr
 }
 
 /** A copy that fills the disk would stop the node, because its log finds no room then. */
-async function assertRoom(usedBytes: number, targetPath: string): Promise<void> {
-  const { historyBytesMax, snapshotReserveBytes } = stateMachineLimits;
-  // The copy may hold the history twice while it gets the format of snapshots.
-  const neededBytes = usedBytes + Math.min(usedBytes, historyBytesMax) + snapshotReserveBytes;
+async function assertRoom(usedBytes: number, historyBytes: number, targetPath: string): Promise<void> {
+  const { snapshotReserveBytes } = stateMachineLimits;
+  // The copy may hold the history twice while it gets the format of snapshots. Half of the reserve stays free even then.
+  const neededBytes = usedBytes + Math.max(snapshotReserveBytes, historyBytes + snapshotReserveBytes / 2);
   const { bavail, bsize } = await statfs(dirname(targetPath));
   if (bavail * bsize >= neededBytes) return;
   const message = `a snapshot needs ${neededBytes} bytes of free disk space, and there are ${bavail * bsize}`;
