@@ -47,7 +47,7 @@ const RULES: readonly FamilyRule[] = [
   {
     name: "aspen_node_role",
     type: "gauge",
-    help: "1 for the present role of the node, 0 for the others.",
+    help: "1 for the current role of the node, 0 for the others.",
     samples: ({ metrics }) =>
       metrics === undefined
         ? []
