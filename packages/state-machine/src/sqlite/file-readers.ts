@@ -3,7 +3,7 @@ import { stateMachineLimits } from "../limits.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
 import type { Flusher } from "./flushing/flusher.ts";
 import type { Maintenance } from "./maintenance/maintenance.ts";
-import type { SqlProcessPool } from "./queries/sql-process-pool.ts";
+import { FILE_NOT_VERIFIED, type SqlProcessPool } from "./queries/sql-process-pool.ts";
 
 export interface FileReadersParts {
   readonly databasePath: string;
@@ -20,7 +20,7 @@ export class FileReaders {
   readonly #parts: FileReadersParts;
   /** The running checksums, each with the flag that stops it. */
   readonly #checksums = new Map<Promise<string>, Int32Array>();
-  /** Queries compare no checksums, so they wait until this process has written or verified the whole file. */
+  /** A query that cannot verify all that it reads waits until this process has written or verified the whole file. */
   #isVerified: boolean;
   /** Checkpoints that readers have kept from finishing, since queries last had to wait for one. */
   #heldUpCount = 0;
@@ -39,18 +39,29 @@ export class FileReaders {
   }
 
   async query(processes: SqlProcessPool, reading: SqlReading): Promise<SqlReadResult> {
-    const startMs = performance.now();
-    const late = Promise.withResolvers<never>();
-    const timer = setTimeout(() => late.reject(this.#lateError(reading.deadlineMs)), reading.deadlineMs);
-    const verified = this.#isVerified ? undefined : (this.#checksums.keys().next().value ?? this.checksum());
-    // After the deadline both go on, for the next query.
-    await Promise.race([Promise.all([verified, this.#parts.flusher.flush()]), late.promise]).finally(() =>
-      clearTimeout(timer),
-    );
-    const deadlineMs = reading.deadlineMs - (performance.now() - startMs);
-    if (deadlineMs <= 0) throw this.#lateError(reading.deadlineMs);
-    this.#parts.assertUsable();
-    return processes.read({ ...reading, deadlineMs });
+    const endMs = performance.now() + reading.deadlineMs;
+    const readAfter = async (work: Promise<unknown>, activity: string): Promise<SqlReadResult> => {
+      const late = Promise.withResolvers<never>();
+      const timer = setTimeout(() => late.reject(lateError(activity, reading)), endMs - performance.now());
+      // After the deadline the work goes on, for the next query.
+      await Promise.race([work, late.promise]).finally(() => clearTimeout(timer));
+      const deadlineMs = endMs - performance.now();
+      if (deadlineMs <= 0) throw lateError(activity, reading);
+      this.#parts.assertUsable();
+      return processes.read({ ...reading, deadlineMs, isFileVerified: this.#isVerified }).catch((error: unknown) => {
+        if (error instanceof AspenError && error.code === "corrupt") {
+          this.#parts.onDamage({ code: "corrupt", message: error.message });
+        }
+        throw error;
+      });
+    };
+    try {
+      return await readAfter(this.#parts.flusher.flush(), "storing recent changes for queries");
+    } catch (error) {
+      if (error !== FILE_NOT_VERIFIED) throw error;
+      const verified = this.#isVerified ? undefined : (this.#checksums.keys().next().value ?? this.checksum());
+      return readAfter(Promise.resolve(verified), "verifying its state after its start");
+    }
   }
 
   /** Resolves when the checksums have let go of the file. They reject with `unavailable`. */
@@ -96,10 +107,9 @@ export class FileReaders {
       await thread.close();
     }
   }
+}
 
-  #lateError(deadlineMs: number): AspenError {
-    const work = this.#isVerified ? "storing recent changes for queries" : "verifying its state after its start";
-    const message = `the node is still ${work} after ${Math.round(deadlineMs)} ms; ask again in some seconds`;
-    return new AspenError("timeout", message, { details: { deadlineMs, outcome: "not_applied" } });
-  }
+function lateError(activity: string, { deadlineMs }: SqlReading): AspenError {
+  const message = `the node is still ${activity} after ${Math.round(deadlineMs)} ms; ask again in some seconds`;
+  return new AspenError("timeout", message, { details: { deadlineMs, outcome: "not_applied" } });
 }

@@ -20,8 +20,8 @@ let directory: string;
 function rowsOf(sql: string, keyPrefixes: readonly string[] = []): readonly (readonly unknown[])[] {
   const databasePath = join(directory, "state.sqlite");
   const task = { databasePath, sql, keyPrefixes, parameters: [], appliedIndexMin: 0, deadlineMs: 1_000 };
-  const outcome = performSqlTask(task, gate);
-  if (outcome.kind === "refused") throw new Error(outcome.message);
+  const outcome = performSqlTask({ ...task, isFileVerified: true }, gate);
+  if (outcome.kind !== "read") throw new Error(JSON.stringify(outcome));
   return outcome.result.rows;
 }
 

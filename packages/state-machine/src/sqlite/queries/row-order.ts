@@ -8,6 +8,8 @@
  * This reads the common forms of one SELECT from `kv`. Any other statement keeps the order of keys. The statement gate
  * does not rely on it.
  */
+import { clausesOf, tokensOf, type Clauses, type Token } from "./select-clauses.ts";
+
 const COLUMNS_BESIDE_KEY = new Set(["value", "value_text", "version", "create_revision", "mod_revision", "lease_id"]);
 /** FILTER (…) belongs to the call before it. */
 const UNORDERED_AGGREGATES = new Set(["count", "sum", "total", "avg", "min", "max", "filter"]);
@@ -25,18 +27,6 @@ const SCALARS = new Set([
   "in",
   "and",
 ]);
-/** With OR, SQLite may evaluate a term of the query before that of the view. The others make the order visible. */
-const EXCLUDED_WORDS = new Set(["select", "or", "over", "window"]);
-const CLAUSES = ["from", "where", "group", "having", "order", "limit"];
-const TOKEN =
-  /\s+|--[^\n]*|\/\*[\s\S]*?(?:\*\/|$)|(?<token>'(?:[^']|'')*'|[a-z_][\w$]*|[\d.][\w.]*|[-+*/%(),;<>=!|&~?])|[\s\S]/giy;
-
-interface Token {
-  readonly text: string;
-  readonly end: number;
-}
-
-type Clauses = Readonly<Record<string, readonly Token[]>>;
 
 export interface UnorderedQuery {
   /** Sorts rows that the query leaves in any order by their keys. */
@@ -53,37 +43,6 @@ export function unorderedQuery(sql: string): UnorderedQuery | undefined {
   if (isSummary(clauses)) return { sql, isOfKeysAlone };
   const end = isSortedByOthers(tokens, clauses) ? clauses["order"]?.at(-1)?.end : undefined;
   return end === undefined ? undefined : { sql: `${sql.slice(0, end)}, kv.key${sql.slice(end)}`, isOfKeysAlone };
-}
-
-/** In lower case. `undefined` when the text has anything else, such as a quoted name. */
-function tokensOf(sql: string): readonly Token[] | undefined {
-  const tokens: Token[] = [];
-  for (const match of sql.matchAll(TOKEN)) {
-    const text = match.groups?.["token"]?.toLowerCase();
-    if (text !== undefined) tokens.push({ text, end: match.index + match[0].length });
-    else if (!/^(?:\s|--|\/\*)/.test(match[0])) return undefined;
-  }
-  while (tokens.at(-1)?.text === ";") tokens.pop();
-  const isExplained = tokens[0]?.text === "explain";
-  return isExplained ? tokens.slice(3) : tokens;
-}
-
-/** The parts of `SELECT … FROM kv …`, by their first words and without these. */
-function clausesOf(tokens: readonly Token[]): Clauses | undefined {
-  if (tokens[0]?.text !== "select") return undefined;
-  const clauses: Record<string, Token[]> = { select: [] };
-  let current = clauses["select"];
-  let depth = 0;
-  for (const token of tokens.slice(1)) {
-    const { text } = token;
-    if (EXCLUDED_WORDS.has(text) || (text === "distinct" && depth === 0)) return undefined;
-    if (text === "(") depth += 1;
-    if (text === ")") depth -= 1;
-    if (depth === 0 && CLAUSES.includes(text)) clauses[text] = current = [];
-    else current?.push(token);
-  }
-  const [table, ...others] = clauses["from"] ?? [];
-  return table?.text === "kv" && others.length === 0 ? clauses : undefined;
 }
 
 /** Every row of the result stands for a group of keys, and shows nothing that differs within the group. */
@@ -118,7 +77,7 @@ function summarizes(term: readonly string[], known: readonly string[]): boolean 
     if (isCall && UNORDERED_AGGREGATES.has(text)) {
       const end = endOfCall(term, position + 1);
       // With several arguments, min and max are no aggregates.
-      if (listOf(term.slice(position + 2, end).map((part) => ({ text: part, end: 0 }))).length > 1) return false;
+      if (listOf(term.slice(position + 2, end).map((part) => ({ text: part }))).length > 1) return false;
       position = end;
     } else if (/^\.?[a-z_]/.test(text) && !isCall && !known.includes(text) && !CONNECTIVES.has(text)) return false;
   }
@@ -149,7 +108,7 @@ function isSortedByOthers(tokens: readonly Token[], { group, order = [] }: Claus
 }
 
 /** The texts between the commas that are outside of parentheses. */
-function listOf(tokens: readonly Token[]): readonly (readonly string[])[] {
+function listOf(tokens: readonly Pick<Token, "text">[]): readonly (readonly string[])[] {
   const items: string[][] = [[]];
   let depth = 0;
   for (const { text } of tokens) {

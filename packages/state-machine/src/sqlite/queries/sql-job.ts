@@ -1,5 +1,9 @@
 import { AspenError, type SqlReading, type SqlReadResult } from "@aspenjs/api";
 
+export interface FileReading extends SqlReading {
+  readonly isFileVerified: boolean;
+}
+
 export interface SqlJobPromise {
   readonly resolve: (result: SqlReadResult) => void;
   readonly reject: (error: AspenError) => void;
@@ -10,7 +14,7 @@ export interface SqlJobPromise {
  * time, since it may kill a process.
  */
 export class SqlJob {
-  readonly reading: SqlReading;
+  readonly reading: FileReading;
   /** Kills the process that runs the query. */
   onInterrupted: (() => void) | undefined;
   readonly #promise: SqlJobPromise;
@@ -20,7 +24,7 @@ export class SqlJob {
     this.interrupt(new AspenError("timeout", "the caller aborted the query", { retryable: false }));
   #isEnded = false;
 
-  constructor(reading: SqlReading, promise: SqlJobPromise) {
+  constructor(reading: FileReading, promise: SqlJobPromise) {
     this.reading = reading;
     this.#promise = promise;
     this.#endMs = performance.now() + reading.deadlineMs;

@@ -7,14 +7,17 @@
  * MP1  A query ends at its deadline or signal, even in the middle of a statement.
  * MP2  From when `suspend` or `hold` resolves until `resume`, no process has the state open.
  */
-import { assert, AspenError, unreachable, type SqlReader, type SqlReading, type SqlReadResult } from "@aspenjs/api";
+import { assert, AspenError, unreachable, type SqlReadResult } from "@aspenjs/api";
 import { stateMachineLimits as limits } from "../../limits.ts";
-import { SqlJob } from "./sql-job.ts";
+import { SqlJob, type FileReading } from "./sql-job.ts";
 import { SqlProcessHandle } from "./sql-process-handle.ts";
 import { PreparedSqlProcesses, startSqlProcess } from "./sql-process-start.ts";
 import type { SqlTaskOutcome } from "./sql-task.ts";
 
-export class SqlProcessPool implements SqlReader {
+/** The answer to a query that reads more than it can verify, while the file is not verified. */
+export const FILE_NOT_VERIFIED: AspenError = new AspenError("unavailable", "the state is not verified yet");
+
+export class SqlProcessPool {
   readonly #databasePath: string;
   readonly #processesMax: number;
   readonly #prepared: PreparedSqlProcesses;
@@ -35,7 +38,7 @@ export class SqlProcessPool implements SqlReader {
     this.#prepared = new PreparedSqlProcesses(Math.min(preparedCount, processesMax));
   }
 
-  async read(reading: SqlReading): Promise<SqlReadResult> {
+  async read(reading: FileReading): Promise<SqlReadResult> {
     if (this.#isClosed) throw closedError();
     this.#waiting = this.#waiting.filter((job) => !job.isEnded);
     // Each process that is starting will take one of them.
@@ -92,9 +95,9 @@ export class SqlProcessPool implements SqlReader {
     assert(process !== undefined, "a query starts when a process is idle");
     this.#running.set(process, job);
     job.onInterrupted = () => process.kill();
-    const { sql, parameters, keyPrefixes, appliedIndexMin } = job.reading;
-    const deadlineMs = job.remainingMs;
-    process.post({ databasePath: this.#databasePath, sql, parameters, keyPrefixes, appliedIndexMin, deadlineMs });
+    const { sql, parameters, keyPrefixes, appliedIndexMin, isFileVerified } = job.reading;
+    const [databasePath, deadlineMs] = [this.#databasePath, job.remainingMs];
+    process.post({ databasePath, sql, parameters, keyPrefixes, appliedIndexMin, deadlineMs, isFileVerified });
   }
 
   #startProcess(): void {
@@ -156,6 +159,8 @@ function settle(job: SqlJob, outcome: SqlTaskOutcome): void {
   switch (outcome.kind) {
     case "read":
       return job.complete(outcome.result);
+    case "unverified":
+      return job.fail(FILE_NOT_VERIFIED);
     case "refused":
       return job.fail(
         new AspenError(outcome.code, outcome.message, { retryable: outcome.retryable, details: WITHOUT_EFFECT }),

@@ -15,6 +15,7 @@
 import { AspenError, type SqlCell } from "@aspenjs/api";
 import { SqliteError, type Database, type Statement } from "better-sqlite3";
 import { openEmpty } from "../database/open-database.ts";
+import { CorruptStateError } from "../sqlite-fault.ts";
 import { DECOY_VIEWS, VIEWED_TABLES } from "./sql-views.ts";
 
 interface Operation {
@@ -31,6 +32,7 @@ export type ReadStatement = Statement<unknown[], DriverRow>;
 /** White space and comments of SQLite. JavaScript knows more white space, which SQLite then refuses. */
 const NOTHING = String.raw`(?:\s|--[^\n]*(?:\n|$)|/\*[\s\S]*?\*/)`;
 const QUERY = new RegExp(String.raw`^${NOTHING}*(?:EXPLAIN${NOTHING}+QUERY${NOTHING}+PLAN${NOTHING}+)?`, "i");
+const LEADING_NOTHING = new RegExp(`^${NOTHING}*`);
 const READING_WORD = /^(?:SELECT|WITH|VALUES)(?![\w$\u0080-\uffff])/i;
 const JSON_TABLE = /jsonb?_(?:each|tree)/;
 const MAIN_DATABASE = 0;
@@ -96,6 +98,13 @@ export class SqlStatementGate {
   }
 }
 
+/** The steps of an admitted statement's plan. An EXPLAIN reads no rows, so it has none. */
+export function planOf(sql: string, parameters: readonly SqlCell[], database: Database): readonly string[] {
+  if (!READING_WORD.test(sql.replace(LEADING_NOTHING, ""))) return [];
+  const explain = database.prepare<SqlCell[], { detail: string }>(`EXPLAIN QUERY PLAN ${sql}`);
+  return explain.all(...parameters).map(({ detail }) => detail);
+}
+
 /** (MV2) */
 function assertReading(statement: Statement): void {
   if (!statement.reader || !statement.readonly) throw refused("a query only reads");
@@ -119,6 +128,7 @@ function refused(message: string): AspenError {
 /** The error for the caller of a wrong statement. Any other error is a bug, and is thrown again. */
 export function statementProblem(error: unknown): AspenError {
   if (error instanceof AspenError) return error;
+  if (error instanceof CorruptStateError) return new AspenError("corrupt", error.message, { cause: error });
   if (error instanceof SqliteError) return sqliteProblem(error);
   if (error instanceof TypeError && /named parameter/i.test(error.message)) {
     return refused("the parameters of a query are plain ?, without numbers and names");
@@ -136,6 +146,8 @@ export function statementProblem(error: unknown): AspenError {
 function sqliteProblem(error: Error & { readonly code: string }): AspenError {
   const code = error.code.split("_").slice(0, 2).join("_");
   const options = { cause: error };
+  // The state has no virtual table, so this is about an argument of the query, and must not mark the node as damaged.
+  if (error.code === "SQLITE_CORRUPT_VTAB") return new AspenError("invalid_request", error.message, options);
   switch (code) {
     case "SQLITE_TOOBIG":
       return new AspenError("batch_too_large", error.message, options);

@@ -1,7 +1,8 @@
 import { Buffer } from "node:buffer";
-import { AspenError, assert, SqlResultBudget, type SqlCell, type SqlParameter, type SqlReadResult } from "@aspenjs/api";
+import { AspenError, SqlResultBudget, type SqlCell, type SqlParameter, type SqlReadResult } from "@aspenjs/api";
 import { openReader } from "../database/open-database.ts";
-import { statementProblem, type ReadStatement, type SqlStatementGate } from "./sql-statement-gate.ts";
+import { QueryVerifier } from "./query-verifier.ts";
+import { planOf, statementProblem, type ReadStatement, type SqlStatementGate } from "./sql-statement-gate.ts";
 import { unorderedQuery } from "./row-order.ts";
 import { viewsFor, type RowOrder } from "./sql-views.ts";
 
@@ -13,10 +14,14 @@ export interface SqlTask {
   readonly keyPrefixes: readonly string[];
   readonly appliedIndexMin: number;
   readonly deadlineMs: number;
+  /** Whether the node has verified the whole file since its start. */
+  readonly isFileVerified: boolean;
 }
 
 export type SqlTaskOutcome =
   | { readonly kind: "read"; readonly result: SqlReadResult }
+  /** The query cannot verify all that it would read, and the file is not verified yet. */
+  | { readonly kind: "unverified" }
   | {
       readonly kind: "refused";
       readonly code: AspenError["code"];
@@ -34,7 +39,8 @@ export function performSqlTask(task: SqlTask, gate: SqlStatementGate): SqlTaskOu
     try {
       // One read transaction: rows and position belong to the same commit.
       database.exec("BEGIN");
-      const [appliedIndex, revision] = positionOf(database);
+      const verifier = new QueryVerifier(database, task);
+      const { appliedIndex, revision } = verifier.position();
       if (appliedIndex < task.appliedIndexMin) {
         throw new AspenError(
           "unavailable",
@@ -43,7 +49,11 @@ export function performSqlTask(task: SqlTask, gate: SqlStatementGate): SqlTaskOu
       }
       const parameters = task.parameters.map(boundValue);
       const statement = gate.admit(sql, parameters, database);
-      return { kind: "read", result: { ...tableOf(statement, parameters), appliedIndex, revision } };
+      const isVerified = verifier.verifyInput(planOf(sql, parameters, database));
+      if (!isVerified && !task.isFileVerified) return { kind: "unverified" };
+      const table = tableOf(statement, parameters);
+      if (!isVerified) verifier.verifyResult(statement.columns(), table.rows);
+      return { kind: "read", result: { ...table, appliedIndex, revision } };
     } finally {
       database.close();
     }
@@ -58,12 +68,6 @@ function plannedQuery({ sql, keyPrefixes }: SqlTask): { readonly sql: string; re
   // The index of keys alone answers a query for keys with one prefix.
   const isByKey = query === undefined || (query.isOfKeysAlone && keyPrefixes.length === 1);
   return isByKey ? { sql, order: "by key" } : { sql: query.sql, order: "any" };
-}
-
-function positionOf(database: ReturnType<typeof openReader>): readonly [appliedIndex: number, revision: number] {
-  const row = database.prepare<[], [number, number]>("SELECT log_index, revision FROM main.applied").raw().get();
-  assert(row !== undefined, "a state has a position");
-  return row;
 }
 
 function tableOf(statement: ReadStatement, parameters: readonly SqlCell[]): Pick<SqlReadResult, "columns" | "rows"> {

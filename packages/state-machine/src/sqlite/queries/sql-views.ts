@@ -29,12 +29,21 @@ export function viewsFor(keyPrefixes: readonly string[], order: RowOrder): strin
   return `
 CREATE TEMP VIEW kv (${KV_COLUMNS.join(", ")}) AS
   SELECT key, value, CAST(value AS TEXT), version, create_revision, mod_revision, lease_id
-  FROM main.entries WHERE ${order === "any" ? isVisibleInAnyOrder(keyPrefixes) : isVisible("key", keyPrefixes)}${fence};
+  FROM main.entries WHERE ${order === "any" ? isVisibleInAnyOrder(keyPrefixes) : isVisibleByKey(keyPrefixes)}${fence};
 CREATE TEMP VIEW leases (${LEASE_COLUMNS.join(", ")}) AS
   SELECT lease.lease_id, lease.ttl_ms, max(lease.deadline_ms, applied.leases_extended_at_ms + lease.ttl_ms),
     ${keyCount(keyPrefixes)}
   FROM main.leases AS lease CROSS JOIN main.applied AS applied${ofVisibleKeys}${fence};
 `;
+}
+
+/**
+ * Of two lower bounds that seem equally selective, SQLite searches for that of the view, and reads all keys below the
+ * range of the query. It assumes that a bound leaves a quarter of the rows, so that of the view claims a little more.
+ */
+function isVisibleByKey(keyPrefixes: readonly string[]): string {
+  const condition = isVisible("key", keyPrefixes);
+  return keyPrefixes.length === 0 ? `likelihood(${condition}, 0.27)` : condition;
 }
 
 /** With prefixes, SQLite finds the rows by the index of keys and sorts their numbers, so it reads no hidden row. */
@@ -50,9 +59,13 @@ function keyCount(keyPrefixes: readonly string[]): string {
   return `(SELECT count(*) FROM main.entries AS entry WHERE ${condition})`;
 }
 
-function isVisible(column: string, keyPrefixes: readonly string[]): string {
+export function visibleRanges(keyPrefixes: readonly string[]): readonly KeyBounds[] {
   const prefixes = keyPrefixes.length === 0 ? [""] : keyPrefixes;
-  const bounds = prefixes.map((prefix) => userKeyBounds({ kind: "prefix", prefix })).filter((one) => one !== undefined);
+  return prefixes.map((prefix) => userKeyBounds({ kind: "prefix", prefix })).filter((one) => one !== undefined);
+}
+
+function isVisible(column: string, keyPrefixes: readonly string[]): string {
+  const bounds = visibleRanges(keyPrefixes);
   if (bounds.length === 0) return "0";
   return bounds.map((one) => isWithin(column, one)).join(" OR ");
 }

@@ -1,0 +1,118 @@
+/**
+ * Verifies what a query depends on, in the transaction of the query. SPEC.md says what this covers.
+ *
+ * SQLite cannot compute the checksum of a row, and a call to JavaScript for each row makes a scan ten times slower. So a
+ * query verifies a bounded number of entries, with the code that other reads use.
+ */
+import type { LogIndex, Revision, SqlCell, SqlReading } from "@aspenjs/api";
+import type { KeyBounds } from "@aspenjs/api/rules";
+import type { ColumnDefinition, Database } from "better-sqlite3";
+import { contentCrc } from "../database/checksums.ts";
+import { EntryTable } from "../database/entry-table.ts";
+import { ABOVE_ALL_KEYS, damagedIndex, isWithin } from "../database/key-blocks.ts";
+import { checkSchema, formatOf } from "../database/state-schema.ts";
+import { CorruptStateError } from "../sqlite-fault.ts";
+import { intersection, namedRanges, type NamedRanges } from "./key-ranges.ts";
+import { visibleRanges } from "./sql-views.ts";
+
+const INPUT_ROWS_MAX = 1_000;
+/** Twice the size of the largest result, so that this limit never applies to values that a query returns. */
+const VALUE_BYTES_MAX = 8 * 1_048_576;
+
+/** The steps of a plan that reach entries only through the index of keys, and those that read no table. */
+const BY_KEY =
+  /^SEARCH main\.entries USING (?:(?:COVERING )?INDEX sqlite_autoindex_entries_1 |INTEGER PRIMARY KEY \(rowid=\?\))/;
+const WITHOUT_TABLE = /^(?!SCAN |SEARCH )|^(?:SCAN|SEARCH) (?:kv|CONSTANT ROW)$/;
+const OF_LEASES = /^(?:SCAN|SEARCH) lease\b/;
+
+/** Each selects the text that `state-tables.ts` computes the checksum of, and that checksum. */
+const POSITION = `SELECT concat_ws(' ', log_term, log_index, revision, log_time_ms, leases_extended_at_ms), crc32,
+  log_index, revision FROM main.applied`;
+const LEASES = `SELECT concat_ws(' ', lease_id, ttl_ms, deadline_ms, is_owned_by_key), crc32
+  FROM main.leases LIMIT ${INPUT_ROWS_MAX}`;
+const KEY_COUNT = "SELECT count(*) FROM (SELECT 1 FROM main.entries WHERE key >= ? AND key < ? LIMIT ?)";
+
+type Query = Pick<SqlReading, "sql" | "parameters" | "keyPrefixes">;
+
+/** The constructor and the methods throw CorruptStateError. */
+export class QueryVerifier {
+  readonly #database: Database;
+  readonly #table: EntryTable;
+  readonly #hasPrefixes: boolean;
+  readonly #visible: readonly KeyBounds[];
+  readonly #named: NamedRanges | undefined;
+
+  constructor(database: Database, query: Query) {
+    checkSchema(database);
+    this.#database = database;
+    this.#table = new EntryTable(database);
+    this.#hasPrefixes = query.keyPrefixes.length > 0;
+    this.#visible = visibleRanges(query.keyPrefixes);
+    this.#named = namedRanges(query.sql, query.parameters);
+  }
+
+  position(): { readonly appliedIndex: LogIndex; readonly revision: Revision } {
+    const row = this.#database.prepare<[], [string, number, LogIndex, Revision]>(POSITION).raw().get();
+    if (row === undefined || contentCrc(row[0]) !== row[1]) {
+      throw new CorruptStateError("the applied position does not match its checksum");
+    }
+    return { appliedIndex: row[2], revision: row[3] };
+  }
+
+  /** Call it before the query runs. Returns whether it has verified everything that this plan can read. */
+  verifyInput(plan: readonly string[]): boolean {
+    const steps = plan.filter((step) => !WITHOUT_TABLE.test(step));
+    if (steps.length === 0) return true;
+    if (steps.some((step) => OF_LEASES.test(step))) this.#verifyLeases();
+    const isByKey = formatOf(this.#database) === 6 && steps.every((step) => BY_KEY.test(step));
+    // The view of a ticket with prefixes reads all of its keys, whatever the query asks for.
+    if (this.#hasPrefixes && this.#verifyRanges(this.#visible)) return isByKey;
+    const { ranges, areOnlyBounds } = this.#named ?? { ranges: this.#visible, areOnlyBounds: true };
+    return this.#verifyRanges(intersection(ranges, this.#visible)) && isByKey && areOnlyBounds && !this.#hasPrefixes;
+  }
+
+  /** Verifies the entries whose keys the result has in a column of their own. */
+  verifyResult(columns: readonly ColumnDefinition[], rows: readonly (readonly SqlCell[])[]): void {
+    const places = columns.flatMap(({ table, column }, place) =>
+      table === "entries" && column === "key" ? place : [],
+    );
+    // In a compound query such a column can hold any text.
+    const isPlain = this.#named !== undefined;
+    let byteLength = 0;
+    for (const key of new Set(rows.flatMap((row) => places.map((place) => row[place])))) {
+      if (byteLength > VALUE_BYTES_MAX) return;
+      if (typeof key !== "string") continue;
+      // The time that it takes to verify a hidden key could reveal it.
+      const entry = this.#visible.some((bounds) => isWithin(key, bounds)) ? this.#table.get(key) : undefined;
+      if (entry === undefined && isPlain) throw damagedIndex();
+      byteLength += entry?.value.byteLength ?? 0;
+    }
+  }
+
+  /** Returns `false` if the ranges hold too much. */
+  #verifyRanges(ranges: readonly KeyBounds[]): boolean {
+    const keyCount = this.#database.prepare<unknown[], number>(KEY_COUNT).pluck();
+    let rowsLeft = INPUT_ROWS_MAX;
+    for (const { lower, upper } of ranges) {
+      // An empty range takes a search too.
+      rowsLeft -= Math.max(1, keyCount.get(lower, upper ?? ABOVE_ALL_KEYS, rowsLeft + 1) ?? 0);
+      if (rowsLeft < 0) return false;
+    }
+    let byteLength = 0;
+    for (const bounds of ranges) {
+      for (const entry of this.#table.entriesIn(bounds, { reverse: false, keysOnly: false }, INPUT_ROWS_MAX + 1)) {
+        byteLength += entry.value.byteLength;
+        if (byteLength > VALUE_BYTES_MAX) return false;
+      }
+      // A query in descending order searches for the upper bound, which takes another path through the index.
+      Array.from(this.#table.entriesIn(bounds, { reverse: true, keysOnly: true }, 1));
+    }
+    return true;
+  }
+
+  #verifyLeases(): void {
+    for (const [text, crc] of this.#database.prepare<[], [string, number]>(LEASES).raw().iterate()) {
+      if (contentCrc(text) !== crc) throw new CorruptStateError("a lease does not match its checksum");
+    }
+  }
+}
