@@ -20,6 +20,7 @@ export {
 } from "./backup/backup-contents.ts";
 export { decodeBackupHead, encodeBackupHead } from "./backup/backup-head.ts";
 export { BackupParts, BackupWriter } from "./backup/backup-parts.ts";
+export { decodeBackupOmissions, encodeBackupOmissions, type BackupOmissions } from "./backup/backup-omissions.ts";
 export { decodeBackupStreamEvent, encodeBackupBytes, BACKUP_WORKING } from "./backup/backup-stream.ts";
 export { readBackup } from "./backup/read-backup.ts";
 export { LARGE_VALUES } from "./blobs/blob-request.ts";

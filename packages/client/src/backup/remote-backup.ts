@@ -1,6 +1,13 @@
 import { AspenError, type TransferOptions } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
-import { BackupParts, decodeBackupHead, decodeBackupStreamEvent, type BackupHead } from "@aspenjs/protocol";
+import {
+  BackupParts,
+  decodeBackupHead,
+  decodeBackupOmissions,
+  decodeBackupStreamEvent,
+  type BackupHead,
+  type BackupOmissions,
+} from "@aspenjs/protocol";
 import type { Transfer, ValueStreams } from "../blobs/value-streams.ts";
 
 export interface BackupOptions extends TransferOptions {
@@ -11,6 +18,11 @@ export interface BackupOptions extends TransferOptions {
    * backup with `corrupt`.
    */
   readonly skipLostValues?: boolean;
+  /**
+   * Called at the end of a backup that lacks the content of some keys of documents, because no reachable member has it.
+   * This is no error: a peer that is offline may have the content.
+   */
+  readonly onOmitted?: (omissions: BackupOmissions) => void;
 }
 
 /**
@@ -42,12 +54,15 @@ export async function* readRemoteBackup(
 async function* checkedBytes(
   transfer: Transfer,
   parts: BackupParts,
-  { onBegun }: BackupOptions,
+  { onBegun, onOmitted }: BackupOptions,
 ): AsyncGenerator<Uint8Array, void> {
+  let omissions: BackupOmissions | undefined;
   for (;;) {
     const chunk = await transfer.next();
     if (chunk === undefined) break;
-    const bytes = bytesOf(chunk);
+    const omitted = decoded(chunk, decodeBackupOmissions);
+    omissions ??= omitted;
+    const bytes = omitted === undefined ? decoded(chunk, decodeBackupStreamEvent) : undefined;
     if (bytes === undefined) continue;
     for (const { kind, content } of parts.push(bytes)) if (kind === "head") onBegun?.(decodeBackupHead(content));
     transfer.noteMoved(bytes.byteLength);
@@ -55,12 +70,12 @@ async function* checkedBytes(
   }
   // Throws if the end is missing.
   void parts.digest;
+  if (omissions !== undefined) onOmitted?.(omissions);
 }
 
-/** `undefined` while the node has nothing to send. */
-function bytesOf(chunk: Uint8Array): Uint8Array | undefined {
+function decoded<Event>(chunk: Uint8Array, decode: (chunk: Uint8Array) => Event): Event {
   try {
-    return decodeBackupStreamEvent(chunk);
+    return decode(chunk);
   } catch (cause) {
     if (!(cause instanceof DecodeError)) throw cause;
     throw new AspenError("internal", "an event of the node cannot be read", { cause });

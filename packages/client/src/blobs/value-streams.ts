@@ -262,9 +262,14 @@ export class Transfer {
   }
 }
 
+/** The flags in the header of a backup stream. SPEC.md of `@aspenjs/protocol`, section 11. */
+const BACKUP_SKIP_LOST_VALUES = 1;
+const BACKUP_REPORT_OMISSIONS = 2;
+
 function openingOf(request: TransferRequest): { readonly protocol: ProtocolId; readonly header: Uint8Array } {
   if (request.kind === "backup") {
-    return { protocol: PROTOCOL_IDS.backup, header: Uint8Array.from(request.skipLostValues ? [1] : []) };
+    const flags = BACKUP_REPORT_OMISSIONS | (request.skipLostValues ? BACKUP_SKIP_LOST_VALUES : 0);
+    return { protocol: PROTOCOL_IDS.backup, header: Uint8Array.of(flags) };
   }
   return { protocol: PROTOCOL_IDS.values, header: encodeBlobStreamRequest(request) };
 }

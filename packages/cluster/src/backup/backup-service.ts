@@ -1,9 +1,15 @@
 import { AspenError, type Clock, type Logger, type PeerId, type Transport, type TransportStream } from "@aspenjs/api";
-import { BACKUP_WORKING, encodeBackupBytes, PROTOCOL_IDS } from "@aspenjs/protocol";
+import {
+  BACKUP_WORKING,
+  encodeBackupBytes,
+  encodeBackupOmissions,
+  PROTOCOL_IDS,
+  type BackupOmissions,
+} from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
 import { backupBytes, type BackupSourceDeps } from "./backup-source.ts";
 
-export interface BackupServiceDeps extends Omit<BackupSourceDeps, "wallMs" | "isSkippingLostValues"> {
+export interface BackupServiceDeps extends Omit<BackupSourceDeps, "wallMs" | "isSkippingLostValues" | "onOmitted"> {
   readonly transport: Pick<Transport, "handle">;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -11,8 +17,11 @@ export interface BackupServiceDeps extends Omit<BackupSourceDeps, "wallMs" | "is
   readonly authorize: (peerId: PeerId) => void;
 }
 
-/** The header of the stream, which is empty otherwise. SPEC.md of `@aspenjs/protocol`, section 11. */
+/** The flags in the header of the stream. SPEC.md of `@aspenjs/protocol`, section 11. */
 const SKIP_LOST_VALUES = 1;
+/** Clients of earlier releases fail on a chunk that they do not know. */
+const REPORT_OMISSIONS = 2;
+const LOGGED_KEYS_MAX = 5;
 
 /** Serves backups over `/aspen/backup/1`. */
 export function serveBackups(deps: BackupServiceDeps): void {
@@ -31,8 +40,24 @@ export function serveBackups(deps: BackupServiceDeps): void {
       const startMs = clock.nowMs();
       try {
         logger.log("info", "a backup begins");
-        const isSkippingLostValues = stream.header[0] === SKIP_LOST_VALUES;
-        await send(stream, backupBytes({ ...deps, isSkippingLostValues, wallMs: () => clock.wallMs() }), deps);
+        const [flags = 0] = stream.header;
+        const isSkippingLostValues = (flags & SKIP_LOST_VALUES) !== 0;
+        let omissions: BackupOmissions | undefined;
+        const onOmitted = (omitted: BackupOmissions): void => void (omissions = omitted);
+        await send(
+          stream,
+          backupBytes({ ...deps, isSkippingLostValues, onOmitted, wallMs: () => clock.wallMs() }),
+          deps,
+        );
+        if (omissions !== undefined) {
+          const fields = {
+            keyCount: omissions.keyCount,
+            keys: JSON.stringify(omissions.keys.slice(0, LOGGED_KEYS_MAX)),
+          };
+          logger.log("warn", "a backup lacks content of documents that no reachable member has", fields);
+          if ((flags & REPORT_OMISSIONS) !== 0) await stream.write(encodeBackupOmissions(omissions));
+        }
+        await stream.end();
         logger.log("info", "a backup was sent", { durationMs: Math.round(clock.nowMs() - startMs) });
       } catch (error) {
         logger.log("warn", "a backup ended early", { reason: error instanceof Error ? error.message : String(error) });
@@ -70,5 +95,4 @@ async function send(
   } finally {
     await source.return();
   }
-  await stream.end();
 }

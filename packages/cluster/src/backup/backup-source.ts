@@ -6,6 +6,7 @@
  * KK2  The blobs that its entries name stay on this node until the backup has ended, also if no key names them any more.
  * KK3  Memory holds two parts at most, however large the state is.
  * KK4  Every document that an entry lists is there, with all that this node and the members it can reach have of it.
+ *      Keys of documents whose content is left out are reported.
  */
 import { AspenError, type SnapshotContents, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
 import {
@@ -17,6 +18,7 @@ import {
   protocolLimits,
   type BackupDocument,
   type BackupHead,
+  type BackupOmissions,
 } from "@aspenjs/protocol";
 import { isLostError, lostError, type LostValues } from "../blobs/lost-values.ts";
 import { DocumentCopies, type CopiedDocuments } from "./document-copies.ts";
@@ -49,6 +51,7 @@ export interface BackupSourceDeps {
   readonly wallMs: () => number;
   /** The backup then has the keys of lost values without their content. */
   readonly isSkippingLostValues: boolean;
+  readonly onOmitted: (omissions: BackupOmissions) => void;
 }
 
 /** How often a newer snapshot may replace the one of a backup before it is open. */
@@ -62,8 +65,8 @@ export async function* backupBytes(deps: BackupSourceDeps): AsyncGenerator<Uint8
   try {
     held = deps.blobs?.hold(reader.contents.blobs);
     const fetched = await fetchBlobs(reader.contents.blobs, deps);
-    copies = await DocumentCopies.make(deps.documents, reader);
-    const named = await withDocumentBlobs(fetched, copies, deps.blobs);
+    copies = await DocumentCopies.make(deps.documents, reader, (hash) => deps.blobs?.find(hash) !== undefined);
+    const named = await withDocumentBlobs(fetched, copies, deps);
     const contents = { ...reader.contents, blobs: (await deps.blobs?.withChildren(named)) ?? named };
     const heldAll = deps.blobs?.hold(contents.blobs);
     held?.release();
@@ -110,11 +113,11 @@ async function fetchBlobs(
   throw lostError(blobs.lost.keysOf([...lost]), '; "aspen cluster backup --skip-lost-values" backs up the rest');
 }
 
-/** What no member has is left out: the document gets it when the peer that has it connects again. */
+/** What no member has is left out and reported: the document gets it when the peer that has it connects again. */
 async function withDocumentBlobs(
   named: readonly ValueBlob[],
   copies: DocumentCopies | undefined,
-  blobs: BackupBlobs | undefined,
+  { blobs, onOmitted }: BackupSourceDeps,
 ): Promise<readonly ValueBlob[]> {
   const all = new Map(named.map((blob) => [blob.hash, blob]));
   for (const blob of copies?.missingBlobs ?? []) {
@@ -127,6 +130,8 @@ async function withDocumentBlobs(
     const blob = all.get(hash) ?? blobs?.find(hash);
     if (blob !== undefined) all.set(hash, blob);
   }
+  const keys = (copies?.missingKeys ?? []).filter(({ hash }) => !all.has(hash));
+  if (keys.length > 0) onOmitted({ keyCount: keys.length, keys: keys.map(({ document, key }) => ({ document, key })) });
   return [...all.values()];
 }
 

@@ -15,6 +15,12 @@ import type { NodeDocuments } from "../documents/node-documents.ts";
 /** The documents of this node. */
 export type CopiedDocuments = Pick<NodeDocuments, "gather" | "createTemporaryDirectory">;
 
+interface MissingKey {
+  readonly document: string;
+  readonly key: string;
+  readonly hash: string;
+}
+
 const READ_BYTES = 1_048_576;
 
 /** Copies of the documents that a snapshot lists, as files for temporary use. */
@@ -24,6 +30,8 @@ export class DocumentCopies {
   readonly blobHashes: ReadonlySet<string>;
   /** Those of them that this node lacks. */
   readonly missingBlobs: readonly ValueBlob[];
+  /** The keys whose current value is one of the missing blobs. */
+  readonly missingKeys: readonly MissingKey[];
   readonly #directory: string;
 
   private constructor(directory: string, documents: readonly BackupDocument[], values: NamedValues) {
@@ -31,6 +39,7 @@ export class DocumentCopies {
     this.documents = documents;
     this.blobHashes = values.hashes;
     this.missingBlobs = [...values.missing.values()];
+    this.missingKeys = [...values.missingKeys.values()];
   }
 
   /**
@@ -41,6 +50,7 @@ export class DocumentCopies {
   static async make(
     source: CopiedDocuments | undefined,
     snapshot: SnapshotReader,
+    isHere: (hash: string) => boolean,
   ): Promise<DocumentCopies | undefined> {
     const open = (await source?.gather()) ?? [];
     const listed = await documentsIn(snapshot);
@@ -49,7 +59,7 @@ export class DocumentCopies {
     const directory = await source.createTemporaryDirectory();
     try {
       const documents: BackupDocument[] = [];
-      const values = new NamedValues();
+      const values = new NamedValues(isHere);
       for (const { name, documentId } of listed) {
         const document = open.find(({ row }) => row.documentId === documentId)?.document;
         if (document === undefined) {
@@ -57,9 +67,9 @@ export class DocumentCopies {
         }
         const path = pathOf(directory, documentId);
         // Values may be replaced while the file is written.
-        values.add(document);
+        values.add(name, document);
         await document.copyTo(path);
-        values.add(document);
+        values.add(name, document);
         documents.push({ documentId, byteLength: (await stat(path)).size });
       }
       return new DocumentCopies(directory, documents, values);
@@ -82,14 +92,28 @@ export class DocumentCopies {
 class NamedValues {
   readonly hashes = new Set<string>();
   readonly missing = new Map<string, ValueBlob>();
+  readonly missingKeys = new Map<string, MissingKey>();
+  readonly #isHere: (hash: string) => boolean;
 
-  add(document: SharedDocument): void {
-    for (const { hash } of document.references()) this.hashes.add(hash);
+  constructor(isHere: (hash: string) => boolean) {
+    this.#isHere = isHere;
+  }
+
+  /** Asks the blob store, because the document does not know about content that the store has lost. */
+  add(name: string, document: SharedDocument): void {
     const { set } = document.replica;
-    for (let at = set.blobs.missingAfter(0); at !== undefined; at = set.blobs.missingAfter(at)) {
-      const content = set.readAt(at)?.entry.content;
-      if (content?.kind !== "blob") continue;
-      this.missing.set(content.hash, { hash: content.hash, byteLength: content.byteLength });
+    for (const { hash } of document.references()) {
+      this.hashes.add(hash);
+      if (this.#isHere(hash)) continue;
+      for (const id of set.blobs.idsOf(hash)) {
+        const head = set.headOf(id);
+        const entry = head && set.read(head).entry;
+        if (entry?.content.kind !== "blob") continue;
+        const { key, content } = entry;
+        this.missing.set(hash, { hash, byteLength: content.byteLength });
+        if (set.deciding(key)?.position !== head?.position) continue;
+        this.missingKeys.set(JSON.stringify([name, key]), { document: name, key, hash });
+      }
     }
   }
 }

@@ -61,6 +61,19 @@ describe("aspen cluster backup", () => {
     expect(await readFile(join(directory, "old.backup"), "utf8")).toBe("an earlier backup");
   });
 
+  test("names the keys of documents whose content is left out, and succeeds", async () => {
+    const host = new MemoryHost({
+      workingDirectory: directory,
+      backup: async function* backup({ onBegun, onOmitted } = {}) {
+        onBegun?.(HEAD);
+        yield new BackupWriter().part("head", encodeBackupHead(HEAD));
+        onOmitted?.({ keyCount: 3, keys: [{ document: "notes", key: "film\u001b" }] });
+      },
+    });
+    const errors = expect.stringContaining('  document "notes", key "film\\u001b"\n  and 2 more\n');
+    expect(await host.run("cluster", "backup", "new.backup", "-o", "json")).toMatchObject({ exitCode: 0, errors });
+  });
+
   test("names the right command for the words of other stores", async () => {
     const host = hostWith(() => {});
     expect((await host.run("backup", "x.backup")).errors).toContain("aspen cluster backup x.backup");

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import type { AspenClient, BackupOptions } from "@aspenjs/client";
 import { formatBytes, formatCount, formatDuration, printable, UsageError } from "@aspenjs/operator";
-import type { BackupHead } from "@aspenjs/protocol";
+import type { BackupHead, BackupOmissions } from "@aspenjs/protocol";
 import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
@@ -88,12 +88,24 @@ function backUp(
 ): Promise<DescribedBackup> {
   return invocation.withClient(async (client) => {
     const progress = new BackupProgress(invocation.host);
-    const backup = await copyBackup(client, target, progress, options).finally(() => progress.end());
+    let omissions: BackupOmissions | undefined;
+    const onOmitted = (omitted: BackupOmissions): void => void (omissions = omitted);
+    const backup = await copyBackup(client, target, progress, { ...options, onOmitted }).finally(() => progress.end());
+    if (omissions !== undefined) for (const line of omissionLines(omissions)) invocation.hint(line);
     if (options.skipLostValues === true) {
       invocation.hint('aspen: the content of lost values is left out; "aspen health --cluster" names their keys');
     }
     return backup;
   });
+}
+
+function omissionLines({ keyCount, keys }: BackupOmissions): readonly string[] {
+  return [
+    "aspen: the backup has these keys of documents without their content, which no reachable member has:",
+    ...keys.map(({ document, key }) => printable(`  document "${document}", key ${JSON.stringify(key)}`)),
+    ...(keyCount > keys.length ? [`  and ${formatCount(keyCount - keys.length)} more`] : []),
+    "Connect the member or peer that has the content and back up again, or write the values again, or delete the keys.",
+  ];
 }
 
 async function copyBackup(
