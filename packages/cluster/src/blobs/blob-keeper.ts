@@ -15,11 +15,12 @@ import {
   type ValueBlob,
 } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
+import type { BackgroundFaults } from "../background-faults.ts";
 import { limits } from "../limits.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
 import type { BlobCopies } from "./blob-copies.ts";
 import type { BlobsUnderWay } from "./blobs-under-way.ts";
-import type { LostValues } from "./lost-values.ts";
+import { isLostError, type LostValues } from "./lost-values.ts";
 import type { ReferencedBlobs } from "./referenced-blobs.ts";
 
 export interface BlobKeeperDeps {
@@ -31,10 +32,17 @@ export interface BlobKeeperDeps {
   readonly lost: Pick<LostValues, "fetch">;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly faults: BackgroundFaults;
+  /** Resolves when the content of all documents is protected from removal. @throws AspenError */
+  readonly protectDocuments: () => Promise<void>;
   readonly graceMs: number;
 }
 
 export type CollectedBlobs = Omit<BlobCollection, "nodeId">;
+
+const REVIEW = "the search for missing large values";
+const COLLECTION = "the garbage collection of large values";
+const REPAIR = "the repair of large values";
 
 export class BlobKeeper {
   readonly #deps: BlobKeeperDeps;
@@ -42,6 +50,8 @@ export class BlobKeeper {
   readonly #missing = new Map<string, ValueBlob>();
   /** Blobs among them that were complete before. */
   readonly #damaged = new Set<string>();
+  /** Blobs whose last fetch failed because of a storage fault. */
+  readonly #unstored = new Set<string>();
   #damagedCount = 0;
   #mendedCount = 0;
   #collectAtMs: number;
@@ -93,6 +103,7 @@ export class BlobKeeper {
     await state.freshen("linearizable");
     if (!references.isScanned) await references.scan();
     await references.refresh();
+    await this.#deps.protectDocuments();
     underWay.releaseExpired();
     return await store.collectGarbage({ isDryRun });
   }
@@ -108,19 +119,21 @@ export class BlobKeeper {
     });
   }
 
+  /** A step that fails does not keep the others from running (KX2). */
   async #work(): Promise<void> {
-    try {
-      await this.#keep();
-    } catch (error) {
-      // Without a quorum, or while a snapshot is installed (KX2).
-      if (!(error instanceof AspenError)) throw error;
-      this.#deps.logger.log("debug", "the blobs are looked after later", { reason: error.message });
+    const { references, store, clock, faults } = this.#deps;
+    const nowMs = clock.nowMs();
+    await this.#findMissing(nowMs).catch((error: unknown) => faults.note(REVIEW, error));
+    if (!references.isScanned) return;
+    if (nowMs >= this.#collectAtMs) {
+      this.#collectAtMs = nowMs + this.#collectPeriodMs;
+      await faults.run(COLLECTION, async () => store.list({ limit: 1 }).length > 0 && (await this.collect(false)));
     }
+    await this.#repair();
   }
 
-  async #keep(): Promise<void> {
-    const { references, copies, store, underWay, clock, graceMs } = this.#deps;
-    const nowMs = clock.nowMs();
+  async #findMissing(nowMs: number): Promise<void> {
+    const { references, copies, underWay, graceMs, faults } = this.#deps;
     if (!references.isScanned) {
       await references.scan();
       this.#reviewAtMs = nowMs;
@@ -136,31 +149,30 @@ export class BlobKeeper {
     for (const blob of isReview ? references.blobs : named) {
       if (copies.isHome(blob.hash) && !(await copies.isHere(blob))) this.#missing.set(blob.hash, blob);
     }
-    if (nowMs >= this.#collectAtMs) {
-      this.#collectAtMs = nowMs + this.#collectPeriodMs;
-      if (store.list({ limit: 1 }).length > 0) await this.collect(false);
-    }
-    await this.#repair();
+    if (isReview) faults.clear(REVIEW);
   }
 
   /** Some at a time: what is named next may be more urgent. */
   async #repair(): Promise<void> {
-    const { references, lost, logger } = this.#deps;
+    const { references, lost, logger, faults } = this.#deps;
     const batch = [...this.#missing.values()].slice(0, limits.blobRepairsMax);
     await Promise.all(
       batch.map(async (blob) => {
         this.#missing.delete(blob.hash);
+        this.#unstored.delete(blob.hash);
         if (references.find(blob.hash) === undefined) return;
         try {
           await lost.fetch(blob, { signal: this.#stopping.signal });
           this.#noteMended();
         } catch (error) {
-          if (!(error instanceof AspenError)) throw error;
-          logger.log("debug", "a blob is fetched later", { hash: blob.hash, reason: error.message });
+          // Health reports lost values by themselves, with their keys.
+          if (isLostError(error)) logger.log("debug", "a lost blob is fetched later", { hash: blob.hash });
+          else if (faults.note(REPAIR, error)) this.#unstored.add(blob.hash);
           if (!this.#stopping.signal.aborted) this.#missing.set(blob.hash, blob);
         }
       }),
     );
+    if (this.#unstored.size === 0) faults.clear(REPAIR);
   }
 
   #noteMended(): void {

@@ -9,12 +9,14 @@
  */
 import { AspenError, type BlobVerification, type Clock, type Logger } from "@aspenjs/api";
 import type { BlobStore, ListedBlob, VerifyOptions } from "@aspenjs/blobs";
+import { asAspenError, type BackgroundFaults } from "../background-faults.ts";
 import { limits } from "../limits.ts";
 
 export interface BlobScrubDeps {
   readonly store: Pick<BlobStore, "list" | "verify">;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly faults: BackgroundFaults;
   /** Parts of this blob are missing now. */
   readonly onDamaged: (hash: string, damagedBytes: number) => void;
 }
@@ -23,6 +25,9 @@ const SECOND_MS = 1_000;
 /** The speed limits hold for each of these periods. */
 const PACE_MS = 100;
 const PAGE_BLOBS = 100;
+const TASK = "the verification of large values";
+/** After a pass that could not list the blobs. */
+const RETRY_MS = 600_000;
 
 export class BlobScrub {
   readonly #deps: BlobScrubDeps;
@@ -35,6 +40,9 @@ export class BlobScrub {
   #allowedBytes = 0;
   /** The latest pass that a client has asked for. */
   #requested: { -readonly [Field in keyof BlobVerification]: BlobVerification[Field] } = newVerification(false);
+  /** Why that pass ended early. */
+  #requestedFailure: AspenError | undefined;
+  #unreadableCount = 0;
 
   constructor(deps: BlobScrubDeps) {
     this.#deps = deps;
@@ -54,7 +62,9 @@ export class BlobScrub {
     if (this.#doubtful.size < limits.blobDoubtsMax) this.#doubtful.add(hash);
   }
 
+  /** @throws AspenError if the pass could not list the blobs, so that it does not look complete */
   get verification(): BlobVerification {
+    if (this.#requestedFailure !== undefined) throw this.#requestedFailure;
     return { ...this.#requested };
   }
 
@@ -62,6 +72,7 @@ export class BlobScrub {
   verifyNow(): void {
     if (this.#requested.isRunning) return;
     this.#requested = newVerification(true);
+    this.#requestedFailure = undefined;
     this.#wake();
   }
 
@@ -80,16 +91,30 @@ export class BlobScrub {
   async #run(): Promise<void> {
     const { clock } = this.#deps;
     for (let passAtMs = clock.nowMs(); !this.#stopping.signal.aborted;) {
-      if (this.#requested.isRunning) {
-        passAtMs = clock.nowMs() + limits.blobScrubMs;
-        await this.#verifyRequested();
-      } else if (clock.nowMs() >= passAtMs) {
-        passAtMs = clock.nowMs() + limits.blobScrubMs;
-        await this.#verifyAll();
+      const startMs = clock.nowMs();
+      if (this.#requested.isRunning || startMs >= passAtMs) {
+        passAtMs = (await this.#pass()) ? startMs + limits.blobScrubMs : clock.nowMs() + RETRY_MS;
       }
       await this.#verifyDoubtful();
       await this.#pause(SECOND_MS);
     }
+  }
+
+  /** @returns whether the blobs could be listed */
+  async #pass(): Promise<boolean> {
+    const { faults } = this.#deps;
+    const { isRunning: isRequested } = this.#requested;
+    this.#unreadableCount = 0;
+    try {
+      await (isRequested ? this.#verifyRequested() : this.#verifyAll());
+    } catch (error) {
+      faults.note(TASK, error);
+      if (isRequested) [this.#requested.isRunning, this.#requestedFailure] = [false, asAspenError(error)];
+      return false;
+    }
+    const isInterrupted = this.#requested.isRunning || this.#stopping.signal.aborted;
+    if (this.#unreadableCount === 0 && !isInterrupted) faults.clear(TASK);
+    return true;
   }
 
   async #verifyAll(): Promise<void> {
@@ -109,7 +134,7 @@ export class BlobScrub {
         progress.verifiedBytes = Math.min(doneBytes, progress.verifiedBytes + verifiedBytes);
       });
       progress.verifiedBytes = doneBytes;
-      if (damagedBytes > 0) progress.damagedBlobs += 1;
+      if (damagedBytes !== 0) progress.damagedBlobs += 1;
       await this.#verifyDoubtful();
     }
     // Blobs may have come or gone.
@@ -138,8 +163,8 @@ export class BlobScrub {
     }
   }
 
-  /** @returns the damaged bytes */
-  async #tryVerify(hash: string, onVerified: (byteLength: number) => void = () => {}): Promise<number> {
+  /** @returns the damaged bytes, or `undefined` if the disk fails */
+  async #tryVerify(hash: string, onVerified: (byteLength: number) => void = () => {}): Promise<number | undefined> {
     try {
       return await this.verify(hash, {
         onVerified: (byteLength) => {
@@ -148,11 +173,12 @@ export class BlobScrub {
         },
       });
     } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
-      if (!this.#stopping.signal.aborted) {
-        this.#deps.logger.log("warn", "a stored value cannot be verified", { hash, reason: error.message });
-      }
-      return 0;
+      const { message: reason } = asAspenError(error);
+      if (this.#stopping.signal.aborted) return 0;
+      this.#deps.logger.log("warn", "a stored value cannot be verified", { hash, reason });
+      if (!this.#deps.faults.note(TASK, error)) return 0;
+      this.#unreadableCount += 1;
+      return undefined;
     }
   }
 

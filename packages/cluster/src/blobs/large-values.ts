@@ -29,6 +29,7 @@ import {
   type VerifyBlobsRequest,
 } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
+import type { BackgroundFaults } from "../background-faults.ts";
 import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
@@ -56,6 +57,9 @@ export interface LargeValuesDeps {
   readonly peers: PeerClient;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly faults: BackgroundFaults;
+  /** Resolves when the content of all documents is protected from removal. @throws AspenError */
+  readonly protectDocuments: () => Promise<void>;
   readonly config: NodeConfig;
   readonly leader: () => NodeId | undefined;
   readonly isLost: (nodeId: NodeId) => boolean;
@@ -243,6 +247,7 @@ export class LargeValues {
     const { references, store, state } = this.#deps;
     // This node may not have applied the last deletion of a key yet.
     await state.freshen("linearizable");
+    await this.#deps.protectDocuments();
     if (!references.release(hash)) throw new AspenError("conflict", `keys name blob ${hash}. Delete them first`);
     this.#underWay.release(hash);
     if (store.status(hash).kind === "absent") return false;

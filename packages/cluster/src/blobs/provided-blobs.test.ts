@@ -1,7 +1,9 @@
+import { SILENT_LOGGER } from "@aspenjs/api";
 import { createVirtualClock } from "@aspenjs/api/deterministic";
 import { blobCid } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { BackgroundFaults } from "../background-faults.ts";
 import { limits } from "../limits.ts";
 import { ProvidedBlobs } from "./provided-blobs.ts";
 
@@ -27,7 +29,8 @@ test("KV4: complete blobs are provided a few at a time, and withdrawn when they 
       yield { peerId: "other", addresses: [] };
     },
   };
-  const blobs = new ProvidedBlobs({ store, content, clock });
+  const faults = new BackgroundFaults(SILENT_LOGGER);
+  const blobs = new ProvidedBlobs({ store, content, clock, faults });
   blobs.start();
   const passRounds = (count: number) =>
     clock.settle(new Promise<void>((resolve) => void clock.setTimer(count * limits.provisionPeriodMs + 1, resolve)));
@@ -36,7 +39,13 @@ test("KV4: complete blobs are provided a few at a time, and withdrawn when they 
   await passRounds(4);
   expect([...provided].toSorted()).toEqual(cids.toSorted());
   await store.collectGarbage();
+  vi.spyOn(store, "status").mockImplementationOnce(() => {
+    throw Object.assign(new Error("disk I/O error"), { code: "SQLITE_IOERR_READ" });
+  });
   await passRounds(1);
+  expect(faults.failing).toHaveLength(1);
+  await passRounds(1);
+  expect(faults.failing).toEqual([]);
   expect(provided.size).toBe(0);
   await blobs.stop();
 });

@@ -8,12 +8,14 @@
 import type { Clock, PeerAddress } from "@aspenjs/api";
 import { blobCid, type BlobStore } from "@aspenjs/blobs";
 import type { ContentProviders } from "@aspenjs/discovery";
+import type { BackgroundFaults } from "../background-faults.ts";
 import { limits } from "../limits.ts";
 
 export interface ProvidedBlobsDeps {
   readonly store: Pick<BlobStore, "list" | "status">;
   readonly content: ContentProviders;
   readonly clock: Clock;
+  readonly faults: BackgroundFaults;
 }
 
 export class ProvidedBlobs {
@@ -23,7 +25,7 @@ export class ProvidedBlobs {
   #after = "";
   #isStopped = false;
   #cancelTimer: () => void = () => {};
-  #working: Promise<void> = Promise.resolve();
+  #working: Promise<unknown> = Promise.resolve();
 
   constructor(deps: ProvidedBlobsDeps) {
     this.#deps = deps;
@@ -31,7 +33,8 @@ export class ProvidedBlobs {
 
   start(): void {
     this.#cancelTimer = this.#deps.clock.setTimer(limits.provisionPeriodMs, () => {
-      this.#working = this.#round().finally(() => {
+      const round = this.#deps.faults.run("the announcement of large values", () => this.#round());
+      this.#working = round.finally(() => {
         if (!this.#isStopped) this.start();
       });
     });

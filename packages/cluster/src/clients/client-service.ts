@@ -34,6 +34,7 @@ import {
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { BlobRequest, LargeValues } from "../blobs/large-values.ts";
 import { assertWithoutBlobs } from "../blobs/old-clients.ts";
+import type { BackgroundFaults } from "../background-faults.ts";
 import type { StateComparison } from "../comparison/state-comparison.ts";
 import type { DocumentService } from "../documents/document-service.ts";
 import type { NodeIdentity } from "../node-identity.ts";
@@ -67,6 +68,7 @@ export interface ClientServiceDeps {
   readonly activity: ActivityRecorder;
   readonly checkState: () => StateCheck;
   readonly comparison?: Pick<StateComparison, "details"> | undefined;
+  readonly faults?: Pick<BackgroundFaults, "failing"> | undefined;
   readonly space?: { describe(): StateDetails["space"] } | undefined;
   /** Throws if this node cannot follow the log any more: what it has is out of date, and stays so. */
   readonly assertApplying: () => void;
@@ -288,7 +290,7 @@ export class ClientService {
   }
 
   #stateDetails({ keyPrefixes }: ShownTicket): StateDetails & { readonly nodeId: NodeId } {
-    const { identity, comparison, largeValues, space } = this.#deps;
+    const { identity, comparison, largeValues, space, faults } = this.#deps;
     const hashes = largeValues?.lost.hashes ?? [];
     const lostKeys = largeValues?.lost.keysOf(hashes, keyPrefixes) ?? [];
     const compared = comparison?.details ?? {
@@ -297,7 +299,11 @@ export class ClientService {
       stateRepairs: 0,
       disputedWith: [],
     };
-    return { nodeId: identity.nodeId, ...compared, lostValues: hashes.length, lostKeys, space: space?.describe() };
+    const failingTasks = (faults?.failing ?? []).map((fault) =>
+      keyPrefixes.length === 0 ? fault : { ...fault, reason: "" },
+    );
+    const found = { lostValues: hashes.length, lostKeys, ...(failingTasks.length === 0 ? {} : { failingTasks }) };
+    return { nodeId: identity.nodeId, ...compared, ...found, space: space?.describe() };
   }
 
   #exchangeFeatures(peerId: PeerId, features: readonly string[]): FeaturesAnswer {

@@ -3,6 +3,7 @@ import { AspenError, type Clock, type Logger, type Transport } from "@aspenjs/ap
 import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
 import type { CatalogedDocument } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
+import { asAspenError } from "../background-faults.ts";
 import type { DocumentFiles } from "./document-files.ts";
 import type { DocumentPeers } from "./document-peers.ts";
 
@@ -25,7 +26,7 @@ export class DocumentRepairs {
   readonly #deps: DocumentRepairsDeps;
   /** By the id of the document. */
   readonly #running = new Map<string, Promise<void>>();
-  readonly #failed = new Map<string, { readonly count: number; readonly nextMs: number }>();
+  readonly #failed = new Map<string, { readonly count: number; readonly nextMs: number; readonly error: AspenError }>();
   #isStopped = false;
 
   constructor(deps: DocumentRepairsDeps) {
@@ -34,6 +35,11 @@ export class DocumentRepairs {
 
   isRunning(documentId: string): boolean {
     return this.#running.has(documentId);
+  }
+
+  /** Why the last repair failed. */
+  failureOf(documentId: string): AspenError | undefined {
+    return this.#failed.get(documentId)?.error;
   }
 
   isDue(documentId: string): boolean {
@@ -60,12 +66,12 @@ export class DocumentRepairs {
       await files.repair?.(documentId, { keys, wallMs: () => clock.wallMs(), fetch: (copy) => this.#fetch(copy) });
       this.#failed.delete(documentId);
       logger.log("info", "a damaged document was repaired", { name });
-    } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
+    } catch (cause) {
+      const error = asAspenError(cause);
       const count = this.#failed.get(documentId)?.count ?? 0;
       const backoffMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** count);
       const pauseMs = Math.max(backoffMs, PAUSE_FACTOR * (clock.nowMs() - startMs));
-      this.#failed.set(documentId, { count: count + 1, nextMs: clock.nowMs() + pauseMs });
+      this.#failed.set(documentId, { count: count + 1, nextMs: clock.nowMs() + pauseMs, error });
       const remedy =
         `if this persists, stop the node and move documents/${documentId}.sqlite* out of its data directory. ` +
         "It then fetches the document from the other members; changes that only this copy had are lost";

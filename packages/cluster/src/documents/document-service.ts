@@ -65,7 +65,7 @@ export class DocumentService {
     switch (request.kind) {
       case "listDocuments":
         documents.catalog.refresh();
-        documents.assertListable((name) => isVisible(name, ticket));
+        await documents.assertListable((name) => isVisible(name, ticket));
         return documents.open.filter(({ row }) => isVisible(row.name, ticket)).map((open) => this.#statusOf(open));
       case "createDocument":
         return this.#create(request, ticket);

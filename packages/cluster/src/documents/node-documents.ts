@@ -12,6 +12,7 @@ import type { BlobExchange, BlobStore } from "@aspenjs/blobs";
 import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
 import type { CatalogedDocument } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
+import type { BackgroundFaults } from "../background-faults.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
 import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
@@ -45,6 +46,7 @@ export interface NodeDocumentsDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly faults: BackgroundFaults;
   /** The peer shares a document, and stays connected without a client ticket. */
   readonly onReader: (peerId: PeerId) => void;
 }
@@ -61,6 +63,8 @@ export class NodeDocuments {
   readonly #open = new Map<string, SharedDocument>();
   readonly #problems = new Map<string, AspenError>();
   readonly #removed = new Set<string>();
+  /** Closed copies for which all blobs have been protected. */
+  readonly #covered = new Set<string>();
   #reviewing: Promise<void> = Promise.resolve();
   #cancelTimer: CancelTimer = () => {};
   #isStopped = false;
@@ -98,7 +102,7 @@ export class NodeDocuments {
 
   get isImportDamaged(): boolean {
     return this.catalog.documents.some(
-      ({ documentId, imported }) => imported?.isEnabled === true && this.#problems.get(documentId)?.code === "corrupt",
+      ({ documentId, imported }) => imported?.isEnabled === true && !this.#open.has(documentId),
     );
   }
 
@@ -131,11 +135,12 @@ export class NodeDocuments {
     throw (row && this.#problems.get(row.documentId)) ?? documentMissing(name);
   }
 
-  /** A list must not leave out a document because its copy is damaged. @throws AspenError `corrupt` */
-  assertListable(isListed: (name: string) => boolean): void {
+  /** A list must not leave out a document because its copy cannot be opened. @throws AspenError why not */
+  async assertListable(isListed: (name: string) => boolean): Promise<void> {
+    if (this.open.length < this.catalog.documents.length) await this.review();
     for (const { name, documentId } of this.catalog.documents) {
       const problem = this.#problems.get(documentId);
-      if (problem?.code === "corrupt" && isListed(name)) throw problem;
+      if (problem !== undefined && isListed(name)) throw problem;
     }
   }
 
@@ -165,6 +170,19 @@ export class NodeDocuments {
     const { open } = this;
     await gatherDocuments({ ...this.#deps, peers: this.peers, sync: this.sync }, open);
     return open;
+  }
+
+  /**
+   * Call it before blobs are removed. A copy that is closed, for whatever reason, may name any blob.
+   * @throws AspenError if the content of some document may be unprotected
+   */
+  async protectContent(): Promise<void> {
+    await this.review();
+    if (this.#isStopped) throw new AspenError("shutting_down", "the node stops");
+    this.#protectValues(true);
+    const closed = this.catalog.documents.filter(({ documentId }) => !this.#open.has(documentId));
+    if (closed.some(({ documentId }) => !this.#covered.has(documentId))) this.#values?.protectAll();
+    for (const { documentId } of closed) this.#covered.add(documentId);
   }
 
   /** Makes the copies of this node those of the catalog. */
@@ -200,14 +218,23 @@ export class NodeDocuments {
   }
 
   async #reviewAll(): Promise<void> {
-    try {
+    await this.#deps.faults.run("the check of documents", async () => {
       await this.review();
-      this.#protectValues();
       const open = this.open.map(({ row, document }) => [row, document] as const);
-      if (!this.#isStopped) this.peers.review(this.sync, open);
-    } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
-      this.#deps.logger.log("debug", "the copies of documents are reviewed later", { reason: error.message });
+      if (this.#isStopped) return;
+      this.peers.review(this.sync, open);
+      this.#protectValues();
+      this.#assertIntact();
+    });
+  }
+
+  /** A copy is open between two repairs, and still damaged. @throws AspenError */
+  #assertIntact(): void {
+    for (const { name, documentId } of this.catalog.documents) {
+      const cause = this.#repairs.failureOf(documentId);
+      if (cause !== undefined) throw new AspenError(cause.code, `the document "${name}": ${cause.message}`, { cause });
+      const problem = this.#problems.get(documentId);
+      if (problem !== undefined) throw problem;
     }
   }
 
@@ -228,6 +255,7 @@ export class NodeDocuments {
       if (this.#removed.has(documentId) || this.#repairs.isRunning(documentId)) continue;
       await this.#deps.files.remove(documentId);
       this.#problems.delete(documentId);
+      this.#covered.delete(documentId);
       this.#removed.add(documentId);
     }
     const missing = this.catalog.documents.filter(
@@ -241,12 +269,12 @@ export class NodeDocuments {
     const { name, documentId } = row;
     const isNew = !this.#problems.has(documentId);
     if (isNew) this.#deps.logger.log("error", "a document cannot be opened", { name, reason: cause.message });
-    if (cause.code !== "corrupt") return void this.#problems.set(documentId, cause);
-    const remedy = "Ask another node. This node repairs its copy if it can, and otherwise logs what to do";
-    const message = `this node cannot use its copy of the document "${name}": ${cause.message}. ${remedy}`;
-    this.#problems.set(documentId, new AspenError("corrupt", message, { cause }));
-    if (isNew) this.#values?.protectAll();
-    return this.#repairs.startIfDue(row);
+    const isDamaged = cause.code === "corrupt";
+    const remedy = isDamaged ? "repairs its copy if it can, and otherwise logs what to do" : "keeps trying to open it";
+    const problem = `this node cannot use its copy of the document "${name}": ${cause.message}`;
+    const message = `${problem}. Ask another node. This node ${remedy}`;
+    this.#problems.set(documentId, new AspenError(cause.code, message, { cause }));
+    if (isDamaged) this.#repairs.startIfDue(row);
   }
 
   async #openCopy(row: CatalogedDocument): Promise<void> {
@@ -261,6 +289,7 @@ export class NodeDocuments {
       this.#open.set(documentId, document);
       this.sync.add(document);
       this.#problems.delete(documentId);
+      this.#covered.delete(documentId);
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       this.#noteProblem(row, error);

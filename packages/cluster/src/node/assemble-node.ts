@@ -12,8 +12,9 @@ import type { RaftNode } from "@aspenjs/raft";
 import { AdmissionService } from "../admission/admission-service.ts";
 import { PeerConnections } from "../admission/peer-connections.ts";
 import { UnauthenticatedPeers } from "../admission/unauthenticated-peers.ts";
+import { BackgroundFaults } from "../background-faults.ts";
 import { serveBackups } from "../backup/backup-service.ts";
-import { LargeValues } from "../blobs/large-values.ts";
+import { LargeValues, type LargeValuesDeps } from "../blobs/large-values.ts";
 import type { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
 import { ClusterBootstrap } from "../bootstrap/cluster-bootstrap.ts";
 import { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
@@ -318,16 +319,18 @@ const LOST_MS = 600_000;
 function createContentServices(foundation: NodeFoundation, authentication: Authentication, registry: RegistryKeeper) {
   const shared: { documents?: NodeDocuments | undefined } = {};
   const isShared = (peerId: PeerId, hash: string) => shared.documents?.sync.mayRead(peerId, hash) === true;
-  const largeValues = createLargeValues(foundation, authentication, registry, isShared);
-  shared.documents = createDocuments(foundation, authentication, largeValues);
-  return { largeValues, documents: shared.documents };
+  const protectDocuments = async () => await shared.documents?.protectContent();
+  const faults = new BackgroundFaults(foundation.logger);
+  const largeValues = createLargeValues(foundation, authentication, registry, { isShared, protectDocuments, faults });
+  shared.documents = createDocuments(foundation, authentication, largeValues, faults);
+  return { largeValues, documents: shared.documents, faults };
 }
 
 function createLargeValues(
   foundation: NodeFoundation,
   { peers }: Authentication,
   registry: RegistryKeeper,
-  isShared: (peerId: PeerId, hash: string) => boolean,
+  content: Pick<LargeValuesDeps, "isShared" | "protectDocuments" | "faults">,
 ): LargeValues | undefined {
   const { blobStore, blobs, identityStore, raft, clock, logger, observation, discovery } = foundation;
   if (blobStore === undefined || blobs === undefined) return undefined;
@@ -345,7 +348,7 @@ function createLargeValues(
     logger: logger.child({ part: "large values" }),
     leader: () => raft.view.leader,
     isLost,
-    isShared,
+    ...content,
     content: discovery?.content,
     // A node that measures its disk has its reserve instead.
     availableBytes:
@@ -357,12 +360,14 @@ function createDocuments(
   foundation: NodeFoundation,
   { peers, unauthenticated }: Authentication,
   largeValues: LargeValues | undefined,
+  faults: BackgroundFaults,
 ): NodeDocuments | undefined {
   const { documentFiles: files, directory, logger } = foundation;
   if (files === undefined) return undefined;
   return new NodeDocuments({
     ...foundation,
     files,
+    faults,
     blobStore: foundation.blobStore,
     exchange: largeValues?.exchange,
     largeValues,
@@ -410,6 +415,7 @@ function serveClients(foundation: NodeFoundation, services: BasicServices) {
       ...(largeValues?.repairs ?? { damagedBlobs: 0, repairedBlobs: 0 }),
     }),
     comparison: foundation.comparison,
+    faults: services.faults,
     space: foundation.space,
     assertApplying: () => raft.assertApplying(),
     isRemoved: () => registry.isRemoved,

@@ -24,6 +24,8 @@ export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | { readonly kind: "stateRepaired"; readonly repairs: number; readonly failedComparisons: number }
   /** Keys name large values that no member has. `keys` are the first of them. */
   | { readonly kind: "valuesLost"; readonly count: number; readonly keys: readonly string[] }
+  /** A background task of the node fails because of damage or a disk fault. */
+  | { readonly kind: "taskFailing"; readonly task: string; readonly reason: string }
   /** The node has reached a limit of its space, so the cluster refuses writes that add data. */
   | { readonly kind: "spaceFull"; readonly limit: "reserve" | "quota"; readonly limitBytes: number }
   | { readonly kind: "lagging"; readonly lagEntries: number }
@@ -161,6 +163,9 @@ function damageFindings({ metrics: { nodeId }, damage, details }: Answered): rea
   const { disputedWith: others, lostValues: count, lostKeys: keys, stateRepairs: repairs, failedComparisons } = details;
   if (others.length > 0) findings.push({ severity: "fault", kind: "stateDisputed", others });
   if (count > 0) findings.push({ severity: "fault", kind: "valuesLost", count, keys });
+  for (const failing of details.failingTasks ?? []) {
+    findings.push({ severity: "fault", kind: "taskFailing", ...failing });
+  }
   if (details.space?.status === "full") {
     const { limit, reserveBytes, quota } = details.space;
     const limitBytes = limit === "quota" ? (quota?.quotaBytes ?? 0) : reserveBytes;

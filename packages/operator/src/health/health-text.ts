@@ -51,6 +51,7 @@ export function healthText(finding: HealthFinding): HealthText {
     case "damaged":
     case "stateDisputed":
     case "stateRepaired":
+    case "taskFailing":
     case "valuesLost":
     case "spaceFull":
       return dataText(finding);
@@ -119,7 +120,7 @@ function votersText(finding: FindingOf<"noQuorum" | "noSpareVoter">): HealthText
 }
 
 function dataText(
-  finding: FindingOf<"damaged" | "stateDisputed" | "stateRepaired" | "valuesLost" | "spaceFull">,
+  finding: FindingOf<"damaged" | "stateDisputed" | "stateRepaired" | "taskFailing" | "valuesLost" | "spaceFull">,
 ): HealthText {
   switch (finding.kind) {
     case "damaged":
@@ -146,6 +147,13 @@ function dataText(
       return {
         problem: `has reached its ${finding.limit} of ${formatBytes(finding.limitBytes)}: the cluster refuses writes that add data`,
         remedy: `delete keys, or ${finding.limit === "quota" ? "raise quota-bytes" : "free disk space"}; writes then return by themselves`,
+      };
+    case "taskFailing":
+      return {
+        problem: `${finding.task} fails${finding.reason === "" ? "" : `: ${finding.reason}`}`,
+        remedy:
+          "check its disk and read its log; the node tries again by itself; if the fault stays, stop the node and run " +
+          '"aspen doctor" with its data directory',
       };
     case "valuesLost": {
       const keys = finding.keys.map((key) => JSON.stringify(key)).join(", ");

@@ -12,6 +12,13 @@ const DETAILS = {
 };
 const SPACE = { status: "ok", limit: "quota", reserveBytes: 1, roomBytes: 2 } as const;
 
+test("failing tasks follow the space, and a long reason is shortened", () => {
+  const failingTasks = [{ task: "the scrub", reason: "€".repeat(501) }];
+  const bytes = encodeClientAnswer("checkStateDetails", { ...DETAILS, failingTasks });
+  const shortened = [{ task: "the scrub", reason: "€".repeat(500) }];
+  expect(decodeClientAnswer("checkStateDetails", bytes)).toEqual({ ...DETAILS, failingTasks: shortened });
+});
+
 test.each([
   [undefined, "f6"],
   [{ ...SPACE, quota: undefined }, "84626f6b6571756f74610102"],

@@ -11,6 +11,9 @@ export interface CheckStateDetailsRequest {
 export type StateDetailsAnswer = StateDetails & { readonly nodeId: NodeId };
 
 const LOST_KEYS_MAX = 100;
+const TASKS_MAX = 16;
+const TEXT_CHARACTERS_MAX = 500;
+const TEXT_BYTES_MAX = 3 * TEXT_CHARACTERS_MAX;
 
 export const STATE_DETAILS_CODEC: MessageCodec<StateDetailsAnswer> = {
   cells: (details) => [
@@ -22,6 +25,7 @@ export const STATE_DETAILS_CODEC: MessageCodec<StateDetailsAnswer> = {
     details.lostValues,
     details.lostKeys.slice(0, LOST_KEYS_MAX).map(keyCell),
     details.space === undefined ? null : spaceRow(details.space),
+    ...(details.failingTasks === undefined ? [] : [details.failingTasks.slice(0, TASKS_MAX).map(taskRow)]),
   ],
   read: (row) => ({
     nodeId: row.integer("nodeId", 1),
@@ -32,8 +36,26 @@ export const STATE_DETAILS_CODEC: MessageCodec<StateDetailsAnswer> = {
     lostValues: row.integer("lostValues"),
     lostKeys: row.list("lostKeys", LOST_KEYS_MAX, readKey),
     space: row.optional((cells) => readSpace(cells.row("space"))),
+    ...(row.remaining === 0 ? {} : { failingTasks: row.list("failingTasks", TASKS_MAX, readTask) }),
   }),
 };
+
+type FailingTask = NonNullable<StateDetails["failingTasks"]>[number];
+
+function taskRow({ task, reason }: FailingTask): Row {
+  return [shortened(task), shortened(reason)];
+}
+
+function shortened(text: string): string {
+  return (Buffer.byteLength(text) <= TEXT_BYTES_MAX ? text : text.slice(0, TEXT_CHARACTERS_MAX)).toWellFormed();
+}
+
+function readTask(items: RowReader): FailingTask {
+  const row = items.row("task");
+  const task = { task: row.text("task", TEXT_BYTES_MAX), reason: row.text("reason", TEXT_BYTES_MAX) };
+  row.end();
+  return task;
+}
 
 /** A node that is inside its reserve has no room. */
 function spaceRow({ status, limit, reserveBytes, roomBytes, quota }: NodeSpace): Row {

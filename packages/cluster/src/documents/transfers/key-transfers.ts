@@ -8,7 +8,6 @@
  */
 import { hash } from "node:crypto";
 import {
-  AspenError,
   SYSTEM_KEY_PREFIX,
   type Clock,
   type KeyChange,
@@ -17,6 +16,7 @@ import {
   type Revision,
 } from "@aspenjs/api";
 import type { CatalogedDocument } from "@aspenjs/protocol";
+import { asAspenError } from "../../background-faults.ts";
 import { limits } from "../../limits.ts";
 import type { LeaderTerm } from "../../replication/leader-terms.ts";
 import type { ReplicatedState } from "../../replication/replicated-state.ts";
@@ -109,10 +109,9 @@ export class KeyTransfers {
         if (await this.#step(term)) pauseMs = 0;
         this.#problem = undefined;
       } catch (error) {
-        if (!(error instanceof AspenError)) throw error;
-        this.#problem = error.message;
+        this.#problem = asAspenError(error).message;
         this.#equalSinceMs = undefined;
-        this.#deps.logger.log("debug", "keys are transferred later", { reason: error.message });
+        this.#deps.logger.log("debug", "keys are transferred later", { reason: this.#problem });
         pauseMs = limits.leaderRetryMs;
       }
       await new Promise<void>((resolve) => term.setTimer(pauseMs, resolve));

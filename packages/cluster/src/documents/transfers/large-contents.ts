@@ -1,5 +1,6 @@
 import { AspenError, limits as apiLimits, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
+import { asAspenError } from "../../background-faults.ts";
 import type { LargeValues } from "../../blobs/large-values.ts";
 import type { NodeConfig } from "../../node-config.ts";
 
@@ -77,8 +78,7 @@ export class LargeContents {
       await work();
       this.problem = undefined;
     } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
-      this.problem = error.message;
+      this.problem = asAspenError(error).message;
     } finally {
       this.#running.delete(name);
     }
