@@ -1,4 +1,5 @@
 import { mkdtemp, rm } from "node:fs/promises";
+import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -25,9 +26,13 @@ async function start(name: string, options: Partial<DefaultNodeOptions> = {}): P
   return node;
 }
 
-async function restored(name: string, bytes = backup): Promise<AspenNode> {
+async function restored(
+  name: string,
+  bytes = backup,
+  discovery: DefaultNodeOptions["discovery"] = {},
+): Promise<AspenNode> {
   await restoreBackup({ directory: join(root, name), source: Readable.from([bytes]), secret, clusterId: OLD_ID });
-  return start(name, { clusterId: OLD_ID, discovery: {} });
+  return start(name, { clusterId: OLD_ID, discovery });
 }
 
 async function backupOf(node: AspenNode): Promise<Buffer> {
@@ -35,6 +40,14 @@ async function backupOf(node: AspenNode): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   for await (const chunk of client.backup()) chunks.push(chunk);
   return Buffer.concat(chunks);
+}
+
+async function freeAddress(): Promise<string> {
+  const server = createServer();
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const { port } = server.address() as AddressInfo;
+  await new Promise((resolve) => server.close(resolve));
+  return `/ip4/127.0.0.1/tcp/${port}`;
 }
 
 beforeAll(async () => {
@@ -82,6 +95,38 @@ test("empty nodes with the secret join a restored cluster, and found no other", 
   }
   await added.stop();
   expect((await start("added", { clusterId: OLD_ID })).identity.clusterId).toBe(first.identity.clusterId);
+});
+
+test("DT6: empty nodes that use only the hash table join a restored cluster, and found no other", async () => {
+  const [ofFirst, ofNear] = [await freeAddress(), await freeAddress()];
+  const first = await restored("table", backup, { hashTable: { listen: [ofFirst] } });
+  const near = await start("near", {
+    nodeId: 12,
+    discovery: { hashTable: { listen: [ofNear], entrances: [ofFirst] } },
+  });
+  // This one would be the founder, and knows only the other empty node.
+  const hashTable = { listen: ["/ip4/127.0.0.1/tcp/0"], entrances: [ofNear] };
+  const far = await start("far", { nodeId: 11, discovery: { hashTable } });
+  for (const node of [near, far]) node.bootstrap({ foundingNodeCount: 2 });
+  await vi.waitUntil(() => near.isInitialized && far.isInitialized, PATIENCE);
+  for (const node of [near, far]) expect(node.identity.clusterId).toBe(first.identity.clusterId);
+});
+
+test("DT6: a node that has seen the hash table of a restored cluster founds none, and says what to do", async () => {
+  const entrance = await freeAddress();
+  const first = await restored("seen", backup, { hashTable: { listen: [entrance] } });
+  const lines: string[] = [];
+  const logger: Logger = { log: (...line) => void lines.push(JSON.stringify(line)), child: () => logger };
+  const hashTable = { listen: ["/ip4/127.0.0.1/tcp/0"], entrances: [entrance] };
+  const empty = await start("seeing", { clusterId: "pinned", logger, discovery: { hashTable } });
+  empty.bootstrap({ foundingNodeCount: 1 });
+  const hasWaited = (reason: RegExp) => empty.isInitialized || lines.some((line) => reason.test(line));
+  await vi.waitUntil(() => hasWaited(/waiting for a cluster.*another cluster/), PATIENCE);
+  lines.length = 0;
+  await first.stop();
+  await vi.waitUntil(() => hasWaited(/waiting for a cluster.*aspen cluster ticket --join/), PATIENCE);
+  expect(empty.isInitialized).toBe(false);
+  await expect(empty.controller.init([empty.record])).rejects.toThrow(first.identity.clusterId);
 });
 
 test("an old member is refused, and a node that is given another id says why it founds nothing", async () => {

@@ -7,6 +7,8 @@ export interface BootstrapView {
   readonly others: readonly NodeDescription[];
   /** Why nodes with the secret have refused this one. They may be members of a cluster. */
   readonly refusals?: readonly string[];
+  /** Why discovery may have missed a cluster. */
+  readonly obstacle?: string | undefined;
   /** How many new nodes found a cluster together. `undefined`: this node only joins one. */
   readonly foundingNodeCount: number | undefined;
 }
@@ -22,15 +24,23 @@ export type BootstrapPlan =
  * come to the same one.
  *
  * Invariants
- * KB1  A node founds no cluster while it can reach a member of one, or a node with the secret that refuses it.
+ * KB1  A node founds no cluster while it can reach a member of one, or a node with the secret that refuses it, or
+ *      after it has seen the hash table of another cluster id.
  * KB2  Exactly `foundingNodeCount` new nodes found a cluster. With more of them, nodes could choose different ones.
  * KB3  The founding node with the lowest id asks the others. The others wait for it.
  */
-export function planBootstrap({ self, others, refusals = [], foundingNodeCount }: BootstrapView): BootstrapPlan {
+export function planBootstrap({
+  self,
+  others,
+  refusals = [],
+  obstacle,
+  foundingNodeCount,
+}: BootstrapView): BootstrapPlan {
   const members = others.filter(({ isInitialized }) => isInitialized);
   if (members.length > 0) return { kind: "join", addresses: members.flatMap(({ addresses }) => addresses) };
   const [refusal] = refusals.toSorted();
   if (refusal !== undefined) return { kind: "wait", reason: `a node with the secret refuses this one: ${refusal}` };
+  if (obstacle !== undefined) return { kind: "wait", reason: obstacle };
   if (foundingNodeCount === undefined) return { kind: "wait", reason: "no member of the cluster can be reached" };
   const candidates = [self, ...others.map(recordOf)].toSorted((left, right) => left.nodeId - right.nodeId);
   const found = `${candidates.length} of ${foundingNodeCount} founding nodes can be reached`;

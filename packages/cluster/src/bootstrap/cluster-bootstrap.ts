@@ -14,6 +14,8 @@ import { planBootstrap, type BootstrapPlan } from "./bootstrap-plan.ts";
 
 export interface ClusterBootstrapDeps {
   readonly discoveredPeers: () => readonly PeerAddress[];
+  /** Why discovery may have missed a cluster. */
+  readonly obstacle?: () => string | undefined;
   readonly peers: Pick<PeerClient, "describe" | "joinAsLearner">;
   readonly controller: Pick<ClusterController, "init">;
   readonly self: () => NodeRecord;
@@ -63,7 +65,13 @@ export class ClusterBootstrap {
     const descriptions = await Promise.all(discoveredPeers().map((peer) => this.#describe(peer)));
     const others = descriptions.filter((description) => typeof description === "object");
     const refusals = descriptions.filter((description) => typeof description === "string");
-    const plan = planBootstrap({ self: self(), others, refusals, foundingNodeCount });
+    const plan = planBootstrap({
+      self: self(),
+      others,
+      refusals,
+      obstacle: this.#deps.obstacle?.(),
+      foundingNodeCount,
+    });
     const settledMs = this.#note(plan);
     try {
       await this.#follow(plan, settledMs);

@@ -9,10 +9,13 @@ import { FOUNDING_LEARNED, type IdentityStore } from "../node-identity.ts";
  */
 export class FoundingAgreement {
   readonly #store: IdentityStore;
+  readonly #otherCluster: () => string | undefined;
   /** The last answer. The next one waits until it is on the disk. */
   #answer: Promise<unknown> = Promise.resolve();
 
-  constructor(store: IdentityStore) {
+  /** @param otherCluster describes a cluster with the same secret that this node has seen */
+  constructor(store: IdentityStore, otherCluster: () => string | undefined = () => undefined) {
+    this.#otherCluster = otherCluster;
     this.#store = store;
   }
 
@@ -35,6 +38,8 @@ export class FoundingAgreement {
     if (founding !== undefined) {
       return "this node has agreed to another founding membership; to start anew, remove its data directory";
     }
+    const otherCluster = this.#otherCluster();
+    if (otherCluster !== undefined) return otherCluster;
     await this.#store.recordFounding(digest);
     return undefined;
   }

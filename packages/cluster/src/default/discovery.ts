@@ -73,7 +73,7 @@ export async function openDiscovery(options: DiscoveryOptions, context: Discover
     gossip.setOwnAddresses(transport.addresses);
   };
   const greet = (hearer: PeerId): void => gossip.greet(hearer);
-  return { book, sources, content: table, greet, changeCluster, close: () => file.close() };
+  return { book, sources, content: table, table, greet, changeCluster, close: () => file.close() };
 }
 
 /** New nodes search under the id that they derive from the secret, so members with another id answer there too. */
@@ -114,10 +114,18 @@ async function hashTableSource(
   { entrances = [], ...options }: HashTableOptions,
   context: DiscoveryContext,
   book: PeerBook,
-): Promise<PeerDiscovery & ContentProviders> {
+): Promise<PeerDiscovery & ContentProviders & NonNullable<NodeDiscovery["table"]>> {
   const { HashTableDiscovery } = await import("@aspenjs/discovery/libp2p");
   const networkKey = context.secret.hashTableKey();
-  return new HashTableDiscovery({ ...context, book: book.announcements, networkKey, entrances, ...options });
+  const isWithoutCluster = (): boolean => context.directory.members.length === 0;
+  return new HashTableDiscovery({
+    ...context,
+    book: book.announcements,
+    networkKey,
+    entrances,
+    isWithoutCluster,
+    ...options,
+  });
 }
 
 /**

@@ -230,7 +230,7 @@ export function recordOf({
 function createMembershipServices(foundation: NodeFoundation, { peers }: Authentication) {
   const { raft, directory, knownPeers, config, clock, logger, identityStore } = foundation;
   const { identity } = identityStore;
-  const founding = new FoundingAgreement(identityStore);
+  const founding = new FoundingAgreement(identityStore, () => knownPeers?.otherCluster);
   const controller = new LocalController({ raft, peers, directory, identity, clock, config, founding });
   const learners = () => (raft.view.role === "leader" ? raft.view.membership.membership.learners : []);
   const promoter = config.isPromotingLearners
@@ -240,6 +240,7 @@ function createMembershipServices(foundation: NodeFoundation, { peers }: Authent
     knownPeers &&
     new ClusterBootstrap({
       discoveredPeers: () => knownPeers.discovered,
+      obstacle: () => knownPeers.foundingObstacle,
       peers,
       controller,
       self: () => recordOf(foundation),

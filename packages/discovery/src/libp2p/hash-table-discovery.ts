@@ -23,6 +23,7 @@ import type { ContentProviders } from "../content-providers.ts";
 import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";
 import { HashTableNode, type HashTableNodeOptions } from "./hash-table-node.ts";
+import { readOtherTable } from "./other-table.ts";
 
 export interface HashTableDiscoveryOptions extends Omit<HashTableNodeOptions, "onGossip"> {
   /**
@@ -35,6 +36,8 @@ export interface HashTableDiscoveryOptions extends Omit<HashTableNodeOptions, "o
    * not use it find them as before.
    */
   readonly isGossipUsed?: boolean;
+  /** While it returns `true`, peers that have the network key and another cluster id are reported too (DT6). */
+  readonly isWithoutCluster?: () => boolean;
   /** Validates the announcements. Other sources may share it. */
   readonly book: AnnouncementBook;
   readonly clock: Clock;
@@ -58,6 +61,7 @@ export class HashTableDiscovery implements PeerDiscovery, ContentProviders {
   readonly #options: HashTableDiscoveryOptions;
   readonly #key: SigningKey;
   #addresses: readonly string[] = [];
+  #hasTriedEntrances = false;
   #state: Running | { readonly kind: "idle" | "stopped" } = { kind: "idle" };
 
   /** @throws AspenError `invalid_request`, naming a malformed address; `corrupt` for the private key */
@@ -72,9 +76,23 @@ export class HashTableDiscovery implements PeerDiscovery, ContentProviders {
     return this.#state.kind === "running" ? this.#state.node.addresses : [];
   }
 
+  /** Whether each bootstrap address was dialled once, or the table has failed to start. */
+  get hasTriedEntrances(): boolean {
+    return this.#hasTriedEntrances;
+  }
+
+  /** The cluster id of a peer that has the network key, and serves another table. */
+  get otherClusterId(): string | undefined {
+    return this.#state.kind === "running" ? this.#state.node.otherPeers[0]?.clusterId : undefined;
+  }
+
   async start(onFound: (peer: FoundPeer) => void): Promise<void> {
     const onGossip = (announcement: Uint8Array): Reception => this.#receive(announcement, onFound);
-    const node = await startNode({ ...this.#options, ...(this.#options.isGossipUsed === true ? { onGossip } : {}) });
+    const options = { ...this.#options, ...(this.#options.isGossipUsed === true ? { onGossip } : {}) };
+    const node = await startNode(options).catch((error: unknown) => {
+      this.#hasTriedEntrances = true;
+      throw error;
+    });
     if (this.#state.kind === "stopped") return node.stop();
     const running: Running = {
       kind: "running",
@@ -143,6 +161,7 @@ export class HashTableDiscovery implements PeerDiscovery, ContentProviders {
     for (const address of entrances) {
       await this.#attempt(running, "connect", (signal) => running.node.connect(address, signal));
     }
+    this.#hasTriedEntrances = true;
     // A node that has lost its book reads its own last announcement first, and then publishes a higher sequence (DF5).
     await this.#read(running, this.#key.peerId);
     await this.#publish(running);
@@ -156,10 +175,21 @@ export class HashTableDiscovery implements PeerDiscovery, ContentProviders {
       if (isQuickRound && this.#hasAnnouncement(peerId)) continue;
       if (await this.#read(running, peerId)) isNews = true;
     }
+    await this.#readOtherTables(running);
     if (this.#state !== running) return;
     const pauseMsMax = others.length === 0 ? limits.tableLonelyPeriodMs : limits.tablePeriodMs;
     const nextPauseMs = isNews ? limits.tablePeriodMsMin : Math.min(2 * pauseMs, pauseMsMax);
     running.cancelTimer = this.#options.clock.setTimer(pauseMs, () => void this.#round(running, nextPauseMs));
+  }
+
+  async #readOtherTables(running: Running): Promise<void> {
+    for (const peer of running.node.otherPeers) {
+      if (this.#options.isWithoutCluster?.() !== true) return;
+      const read = await this.#attempt(running, "read another table", (signal) =>
+        readOtherTable(peer, this.#options, signal),
+      );
+      if (read !== undefined && this.#state === running) running.onFound(this.#found(read));
+    }
   }
 
   #hasAnnouncement(peerId: PeerId): boolean {

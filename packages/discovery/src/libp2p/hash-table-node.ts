@@ -36,12 +36,23 @@ export interface HashTableNodeOptions {
   readonly onGossip?: (announcement: Uint8Array) => Reception;
 }
 
+/** A peer that has the network key, and serves the table of another cluster id. */
+export interface OtherTablePeer {
+  readonly clusterId: string;
+  readonly peerId: PeerId;
+  readonly address: string;
+}
+
+const TABLE_PROTOCOL = /^\/aspen\/(.+)\/kad\/1\.0\.0$/;
+const OTHER_PEERS_MAX = 3;
+
 type HashTableServices = { readonly table: KadDHT; readonly gossip?: GossipSub };
 
 export class HashTableNode {
   readonly #node: Libp2p<HashTableServices>;
   readonly #gossip: AnnouncementGossip | undefined;
   readonly #bootstrapConnections: BootstrapConnections;
+  #otherPeers: readonly OtherTablePeer[] = [];
 
   private constructor(node: Libp2p<HashTableServices>, { clusterId, onGossip }: HashTableNodeOptions) {
     this.#node = node;
@@ -50,6 +61,19 @@ export class HashTableNode {
       this.#gossip = new AnnouncementGossip(gossip, clusterId, onGossip);
     }
     this.#bootstrapConnections = new BootstrapConnections(node);
+    node.addEventListener("peer:identify", ({ detail: { protocols, listenAddrs, connection } }) => {
+      const [otherId] = protocols.flatMap((protocol) => TABLE_PROTOCOL.exec(protocol)?.[1] ?? []);
+      const address = connection.direction === "outbound" ? connection.remoteAddr : listenAddrs[0];
+      if (otherId === undefined || otherId === clusterId || address === undefined) return;
+      const peer = { clusterId: otherId, peerId: connection.remotePeer.toString(), address: address.toString() };
+      const earlier = this.#otherPeers.filter(({ peerId }) => peerId !== peer.peerId);
+      this.#otherPeers = [peer, ...earlier].slice(0, OTHER_PEERS_MAX);
+    });
+  }
+
+  /** The latest ones first. They stay listed after they have disconnected. */
+  get otherPeers(): readonly OtherTablePeer[] {
+    return this.#otherPeers;
   }
 
   /**
