@@ -45,14 +45,21 @@ class HashTableNetwork {
     });
   }
 
-  createDiscovery(index: number, entrances: readonly string[], networkKey: Uint8Array = NETWORK_KEY) {
+  createDiscovery(
+    index: number,
+    entrances: readonly string[],
+    networkKey: Uint8Array = NETWORK_KEY,
+    newClusterId?: string,
+  ) {
+    const clusterId = newClusterId ?? CLUSTER;
     const discovery = new HashTableDiscovery({
       privateKey: keyOf(index),
-      clusterId: CLUSTER,
+      clusterId,
+      isWithoutCluster: () => newClusterId !== undefined,
       networkKey,
       listen: LOOPBACK,
       entrances,
-      book: new AnnouncementBook({ clusterId: CLUSTER, clock }),
+      book: new AnnouncementBook({ clusterId, clock }),
       clock,
       random,
       logger: SILENT_LOGGER,
@@ -114,6 +121,19 @@ describe.concurrent("the hash table", { timeout: 120_000 }, () => {
     });
     expect(outsider.found.all).toEqual([]);
     expect([hub, ...members].flatMap(({ found }) => found.all).filter(({ peerId }) => peerId === idOf(1))).toEqual([]);
+  });
+
+  test("a node without a cluster finds a peer that has the network key and another cluster id (DT6)", async (context) => {
+    const network = new HashTableNetwork(context);
+    const member = await network.startDiscovery(0);
+    const empty = network.createDiscovery(1, member.discovery.entrances, NETWORK_KEY, "other");
+    const found = new FoundPeers();
+    expect(empty.hasTriedEntrances).toBe(false);
+    await empty.start(found.listener);
+    await eventually(clock, "the member is found", () => found.all.length > 0);
+    expect(found.all[0]).toMatchObject({ peerId: idOf(0), addresses: addressesOf(0) });
+    expect(empty).toMatchObject({ hasTriedEntrances: true, otherClusterId: CLUSTER });
+    expect(member.found.all).toEqual([]);
   });
 
   test("finds the nodes that have some content, with their addresses", async (context) => {
