@@ -107,6 +107,8 @@ test(
 
 test("a member that cannot compare is not judged, and goes on applying the log", { timeout: TIMEOUT_MS }, async () => {
   cluster = await DiskCluster.formWith({ withoutComparison: [1] }, 1, 2, 3);
+  // A node that restarts with an empty log has nothing to compare.
+  await read(3, "key");
   await cluster.stop(3);
   await cluster.start(3);
   const client = await cluster.connect();
@@ -165,3 +167,16 @@ test(
     expect((await cluster.node(3).controller.currentState()).membership.learners).toEqual([4]);
   },
 );
+
+test("the only node of a cluster refuses calls at once when damage keeps it from applying the log", async () => {
+  cluster = await DiskCluster.form(1);
+  await write("key", "whole");
+  await cluster.stop(1);
+  cluster.damage(1, "key");
+  await cluster.start(1);
+  const { store } = await cluster.connect();
+  const refusal = { code: "corrupt", message: expect.stringContaining("aspen doctor --data") };
+  await expect(store.write({ kind: "set", key: "key", value: bytes("later") })).rejects.toMatchObject(refusal);
+  await expect(store.get({ key: "other" })).rejects.toMatchObject(refusal);
+  await expect(store.watch({ filter: { kind: "prefix", prefix: "" } })).rejects.toMatchObject(refusal);
+});

@@ -124,7 +124,7 @@ export class RaftNode<Result> {
       // Another leader applies what is committed. This node goes on voting, and keeps the log.
       onStuck: () => {
         this.#proposals.rejectAll(unknownOutcomeError());
-        this.#reads.rejectAll(stuckStateError());
+        this.#reads.rejectAll(stuckStateError(this.#core.view.membership.membership));
       },
     });
     this.#compactor = new Compactor({
@@ -287,10 +287,10 @@ export class RaftNode<Result> {
     throw new AspenError("internal", outcome.fault.message, { cause: outcome.fault });
   }
 
-  /** @throws AspenError `unavailable`: damage keeps the state from following the log; `shutting_down` */
+  /** @throws AspenError `unavailable` or `corrupt`: damage keeps the state from following the log; `shutting_down` */
   assertApplying(): void {
     this.#assertRunning();
-    if (this.#applier.isStuck) throw stuckStateError();
+    if (this.#applier.isStuck) throw stuckStateError(this.#core.view.membership.membership);
   }
 
   metrics(): NodeMetrics {

@@ -1,4 +1,4 @@
-import { AspenError, type Logger, type StateMachine } from "@aspenjs/api";
+import { AspenError, type Logger, type Membership, type StateMachine } from "@aspenjs/api";
 import type { RaftEvent } from "../core/event.ts";
 
 /** Tells the core when the state machine has found its state damaged, and when a snapshot has replaced that state. */
@@ -30,8 +30,11 @@ export class StateDamage {
 }
 
 /** For callers of a node whose state machine can apply no more entries. Nothing was proposed. */
-export function stuckStateError(): AspenError {
-  return new AspenError("unavailable", "the state of this node is damaged, and cannot follow the log any more", {
-    details: { outcome: "not_applied" },
-  });
+export function stuckStateError({ nodes }: Membership): AspenError {
+  const problem = "the state of this node is damaged, and cannot follow the log any more";
+  const details = { outcome: "not_applied" };
+  if (nodes.length > 1) return new AspenError("unavailable", problem, { details });
+  // Waiting would not help: no other member can answer, or send a snapshot.
+  const remedy = 'Stop the node, and run "aspen doctor --data DIR", which prints the steps to repair it';
+  return new AspenError("corrupt", `${problem}. ${remedy}`, { details });
 }
