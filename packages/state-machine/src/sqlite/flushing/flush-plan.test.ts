@@ -4,6 +4,7 @@ import { decideFlush } from "./flush-plan.ts";
 const LIMITS = { flushAfterEntries: 100, flushAfterLogBytes: 1_000, flushAfterBytes: 10_000, flushAfterMs: 1 };
 const LITTLE = { entryCount: 99, logBytes: 999, memoryBytes: 9_999, rewrittenBytes: 0 };
 const EXPENSIVE = { rewrittenBytes: 2 ** 30 };
+const BUSY = { periodCount: 5, recentEntryCount: 5_000 };
 
 test.each([
   [{}, undefined, "wait"],
@@ -11,10 +12,11 @@ test.each([
   [{ logBytes: 1_000 }, undefined, "flush"],
   [{ memoryBytes: 10_000 }, undefined, "flush"],
   [{ logBytes: 1_500 }, undefined, "stall"],
-  [{}, 5_000, "flush"],
-  [EXPENSIVE, 5_000, "wait"],
-  [EXPENSIVE, 10, "flush"],
-  [{ ...EXPENSIVE, entryCount: 100 }, 5_000, "flush"],
-])("MQ8: with %j and %s recent entries, the decision is %s", (backlog, recentEntryCount, decision) => {
-  expect(decideFlush({ ...LITTLE, ...backlog }, LIMITS, recentEntryCount)).toBe(decision);
+  [{}, BUSY, "flush"],
+  [EXPENSIVE, BUSY, "wait"],
+  [EXPENSIVE, { ...BUSY, periodCount: 6 }, "flush"],
+  [EXPENSIVE, { ...BUSY, recentEntryCount: 10 }, "flush"],
+  [{ ...EXPENSIVE, entryCount: 100 }, BUSY, "flush"],
+])("MQ8: with %j after %j, the decision is %s", (backlog, waited, decision) => {
+  expect(decideFlush({ ...LITTLE, ...backlog }, LIMITS, waited)).toBe(decision);
 });

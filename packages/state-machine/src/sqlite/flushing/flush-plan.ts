@@ -9,7 +9,7 @@ export interface FlushLimits {
   readonly flushAfterLogBytes: number;
   /** Memory of the memtable. Without a log, the entries stay in memory and count too. */
   readonly flushAfterBytes: number;
-  /** The age of the oldest entry. An expensive flush waits longer, for as long as entries keep coming. */
+  /** The age of the oldest entry. An expensive flush waits up to six times as long while entries keep coming. */
   readonly flushAfterMs: number;
 }
 
@@ -25,18 +25,27 @@ export interface Backlog {
 /** `stall`: flush, and apply nothing until that flush has begun. */
 export type FlushDecision = "wait" | "flush" | "stall";
 
+/** How often `flushAfterMs` has passed since the oldest entry, and the entries that were applied in the last period. */
+export interface Waited {
+  readonly periodCount: number;
+  readonly recentEntryCount: number;
+}
+
+/** Under a moderate load, this keeps the replay after a crash far below `flushAfterEntries`. */
+const PERIODS_MAX = 6;
 const STALL_FACTOR = 1.5;
 
-/** @param recentEntryCount given when `flushAfterMs` has passed: the entries that were applied during that time */
-export function decideFlush(backlog: Backlog, limits: FlushLimits, recentEntryCount?: number): FlushDecision {
+/** @param waited given at the end of each period of `flushAfterMs` */
+export function decideFlush(backlog: Backlog, limits: FlushLimits, waited?: Waited): FlushDecision {
   const share = Math.max(
     backlog.entryCount / limits.flushAfterEntries,
     backlog.logBytes / limits.flushAfterLogBytes,
     backlog.memoryBytes / limits.flushAfterBytes,
   );
   if (share >= 1) return share >= STALL_FACTOR ? "stall" : "flush";
-  if (recentEntryCount === undefined) return "wait";
-  return isExpensive(backlog) && recentEntryCount > stateMachineLimits.quietEntriesMax ? "wait" : "flush";
+  if (waited === undefined) return "wait";
+  const isBusy = waited.recentEntryCount > stateMachineLimits.quietEntriesMax;
+  return isExpensive(backlog) && isBusy && waited.periodCount < PERIODS_MAX ? "wait" : "flush";
 }
 
 /** Such a flush costs little more when it waits for more changes, because they share its pages. */

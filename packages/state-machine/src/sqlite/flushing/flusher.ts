@@ -2,7 +2,7 @@ import type { StorageFault } from "@aspenjs/api";
 import type { BoundStatement } from "../database/statements.ts";
 import type { WritingResults, WritingTask } from "../maintenance/writing-work.ts";
 import { SerialQueue } from "../serial-queue.ts";
-import { decideFlush, type FlushLimits } from "./flush-plan.ts";
+import { decideFlush, type FlushLimits, type Waited } from "./flush-plan.ts";
 import type { Frozen, LiveState } from "./live-state.ts";
 
 export interface FlusherParts {
@@ -59,7 +59,7 @@ export class Flusher {
 
   noteApplied(): void {
     if (this.#decide() !== "wait") void this.flush();
-    else if (this.#state.kind === "empty") this.#collect(0);
+    else if (this.#state.kind === "empty") this.#collect(0, 1);
   }
 
   /** Resolves when the file has everything that was applied before the call, or when it never will. */
@@ -107,17 +107,18 @@ export class Flusher {
     return this.#runSteps();
   }
 
-  #decide(recentEntryCount?: number): ReturnType<typeof decideFlush> {
+  #decide(waited?: Waited): ReturnType<typeof decideFlush> {
     const backlog = this.#parts.live()?.backlog;
-    return backlog === undefined ? "wait" : decideFlush(backlog, this.#parts.limits, recentEntryCount);
+    return backlog === undefined ? "wait" : decideFlush(backlog, this.#parts.limits, waited);
   }
 
   /** @param entryCount the backlog when the timer starts */
-  #collect(entryCount: number): void {
+  #collect(entryCount: number, periodCount: number): void {
     const cancelTimer = this.#parts.setTimer?.(this.#parts.limits.flushAfterMs, () => {
       const current = this.#parts.live()?.backlog.entryCount;
-      if (current === undefined || this.#decide(current - entryCount) !== "wait") void this.flush();
-      else this.#collect(current);
+      if (current !== undefined && this.#decide({ periodCount, recentEntryCount: current - entryCount }) === "wait") {
+        this.#collect(current, periodCount + 1);
+      } else void this.flush();
     });
     this.#state = { kind: "collecting", cancelTimer };
   }
