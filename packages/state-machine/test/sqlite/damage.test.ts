@@ -4,6 +4,8 @@ import type { KeyValueStateMachine } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/api/deterministic";
 import BetterSqlite3 from "better-sqlite3";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { hashOf } from "../../src/sqlite/database/key-blocks.ts";
+import { mayContain } from "../../src/sqlite/database/key-filter.ts";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
 import { openSqliteStateMachine } from "../../src/sqlite/index.ts";
 import { applied, installFrom, takenSnapshot } from "../../src/testing/applying.ts";
@@ -185,4 +187,22 @@ test("blocks of keys are split and joined, and scans and counts agree with those
     .get();
   file.close();
   expect([keysMax <= 96, blockCount <= keyCount / 16 + 1]).toEqual([true, true]);
+});
+
+test("the filter of a block has every key, and is built again when deleted keys crowd it", async () => {
+  const machine = await openMachine({ directory: join(root, "filter"), maintenance: "inline" });
+  const script = new LogScript();
+  const keysOf = (round: number) => Array.from({ length: 40 }, (_item, number) => `${round}/${number}`);
+  for (let round = 10; round < 40; round += 1) {
+    const previous = script.write({ kind: "deleteRange", range: { kind: "prefix", prefix: `${round - 1}/` } });
+    await applied(machine, [previous, ...script.sets(keysOf(round))]);
+    await machine.flush();
+  }
+  await machine.close();
+  const file = new BetterSqlite3(join(root, "filter", "state.sqlite"));
+  const filters = file.prepare("SELECT key_filter FROM key_blocks").pluck().all();
+  file.close();
+  const passing = (round: number) => keysOf(round).filter((key) => mayContain(filters[0], hashOf(key))).length;
+  expect([filters.length, passing(39)]).toEqual([1, 40]);
+  expect(passing(10)).toBeLessThan(15);
 });

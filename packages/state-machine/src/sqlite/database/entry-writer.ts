@@ -2,14 +2,15 @@ import type { KeyValueEntry, Revision } from "@aspenjs/api";
 import type { KeyBounds } from "@aspenjs/api/rules";
 import type { Database, Statement } from "better-sqlite3";
 import { entryChecksum } from "./checksums.ts";
-import { ABOVE_ALL_KEYS, blockRow, damagedIndex, isWithin, KeyBlocks, withKey, type KeyBlock } from "./key-blocks.ts";
+import { ABOVE_ALL_KEYS, blockRow, damagedIndex, hashOf, isWithin, KeyBlocks, type KeyBlock } from "./key-blocks.ts";
+import { addToFilter, emptyFilter, isCrowded, unionOf } from "./key-filter.ts";
 import type { StateFormat } from "./state-schema.ts";
 import type { Cell } from "./statements.ts";
 
 const COLUMNS = "create_revision, mod_revision, version, lease_id, crc32, value, key";
 /** One call of the driver for each row would take a third longer. */
 const ROWS_PER_INSERT = 32;
-/** A read of an absent key verifies a whole block, so blocks are small. */
+/** A scan verifies whole blocks, so blocks are small. */
 const BLOCK_KEYS = 64;
 const BLOCK_KEYS_MIN = 16;
 const BLOCK_KEYS_MAX = 96;
@@ -51,7 +52,7 @@ export class KeyBlockWriter {
   constructor(database: Database) {
     this.#revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
     this.#blocks = new KeyBlocks(database, this.#revision);
-    this.#save = database.prepare("INSERT OR REPLACE INTO key_blocks VALUES (?, ?, ?, ?, ?, ?)");
+    this.#save = database.prepare("INSERT OR REPLACE INTO key_blocks VALUES (?, ?, ?, ?, ?, ?, ?)");
     this.#delete = database.prepare("DELETE FROM key_blocks WHERE lower = ?");
     this.#keys = database
       .prepare<Cell[], string>("SELECT key FROM entries WHERE key >= ? AND key < ? ORDER BY key")
@@ -63,7 +64,7 @@ export class KeyBlockWriter {
     for (const lower of [...this.#count(added, 1), ...this.#count(deleted, -1)]) {
       let block = this.#blocks.at(lower);
       if (block.keyCount < BLOCK_KEYS_MIN && block.lower !== "") block = this.#joinWithPrevious(block);
-      if (block.keyCount <= BLOCK_KEYS_MAX) continue;
+      if (block.keyCount <= BLOCK_KEYS_MAX && !isCrowded(block.filter)) continue;
       const found = this.divide(block, block.keyCount);
       if (found.keyCount !== block.keyCount || found.keySum !== block.keySum) throw damagedIndex();
     }
@@ -72,30 +73,36 @@ export class KeyBlockWriter {
   /** Makes blocks of the keys that the table has in a range. @returns the totals of those keys */
   divide({ lower, upper }: KeyBounds, keyCount: number): Pick<KeyBlock, "keyCount" | "keySum"> {
     const keysMax = Math.ceil(keyCount / Math.ceil(keyCount / BLOCK_KEYS));
-    let block = { lower, upper, keyCount: 0, keySum: 0 };
+    let block = { lower, upper, keyCount: 0, keySum: 0, filter: emptyFilter() };
     const blocks = [block];
     for (const key of this.#keys.iterate(lower, upper ?? ABOVE_ALL_KEYS)) {
       if (block.keyCount === keysMax) {
         block.upper = key;
-        block = { lower: key, upper, keyCount: 0, keySum: 0 };
+        block = { lower: key, upper, keyCount: 0, keySum: 0, filter: emptyFilter() };
         blocks.push(block);
       }
+      const hash = hashOf(key);
       block.keyCount += 1;
-      block.keySum = withKey(block.keySum, key);
+      block.keySum = (block.keySum + hash) | 0;
+      addToFilter(block.filter, hash);
     }
     for (const made of blocks) this.#save.run(...blockRow(made, this.#revision));
-    return blocks.reduce<KeyBlock>(joined, { lower, upper, keyCount: 0, keySum: 0 });
+    return blocks.reduce<KeyBlock>(joined, { lower, upper, keyCount: 0, keySum: 0, filter: emptyFilter() });
   }
 
-  /** @returns the starts of the blocks that have become too small or too large */
+  /** @returns the starts of the blocks that have become too small or too large, or need a new filter */
   *#count(keys: readonly string[], sign: 1 | -1): Generator<string> {
     for (let next = 0; next < keys.length;) {
       const [first, block] = [next, this.#blocks.at(keys[next] as string)];
       let sum = 0;
-      for (; next < keys.length && isWithin(keys[next] as string, block); next += 1) sum = withKey(sum, keys[next]);
+      for (; next < keys.length && isWithin(keys[next] as string, block); next += 1) {
+        const hash = hashOf(keys[next]);
+        sum = (sum + hash) | 0;
+        if (sign === 1) addToFilter(block.filter, hash);
+      }
       const keyCount = block.keyCount + sign * (next - first);
       this.#save.run(...blockRow({ ...block, keyCount, keySum: (block.keySum + sign * sum) | 0 }, this.#revision));
-      if (keyCount < BLOCK_KEYS_MIN || keyCount > BLOCK_KEYS_MAX) yield block.lower;
+      if (keyCount < BLOCK_KEYS_MIN || keyCount > BLOCK_KEYS_MAX || isCrowded(block.filter)) yield block.lower;
     }
   }
 
@@ -107,6 +114,7 @@ export class KeyBlockWriter {
   }
 }
 
-function joined({ lower, keyCount, keySum }: KeyBlock, next: KeyBlock): KeyBlock {
-  return { lower, upper: next.upper, keyCount: keyCount + next.keyCount, keySum: (keySum + next.keySum) | 0 };
+function joined({ lower, keyCount, keySum, filter }: KeyBlock, next: KeyBlock): KeyBlock {
+  const totals = { keyCount: keyCount + next.keyCount, keySum: (keySum + next.keySum) | 0 };
+  return { lower, upper: next.upper, ...totals, filter: unionOf(filter, next.filter) };
 }

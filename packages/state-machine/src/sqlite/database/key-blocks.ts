@@ -1,15 +1,17 @@
 /**
  * Proves which keys the file has. With a flipped bit in a B-tree, SQLite reports a key as absent, or leaves it out of a
  * scan, and no checksum of a row can show that. So the keys are divided into blocks of neighbours. The row of a block has
- * its range, the number of its keys and the sum of their hashes. A flush changes these by the keys that it adds and
- * deletes, never by what it reads, so damage stays visible.
+ * its range, the number of its keys, the sum of their hashes and a filter. A flush changes these by the keys that it adds
+ * and deletes, never by what it reads, so damage stays visible.
  */
 import { Buffer } from "node:buffer";
+import { crc32 } from "node:zlib";
 import { compareKeys, type Revision } from "@aspenjs/api";
 import type { KeyBounds } from "@aspenjs/api/rules";
 import type { Database, Statement } from "better-sqlite3";
 import { DamagedEntryError } from "../sqlite-fault.ts";
-import { contentCrc } from "./checksums.ts";
+import { plainBytes } from "./checksums.ts";
+import { mayContain } from "./key-filter.ts";
 
 export type UpperBound = string | Buffer;
 
@@ -19,6 +21,7 @@ export const ABOVE_ALL_KEYS: UpperBound = Buffer.alloc(0);
 export interface KeyBlock extends KeyBounds {
   readonly keyCount: number;
   readonly keySum: number;
+  readonly filter: Uint8Array;
 }
 
 type BlockRow = [
@@ -27,10 +30,11 @@ type BlockRow = [
   keyCount: number,
   keySum: number,
   revision: Revision,
+  filter: Uint8Array,
   crc: number,
 ];
 
-const SELECT = "SELECT lower, upper, key_count, key_sum, revision, crc32 FROM key_blocks";
+const SELECT = "SELECT lower, upper, key_count, key_sum, revision, key_filter, crc32 FROM key_blocks";
 
 export class KeyBlocks {
   readonly #database: Database;
@@ -39,7 +43,7 @@ export class KeyBlocks {
   readonly #before: Statement<[UpperBound], BlockRow>;
   readonly #keys: Statement<[string, UpperBound], string>;
   /** The block that was read last. New keys often follow each other. */
-  #last: { readonly block: KeyBlock; readonly keys: readonly string[] } | undefined;
+  #last: { readonly block: KeyBlock; keys?: readonly string[] } | undefined;
   /** The number of keys below each block. A transaction may count 1,000 ranges, and must not visit all of their keys. */
   #ranks: ReadonlyMap<string, number> | undefined;
 
@@ -70,8 +74,9 @@ export class KeyBlocks {
   }
 
   has(key: string): boolean {
-    const last = this.#last;
-    return (last !== undefined && isWithin(key, last.block) ? last.keys : this.#keysOf(this.at(key))).includes(key);
+    if (this.#last === undefined || !isWithin(key, this.#last.block)) this.#last = { block: this.at(key) };
+    const { block } = this.#last;
+    return mayContain(block.filter, hashOf(key)) && this.#keysOf(block).includes(key);
   }
 
   *keysIn(bounds: KeyBounds, reverse: boolean): Generator<string, undefined> {
@@ -112,9 +117,9 @@ export class KeyBlocks {
   }
 
   #keysOf(block: KeyBlock): readonly string[] {
-    if (this.#last?.block.lower === block.lower) return this.#last.keys;
+    if (this.#last?.block.lower === block.lower && this.#last.keys !== undefined) return this.#last.keys;
     const keys = JSON.parse(this.#keys.get(block.lower, block.upper ?? ABOVE_ALL_KEYS) ?? "[]") as string[];
-    const keySum = keys.reduce(withKey, 0);
+    const keySum = keys.reduce((sum, key) => (sum + hashOf(key)) | 0, 0);
     if (keys.length !== block.keyCount || keySum !== block.keySum) throw damagedIndex();
     this.#last = { block, keys };
     return keys;
@@ -122,24 +127,24 @@ export class KeyBlocks {
 
   #verified(row: BlockRow | undefined): KeyBlock {
     if (row === undefined) throw damagedIndex();
-    const [lower, upper, keyCount, keySum, revision, crc] = row;
-    const block = { lower, upper: upper ?? undefined, keyCount, keySum };
-    if (blockRow(block, revision)[5] !== crc || revision > this.#revision) throw damagedIndex();
+    const [lower, upper, keyCount, keySum, revision, filter, crc] = row;
+    const block = { lower, upper: upper ?? undefined, keyCount, keySum, filter: plainBytes(filter) };
+    if (blockRow(block, revision)[6] !== crc || revision > this.#revision) throw damagedIndex();
     return block;
   }
 }
 
-export function blockRow({ lower, upper, keyCount, keySum }: KeyBlock, revision: Revision): BlockRow {
+export function blockRow({ lower, upper, keyCount, keySum, filter }: KeyBlock, revision: Revision): BlockRow {
   const cells = [lower, upper ?? null, keyCount, keySum, revision] as const;
-  return [...cells, contentCrc(JSON.stringify(cells))];
+  return [...cells, filter, crc32(filter, crc32(JSON.stringify(cells)))];
 }
 
-/** Adds the hash of a key to a sum. The hash is FNV-1a of the UTF-16 units, with its high bits mixed into the low ones. */
-export function withKey(keySum: number, key: unknown): number {
+/** FNV-1a of the UTF-16 units, with its high bits mixed into the low ones. */
+export function hashOf(key: unknown): number {
   if (typeof key !== "string") throw damagedIndex();
   let hash = 0x81_1c_9d_c5;
   for (let index = 0; index < key.length; index += 1) hash = Math.imul(hash ^ key.charCodeAt(index), 0x01_00_01_93);
-  return (keySum + Math.imul(hash ^ (hash >>> 15), 0x2c_1b_3c_6d)) | 0;
+  return Math.imul(hash ^ (hash >>> 15), 0x2c_1b_3c_6d);
 }
 
 export function isWithin(key: string, { lower, upper }: KeyBounds): boolean {

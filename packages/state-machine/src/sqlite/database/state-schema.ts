@@ -72,7 +72,8 @@ const ADDED_TABLES: Readonly<Record<StateFormat, Readonly<Record<string, string>
     change_chunks: CHUNK_TABLE,
     key_blocks:
       "CREATE TABLE key_blocks (lower TEXT PRIMARY KEY, upper TEXT, key_count INTEGER NOT NULL, " +
-      "key_sum INTEGER NOT NULL, revision INTEGER NOT NULL, crc32 INTEGER NOT NULL) STRICT, WITHOUT ROWID",
+      "key_sum INTEGER NOT NULL, revision INTEGER NOT NULL, key_filter BLOB NOT NULL, crc32 INTEGER NOT NULL) " +
+      "STRICT, WITHOUT ROWID",
     summary:
       "CREATE TABLE summary (id INTEGER PRIMARY KEY CHECK (id = 1), crc32 INTEGER NOT NULL, row_sum REAL NOT NULL) STRICT",
   },
