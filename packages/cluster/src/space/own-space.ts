@@ -141,16 +141,25 @@ export class OwnSpace {
     const startMs = clock.nowMs();
     if (startMs >= this.#blobs.countAgainAtMs) {
       const { fileBytes } = ledger;
-      let bytes = ledger.stagedBytes;
-      for (let page = blobStore.list({ limit: BLOBS_PER_PAGE }); ;) {
-        for (const { byteLength, isComplete } of page) if (isComplete) bytes += byteLength;
-        const after = page[BLOBS_PER_PAGE - 1]?.hash;
-        if (after === undefined) break;
-        await new Promise<void>((resolve) => clock.defer(resolve));
-        page = blobStore.list({ limit: BLOBS_PER_PAGE, after });
-      }
+      const estimate = this.#blobs.bytes + fileBytes - this.#blobs.fileBytes;
+      // A damaged catalog must not end all limits. The scrub reports it.
+      const bytes = await this.#countBlobs(blobStore).catch((error: unknown) => {
+        if (error instanceof AspenError) return estimate;
+        throw error;
+      });
       this.#blobs = { bytes, fileBytes, countAgainAtMs: startMs + (clock.nowMs() - startMs) * COUNT_PAUSE_FACTOR };
     }
     return this.#blobs.bytes + ledger.fileBytes - this.#blobs.fileBytes;
+  }
+
+  async #countBlobs(blobStore: Pick<BlobStore, "list">): Promise<number> {
+    let bytes = this.#deps.ledger.stagedBytes;
+    for (let page = blobStore.list({ limit: BLOBS_PER_PAGE }); ;) {
+      for (const { byteLength, isComplete } of page) if (isComplete) bytes += byteLength;
+      const after = page[BLOBS_PER_PAGE - 1]?.hash;
+      if (after === undefined) return bytes;
+      await new Promise<void>((resolve) => this.#deps.clock.defer(resolve));
+      page = blobStore.list({ limit: BLOBS_PER_PAGE, after });
+    }
   }
 }
