@@ -1,15 +1,7 @@
 import { expect, test } from "vitest";
+import { STATE_DETAILS as DETAILS } from "../../test/state-check-samples.ts";
 import { decodeClientAnswer, encodeClientAnswer } from "./client-answer.ts";
 
-const DETAILS = {
-  nodeId: 2,
-  matchedComparisons: 3,
-  failedComparisons: 1,
-  stateRepairs: 1,
-  disputedWith: [4],
-  lostValues: 1,
-  lostKeys: ["a"],
-};
 const SPACE = { status: "ok", limit: "quota", reserveBytes: 1, roomBytes: 2 } as const;
 
 test("failing tasks follow the space, and a long reason is shortened", () => {
