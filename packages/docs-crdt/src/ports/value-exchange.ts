@@ -1,6 +1,8 @@
 import type { PeerAddress } from "@aspenjs/api";
 
 export interface ValueFetchOptions {
+  /** The ids of the document and of the author whose entry names the value. */
+  readonly namedBy?: { readonly document: string; readonly author: string };
   /** Connected peers that have the document. */
   readonly providers: readonly PeerAddress[];
   /** The size that the entry names. A larger blob is not fetched beyond it. */

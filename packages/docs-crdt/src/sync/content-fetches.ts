@@ -83,10 +83,11 @@ export class ContentFetches {
     const { document, exchange, providers, logger } = this.#deps;
     const { replica } = document;
     try {
-      const content = replica.set.readAt(position)?.entry.content;
-      if (content?.kind !== "blob") return;
-      const { hash, byteLength } = content;
+      const entry = replica.set.readAt(position)?.entry;
+      if (entry?.content.kind !== "blob") return;
+      const { hash, byteLength } = entry.content;
       const fetched = await exchange.fetch(hash, {
+        namedBy: { document: document.id, author: entry.author },
         providers: providers(),
         ranges: [{ start: 0, end: byteLength }],
         signal: this.#closing.signal,

@@ -37,8 +37,8 @@ export interface DocumentSyncDeps {
   readonly mayShare?: (peerId: PeerId, document: KeyId) => boolean;
   /** Which peers this node asks about a document first, and tells of changes. Default: those of `mayShare`. */
   readonly mayAsk?: (peerId: PeerId, document: KeyId) => boolean;
-  /** A peer has proved that it may read the document. */
-  readonly onReader?: (peerId: PeerId, document: KeyId) => void;
+  /** A peer has proved that it may read the document, as this author and by these grants. */
+  readonly onReader?: (peerId: PeerId, document: KeyId, reader: Pick<PeerProof, "author" | "grants">) => void;
   readonly logger?: Logger;
 }
 
@@ -192,7 +192,7 @@ export class DocumentSync {
     if (copy === undefined) return;
     const isNew = !copy.isMember;
     copy.noteProof(proof);
-    this.#deps.onReader?.(peerId, document.id);
+    this.#deps.onReader?.(peerId, document.id, proof);
     if (isNew) this.#fetches.get(document)?.retry();
     // The last answer may have made the copy of the peer equal, which only the peer knows.
     const isUnknown = copy.equalAtMs === undefined && this.#mayAsk(peerId, document.id);

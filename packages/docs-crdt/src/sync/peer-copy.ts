@@ -58,12 +58,18 @@ export class PeerCopy {
     return this.#proof !== undefined;
   }
 
-  /** Whether an entry that the peer may read names this content. */
+  /**
+   * Whether an entry that the peer may read has this content. Naming it is not enough: the store may hold the same blob for
+   * another purpose.
+   */
   mayRead(hash: string): boolean {
     try {
       const prefixes = this.prefixes ?? [];
-      const ids = prefixes.length === 0 ? [] : this.document.replica.set.blobs.idsOf(hash);
-      for (const id of ids) if (prefixes.some((prefix) => keyOfId(id).startsWith(prefix))) return true;
+      const { set } = this.document.replica;
+      for (const id of prefixes.length === 0 ? [] : set.blobs.idsOf(hash)) {
+        const hasArrived = !set.blobs.isMissing(set.headOf(id)?.position ?? 0);
+        if (hasArrived && prefixes.some((prefix) => keyOfId(id).startsWith(prefix))) return true;
+      }
     } catch (error) {
       // Its grants have expired or were revoked.
       if (!(error instanceof AspenError)) throw error;
