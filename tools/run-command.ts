@@ -1,4 +1,7 @@
 import { spawn } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { ROOT_DIRECTORY } from "./workspace.ts";
 
 export interface CommandOptions {
   readonly cwd?: string;
@@ -26,7 +29,8 @@ export async function runCommand(
   options: CommandOptions = {},
 ): Promise<CommandOutcome> {
   const { promise, resolve, reject } = Promise.withResolvers<CommandOutcome>();
-  const child = spawn(command, [...commandArguments], {
+  const [program, ...leading] = process.platform === "win32" ? windowsProgram(command) : [command];
+  const child = spawn(program, [...leading, ...commandArguments], {
     cwd: options.cwd,
     env: { ...process.env, ...options.env },
     stdio: ["ignore", "pipe", "pipe"],
@@ -52,6 +56,32 @@ export async function runCommand(
   } finally {
     clearTimeout(timer);
   }
+}
+
+/**
+ * On Windows, the programs of packages are batch files, which only a shell can start, and a shell would change the
+ * arguments. So Node.js runs the script that the package names.
+ */
+function windowsProgram(command: string): readonly [string, ...string[]] {
+  if (command === "node") return [process.execPath];
+  const { devDependencies, checkout } = readToolManifest(ROOT_DIRECTORY);
+  for (const name of Object.keys({ ...devDependencies, ...checkout?.devDependencies })) {
+    const directory = join(ROOT_DIRECTORY, "node_modules", name);
+    const { bin } = readToolManifest(directory);
+    const script = (typeof bin === "string" ? { [basename(name)]: bin } : bin)?.[command];
+    if (script !== undefined) return [process.execPath, join(directory, script)];
+  }
+  return [command];
+}
+
+interface ToolManifest {
+  readonly bin?: string | Readonly<Record<string, string>>;
+  readonly devDependencies?: Readonly<Record<string, string>>;
+  readonly checkout?: ToolManifest;
+}
+
+function readToolManifest(directory: string): ToolManifest {
+  return JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as ToolManifest;
 }
 
 /** Like `runCommand`, for a program whose failure leaves nothing to go on with. */
