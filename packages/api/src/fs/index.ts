@@ -18,5 +18,6 @@ export {
   systemErrorCode,
 } from "./durable-file.ts";
 export { fileSource } from "./file-source.ts";
+export { withFullSync } from "./full-sync.ts";
 export { decodeTextFile } from "./text-file.ts";
 export { findChangedArgument, findChangedVariable, workingDirectoryProblem } from "./undecodable-names.ts";

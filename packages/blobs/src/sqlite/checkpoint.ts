@@ -1,8 +1,9 @@
+import { withFullSync } from "@aspenjs/api/fs";
 import BetterSqlite3 from "better-sqlite3";
 
 /** Copies the write-ahead log into the database, as far as no reader needs it. Syncs both, so it blocks its thread. */
 export function checkpointDatabase(path: string): void {
-  const database = new BetterSqlite3(path, { fileMustExist: true });
+  const database = withFullSync(new BetterSqlite3(path, { fileMustExist: true }));
   try {
     database.pragma("synchronous = NORMAL");
     database.pragma("wal_checkpoint(PASSIVE)");

@@ -8,7 +8,7 @@
 import { open, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { PRIVATE_FILE_MODE, syncDirectory, systemErrorCode, type CheckedTable } from "@aspenjs/api/fs";
+import { PRIVATE_FILE_MODE, syncDirectory, systemErrorCode, withFullSync, type CheckedTable } from "@aspenjs/api/fs";
 import BetterSqlite3, { type Database } from "better-sqlite3";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { BlobCatalog, BlobRecord, BlobTag, CatalogChange, CatalogPage } from "../ports/catalog.ts";
@@ -54,7 +54,7 @@ export class SqliteCatalog implements BlobCatalog {
    */
   static async open(path: string, checkpoint: () => Promise<void>): Promise<SqliteCatalog> {
     await (await open(path, "a", PRIVATE_FILE_MODE)).close();
-    const database = new BetterSqlite3(path, { timeout: BUSY_TIMEOUT_MS });
+    const database = withFullSync(new BetterSqlite3(path, { timeout: BUSY_TIMEOUT_MS }));
     try {
       database.pragma("journal_mode = WAL");
       database.pragma("synchronous = NORMAL");

@@ -6,7 +6,14 @@ import { open, rm, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
-import { CheckedTable, makeDirectory, PRIVATE_FILE_MODE, syncDirectory, systemErrorCode } from "@aspenjs/api/fs";
+import {
+  CheckedTable,
+  makeDirectory,
+  PRIVATE_FILE_MODE,
+  syncDirectory,
+  systemErrorCode,
+  withFullSync,
+} from "@aspenjs/api/fs";
 import BetterSqlite3, { type Database } from "better-sqlite3";
 import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts";
 import { LAST } from "../rows/byte-order.ts";
@@ -36,7 +43,7 @@ export class SqliteStore implements SortedStore {
       await makeDirectory(dirname(path));
       // Not opened if it exists: closing a handle would release the lock that this process may have on it.
       await open(path, "wx", PRIVATE_FILE_MODE).then((handle) => handle.close(), ignoreExisting);
-      database = new BetterSqlite3(path, { timeout: 0 });
+      database = withFullSync(new BetterSqlite3(path, { timeout: 0 }));
       // Holds the lock of the file until the process ends, so that there is one writer.
       database.pragma("locking_mode = EXCLUSIVE");
       database.pragma("journal_mode = WAL");
@@ -156,7 +163,7 @@ export class SqliteStore implements SortedStore {
 
 /** Reads every row of a copy, so that no damage reaches a backup. */
 async function verifyCopy(path: string): Promise<void> {
-  const database = new BetterSqlite3(path, { fileMustExist: true });
+  const database = withFullSync(new BetterSqlite3(path, { fileMustExist: true }));
   try {
     for (const _ of new CheckedTable(database, damagedError).pages(LAST)) await turn();
   } finally {

@@ -4,16 +4,24 @@ import { AspenError } from "@aspenjs/api";
 import { decodeTextFile, isMissingFile } from "@aspenjs/api/fs";
 
 /** The permission bits of everyone but the owner. */
-export const OTHERS_MASK = 0o077;
+const OTHERS_MASK = 0o077;
+/** systemd credentials and secret volumes of Kubernetes belong to root, and the service reads them through its group. */
+const MOUNTED_SECRET_MODE = 0o440;
+
+/** Windows has access lists in place of these bits, and reports every file as readable by all. */
+export function isOpenToOthers(mode: number): boolean {
+  if (process.platform === "win32") return false;
+  return (mode & OTHERS_MASK) !== 0 && (mode & 0o777) !== MOUNTED_SECRET_MODE;
+}
 
 /** @returns `undefined` if there is no such file @throws AspenError `forbidden`: others may read it; `invalid_request`: no text file */
 export async function readPrivateFile(path: string): Promise<string | undefined> {
   try {
     const stats = await stat(path);
     if (stats.isDirectory()) throw new AspenError("invalid_request", `${path} is a directory`);
-    const { mode } = stats;
-    if ((mode & OTHERS_MASK) !== 0) {
-      throw new AspenError("forbidden", `${path} can be read by others; make it private: chmod 600 ${path}`);
+    if (isOpenToOthers(stats.mode)) {
+      const remedy = `mount it with mode 0440, or make it private: chmod 600 ${path}`;
+      throw new AspenError("forbidden", `${path} can be read by others; ${remedy}`);
     }
     const text = decodeTextFile(await readFile(path));
     if (text === undefined) throw new AspenError("invalid_request", `${path} is not a text file in UTF-8 or UTF-16`);

@@ -2,7 +2,7 @@ import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { DataPaths } from "../data-directory/data-directory.ts";
 import type { Finding } from "./finding.ts";
-import { OTHERS_MASK } from "../data-directory/private-file.ts";
+import { isOpenToOthers } from "../data-directory/private-file.ts";
 
 /**
  * Finds files that users other than the owner can read. Files with secrets are damage, since a node refuses them. Other
@@ -33,7 +33,7 @@ async function openMode(path: string): Promise<number | undefined> {
     (stats) => stats.mode & 0o777,
     () => 0,
   );
-  return (mode & OTHERS_MASK) === 0 ? undefined : mode;
+  return isOpenToOthers(mode) ? mode : undefined;
 }
 
 async function namesIn(folder: string): Promise<readonly string[]> {

@@ -1,5 +1,5 @@
 import { open } from "node:fs/promises";
-import { PRIVATE_FILE_MODE } from "@aspenjs/api/fs";
+import { PRIVATE_FILE_MODE, withFullSync } from "@aspenjs/api/fs";
 import BetterSqlite3, { SqliteError, type Database } from "better-sqlite3";
 
 const NODE_MAJOR_MIN = 22;
@@ -107,7 +107,7 @@ export function openLockFile(path: string, isReadOnly: boolean): Database {
 
 function openAny(path: string, options: BetterSqlite3.Options): Database {
   assertNodeVersion(process.versions.node);
-  const database = new BetterSqlite3(path, { ...options, timeout: BUSY_TIMEOUT_MS });
+  const database = withFullSync(new BetterSqlite3(path, { ...options, timeout: BUSY_TIMEOUT_MS }));
   database.pragma("cell_size_check = ON");
   database.pragma("trusted_schema = OFF");
   return database;

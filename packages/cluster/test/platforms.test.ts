@@ -1,0 +1,61 @@
+/** What differs on macOS, on Windows and in containers, as far as any system can check it. */
+import { chmod, mkdtemp, rm } from "node:fs/promises";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { createSystemRandom } from "@aspenjs/transport/libp2p";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { dataPaths } from "../src/default/data-directory/data-directory.ts";
+import { permissionFindings } from "../src/default/examination/permission-findings.ts";
+import { openDefaultNode, readOrCreateOwnSecret, readSecretFile } from "../src/default/index.ts";
+
+interface Connection {
+  readonly name: string;
+  pragma(this: Connection, source: string, options?: { readonly simple: boolean }): unknown;
+}
+
+let directory = "";
+beforeEach(async () => {
+  directory = await mkdtemp(join(tmpdir(), "aspen-platforms-"));
+});
+afterEach(async () => {
+  vi.restoreAllMocks();
+  await rm(directory, { recursive: true });
+});
+
+test.each([
+  { platform: "linux", mode: "400", isAccepted: true },
+  { platform: "linux", mode: "440", isAccepted: true },
+  { platform: "linux", mode: "444", isAccepted: false },
+  { platform: "linux", mode: "460", isAccepted: false },
+  { platform: "darwin", mode: "640", isAccepted: false },
+  { platform: "win32", mode: "666", isAccepted: true },
+] as const)("a secret with mode $mode on $platform is accepted by node and doctor: $isAccepted", async (row) => {
+  const paths = dataPaths(directory);
+  await readOrCreateOwnSecret(directory, createSystemRandom());
+  await chmod(paths.ownSecret, row.mode);
+  vi.spyOn(process, "platform", "get").mockReturnValue(row.platform);
+  const [read] = await Promise.allSettled([readSecretFile(paths.ownSecret)]);
+  expect(read).toMatchObject(row.isAccepted ? { status: "fulfilled" } : { reason: { code: "forbidden" } });
+  expect(await permissionFindings(directory, paths)).toHaveLength(row.isAccepted ? 0 : 1);
+});
+
+test("the state, the catalog of blobs and documents ask macOS to flush the drive", async () => {
+  const require = createRequire(new URL("../../state-machine/package.json", import.meta.url));
+  const pragma = vi.spyOn((require("better-sqlite3") as { readonly prototype: Connection }).prototype, "pragma");
+  const secret = await readOrCreateOwnSecret(directory, createSystemRandom());
+  const node = await openDefaultNode({ dataDirectory: directory, secret, listen: ["/ip4/127.0.0.1/tcp/0"] });
+  try {
+    await node.start();
+    await node.controller.init([node.record]);
+    await node.documents.create("notes");
+    const writers = pragma.mock.contexts.filter((_, call) => pragma.mock.calls[call]?.[0] === "journal_mode = WAL");
+    const settings = writers.map((writer) => [
+      basename(writer.name),
+      ...["fullfsync", "checkpoint_fullfsync"].map((name) => writer.pragma(name, { simple: true })),
+    ]);
+    expect(settings).toEqual(Array.from({ length: 3 }, () => [expect.any(String), 1, 1]));
+  } finally {
+    await node.stop();
+  }
+});
