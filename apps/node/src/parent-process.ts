@@ -1,6 +1,6 @@
-import { fstatSync } from "node:fs";
+import { Socket } from "node:net";
+import { systemErrorCode } from "@aspenjs/api/fs";
 
-const STANDARD_INPUT = 0;
 const POLL_MS = 500;
 
 /**
@@ -8,18 +8,29 @@ const POLL_MS = 500;
  * parent was killed. A file says nothing about the parent, so its process ID is observed instead.
  */
 export function onParentExit(listener: (reason: string) => void): void {
-  const stats = fstatSync(STANDARD_INPUT);
-  if (stats.isFIFO() || stats.isSocket() || process.stdin.isTTY) {
+  // A pipe, a socket or a terminal. `fstat` does not recognise pipes on Windows.
+  if (process.stdin instanceof Socket) {
     onStandardInputEnd(() => listener("standard input has ended"));
     return;
   }
   const parent = process.ppid;
   const timer = setInterval(() => {
-    if (process.ppid === parent) return;
+    if (isStillParent(parent)) return;
     clearInterval(timer);
     listener("the parent process has exited");
   }, POLL_MS);
   timer.unref();
+}
+
+/** An orphan gets another parent, except on Windows. */
+function isStillParent(parent: number): boolean {
+  if (process.platform !== "win32") return process.ppid === parent;
+  try {
+    return process.kill(parent, 0);
+  } catch (error) {
+    // The process exists, but belongs to another user.
+    return systemErrorCode(error) === "EPERM";
+  }
 }
 
 function onStandardInputEnd(listener: () => void): void {

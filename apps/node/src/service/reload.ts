@@ -22,6 +22,8 @@ export function changedSettings(before: Configuration, after: Configuration): Ch
 
 /** With a terminal, SIGHUP means that it was closed. Without one, it asks a service to read its settings again. */
 export function hasTerminal(): boolean {
+  // Windows sends SIGHUP only when a console is closed.
+  if (process.platform === "win32") return true;
   try {
     closeSync(openSync("/dev/tty", "r"));
     return true;

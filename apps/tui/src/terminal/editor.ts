@@ -13,8 +13,6 @@ export interface EditorOptions {
   readonly fileName: string;
 }
 
-const EDITOR_DEFAULT = "vi";
-
 /** Resolves when the editor has ended. @throws UsageError if it failed: then nothing was changed */
 export async function editContent({ variables, content, fileName }: EditorOptions): Promise<Uint8Array> {
   const directory = await mkdtemp(join(tmpdir(), "aspen-edit-"));
@@ -36,9 +34,12 @@ export async function editContent({ variables, content, fileName }: EditorOption
 function runEditor(variables: EditorOptions["variables"], path: string): Promise<void> {
   const editor = [variables["VISUAL"], variables["EDITOR"]].find((name) => name !== undefined && name !== "");
   // The variable may hold arguments, as in "code --wait". The shell takes the path as it is.
-  const script = `${editor ?? EDITOR_DEFAULT} "$1"`;
   return new Promise((resolve, reject) => {
-    const child = spawn("/bin/sh", ["-c", script, "sh", path], { stdio: "inherit", env: variables });
+    const options = { stdio: "inherit", env: variables } as const;
+    const child =
+      process.platform === "win32"
+        ? spawn(`${editor ?? "notepad"} "${path}"`, { ...options, shell: true })
+        : spawn("/bin/sh", ["-c", `${editor ?? "vi"} "$1"`, "sh", path], options);
     child.once("error", reject);
     child.once("exit", (code, signal) => {
       if (code === 0) return resolve();

@@ -27,6 +27,20 @@ test("a file that cannot be replaced leaves no staged file", async () => {
   expect(await readdir(directory)).toEqual(["taken"]);
 });
 
+test("on Windows, a file that a reader has open is replaced when the reader is done", async () => {
+  const path = join(directory, "file");
+  vi.spyOn(process, "platform", "get").mockReturnValue("win32");
+  vi.spyOn(promises, "rename").mockRejectedValueOnce(Object.assign(new Error("in use"), { code: "EPERM" }));
+  syncBuiltinESMExports();
+  try {
+    await replaceFile(path, "new");
+  } finally {
+    vi.restoreAllMocks();
+    syncBuiltinESMExports();
+  }
+  expect(await readFile(path, "utf8")).toBe("new");
+});
+
 test("a staged file left by a crash is replaced, with its mode", async () => {
   const path = join(directory, "file");
   await writeFile(`${path}.new`, "half of a longer content that was never finis");

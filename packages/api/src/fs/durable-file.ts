@@ -8,11 +8,16 @@
  */
 import { link, mkdir, open, rename, rm, stat, type FileHandle } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 
 export const PRIVATE_FILE_MODE = 0o600;
 export const PRIVATE_DIRECTORY_MODE = 0o700;
 /** Error codes of file systems without hard links. */
 const LINKLESS_CODES = ["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"];
+/** Error codes of Windows for a file that is open. */
+const IN_USE_CODES = ["EPERM", "EACCES", "EBUSY"];
+const RENAME_ATTEMPTS_MAX = 100;
+const RENAME_RETRY_MS = 20;
 /** Makes the staged names of this process unique. */
 let creationCount = 0;
 
@@ -82,13 +87,26 @@ export async function replaceFile(path: string, content: string | Uint8Array): P
   const staged = `${path}.new`;
   try {
     await stage(staged, content);
-    await rename(staged, path);
+    await renameOver(staged, path);
   } catch (error) {
     // It may hold a secret, or fill the disk.
     await rm(staged, { force: true }).catch(() => {});
     throw error;
   }
   await syncDirectory(dirname(path));
+}
+
+/** Windows does not replace a file while another process has it open, such as a reader or a virus scanner. */
+async function renameOver(staged: string, path: string): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await rename(staged, path);
+    } catch (error) {
+      const isInUse = process.platform === "win32" && IN_USE_CODES.includes(systemErrorCode(error));
+      if (!isInUse || attempt === RENAME_ATTEMPTS_MAX) throw error;
+    }
+    await delay(RENAME_RETRY_MS);
+  }
 }
 
 /**

@@ -1,5 +1,4 @@
 import { relative } from "node:path";
-import { shellWord } from "@aspenjs/operator";
 import { tableView } from "../../output/report.ts";
 import type { Host } from "../../terminal/host.ts";
 import { Interruption, watchForInterruption } from "../../terminal/interruption.ts";
@@ -8,6 +7,7 @@ import type { ClusterDirectory } from "./local-cluster/cluster-directory.ts";
 import { LocalCluster, type StartedCluster } from "./local-cluster/local-cluster.ts";
 import { NodeMonitor } from "./node-monitor.ts";
 import { nodeTable, stateChangeText } from "./node-table.ts";
+import { commandWord } from "../../terminal/command-word.ts";
 import { shellAlias } from "./shell-alias.ts";
 
 export interface ForegroundOptions {
@@ -90,7 +90,7 @@ function welcomeText(
   { ticket, clusterId, isResumed }: StartedCluster,
 ): string {
   const path = displayPath(host, directory.ticketPath);
-  const option = ` --ticket-file ${shellWord(directory.ticketPath)}`;
+  const option = ` --ticket-file ${commandWord(directory.ticketPath)}`;
   const alias = shellAlias(host.variables["PATH"] ?? "");
   return [
     `cluster ${clusterId} is ${isResumed ? "resumed" : "created"}`,

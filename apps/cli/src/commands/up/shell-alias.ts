@@ -1,7 +1,7 @@
 import { realpathSync } from "node:fs";
 import { delimiter, isAbsolute, join, sep } from "node:path";
 import { systemErrorCode } from "@aspenjs/api/fs";
-import { shellWord } from "@aspenjs/operator";
+import { commandWord } from "../../terminal/command-word.ts";
 
 /** The line that defines `aspen` in a new terminal. `undefined` if the command is there without it. */
 export function shellAlias(searchPath: string): string | undefined {
@@ -9,7 +9,9 @@ export function shellAlias(searchPath: string): string | undefined {
   if (findLasting("aspen", searchPath) === main) return undefined;
   const isSource = import.meta.url.endsWith(".ts");
   const words = [process.execPath, ...(isSource ? ["--conditions=@aspenjs/source"] : []), main];
-  return `alias aspen=${shellWord(words.map(shellWord).join(" "))}`;
+  const command = words.map((word) => commandWord(word)).join(" ");
+  if (process.platform === "win32") return `function aspen { & ${command} @args }    # in PowerShell`;
+  return `alias aspen=${commandWord(command)}`;
 }
 
 /**

@@ -3,7 +3,7 @@
  */
 import { constants, copyFile, open, type FileHandle } from "node:fs/promises";
 import { assert } from "@aspenjs/api";
-import { PRIVATE_FILE_MODE } from "@aspenjs/api/fs";
+import { PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/api/fs";
 import { type Blake3, PAIR_BYTES } from "../../blake3/blake3.ts";
 import { outboardBytesOf } from "../../tree/geometry.ts";
 import { joinSpans, SPAN_BYTES, SPAN_GROUPS, type HashedSpan } from "../../tree/span.ts";
@@ -67,7 +67,7 @@ export class ContentBuilder {
     });
     await this.#placeSpans(spanPlaces);
     for (const { pairIndex, pair } of upperPairs) await writeFully(this.#outboard, pairIndex * PAIR_BYTES, [pair]);
-    await Promise.all([this.#data.datasync(), this.#outboard.datasync()]);
+    await Promise.all([syncUnlessReadOnly(this.#data), this.#outboard.datasync()]);
     await this.close();
     return hash;
   }
@@ -118,4 +118,13 @@ export class ContentBuilder {
 /** Shares the blocks of the file where the file system can do that. */
 export async function copyContent(source: string, target: string): Promise<void> {
   await copyFile(source, target, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
+}
+
+/** Windows refuses to sync a file that is open only for reading, as a referenced one is. Its content is the user's. */
+async function syncUnlessReadOnly(file: FileHandle): Promise<void> {
+  try {
+    await file.datasync();
+  } catch (error) {
+    if (process.platform !== "win32" || systemErrorCode(error) !== "EPERM") throw error;
+  }
 }

@@ -78,6 +78,7 @@ function runProbe(parameters: readonly string[], timeoutMs: number): Promise<Pro
       stdio: ["ignore", "ignore", "pipe"],
       timeout: timeoutMs,
       killSignal: "SIGKILL",
+      windowsHide: true,
     });
     let output = "";
     child.stderr?.setEncoding("utf8");

@@ -10,6 +10,13 @@ export interface SqlProcessEvents {
   readonly onEnded: (signal: NodeJS.Signals | null) => void;
 }
 
+/** Windows reports no signals: a process that has sent one to itself exits with 1, and one that has aborted with 134. */
+function windowsSignalOf(exitCode: number | null): NodeJS.Signals | null {
+  if (process.platform !== "win32") return null;
+  if (exitCode === 1) return "SIGTERM";
+  return exitCode === 134 ? "SIGABRT" : null;
+}
+
 /** A process that answers one query at a time. While it is idle, it does not keep this process alive. */
 export class SqlProcessHandle {
   readonly #process: ChildProcess;
@@ -17,10 +24,12 @@ export class SqlProcessHandle {
 
   constructor(process: ChildProcess, { onStarted, onOutcome, onEnded }: SqlProcessEvents) {
     this.#process = process;
+    let hasStarted = false;
     this.#process.on("message", (message: SqlProcessMessage) => {
       if (message.kind !== "started") return onOutcome(message);
       // Not before: on a busy machine the first query would wait for seconds until the process has started.
       this.#lowerPriority();
+      hasStarted = true;
       onStarted();
     });
     // When the process could not start, there is no `exit`. When it could not be reached, `exit` follows.
@@ -28,7 +37,9 @@ export class SqlProcessHandle {
       this.#process.kill("SIGKILL");
       if (this.#process.pid === undefined) this.#end(onEnded, null);
     });
-    this.#process.on("exit", (_code, signal) => this.#end(onEnded, signal));
+    this.#process.on("exit", (code, signal) => {
+      this.#end(onEnded, signal ?? (hasStarted ? windowsSignalOf(code) : null));
+    });
     this.setIdle();
   }
 

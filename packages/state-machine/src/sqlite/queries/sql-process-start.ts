@@ -14,6 +14,8 @@ const ENGINE_FLAGS = [
 
 const OPTIONS = {
   serialization: "advanced",
+  // A node without a console would open a window for each process.
+  windowsHide: true,
   // Queries must not see the environment of the node.
   env: process.platform === "win32" ? { SystemRoot: process.env["SystemRoot"] } : {},
 } as const satisfies SpawnOptions;

@@ -114,7 +114,9 @@ export class NodeProcess {
   async stop(): Promise<void> {
     this.#isStopped = true;
     clearTimeout(this.#restartTimer);
-    this.#child?.kill("SIGTERM");
+    // On Windows every signal ends a process at once. A node also stops cleanly at the end of its standard input.
+    if (process.platform === "win32") this.#child?.stdin?.end();
+    else this.#child?.kill("SIGTERM");
     const killTimer = setTimeout(() => this.killNow(), this.#options.stopMs ?? limits.nodeStopMs);
     await this.#exited;
     clearTimeout(killTimer);
@@ -167,6 +169,7 @@ export class NodeProcess {
       const child = spawn(program.command, [...program.leadingArguments, ...this.#nodeArguments()], {
         stdio: ["pipe", log.fd, log.fd],
         detached: true,
+        windowsHide: true,
         env: inheritedVariables(),
       });
       this.#child = child;
