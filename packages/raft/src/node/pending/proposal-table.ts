@@ -72,9 +72,12 @@ export class ProposalTable<Result> {
     this.#loseTrack((placed) => placed <= index);
   }
 
-  /** This node stopped leading: another leader decides whether these entries are committed. */
+  /**
+   * This node stopped leading: another leader decides whether these entries are committed. The first entry of a cluster
+   * has term 0 and is in the log of every leader, so its caller keeps waiting.
+   */
   abandonBehind(committed: LogIndex): void {
-    this.#loseTrack((placed) => placed > committed);
+    this.#loseTrack((placed, term) => placed > committed && term > 0);
   }
 
   rejectAll(error: Error): void {
@@ -84,9 +87,9 @@ export class ProposalTable<Result> {
     this.#byteLength = 0;
   }
 
-  #loseTrack(isLost: (index: LogIndex) => boolean): void {
-    for (const [index] of this.#placed.entries()) {
-      if (isLost(index)) this.#take(index)?.reject(unknownOutcomeError());
+  #loseTrack(isLost: (index: LogIndex, term: number) => boolean): void {
+    for (const [index, { term }] of this.#placed.entries()) {
+      if (isLost(index, term)) this.#take(index)?.reject(unknownOutcomeError());
     }
   }
 
