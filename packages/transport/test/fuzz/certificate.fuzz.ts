@@ -16,9 +16,9 @@ export const target = defineTarget<string>({
   seeds: () => [identity, validUntil(identity, "20010101000000Z"), P256_IDENTITY].map(({ cert }) => derOf(cert)),
   decode: optional((bytes) => decodeCertificate(bytes, WALL_MS)),
   check: (_peerId, bytes) => {
-    const { publicKey, validToDate } = new X509Certificate(bytes);
+    const { publicKey, validTo } = new X509Certificate(bytes);
     if (publicKey.asymmetricKeyType !== "ed25519") throw new Error("a key that is no identity was accepted");
-    if (!(validToDate.getTime() >= WALL_MS)) throw new Error("an expired certificate was accepted");
+    if (!(Date.parse(validTo) >= WALL_MS)) throw new Error("an expired certificate was accepted");
   },
   canaries: [
     {

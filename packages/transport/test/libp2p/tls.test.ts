@@ -70,6 +70,7 @@ describe("a peer that dials", () => {
   test.each<[string, () => ConnectionOptions]>([
     ["without a certificate", () => ({})],
     ["with an expired certificate", () => expired],
+    ["with a last day that is no date", () => validUntil(identity, "99999999999999Z")],
     ["with a key of another kind", () => P256_IDENTITY],
     ["without a protocol", () => ({ ...identity, ALPNProtocols: [] })],
     ["for another protocol", () => ({ ...identity, ALPNProtocols: ["h2"] })],

@@ -48,8 +48,9 @@ export function decodeCertificate(der: Uint8Array, wallMs: number): PeerId | und
 
 function parse(der: Uint8Array) {
   try {
-    const { publicKey: key, validFromDate, validToDate } = new X509Certificate(der);
-    return { key, firstMs: validFromDate.getTime(), lastMs: validToDate.getTime() };
+    // `validToDate` and `validFromDate` are arbitrary dates if the certificate's are malformed. The texts say so.
+    const { publicKey: key, validFrom, validTo } = new X509Certificate(der);
+    return { key, firstMs: Date.parse(validFrom), lastMs: Date.parse(validTo) };
   } catch {
     // The bytes are no certificate, or OpenSSL does not know this kind of key.
     return undefined;
