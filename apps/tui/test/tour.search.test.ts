@@ -133,7 +133,7 @@ test.skipIf(TMUX_PROBLEM !== undefined)(`keys, leases, queries and the log, ${na
   terminal.type(":keys tour/a");
   await act(["Enter"], /^tour\/ .*1 here/m);
   await act(["e"], /saved/);
-  await act(["f"], /Changes of tour\/a/);
+  await act(["f"], /Changes of tour\/a +waiting for a change/);
   await cluster.client.store.write({ kind: "set", key: "tour/a", value: new TextEncoder().encode("three") });
   await terminal.shows(/set +tour\/a = three/);
   await act(["Escape"], /│ three/);

@@ -179,7 +179,7 @@ function followFolder(state: KeysState): Step<KeysState> {
 }
 
 function startFollowing(state: KeysState, key: string, isFolder: boolean): Step<KeysState> {
-  const followed = { key, isFolder, changes: [], problem: undefined };
+  const followed = { key, isFolder, isOpen: false, changes: [], problem: undefined };
   return { state: { ...state, follow: followed }, effects: [followEffect(followed)] };
 }
 

@@ -43,6 +43,8 @@ export interface FollowedChange {
 export interface FollowState {
   readonly key: string;
   readonly isFolder: boolean;
+  /** Changes before the watch is open are not shown. */
+  readonly isOpen: boolean;
   /** Newest last. */
   readonly changes: readonly FollowedChange[];
   readonly problem: string | undefined;
@@ -251,8 +253,13 @@ export function followEffect({ key, isFolder }: Pick<FollowState, "key" | "isFol
         waiting = [];
         apply((state) => ({ state: withChanges(state, arrived) }));
       };
+      const update = (change: Partial<FollowState>): void =>
+        apply((state) => ({
+          state: state.follow === undefined ? state : { ...state, follow: { ...state.follow, ...change } },
+        }));
       try {
         await using watch = await cluster.client.store.watch({ filter }, { deadlineMs: limits.callDeadlineMs, signal });
+        update({ isOpen: true });
         for await (const { revision, changes } of watch) {
           if (waiting.length === 0) host.clock.setTimer(limits.frameMs, show);
           waiting.push(...changes.map((change) => ({ revision, change })));
@@ -260,10 +267,7 @@ export function followEffect({ key, isFolder }: Pick<FollowState, "key" | "isFol
         }
       } catch (error) {
         if (signal.aborted || !(error instanceof AspenError)) throw error;
-        const problem = error.message;
-        apply((state) => ({
-          state: state.follow === undefined ? state : { ...state, follow: { ...state.follow, problem } },
-        }));
+        update({ problem: error.message });
       }
     },
   };

@@ -99,14 +99,15 @@ export function valueRowsOf(state: KeysState, { columns, appearance }: ScreenCon
 }
 
 function followLines(
-  { key, isFolder, changes, problem }: FollowState,
+  { key, isFolder, isOpen, changes, problem }: FollowState,
   { rows, columns }: ScreenContext,
 ): readonly Line[] {
   const what = isFolder ? (key === "" ? "all keys" : `keys with prefix ${key}`) : key;
   const shown = changes.slice(-Math.max(1, rows - 2));
+  const waiting = isOpen ? "waiting for a change" : "connecting";
   const status: Line =
     problem === undefined
-      ? [toned("faint", changes.length === 0 ? "waiting for a change; Esc ends" : "Esc ends")]
+      ? [toned("faint", changes.length === 0 ? `${waiting}; Esc ends` : "Esc ends")]
       : [toned("bad", `ended: ${problem}`)];
   return [
     [toned("strong", `Changes of ${what}`), "  ", ...status],
