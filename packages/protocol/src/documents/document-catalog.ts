@@ -3,7 +3,7 @@
  * equal copy. Clients see neither system keys nor this value.
  */
 import { limits, SYSTEM_KEY_PREFIX, type DocumentSettings, type PeerAddress } from "@aspenjs/api";
-import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import { CellParser, DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { readAddresses, readPeerId } from "../fields/node-identity.ts";
 import { isStrictlyAscending } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
@@ -27,6 +27,7 @@ export interface DocumentCatalog {
 export const DOCUMENT_CATALOG_KEY = `${SYSTEM_KEY_PREFIX}documents`;
 
 const VERSION = 1;
+const CATALOG_CELLS = 3;
 const { documentsMax, removedDocumentsMax, documentKeysBytesMax, documentPeersMax } = protocolLimits;
 /** Enough for all documents with all their prefixes, and as many peers as fit the bytes of a value. */
 const CELLS_MAX = 500_000;
@@ -37,6 +38,8 @@ export function encodeDocumentCatalog({ documents, removedIds }: DocumentCatalog
 
 /** @throws DecodeError on anything that `encodeDocumentCatalog` does not write */
 export function decodeDocumentCatalog(bytes: Uint8Array): DocumentCatalog {
+  // Half a million cells take a while to parse, so bytes of another kind are refused first.
+  if (!new CellParser(bytes, 1).skipsListHead(CATALOG_CELLS)) throw new DecodeError("not a list of documents");
   const row = decodeRow(bytes, limits.valueBytesMax, CELLS_MAX);
   row.integer("version", VERSION, VERSION);
   const documents = row.list("documents", documentsMax, (items) => readDocument(items.row("document")));
