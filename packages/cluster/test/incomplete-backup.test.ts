@@ -34,8 +34,11 @@ test("KK4: a backup fetches the content of a document that its node has lost, an
   const { documents } = await cluster.connect();
   await documents.create("notes");
   await documents.open("notes").put("picture", PICTURE);
-  const first = await cluster.connect(1);
-  await cluster.eventually(async () => expect(await first.documents.open("notes").get("picture")).toBeDefined());
+  // Only the node that took the write has the content at first.
+  for (const nodeId of [1, 2]) {
+    const notes = (await cluster.connect(nodeId)).documents.open("notes");
+    await cluster.eventually(async () => expect(await notes.get("picture")).toBeDefined());
+  }
   await loseBlobs(1);
   expect(await backUp(await cluster.connect(1))).toMatchObject({ omitted: [], blobCount: 1 });
   await loseBlobs(1, 2, 3);

@@ -12,7 +12,7 @@ export const LARGE_QUERIES: readonly (readonly [name: string, sql: string])[] = 
     "WITH RECURSIVE t(n, r) AS (SELECT 1, '' UNION SELECT n + 1, hex(randomblob(2000)) FROM t) SELECT count(*) FROM t",
   ],
   ["a JSON array", `${NUMBERS} SELECT json_group_array(hex(randomblob(1000))) FROM t`],
-  ["a window", `${NUMBERS} SELECT max(r) OVER (PARTITION BY r) FROM (SELECT n, randomblob(1000) AS r FROM t)`],
+  ["a window", `${NUMBERS} SELECT max(r) OVER (PARTITION BY r) FROM (SELECT n, randomblob(100000) AS r FROM t)`],
   ["a blob", "SELECT hex(zeroblob(490000000)) || 'x'"],
   ["a replacement", "SELECT replace(hex(zeroblob(30000)), '0', hex(zeroblob(8000)))"],
   ["a format", "SELECT printf('%0900000000d', 1)"],

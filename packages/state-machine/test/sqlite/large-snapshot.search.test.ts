@@ -1,4 +1,5 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
+import { setTimeout as delay } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
 import { installFrom, openedSnapshot, readChunk } from "../../src/testing/applying.ts";
 import { LogScript } from "../../src/testing/index.ts";
@@ -19,8 +20,8 @@ describe("a state of more than 200 MB", () => {
       const outcome = await machine.apply([log.write({ kind: "set", key: `large/${i}`, value })]);
       if (outcome.kind === "fault") throw new Error(outcome.fault.message);
     }
-    const delay = monitorEventLoopDelay({ resolution: 5 });
-    delay.enable();
+    const held = monitorEventLoopDelay({ resolution: 5 });
+    held.enable();
     const startedMs = performance.now();
     let isTaken = false;
     const taking = machine.takeSnapshot().finally(() => (isTaken = true));
@@ -28,10 +29,11 @@ describe("a state of more than 200 MB", () => {
     while (!isTaken) {
       await machine.apply([log.set(`small/${appliedMeanwhile % 100}`, "x")]);
       appliedMeanwhile += 1;
-      await new Promise((resolve) => setImmediate(resolve));
+      // The thread that copies has a lower priority: without a pause, a busy machine gives it next to no time.
+      await delay(2);
     }
     const taken = await taking;
-    delay.disable();
+    held.disable();
     const tookMs = performance.now() - startedMs;
     if (taken.kind === "fault") throw new Error(taken.fault.message);
     const { meta } = taken;
@@ -49,8 +51,8 @@ describe("a state of more than 200 MB", () => {
     await source.close();
     process.stderr.write(
       `snapshot of ${(meta.byteLength / 1e6).toFixed(0)} MB: taken in ${tookMs.toFixed(0)} ms with ` +
-        `${appliedMeanwhile} sets meanwhile, event loop held at most ${(delay.max / 1e6).toFixed(0)} ms ` +
-        `(99 % below ${(delay.percentile(99) / 1e6).toFixed(0)} ms); sent and installed in ${installMs.toFixed(0)} ms\n`,
+        `${appliedMeanwhile} sets meanwhile, event loop held at most ${(held.max / 1e6).toFixed(0)} ms ` +
+        `(99 % below ${(held.percentile(99) / 1e6).toFixed(0)} ms); sent and installed in ${installMs.toFixed(0)} ms\n`,
     );
   }, 360_000);
 });
