@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
+import { START_LIMIT_VARIABLE, startLimit } from "./tools/search/src/start-limit.ts";
 
 // Tests run on the TypeScript sources: the source condition of every workspace package wins over its build.
 const conditions = ["@aspenjs/source", "node", "import", "default"];
@@ -66,6 +67,7 @@ export default defineConfig({
       },
       {
         extends: true,
+        plugins: [startLimit(Number(process.env[START_LIMIT_VARIABLE] ?? Infinity), Date.now)],
         test: {
           name: "search",
           globalSetup,

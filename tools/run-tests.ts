@@ -2,16 +2,18 @@
  * Runs the tests; the last line is `N passed, N failed`, and `, N skipped` when tests were skipped.
  *
  *     node tools/run-tests.ts [vitest arguments…]
- *     node tools/run-tests.ts --search [--seconds N] [--seed N] [--confirm] [vitest arguments…]
+ *     node tools/run-tests.ts --search [--seconds N] [--seed N] [--start-within N] [--confirm] [vitest arguments…]
  *
  * With `--search` it runs the searches instead (`*.search.test.ts`), which share N seconds and begin with the seed N.
- * With `--confirm`, a failure counts only if it repeats with the same seed.
+ * With `--start-within`, the seed decides their order, and those that have not started after N seconds are reported as
+ * skipped. With `--confirm`, a failure counts only if it repeats with the same seed.
  */
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SEARCH_SEED_VARIABLE, SEARCH_TIME_VARIABLE, searchSeed } from "@aspenjs/search";
 import { runCommand } from "./run-command.ts";
+import { START_LIMIT_VARIABLE } from "./search/src/start-limit.ts";
 import { COUNTS_FILE_VARIABLE, type TestCounts } from "./test-count-reporter.ts";
 import { ROOT_DIRECTORY } from "./workspace.ts";
 
@@ -20,8 +22,8 @@ const SEARCH_SECONDS_DEFAULT = 240;
 /** As many search files as `vitest.config.ts` runs at the same time. */
 const SEARCH_WORKERS = 4;
 
-const { isSearch, isConfirmed, env, vitestArguments } = readArguments(process.argv.slice(2));
-const run = await runVitest(vitestArguments);
+const { isSearch, isConfirmed, env, vitestArguments, startLimit } = readArguments(process.argv.slice(2));
+const run = await runVitest(vitestArguments, startLimit);
 process.exitCode = isConfirmed && run.counts.failedFiles.length > 0 ? await confirm(run) : report(run);
 
 interface TestRun {
@@ -30,7 +32,7 @@ interface TestRun {
   readonly counts: TestCounts;
 }
 
-async function runVitest(given: readonly string[]): Promise<TestRun> {
+async function runVitest(given: readonly string[], limit: Readonly<Record<string, string>> = {}): Promise<TestRun> {
   const scratch = mkdtempSync(join(tmpdir(), "aspen-tests-"));
   const countsFile = join(scratch, "counts.json");
   const { exitCode, hasTimedOut } = await runCommand(
@@ -44,7 +46,7 @@ async function runVitest(given: readonly string[]): Promise<TestRun> {
     ],
     {
       cwd: ROOT_DIRECTORY,
-      env: { ...env, [COUNTS_FILE_VARIABLE]: countsFile },
+      env: { ...env, ...limit, [COUNTS_FILE_VARIABLE]: countsFile },
       timeoutMs: RUN_TIMEOUT_MS,
       isEchoed: true,
     },
@@ -56,16 +58,17 @@ async function runVitest(given: readonly string[]): Promise<TestRun> {
   return { exitCode, hasTimedOut, counts };
 }
 
-/** Searches the failed files again with the same seed. Only what fails again counts as failed. */
+/** Searches the failed files again with the same seed, one at a time so that they do not slow each other down. Only what fails again counts as failed. */
 async function confirm(first: TestRun): Promise<number> {
   const { failedFiles } = first.counts;
   console.log(`searching again, with the same seed: ${failedFiles.join(", ")}`);
-  const second = await runVitest([...vitestArguments.filter((argument) => argument.startsWith("-")), ...failedFiles]);
+  const flags = vitestArguments.filter((argument) => argument.startsWith("-"));
+  const second = await runVitest([...flags, "--no-file-parallelism", ...failedFiles]);
   for (const file of failedFiles) {
     if (!second.counts.failedFiles.includes(file)) console.log(`failed once, not again: ${file}`);
   }
   const passed = first.counts.passed + first.counts.failed - second.counts.failed;
-  return report({ ...second, counts: { ...second.counts, passed } });
+  return report({ ...second, counts: { ...second.counts, passed, skipped: first.counts.skipped } });
 }
 
 interface TestArguments {
@@ -73,6 +76,8 @@ interface TestArguments {
   readonly isConfirmed: boolean;
   readonly env: Readonly<Record<string, string>>;
   readonly vitestArguments: readonly string[];
+  /** Variables for the first run only. */
+  readonly startLimit?: Readonly<Record<string, string>>;
 }
 
 function readArguments(given: readonly string[]): TestArguments {
@@ -82,7 +87,7 @@ function readArguments(given: readonly string[]): TestArguments {
   for (let position = 0; position < given.length; position += 1) {
     const [name = "", inlineValue] = (given[position] ?? "").split("=", 2);
     if (name === "--search" || name === "--confirm") continue;
-    if (name !== "--seconds" && name !== "--seed") {
+    if (!["--seconds", "--seed", "--start-within"].includes(name)) {
       rest.push(given[position] ?? "");
       continue;
     }
@@ -93,10 +98,13 @@ function readArguments(given: readonly string[]): TestArguments {
   const seconds = Number(options.get("--seconds") ?? SEARCH_SECONDS_DEFAULT);
   const seed = options.get("--seed") ?? String(searchSeed);
   console.log(`the searches begin with seed ${seed}`);
+  const within = options.get("--start-within");
+  const shuffled = ["--sequence.shuffle.files", `--sequence.seed=${seed}`];
   return {
     isSearch: true,
     isConfirmed: given.includes("--confirm"),
-    vitestArguments: rest,
+    vitestArguments: within === undefined ? rest : [...rest, ...shuffled],
+    startLimit: within === undefined ? {} : { [START_LIMIT_VARIABLE]: String(Date.now() + Number(within) * 1_000) },
     env: { [SEARCH_TIME_VARIABLE]: String(timeOfEachSearch(seconds, rest)), [SEARCH_SEED_VARIABLE]: seed },
   };
 }

@@ -9,10 +9,14 @@ export const SEARCH_TIME_VARIABLE = "ASPEN_SEARCH_MS";
 export const SEARCH_SEED_VARIABLE = "ASPEN_SEARCH_SEED";
 
 const SEARCH_MS_DEFAULT = 10_000;
+const SHORT_SEARCH_MS_MAX = 5_000;
 const SEED_BOUND = 2 ** 31;
 
 /** For suites that spend their time in another way than `searchSeeds` does. */
 export const searchMs = numberOf(SEARCH_TIME_VARIABLE) ?? SEARCH_MS_DEFAULT;
+
+/** Searches of real clusters then use less data. The default time of `pnpm test:search` is long enough for all of it. */
+export const isShortSearch = searchMs < SHORT_SEARCH_MS_MAX;
 
 /** A new one in every run, unless one is given. */
 export const searchSeed = numberOf(SEARCH_SEED_VARIABLE) ?? Date.now() % SEED_BOUND;
