@@ -1,13 +1,15 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { Doc, type Text } from "yjs";
+import { applyUpdate, Doc, encodeStateAsUpdate, type Text } from "yjs";
 import type { SharedDocument } from "../src/document/shared-document.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import { synchronize } from "../src/reconciliation/reconciliation.ts";
+import { encodeSegment } from "../src/yjs/update-segment.ts";
 import { YjsProvider } from "../src/yjs/yjs-provider.ts";
 
-async function open(document: SharedDocument, doc = new Doc()) {
+async function open(document: SharedDocument, doc = new Doc(), key = "page") {
   const errors: unknown[] = [];
-  const provider = new YjsProvider(document, "page", doc, { onError: (error) => errors.push(error) });
+  const provider = new YjsProvider(document, key, doc, { onError: (error) => errors.push(error) });
   await provider.whenSynced;
   return { provider, doc, text: doc.getText(), errors };
 }
@@ -92,4 +94,107 @@ test("DM2: edits that may not be stored are reported, and other entries below th
   opened.text.insert(0, "y");
   await expect(opened.provider.flush()).rejects.toMatchObject({ code: "forbidden" });
   expect(opened.errors).toHaveLength(1);
+});
+
+async function edit(document: SharedDocument, key: string, change: (text: Text) => void): Promise<void> {
+  const { text, provider } = await open(document, new Doc(), key);
+  change(text);
+  await provider.destroy();
+}
+
+async function textOf(document: SharedDocument, key: string): Promise<string> {
+  const { text, provider, errors } = await open(document, new Doc(), key);
+  await provider.destroy();
+  expect(errors).toEqual([]);
+  return text.toJSON();
+}
+
+function copyOf(doc: Doc): Doc {
+  const copy = new Doc();
+  applyUpdate(copy, encodeStateAsUpdate(doc));
+  return copy;
+}
+
+test("DM3: a Yjs document from a cache adds only what is not stored, also if that is a deletion", async () => {
+  const document = createMemoryDocument();
+  const { doc, text, provider } = await open(document);
+  text.insert(0, "All old trees");
+  text.delete(0, 4);
+  await provider.destroy();
+  const before = document.list();
+  await (await open(document, copyOf(doc))).provider.destroy();
+  expect(document.list()).toEqual(before);
+
+  const reader = createMemoryDocument({ ticket: document.createTicket({ grants: [{ access: "read" }] }) });
+  await synchronize(reader, document);
+  await (await open(reader, copyOf(doc))).provider.destroy();
+
+  text.delete(0, 4);
+  for (let count = 0; count < 2; count += 1) await (await open(document, copyOf(doc))).provider.destroy();
+  expect(document.list()).toHaveLength(before.length + 1);
+  expect(await textOf(document, "page")).toBe("trees");
+});
+
+test("DM2: a stored update that Yjs refuses does not keep a cached document from being stored", async () => {
+  const document = createMemoryDocument();
+  await document.put("page/1/00000000", encodeSegment({ part: 0, partCount: 1, bytes: Uint8Array.of(9, 9, 9) }));
+  await edit(document, "page", (text) => text.insert(0, "a"));
+  const doc = new Doc();
+  doc.getText("title").insert(0, "Trees");
+  const { provider, errors } = await open(document, doc);
+  await provider.destroy();
+  expect(errors).toHaveLength(1);
+  expect((await open(document)).doc.getText("title").toJSON()).toBe("Trees");
+});
+
+test("DM4: documents whose keys begin alike keep their own text, also while they are open", async () => {
+  const document = createMemoryDocument();
+  const doc = new Doc();
+  const keys = ["page/oak", "page/7", "page/7/00000000", `page/${doc.clientID}`, `page/${doc.clientID}/oak`, "page/"];
+  for (const key of keys) await edit(document, key, (text) => text.insert(0, key));
+  const parent = await open(document, doc);
+  for (const key of keys) await edit(document, key, (text) => text.insert(0, "the "));
+  const arrived = changed(parent.text);
+  await edit(document, "page", (text) => text.insert(0, "trees"));
+  await arrived;
+  expect(parent.text.toJSON()).toBe("trees");
+  parent.text.insert(0, "All ");
+  await parent.provider.destroy();
+  expect(await textOf(document, "page")).toBe("All trees");
+  for (const key of keys) expect(await textOf(document, key)).toBe(`the ${key}`);
+});
+
+/** Written by release 0.2.0, in which "birds" was edited while it showed the text of "birds/owl". */
+const RELEASED = Object.entries<string>(
+  JSON.parse(readFileSync(new URL("samples/yjs-0.2.0.json", import.meta.url), "utf8")),
+).map(([key, value]) => ({ kind: "put", key, value: new Uint8Array(Buffer.from(value, "base64")) }) as const);
+
+test("DM4: what release 0.2.0 wrote loads whole, with the edits that refer to a document below", async () => {
+  const document = createMemoryDocument();
+  await document.write(RELEASED);
+  const expected = {
+    alone: `All Trees ${"x".repeat(4_200)}`,
+    trees: "All trees.",
+    "trees/oak": "The oak.",
+    "trees/7": "The seventh.",
+    birds: "The owl. All birds.",
+    "birds/owl": "The owl.",
+    "birds/jay": "The jay.",
+  };
+  for (const [key, text] of Object.entries(expected)) expect(await textOf(document, key)).toBe(text);
+  expect(document.list()).toHaveLength(RELEASED.length);
+});
+
+test.each([
+  ["before", RELEASED],
+  ["after", RELEASED.toReversed()],
+])("DM4: such edits may arrive %s what they refer to", async (_order, writes) => {
+  const document = createMemoryDocument();
+  const { doc, text } = await open(document, new Doc(), "birds");
+  for (const write of writes) await document.write([write]);
+  const arrived = new Promise((resolve) => doc.getMap("end").observe(resolve));
+  const other = await open(document, new Doc(), "birds");
+  other.doc.getMap("end").set("of the entries", true);
+  await arrived;
+  expect(text.toJSON()).toBe("The owl. All birds.");
 });

@@ -1,12 +1,12 @@
 /**
  * Keeps a Yjs document in a shared one. Each session adds its edits below a key of its own, so that no copy replaces what
- * another one has written. Keeps the invariants DM1 and DM2 of SPEC.md.
+ * another one has written. Keeps the invariants DM1 to DM4 of SPEC.md.
  */
-import { applyUpdate, encodeStateAsUpdate, encodeStateVectorFromUpdate, mergeUpdates, transact, type Doc } from "yjs";
+import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, mergeUpdates, transact } from "yjs";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { Entry } from "../entries/entry.ts";
 import { SessionLog } from "./session-log.ts";
-import { StoredUpdates } from "./stored-updates.ts";
+import { YjsEntries } from "./yjs-entries.ts";
 
 export interface YjsProviderOptions {
   /**
@@ -24,16 +24,17 @@ export class YjsProvider {
   readonly #doc: Doc;
   readonly #onError: (error: unknown) => void;
   readonly #stopping = new AbortController();
-  readonly #stored = new StoredUpdates();
+  readonly #entries: YjsEntries;
   /** Edits that are not stored yet. */
   #edits: readonly Uint8Array[] = [];
   #log: SessionLog | undefined;
   #saving: Promise<void> | undefined;
 
-  /** @param key the Yjs document takes all keys that begin with this one and a slash */
+  /** @param key the Yjs document takes the keys `KEY/SESSION/NUMBER`. Other ones may have keys below it */
   constructor(document: SharedDocument, key: string, doc: Doc, { onError = () => {} }: YjsProviderOptions = {}) {
     this.#document = document;
     this.#prefix = `${key}/`;
+    this.#entries = new YjsEntries(document, key);
     this.#doc = doc;
     this.#onError = onError;
     this.whenSynced = this.#load();
@@ -77,40 +78,35 @@ export class YjsProvider {
     await Promise.resolve();
     const position = this.#document.replica.durablePosition;
     const session = `${this.#prefix}${this.#doc.clientID}/`;
-    const updates: Uint8Array[] = [];
-    let nextIndex = 0;
-    for (let after = ""; ;) {
-      const page = this.#document.list({ prefix: this.#prefix, ...(after === "" ? {} : { after }) });
-      for (const entry of page) {
-        if (entry.key.startsWith(session)) nextIndex = Number(entry.key.slice(session.length)) + 1;
-        const update = this.#stored.add(entry);
-        if (update !== undefined) updates.push(update);
-      }
-      const last = page.at(-1);
-      if (last === undefined) break;
-      after = last.key;
-    }
-    this.#log = new SessionLog(this.#doc, session, nextIndex);
+    this.#log = new SessionLog(this.#doc, session, this.#entries.nextIndex(session));
     const isEmpty = this.#doc.store.clients.size === 0;
-    transact(this.#doc, () => updates.forEach((update) => this.#apply(update)), this);
+    const stored = this.#applyAll(this.#entries.load());
     this.#doc.on("update", this.#onUpdate);
     this.#doc.on("destroy", this.#onDestroy);
-    if (!isEmpty) this.#addFormerEdits(updates);
+    if (!isEmpty) this.#addFormerEdits(stored);
     void this.#follow(position);
   }
 
-  /** What the Yjs document had before it came here. */
+  /**
+   * Stores what the Yjs document had before it came here (DM3). A difference by state vectors has all deletions, old ones
+   * too, so a second document with the stored updates tells which of them are new.
+   */
   #addFormerEdits(stored: readonly Uint8Array[]): void {
-    const known = stored.length === 0 ? undefined : encodeStateVectorFromUpdate(mergeUpdates([...stored]));
-    this.#edits = [encodeStateAsUpdate(this.#doc, known)];
-    this.flush().catch(this.#onError);
+    const known = new Doc({ gc: false });
+    transact(known, () => stored.forEach((update) => applyUpdate(known, update)));
+    known.on("update", (update: Uint8Array) => this.#onUpdate(update, undefined));
+    applyUpdate(known, encodeStateAsUpdate(this.#doc, encodeStateVector(known)));
+    known.destroy();
   }
 
   async #follow(after: number): Promise<void> {
     try {
       for await (const { entry } of this.#document.changes({ after, signal: this.#stopping.signal })) {
-        const update = this.#isShown(entry) ? this.#stored.add(entry) : undefined;
-        if (update !== undefined) this.#apply(update);
+        if (!this.#isShown(entry)) continue;
+        const update = this.#entries.add(entry);
+        // An entry of a document below may be what edits wait for.
+        if (update !== undefined) this.#applyAll([update]);
+        else if (this.#doc.store.pendingStructs !== null) this.#applyAll([]);
       }
     } catch (error) {
       if (!this.#stopping.signal.aborted) this.#onError(error);
@@ -119,16 +115,39 @@ export class YjsProvider {
 
   /** Not the own edits, and nothing that was deleted. */
   #isShown({ key, author, timeUs }: Entry): boolean {
-    if (!key.startsWith(this.#prefix) || key.startsWith(`${this.#prefix}${this.#doc.clientID}/`)) return false;
+    const parent = key.slice(0, key.lastIndexOf("/"));
+    if (!key.startsWith(this.#prefix) || parent === `${this.#prefix}${this.#doc.clientID}`) return false;
     const present = this.#document.get(key);
     return present?.author === author && present.timeUs === timeUs;
   }
 
-  #apply(update: Uint8Array): void {
+  /** Applies the updates, and those to which they refer. @returns the ones that Yjs has accepted */
+  #applyAll(updates: readonly Uint8Array[]): readonly Uint8Array[] {
+    const accepted: Uint8Array[] = [];
+    const apply = (): void => {
+      let next = updates;
+      do {
+        for (const update of next) if (this.#apply(update)) accepted.push(update);
+        const missing = this.#doc.store.pendingStructs?.missing;
+        next = missing === undefined ? [] : this.#entries.includeReferenced(missing);
+      } while (next.length > 0);
+    };
+    try {
+      transact(this.#doc, apply, this, false);
+    } catch (error) {
+      // Observers of the program run at the end of the transaction.
+      this.#onError(error);
+    }
+    return accepted;
+  }
+
+  #apply(update: Uint8Array): boolean {
     try {
       applyUpdate(this.#doc, update, this);
+      return true;
     } catch (error) {
       this.#onError(error);
+      return false;
     }
   }
 

@@ -1,0 +1,116 @@
+/** Finds the entries of one Yjs document among those below its key: DM4 of SPEC.md. */
+import { parseUpdateMeta } from "yjs";
+import type { SharedDocument } from "../document/shared-document.ts";
+import type { Entry } from "../entries/entry.ts";
+import { StoredUpdates } from "./stored-updates.ts";
+
+/** `NAME/SESSION/NUMBER`. The last two parts have no slash, so a key belongs to one name only. */
+const ENTRY_KEY = /^(.*)\/\d+\/\d+$/s;
+const DIGITS = "0123456789";
+
+function nameOf(key: string): string | undefined {
+  return ENTRY_KEY.exec(key)?.[1];
+}
+
+export class YjsEntries {
+  readonly #document: SharedDocument;
+  readonly #name: string;
+  /** The own name, and those of the documents below it to which its edits refer. */
+  readonly #included: Set<string>;
+  readonly #stored = new StoredUpdates();
+  /** For each Yjs client, the documents below and the clock up to which they have its edits. Read when first needed. */
+  #clocksBelow: Map<number, Map<string, number>> | undefined;
+
+  constructor(document: SharedDocument, name: string) {
+    this.#document = document;
+    this.#name = name;
+    this.#included = new Set([name]);
+  }
+
+  /** All updates of the document that this copy has. */
+  load(): readonly Uint8Array[] {
+    return this.#updatesOf(this.#name);
+  }
+
+  /** The number of the next entry of a session, whose keys begin with this prefix. */
+  nextIndex(sessionPrefix: string): number {
+    let next = 0;
+    for (const { key } of this.#list(sessionPrefix)) {
+      if (nameOf(key) === this.#name) next = Math.max(next, Number(key.slice(sessionPrefix.length)) + 1);
+    }
+    return next;
+  }
+
+  /** @returns the update of the document that is complete with this entry */
+  add(entry: Entry): Uint8Array | undefined {
+    const name = nameOf(entry.key);
+    if (name === undefined) return undefined;
+    if (this.#included.has(name)) return this.#stored.add(entry);
+    if (this.#clocksBelow !== undefined) this.#noteBelow(entry, this.#clocksBelow);
+    return undefined;
+  }
+
+  /**
+   * Release 0.2.0 merged the documents below a key into the one at the key. Edits that were made there may refer to
+   * them, and Yjs holds such edits back until it has what they refer to. These documents stay included.
+   * @param missing for each Yjs client, a clock that edits wait for
+   * @returns the updates of the documents that are included from now on
+   */
+  includeReferenced(missing: ReadonlyMap<number, number>): readonly Uint8Array[] {
+    this.#clocksBelow ??= this.#readClocksBelow();
+    for (const [client, clock] of missing) {
+      for (const [name, endClock] of this.#clocksBelow.get(client) ?? []) {
+        if (endClock <= clock || this.#included.has(name)) continue;
+        this.#included.add(name);
+        return this.#updatesOf(name);
+      }
+    }
+    return [];
+  }
+
+  #updatesOf(name: string): readonly Uint8Array[] {
+    const updates: Uint8Array[] = [];
+    // A session begins with a digit, so most documents below are not even listed.
+    for (const digit of DIGITS) {
+      for (const entry of this.#list(`${name}/${digit}`)) {
+        const update = nameOf(entry.key) === name ? this.#stored.add(entry) : undefined;
+        if (update !== undefined) updates.push(update);
+      }
+    }
+    return updates;
+  }
+
+  #readClocksBelow(): Map<number, Map<string, number>> {
+    const clocks = new Map<number, Map<string, number>>();
+    for (const entry of this.#list(`${this.#name}/`)) this.#noteBelow(entry, clocks);
+    return clocks;
+  }
+
+  #noteBelow(entry: Entry, clocks: Map<number, Map<string, number>>): void {
+    const name = nameOf(entry.key);
+    if (name === undefined || !name.startsWith(`${this.#name}/`)) return;
+    const update = this.#stored.add(entry);
+    for (const [client, endClock] of update === undefined ? [] : endClocksOf(update)) {
+      const names = clocks.get(client) ?? new Map<string, number>();
+      clocks.set(client, names.set(name, Math.max(endClock, names.get(name) ?? 0)));
+    }
+  }
+
+  *#list(prefix: string): Generator<Entry, void> {
+    for (let page = this.#document.list({ prefix }); ;) {
+      yield* page;
+      const last = page.at(-1);
+      if (last === undefined) return;
+      page = this.#document.list({ prefix, after: last.key });
+    }
+  }
+}
+
+function endClocksOf(update: Uint8Array): ReadonlyMap<number, number> {
+  try {
+    return parseUpdateMeta(update).to;
+  } catch {
+    // The update belongs to another Yjs document, whose provider reports it.
+    return new Map();
+  }
+}
