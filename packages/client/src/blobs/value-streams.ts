@@ -8,6 +8,7 @@
  *      read is never read again, so it ends such a series.
  * CV4  Each node is tried once before one is tried again, and then after a wait. An upload first goes on at the node that has
  *      a part of it.
+ * CV5  A transfer that has ended holds no timer, also if the program never reads on.
  */
 import { abandonedError, AspenError, type ErrorCode, type TransferOptions, type TransportStream } from "@aspenjs/api";
 import {
@@ -85,6 +86,7 @@ export class Transfer {
   #waiting = 0;
   #heardMs: number;
   #cancelTimer: () => void = () => {};
+  #cancelBackOff: () => void = () => {};
   #movedBytes = 0;
   /** Since when attempts fail (CV3). */
   #failingSinceMs: number | undefined;
@@ -187,24 +189,22 @@ export class Transfer {
     else if (endpoints.hasUntried(this.#tried, clock.nowMs())) return;
     if (!staysOnNode) this.#tried.clear();
     if (!staysOnNode && this.#refusal !== undefined) throw this.#refusal;
-    const waited = new Promise<void>((resolve) => void clock.setTimer(backOffMs(this.#waits, random), resolve));
+    const waited = Promise.withResolvers<void>();
+    this.#cancelBackOff = clock.setTimer(backOffMs(this.#waits, random), waited.resolve);
     this.#waits += 1;
-    await this.#waitFor(this.orInterrupted(waited), false);
+    await this.#waitFor(this.orInterrupted(waited.promise), false);
   }
 
   /** Ends all steps with this error. */
   end(error: AspenError): void {
     this.#endError ??= error;
     this.interrupt(error);
-    this.#drop(error);
+    this.#release(error);
   }
 
   /** Call it in the end, however the transfer ended. A stream that has not ended is aborted. */
   close(): void {
-    this.#cancelTimer();
-    this.#signal?.removeEventListener("abort", this.#onAbort);
-    this.#drop(new AspenError("shutting_down", "the client needs no more"));
-    this.#onClosed();
+    this.#release(new AspenError("shutting_down", "the client needs no more"));
   }
 
   /** Call it when the node has sent or taken everything. */
@@ -214,6 +214,15 @@ export class Transfer {
 
   #lostError(): AspenError {
     return this.#endError ?? new AspenError("unavailable", "the stream to the node was lost");
+  }
+
+  /** (CV5) */
+  #release(error: AspenError): void {
+    this.#cancelTimer();
+    this.#cancelBackOff();
+    this.#signal?.removeEventListener("abort", this.#onAbort);
+    this.#drop(error);
+    this.#onClosed();
   }
 
   #drop(error: AspenError): void {

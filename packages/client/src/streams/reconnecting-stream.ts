@@ -67,6 +67,7 @@ export class ReconnectingStream {
   /** Whether each failure of this round came from a node that does not belong to the cluster. */
   #areAllOutside = true;
   #lastError: AspenError | undefined;
+  #endBackOff: () => void = () => {};
 
   constructor(options: StreamOptions, user: StreamUser) {
     this.#options = options;
@@ -101,6 +102,7 @@ export class ReconnectingStream {
   stop(): void {
     const stream = this.#stream;
     this.#stream = undefined;
+    this.#endBackOff();
     stream?.abort(new AspenError("shutting_down", `the client has no ${this.#user.name} any more`));
   }
 
@@ -202,9 +204,13 @@ export class ReconnectingStream {
     const refusal = this.#refusal ?? (this.#areAllOutside ? error : undefined);
     this.#areAllOutside = true;
     if (refusal !== undefined) return this.#fail(refusal);
-    const delayMs = backOffMs(this.#failures, random);
+    if (!this.#user.isWanted()) return;
+    const waited = Promise.withResolvers<void>();
+    const cancelTimer = clock.setTimer(backOffMs(this.#failures, random), waited.resolve);
     this.#failures += 1;
-    await new Promise<void>((resolve) => void clock.setTimer(delayMs, resolve));
+    this.#endBackOff = waited.resolve;
+    await waited.promise;
+    cancelTimer();
   }
 
   #fail(error: AspenError): void {

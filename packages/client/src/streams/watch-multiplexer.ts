@@ -174,8 +174,7 @@ export class WatchMultiplexer {
 
   #onWatchEnded(watch: RemoteWatch): void {
     this.#watches.delete(watch);
-    if (this.#stream.stream === undefined) return;
-    this.#closeOnNode(watch);
+    if (this.#stream.stream !== undefined) this.#closeOnNode(watch);
     if (this.#watches.size === 0) this.#stream.stop();
   }
 

@@ -121,6 +121,7 @@ export class Upload {
   release(stream: TransportStream): void {
     if (this.#current?.stream !== stream) return;
     this.#current = undefined;
+    if (this.#endError !== undefined) return;
     const late = new AspenError("timeout", "the client has not come back to its upload");
     this.#cancelTimer = this.#deps.clock.setTimer(limits.uploadResumeMs, () => this.end(late));
   }

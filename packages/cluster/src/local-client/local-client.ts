@@ -1,7 +1,7 @@
 import {
   AspenError,
   type Clock,
-  type KeyValueStore,
+  type LargeValueStore,
   type Logger,
   type ProtocolHandlers,
   type Random,
@@ -33,7 +33,7 @@ export class LocalClient {
   }
 
   /** @throws AspenError `shutting_down`, if the program asks for it only after the node has stopped */
-  get store(): KeyValueStore {
+  get store(): LargeValueStore {
     return this.#open().store;
   }
 

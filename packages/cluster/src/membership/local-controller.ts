@@ -137,7 +137,7 @@ export class LocalController implements ClusterController {
     if (refusal !== undefined) throw new AspenError("already_initialized", refusal);
     for (const record of others) await peers.prepareMember(record, membership);
     await raft.bootstrap(membership);
-    await waitUntil(this.#deps.clock, deadlineOf(options), "a leader is elected", () => raft.view.leader);
+    await this.#waitUntil(deadlineOf(options), "a leader is elected", () => raft.view.leader);
     return this.currentState();
   }
 
@@ -207,7 +207,7 @@ export class LocalController implements ClusterController {
   async #change(next: (present: Membership) => Membership): Promise<void> {
     // An invalid change is refused before the wait.
     next(this.#membershipAsLeader());
-    await waitUntil(this.#deps.clock, limits.clusterCallMs, "this leader commits its first entry", () => {
+    await this.#waitUntil(limits.clusterCallMs, "this leader commits its first entry", () => {
       const { leading, committed } = this.#deps.raft.view;
       return leading === undefined || committed >= leading.termStart ? true : undefined;
     });
@@ -226,8 +226,17 @@ export class LocalController implements ClusterController {
     });
   }
 
+  /** The view of a node that has stopped no longer changes, so the wait ends then. @throws AspenError */
+  #waitUntil<Value>(deadlineMs: number, what: string, condition: () => Value | undefined): Promise<Value> {
+    return waitUntil(this.#deps.clock, deadlineMs, what, () => {
+      const value = condition();
+      if (value === undefined) this.#deps.raft.assertApplying();
+      return value;
+    });
+  }
+
   async #waitForCatchUp(nodeId: NodeId, options: CallOptions): Promise<void> {
-    await waitUntil(this.#deps.clock, deadlineOf(options), `node ${nodeId} catches up`, () => {
+    await this.#waitUntil(deadlineOf(options), `node ${nodeId} catches up`, () => {
       const { view } = this.#deps.raft;
       const peer = view.leading?.peers.find((candidate) => candidate.nodeId === nodeId);
       if (view.role !== "leader" || isVoter(view.membership.membership, nodeId)) return true;

@@ -19,6 +19,7 @@ function electNode() {
       return { role: "leader", leader: 1, hardState: { term: 2 }, membership: { membership }, leading, ...progress };
     },
     metrics: () => ({ nodeId: 1, peers, lastLogId: { term: 2, index: 8 } }),
+    assertApplying: () => {},
     changeMembership: async (target: Omit<Membership, "outgoingVoters">) => {
       membership = { ...target, outgoingVoters: [] };
       changes.push(membership);
