@@ -9,6 +9,7 @@
 import { link, mkdir, open, rename, rm, stat, type FileHandle } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { withSuffix } from "./output/staged-name.ts";
 
 export const PRIVATE_FILE_MODE = 0o600;
 export const PRIVATE_DIRECTORY_MODE = 0o700;
@@ -84,7 +85,7 @@ async function isDirectory(path: string): Promise<boolean> {
  * name, so that a crash leaves at most one, which the next write replaces.
  */
 export async function replaceFile(path: string, content: string | Uint8Array): Promise<void> {
-  const staged = `${path}.new`;
+  const staged = withSuffix(path, ".new");
   try {
     await stage(staged, content);
     await renameOver(staged, path);
@@ -97,7 +98,7 @@ export async function replaceFile(path: string, content: string | Uint8Array): P
 }
 
 /** Windows does not replace a file while another process has it open, such as a reader or a virus scanner. */
-async function renameOver(staged: string, path: string): Promise<void> {
+export async function renameOver(staged: string, path: string): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       return await rename(staged, path);
@@ -115,7 +116,7 @@ async function renameOver(staged: string, path: string): Promise<void> {
  */
 export async function createFile(path: string, content: string | Uint8Array): Promise<boolean> {
   creationCount += 1;
-  const staged = `${path}.new-${process.pid}-${creationCount}`;
+  const staged = withSuffix(path, `.new-${process.pid}-${creationCount}`);
   try {
     await stage(staged, content);
     const isCreated = await giveName(staged, path);

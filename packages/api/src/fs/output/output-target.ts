@@ -1,0 +1,101 @@
+/** What a path that a user has named leads to. */
+import type { Stats } from "node:fs";
+import { readlink, realpath, stat } from "node:fs/promises";
+import { basename, dirname, isAbsolute, join, sep } from "node:path";
+import { AspenError } from "../../errors/aspen-error.ts";
+import { isMissingFile, systemErrorCode } from "../durable-file.ts";
+
+/** `path` has no symbolic link in it. For `missing`, it is where a dangling link points. */
+export type OutputTarget =
+  | { readonly kind: "missing"; readonly path: string }
+  | { readonly kind: "file" | "directory"; readonly path: string; readonly stats: Stats }
+  /** A pipe or a device. */
+  | { readonly kind: "stream"; readonly path: string; readonly stats: Stats }
+  /** An open file of this process, such as `/dev/stdout` or `/dev/fd/3`. */
+  | { readonly kind: "descriptor"; readonly descriptor: number; readonly stats: Stats };
+
+/** The limit of Linux. */
+const LINKS_MAX = 40;
+const DESCRIPTOR_PATH = new RegExp(`^/(?:dev|proc/${process.pid}(?:/task/\\d+)?)/fd/(\\d+)$`);
+
+const CAUSES: Readonly<Record<string, string>> = {
+  EACCES: "this user lacks the permission",
+  EBADF: "the descriptor is not open for writing",
+  EINVAL: "its file system does not allow the name",
+  EILSEQ: "its file system does not allow the name",
+  EISDIR: "it names a directory",
+  ELOOP: "its symbolic links form a loop",
+  ENAMETOOLONG: "the name is too long",
+  ENOENT: "its directory does not exist",
+  ENOTDIR: "a part of the path is not a directory",
+  ENXIO: "it is a socket, or a device that is not there",
+  EPERM: "the system does not permit it",
+  EROFS: "its file system is read-only",
+};
+
+/** Follows symbolic links, also those that point to nothing yet. @throws AspenError `invalid_request` */
+export async function findOutputTarget(path: string): Promise<OutputTarget> {
+  try {
+    // The system follows the links first, and refuses those that it distrusts, such as another user's in /tmp.
+    const stats = await ifPresent(stat(path));
+    const real = await followLinks(path);
+    const [, descriptor] = DESCRIPTOR_PATH.exec(real) ?? [];
+    if (stats === undefined) {
+      if (descriptor !== undefined) throw cannotWrite(path, "EBADF");
+      return { kind: "missing", path: real };
+    }
+    if (descriptor !== undefined) return { kind: "descriptor", descriptor: Number(descriptor), stats };
+    if (stats.isDirectory()) return { kind: "directory", path: real, stats };
+    return stats.isFile() ? { kind: "file", path: real, stats } : { kind: "stream", path, stats };
+  } catch (error) {
+    throw outputError(path, error);
+  }
+}
+
+async function followLinks(start: string): Promise<string> {
+  let path = start;
+  for (let count = 0; count <= LINKS_MAX; count += 1) {
+    const directory = await realpath(dirname(path));
+    path = join(directory, basename(path));
+    if (DESCRIPTOR_PATH.test(path)) return path;
+    const link = await readlink(path).catch((error: unknown) => {
+      // Systems differ in their code for "this is no link". `stat` has reported the errors that matter.
+      if (systemErrorCode(error) === "") throw error;
+      return undefined;
+    });
+    if (link === undefined) return path;
+    // Not joined: `..` after a link is the parent of the link's target.
+    path = isAbsolute(link) ? link : `${directory}${sep}${link}`;
+  }
+  throw cannotWrite(start, "ELOOP");
+}
+
+/** Explains an error of the system that the user can avoid with another path. Returns other errors as they are. */
+export function outputError(path: string, error: unknown): unknown {
+  const code = systemErrorCode(error);
+  return code in CAUSES ? cannotWrite(path, code, error) : error;
+}
+
+export function cannotWrite(path: string, code: string, cause?: unknown): AspenError {
+  return new AspenError("invalid_request", `cannot write ${path}, because ${CAUSES[code]}: ${code}`, { cause });
+}
+
+export async function ifPresent<Result>(call: Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await call;
+  } catch (error) {
+    if (isMissingFile(error)) return undefined;
+    throw error;
+  }
+}
+
+/** @returns false if the call fails with one of these codes */
+export async function succeeds(call: Promise<unknown>, codes: readonly string[]): Promise<boolean> {
+  try {
+    await call;
+    return true;
+  } catch (error) {
+    if (codes.includes(systemErrorCode(error))) return false;
+    throw error;
+  }
+}

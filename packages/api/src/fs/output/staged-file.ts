@@ -1,0 +1,210 @@
+/**
+ * A file that is written under a temporary name, and takes the place of its target when it is complete and synced.
+ * The result is what `cp` would leave: the target keeps its mode, its owner and its other names.
+ */
+import { randomBytes } from "node:crypto";
+import { constants, type Stats } from "node:fs";
+import { access, lstat, open, rm, stat, type FileHandle } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { dirname, join, sep } from "node:path";
+import { AspenError } from "../../errors/aspen-error.ts";
+import { giveName, isMissingFile, PRIVATE_FILE_MODE, renameOver, syncDirectory } from "../durable-file.ts";
+import { cannotWrite, findOutputTarget, ifPresent, outputError, succeeds } from "./output-target.ts";
+import { withSuffix } from "./staged-name.ts";
+
+/** A file or a directory under its temporary name. */
+export interface StagedOutput {
+  /** Write the content here. */
+  readonly path: string;
+  /** Whether a later call with the same `resumeKey` finds what was written. */
+  readonly isResumable: boolean;
+  /** Syncs the content and gives it its name. @throws AspenError `conflict`, `invalid_request` */
+  commit(): Promise<void>;
+  /** Removes what was written, and leaves the target as it was. */
+  discard(): Promise<void>;
+}
+
+export interface StagedFileOptions {
+  /** Identifies the content. What an earlier call with this key has written is kept. */
+  readonly resumeKey?: string;
+  /** Only its owner can read the file, whatever the mode of the target was. */
+  readonly isPrivate?: boolean;
+  /** Refuses a path that exists. */
+  readonly isNew?: boolean;
+}
+
+/** The umask applies to it. */
+export const NEW_FILE_MODE = 0o666;
+/** Errors of `chown` and `chmod` for another user's file, and on file systems without owners and modes. */
+export const NOT_CHANGEABLE = ["EPERM", "EINVAL", "ENOSYS", "ENOTSUP", "EOPNOTSUPP"];
+/** Errors of `rename` onto a mount point, and in a directory that this user may not change. */
+const NOT_REPLACEABLE = ["EACCES", "EBUSY", "EPERM", "EROFS", "EXDEV"];
+const PERMISSION_BITS = 0o777;
+const OTHERS_BITS = 0o077;
+const STICKY_BIT = 0o1000;
+const COPIED_BYTES = 1_048_576;
+const RANDOM_BYTES = 6;
+
+/** Creates the temporary file, so a path that cannot be written fails here. @throws AspenError `invalid_request` */
+export async function stageOutputFile(path: string, options: StagedFileOptions = {}): Promise<StagedOutput> {
+  const { resumeKey, isPrivate = false, isNew = false } = options;
+  const target = await findOutputTarget(path);
+  if (target.kind === "directory" || path.endsWith("/") || path.endsWith(sep)) throw cannotWrite(path, "EISDIR");
+  if (target.kind === "stream" || target.kind === "descriptor") {
+    throw new AspenError("invalid_request", `cannot replace ${path}, because it is not a regular file`);
+  }
+  const exists = target.kind === "file";
+  if (exists && isNew) throw existsError(path);
+  let staged = withSuffix(target.path, partialSuffix(resumeKey));
+  let isBeside = true;
+  try {
+    if (exists) await assertWritable(target.path, target.stats, isPrivate);
+    const flags = constants.O_WRONLY | constants.O_CREAT | (resumeKey ? constants.O_NOFOLLOW : constants.O_EXCL);
+    const creation = createEmpty(staged, flags, exists || isPrivate ? PRIVATE_FILE_MODE : NEW_FILE_MODE);
+    isBeside = await succeeds(creation, exists ? NOT_REPLACEABLE : []);
+    if (!isBeside) {
+      staged = join(tmpdir(), `aspen${partialSuffix(undefined)}`);
+      await createEmpty(staged, "wx", PRIVATE_FILE_MODE);
+    }
+  } catch (error) {
+    throw outputError(path, error);
+  }
+  let isOnlyCopy = false;
+  return {
+    path: staged,
+    isResumable: isBeside && resumeKey !== undefined,
+    commit: async () => {
+      try {
+        await placeFile(staged, target.path, options);
+        if (isBeside) await syncNames(dirname(target.path));
+      } catch (error) {
+        isOnlyCopy = error instanceof AspenError && error.details["contentPath"] === staged;
+        throw isMissingFile(error) ? concurrentError(path) : outputError(path, error);
+      }
+    },
+    discard: async () => {
+      if (!isOnlyCopy) await rm(staged, { force: true });
+    },
+  };
+}
+
+export function partialSuffix(resumeKey: string | undefined): string {
+  return `.${resumeKey ?? randomBytes(RANDOM_BYTES).toString("hex")}.partial`;
+}
+
+export async function createEmpty(path: string, flags: string | number, mode: number): Promise<void> {
+  await (await open(path, flags, mode)).close();
+}
+
+async function assertWritable(path: string, { uid }: Stats, isPrivate: boolean): Promise<void> {
+  await access(path, constants.W_OK);
+  if (!isPrivate || uid === process.geteuid?.()) return;
+  // Any user can put a file into a directory like /tmp, and would stay its owner.
+  const directory = await stat(dirname(path));
+  if ((directory.mode & STICKY_BIT) !== 0 && directory.uid !== uid) throw notPrivateError(path);
+}
+
+/** Renames the staged file if that changes nothing but the content of the target. Otherwise copies it into the target. */
+export async function placeFile(
+  staged: string,
+  path: string,
+  { isPrivate = false, isNew = false }: StagedFileOptions,
+): Promise<void> {
+  const old = isNew ? undefined : await ifPresent(lstat(path));
+  if (old?.isFile() !== true) {
+    await withFile(staged, "r+", (file) => file.sync());
+    if (!isNew) return renameOver(staged, path);
+    if (!(await giveName(staged, path))) throw existsError(path);
+    return rm(staged, { force: true });
+  }
+  const isAlike = await withFile(staged, "r+", async (file) => {
+    const canReplace = old.nlink === 1 && (await takeAttributes(file, old, isPrivate));
+    await file.sync();
+    return canReplace;
+  });
+  if (isAlike && (await succeeds(renameOver(staged, path), NOT_REPLACEABLE))) return;
+  await withFile(staged, "r", (source) =>
+    withFile(path, constants.O_WRONLY, async (file) => {
+      const isOpen = isPrivate && (old.mode & OTHERS_BITS) !== 0;
+      if (isOpen && !(await succeeds(file.chmod(PRIVATE_FILE_MODE), NOT_CHANGEABLE))) throw notPrivateError(path);
+      await overwrite({ path: staged, file: source }, { path, file });
+    }),
+  );
+  await rm(staged, { force: true });
+}
+
+/** @returns whether the file now has the owner and mode that the target must keep */
+async function takeAttributes(file: FileHandle, old: Stats, isPrivate: boolean): Promise<boolean> {
+  const { uid, gid, mode } = await file.stat();
+  const hasOwner =
+    (uid === old.uid && gid === old.gid) || (await succeeds(file.chown(old.uid, old.gid), NOT_CHANGEABLE));
+  // A secret must not go into a file that stays another user's.
+  if (isPrivate) return true;
+  if (!hasOwner) return false;
+  const kept = old.mode & PERMISSION_BITS;
+  return (mode & PERMISSION_BITS) === kept || succeeds(file.chmod(kept), NOT_CHANGEABLE);
+}
+
+interface OpenFile {
+  readonly path: string;
+  readonly file: FileHandle;
+}
+
+/** Writes the part beyond the old end first, so that a full disk is noticed while the old content is whole. */
+async function overwrite(source: OpenFile, { path, file }: OpenFile): Promise<void> {
+  const [{ size }, { size: oldSize }] = await Promise.all([source.file.stat(), file.stat()]);
+  try {
+    await copyRange(source.file, file, oldSize, size);
+  } catch (error) {
+    await file.truncate(oldSize);
+    throw error;
+  }
+  try {
+    await copyRange(source.file, file, 0, Math.min(oldSize, size));
+    await file.truncate(size);
+    await file.sync();
+  } catch (cause) {
+    const message = `${path} was only partly overwritten (${String(cause)}); its new content is in ${source.path}`;
+    throw new AspenError("internal", message, { cause, details: { contentPath: source.path } });
+  }
+}
+
+async function copyRange(source: FileHandle, target: FileHandle, start: number, end: number): Promise<void> {
+  const buffer = Buffer.allocUnsafe(Math.max(0, Math.min(COPIED_BYTES, end - start)));
+  for (let position = start; position < end;) {
+    const { bytesRead } = await source.read(buffer, 0, Math.min(buffer.byteLength, end - position), position);
+    if (bytesRead === 0) throw new AspenError("conflict", "another program has shortened the temporary file");
+    position += (await target.write(buffer, 0, bytesRead, position)).bytesWritten;
+  }
+}
+
+async function withFile<Result>(
+  path: string,
+  flags: string | number,
+  use: (file: FileHandle) => Promise<Result>,
+): Promise<Result> {
+  const file = await open(path, flags);
+  try {
+    return await use(file);
+  } finally {
+    await file.close();
+  }
+}
+
+/** A directory that this user may write but not read cannot be synced, and neither can those of some network disks. */
+export async function syncNames(directory: string): Promise<void> {
+  await succeeds(syncDirectory(directory), ["EACCES", "EINVAL", "ENOTSUP"]);
+}
+
+export function concurrentError(path: string): AspenError {
+  return new AspenError("conflict", `another command has written ${path} at the same time`);
+}
+
+export function existsError(path: string): AspenError {
+  return new AspenError("invalid_request", `${path} exists already; choose another name`);
+}
+
+function notPrivateError(path: string): AspenError {
+  const message = `${path} belongs to another user, who could read what is written to it; choose another name`;
+  return new AspenError("invalid_request", message);
+}
