@@ -11,7 +11,7 @@ import { readTicketArgument } from "./ticket-argument.ts";
 export function docCreateCommand(runner: CommandRunner): Command {
   return new Command("create")
     .summary("create a document")
-    .description("Creates a document in the cluster, or in a file.")
+    .description("Creates a document in the cluster, or in a file. A cluster has at most 1,000 documents.")
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
     .option(
       "--export <prefix...>",

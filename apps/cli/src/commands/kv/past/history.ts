@@ -17,7 +17,8 @@ export function kvHistoryCommand(runner: CommandRunner): Command {
     .addHelpText(
       "after",
       `
-The cluster keeps the newest changes of all keys, not those since a certain time. Where they begin, the command says.
+The cluster keeps changes for one hour, and at most the last 65,536 revisions or 32 MiB for all keys together. The current
+value of a key is always listed. If earlier changes are gone, the command says at which revision the history begins.
 ${examples(["aspen kv history greeting", ""], ["aspen kv get greeting --revision 41", "one of these values"])}`,
     )
     .action((key: string, _options: object, command: Command) =>
