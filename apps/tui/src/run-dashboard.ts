@@ -1,7 +1,8 @@
 /** Puts the parts together: the cluster, the screens and the terminal of this process. */
 import { stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { createFile, systemErrorCode } from "@aspenjs/api/fs";
+import { AspenError } from "@aspenjs/api";
+import { makeDirectory, systemErrorCode, writeOutputFile } from "@aspenjs/api/fs";
 import { connect } from "@aspenjs/client/libp2p";
 import { UsageError } from "@aspenjs/operator";
 import { DATA_DIRECTORY_DEFAULT, findTicket } from "@aspenjs/operator/fs";
@@ -118,10 +119,12 @@ async function findUpDirectory(workingDirectory: string, ticketFile: string | un
 /** @throws UsageError */
 async function createPrivateFile(path: string, content: string | Uint8Array): Promise<string> {
   try {
-    if (await createFile(path, content)) return path;
+    await makeDirectory(dirname(path));
+    await writeOutputFile(path, (file) => file.write(content), { isNew: true, isPrivate: true });
+    return path;
   } catch (error) {
+    if (error instanceof AspenError) throw new UsageError(error.message);
     if (systemErrorCode(error) === "") throw error;
     throw new UsageError(`${path} cannot be written: ${error instanceof Error ? error.message : String(error)}`);
   }
-  throw new UsageError(`${path} exists already; choose another name`);
 }

@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, readFile, rm, symlink, utimes, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, utimes, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
@@ -85,7 +85,25 @@ test("an export that fails leaves no file, and absent files are named", async ()
   expect(await codeOf(exportFile(store, "0".repeat(64), join(directory, "none")))).toBe("not_found");
   expect(await codeOf(addFile(store, join(directory, "none")))).toBe("not_found");
   expect(await codeOf(addFile(store, directory))).toBe("invalid_request");
-  expect((await readdir(directory)).filter((name) => name.endsWith(".part"))).toEqual([]);
+  expect((await readdir(directory)).filter((name) => name.endsWith(".partial"))).toEqual([]);
+});
+
+test("an export follows a link, and keeps the mode of the file", async () => {
+  const path = join(directory, "private");
+  await writeFile(path, "old", { mode: 0o600 });
+  await symlink(path, `${path}-link`);
+  await exportFile(store, (await store.add(Buffer.from("new"))).hash, `${path}-link`);
+  expect([await readFile(path, "utf8"), (await stat(path)).mode & 0o777]).toEqual(["new", 0o600]);
+});
+
+test("a name that a collection cannot have is left out only if the caller learns of it", async () => {
+  const path = join(directory, "odd");
+  await mkdir(path);
+  for (const name of ["plain", "back\\slash"]) await writeFile(join(path, name), name);
+  await expect(addDirectory(store, path)).rejects.toThrow("pass onOmitted");
+  const omitted: string[] = [];
+  const { hash } = await addDirectory(store, path, { onOmitted: ({ name }) => void omitted.push(name) });
+  expect([(await readCollection(store, hash)).map(({ name }) => name), omitted]).toEqual([["plain"], ["back\\slash"]]);
 });
 
 test("a store has one owner", async () => {

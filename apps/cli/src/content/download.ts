@@ -1,16 +1,16 @@
-import { resolve } from "node:path";
-import { AspenError, type CallOptions } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/api";
+import { findOutputTarget, type OutputFile } from "@aspenjs/api/fs";
 import { formatBytes, formatCount, printable } from "@aspenjs/operator";
-import { errorCodeOf, EXIT_CODES, type ExitCode } from "../exit-code.ts";
+import { EXIT_CODES, type ExitCode } from "../exit-code.ts";
 import type { Invocation } from "../invocation/invocation.ts";
 import type { Report } from "../output/report.ts";
 import { showBytes } from "../output/transfer-progress.ts";
-import type { Host } from "../terminal/host.ts";
 import { watchForInterruption } from "../terminal/interruption.ts";
-import { isPipeOrDevice, writeExportFile } from "./export-file.ts";
+import { explainFullDisk, writeOutput } from "./output.ts";
 import { PieceReader } from "./piece-reader.ts";
 import type { RemoteSource } from "./remote-source.ts";
 import type { StagedContent, StagedContentOptions } from "./staged-content.ts";
+import { systemPath } from "./system-path.ts";
 
 export interface Downloaded {
   readonly hash: string | undefined;
@@ -27,7 +27,7 @@ export interface DownloadTarget {
 
 interface Download {
   readonly source: RemoteSource;
-  readonly path: string;
+  readonly file: string;
   readonly mayBeDirectory: boolean;
   /** Once it exists, what has arrived can be continued. */
   staged?: StagedContent;
@@ -46,20 +46,19 @@ export async function downloadTo(
   open: (options: CallOptions) => Promise<RemoteSource>,
   report: (downloaded: Downloaded) => Promise<void>,
 ): Promise<ExitCode> {
-  const { host } = invocation;
-  const interruption = watchForInterruption(host);
+  const interruption = watchForInterruption(invocation.host);
   const { signal } = interruption;
   let download: Download | undefined;
   try {
-    download = { source: await open({ signal }), path: resolve(host.workingDirectory, file), mayBeDirectory };
-    await report(await run(download, host));
+    download = { source: await open({ signal }), file, mayBeDirectory };
+    await report(await run(invocation, download, signal));
     return EXIT_CODES.ok;
   } catch (error) {
     const missingBytes = (download?.source.byteLength ?? 0) - (download?.staged?.presentBytes ?? 0);
     const kept = download?.staged === undefined ? "" : await keptText(download.staged);
     if (!signal.aborted) {
       if (kept !== "") invocation.hint(`${printable(file)} was not written${kept}`);
-      throw isDiskFull(error) ? diskFullError(file, missingBytes, error) : error;
+      throw explainFullDisk(error, file, formatBytes(missingBytes));
     }
     invocation.hint(`aspen: interrupted: ${printable(file)} was not written${kept}`);
     return EXIT_CODES.failed;
@@ -68,14 +67,20 @@ export async function downloadTo(
   }
 }
 
-async function run(download: Download, host: Host): Promise<Downloaded> {
-  const { source, path, mayBeDirectory } = download;
+async function run(invocation: Invocation, download: Download, signal: AbortSignal): Promise<Downloaded> {
+  const { host } = invocation;
+  const { source, file, mayBeDirectory } = download;
+  const path = systemPath(host.workingDirectory, file);
   const { hash, byteLength } = source;
   let reader = new PieceReader(source.pieces);
   try {
-    if (hash === undefined || (await isPipeOrDevice(path))) {
-      // A small value, or a pipe or a device, which cannot be replaced.
-      await writeExportFile(path, reader.rest(TAKEN_BYTES));
+    const { kind } = await findOutputTarget(path);
+    // A small value is not worth resuming, and a pipe or a device cannot be resumed.
+    if (hash === undefined || kind === "stream" || kind === "descriptor") {
+      const fill = async (output: OutputFile): Promise<void> => {
+        for await (const piece of reader.rest(TAKEN_BYTES)) await output.write(piece);
+      };
+      await writeOutput(invocation, file, fill, { signal });
       return { hash, byteLength, fileCount: undefined };
     }
     const directory = mayBeDirectory ? await readDirectoryIndex(reader, byteLength) : undefined;
@@ -123,18 +128,8 @@ export async function readDirectoryIndex(
   return undefined;
 }
 
-/** The answer of a node has this code for the node's own disk. */
-function isDiskFull(error: unknown): boolean {
-  return !(error instanceof AspenError) && errorCodeOf(error) === "disk_full";
-}
-
-function diskFullError(file: string, missingBytes: number, cause: unknown): AspenError {
-  const message = `the disk of ${file} is full. Free ${formatBytes(missingBytes)} there, and run the command again`;
-  return new AspenError("disk_full", message, { cause });
-}
-
 async function keptText(staged: StagedContent): Promise<string> {
-  if (staged.presentBytes > 0) {
+  if (staged.isWorthKeeping) {
     return `; ${formatBytes(staged.presentBytes)} have arrived, and the same command continues behind them`;
   }
   await staged.discard();

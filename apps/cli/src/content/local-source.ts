@@ -1,10 +1,12 @@
-import { open, readdir, stat } from "node:fs/promises";
-import { join, relative, resolve, sep } from "node:path";
-import { compareKeys, type RepeatableSource } from "@aspenjs/api";
-import { fileSource, isMissingFile } from "@aspenjs/api/fs";
+import { statSync } from "node:fs";
+import { stat } from "node:fs/promises";
+import { sep } from "node:path";
+import { AspenError, type RepeatableSource } from "@aspenjs/api";
+import { fileSource, isMissingFile, listFiles, type OmittedFile } from "@aspenjs/api/fs";
 import type { IndexedFile } from "@aspenjs/blobs";
 import { UsageError } from "@aspenjs/operator";
 import type { Host } from "../terminal/host.ts";
+import { systemPath } from "./system-path.ts";
 
 /** Content that a command sends: a file, a directory, or standard input. */
 export interface LocalSource {
@@ -14,13 +16,15 @@ export interface LocalSource {
   readonly isCollection: boolean;
   /** `undefined` for a pipe. */
   readonly byteLength: number | undefined;
-  /** Symbolic links and special files, which are left out of a directory. */
-  readonly omitted: readonly string[];
-  /** Files and directories can be read again from any byte on, so that an interrupted upload continues. */
+  /** What is left out of a directory. */
+  readonly omitted: readonly OmittedFile[];
+  /**
+   * Files and directories can be read again from any byte on, so that an interrupted upload continues. Reading throws a
+   * `UsageError` once a file has changed.
+   */
   pieces(): AsyncIterable<Uint8Array> | RepeatableSource;
 }
 
-const PIECE_BYTES = 65_536;
 const EXECUTABLE_BITS = 0o111;
 
 /** @throws UsageError when there is no such file */
@@ -51,7 +55,7 @@ async function openSource(
       pieces,
     };
   }
-  const absolute = resolve(workingDirectory, path);
+  const absolute = systemPath(workingDirectory, path);
   const stats = await stat(absolute).catch((error: unknown) => {
     if (isMissingFile(error)) throw new UsageError(`file ${path} not found`);
     throw error;
@@ -59,68 +63,74 @@ async function openSource(
   if (stats.isDirectory()) return openFound(path, absolute);
   // A pipe has no size.
   const byteLength = stats.isFile() ? stats.size : undefined;
-  const pieces = () => (stats.isFile() ? fileSource(absolute) : readPieces(absolute));
+  const pieces = () => {
+    const source = fileSource(absolute);
+    return stats.isFile() ? repeatable((start) => filePieces(source, start)) : filePieces(source, 0);
+  };
   return { name: path, isCollection: false, byteLength, omitted: [], pieces };
 }
 
 async function openDirectory(name: string, root: string): Promise<LocalSource> {
-  const files: IndexedFile[] = [];
-  const omitted: string[] = [];
-  for (const entry of await readdir(root, { recursive: true, withFileTypes: true })) {
-    if (entry.isDirectory()) continue;
-    const path = join(entry.parentPath, entry.name);
-    const childName = relative(root, path).split(sep).join("/");
-    if (!entry.isFile()) {
-      omitted.push(childName);
-      continue;
-    }
-    const { size, mode } = await stat(path);
-    files.push({ name: childName, byteLength: size, isExecutable: (mode & EXECUTABLE_BITS) !== 0 });
-  }
-  files.sort((left, right) => compareKeys(left.name, right.name));
-  const { encodeDirectoryIndex, limits } = await import("@aspenjs/blobs");
+  const { assertChildName, encodeDirectoryIndex, limits } = await import("@aspenjs/blobs");
+  const { names, omitted } = await listFiles(root, assertChildName);
+  const files = names.map((childName): DirectoryFile => {
+    const path = `${root}${sep}${childName}`;
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats === undefined) throw changedError(childName);
+    const isExecutable = (stats.mode & EXECUTABLE_BITS) !== 0;
+    return { name: childName, byteLength: stats.size, isExecutable, source: fileSource(path) };
+  });
   const index = encodeDirectoryIndex(files);
   const byteLength = files.reduce((sum, file) => sum + file.byteLength, index.byteLength);
-  const readFrom = (start: number) => directoryPieces(root, { index, files, start });
-  const pieces = () => ({ readFrom, [Symbol.asyncIterator]: () => readFrom(0) });
+  const pieces = () => repeatable((start) => directoryPieces(index, files, start));
   const isCollection = files.length <= limits.directoryFilesMax && index.byteLength <= limits.directoryIndexBytesMax;
   return { name, isCollection, byteLength, omitted, pieces };
 }
 
-interface DirectoryContent {
-  readonly index: Uint8Array;
-  readonly files: readonly IndexedFile[];
-  /** The first byte to return. */
-  readonly start: number;
+interface DirectoryFile extends IndexedFile {
+  readonly source: RepeatableSource;
 }
 
 async function* directoryPieces(
-  root: string,
-  { index, files, start }: DirectoryContent,
+  index: Uint8Array,
+  files: readonly DirectoryFile[],
+  start: number,
 ): AsyncGenerator<Uint8Array, undefined> {
   if (start < index.byteLength) yield index.subarray(start);
   let offset = index.byteLength;
-  for (const { name, byteLength } of files) {
+  for (const { name, byteLength, source } of files) {
     const end = offset + byteLength;
     let position = Math.max(offset, start);
     if (position < end || byteLength === 0) {
-      for await (const piece of fileSource(join(root, name)).readFrom(position - offset)) {
-        position += piece.byteLength;
-        if (position > end) break;
-        yield piece;
+      try {
+        for await (const piece of source.readFrom(position - offset)) {
+          position += piece.byteLength;
+          if (position > end) break;
+          yield piece;
+        }
+      } catch (error) {
+        throw isMissingFile(error) || AspenError.isCode(error, "conflict") ? changedError(name) : error;
       }
-      if (position !== end) throw new UsageError(`${name} has changed while it was read; add the directory again`);
+      // The index has the size that the file had when the directory was listed.
+      if (position !== end) throw changedError(name);
     }
     offset = end;
   }
 }
 
-async function* readPieces(path: string): AsyncGenerator<Uint8Array, undefined> {
-  await using handle = await open(path, "r");
-  for (;;) {
-    const piece = new Uint8Array(PIECE_BYTES);
-    const { bytesRead } = await handle.read(piece, 0, piece.byteLength, null);
-    if (bytesRead === 0) return;
-    yield piece.subarray(0, bytesRead);
+/** The exit code of `conflict` would tell a script that a condition in the cluster did not hold. */
+async function* filePieces(source: RepeatableSource, start: number): AsyncGenerator<Uint8Array, undefined> {
+  try {
+    yield* source.readFrom(start);
+  } catch (error) {
+    throw AspenError.isCode(error, "conflict") ? new UsageError(error.message) : error;
   }
+}
+
+function repeatable(readFrom: (start: number) => AsyncGenerator<Uint8Array, undefined>): RepeatableSource {
+  return { readFrom, [Symbol.asyncIterator]: () => readFrom(0) };
+}
+
+function changedError(name: string): UsageError {
+  return new UsageError(`${name} has changed while it was read; add the directory again`);
 }

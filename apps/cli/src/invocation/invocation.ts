@@ -4,7 +4,7 @@ import { findTicket } from "@aspenjs/operator/fs";
 import type { Command } from "commander";
 import { EXIT_CODES, type ExitCode } from "../exit-code.ts";
 import { printReport, type Report } from "../output/report.ts";
-import type { Host } from "../terminal/host.ts";
+import type { Host, OutputStream } from "../terminal/host.ts";
 import { globalOptionsOf, type GlobalOptions } from "./global-options.ts";
 
 /** One run of a command: its global options, its connection to the cluster, and its output. */
@@ -12,10 +12,14 @@ export class Invocation {
   readonly host: Host;
   readonly options: GlobalOptions;
   #ticketSource: string | undefined;
+  #reportStream: OutputStream | undefined;
+  #hintStream: OutputStream;
 
   constructor(host: Host, options: GlobalOptions) {
     this.host = host;
     this.options = options;
+    this.#reportStream = host.terminal.output;
+    this.#hintStream = host.terminal.errors;
   }
 
   /** The source of the ticket, if the command has used one. */
@@ -48,13 +52,23 @@ export class Invocation {
     }
   }
 
-  print(report: Report): Promise<void> {
-    return printReport(this.host, this.options.output, report);
+  /**
+   * Names the streams that carry the content of an output file, such as `/dev/stdout`. The report and the hints move to
+   * the other stream. If both carry the content, the report is left out.
+   */
+  reserve(isReserved: { readonly output: boolean; readonly errors: boolean }): void {
+    const { output, errors } = this.host.terminal;
+    if (isReserved.output) this.#reportStream = isReserved.errors ? undefined : errors;
+    else if (isReserved.errors) this.#hintStream = output;
+  }
+
+  async print(report: Report): Promise<void> {
+    if (this.#reportStream !== undefined) await printReport(this.#reportStream, this.options.output, report);
   }
 
   /** Prints a line on standard error. */
   hint(line: string): void {
-    void this.host.terminal.errors.write(`${printableLines(line)}\n`);
+    void this.#hintStream.write(`${printableLines(line)}\n`);
   }
 }
 

@@ -1,7 +1,7 @@
 import { styleText } from "node:util";
 import { unreachable } from "@aspenjs/api";
 import { printableTable, safeJson } from "@aspenjs/operator";
-import type { Host } from "../terminal/host.ts";
+import type { Host, OutputStream } from "../terminal/host.ts";
 
 export const OUTPUT_FORMATS = ["table", "json", "jsonl", "raw"] as const;
 export type OutputFormat = (typeof OUTPUT_FORMATS)[number];
@@ -44,15 +44,17 @@ type Format = Parameters<typeof styleText>[0];
 export const PLAIN_STYLE: Style = createStyle(false);
 
 export function tableView({ terminal }: Host): TableView {
-  const { output } = terminal;
+  return viewOf(terminal.output);
+}
+
+function viewOf(output: OutputStream): TableView {
   return { style: createStyle(output.hasColor), widthMax: output.isTty ? output.columns : undefined };
 }
 
-export async function printReport(host: Host, format: OutputFormat, report: Report): Promise<void> {
-  const { output } = host.terminal;
+export async function printReport(output: OutputStream, format: OutputFormat, report: Report): Promise<void> {
   switch (format) {
     case "table":
-      return output.write(withLineEnd(printableTable(report.table(tableView(host)))));
+      return output.write(withLineEnd(printableTable(report.table(viewOf(output)))));
     case "json":
       return output.write(`${safeJson(report.json, 2)}\n`);
     case "jsonl":

@@ -8,4 +8,4 @@ export { addDirectory, addFile, exportCollection, exportFile } from "./paths.ts"
 
 export type { BlobStoreExamination, ExamineBlobStoreOptions } from "./examine-blob-store.ts";
 export type { FsBlobStoreOptions } from "./open-blob-store.ts";
-export type { AddPathOptions } from "./paths.ts";
+export type { AddDirectoryOptions, AddPathOptions } from "./paths.ts";

@@ -1,48 +1,67 @@
-import { randomBytes } from "node:crypto";
-import { createReadStream } from "node:fs";
-import { mkdir, open, readdir, realpath, rename, rm, stat } from "node:fs/promises";
-import { dirname, join, relative, resolve, sep } from "node:path";
+import { stat, writeFile } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile, makeDirectory, systemErrorCode } from "@aspenjs/api/fs";
+import {
+  fileSource,
+  isMissingFile,
+  listFiles,
+  makeDirectory,
+  stageOutputDirectory,
+  systemErrorCode,
+  writeOutputFile,
+  type OmittedFile,
+  type OutputFile,
+} from "@aspenjs/api/fs";
 import { PIECE_BYTES } from "../blake3/blake3.ts";
 import { assertChildName } from "../collections/collection-names.ts";
 import { addCollection, readCollection, type CollectionChild } from "../collections/collections.ts";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { AddedBlob, AddOptions, BlobStore } from "../store/blob-store.ts";
-import { writeFully } from "./content/file-access.ts";
 import { storageError } from "./storage-error.ts";
-
-const STAGED_NAME_BYTES = 6;
 
 export interface AddPathOptions extends AddOptions {
   /** The store keeps the path instead of a copy. The file must not change as long as the store has the blob. */
   readonly isReferenced?: boolean;
 }
 
-/** Adds a regular file. */
+export interface AddDirectoryOptions extends AddPathOptions {
+  /**
+   * Called for each entry that is left out: a symbolic link, a special file, or a name that a collection cannot have.
+   * Without it, such a name is refused, so that no file is lost unnoticed.
+   */
+  readonly onOmitted?: (file: OmittedFile) => void;
+}
+
+/** Adds a regular file. @throws AspenError `conflict` if it changes while it is read */
 export async function addFile(store: BlobStore, path: string, options: AddPathOptions = {}): Promise<AddedBlob> {
   const { size } = await statExisting(path);
   const { files } = store;
   // A small file is read at once: a copy of it would cost more than its content.
   if (size <= PIECE_BYTES || files.stagePath === undefined) {
-    return await store.add(createReadStream(path, { highWaterMark: PIECE_BYTES }), options);
+    return await store.add(fileSource(path), options);
   }
   return await store.addFinished(await files.stagePath(path, options.isReferenced === true), options);
 }
 
 /** Adds all regular files below a directory as one collection. Their names are their paths in it. */
-export async function addDirectory(store: BlobStore, path: string, options: AddPathOptions = {}): Promise<AddedBlob> {
+export async function addDirectory(
+  store: BlobStore,
+  path: string,
+  options: AddDirectoryOptions = {},
+): Promise<AddedBlob> {
   using hold = store.hold();
   const children: CollectionChild[] = [];
-  const { signal, isReferenced = false } = options;
-  const entries = await readdir(path, { recursive: true, withFileTypes: true });
-  for (const entry of entries.toSorted((left, right) => comparePaths(pathOf(left), pathOf(right)))) {
-    if (!entry.isFile()) continue;
-    const name = pathOf(entry)
-      .slice(resolve(path).length + 1)
-      .split(sep)
-      .join("/");
-    const { hash } = await addFile(store, pathOf(entry), {
+  const { signal, isReferenced = false, onOmitted } = options;
+  const root = resolve(path);
+  const { names, omitted } = await listFiles(root, assertChildName);
+  for (const file of omitted) {
+    if (onOmitted !== undefined) onOmitted(file);
+    else if (file.kind === "name") {
+      throw new AspenError("invalid_request", `${file.message}; rename it, or pass onOmitted to leave it out`);
+    }
+  }
+  for (const name of names) {
+    const { hash } = await addFile(store, join(root, name), {
       hold,
       isReferenced,
       ...(signal === undefined ? {} : { signal }),
@@ -52,64 +71,43 @@ export async function addDirectory(store: BlobStore, path: string, options: AddP
   return await addCollection(store, children, options);
 }
 
-/** Writes a blob to a file, which appears when it is complete, and replaces one of that name. */
+/** Writes a blob to a path, as `writeOutputFile` of `@aspenjs/api/fs` does: a file changes when the blob is complete. */
 export async function exportFile(store: BlobStore, hash: BlobHash, path: string): Promise<void> {
   await using reader = await store.open(hash);
-  const staged = `${path}.${randomBytes(STAGED_NAME_BYTES).toString("hex")}.part`;
-  try {
-    const handle = await open(staged, "wx");
-    try {
-      let offset = 0;
-      for await (const piece of reader.stream()) {
-        await writeFully(handle, offset, [piece]);
-        offset += piece.byteLength;
-      }
-    } finally {
-      await handle.close();
-    }
-    await rename(staged, path);
-  } catch (error) {
-    await rm(staged, { force: true });
-    throw storageError(error);
-  }
+  const fill = async (file: OutputFile): Promise<void> => {
+    for await (const piece of reader.stream()) await file.write(piece);
+  };
+  await writeOutputFile(path, fill).catch((error: unknown) => {
+    throw exportError(path, error);
+  });
 }
 
 /**
- * Writes the children of a collection below a directory. All names are checked before anything is written, and a
- * symbolic link in the directory is not followed out of it.
+ * Writes the children of a collection below a directory, and replaces files of the same names. They appear when all are
+ * complete. Names that lead out of the directory, or that its file system takes for the same, are refused, and a symbolic
+ * link in the directory is not followed.
  */
 export async function exportCollection(store: BlobStore, hash: BlobHash, directory: string): Promise<void> {
   const children = await readCollection(store, hash);
   for (const { name } of children) assertChildName(name);
-  await makeDirectory(directory);
-  const root = await realpath(directory);
-  for (const child of children) {
-    const path = join(root, ...child.name.split("/"));
-    await makeParent(root, path);
-    await exportFile(store, child.hash, path);
-  }
-}
-
-/** Creates one folder after the other, because `mkdir` would follow a link to a place outside. */
-async function makeParent(root: string, path: string): Promise<void> {
-  let folder = root;
-  for (const part of relative(root, dirname(path)).split(sep)) {
-    folder = join(folder, part);
-    await mkdir(folder).catch((error: unknown) => {
-      if (systemErrorCode(error) !== "EEXIST") throw storageError(error);
-    });
-    if ((await realpath(folder)) !== folder) {
-      throw new AspenError("invalid_request", `${folder} is a symbolic link, which could lead out of the directory`);
+  await makeDirectory(dirname(resolve(directory)));
+  const staged = await stageOutputDirectory(directory, children, { isMerged: true });
+  try {
+    for (const child of children) {
+      await using reader = await store.open(child.hash);
+      await writeFile(join(staged.path, child.name), reader.stream());
     }
+    await staged.commit();
+  } catch (error) {
+    await staged.discard();
+    throw exportError(directory, error);
   }
 }
 
-function pathOf(entry: { readonly parentPath: string; readonly name: string }): string {
-  return resolve(entry.parentPath, entry.name);
-}
-
-function comparePaths(left: string, right: string): number {
-  return Buffer.compare(Buffer.from(left), Buffer.from(right));
+function exportError(path: string, error: unknown): AspenError {
+  if (error instanceof AspenError) return error;
+  const message = `cannot write ${path}: ${systemErrorCode(error) || String(error)}`;
+  return new AspenError(storageError(error).code, message, { cause: error });
 }
 
 async function statExisting(path: string): Promise<{ readonly size: number }> {

@@ -1,4 +1,5 @@
 import { AspenError, type ValueBlob } from "@aspenjs/api";
+import type { OmittedFile } from "@aspenjs/api/fs";
 import type { AddBlobOptions, BlobClient } from "@aspenjs/client";
 import { formatBytes, formatCount, printable, shellWord, UsageError } from "@aspenjs/operator";
 import { Command } from "commander";
@@ -36,7 +37,9 @@ export function blobAddCommand(runner: CommandRunner): Command {
     .addHelpText(
       "after",
       `
-The files of a directory are blobs of their own, which the directory keeps. Symbolic links, empty directories, owners and times are left out.
+The files of a directory are blobs of their own, which the directory keeps. Symbolic links, empty directories, owners and
+times are left out. So is a file whose name is not UTF-8, has a backslash or begins like "C:"; a warning names it. If a
+file changes while it is read, the command fails.
 ${examples(
   ["aspen blob add film.mkv --tag films/1", ""],
   ["aspen blob add photos --tag photos", "a directory"],
@@ -75,16 +78,15 @@ async function add(
       added.push({ ...blob, byteLength: source.byteLength ?? blob.byteLength, name: source.name });
     });
   } catch (error) {
-    if (!signal.aborted) {
-      // The hashes of the others are still of use.
-      if (added.length > 0) await invocation.print(addReport(added, tag));
-      throw error;
-    }
+    if (!signal.aborted) throw error;
   } finally {
     interruption.end();
+    // After an error, the hashes of the others are still of use.
+    if (added.length > 0) await invocation.print(addReport(added, tag));
+    for (const { name, omitted } of sources.slice(0, added.length)) {
+      for (const line of omittedLines(name, omitted)) invocation.hint(line);
+    }
   }
-  if (added.length > 0) await invocation.print(addReport(added, tag));
-  for (const { name, omitted } of sources) if (omitted.length > 0) invocation.hint(omittedText(name, omitted));
   const missed = sources.slice(added.length).map(({ name }) => printable(name));
   if (missed.length > 0) {
     invocation.hint(`aspen: interrupted: ${missed.join(", ")} ${missed.length === 1 ? "was" : "were"} not added`);
@@ -148,7 +150,17 @@ function addReport(added: readonly AddedSource[], tag: string | undefined): Repo
   };
 }
 
-function omittedText(name: string, omitted: readonly string[]): string {
+/** Names every file that is left out for its name, because its content is stored nowhere. */
+function omittedLines(name: string, omitted: readonly OmittedFile[]): readonly string[] {
+  const special = omitted.filter(({ kind }) => kind === "special").map((file) => file.name);
+  const misnamed = omitted.filter(({ kind }) => kind === "name");
+  return [
+    ...(special.length === 0 ? [] : [specialFilesText(name, special)]),
+    ...misnamed.map(({ message }) => printable(`left out of ${name}, because ${message}; rename it to store it`)),
+  ];
+}
+
+function specialFilesText(name: string, omitted: readonly string[]): string {
   const shown = omitted.slice(0, OMITTED_SHOWN_MAX).map((path) => printable(shellWord(path)));
   const more = omitted.length > shown.length ? ` and ${formatCount(omitted.length - shown.length)} more` : "";
   return `left out of ${printable(name)}, because they are no regular files: ${shown.join(", ")}${more}`;

@@ -28,7 +28,7 @@ export function blobGetCommand(runner: CommandRunner): Command {
       "after",
       examples(
         ["aspen blob get films/1 film.mkv", ""],
-        ["aspen blob get photos photos", "a directory, which must not exist"],
+        ["aspen blob get photos photos", "a directory, which must be new or empty"],
         ["aspen blob get backups/shop | psql shop", ""],
       ),
     )

@@ -1,19 +1,19 @@
 import { createHash } from "node:crypto";
-import { resolve } from "node:path";
+import type { OutputFile } from "@aspenjs/api/fs";
 import type { AspenClient, BackupOptions } from "@aspenjs/client";
 import { formatBytes, formatCount, formatDuration, printable, UsageError } from "@aspenjs/operator";
 import type { BackupHead, BackupOmissions } from "@aspenjs/protocol";
 import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
-import { openExportFile, type ExportFile } from "../../content/export-file.ts";
+import { writeOutput } from "../../content/output.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { examples } from "../../invocation/help.ts";
 import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
 import { StatusLine } from "../../output/status-line.ts";
 import { bytesText } from "../../output/transfer-progress.ts";
 import type { Host } from "../../terminal/host.ts";
-import { Interruption, watchForInterruption } from "../../terminal/interruption.ts";
+import { watchForInterruption } from "../../terminal/interruption.ts";
 import { backupReport, type DescribedBackup } from "../backup/backup-report.ts";
 
 interface BackupFlags {
@@ -59,33 +59,22 @@ ${examples(
 
 /** After Ctrl-C or an error, an existing file stays as it is, and nothing new is left. */
 async function backUpToFile(invocation: Invocation, file: string, flags: BackupFlags): Promise<ExitCode> {
-  const { host } = invocation;
-  const interruption = watchForInterruption(host);
+  const interruption = watchForInterruption(invocation.host);
+  const { signal } = interruption;
   try {
-    const target = await openExportFile(resolve(host.workingDirectory, file), { isPrivate: true });
-    try {
-      const backup = await interruption.guard(backUp(invocation, target, { ...flags, signal: interruption.signal }));
-      await target.finish();
-      await invocation.print(backupReport(backup, file));
-      return EXIT_CODES.ok;
-    } catch (error) {
-      await target.discard();
-      invocation.hint(
-        `${error instanceof Interruption ? "aspen: interrupted: " : ""}${printable(file)} was not written`,
-      );
-      if (!(error instanceof Interruption)) throw error;
-      return EXIT_CODES.failed;
-    }
+    const fill = (target: OutputFile) => interruption.guard(backUp(invocation, target, { ...flags, signal }));
+    await invocation.print(backupReport(await writeOutput(invocation, file, fill, { isPrivate: true, signal }), file));
+    return EXIT_CODES.ok;
+  } catch (error) {
+    invocation.hint(`${signal.aborted ? "aspen: interrupted: " : ""}${printable(file)} was not written`);
+    if (!signal.aborted) throw error;
+    return EXIT_CODES.failed;
   } finally {
     interruption.end();
   }
 }
 
-function backUp(
-  invocation: Invocation,
-  target: Pick<ExportFile, "write">,
-  options: BackupOptions,
-): Promise<DescribedBackup> {
+function backUp(invocation: Invocation, target: OutputFile, options: BackupOptions): Promise<DescribedBackup> {
   return invocation.withClient(async (client) => {
     const progress = new BackupProgress(invocation.host);
     let omissions: BackupOmissions | undefined;
@@ -110,7 +99,7 @@ function omissionLines({ keyCount, keys }: BackupOmissions): readonly string[] {
 
 async function copyBackup(
   client: AspenClient,
-  target: Pick<ExportFile, "write">,
+  target: OutputFile,
   progress: BackupProgress,
   options: BackupOptions,
 ): Promise<DescribedBackup> {

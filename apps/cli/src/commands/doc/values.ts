@@ -1,11 +1,10 @@
-import { resolve } from "node:path";
 import { AspenError, limits as apiLimits } from "@aspenjs/api";
 import { encodeText, formatBytes, printable, UsageError } from "@aspenjs/operator";
 import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
-import { writeExportFile } from "../../content/export-file.ts";
 import { openLocalFile } from "../../content/local-source.ts";
+import { writeOutput } from "../../content/output.ts";
 import { PieceReader } from "../../content/piece-reader.ts";
 import { examples } from "../../invocation/help.ts";
 import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
@@ -85,7 +84,7 @@ export function docGetCommand(runner: CommandRunner): Command {
         if (found === undefined) throw new AspenError("not_found", `key "${key}" not found`);
         const value = found.value ?? new Uint8Array();
         if (file !== undefined && file !== "-") {
-          await writeExportFile(resolve(invocation.host.workingDirectory, file), [value]);
+          await writeOutput(invocation, file, (output) => output.write(value));
           return invocation.hint(`${printable(file)}: ${formatBytes(value.byteLength)}`);
         }
         return invocation.print({

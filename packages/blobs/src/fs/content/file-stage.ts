@@ -1,6 +1,6 @@
 import { open, rm, stat } from "node:fs/promises";
 import { AspenError, assert } from "@aspenjs/api";
-import { PRIVATE_FILE_MODE } from "@aspenjs/api/fs";
+import { assertUnchanged, PRIVATE_FILE_MODE } from "@aspenjs/api/fs";
 import { PIECE_BYTES } from "../../blake3/blake3.ts";
 import { limits } from "../../limits.ts";
 import type { FinishedContent, StagedContent } from "../../ports/content-files.ts";
@@ -92,30 +92,31 @@ export class FileStage implements StagedContent {
 
 /** Adds a file of the user: a copy of it, or a reference to it. */
 export async function stageFile(tools: StageTools, path: string, isReferenced: boolean): Promise<FinishedContent> {
-  const before = await stat(path);
+  const before = await stat(path, { bigint: true });
   if (!before.isFile()) throw new AspenError("invalid_request", `${path} is not a regular file`);
   if (before.size > limits.blobBytesMax) {
     throw new AspenError("value_too_large", `a blob has at most ${limits.blobBytesMax} bytes`);
   }
   const names = await tools.newNames();
   try {
-    if (!isReferenced) await copyContent(path, names.dataPath);
+    if (!isReferenced) {
+      await copyContent(path, names.dataPath);
+      assertUnchanged(path, before, await stat(path, { bigint: true }));
+    }
     const dataPath = isReferenced ? path : names.dataPath;
     const data = await open(dataPath, isReferenced ? "r" : "r+");
     // The copy has the permissions of its source.
     if (!isReferenced) await data.chmod(PRIVATE_FILE_MODE);
     const outboard = await open(names.outboardPath, "wx+", PRIVATE_FILE_MODE);
     const builder = new ContentBuilder(tools, data, outboard);
-    const byteLength = isReferenced ? before.size : (await data.stat()).size;
+    const byteLength = isReferenced ? Number(before.size) : (await data.stat()).size;
     await builder.extendTo(byteLength);
     const hash = await builder.finish();
     await tools.syncNames(names);
     if (!isReferenced) return { hash, byteLength, place: { kind: "file", file: names.file } };
-    const after = await stat(path);
-    if (after.size !== before.size || after.mtimeMs !== before.mtimeMs) {
-      throw new AspenError("conflict", `${path} changed while it was added`);
-    }
-    return { hash, byteLength, place: { kind: "external", file: names.file, path, modifiedMs: after.mtimeMs } };
+    const { mtimeMs } = await stat(path);
+    assertUnchanged(path, before, await stat(path, { bigint: true }));
+    return { hash, byteLength, place: { kind: "external", file: names.file, path, modifiedMs: mtimeMs } };
   } catch (error) {
     await removeFiles(names);
     throw storageError(error);

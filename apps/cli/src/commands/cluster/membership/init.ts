@@ -1,6 +1,6 @@
 import { dirname, join, resolve } from "node:path";
 import type { ClusterState, NodeRecord } from "@aspenjs/api";
-import { createFile, makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/api/fs";
+import { createFile, makeDirectory, systemErrorCode } from "@aspenjs/api/fs";
 import { parseMember, UsageError } from "@aspenjs/operator";
 import { DATA_DIRECTORY_DEFAULT, readNodeFile, recordOf, TICKET_FILE_NAME } from "@aspenjs/operator/fs";
 import { Command } from "commander";
@@ -8,6 +8,7 @@ import { argParser, repeatableArgParser } from "../../../arguments/arg-parser.ts
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { readSecretArgument } from "../../../arguments/secret-argument.ts";
 import { mintAdminTicket } from "../../../admin-ticket.ts";
+import { writeOutput } from "../../../content/output.ts";
 import { examples } from "../../../invocation/help.ts";
 import type { CommandRunner, Invocation } from "../../../invocation/invocation.ts";
 import { stateReport } from "../state-report.ts";
@@ -92,7 +93,10 @@ async function initialize(
   const addresses = [endpoint, ...members.flatMap((member) => member.addresses)];
   const ticket = await mintAdminTicket({ secret, addresses: [...new Set(addresses)] });
   // A path that cannot be written must fail before there is a cluster.
-  if (ticketOut !== undefined) await replaceFile(resolve(workingDirectory, ticketOut), `${ticket}\n`);
+  if (ticketOut !== undefined) {
+    await makeDirectory(dirname(resolve(workingDirectory, ticketOut)));
+    await writeOutput(invocation, ticketOut, (output) => output.write(`${ticket}\n`), { isPrivate: true });
+  }
   const state = await invocation.withTicket(ticket, endpoint, ({ cluster }) => cluster.init(members));
   const ticketFile = ticketOut ?? (await createDefaultTicketFile(ticket, workingDirectory));
   return ticketFile === undefined ? { state } : { state, ticketFile };

@@ -1,5 +1,5 @@
-import { resolve } from "node:path";
 import { limits as apiLimits, type LargeValueStore, type ReadConsistency } from "@aspenjs/api";
+import type { OutputFile } from "@aspenjs/api/fs";
 import { formatCount, shellWord, UsageError } from "@aspenjs/operator";
 import { Command } from "commander";
 import { argParser } from "../../../arguments/arg-parser.ts";
@@ -10,8 +10,8 @@ import type { CommandRunner, Invocation } from "../../../invocation/invocation.t
 import { consistencyOption } from "../../../invocation/read-options.ts";
 import { limits } from "../../../limits.ts";
 import { showTransfer } from "../../../output/transfer-progress.ts";
-import { Interruption, watchForInterruption } from "../../../terminal/interruption.ts";
-import { openExportFile, type ExportFile } from "../../../content/export-file.ts";
+import { watchForInterruption } from "../../../terminal/interruption.ts";
+import { writeOutput } from "../../../content/output.ts";
 import { PieceReader } from "../../../content/piece-reader.ts";
 import { formatPart, formatRecord, PART_BYTES } from "./record-line.ts";
 
@@ -66,22 +66,21 @@ ${examples(
 
 /** After Ctrl-C or an error, an existing file stays as it is. */
 async function exportToFile(invocation: Invocation, file: string, options: ExportOptions): Promise<ExitCode> {
-  const { host } = invocation;
-  const interruption = watchForInterruption(host);
+  const interruption = watchForInterruption(invocation.host);
+  const { signal } = interruption;
+  const fill = async (target: OutputFile): Promise<number> => {
+    const pairs = await interruption.guard(exportTo(invocation, target, options, signal));
+    if (pairs === 0) assertNoFile(options.prefix, file);
+    return pairs;
+  };
   try {
-    const target = await openExportFile(resolve(host.workingDirectory, file));
-    try {
-      const pairs = await interruption.guard(exportTo(invocation, target, options, interruption.signal));
-      if (pairs === 0) assertNoFile(options.prefix, file);
-      await target.finish();
-      invocation.hint(`${formatCount(pairs)} keys exported to ${file}`);
-      return EXIT_CODES.ok;
-    } catch (error) {
-      await target.discard();
-      if (!(error instanceof Interruption)) throw error;
-      invocation.hint(`aspen: interrupted: ${file} was not written`);
-      return EXIT_CODES.failed;
-    }
+    const pairs = await writeOutput(invocation, file, fill, { signal });
+    invocation.hint(`${formatCount(pairs)} keys exported to ${file}`);
+    return EXIT_CODES.ok;
+  } catch (error) {
+    if (!signal.aborted) throw error;
+    invocation.hint(`aspen: interrupted: ${file} was not written`);
+    return EXIT_CODES.failed;
   } finally {
     interruption.end();
   }
@@ -90,7 +89,7 @@ async function exportToFile(invocation: Invocation, file: string, options: Expor
 /** @returns the number of pairs */
 function exportTo(
   invocation: Invocation,
-  target: Pick<ExportFile, "write">,
+  target: OutputFile,
   options: ExportOptions,
   signal?: AbortSignal,
 ): Promise<number> {

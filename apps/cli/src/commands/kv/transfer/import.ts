@@ -1,12 +1,9 @@
-import { createReadStream } from "node:fs";
-import { stat } from "node:fs/promises";
-import { resolve } from "node:path";
 import { limits as apiLimits, unreachable } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/api/fs";
 import { formatCount, formatDuration, printable, ratePerSecond, UsageError } from "@aspenjs/operator";
 import { Command, Option } from "commander";
 import { argParser, parseCount } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
+import { openLocalFile } from "../../../content/local-source.ts";
 import { EXIT_CODES, exitCodeOf, type ExitCode } from "../../../exit-code.ts";
 import { examples } from "../../../invocation/help.ts";
 import type { CommandRunner, Invocation } from "../../../invocation/invocation.ts";
@@ -129,17 +126,10 @@ function countOption(
   return new Option(flags, description).argParser(argParser((text) => parseCount(text, 1, max))).default(initial);
 }
 
-async function openSource(file: string, { terminal, workingDirectory }: Host): Promise<Source> {
-  if (file === "-") return { name: "standard input", chunks: terminal.input.chunks(), bytesTotal: undefined };
-  const path = resolve(workingDirectory, file);
-  try {
-    const stats = await stat(path);
-    if (stats.isDirectory()) throw new UsageError(`${file} is a directory`);
-    return { name: file, chunks: createReadStream(path), bytesTotal: stats.isFile() ? stats.size : undefined };
-  } catch (error) {
-    if (isMissingFile(error)) throw new UsageError(`file ${file} not found`);
-    throw error;
-  }
+async function openSource(file: string, host: Host): Promise<Source> {
+  if (file === "-") return { name: "standard input", chunks: host.terminal.input.chunks(), bytesTotal: undefined };
+  const source = await openLocalFile(file, host, "import its files one by one");
+  return { name: file, chunks: source.pieces(), bytesTotal: source.byteLength };
 }
 
 async function openSourceRecords(

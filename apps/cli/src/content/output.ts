@@ -1,0 +1,57 @@
+/** Every command writes to a path that the user has named through this file. */
+import { fstatSync } from "node:fs";
+import { AspenError } from "@aspenjs/api";
+import {
+  findOutputTarget,
+  writeOutputFile,
+  type OutputFile,
+  type OutputFileOptions,
+  type OutputTarget,
+} from "@aspenjs/api/fs";
+import { errorCodeOf } from "../exit-code.ts";
+import type { Invocation } from "../invocation/invocation.ts";
+import { systemPath } from "./system-path.ts";
+
+const STANDARD_OUTPUT = 1;
+const STANDARD_ERROR = 2;
+
+/**
+ * Writes what `fill` produces, as `writeOutputFile` does. If the path leads to standard output or standard error, the
+ * command's report moves to the other one.
+ * @throws AspenError `invalid_request`, `disk_full`
+ */
+export async function writeOutput<Result>(
+  invocation: Invocation,
+  file: string,
+  fill: (output: OutputFile) => Promise<Result>,
+  options: OutputFileOptions = {},
+): Promise<Result> {
+  const { workingDirectory, terminal } = invocation.host;
+  const path = systemPath(workingDirectory, file);
+  const target = await findOutputTarget(path);
+  invocation.reserve({ output: leadsTo(target, STANDARD_OUTPUT), errors: leadsTo(target, STANDARD_ERROR) });
+  if (target.kind === "descriptor" && target.descriptor === STANDARD_OUTPUT) {
+    if (options.isPrivate === true) terminal.output.makePrivate?.();
+    return fill(terminal.output);
+  }
+  try {
+    return await writeOutputFile(path, fill, options);
+  } catch (error) {
+    throw explainFullDisk(error, file, "some space");
+  }
+}
+
+/** Returns other errors as they are. An `AspenError` with this code is about the disk of a node. */
+export function explainFullDisk(error: unknown, file: string, neededSpace: string): unknown {
+  if (error instanceof AspenError || errorCodeOf(error) !== "disk_full") return error;
+  const message = `the disk of ${file} is full. Free ${neededSpace} there, and run the command again`;
+  return new AspenError("disk_full", message, { cause: error });
+}
+
+function leadsTo(target: OutputTarget, descriptor: number): boolean {
+  if (target.kind === "descriptor" && target.descriptor === descriptor) return true;
+  // A terminal or /dev/null takes both the data and the report. Pipes have no inode on Windows.
+  if (target.kind === "missing" || target.stats.isCharacterDevice() || target.stats.ino === 0) return false;
+  const { dev, ino } = fstatSync(descriptor);
+  return target.stats.dev === dev && target.stats.ino === ino;
+}
