@@ -5,6 +5,7 @@ export default defineConfig({
     index: "src/index.ts",
     "deterministic/index": "src/deterministic/index.ts",
     "fs/index": "src/fs/index.ts",
+    "fs/output/index": "src/fs/output/index.ts",
     "memory/index": "src/memory/index.ts",
     "rules/index": "src/rules/index.ts",
     "testing/index": "src/testing/index.ts",

@@ -2,7 +2,8 @@
 import { stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { makeDirectory, systemErrorCode, writeOutputFile } from "@aspenjs/api/fs";
+import { makeDirectory, systemErrorCode } from "@aspenjs/api/fs";
+import { writeOutputFile } from "@aspenjs/api/output";
 import { connect } from "@aspenjs/client/libp2p";
 import { UsageError } from "@aspenjs/operator";
 import { DATA_DIRECTORY_DEFAULT, findTicket } from "@aspenjs/operator/fs";

@@ -1,5 +1,5 @@
 import type { CallOptions } from "@aspenjs/api";
-import { findOutputTarget, type OutputFile } from "@aspenjs/api/fs";
+import type { OutputFile } from "@aspenjs/api/output";
 import { formatBytes, formatCount, printable } from "@aspenjs/operator";
 import { EXIT_CODES, type ExitCode } from "../exit-code.ts";
 import type { Invocation } from "../invocation/invocation.ts";
@@ -74,6 +74,7 @@ async function run(invocation: Invocation, download: Download, signal: AbortSign
   const { hash, byteLength } = source;
   let reader = new PieceReader(source.pieces);
   try {
+    const { findOutputTarget } = await import("@aspenjs/api/output");
     const { kind } = await findOutputTarget(path);
     // A small value is not worth resuming, and a pipe or a device cannot be resumed.
     if (hash === undefined || kind === "stream" || kind === "descriptor") {

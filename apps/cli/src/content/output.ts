@@ -1,13 +1,7 @@
 /** Every command writes to a path that the user has named through this file. */
 import { fstatSync } from "node:fs";
 import { AspenError } from "@aspenjs/api";
-import {
-  findOutputTarget,
-  writeOutputFile,
-  type OutputFile,
-  type OutputFileOptions,
-  type OutputTarget,
-} from "@aspenjs/api/fs";
+import type { OutputFile, OutputFileOptions, OutputTarget } from "@aspenjs/api/output";
 import { errorCodeOf } from "../exit-code.ts";
 import type { Invocation } from "../invocation/invocation.ts";
 import { systemPath } from "./system-path.ts";
@@ -28,6 +22,8 @@ export async function writeOutput<Result>(
 ): Promise<Result> {
   const { workingDirectory, terminal } = invocation.host;
   const path = systemPath(workingDirectory, file);
+  // Loaded when needed: most commands write no file.
+  const { findOutputTarget, writeOutputFile } = await import("@aspenjs/api/output");
   const target = await findOutputTarget(path);
   invocation.reserve({ output: leadsTo(target, STANDARD_OUTPUT), errors: leadsTo(target, STANDARD_ERROR) });
   if (target.kind === "descriptor" && target.descriptor === STANDARD_OUTPUT) {

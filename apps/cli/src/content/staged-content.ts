@@ -10,7 +10,8 @@ import { createReadStream } from "node:fs";
 import { open, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile, stageOutputDirectory, stageOutputFile, type StagedOutput } from "@aspenjs/api/fs";
+import { isMissingFile } from "@aspenjs/api/fs";
+import { stageOutputDirectory, stageOutputFile, type StagedOutput } from "@aspenjs/api/output";
 import { Blake3, BlobHasher, DirectoryHasher, type DirectoryIndex } from "@aspenjs/blobs";
 import type { PieceReader } from "./piece-reader.ts";
 

@@ -1,6 +1,6 @@
 /**
  * Files that survive a crash: each is written completely or not at all, and only its owner can read it. For adapters
- * that keep data beside a database. Also reads and writes the paths that users name.
+ * that keep data beside a database. Also reads the files and directories that users name.
  * @packageDocumentation
  */
 export { assertChecksum, withChecksum } from "./checked-record.ts";
@@ -19,17 +19,8 @@ export {
 } from "./durable-file.ts";
 export { assertUnchanged, fileSource } from "./file-source.ts";
 export { listFiles } from "./list-files.ts";
-export { writeOutputFile } from "./output/output-file.ts";
-export { findOutputTarget } from "./output/output-target.ts";
-export { stageOutputDirectory } from "./output/staged-directory.ts";
-export { stageOutputFile } from "./output/staged-file.ts";
 export { withFullSync } from "./full-sync.ts";
 export { decodeTextFile } from "./text-file.ts";
 export { findChangedArgument, findChangedVariable, workingDirectoryProblem } from "./undecodable-names.ts";
 
 export type { FileListing, OmittedFile } from "./list-files.ts";
-export type { TreeFile } from "./output/file-tree.ts";
-export type { OutputFile, OutputFileOptions } from "./output/output-file.ts";
-export type { OutputTarget } from "./output/output-target.ts";
-export type { StagedDirectoryOptions } from "./output/staged-directory.ts";
-export type { StagedFileOptions, StagedOutput } from "./output/staged-file.ts";

@@ -6,12 +6,10 @@ import {
   isMissingFile,
   listFiles,
   makeDirectory,
-  stageOutputDirectory,
   systemErrorCode,
-  writeOutputFile,
   type OmittedFile,
-  type OutputFile,
 } from "@aspenjs/api/fs";
+import { stageOutputDirectory, writeOutputFile, type OutputFile } from "@aspenjs/api/output";
 import { PIECE_BYTES } from "../blake3/blake3.ts";
 import { assertChildName } from "../collections/collection-names.ts";
 import { addCollection, readCollection, type CollectionChild } from "../collections/collections.ts";
@@ -71,7 +69,7 @@ export async function addDirectory(
   return await addCollection(store, children, options);
 }
 
-/** Writes a blob to a path, as `writeOutputFile` of `@aspenjs/api/fs` does: a file changes when the blob is complete. */
+/** Writes a blob to a path, as `writeOutputFile` of `@aspenjs/api/output` does: a file changes when the blob is complete. */
 export async function exportFile(store: BlobStore, hash: BlobHash, path: string): Promise<void> {
   await using reader = await store.open(hash);
   const fill = async (file: OutputFile): Promise<void> => {

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { OutputFile } from "@aspenjs/api/fs";
+import type { OutputFile } from "@aspenjs/api/output";
 import type { AspenClient, BackupOptions } from "@aspenjs/client";
 import { formatBytes, formatCount, formatDuration, printable, UsageError } from "@aspenjs/operator";
 import type { BackupHead, BackupOmissions } from "@aspenjs/protocol";

@@ -93,7 +93,7 @@ test("a name that the file system only decomposes is no collision", async () => 
 test("content is synced before it gets its name, and many files at once", async (context) => {
   if (spawnSync("strace", ["-o", at("trace"), "true"]).status !== 0) context.skip("strace does not run here");
   const program = `
-    import { stageOutputDirectory, writeOutputFile } from ${JSON.stringify(new URL("../index.ts", import.meta.url))};
+    import { stageOutputDirectory, writeOutputFile } from ${JSON.stringify(new URL("index.ts", import.meta.url))};
     await writeOutputFile("file", (file) => file.write("text"));
     for (const length of [2, 300]) {
       await (await stageOutputDirectory("of" + length, Array.from({ length }, (_, name) => ({ name: "" + name })))).commit();

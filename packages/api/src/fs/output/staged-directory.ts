@@ -11,7 +11,7 @@ import { createTree, forEach, syncTree, type TreeFile } from "./file-tree.ts";
 import { writeOutputFile } from "./output-file.ts";
 import { findOutputTarget, ifPresent, outputError, succeeds } from "./output-target.ts";
 import { concurrentError, partialSuffix, placeFile, syncNames, type StagedOutput } from "./staged-file.ts";
-import { withSuffix } from "./staged-name.ts";
+import { withSuffix } from "../staged-name.ts";
 
 export interface StagedDirectoryOptions {
   /** Identifies the content. What an earlier call with this key has written is kept. */

@@ -10,7 +10,7 @@ import { dirname, join, sep } from "node:path";
 import { AspenError } from "../../errors/aspen-error.ts";
 import { giveName, isMissingFile, PRIVATE_FILE_MODE, renameOver, syncDirectory } from "../durable-file.ts";
 import { cannotWrite, findOutputTarget, ifPresent, outputError, succeeds } from "./output-target.ts";
-import { withSuffix } from "./staged-name.ts";
+import { withSuffix } from "../staged-name.ts";
 
 /** A file or a directory under its temporary name. */
 export interface StagedOutput {

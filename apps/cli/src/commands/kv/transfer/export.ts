@@ -1,5 +1,5 @@
 import { limits as apiLimits, type LargeValueStore, type ReadConsistency } from "@aspenjs/api";
-import type { OutputFile } from "@aspenjs/api/fs";
+import type { OutputFile } from "@aspenjs/api/output";
 import { formatCount, shellWord, UsageError } from "@aspenjs/operator";
 import { Command } from "commander";
 import { argParser } from "../../../arguments/arg-parser.ts";
