@@ -7,6 +7,7 @@ export { headLength } from "./cbor/cell-head.ts";
 export { CellParser } from "./cbor/cell-parser.ts";
 export { CellWriter } from "./cbor/cell-writer.ts";
 export { DecodeError, type Cell, type Row } from "./cbor/cell.ts";
+export { boundGossipFrames } from "./gossip/gossip-frames.ts";
 export { peerIdOfPublicKey } from "./identities/peer-id.ts";
 export { LOG_ENTRY_COMMAND, logEntryToRow, readLogEntry } from "./log/log-entry-row.ts";
 export {

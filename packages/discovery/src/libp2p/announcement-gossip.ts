@@ -9,28 +9,35 @@ import {
   type GossipSub,
   type GossipSubComponents,
 } from "@libp2p/gossipsub";
+import { boundGossipFrames } from "@aspenjs/codec";
 import type { Reception } from "../announcements/announcement-book.ts";
 import { limits } from "../limits.ts";
 
 /** An honest node does not pass these on. */
 const WRONG: ReadonlySet<string> = new Set(["oversized", "malformed", "forged"]);
 
+/** Release 0.2.0 stops listening to a node that sends a larger frame. */
+const SENT_FRAME_BYTES_MAX = 4_096;
+/** Release 0.2.0 sends all announcements that a node asks for in one frame. The book checks the size of each. */
+const RECEIVED_FRAME_BYTES_MAX = limits.peersMax * limits.announcementBytesMax;
+
 const topicOf = (clusterId: string): string => `/aspen/${clusterId}/announcements/1`;
 
 /** The service of libp2p. */
 export function announcementGossip(clusterId: string): (components: GossipSubComponents) => GossipSub {
-  return gossipsub({
+  const create = gossipsub({
     allowedTopics: [topicOf(clusterId)],
     fallbackToFloodsub: false,
     // The author has signed the announcement itself. So equal ones of two peers are one message.
     globalSignaturePolicy: StrictNoSign,
-    maxInboundDataLength: limits.announcementBytesMax,
+    maxInboundDataLength: RECEIVED_FRAME_BYTES_MAX,
     maxOutboundBufferSize: limits.gossipBufferBytesMax,
     // By default, nodes behind one IP address do not hear from each other when there are more than ten of them.
     scoreParams: { IPColocationFactorWeight: 0 },
     // By default, an announcement is offered to a quarter of the peers at a time, and only three times: some never get it.
     gossipFactor: 1,
   });
+  return (components) => boundGossipFrames(create(components), SENT_FRAME_BYTES_MAX);
 }
 
 export class AnnouncementGossip {

@@ -7,11 +7,18 @@ import {
   type GossipSubComponents,
 } from "@libp2p/gossipsub";
 import type { PeerId } from "@aspenjs/api";
+import { boundGossipFrames } from "@aspenjs/codec";
 import type { KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 import type { EntryGossip, GossipVerdict } from "../ports/entry-gossip.ts";
 
 const BUFFER_BYTES_MAX = 1_048_576;
+/** Release 0.2.0 stops listening to a peer that sends a larger frame. */
+const SENT_FRAME_BYTES_MAX = 32_768;
+/** Release 0.2.0 sends all messages that a peer asks for in one frame. The size of each is checked when it is read. */
+const RECEIVED_FRAME_BYTES_MAX = 4 * BUFFER_BYTES_MAX;
+/** Gossipsub counts the name of a topic and 1 KiB. */
+const TOPIC_COST_BYTES_MAX = 2_048;
 
 const RESULTS: Readonly<Record<GossipVerdict, TopicValidatorResult>> = {
   news: TopicValidatorResult.Accept,
@@ -23,18 +30,21 @@ const topicOf = (document: KeyId): string => `/aspen/documents/${document}/1`;
 
 /** Gossipsub as a service of libp2p, with bounds that suit documents. */
 export function documentGossipsub(): (components: GossipSubComponents) => GossipSub {
-  return gossipsub({
+  const create = gossipsub({
     fallbackToFloodsub: false,
     // Entries are signed. So equal messages of two peers are one message.
     globalSignaturePolicy: StrictNoSign,
-    maxInboundDataLength: limits.gossipMessageBytesMax,
+    maxInboundDataLength: RECEIVED_FRAME_BYTES_MAX,
     // Without it, a slow peer takes any amount of memory.
     maxOutboundBufferSize: BUFFER_BYTES_MAX,
+    // By default, the subscriptions of a peer to more than about 950 documents are ignored.
+    maxTopicBytesPerPeer: limits.documentsMax * TOPIC_COST_BYTES_MAX,
     // By default, peers behind one IP address do not hear from each other when there are more than ten of them.
     scoreParams: { IPColocationFactorWeight: 0 },
     // By default, a change is announced to a quarter of the peers at a time, and only three times: some never hear of it.
     gossipFactor: 1,
   });
+  return (components) => boundGossipFrames(create(components), SENT_FRAME_BYTES_MAX);
 }
 
 export class DocumentGossip implements EntryGossip {

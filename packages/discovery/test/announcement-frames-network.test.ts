@@ -1,0 +1,48 @@
+/** Announcements that gossipsub would put into one frame, between this release and the settings of release 0.2.0. */
+import { randomBytes } from "node:crypto";
+import { gossipsub, StrictNoSign } from "@libp2p/gossipsub";
+import { identify } from "@libp2p/identify";
+import { noise } from "@libp2p/noise";
+import { tcp } from "@libp2p/tcp";
+import { yamux } from "@libp2p/yamux";
+import { createLibp2p } from "libp2p";
+import { onTestFinished, test, vi } from "vitest";
+import { announcementGossip } from "../src/libp2p/announcement-gossip.ts";
+
+const TOPIC = "/aspen/c1/announcements/1";
+const WAIT = { timeout: 30_000, interval: 20 };
+const COUNT = 8;
+
+const released = gossipsub({
+  fallbackToFloodsub: false,
+  globalSignaturePolicy: StrictNoSign,
+  maxInboundDataLength: 4_096,
+});
+
+async function startNode(service: typeof released) {
+  const node = await createLibp2p({
+    addresses: { listen: ["/ip4/127.0.0.1/tcp/0"] },
+    transports: [tcp()],
+    connectionEncrypters: [noise()],
+    streamMuxers: [yamux()],
+    services: { identify: identify(), gossip: service },
+  });
+  onTestFinished(() => node.stop());
+  node.services.gossip.subscribe(TOPIC);
+  return node;
+}
+
+test.each([
+  ["to release 0.2.0", announcementGossip("c1"), released],
+  ["from release 0.2.0", released, announcementGossip("c1")],
+])("announcements that a node asks for at once arrive %s", async (_direction, ofSender, ofReceiver) => {
+  const [sender, receiver] = [await startNode(ofSender), await startNode(ofReceiver)];
+  let heard = 0;
+  receiver.services.gossip.addEventListener("message", () => (heard += 1));
+  await sender.dial(receiver.getMultiaddrs());
+  const gossip = sender.services.gossip as unknown as { sendRpc(peer: string, rpc: object): boolean };
+  const messages = Array.from({ length: COUNT }, () => ({ topic: TOPIC, data: randomBytes(3_200) }));
+  // What gossipsub does when it is asked. It refuses until it has a stream to the peer.
+  await vi.waitUntil(() => gossip.sendRpc(receiver.peerId.toString(), { subscriptions: [], messages }), WAIT);
+  await vi.waitUntil(() => heard === COUNT, WAIT);
+});
