@@ -21,3 +21,23 @@ test("JSON is one array, and other names are refused", () => {
   expect(JSON.parse(fileText(table, "a.json"))).toHaveLength(2);
   expect(() => fileText(table, "a.txt")).toThrow(UsageError);
 });
+
+test.each([
+  ["=1+1", "'=1+1"],
+  [" +1", "' +1"],
+  ["-1-1", "'-1-1"],
+  ["@SUM(A1)", "'@SUM(A1)"],
+  ["\t=1", `"'\t=1"`],
+  ["＝1", "'＝1"],
+  ["a;=1", '"a;=1"'],
+  ["-1.5", "-1.5"],
+])("%j is no formula in a table, also as the name of a column, and is unchanged in JSON", (text, cell) => {
+  const result = { columns: [text], rows: [[text]] };
+  expect(fileText(result, "a.csv")).toBe(`${cell}\r\n${cell}\r\n`);
+  expect(JSON.parse(fileText(result, "a.jsonl"))).toEqual({ [text]: text });
+});
+
+test("numbers stay numbers, and base64 is no formula", () => {
+  const result = { columns: ["a", "b", "c"], rows: [[-5n, -1e-7, new Uint8Array([0xf8])]] };
+  expect(fileText(result, "a.csv")).toBe("a,b,c\r\n-5,-1e-7,'+A==\r\n");
+});

@@ -3,13 +3,17 @@ import type { SqlCell, SqlTable } from "@aspenjs/api";
 import { formatCount, UsageError } from "@aspenjs/operator";
 import type { Dialog } from "../state/dialog.ts";
 
+const FORMULA_NOTE = ["Text that a spreadsheet would run as a formula gets a ' before it.", "JSON keeps it as it is."];
+
 export function exportDialog(table: SqlTable): Dialog {
   return {
     title: "Export the result",
     fields: [{ name: "path", label: "File", initial: "result.csv", hint: "ends with .csv, .json or .jsonl" }],
     review: ({ path = "" }) => {
       fileText(table, path);
-      return { lines: [`Writes ${formatCount(table.rows.length)} rows to the new file ${path}`] };
+      const hasFormulas = path.endsWith(".csv") && [table.columns, ...table.rows].flat().some(looksLikeFormula);
+      const lines = [`Writes ${formatCount(table.rows.length)} rows to the new file ${path}`];
+      return { lines: hasFormulas ? [...lines, ...FORMULA_NOTE] : lines };
     },
     act: async ({ path = "" }, { host }) => {
       return { kind: "done", text: `written to ${await host.createFile(path, fileText(table, path))}` };
@@ -24,9 +28,7 @@ export function fileText({ columns, rows }: SqlTable, path: string): string {
   const format = /\.(csv|json|jsonl)$/.exec(path)?.[1];
   switch (format) {
     case "csv":
-      return [columns, ...rows.map((row) => row.map(csvText))]
-        .map((row) => `${row.map(csvCell).join(",")}\r\n`)
-        .join("");
+      return [columns, ...rows].map((row) => `${row.map(csvCell).join(",")}\r\n`).join("");
     case "json":
       return `[\n${records().join(",\n")}\n]\n`;
     case "jsonl":
@@ -38,9 +40,16 @@ export function fileText({ columns, rows }: SqlTable, path: string): string {
   }
 }
 
-/** RFC 4180. */
-function csvCell(text: string): string {
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+/** RFC 4180. In some languages, spreadsheets divide unquoted text at semicolons or tabs. */
+function csvCell(cell: SqlCell): string {
+  const text = `${looksLikeFormula(cell) ? "'" : ""}${csvText(cell)}`;
+  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+/** Quotes do not stop a spreadsheet from running such text. A negative number is only a number. */
+function looksLikeFormula(cell: SqlCell): boolean {
+  const text = csvText(cell);
+  return /^([\t\r\n]|\s*[=+\-@＝＋－＠])/.test(text) && !/^-\d+(\.\d+)?(e[+-]?\d+)?$/i.test(text);
 }
 
 function csvText(cell: SqlCell): string {
