@@ -13,7 +13,7 @@ import { NO_SETTINGS } from "./configuration/parsed-settings.ts";
 import { errorMessage } from "./failures/error-message.ts";
 import { createLevelLogger, createPinoLogger } from "./log/logger.ts";
 import type { LogOutput } from "./log/log-output.ts";
-import { createStandardError, flushBeforeExit } from "./log/standard-error.ts";
+import { createStandardError } from "./log/standard-error.ts";
 import { nodeOptionsOf, type NodeOptions } from "./node-options.ts";
 import { configurationSchema } from "./print-config/config-schema.ts";
 import { configurationRecord, formatConfiguration } from "./print-config/config-text.ts";
@@ -48,7 +48,6 @@ export async function runProgram(): Promise<void> {
     errors.write(errorMessage(error));
     process.exitCode = AspenError.isCode(error, "invalid_request") ? EXIT_USAGE : EXIT_FAILED;
   }
-  await flushBeforeExit(errors);
   // Output that nothing reads must not keep the process running.
   process.exit();
 }

@@ -1,11 +1,12 @@
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { mkdtemp, open, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { expect, onTestFinished, test } from "vitest";
+import { assert, expect, onTestFinished, test } from "vitest";
 import { NodeProgram } from "./node-program.ts";
 
 const FLOOD = fileURLToPath(new URL("programs/log-flood.ts", import.meta.url));
@@ -28,9 +29,34 @@ test.skipIf(!existsSync(FULL_DISK))("a node whose log is on a full disk serves, 
   expect(await program.ended).toMatchObject({ exitCode: 0 });
 });
 
-test("a log that is not read neither blocks the program nor holds up its end", async () => {
-  const flood = spawn(process.execPath, ["--conditions=@aspenjs/source", FLOOD], {
-    stdio: ["ignore", "ignore", "pipe"],
+function startFlood(errors: "pipe" | number, ...words: readonly string[]) {
+  const flood = spawn(process.execPath, ["--conditions=@aspenjs/source", FLOOD, ...words], {
+    stdio: ["ignore", "pipe", errors],
   });
-  expect(await once(flood, "exit")).toEqual([0, null]);
+  onTestFinished(() => void flood.kill("SIGKILL"));
+  return flood;
+}
+
+test("a socket that is not read neither blocks the program nor holds up its end", async () => {
+  expect(await once(startFlood("pipe"), "exit")).toEqual([1, null]);
+});
+
+test("a pipe that is not read neither blocks the program nor holds up its end", async () => {
+  const root = await mkdtemp(join(tmpdir(), "aspen-node-"));
+  onTestFinished(() => rm(root, { recursive: true }));
+  execFileSync("mkfifo", [join(root, "pipe")]);
+  const pipe = await open(join(root, "pipe"), "r+");
+  onTestFinished(() => pipe.close());
+  expect(await once(startFlood(pipe.fd), "exit")).toEqual([1, null]);
+});
+
+test("a late reader learns how many lines are lost, and gets the last ones and the crash", async () => {
+  const { stdout, stderr } = startFlood("pipe", "--patient");
+  assert(stdout !== null && stderr !== null);
+  await once(stdout, "data");
+  const log = await text(stderr);
+  const lost = [...log.matchAll(/"lostLines":(\d+)/g)].reduce((sum, [, count]) => sum + Number(count), 0);
+  expect(lost).toBeGreaterThan(0);
+  expect(lost + [...log.matchAll(/"line":/g)].length).toBe(4_000);
+  expect(log.slice(-4_000)).toMatch(/"line":4000.*Warning: a warning\naspen-node: internal: Error: the last words/s);
 });

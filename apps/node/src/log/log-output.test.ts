@@ -33,15 +33,16 @@ test("NL2: lines for a slow reader are kept, and written when it reads again", (
   vi.useRealTimers();
 });
 
-test("NL2: beyond the limit, lines are counted, and the count follows the lines that were kept", () => {
+test("NL2: beyond the limit, the oldest lines are counted, and the count is written in their place", () => {
   const reader = new Reader();
   reader.room = 0;
   const line = `${"x".repeat(1_023)}\n`;
   const kept = limits.logWaitingBytesMax / line.length;
   for (let count = 0; count < kept + 3; count += 1) reader.output.write(line);
+  reader.output.write("last\n");
   reader.room = Number.POSITIVE_INFINITY;
   expect(reader.output.flush()).toBe(true);
-  expect(reader.text).toBe(`${line.repeat(kept)}3 lost: the reader is too slow\n`);
+  expect(reader.text).toBe(`4 lost: the reader is too slow\n${line.repeat(kept - 1)}last\n`);
 });
 
 test("NL4: what could command a terminal is escaped, in JSON too", () => {
@@ -58,10 +59,11 @@ test.each(["ENOSPC", "EPIPE", "EIO"])("NL1, NL3: after %s, lines are counted unt
   const reader = new Reader();
   reader.error = error;
   reader.room = 8;
-  for (const line of ["first\n", "second\n", "third\n", "fourth\n"]) reader.output.write(line);
+  const long = `${"x".repeat(limits.logWaitingBytesMax - 1)}\n`;
+  for (const line of ["first\n", "second\n", "third\n", long, "fourth\n"]) reader.output.write(line);
   expect(reader.output.flush()).toBe(false);
   reader.room = Number.POSITIVE_INFINITY;
   expect(reader.output.flush()).toBe(true);
   reader.output.write("fifth\n");
-  expect(reader.text).toBe(`first\nsecond\n2 lost: ${error}\nfifth\n`);
+  expect(reader.text).toBe(`first\nsecond\n2 lost: ${error}\nfourth\nfifth\n`);
 });

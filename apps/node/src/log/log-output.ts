@@ -3,8 +3,8 @@
  * read or has lost its reader, a terminal that is stopped or closed.
  *
  * NL1  `write` neither waits nor throws.
- * NL2  Lines that a slow reader has not taken yet are kept, up to a limit. Beyond it, and after an error, lines are counted
- *      instead, and the count is written as soon as writing works again.
+ * NL2  Lines that cannot be written yet are kept, up to a limit. Beyond it, the oldest are counted instead, because the last
+ *      ones tell why a node has ended. The count is written in their place as soon as writing works again.
  * NL3  A line is written completely or not at all, unless the process ends in the middle of it.
  * NL4  Text of peers and users cannot command the terminal that shows it. Lines of JSON still parse to the same values.
  */
@@ -25,25 +25,32 @@ const BUSY_REASON = "the reader is too slow";
 
 export class LogOutput {
   readonly #options: LogOutputOptions;
-  /** The rest of a line of which a part is written, then lines that wait for a slow reader. */
-  #waiting: Uint8Array[] = [];
-  #waitingBytes = 0;
-  #hasPartOfLine = false;
+  /** The rest of a line of which a part is written. */
+  #rest: Uint8Array = new Uint8Array();
+  /** Lines that came before the waiting ones. */
   #lostLines = 0;
-  #lostReason = "";
+  readonly #waiting: Uint8Array[] = [];
+  #waitingBytes = 0;
+  /** Why the last write has failed. */
+  #reason = BUSY_REASON;
   #retryTimer: NodeJS.Timeout | undefined;
 
   constructor(options: LogOutputOptions) {
     this.#options = options;
   }
 
+  /** Whether the last write has failed because the reader has not caught up, so that waiting may help. */
+  get isReaderSlow(): boolean {
+    return this.#reason === BUSY_REASON;
+  }
+
   write(line: string): void {
     const bytes = Buffer.from(printableLines(line));
-    if (this.#lostLines > 0 || this.#waitingBytes + bytes.byteLength > limits.logWaitingBytesMax) {
-      this.#lose(1, this.#lostReason === "" ? BUSY_REASON : this.#lostReason);
-    } else {
-      this.#waiting.push(bytes);
-      this.#waitingBytes += bytes.byteLength;
+    this.#waiting.push(bytes);
+    this.#waitingBytes += bytes.byteLength;
+    while (this.#waitingBytes > limits.logWaitingBytesMax) {
+      this.#removeOldest();
+      this.#lostLines += 1;
     }
     // After an error, only the timer tries again: each attempt costs a system call.
     if (this.#retryTimer === undefined) this.flush();
@@ -53,66 +60,43 @@ export class LogOutput {
   flush(): boolean {
     clearTimeout(this.#retryTimer);
     this.#retryTimer = undefined;
-    const isDone = this.#writeWaiting() && this.#reportLostLines();
+    const isDone = this.#writeAll();
     // The timer must not keep the process running.
     if (!isDone) this.#retryTimer = setTimeout(() => this.flush(), limits.logRetryMs).unref();
     return isDone;
   }
 
-  #writeWaiting(): boolean {
+  #writeAll(): boolean {
+    // A short write is followed by one that fails and says why.
     for (;;) {
-      const [line] = this.#waiting;
-      if (line === undefined) return true;
-      const written = this.#tryToWrite(line);
-      this.#waitingBytes -= written;
-      if (written === line.byteLength) {
-        this.#waiting.shift();
-        this.#hasPartOfLine = false;
-        continue;
+      if (this.#rest.byteLength > 0) {
+        if (!this.#startLine(this.#rest)) return false;
+      } else if (this.#lostLines > 0) {
+        if (!this.#startLine(Buffer.from(this.#options.lostLinesText(this.#lostLines, this.#reason)))) return false;
+        this.#lostLines = 0;
+      } else {
+        const [line] = this.#waiting;
+        if (line === undefined) return true;
+        if (line.byteLength > 0 && !this.#startLine(line)) return false;
+        this.#removeOldest();
       }
-      if (written > 0) {
-        this.#waiting[0] = line.subarray(written);
-        this.#hasPartOfLine = true;
-      }
-      // A short write is followed by one that fails and says why.
-      if (written === 0) return false;
     }
   }
 
-  #reportLostLines(): boolean {
-    if (this.#lostLines === 0) return true;
-    const report = Buffer.from(this.#options.lostLinesText(this.#lostLines, this.#lostReason));
-    const written = this.#tryToWrite(report);
-    if (written === 0) return false;
-    [this.#lostLines, this.#lostReason] = [0, ""];
-    if (written === report.byteLength) return true;
-    this.#waiting.push(report.subarray(written));
-    this.#waitingBytes += report.byteLength - written;
-    this.#hasPartOfLine = true;
-    return false;
-  }
-
-  /** Returns 0 if nothing can be written now. */
-  #tryToWrite(bytes: Uint8Array): number {
+  /** Keeps the rest of the line. @returns false if nothing can be written now */
+  #startLine(line: Uint8Array): boolean {
     try {
-      return this.#options.writeBytes(bytes);
+      const written = this.#options.writeBytes(line);
+      if (written > 0) this.#rest = line.subarray(written);
+      return written > 0;
     } catch (error) {
       const code = systemErrorCode(error);
-      if (code !== BUSY_ERROR) this.#loseWaiting(code === "" ? String(error) : code);
-      return 0;
+      this.#reason = code === BUSY_ERROR ? BUSY_REASON : code === "" ? String(error) : code;
+      return false;
     }
   }
 
-  /** Keeps the rest of a line of which a part is written. */
-  #loseWaiting(reason: string): void {
-    const kept = this.#waiting.slice(0, this.#hasPartOfLine ? 1 : 0);
-    this.#lose(this.#waiting.length - kept.length, reason);
-    this.#waiting = kept;
-    this.#waitingBytes = kept[0]?.byteLength ?? 0;
-  }
-
-  #lose(lines: number, reason: string): void {
-    this.#lostLines += lines;
-    this.#lostReason = reason;
+  #removeOldest(): void {
+    this.#waitingBytes -= this.#waiting.shift()?.byteLength ?? 0;
   }
 }

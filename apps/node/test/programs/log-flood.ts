@@ -1,11 +1,19 @@
-/** Logs more than any pipe holds, and ends. Its parent does not read. */
+/** Starts a child that inherits standard error, as a node does, logs more than any pipe holds, and crashes. */
+import { spawnSync } from "node:child_process";
+import { writeSync } from "node:fs";
 import { createPinoLogger } from "../../src/log/logger.ts";
-import { createStandardError, flushBeforeExit } from "../../src/log/standard-error.ts";
+import { createStandardError } from "../../src/log/standard-error.ts";
+import { limits } from "../../src/limits.ts";
 
 const LINES = 4_000;
 
-const output = createStandardError();
-const logger = createPinoLogger("info", output);
+// A test that reads the last lines must not depend on how fast it is.
+if (process.argv[2] === "--patient") Object.assign(limits, { logFlushMsMax: 120_000 });
+const logger = createPinoLogger("info", createStandardError());
+spawnSync("true", { stdio: ["ignore", "ignore", "inherit"] });
 for (let line = 1; line <= LINES; line += 1) logger.log("info", "x".repeat(1_000), { line });
-await flushBeforeExit(output);
-process.exit();
+writeSync(1, "flooded\n");
+process.emitWarning("a warning");
+setImmediate(() => {
+  throw new Error("the last words");
+});
