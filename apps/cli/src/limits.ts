@@ -10,6 +10,10 @@ export const limits = {
   shortCommandMs: 1_000,
   /** For commands that need the whole value at once. */
   valueInMemoryBytesMax: 64 * MEBIBYTE,
+  /** Messages that wait for a slow reader. Further ones are counted. */
+  messagesWaitingBytesMax: MEBIBYTE,
+  /** After Ctrl-C or SIGTERM, the time that a slow reader has for the rest of the output. */
+  interruptedFlushMsMax: 2_000,
   /** JSON may escape one byte of a key or value as six characters. */
   importLineBytesMax: 8 * MEBIBYTE,
   /** Listed by `kv import --dry-run`. */

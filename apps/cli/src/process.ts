@@ -19,11 +19,10 @@ export async function runProcess(keepCompiledCode: () => void = () => {}): Promi
       void keepYoungGeneration();
     }, limits.shortCommandMs).unref();
   };
-  const exitCode = await runProgram(process.argv.slice(2), createSystemHost(onConnected));
+  const host = createSystemHost(onConnected);
+  const exitCode = await runProgram(process.argv.slice(2), host);
   // Flush the output. `process.exit` is needed because an unread standard input keeps the process alive.
-  for (const stream of [process.stdout, process.stderr]) {
-    await new Promise<void>((resolve) => stream.write("", () => resolve()));
-  }
+  await host.flush();
   keepOnce();
   process.exit(exitCode);
 }

@@ -5,6 +5,8 @@ import { PRIVATE_FILE_MODE, systemErrorCode, workingDirectoryProblem } from "@as
 import type { AspenClient } from "@aspenjs/client";
 import { UsageError } from "@aspenjs/operator";
 import { EXIT_CODES } from "../exit-code.ts";
+import { limits } from "../limits.ts";
+import { StreamWriter } from "./stream-writer.ts";
 import { openSystemPrompt } from "./system-prompt.ts";
 import type { ConnectOptions, Host, OutputStream } from "./host.ts";
 
@@ -14,15 +16,25 @@ const INTERRUPTS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /** The reader of a pipe has closed it, or the terminal is gone. */
 const READER_GONE_ERRORS: ReadonlySet<string> = new Set(["EPIPE", "EIO", "ENXIO", "ECONNRESET"]);
 
+interface SystemHost extends Host {
+  /** Waits until the output is read. A command that was asked to stop waits only a moment. */
+  flush(): Promise<void>;
+}
+
 /** @param onConnected called when a command has connected to the cluster */
-export function createSystemHost(onConnected: () => void = () => {}): Host {
+export function createSystemHost(onConnected: () => void = () => {}): SystemHost {
   const interrupts = new Interrupts();
+  const [output, errors] = [new StreamWriter(process.stdout), new StreamWriter(process.stderr)];
   return {
+    flush: async () => {
+      const flushed = Promise.all([output.flush(), errors.flush()]);
+      await (interrupts.wasInterrupted ? Promise.race([flushed, delay(limits.interruptedFlushMsMax)]) : flushed);
+    },
     terminal: {
       input: { isTty: process.stdin.isTTY, chunks: () => process.stdin },
-      output: systemOutput(process.stdout, (error) => handleOutputError(error, interrupts)),
+      output: systemOutput(process.stdout, output, (error) => handleOutputError(error, interrupts)),
       // Results do not depend on messages that cannot be written.
-      errors: systemOutput(process.stderr, () => {}),
+      errors: systemOutput(process.stderr, errors, () => {}),
     },
     variables: process.env,
     get workingDirectory() {
@@ -56,6 +68,10 @@ class Interrupts {
     for (const listener of [...this.#listeners]) listener();
   };
 
+  get wasInterrupted(): boolean {
+    return this.#wasInterrupted;
+  }
+
   add(listener: () => void): () => void {
     if (this.#listeners.size === 0) for (const signal of INTERRUPTS) process.on(signal, this.#onSignal);
     this.#listeners.add(listener);
@@ -83,27 +99,17 @@ function handleOutputError(error: Error, interrupts: Interrupts): void {
   process.exit(EXIT_CODES.failed);
 }
 
-function systemOutput(stream: NodeJS.WriteStream, onError: (error: Error) => void): OutputStream {
-  // Each write gets its own error.
-  stream.on("error", () => {});
-  const write = (chunk: string | Uint8Array, onWriteError: (error: Error) => void): Promise<void> =>
-    new Promise((resolve) => {
-      const acceptsMore = stream.write(chunk, (error) => {
-        if (error !== null && error !== undefined) onWriteError(error);
-        resolve();
-      });
-      if (acceptsMore) resolve();
-    });
+function systemOutput(stream: NodeJS.WriteStream, writer: StreamWriter, onError: (error: Error) => void): OutputStream {
   return {
     isTty: stream.isTTY,
     hasColor: hasColor(stream),
     get columns() {
       return stream.columns ?? COLUMNS_DEFAULT;
     },
-    write: (chunk) => write(chunk, onError),
+    write: (chunk) => (stream === process.stdout ? writer.write(chunk, onError) : writer.writeOrCount(chunk, onError)),
     makePrivate: () => makeFilePrivate(stream === process.stdout ? 1 : 2),
     show: (text) => {
-      void write(text, (error) => {
+      void writer.writeOrCount(text, (error) => {
         if (READER_GONE_ERRORS.has(systemErrorCode(error))) onError(error);
       });
     },

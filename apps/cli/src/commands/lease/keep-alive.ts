@@ -45,11 +45,16 @@ ${examples(["aspen lease keep-alive 12", "until Ctrl-C"], ["aspen lease keep-ali
 function keepAlive(invocation: Invocation, renewer: LeaseRenewer): Promise<void> {
   const { host } = invocation;
   return runUntilInterrupted(host, async (signal) => {
+    let isPrinting = false;
     while (!signal.aborted) {
       const status = await renewer.renewWithRetries(signal, ({ code, message }) =>
         invocation.hint(`aspen: ${code}: ${printable(message)}; retrying`),
       );
-      await invocation.print(renewalReport(status));
+      // The lease must not end because nobody reads the output. Renewals are not reported until somebody does.
+      if (!isPrinting) {
+        isPrinting = true;
+        void invocation.print(renewalReport(status)).finally(() => (isPrinting = false));
+      }
       await host.wait(renewer.pauseMs, signal);
     }
   });

@@ -1,0 +1,47 @@
+import type { Writable } from "node:stream";
+import { limits } from "../limits.ts";
+
+/** Writes to standard output or standard error, whose reader may be slow, or may not read at all. */
+export class StreamWriter {
+  readonly #stream: Writable;
+  #lostMessages = 0;
+
+  constructor(stream: Writable) {
+    this.#stream = stream;
+    // Each write gets its own error.
+    stream.on("error", () => {});
+  }
+
+  /** For results: nothing is lost. Resolves when the stream accepts more. */
+  write(chunk: string | Uint8Array, onError: (error: Error) => void): Promise<void> {
+    return new Promise((resolve) => {
+      const acceptsMore = this.#stream.write(chunk, (error) => {
+        if (error !== null && error !== undefined) onError(error);
+        resolve();
+      });
+      if (acceptsMore) resolve();
+    });
+  }
+
+  /** For messages, which nothing waits for. Beyond a limit they are counted, and the count follows those before them. */
+  writeOrCount(chunk: string | Uint8Array, onError: (error: Error) => void): Promise<void> {
+    if (this.#stream.writableLength < limits.messagesWaitingBytesMax) return this.write(chunk, onError);
+    this.#lostMessages += 1;
+    if (this.#lostMessages === 1) this.#stream.once("drain", () => this.#reportLostMessages());
+    return Promise.resolve();
+  }
+
+  /** Resolves when the reader has taken everything. */
+  flush(): Promise<void> {
+    this.#reportLostMessages();
+    return new Promise((resolve) => {
+      this.#stream.write("", () => resolve());
+    });
+  }
+
+  #reportLostMessages(): void {
+    if (this.#lostMessages === 0) return;
+    this.#stream.write(`aspen: messages that were lost because the reader is too slow: ${this.#lostMessages}\n`);
+    this.#lostMessages = 0;
+  }
+}
