@@ -46,16 +46,16 @@ test("a peer that falls behind loses messages, and hears later ones", async () =
     await startPeer(documentGossipsub(), [LAST_TOPIC]),
     await startPeer(documentGossipsub(), [LAST_TOPIC]),
   ];
-  let hasHeard = false;
-  receiver.gossip.addEventListener("message", ({ detail }) => (hasHeard ||= detail.data.byteLength === 16));
+  const heardLengths = new Set<number>();
+  receiver.gossip.addEventListener("message", ({ detail }) => heardLengths.add(detail.data.byteLength));
   await sender.node.dial(receiver.node.getMultiaddrs());
   await vi.waitUntil(() => sender.gossip.getSubscribers(LAST_TOPIC).length === 1, WAIT);
   const publish = (byteLength: number) => sender.gossip.publish(LAST_TOPIC, randomBytes(byteLength));
-  const publishUntilHeard = () => vi.waitUntil(() => publish(16).then(() => hasHeard), WAIT);
-  await publishUntilHeard();
-  await Promise.all(Array.from({ length: 200 }, () => publish(12_000)));
-  hasHeard = false;
-  await publishUntilHeard();
+  const publishUntilHeard = (byteLength: number) =>
+    vi.waitUntil(() => publish(byteLength).then(() => heardLengths.has(byteLength)), WAIT);
+  await publishUntilHeard(16);
+  await Promise.all(Array.from({ length: 400 }, () => publish(12_000)));
+  await publishUntilHeard(17);
 });
 
 test.each([4_096, 32_768])("frames of at most %i bytes say all that one large frame says", (frameBytesMax) => {
