@@ -10,6 +10,7 @@ export { limits } from "./limits.ts";
 export { synchronize } from "./reconciliation/reconciliation.ts";
 export { connectToPeer } from "./sync/connect-to-peer.ts";
 export { DocumentSync } from "./sync/document-sync.ts";
+export { OnDemandSync } from "./sync/on-demand-sync.ts";
 export { DOCUMENTS_PROTOCOL } from "./sync/peer-copy.ts";
 export { decodeDocumentTicket } from "./tickets/document-ticket.ts";
 

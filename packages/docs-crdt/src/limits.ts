@@ -13,6 +13,8 @@ export const limits = {
   entryBytesMax: 8 * KIB,
   /** An entry that is dated further ahead waits until its time has come. */
   aheadMsMax: 10 * MINUTE_MS,
+  /** An own entry that is further ahead gets a new time if a peer holds it back. Others are due soon anyway. */
+  redatedAheadMsMin: 30 * MINUTE_MS,
   /** Entries that wait. Beyond it, those that are furthest ahead are refused. */
   waitingEntriesMax: 1_000,
   /** Entries of one update of a Yjs document: 16 MiB. */

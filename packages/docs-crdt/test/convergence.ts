@@ -96,7 +96,7 @@ async function meetOverBadNetwork(
     if (random.chance(FAULT)) throw new LostMessage();
     return reply;
   };
-  await reconcile(left.replica, [""], new OtherCopy(left.replica, right.author), exchange).catch((error: unknown) => {
+  await reconcile(new OtherCopy(left.replica, right.author), [""], exchange).catch((error: unknown) => {
     if (!(error instanceof LostMessage)) throw error;
   });
 }

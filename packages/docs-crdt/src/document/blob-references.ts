@@ -16,6 +16,8 @@ export class BlobReferences {
   /** The positions of entries without their content, in the order in which they came. */
   readonly #missing: Table;
   #missingCount = 0;
+  /** How many entries with a large value were removed since the copy was opened. Their content may be garbage. */
+  removedCount = 0;
 
   constructor(store: SortedStore) {
     this.#hashes = new Table(store, "v");
@@ -37,6 +39,7 @@ export class BlobReferences {
   remove(id: Uint8Array, position: number): void {
     const hash = this.#hashes.get(id);
     if (hash === undefined) return;
+    this.removedCount += 1;
     this.#hashes.delete(id);
     this.#ids.delete(Buffer.concat([hash, id]));
     this.setMissing(position, false);
@@ -58,6 +61,15 @@ export class BlobReferences {
     if (this.#missingCount === 0) return undefined;
     const [row] = this.#missing.rows({ from: numberBytes(position + 1), before: LAST });
     return row === undefined ? undefined : numberAt(row.key, 0);
+  }
+
+  *missingPositions(): Generator<number> {
+    if (this.#missingCount === 0) return;
+    for (const { key } of this.#missing.rows(ALL_IDS)) yield numberAt(key, 0);
+  }
+
+  *ids(): Generator<Uint8Array> {
+    for (const { key } of this.#hashes.rows(ALL_IDS)) yield key;
   }
 
   /** Each hash once. */

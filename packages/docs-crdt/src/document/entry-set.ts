@@ -27,6 +27,16 @@ export interface FoundHead {
   readonly head: EntryHead;
 }
 
+/** An entry whose value lies in a blob store. */
+interface LargeValue {
+  readonly key: string;
+  readonly hash: string;
+  readonly byteLength: number;
+  readonly position: number;
+  /** Another author has replaced or deleted it. It is needed again only if that author is revoked. */
+  readonly isHidden: boolean;
+}
+
 export class EntrySet {
   readonly fingerprints: FingerprintIndex;
   readonly blobs: BlobReferences;
@@ -103,6 +113,22 @@ export class EntrySet {
     return true;
   }
 
+  /** Removes an entry. The same transaction must add another one, so that positions only grow. */
+  withdraw(entry: Entry, head: EntryHead): void {
+    this.#remove(entryId(entry), head, entry.author);
+  }
+
+  *largeValues(): Generator<LargeValue> {
+    for (const id of this.blobs.ids()) yield* this.#largeValueAt(this.headOf(id)?.position ?? 0);
+  }
+
+  /** The values of keys whose content this copy lacks. */
+  *missingValues(): Generator<LargeValue> {
+    for (const position of this.blobs.missingPositions()) {
+      yield* this.#largeValueAt(position).filter(({ isHidden }) => !isHidden);
+    }
+  }
+
   headOf(id: Uint8Array): EntryHead | undefined {
     const value = this.#heads.get(id);
     return value === undefined ? undefined : headOf(value);
@@ -154,9 +180,21 @@ export class EntrySet {
 
   /** The time of the newest entry below a prefix, or of a deletion that reaches there. */
   newestTimeBelow(prefix: string): number {
-    let newestUs = this.#deletions.newest(prefix)?.timeUs ?? 0;
+    let newestUs = this.deletionTimeUs(prefix);
     for (const { head } of this.headsIn(prefixRange(prefix))) newestUs = Math.max(newestUs, head.timeUs);
     return newestUs;
+  }
+
+  /** The time of the newest deletion that reaches everything below a prefix, or 0. */
+  deletionTimeUs(prefix: string): number {
+    return this.#deletions.newest(prefix)?.timeUs ?? 0;
+  }
+
+  #largeValueAt(position: number): readonly LargeValue[] {
+    const entry = this.readAt(position)?.entry;
+    if (entry?.content.kind !== "blob") return [];
+    const { hash, byteLength } = entry.content;
+    return [{ key: entry.key, hash, byteLength, position, isHidden: this.deciding(entry.key)?.position !== position }];
   }
 
   #applyDeletion(id: Uint8Array, { author, key }: Entry, head: EntryHead): void {

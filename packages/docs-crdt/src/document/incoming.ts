@@ -24,7 +24,7 @@ export class Incoming {
   readonly #deps: IncomingDeps;
   readonly #waiting: WaitingEntries;
   /** Short hashes of refused entries, so that they are not fetched again and again. */
-  readonly #refused = new Set<string>();
+  readonly #refused = new Map<string, EntryRefusal>();
 
   constructor(deps: IncomingDeps) {
     this.#deps = deps;
@@ -33,6 +33,19 @@ export class Incoming {
 
   get waitingCount(): number {
     return this.#waiting.count;
+  }
+
+  get waitingTimesUs(): readonly number[] {
+    return this.#waiting.timesUs;
+  }
+
+  /** The time of the waiting entry with this short name. */
+  waitingTimeOf(name: string): number | undefined {
+    return this.#waiting.timeOf(name);
+  }
+
+  refusalOf(name: string): EntryRefusal | undefined {
+    return this.#refused.get(name);
   }
 
   /** Whether it would be in vain to ask for the entry with this short name. */
@@ -54,7 +67,9 @@ export class Incoming {
       if (!this.#waiting.add(signed)) this.#count("tooFarAhead");
       return false;
     }
-    return this.#add(signed);
+    const isNew = this.#add(signed);
+    if (isNew) this.#waiting.dropConcerned(entry);
+    return isNew;
   }
 
   /** Adds the waiting entries whose time has come. Within a transaction. */
@@ -79,7 +94,7 @@ export class Incoming {
   #refuse(reason: EntryRefusal, hash: Uint8Array): false {
     this.#count(reason);
     if (this.#refused.size >= REMEMBERED_MAX) this.#refused.clear();
-    this.#refused.add(shortName(hash));
+    this.#refused.set(shortName(hash), reason);
     return false;
   }
 }

@@ -35,6 +35,14 @@ export interface ReplicaOptions {
 const MEMBERSHIP = Buffer.from("membership");
 const CLOCK = Buffer.from("clock");
 const PEERS = Buffer.from("peers");
+const LISTENER = Buffer.from("listener");
+const LISTENER_KEY = Buffer.from("listener key");
+
+/** Where a copy outside of a cluster has last listened for peers, and the private key of its transport. */
+interface Listener {
+  readonly address: PeerAddress;
+  readonly privateKey: Uint8Array;
+}
 
 /** The state of one copy, which `SharedDocument` shows to users and the reconciliation to peers. */
 export class Replica {
@@ -76,7 +84,7 @@ export class Replica {
     });
     this.peerPositions = new PeerPositions(store);
     this.#durablePosition = this.set.lastPosition;
-    this.#change(() => {
+    this.change(() => {
       this.#settings.put(MEMBERSHIP, encodeMembership(this.membership));
       this.#settings.put(PEERS, encodePeers(this.peers));
     });
@@ -92,6 +100,21 @@ export class Replica {
     return this.#store.damage;
   }
 
+  get listener(): Listener | undefined {
+    const privateKey = this.#settings.get(LISTENER_KEY);
+    const [address] = decodePeers(this.#settings.get(LISTENER) ?? encodePeers([])) ?? [];
+    return privateKey && address && { address, privateKey };
+  }
+
+  /** Resolves when it is durable. */
+  async setListener({ address, privateKey }: Listener): Promise<void> {
+    this.change(() => {
+      this.#settings.put(LISTENER, encodePeers([address]));
+      this.#settings.put(LISTENER_KEY, privateKey);
+    });
+    await this.#store.flush();
+  }
+
   assertUsable(): void {
     if (this.#fault !== undefined) throw this.#fault;
   }
@@ -100,7 +123,7 @@ export class Replica {
   async write(sign: () => readonly SignedEntry[]): Promise<void> {
     this.admitDue();
     const signed = sign();
-    this.#change(() => signed.forEach((entry) => this.set.add(entry)));
+    this.change(() => signed.forEach((entry) => this.set.add(entry)));
     await this.flush();
   }
 
@@ -108,19 +131,19 @@ export class Replica {
   accept(entries: readonly Uint8Array[]): number {
     this.admitDue();
     if (entries.length === 0) return 0;
-    return this.#change(() => entries.filter((bytes) => this.incoming.admit(bytes)).length);
+    return this.change(() => entries.filter((bytes) => this.incoming.admit(bytes)).length);
   }
 
   admitDue(): void {
     this.assertUsable();
-    if (this.incoming.waitingCount > 0) this.#change(() => this.incoming.admitDue());
+    if (this.incoming.waitingCount > 0) this.change(() => this.incoming.admitDue());
   }
 
   /** Notes whether the content of the entry at this position is in the blob store. */
   setMissing(position: number, isMissing: boolean): void {
     // The entry may have been replaced in the meantime.
     if (this.set.readAt(position) === undefined) return;
-    this.#change(() => this.set.blobs.setMissing(position, isMissing));
+    this.change(() => this.set.blobs.setMissing(position, isMissing));
     if (!isMissing) this.arrivals.announce();
   }
 
@@ -162,8 +185,8 @@ export class Replica {
     }
   }
 
-  /** After a failure, memory and store may differ, so the copy has to be opened again. */
-  #change<Result>(run: () => Result): Result {
+  /** Runs a transaction. After a failure, memory and store may differ, so the copy has to be opened again. */
+  change<Result>(run: () => Result): Result {
     this.assertUsable();
     try {
       return this.#store.transaction(() => {

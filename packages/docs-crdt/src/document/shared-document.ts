@@ -10,6 +10,7 @@ import type { DocumentRoom } from "../ports/document-room.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
 import type { ValueStore } from "../ports/value-store.ts";
 import { encodeDocumentTicket } from "../tickets/document-ticket.ts";
+import { datedCount, expiryText, waitingHereText } from "./held-back.ts";
 import { encodeMembership } from "./membership.ts";
 import { waitFor } from "./news.ts";
 import { listEntries, listValues, readValue, type EntryQuery, type ValueQuery } from "./queries.ts";
@@ -155,9 +156,21 @@ export class SharedDocument {
     }
   }
 
-  /** Entries whose values are large, and whose content this copy lacks. */
+  /** Keys whose values are large, and whose content this copy lacks. Replaced and deleted values do not count. */
   get missingContentCount(): number {
-    return this.replica.set.blobs.missingCount;
+    return Array.from(this.replica.set.missingValues()).length;
+  }
+
+  /** What this copy knows of and cannot show yet, in one sentence for each reason. */
+  get heldBack(): readonly string[] {
+    const { incoming, set } = this.replica;
+    const waiting = datedCount(incoming.waitingTimesUs);
+    const [first, ...others] = set.missingValues();
+    const more = others.length === 0 ? "" : ` and of ${others.length} more`;
+    return [
+      ...(waiting.count > 0 ? [waitingHereText(waiting)] : []),
+      ...(first === undefined ? [] : [`this copy lacks the content of the key ${JSON.stringify(first.key)}${more}`]),
+    ];
   }
 
   /** The present values in the order of their keys. */
@@ -325,12 +338,12 @@ export class SharedDocument {
     const { author, grants } = membership;
     const replacedUs = content.kind === "deletePrefix" ? set.newestTimeBelow(key) : (set.deciding(key)?.timeUs ?? 0);
     const timeUs = clock.next(replacedUs);
-    const grant = grants.find(
-      ({ access, prefix, expiresAtMs = Number.POSITIVE_INFINITY }) =>
-        access === "write" && key.startsWith(prefix) && timeUs <= expiresAtMs * US_PER_MS,
-    );
-    if (grant === undefined || set.isRevoked(author.id)) {
-      throw new AspenError("forbidden", "the ticket of this copy does not allow writing this key, or not any more");
+    if (set.isRevoked(author.id)) throw new AspenError("forbidden", "the ticket of this copy was revoked");
+    const covering = grants.filter(({ access, prefix }) => access === "write" && key.startsWith(prefix));
+    const grant = covering.find(({ expiresAtMs = Number.POSITIVE_INFINITY }) => timeUs <= expiresAtMs * US_PER_MS);
+    if (grant === undefined) {
+      const expiry = expiryText(covering, timeUs / US_PER_MS);
+      throw new AspenError("forbidden", expiry ?? "the ticket of this copy does not allow writing this key");
     }
     return signEntry(author, this.id, { author: author.id, key, timeUs, content, grant });
   }

@@ -1,19 +1,24 @@
 import { shortName } from "../entries/entry-head.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
-import { storedEntry, type SignedEntry } from "../entries/entry.ts";
+import { storedEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
 import { NUMBER_BYTES, numberAt, numberBytes, Table } from "../rows/table.ts";
 
+interface Waiting extends Pick<Entry, "author" | "key" | "timeUs"> {
+  readonly kind: Entry["content"]["kind"];
+  readonly rowKey: Uint8Array;
+}
+
 /** Valid entries from authors whose clocks are ahead, by time. Keeps the invariant DE6 of SPEC.md. */
 export class WaitingEntries {
   readonly #rows: Table;
-  /** Short names. */
-  readonly #names = new Set<string>();
+  /** By short name. */
+  readonly #names = new Map<string, Waiting>();
 
   constructor(store: SortedStore) {
     this.#rows = new Table(store, "w");
-    for (const { key } of this.#rows.rows(ALL_IDS)) this.#names.add(shortName(key.subarray(NUMBER_BYTES)));
+    for (const { key, value } of this.#rows.rows(ALL_IDS)) this.#note(key, storedEntry(value).entry);
   }
 
   get count(): number {
@@ -24,6 +29,26 @@ export class WaitingEntries {
     return this.#names.has(name);
   }
 
+  get timesUs(): readonly number[] {
+    return Array.from(this.#names.values(), ({ timeUs }) => timeUs);
+  }
+
+  timeOf(name: string): number | undefined {
+    return this.#names.get(name)?.timeUs;
+  }
+
+  /**
+   * Drops the waiting entries that a new entry of their author concerns. The author may have corrected their times (DE7),
+   * and they would undo later changes once they are due. A copy that still has them sends them again.
+   */
+  dropConcerned({ author, key, content }: Entry): void {
+    for (const waiting of this.#names.values()) {
+      if (waiting.author !== author) continue;
+      const isSame = waiting.key === key && waiting.kind !== "deletePrefix";
+      if (content.kind === "deletePrefix" ? waiting.key.startsWith(key) : isSame) this.#remove(waiting.rowKey);
+    }
+  }
+
   /** If there is no room, the entry that is furthest ahead is dropped. @returns whether this one waits */
   add({ entry, hash, bytes }: SignedEntry): boolean {
     if (this.has(shortName(hash))) return true;
@@ -32,8 +57,9 @@ export class WaitingEntries {
       if (last === undefined || numberAt(last.key, 0) <= entry.timeUs) return false;
       this.#remove(last.key);
     }
-    this.#rows.put(Buffer.concat([numberBytes(entry.timeUs), hash]), bytes);
-    this.#names.add(shortName(hash));
+    const rowKey = Buffer.concat([numberBytes(entry.timeUs), hash]);
+    this.#rows.put(rowKey, bytes);
+    this.#note(rowKey, entry);
     return true;
   }
 
@@ -44,6 +70,10 @@ export class WaitingEntries {
       this.#remove(key);
     }
     return due;
+  }
+
+  #note(rowKey: Uint8Array, { author, key, timeUs, content: { kind } }: Entry): void {
+    this.#names.set(shortName(rowKey.subarray(NUMBER_BYTES)), { author, key, timeUs, kind, rowKey });
   }
 
   #remove(key: Uint8Array): void {

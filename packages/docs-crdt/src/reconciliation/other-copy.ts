@@ -24,7 +24,8 @@ const SPANS_MAX = 64;
  * afterwards.
  */
 export class OtherCopy {
-  readonly #replica: Replica;
+  /** The own copy. It is replaced when its file was closed and opened again. */
+  replica: Replica;
   readonly #name: string;
   readonly #room: DocumentRoom | undefined;
   /** Everything up to here was sent, or was there when both were equal. */
@@ -35,19 +36,19 @@ export class OtherCopy {
   /** @param name the same whenever the two meet */
   constructor(replica: Replica, name: string, room?: DocumentRoom) {
     this.#room = room;
-    this.#replica = replica;
+    this.replica = replica;
     this.#name = name;
     this.#position = replica.peerPositions.of(name);
   }
 
   /** The other copy is known to have everything up to here. */
   get equalPosition(): number {
-    return this.#replica.peerPositions.of(this.#name) ?? 0;
+    return this.replica.peerPositions.of(this.#name) ?? 0;
   }
 
   /** Adds entries that the other copy has sent. @returns how many were new @throws AspenError if there is no room */
   accept(entries: readonly Uint8Array[]): number {
-    return acceptWithinRoom(this.#replica, entries, (byteLength) => this.#room?.admitEntries(byteLength, this.#name));
+    return acceptWithinRoom(this.replica, entries, (byteLength) => this.#room?.admitEntries(byteLength, this.#name));
   }
 
   /** The next entries that the other copy probably lacks, until a message is full. */
@@ -70,7 +71,7 @@ export class OtherCopy {
     let position = this.#position;
     if (position === undefined) return { news, position, isAll: true };
     let byteLength = 0;
-    for (const { position: next, signed } of this.#replica.set.entriesAfter(position)) {
+    for (const { position: next, signed } of this.replica.set.entriesAfter(position)) {
       if (next > until) break;
       // Entries that the other copy may not have count too, so that this ends soon.
       byteLength += signed.bytes.byteLength;
@@ -96,6 +97,6 @@ export class OtherCopy {
     for (const { after, until } of this.#received) if (after <= reached) reached = Math.max(reached, until);
     this.#received = this.#received.filter(({ until }) => until > reached);
     this.#position = Math.max(this.#position ?? 0, reached);
-    this.#replica.peerPositions.note(this.#name, reached);
+    this.replica.peerPositions.note(this.#name, reached);
   }
 }

@@ -12,6 +12,7 @@ import type { IdRange } from "../entries/entry-id.ts";
 import { EMPTY_FINGERPRINT } from "../fingerprints/fingerprint-index.ts";
 import { limits } from "../limits.ts";
 import { compareBytes, firstWhere, nameOfBytes } from "../rows/byte-order.ts";
+import type { Differences } from "./differences.ts";
 import type { RangePart, SyncMessage } from "./message.ts";
 import type { OtherCopy } from "./other-copy.ts";
 
@@ -37,9 +38,14 @@ export class Reconciler {
   readonly #prefixes: readonly string[];
   readonly #other: OtherCopy;
   readonly #scope: readonly IdRange[];
+  readonly #differences: Differences | undefined;
 
-  /** @param prefixes the keys that both copies may have */
-  constructor(replica: Replica, prefixes: readonly string[], other: OtherCopy) {
+  /**
+   * @param prefixes the keys that both copies may have
+   * @param differences learns of every entry that only one side has
+   */
+  constructor(replica: Replica, prefixes: readonly string[], other: OtherCopy, differences?: Differences) {
+    this.#differences = differences;
     this.#replica = replica;
     this.#prefixes = prefixes;
     this.#other = other;
@@ -62,7 +68,8 @@ export class Reconciler {
     const { lastPosition } = set;
     const accepted = this.#other.accept(entries);
     this.#other.noteReceived(lastPosition, set.lastPosition);
-    const isOpening = this.#isOpening(parts);
+    for (const bytes of entries) this.#differences?.noteReceived(this.#replica, bytes);
+    const isOpening = this.isOpening(parts);
     if (isOpening || (isFirst && parts.length > 0)) {
       const { opening } = this;
       if (isOpening && parts.every(({ hashes }, index) => isSame(hashes, opening[index]?.hashes))) {
@@ -78,8 +85,8 @@ export class Reconciler {
     return { accepted, isEqual: false, reply: this.#compare(parts) };
   }
 
-  /** Whether the other side asks about everything. */
-  #isOpening(parts: readonly RangePart[]): boolean {
+  /** Whether these parts ask about everything. */
+  isOpening(parts: readonly RangePart[]): boolean {
     return (
       parts.length === this.#scope.length &&
       parts.every(({ kind, range }, index) => {
@@ -118,7 +125,9 @@ export class Reconciler {
     }
     const known = new Set(names);
     const ownNames = new Set(own.map(({ head }) => shortName(head.hash)));
-    const missing = names.filter((name) => !ownNames.has(name) && !this.#replica.incoming.isUnwanted(name));
+    const lacked = names.filter((name) => !ownNames.has(name));
+    for (const name of lacked) this.#differences?.noteNamed(this.#replica, name);
+    const missing = lacked.filter((name) => !this.#replica.incoming.isUnwanted(name));
     if (missing.length > 0) reply.addPart({ kind: "wanted", range, hashes: Buffer.from(missing.join(""), "latin1") });
     return this.#sendAll(range, own, ({ head }) => !known.has(shortName(head.hash)), reply);
   }
@@ -135,7 +144,8 @@ export class Reconciler {
   /** Fingerprints of parts of the range, or the hashes of its entries if these are few. */
   #describe(range: IdRange, count: number, reply: Reply): void {
     const ranges = count <= NAMED_ENTRIES_MAX ? [range] : this.#replica.set.fingerprints.divide(range, PARTS_OF_RANGE);
-    if (ranges.length > 1) {
+    // A side that is told the names keeps silent about those that it holds back, so the other side has to name its own.
+    if (ranges.length > 1 || this.#differences !== undefined) {
       for (const part of ranges) reply.addPart(this.#fingerprintOf(part));
       return;
     }
@@ -150,7 +160,7 @@ export class Reconciler {
   /** Sends entries until the message is full. The rest of the range is compared anew. */
   #sendAll(range: IdRange, heads: Iterable<FoundHead>, isSent: (found: FoundHead) => boolean, reply: Reply): void {
     for (const found of heads) {
-      if (!isSent(found)) continue;
+      if (!isSent(found) || this.#differences?.noteLacked(found.head) === true) continue;
       if (reply.isFull) return reply.addRest(this.#fingerprintOf({ from: found.id, before: range.before }));
       reply.addEntry(this.#replica.set.read(found.head).bytes);
     }

@@ -1,9 +1,10 @@
 import { AspenError } from "@aspenjs/api";
-import type { Replica } from "../document/replica.ts";
+import { redateEntries } from "../document/redating.ts";
 import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
 import { limits } from "../limits.ts";
+import { Differences } from "./differences.ts";
 import { decodeMessage, encodeMessage, type SyncMessage } from "./message.ts";
 import { OtherCopy } from "./other-copy.ts";
 import { Reconciler } from "./reconciler.ts";
@@ -13,43 +14,106 @@ export interface ReconciliationReport {
   readonly sentEntries: number;
   /** Entries that changed this copy. */
   readonly receivedEntries: number;
+  /** Why the copies still differ, in one sentence for each reason. Absent if they are equal. */
+  readonly heldBack?: readonly string[];
+  /** Own entries that were dated by a clock that was ahead, and have a corrected time now. Absent if there are none. */
+  readonly redatedEntries?: number;
 }
 
 /** Sends a message to the other copy and returns its answer. */
 export type Exchange = (message: SyncMessage) => Promise<SyncMessage>;
 
-/**
- * Makes two copies equal.
- * @param hasNewsFirst whether the first message may have the newest entries, which the other copy probably lacks
- */
+/** Runs work that needs the own copy open. */
+export type Borrow = <Result>(work: () => Promise<Result>) => Promise<Result>;
+
+interface ReconcileOptions {
+  /** Whether the first message may have the newest entries, which the other copy probably lacks. Default: yes. */
+  readonly hasNewsFirst?: boolean;
+  /** Default: the copy stays open. */
+  readonly borrow?: Borrow | undefined;
+  /** Saves a round trip if both copies are in this process. */
+  readonly isEqual?: () => boolean;
+}
+
+/** Makes two copies equal, or finds out why they stay different (DX7). */
 export async function reconcile(
-  replica: Replica,
-  prefixes: readonly string[],
   other: OtherCopy,
+  prefixes: readonly string[],
   exchange: Exchange,
-  hasNewsFirst = true,
+  { hasNewsFirst = true, borrow = (work) => work(), isEqual }: ReconcileOptions = {},
 ): Promise<ReconciliationReport> {
-  const reconciler = new Reconciler(replica, prefixes, other);
-  const { set } = replica;
-  const { lastPosition } = set;
-  const news = hasNewsFirst ? other.takeAllNews(prefixes, lastPosition) : [];
-  let message: SyncMessage = { entries: news, parts: reconciler.opening };
-  let [roundTrips, sentEntries, receivedEntries, idleRoundTrips] = [0, 0, 0, 0];
-  while (message.entries.length > 0 || message.parts.length > 0) {
-    const { accepted, reply } = reconciler.answer(await exchange(message), roundTrips === 0);
+  const totals = { roundTrips: 0, sentEntries: 0, receivedEntries: 0 };
+  const session = { other, prefixes, exchange, borrow, totals };
+  let redatedEntries = 0;
+  const conclude = async (differences: Differences, position: number): Promise<readonly string[] | "again"> => {
+    const { replica } = other;
+    if (differences.isDelivered(replica)) other.noteEqual(position);
+    if (redatedEntries > 0) return differences.describe(replica);
+    redatedEntries = redateEntries(replica, differences.heldThere(replica), differences.replacedUs);
+    if (redatedEntries === 0) return differences.describe(replica);
     await replica.flush();
-    roundTrips += 1;
+    return "again";
+  };
+  for (;;) {
+    const { position, isConfirmed } = await compare(session, hasNewsFirst);
+    const differences = new Differences(position);
+    if (!isConfirmed && isEqual?.() !== true) await compare(session, false, differences);
+    const heldBack = await borrow(() => conclude(differences, position));
+    if (heldBack === "again") continue;
+    return { ...totals, ...(heldBack.length > 0 && { heldBack }), ...(redatedEntries > 0 && { redatedEntries }) };
+  }
+}
+
+interface Session {
+  readonly other: OtherCopy;
+  readonly prefixes: readonly string[];
+  readonly exchange: Exchange;
+  readonly borrow: Borrow;
+  readonly totals: { roundTrips: number; sentEntries: number; receivedEntries: number };
+}
+
+/**
+ * Exchanges messages until neither side has anything to ask.
+ * @returns the position at the start, and whether the last messages have shown equal fingerprints of everything
+ */
+async function compare(
+  { other, prefixes, exchange, borrow, totals }: Session,
+  hasNewsFirst: boolean,
+  differences?: Differences,
+): Promise<{ readonly position: number; readonly isConfirmed: boolean }> {
+  const reconciler = (): Reconciler => new Reconciler(other.replica, prefixes, other, differences);
+  const { position, first } = await borrow(() => {
+    other.replica.admitDue();
+    const { lastPosition } = other.replica.set;
+    const entries = hasNewsFirst ? other.takeAllNews(prefixes, lastPosition) : [];
+    return Promise.resolve({ position: lastPosition, first: { entries, parts: reconciler().opening } });
+  });
+  let [sentEntries, idleRoundTrips, isConfirmed] = [0, 0, false];
+  for (let message: SyncMessage = first; !isEmpty(message);) {
+    const answer = await exchange(message);
+    const isFirst = message === first;
+    const { accepted, reply, isEqual, entryCount } = await borrow(async () => {
+      const { replica } = other;
+      const answered = reconciler().answer(answer, isFirst);
+      await replica.flush();
+      return { ...answered, entryCount: replica.set.fingerprints.summary(ALL_IDS).count };
+    });
+    isConfirmed = isEqual || (isEmpty(answer) && reconciler().isOpening(message.parts));
+    totals.roundTrips += 1;
+    totals.sentEntries += message.entries.length;
+    totals.receivedEntries += accepted;
     sentEntries += message.entries.length;
-    receivedEntries += accepted;
     idleRoundTrips = accepted === 0 && message.entries.length === 0 ? idleRoundTrips + 1 : 0;
-    const isRepeating = sentEntries > 2 * set.fingerprints.summary(ALL_IDS).count + limits.repeatedEntriesMax;
-    if (isRepeating || idleRoundTrips > limits.idleRoundTripsMax) {
+    if (sentEntries > 2 * entryCount + limits.repeatedEntriesMax || idleRoundTrips > limits.idleRoundTripsMax) {
       throw new AspenError("resource_exhausted", "the copies do not become equal: the peer repeats its requests");
     }
     message = reply;
   }
-  other.noteEqual(lastPosition);
-  return { roundTrips, sentEntries, receivedEntries };
+  return { position, isConfirmed };
+}
+
+function isEmpty({ entries, parts }: SyncMessage): boolean {
+  return entries.length === 0 && parts.length === 0;
 }
 
 export interface SynchronizationReport extends ReconciliationReport {
@@ -59,7 +123,12 @@ export interface SynchronizationReport extends ReconciliationReport {
 
 /** Makes two copies in this process equal, as far as both may have the keys. `DocumentSync` does it between peers. */
 export async function synchronize(left: SharedDocument, right: SharedDocument): Promise<SynchronizationReport> {
-  return await synchronizeAs(left, right, { left: left.author, right: right.author });
+  const names = { left: left.author, right: right.author };
+  const report = await synchronizeAs(left, right, names);
+  if (report.heldBack === undefined || left.replica.incoming.waitingCount === 0) return report;
+  // Only the side that asks can correct the times of its entries.
+  const { redatedEntries } = await synchronizeAs(right, left, { left: right.author, right: left.author });
+  return redatedEntries === undefined ? report : await synchronizeAs(left, right, names);
 }
 
 /** @param names by which the two know each other again */
@@ -79,16 +148,14 @@ export async function synchronizeAs(
     return decodeMessage(bytes);
   };
   const { lastPosition } = right.replica.set;
-  const report = await reconcile(
-    left.replica,
-    prefixes,
-    new OtherCopy(left.replica, names.right, left.room),
-    async (message) => {
-      const { reply } = reconciler.answer(sent(message));
-      await right.replica.flush();
-      return sent(reply);
-    },
-  );
-  seenByRight.noteEqual(lastPosition);
+  const exchange = async (message: SyncMessage): Promise<SyncMessage> => {
+    const { reply } = reconciler.answer(sent(message));
+    await right.replica.flush();
+    return sent(reply);
+  };
+  const report = await reconcile(new OtherCopy(left.replica, names.right, left.room), prefixes, exchange, {
+    isEqual: () => left.fingerprint === right.fingerprint,
+  });
+  if (report.heldBack === undefined) seenByRight.noteEqual(lastPosition);
   return { ...report, byteLength };
 }

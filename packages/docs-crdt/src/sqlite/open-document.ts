@@ -17,6 +17,8 @@ export async function openDocument({ path, ...options }: SqliteDocumentOptions):
     const document = new SharedDocument(store, { wallMs: () => Date.now(), ...options });
     // The keys of a new document exist nowhere else.
     await store.flush();
+    document.replica.admitDue();
+    await document.replica.flush();
     return document;
   } catch (error) {
     await store.close();

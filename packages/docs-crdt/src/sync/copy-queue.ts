@@ -19,7 +19,7 @@ export interface PeerStatus {
   readonly isEqual: boolean;
   /** When the copies were last found or made equal, in milliseconds since 1970. */
   readonly equalAtMs: number | undefined;
-  /** Why the last attempt failed. */
+  /** Why the last attempt failed, or why the copies still differed after it. */
   readonly problem: unknown;
 }
 
@@ -28,7 +28,7 @@ export interface CopyQueueDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** For the first time in this connection, the two copies are equal. */
+  /** A comparison has ended, and the two copies had not been equal in this connection before it. */
   readonly onMet: (document: SharedDocument) => void;
 }
 
@@ -60,8 +60,10 @@ export class CopyQueue {
 
   statusesOf(document: SharedDocument): readonly PeerStatus[] {
     return this.#placesOf(document).map(({ copy, problem }) => {
-      const { peerId, equalAtMs, isBehind } = copy;
-      return { peerId, isEqual: equalAtMs !== undefined && !isBehind, equalAtMs, problem };
+      const { peerId, equalAtMs, isBehind, heldBack } = copy;
+      const difference = heldBack && new AspenError("conflict", heldBack.join("; "));
+      const isEqual = equalAtMs !== undefined && !isBehind && difference === undefined;
+      return { peerId, isEqual, equalAtMs, problem: problem ?? difference };
     });
   }
 
@@ -75,7 +77,7 @@ export class CopyQueue {
   requestAfterQuiet({ peerId, document }: PeerCopy): void {
     const place = this.#placeOf(peerId, document);
     this.#setRetry(place, limits.retryMsMin, () => {
-      if (place.copy.equalAtMs === undefined) this.request(place.copy);
+      if (!place.copy.hasMet) this.request(place.copy);
     });
   }
 

@@ -137,7 +137,7 @@ export class DocumentSync {
     this.#requestAll((copy) => copy.peerId === peerId);
   }
 
-  /** Makes the document equal to the copy of a connected peer now. */
+  /** Makes the document equal to the copy of a connected peer now. `heldBack` of the result says why it is not. */
   async synchronize(document: SharedDocument, peerId: PeerId): Promise<ReconciliationReport> {
     if (!this.#deps.transport.connectedPeers.includes(peerId)) {
       throw new AspenError("unavailable", "the peer is not connected");
@@ -195,7 +195,7 @@ export class DocumentSync {
     this.#deps.onReader?.(peerId, document.id, proof);
     if (isNew) this.#fetches.get(document)?.retry();
     // The last answer may have made the copy of the peer equal, which only the peer knows.
-    const isUnknown = copy.equalAtMs === undefined && this.#mayAsk(peerId, document.id);
+    const isUnknown = !copy.hasMet && this.#mayAsk(peerId, document.id);
     if (isUnknown) this.#queue.requestAfterQuiet(copy);
   }
 

@@ -2,12 +2,13 @@
 import { AspenError, type Clock, type PeerId, type Transport } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { keyOfId } from "../entries/entry-id.ts";
+import { expiryText, lastExpiryMs, timeText } from "../document/held-back.ts";
 import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { limits } from "../limits.ts";
 import type { SyncMessage } from "../reconciliation/message.ts";
 import { OtherCopy } from "../reconciliation/other-copy.ts";
-import { reconcile, type ReconciliationReport } from "../reconciliation/reconciliation.ts";
+import { reconcile, type Borrow, type ReconciliationReport } from "../reconciliation/reconciliation.ts";
 import { decodePeerMessage, encodePeerMessage } from "./peer-message.ts";
 import { provePeer, readablePrefixes, type PeerProof } from "./peer-proof.ts";
 
@@ -20,18 +21,39 @@ export interface PeerCopyDeps {
 
 export class PeerCopy {
   readonly peerId: PeerId;
-  readonly document: SharedDocument;
+  #document: SharedDocument;
   readonly #deps: PeerCopyDeps;
   /** What the peer has of the own copy. */
   readonly other: OtherCopy;
   #proof: PeerProof | undefined;
   #equalAtMs: number | undefined;
+  #heldBack: readonly string[] | undefined;
 
   constructor(deps: PeerCopyDeps, peerId: PeerId, document: SharedDocument) {
     this.#deps = deps;
     this.peerId = peerId;
-    this.document = document;
+    this.#document = document;
     this.other = new OtherCopy(document.replica, peerId, document.room);
+  }
+
+  get document(): SharedDocument {
+    return this.#document;
+  }
+
+  /** The file of the document was closed and opened again. */
+  continueWith(document: SharedDocument): void {
+    this.#document = document;
+    this.other.replica = document.replica;
+  }
+
+  /** Why the two differed after the last comparison. */
+  get heldBack(): readonly string[] | undefined {
+    return this.#heldBack;
+  }
+
+  /** Whether a comparison has come to its end in this connection, with or without differences. */
+  get hasMet(): boolean {
+    return this.#equalAtMs !== undefined || this.#heldBack !== undefined;
   }
 
   /** Whether this copy has something that the peer may lack. */
@@ -51,6 +73,7 @@ export class PeerCopy {
 
   noteEqual(): void {
     this.#equalAtMs = this.#deps.clock.wallMs();
+    this.#heldBack = undefined;
   }
 
   /** Whether the peer has proved that it may read the document. */
@@ -86,15 +109,14 @@ export class PeerCopy {
     return sharedPrefixes(replica.prefixes, readable);
   }
 
-  async reconcile(): Promise<ReconciliationReport> {
-    const { replica } = this.document;
+  async reconcile(borrow?: Borrow): Promise<ReconciliationReport> {
     for (;;) {
-      replica.admitDue();
-      const prefixes = this.prefixes ?? replica.prefixes;
+      const prefixes = this.prefixes ?? this.document.replica.prefixes;
       const exchange = (message: SyncMessage): Promise<SyncMessage> => this.#exchange(prefixes, message);
       try {
-        const report = await reconcile(replica, prefixes, this.other, exchange, this.isMember);
-        this.noteEqual();
+        const report = await reconcile(this.other, prefixes, exchange, { hasNewsFirst: this.isMember, borrow });
+        if (report.heldBack === undefined) this.noteEqual();
+        else this.#heldBack = report.heldBack;
         return report;
       } catch (error) {
         if (!(error instanceof OtherPrefixes)) throw error;
@@ -108,13 +130,26 @@ export class PeerCopy {
     const proof = provePeer(document.replica, transport.localPeerId, peerId);
     const request = encodePeerMessage({ document: document.id, proof, prefixes, message });
     const answer = decodedAnswer(
-      await transport.request(peerId, DOCUMENTS_PROTOCOL, request, { deadlineMs: limits.answerTimeoutMs }),
+      await transport
+        .request(peerId, DOCUMENTS_PROTOCOL, request, { deadlineMs: limits.answerTimeoutMs })
+        .catch((error: unknown) => {
+          throw this.#explained(error);
+        }),
     );
     const isKnown = this.#proof !== undefined;
     this.#proof = answer.proof;
     if (this.prefixes?.join("\0") === prefixes.join("\0")) return answer.message;
     if (isKnown) throw new AspenError("conflict", "the peer has changed what it may read");
     throw new OtherPrefixes();
+  }
+
+  /** A peer does not say that a ticket has expired, since that would tell that it has the document (DY1). */
+  #explained(cause: unknown): unknown {
+    const { grants } = this.document.replica.membership;
+    const endMs = lastExpiryMs(grants);
+    if (!AspenError.isCode(cause, "not_found") || !Number.isFinite(endMs)) return cause;
+    const possibly = `${cause.message}; or its clock is past ${timeText(endMs)}, when the ticket of this copy expires`;
+    return new AspenError("not_found", expiryText(grants, this.#deps.clock.wallMs()) ?? possibly, { cause });
   }
 }
 

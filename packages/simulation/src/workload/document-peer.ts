@@ -157,19 +157,24 @@ export class DocumentPeer {
     });
   }
 
+  /** Also the content of entries that other authors have replaced, which a revocation would show again. */
+  get #missingCount(): number {
+    return this.#document.replica.set.blobs.missingCount;
+  }
+
   get #description(): string {
-    const { missingContentCount, fingerprint } = this.#document;
+    const { fingerprint } = this.#document;
     const problems = this.#running?.sync
       .statusOf(this.#document)
       .map(({ peerId, problem }) => `${peerId} ${String(problem)}`);
-    return `${this.name} has ${fingerprint.slice(0, 8)}, lacks ${missingContentCount} values, ${problems?.join(", ")}`;
+    return `${this.name} has ${fingerprint.slice(0, 8)}, lacks ${this.#missingCount} values, ${problems?.join(", ")}`;
   }
 
   async #expectEqual(others: readonly DocumentPeer[]): Promise<void> {
     const { client, onWrong } = this.#options;
     const peers = [this, ...others];
     const isEqual = (): boolean =>
-      peers.every((peer) => !peer.#isEditing && peer.#document.missingContentCount === 0) &&
+      peers.every((peer) => !peer.#isEditing && peer.#missingCount === 0) &&
       new Set(peers.map((peer) => peer.#document.fingerprint)).size === 1;
     for (let waitedMs = 0; !isEqual(); waitedMs += POLL_MS) {
       if (waitedMs > EQUAL_WITHIN_MS) {

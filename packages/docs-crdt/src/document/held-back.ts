@@ -1,0 +1,52 @@
+/** Sentences for users that say what a copy holds back, and why. */
+import { US_PER_MS } from "../entries/entry-check.ts";
+import type { Grant } from "../grants/grant.ts";
+
+/** The last time that has a date. */
+const DATE_MS_MAX = 8.64e15;
+
+/** How many entries there are, and the time of the newest one. */
+export interface DatedCount {
+  readonly count: number;
+  readonly newestUs: number;
+}
+
+export function datedCount(timesUs: Iterable<number>): DatedCount {
+  let [count, newestUs] = [0, 0];
+  for (const timeUs of timesUs) [count, newestUs] = [count + 1, Math.max(newestUs, timeUs)];
+  return { count, newestUs };
+}
+
+export function changesText(count: number): string {
+  return count === 1 ? "1 change" : `${count} changes`;
+}
+
+export function waitingHereText({ count, newestUs }: DatedCount): string {
+  return (
+    `this copy holds back ${changesText(count)} from the future (dated up to ${timeText(newestUs / US_PER_MS)}): ` +
+    "its clock is behind, or the author's clock was ahead"
+  );
+}
+
+export function waitingThereText({ count, newestUs }: DatedCount): string {
+  return (
+    `the peer holds back ${changesText(count)} from the future (dated up to ${timeText(newestUs / US_PER_MS)}): ` +
+    "its clock is behind, or the clock of this copy is ahead"
+  );
+}
+
+/** @returns when the last of the grants has expired, or `undefined` if one of them is still valid */
+export function expiryText(grants: readonly Grant[], nowMs: number): string | undefined {
+  const endMs = lastExpiryMs(grants);
+  return grants.length > 0 && endMs < nowMs ? `the ticket of this copy expired at ${timeText(endMs)}` : undefined;
+}
+
+export function lastExpiryMs(grants: readonly Grant[]): number {
+  return Math.max(...grants.map(({ expiresAtMs }) => expiresAtMs ?? Number.POSITIVE_INFINITY));
+}
+
+export function timeText(timeMs: number): string {
+  // This locale has the order of ISO 8601.
+  const format = new Intl.DateTimeFormat("sv-SE", { timeZone: "UTC", dateStyle: "short", timeStyle: "medium" });
+  return `${format.format(Math.min(timeMs, DATE_MS_MAX))} UTC`;
+}

@@ -1,0 +1,52 @@
+/** Recovers from a clock that was ahead. Keeps the invariant DE7 of SPEC.md. */
+import { US_PER_MS } from "../entries/entry-check.ts";
+import { compareAge, type EntryHead } from "../entries/entry-head.ts";
+import { prefixRange } from "../entries/entry-id.ts";
+import { signEntry, type Entry } from "../entries/entry.ts";
+import { limits } from "../limits.ts";
+import type { Replica } from "./replica.ts";
+
+/**
+ * Signs entries of this copy's author again with a corrected time, if they are far ahead of its clock.
+ * @param refused entries that a peer holds back. A single clock cannot tell whether it was ahead or is behind
+ * @param replacedUs the time of the newest entry of this author that the peer has and that this copy has replaced
+ * @returns how many entries have a new time. They are durable after `flush`
+ */
+export function redateEntries(replica: Replica, refused: readonly EntryHead[], replacedUs: number): number {
+  const { set, clock, membership } = replica;
+  const { author, document } = membership;
+  const farUs = clock.acceptedUntilUs + (limits.redatedAheadMsMin - limits.aheadMsMax) * US_PER_MS;
+  const own = refused
+    .filter(({ timeUs }) => timeUs > farUs)
+    .toSorted(compareAge)
+    .map((head) => ({ head, signed: set.read(head), hasContent: !set.blobs.isMissing(head.position) }))
+    .filter(({ signed }) => signed.entry.author === author.id);
+  if (own.length === 0) return 0;
+  return replica.change(() => {
+    for (const { signed, head } of own) set.withdraw(signed.entry, head);
+    let count = 0;
+    for (const { signed, head, hasContent } of own) {
+      const { entry } = signed;
+      const timeUs = correctedTimeUs(replica, entry, head, replacedUs);
+      // It replaces an entry of another author that is far ahead too, and has to stay newer than that one.
+      const isBound = timeUs > farUs;
+      set.add(isBound ? signed : signEntry(author, document, { ...entry, timeUs }), hasContent);
+      if (!isBound) count += 1;
+    }
+    return count;
+  });
+}
+
+/**
+ * The true time of the write is unknown. A key gets the current time, so that it keeps the value that this copy shows.
+ * The deletion of a prefix gets the earliest time that covers what it has deleted, and spares what others wrote since.
+ */
+function correctedTimeUs({ set, clock }: Replica, entry: Entry, { position }: EntryHead, replacedUs: number): number {
+  const { key, content } = entry;
+  if (content.kind !== "deletePrefix") return clock.next(set.deciding(key)?.timeUs ?? 0);
+  let newestUs = Math.max(replacedUs, set.deletionTimeUs(key));
+  for (const { head } of set.headsIn(prefixRange(key))) {
+    if (head.position < position) newestUs = Math.max(newestUs, head.timeUs);
+  }
+  return newestUs + 1;
+}
