@@ -52,7 +52,7 @@ export class TlsConnections {
       ALPNProtocols: [TLS_SESSION_PROTOCOL],
     };
     const secureContext = createSecureContext(this.#settings);
-    this.#dialSettings = { ...this.#settings, secureContext, noDelay: true, keepAlive: true };
+    this.#dialSettings = { ...this.#settings, secureContext };
   }
 
   start(onLink: (link: SessionLink) => void): void {
@@ -83,6 +83,8 @@ export class TlsConnections {
     this.#track(socket, this.#handshaking);
     try {
       await once(socket, "connect", { signal });
+      // `tls.connect` of Node.js 22.18 ignores these as options. A call behind an unanswered one would wait 40 ms.
+      socket.setNoDelay(true).setKeepAlive(true);
       const isSecure = await once(socket, "secureConnect", { signal }).then(
         () => socket.alpnProtocol === TLS_SESSION_PROTOCOL,
         () => false,
