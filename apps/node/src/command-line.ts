@@ -77,6 +77,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     .command("undo-recovery")
     .description("put back the identity, log and state that a stopped node had before its recovery")
     .usage("--data-dir <path>")
+    .addHelpText("after", UNDO_RECOVERY_NOTES)
     .action(() => {
       command = { kind: "undoRecovery" };
     });
@@ -159,16 +160,29 @@ function placeholderOf(setting: Setting): string {
 
 const COMPACT_NOTES = `
 The settings come from the same sources as those of the node. The command needs free space for a copy of the stored data.
-It can be interrupted at any time.`;
+It can be interrupted at any time.
+
+Examples:
+  aspen-node compact --data-dir /var/lib/aspen`;
 
 const RESTORE_NOTES = `
 The data directory must be empty or missing. The cluster has a new id and, unless one is given, a new secret: nodes and
-tickets of the old cluster do not fit. Start the node afterwards as usual, and let the others join it.`;
+tickets of the old cluster do not fit. Start the node afterwards as usual, and let the others join it.
+
+Examples:
+  aspen-node restore aspen.backup --data-dir /var/lib/aspen-new`;
 
 const RECOVER_NOTES = `
 Check first whether the other voters can be started again: a cluster works as soon as a majority of them runs, and loses
 nothing. The command prints what the node has and what may be lost, and then asks. The old log and state stay in a folder of
-the data directory, and undo-recovery puts them back. Choose the node with the highest "last" entry in "aspen doctor".`;
+the data directory, and undo-recovery puts them back. Choose the node with the highest "last" entry in "aspen doctor".
+
+Examples:
+  aspen-node recover --new-cluster --data-dir /var/lib/aspen`;
+
+const UNDO_RECOVERY_NOTES = `
+Examples:
+  aspen-node undo-recovery --data-dir /var/lib/aspen`;
 
 function helpNotes(): string {
   const secrets = SETTING_NAMES.filter((name) => settingOf(name).kind === "secret").map((name) => {
@@ -179,5 +193,9 @@ A setting has the same name everywhere: --data-dir is ASPEN_DATA_DIR in the envi
 file. The command line overrides the file, and the file overrides the environment. --no-promote-learners switches off
 what the file has switched on.
 
-Only in the environment:${secrets.join("")}`;
+Only in the environment:${secrets.join("")}
+
+Examples:
+  aspen-node --data-dir 1 --secret-file cluster.secret --listen 127.0.0.1:7600  # until Ctrl-C
+  aspen-node --print-config > aspen-node.toml                                   # all settings, for --config`;
 }

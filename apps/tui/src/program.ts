@@ -12,6 +12,11 @@ interface ProgramOptions {
 }
 
 const EXIT_CODE_USAGE = 2;
+const HELP_NOTES = `
+Press ? in the dashboard for its keys. It changes nothing before you press w.
+
+Examples:
+  aspen-tui  # in the directory of "aspen up", or with a ticket`;
 
 /** @returns the exit code */
 export async function runProgram(userArguments: readonly string[]): Promise<number> {
@@ -21,7 +26,7 @@ export async function runProgram(userArguments: readonly string[]): Promise<numb
     .addOption(new Option("--ticket <text>", "client ticket").conflicts("ticketFile"))
     .option("--ticket-file <file>", "file with a client ticket (default: ASPEN_TICKET, then .aspen/ticket)")
     .option("--ascii", "use ASCII characters only (default in a locale without UTF-8)")
-    .addHelpText("after", "\nPress ? in the dashboard for its keys. It changes nothing before you press w.")
+    .addHelpText("after", HELP_NOTES)
     .configureOutput({ outputError: (text, write) => write(printableLines(text)) })
     .exitOverride()
     .allowExcessArguments(false);

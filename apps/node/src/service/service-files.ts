@@ -22,6 +22,7 @@ export function addServiceCommand(program: Command, onChosen: (supervisor: Super
     .description("print a file that runs the node with systemd, docker or kubernetes")
     .addArgument(new Argument("<supervisor>", "who starts and stops the node").choices(SUPERVISORS))
     .usage("systemd|docker|kubernetes")
+    .addHelpText("after", "\nExamples:\n  aspen-node service systemd > aspen-node.service")
     .action(onChosen);
 }
 
