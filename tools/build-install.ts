@@ -4,56 +4,67 @@
  *
  * The packages keep their folders, below `dist/node_modules`, because they start some of their files as processes.
  * `dist/exports` offers their entry points: `aspen/client` is `@aspenjs/client`, and `aspen` is `@aspenjs/client/libp2p`.
- * The command line is a bundle, as in its published package.
+ * The programs are bundles, as in their published packages.
  */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { bundleCommandLine } from "./command-line-bundle.ts";
-import { entryPoints, readWorkspace, ROOT_DIRECTORY, type WorkspacePackage } from "./workspace.ts";
+import { bundleProgram, PROGRAMS, type Program } from "./bundling/program-bundle.ts";
+import { entryPoints, installedManifest, readWorkspace, ROOT_DIRECTORY, type WorkspacePackage } from "./workspace.ts";
 
 const DIST = join(ROOT_DIRECTORY, "dist");
 const COMPILED = join(DIST, "compiled");
+const MODULES = join(ROOT_DIRECTORY, "node_modules");
 
 const packages = readWorkspace();
-compile(packages);
-removeFaultPoints();
+await withLinks(packages, async () => {
+  compile();
+  removeFaultPoints();
+  await Promise.all(PROGRAMS.map((program) => replaceWithBundle(program)));
+});
 for (const { folder, manifest } of packages) {
-  const { name = "", version, type, bin, publishConfig } = manifest;
-  const directory = join(DIST, "node_modules", name);
-  const exports = publishConfig?.exports ?? manifest.exports;
-  write(join(directory, "package.json"), JSON.stringify({ name, version, type, bin, exports }, undefined, 2));
+  const directory = join(DIST, "node_modules", manifest.name ?? "");
+  write(join(directory, "package.json"), JSON.stringify(installedManifest(manifest), undefined, 2));
   renameSync(join(COMPILED, folder, "src"), join(directory, "dist"));
   for (const entryPoint of entryPoints(manifest)) offer(entryPoint.slice("@aspenjs/".length), entryPoint);
 }
 rmSync(COMPILED, { recursive: true });
 offer("index", "@aspenjs/client/libp2p");
-await replaceWithBundle(join(DIST, "node_modules/@aspenjs/cli/dist"));
 
-/** The packages find each other by name while they are compiled, as in a checkout. */
-function compile(sources: readonly WorkspacePackage[]): void {
-  const modules = join(ROOT_DIRECTORY, "node_modules");
-  const links = sources.map(({ directory, manifest }) => ({ directory, link: join(modules, manifest.name ?? "") }));
-  mkdirSync(join(modules, "@aspenjs"), { recursive: true });
+/** The packages find each other by name while they are built, as in a checkout. */
+async function withLinks(sources: readonly WorkspacePackage[], work: () => Promise<void>): Promise<void> {
+  const links = sources.map(({ directory, manifest }) => ({ directory, link: join(MODULES, manifest.name ?? "") }));
+  mkdirSync(join(MODULES, "@aspenjs"), { recursive: true });
   for (const { directory, link } of links) symlinkSync(directory, link, "junction");
-  const compiler = [join(modules, "@typescript/native/bin/tsc"), "-p", "tools/tsconfig.install.json"];
+  try {
+    await work();
+  } finally {
+    for (const { link } of links) rmSync(link);
+  }
+}
+
+function compile(): void {
+  const compiler = [join(MODULES, "@typescript/native/bin/tsc"), "-p", "tools/tsconfig.install.json"];
   const { status } = spawnSync(process.execPath, compiler, { cwd: ROOT_DIRECTORY, stdio: "inherit" });
-  for (const { link } of links) rmSync(link);
   if (status !== 0) throw new Error(`the compiler ended with ${status ?? "a signal"}`);
 }
 
-async function replaceWithBundle(directory: string): Promise<void> {
-  const source = `${directory}-compiled`;
-  renameSync(directory, source);
-  await bundleCommandLine({ source, extension: ".js", output: directory, conditions: [] });
-  rmSync(source, { recursive: true });
+/** The declarations of types stay. */
+async function replaceWithBundle(program: Program): Promise<void> {
+  const directory = join(COMPILED, "apps", program, "src");
+  mkdirSync(directory, { recursive: true });
+  for (const file of scriptsIn(directory)) rmSync(file);
+  await bundleProgram(program, directory);
+}
+
+function scriptsIn(directory: string): string[] {
+  const paths = readdirSync(directory, { recursive: true, encoding: "utf8" });
+  return paths.filter((path) => path.endsWith(".js")).map((path) => join(directory, path));
 }
 
 /** They are for simulations: no build contains them. */
 function removeFaultPoints(): void {
-  for (const path of readdirSync(COMPILED, { recursive: true, encoding: "utf8" })) {
-    if (!path.endsWith(".js")) continue;
-    const file = join(COMPILED, path);
+  for (const file of scriptsIn(COMPILED)) {
     const code = readFileSync(file, "utf8");
     const released = code.replaceAll("globalThis.aspenFaultPoint?.(", "undefined?.(");
     if (released !== code) writeFileSync(file, released);

@@ -1,91 +1,94 @@
 /**
- * Runs before the tests and benchmarks that start processes. It bundles the programs of `apps`, so that a start loads a
- * few files instead of a thousand, which takes most of the processor time of a start. Tests name the sources all the
- * same: `start-bundled-program.mjs` runs the bundle in their place.
+ * Runs before the tests and benchmarks that start processes. It builds the programs of `apps` as they are shipped, and lays
+ * them out as an installation does. Tests name the sources all the same: `start-bundled-program.mjs` runs the build in their
+ * place.
  */
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync } from "node:fs";
-import { extname, join } from "node:path";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { build, type Options } from "tsup";
-import { ROOT_DIRECTORY, SOURCE_CONDITION } from "./workspace.ts";
+import { bundleProgram, PROGRAMS, type Program } from "./bundling/program-bundle.ts";
+import { installedManifest, listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "./workspace.ts";
 
-const PROGRAMS = ["cli", "node", "tui"];
 const PRELOAD = pathToFileURL(join(ROOT_DIRECTORY, "tools/start-bundled-program.mjs")).href;
 const FOLDER = join(ROOT_DIRECTORY, "node_modules/.cache/programs");
-/** The longest run of tests uses its bundles for less. */
+/** The longest run of tests uses its build for less. */
 const UNUSED_MS_MAX = 2 * 3_600_000;
-/** They load native code or files of their own, or are not installed. */
-const NOT_BUNDLED = /^(better-sqlite3|lmdb|pino|@chainsafe\/libp2p-quic|react-devtools-core)$/;
-const LOADERS = { ".ts": "ts", ".tsx": "tsx", ".js": "js", ".mjs": "js" } as const;
 
-type Plugin = NonNullable<Options["esbuildPlugins"]>[number];
-
-/** Every module still finds the files beside its source: the threads and processes that it starts run the sources. */
-const keepPlaces: Plugin = {
-  name: "keep-places",
-  setup(context) {
-    context.onResolve({ filter: NOT_BUNDLED }, async ({ path, pluginData, ...from }) => {
-      if (pluginData === "resolving") return undefined;
-      const resolved = await context.resolve(path, { ...from, pluginData: "resolving" });
-      return { path: resolved.path === "" ? path : pathToFileURL(resolved.path).href, external: true };
-    });
-    context.onLoad({ filter: /\.(tsx?|m?js)$/ }, ({ path }) => {
-      const text = readFileSync(path, "utf8");
-      if (!text.includes("import.meta.url")) return undefined;
-      const loader = LOADERS[extname(path) as keyof typeof LOADERS];
-      return { contents: text.replaceAll("import.meta.url", JSON.stringify(pathToFileURL(path).href)), loader };
-    });
-  },
-};
-
-/** Two projects name this file; one bundle serves all of a run. */
+/** Two projects name this file; one build serves all of a run. */
 export async function setup(): Promise<void> {
   const nodeOptions = process.env["NODE_OPTIONS"] ?? "";
   if (nodeOptions.includes(PRELOAD)) return;
-  const made = join(FOLDER, `new-${process.pid}`);
-  await build({
-    config: false,
-    entry: Object.fromEntries(PROGRAMS.map((name) => [name, join(ROOT_DIRECTORY, `apps/${name}/src/main.ts`)])),
-    outDir: made,
-    format: "esm",
-    target: "node22",
-    splitting: true,
-    silent: true,
-    noExternal: [/./],
-    removeNodeProtocol: false,
-    outExtension: () => ({ js: ".mjs" }),
-    // Some dependencies are CommonJS modules.
-    banner: {
-      js: `import { createRequire as requireFrom } from "node:module"; const require = requireFrom(import.meta.url);`,
-    },
-    esbuildOptions: (options) => {
-      options.conditions = [SOURCE_CONDITION];
-    },
-    esbuildPlugins: [keepPlaces],
-  });
-  process.env["NODE_OPTIONS"] = `${nodeOptions} --import=${PRELOAD}?${keepByContent(made)}`.trim();
+  const directory = await buildPrograms();
+  process.env["NODE_OPTIONS"] = `${nodeOptions} --import=${PRELOAD}?${basename(directory)}`.trim();
 }
 
-/** The same programs keep their path, and with it their place in Node's compile cache. @returns the folder's name */
-function keepByContent(made: string): string {
-  const hash = createHash("sha256");
-  for (const name of readdirSync(made).toSorted()) hash.update(name).update(readFileSync(join(made, name)));
-  const name = hash.digest("hex").slice(0, 16);
-  const kept = join(FOLDER, name);
-  try {
-    renameSync(made, kept);
-  } catch (error) {
-    // An earlier run has kept them, or one that started at the same time.
-    if (!existsSync(kept)) throw error;
-    rmSync(made, { recursive: true });
+/** Builds only if the sources have changed. @returns a folder that has the programs in its `node_modules` */
+export async function buildPrograms(): Promise<string> {
+  const kept = join(FOLDER, hashOfSources());
+  if (!existsSync(kept)) {
+    const made = join(FOLDER, `new-${process.pid}`);
+    rmSync(made, { recursive: true, force: true });
+    await Promise.all(PROGRAMS.map((program) => install(program, join(made, "node_modules/@aspenjs", program))));
+    try {
+      renameSync(made, kept);
+    } catch (error) {
+      // A run that started at the same time was faster.
+      if (!existsSync(kept)) throw error;
+      rmSync(made, { recursive: true });
+    }
   }
   utimesSync(kept, new Date(), new Date());
-  for (const other of readdirSync(FOLDER)) {
-    const folder = join(FOLDER, other);
+  removeUnused();
+  return kept;
+}
+
+/** A program finds the other programs beside it, and besides them only its own dependencies. */
+async function install(program: Program, directory: string): Promise<void> {
+  const source = join(ROOT_DIRECTORY, "apps", program);
+  const manifest = readManifest(source);
+  await bundleProgram(program, join(directory, "dist"));
+  writeFileSync(join(directory, "package.json"), JSON.stringify(installedManifest(manifest)));
+  for (const name of Object.keys(manifest.dependencies ?? {})) {
+    if (PROGRAMS.some((other) => name === `@aspenjs/${other}`)) continue;
+    const link = join(directory, "node_modules", name);
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(realpathSync(join(source, "node_modules", name)), link, "junction");
+  }
+}
+
+function hashOfSources(): string {
+  const folders = readWorkspace().map(({ folder }) => folder);
+  const sources = [...folders.map((folder) => `${folder}/src`), "tools/bundling"]
+    .flatMap((folder) => listFiles(join(ROOT_DIRECTORY, folder)).map((path) => `${folder}/${path}`))
+    .filter((path) => !/\.test\.tsx?$/.test(path));
+  const settings = folders.flatMap((folder) => [`${folder}/package.json`, `${folder}/tsconfig.json`]);
+  const shared = ["pnpm-lock.yaml", "tsconfig.base.json", "tools/bundle-programs.ts", "tools/workspace.ts"];
+  // The links to the dependencies are absolute.
+  const hash = createHash("sha256").update(ROOT_DIRECTORY);
+  for (const path of [...sources, ...settings, ...shared]) {
+    hash.update(path).update(readFileSync(join(ROOT_DIRECTORY, path)));
+  }
+  return hash.digest("hex").slice(0, 16);
+}
+
+function removeUnused(): void {
+  for (const name of readdirSync(FOLDER)) {
+    const folder = join(FOLDER, name);
     const status = statSync(folder, { throwIfNoEntry: false });
     const isUnused = status !== undefined && Date.now() - status.mtimeMs > UNUSED_MS_MAX;
     if (isUnused) rmSync(folder, { recursive: true, force: true });
   }
-  return name;
 }

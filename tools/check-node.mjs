@@ -1,9 +1,9 @@
-// The first line of every script: below Node 22.18 the SQLite binding kills the process without a message.
-const [major, minor] = process.versions.node.split(".").map(Number);
-if (major < 22 || (major === 22 && minor < 18)) {
+// The first line of every script. The sources have `using` declarations, which only a build rewrites for Node.js 22.
+if (Number.parseInt(process.versions.node, 10) < 24) {
   console.error(
-    `Aspen needs Node 22.18 or newer; this is ${process.version}.\n` +
-      `In a clone, pnpm puts the pinned Node in front: npx -y pnpm@12.21.0 start`,
+    `A clone of Aspen runs on Node.js 24 or newer; this is ${process.version}.\n` +
+      `pnpm installs that version for Linux (glibc), macOS and Windows, and uses it: npx -y pnpm@12.21.0 start\n` +
+      `An installation of Aspen also runs on Node.js 22.18: see README.md.`,
   );
   process.exit(1);
 }

@@ -1,5 +1,5 @@
 /**
- * `--import=…/start-bundled-program.mjs?BUNDLES` runs a program of `apps` from its bundle instead of its sources. Every
+ * `--import=…/start-bundled-program.mjs?BUILD` runs a program of `apps` from its build instead of its sources. Every
  * Node process that tests start loads this file first (`bundle-programs.ts`); it changes nothing for other programs.
  */
 import { realpathSync } from "node:fs";
@@ -13,7 +13,10 @@ const apps = fileURLToPath(new URL("../apps/", import.meta.url));
 if (main.startsWith(apps) && main.endsWith(join(sep, "src", "main.ts"))) {
   const folder = new URL(import.meta.url).search.slice(1);
   const name = basename(dirname(dirname(main)));
-  const bundle = new URL(`../node_modules/.cache/programs/${folder}/${name}.mjs`, import.meta.url);
+  const built = new URL(`../node_modules/.cache/programs/${folder}/node_modules/@aspenjs/${name}/`, import.meta.url);
+  const bundle = new URL(name === "cli" ? "dist/main.cjs" : "dist/main.js", built);
+  // The programs print their own path, and start themselves again with it.
+  process.argv[1] = fileURLToPath(bundle);
   const source = pathToFileURL(realpathSync(main)).href;
   const hooks = module.registerHooks({
     resolve(specifier, context, nextResolve) {

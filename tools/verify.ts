@@ -35,9 +35,15 @@ const RUNNING_MAX = 2;
 const steps: readonly Step[] = [
   {
     name: "packages",
-    purpose: "built, packed, installed elsewhere; entries import, programs start, examples run",
+    purpose: "built, packed, installed elsewhere; entries import; every command runs its examples",
     commands: [["node", "tools/check-packages.ts"]],
     failureStart: /^FAILED/m,
+  },
+  {
+    name: "network",
+    purpose: "the tests of sockets, on the oldest Node.js",
+    commands: [["node", "tools/walk/src/network-tests.ts"]],
+    failureStart: /^.*(Failed Tests|Failed Suites|Unhandled Errors).*$/m,
   },
   {
     name: "examples",

@@ -73,3 +73,8 @@ export function entryPoints(manifest: Manifest): string[] {
     .filter((subpath) => subpath !== "./package.json")
     .map((subpath) => name + subpath.slice(1));
 }
+
+/** What Node.js reads of the manifest of a built package. */
+export function installedManifest({ name, version, type, bin, exports, publishConfig }: Manifest): object {
+  return { name, version, type, bin, exports: publishConfig?.exports ?? exports };
+}

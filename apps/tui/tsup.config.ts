@@ -1,10 +1,4 @@
 import { defineConfig } from "tsup";
 
-export default defineConfig({
-  entry: { index: "src/index.ts", main: "src/main.ts" },
-  format: ["esm"],
-  dts: { entry: "src/index.ts" },
-  sourcemap: true,
-  clean: true,
-  target: "node22",
-});
+// Only the types: `tools/bundling` builds the code.
+export default defineConfig({ entry: { index: "src/index.ts" }, format: ["esm"], dts: { only: true } });

@@ -12,6 +12,7 @@ import { createProgramFolder, NodeProgram } from "./node-program.ts";
 
 const run = promisify(execFile);
 const PRELOAD = fileURLToPath(new URL("programs/copy-at-each-step.ts", import.meta.url));
+const NODE_OPTIONS = `${process.env["NODE_OPTIONS"] ?? ""} --import=${PRELOAD}`;
 const SECRET = ClusterSecret.parse("ab".repeat(32));
 const OLD_ID = clusterIdOf(SECRET);
 const IS_ROOT = process.getuid?.() === 0;
@@ -72,7 +73,7 @@ function expectWhole(directory: string): Promise<string> {
 /** Runs the command, and returns each different directory that a kill would have left, and the one at its end. */
 async function stepsOf(root: string, words: readonly string[]): Promise<readonly string[]> {
   await mkdir(join(root, "steps"));
-  const program = new NodeProgram([...words, "--data-dir", "data"], root, { NODE_OPTIONS: `--import=${PRELOAD}` });
+  const program = new NodeProgram([...words, "--data-dir", "data"], root, { NODE_OPTIONS });
   expect(await program.ended).toMatchObject({ exitCode: 0 });
   const names = (await readdir(join(root, "steps"))).toSorted((left, right) => Number(left) - Number(right));
   const different = new Map<string, string>();
@@ -153,7 +154,7 @@ test.for([
 
 test("a killed recovery can be repeated, and an undo that was begun by hand is completed", async () => {
   const { root, data, start } = await createService();
-  const variables = { NODE_OPTIONS: `--import=${PRELOAD}`, KILL_AT_STEP: "25" };
+  const variables = { NODE_OPTIONS, KILL_AT_STEP: "25" };
   expect(await new NodeProgram([...RECOVER, "--data-dir", "data"], root, variables).ended).toMatchObject({
     exitCode: null,
   });

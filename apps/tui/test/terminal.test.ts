@@ -28,7 +28,8 @@ afterAll(() => rm(directory, { recursive: true }));
 
 function runWithoutTerminal(...words: readonly string[]) {
   const command = ["--conditions=@aspenjs/source", MAIN, ...words];
-  return spawnSync(process.execPath, command, { cwd: directory, env: {}, encoding: "utf8" });
+  const env = { NODE_OPTIONS: process.env["NODE_OPTIONS"] };
+  return spawnSync(process.execPath, command, { cwd: directory, env, encoding: "utf8" });
 }
 
 test("without a terminal it says so, and exits with 2", () => {

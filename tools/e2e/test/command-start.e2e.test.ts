@@ -1,27 +1,19 @@
 /** A command takes most of its time to load itself. A count of what it loads shows growth on any machine. */
 import { execFile } from "node:child_process";
-import { copyFile, mkdtemp, readdir, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
+import { buildPrograms } from "../../bundle-programs.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";
 
-const CLI = fileURLToPath(new URL("../../../apps/cli", import.meta.url));
 const PRINT_LOADED = fileURLToPath(new URL("programs/print-loaded-modules.ts", import.meta.url));
 const BUILTIN_MAX = 75;
 const PROGRAM_BYTES_MAX = 850_000;
 
 const run = promisify(execFile);
-
-async function bundle(): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), "aspen-bundle-"));
-  onTestFinished(() => rm(directory, { recursive: true }));
-  await run(process.execPath, ["../../tools/bundle-command-line.ts", join(directory, "dist")], { cwd: CLI });
-  await copyFile(join(CLI, "package.json"), join(directory, "package.json"));
-  return directory;
-}
 
 async function keptCode(cache: string): Promise<readonly string[]> {
   const names = await readdir(cache, { recursive: true });
@@ -29,10 +21,12 @@ async function keptCode(cache: string): Promise<readonly string[]> {
 }
 
 test("aspen kv get loads one file with the program, and keeps its compiled code for the next command", async () => {
-  const [directory, cluster] = await Promise.all([bundle(), ProcessCluster.form(1)]);
+  const directory = join(await buildPrograms(), "node_modules/@aspenjs/cli");
+  const cluster = await ProcessCluster.form(1);
   onTestFinished(() => cluster.close());
   const main = join(directory, "dist/main.cjs");
-  const cache = join(directory, "cache");
+  const cache = await mkdtemp(join(tmpdir(), "aspen-cache-"));
+  onTestFinished(() => rm(cache, { recursive: true }));
   const aspen = (...words: readonly string[]) =>
     run(process.execPath, ["--require", PRINT_LOADED, main, ...words], {
       env: { ASPEN_TICKET: cluster.ticket(), XDG_CACHE_HOME: cache },

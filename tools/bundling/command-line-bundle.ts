@@ -1,56 +1,36 @@
 /**
- * Bundles `aspen`. A command would otherwise load hundreds of modules, which takes most of its time. What reads and writes
- * of keys need is one file; other commands load only the parts that they need. What starts processes or loads native code
- * stays in its own package.
+ * Bundles `aspen`, whose commands spend most of their time on loading it. What reads and writes of keys need is one file,
+ * which `command-line-loader.ts` runs; other commands load only the parts that they need.
  */
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, dirname, extname, join, sep } from "node:path";
+import { writeFileSync } from "node:fs";
+import { basename, extname, join, sep } from "node:path";
 import { build, transform, type BuildOptions, type Metafile, type Plugin } from "esbuild";
-
-const NOT_BUNDLED = ["@aspenjs/cluster", "@aspenjs/node", "@aspenjs/tui", "@chainsafe/libp2p-quic"];
-const LICENSE_FILE = /^(licen[cs]e|copying)/i;
-
-export interface CommandLineSource {
-  /** The folder of `main` and `process`. */
-  readonly source: string;
-  /** `.ts` or `.js`. */
-  readonly extension: string;
-  readonly output: string;
-  /** Export conditions of the packages. */
-  readonly conditions: readonly string[];
-}
+import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 
 const OPTIONS = {
-  bundle: true,
-  platform: "node",
-  target: "node22",
-  define: { "import.meta.url": "importMetaUrl", "globalThis.aspenFaultPoint": "undefined" },
-  legalComments: "none",
-  logLevel: "warning",
-  // Names stay as they are, so that stacks can be read.
-  minifySyntax: true,
+  ...BUNDLE_OPTIONS,
+  // The dashboard is a program of its own.
+  external: [...BUNDLE_OPTIONS.external, "@aspenjs/tui"],
+  define: { ...BUNDLE_OPTIONS.define, "import.meta.url": "importMetaUrl" },
   minifyWhitespace: true,
 } as const satisfies BuildOptions;
 /** Loaded by every command that reads or writes keys. */
 const CORE_ENTRY_POINTS = [
-  /\/process\.[jt]s$/,
-  /\/commands\/kv\/kv\.[jt]s$/,
-  /\/client\/(src|dist)\/libp2p\/index\.[jt]s$/,
+  "apps/cli/src/process.ts",
+  "apps/cli/src/commands/kv/kv.ts",
+  "packages/client/src/libp2p/index.ts",
 ];
 /** Becomes `require`. */
 const WITHOUT_IMPORTS = { "dynamic-import": false };
 const MODULE_URL = 'const importMetaUrl = require("node:url").pathToFileURL(__filename).href;';
 
-/**
- * Writes `main.cjs`, which only checks the version of Node.js, `process.cjs`, which loads the program, its parts, and the
- * licenses of all.
- */
-export async function bundleCommandLine({ source, extension, output, conditions }: CommandLineSource): Promise<void> {
-  const options = { ...OPTIONS, conditions: [...conditions], outdir: output };
+/** Writes `main.cjs`, which only checks the version of Node.js, `process.cjs`, which loads the program, and its parts. */
+export async function bundleCommandLine(output: string): Promise<Metafile> {
+  const options = { ...OPTIONS, outdir: output };
   await build({
     ...options,
-    entryPoints: [join(source, `main${extension}`)],
+    entryPoints: ["apps/cli/src/main.ts"],
     format: "cjs",
     outExtension: { ".js": ".cjs" },
     banner: { js: MODULE_URL },
@@ -59,19 +39,17 @@ export async function bundleCommandLine({ source, extension, output, conditions 
   });
   const { metafile, outputFiles } = await build({
     ...options,
-    entryPoints: [join(source, `process${extension}`)],
+    entryPoints: ["apps/cli/src/process.ts"],
     format: "esm",
     splitting: true,
     outExtension: { ".js": ".cjs" },
-    external: NOT_BUNDLED,
-    plugins: [lazyStringWidth, lazyChildProcess],
-    metafile: true,
+    plugins: [clusterModule, lazyStringWidth, lazyChildProcess],
     write: false,
   });
   const files = new Map<string, string>();
   for (const { path, text } of outputFiles) files.set(basename(path), await toCommonJs(text));
   for (const [name, text] of await joinCore(files, coreFiles(metafile))) writeFileSync(join(output, name), text);
-  writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts(metafile));
+  return metafile;
 }
 
 /** CommonJS starts faster than modules, but esbuild splits only modules. */
@@ -98,9 +76,9 @@ function coreFiles({ outputs }: Metafile): ReadonlySet<string> {
     );
     for (const { path: imported } of loaded ?? []) add(imported);
   };
-  for (const pattern of CORE_ENTRY_POINTS) {
-    const entry = Object.entries(outputs).find(([, { entryPoint = "" }]) => pattern.test(`/${entryPoint}`));
-    if (entry === undefined) throw new Error(`the command line has no part ${pattern}`);
+  for (const source of CORE_ENTRY_POINTS) {
+    const entry = Object.entries(outputs).find(([, { entryPoint }]) => entryPoint === source);
+    if (entry === undefined) throw new Error(`the command line has no part ${source}`);
     add(entry[0]);
   }
   return core;
@@ -144,6 +122,17 @@ const processFile: Plugin = {
   },
 };
 
+/**
+ * The code of a node is among the ES modules of `bundleProgram`. In this bundle it would keep functions of shared files alive
+ * that no other command calls, and every start would load them.
+ */
+const clusterModule: Plugin = {
+  name: "cluster-module",
+  setup(context) {
+    context.onResolve({ filter: /^@aspenjs\/cluster\/default$/ }, () => ({ path: "./cluster.js", external: true }));
+  },
+};
+
 /** It compiles the tables of Unicode when it is loaded. Most output is ASCII, and needs none of them. */
 const lazyStringWidth: Plugin = {
   name: "lazy-string-width",
@@ -171,24 +160,3 @@ const lazyChildProcess: Plugin = {
     }));
   },
 };
-
-function licenseTexts({ inputs }: Metafile): string {
-  const directories = Object.keys(inputs)
-    .filter((path) => path.includes(`node_modules${sep}`) && !path.includes(`${sep}@aspenjs${sep}`))
-    .map((path) => packageDirectory(dirname(path)));
-  const texts = [...new Set(directories)].map((directory) => {
-    const manifest = readFileSync(join(directory, "package.json"), "utf8");
-    const { name, version, license } = JSON.parse(manifest) as Readonly<Record<string, unknown>>;
-    const files = readdirSync(directory).filter((file) => LICENSE_FILE.test(file));
-    const licenses = files.map((file) => readFileSync(join(directory, file), "utf8").trim());
-    return [`${String(name)} ${String(version)} (${String(license)})`, ...licenses].join("\n\n");
-  });
-  return `${texts.toSorted().join("\n\n----\n\n")}\n`;
-}
-
-/** Folders inside a package may have a manifest without a name. */
-function packageDirectory(directory: string): string {
-  const manifest = join(directory, "package.json");
-  const isPackage = existsSync(manifest) && readFileSync(manifest, "utf8").includes('"name"');
-  return isPackage ? directory : packageDirectory(dirname(directory));
-}

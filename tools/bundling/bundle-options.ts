@@ -1,0 +1,31 @@
+import type { BuildOptions } from "esbuild";
+import { ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace.ts";
+
+/** Packages that a bundle loads from `node_modules`. A program that needs one has it in its `dependencies`. */
+export const INSTALLED_PACKAGES = [
+  // They find native code, scripts of threads or manifests in their own folders.
+  "@chainsafe/libp2p-quic",
+  "@libp2p/upnp-nat",
+  "better-sqlite3",
+  "lmdb",
+  "pino",
+  // The user's SDK brings it too.
+  "@opentelemetry/api",
+];
+
+export const BUNDLE_OPTIONS = {
+  absWorkingDir: ROOT_DIRECTORY,
+  bundle: true,
+  platform: "node",
+  target: "node22.18",
+  conditions: [SOURCE_CONDITION],
+  // Ink loads the tools for developers only if they are installed.
+  external: [...INSTALLED_PACKAGES, "react-devtools-core"],
+  // Fault points are for simulations.
+  define: { "globalThis.aspenFaultPoint": "undefined" },
+  // Names stay as they are, so that stacks can be read.
+  minifySyntax: true,
+  legalComments: "none",
+  logLevel: "warning",
+  metafile: true,
+} as const satisfies BuildOptions;

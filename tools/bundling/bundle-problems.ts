@@ -1,0 +1,26 @@
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import type { Metafile } from "esbuild";
+import { ROOT_DIRECTORY } from "../workspace.ts";
+import { INSTALLED_PACKAGES } from "./bundle-options.ts";
+
+const OWN_PLACE = /\b(__dirname|__filename|import\.meta\.(url|dirname|filename))\b/;
+/** Commander names its place in comments, Ink reads files only for developers, and Yoga has its WebAssembly inline. */
+const SELF_CONTAINED = /node_modules\/(commander|ink|yoga-layout)\/(?!node_modules)/;
+
+/** What would fail only when an installed program reaches it, in words. */
+export function bundleProblems({ outputs }: Metafile, dependencies: readonly string[]): string[] {
+  const files = Object.values(outputs);
+  const imported = new Set(files.flatMap(({ imports }) => imports.map(({ path }) => path)));
+  const missing = INSTALLED_PACKAGES.filter((name) => imported.has(name) && !dependencies.includes(name));
+  const misplaced = files
+    .flatMap(({ inputs }) => Object.entries(inputs))
+    .filter(([path, { bytesInOutput }]) => bytesInOutput > 0 && path.includes("node_modules/"))
+    .map(([path]) => path)
+    .filter((path) => !SELF_CONTAINED.test(path))
+    .filter((path) => OWN_PLACE.test(readFileSync(resolve(ROOT_DIRECTORY, path), "utf8")));
+  return [
+    ...missing.map((name) => `the bundle loads ${name}: add it to the dependencies of the program`),
+    ...misplaced.map((path) => `${path} looks for files beside itself: add its package to INSTALLED_PACKAGES`),
+  ];
+}

@@ -1,0 +1,31 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { build } from "esbuild";
+import { expect, test } from "vitest";
+import { readWorkspace, ROOT_DIRECTORY } from "../../workspace.ts";
+import { BUNDLE_OPTIONS } from "../bundle-options.ts";
+import { bundleProblems } from "../bundle-problems.ts";
+import { SCRIPTS } from "../program-bundle.ts";
+
+test("the programs have every script that a package starts by its path", () => {
+  const scripts = readWorkspace().flatMap(({ folder, directory }) => {
+    const configuration = join(directory, "tsup.config.ts");
+    const text = existsSync(configuration) ? readFileSync(configuration, "utf8") : "";
+    return [...text.matchAll(/"(src\/[^"]+(?<!\/index)\.ts)"/g)].map(([, path]) => `${folder}/${path}`);
+  });
+  expect(SCRIPTS.toSorted()).toEqual(scripts.toSorted());
+});
+
+async function problemsOfDriver(external: string[], dependencies: readonly string[]): Promise<string[]> {
+  const stdin = { contents: 'import "better-sqlite3";', resolveDir: join(ROOT_DIRECTORY, "packages/blobs") };
+  const { metafile } = await build({ ...BUNDLE_OPTIONS, stdin, external, write: false });
+  return bundleProblems(metafile, dependencies);
+}
+
+test("a native driver must stay outside the bundle, and be a dependency of the program", async () => {
+  expect(await problemsOfDriver([], [])).toContainEqual(expect.stringMatching(/better-sqlite3.* beside itself/));
+  expect(await problemsOfDriver(["better-sqlite3"], [])).toEqual([
+    expect.stringContaining("add it to the dependencies"),
+  ]);
+  expect(await problemsOfDriver(["better-sqlite3"], ["better-sqlite3"])).toEqual([]);
+});

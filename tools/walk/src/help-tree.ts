@@ -1,0 +1,47 @@
+/** Finds the commands of a program, and their examples, in its help texts. */
+
+export interface Example {
+  /** A line for the shell. */
+  readonly line: string;
+  readonly remark: string;
+}
+
+export interface CommandHelp {
+  /** As in `aspen kv get`. */
+  readonly command: string;
+  readonly examples: readonly Example[];
+}
+
+/** The command, then all commands below it, in the order of the help. */
+export async function commandTree(
+  command: string,
+  helpOf: (command: string) => Promise<string>,
+): Promise<CommandHelp[]> {
+  const help = await helpOf(command);
+  const examples = section(help, "Examples").map((text) => {
+    const [line = "", remark = ""] = text.trim().split(/ {2,}# /);
+    return { line, remark };
+  });
+  const names = section(help, "Commands").flatMap((line) => /^ {2}([a-z][\w-]*)/.exec(line)?.[1] ?? []);
+  const tree: CommandHelp[] = [{ command, examples }];
+  for (const name of names) if (name !== "help") tree.push(...(await commandTree(`${command} ${name}`, helpOf)));
+  return tree;
+}
+
+/** The commands whose help has no example that calls them. */
+export function withoutExample(tree: readonly CommandHelp[]): string[] {
+  return tree
+    .filter(({ command, examples }) => !examples.some(({ line }) => `${line} `.includes(`${command} `)))
+    .map(({ command }) => command);
+}
+
+/** An example that several help texts show is there once, at its first place. */
+export function distinctExamples(tree: readonly CommandHelp[]): Example[] {
+  const all = tree.flatMap(({ examples }) => examples);
+  return all.filter(({ line }, position) => all.findIndex((other) => other.line === line) === position);
+}
+
+function section(help: string, heading: string): string[] {
+  const lines = new RegExp(`^${heading}:\\n((?: .*\\n?)+)`, "m").exec(help)?.[1];
+  return lines?.trimEnd().split("\n") ?? [];
+}

@@ -1,0 +1,134 @@
+/** Runs lines with bash, each in a process group of its own, and ends all that it has started. */
+import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
+import { once } from "node:events";
+import { createServer, type AddressInfo } from "node:net";
+import { setTimeout as delay } from "node:timers/promises";
+import { stripVTControlCharacters } from "node:util";
+
+/** A limit for what hangs, not for what is slow. */
+const WAIT_MS_MAX = 120_000;
+const POLL_MS = 50;
+const SHOWN_CHARACTERS_MAX = 1_500;
+
+const running = new Set<Job>();
+// Ctrl-C in the terminal does not reach other process groups.
+for (const signal of ["SIGINT", "SIGTERM"] as const) {
+  process.once(signal, () => {
+    for (const job of running) job.signal("SIGKILL");
+    process.kill(process.pid, signal);
+  });
+}
+
+export class Job {
+  readonly #line: string;
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #closed: Promise<unknown>;
+  #output = "";
+
+  constructor(line: string, cwd: string, env: NodeJS.ProcessEnv) {
+    this.#line = line;
+    this.#child = spawn("bash", ["-e", "-o", "pipefail", "-c", line], { cwd, env, detached: true });
+    for (const stream of [this.#child.stdout, this.#child.stderr]) {
+      stream.setEncoding("utf8").on("data", (text: string) => (this.#output += text));
+    }
+    // A command need not read its input.
+    this.#child.stdin.on("error", () => {});
+    running.add(this);
+    this.#closed = once(this.#child, "close").then(() => running.delete(this));
+  }
+
+  /** Standard output and standard error. */
+  get output(): string {
+    return stripVTControlCharacters(this.#output);
+  }
+
+  type(text: string): void {
+    this.#child.stdin.write(text);
+  }
+
+  endInput(text = ""): void {
+    this.#child.stdin.end(text);
+  }
+
+  /** @param poke is called again and again, and causes the output */
+  async waitFor(pattern: RegExp, poke?: () => Promise<unknown>): Promise<void> {
+    const endMs = performance.now() + WAIT_MS_MAX;
+    while (!pattern.test(this.output)) {
+      if (!running.has(this) || performance.now() > endMs) throw this.failure(`has not printed ${pattern}`);
+      await poke?.();
+      await delay(POLL_MS);
+    }
+  }
+
+  /** @throws Error if it ends with another code */
+  async expectExit(expected = 0): Promise<void> {
+    const timer = setTimeout(() => this.signal("SIGKILL"), WAIT_MS_MAX);
+    await this.#closed;
+    clearTimeout(timer);
+    const { exitCode, signalCode } = this.#child;
+    if (exitCode !== expected) throw this.failure(`ended with ${exitCode ?? signalCode}`);
+  }
+
+  /** Presses Ctrl-C. */
+  async interrupt(): Promise<void> {
+    this.signal("SIGINT");
+    await this.expectExit();
+  }
+
+  async kill(): Promise<void> {
+    this.signal("SIGKILL");
+    await this.#closed;
+  }
+
+  signal(name: NodeJS.Signals): void {
+    if (!running.has(this) || this.#child.pid === undefined) return;
+    try {
+      process.kill(-this.#child.pid, name);
+    } catch (error) {
+      // The group has ended a moment ago.
+      if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
+    }
+  }
+
+  failure(what: string): Error {
+    return new Error(`${this.#line} ${what}\n${this.output.slice(-SHOWN_CHARACTERS_MAX).trimEnd()}`);
+  }
+}
+
+export class Shell {
+  readonly directory: string;
+  /** The environment of later lines. */
+  readonly variables: NodeJS.ProcessEnv;
+  readonly #jobs: Job[] = [];
+
+  constructor(directory: string, variables: NodeJS.ProcessEnv) {
+    this.directory = directory;
+    this.variables = { ...variables };
+  }
+
+  start(line: string): Job {
+    const job = new Job(line, this.directory, this.variables);
+    this.#jobs.push(job);
+    return job;
+  }
+
+  /** @returns the output of a line that succeeds */
+  async run(line: string): Promise<string> {
+    const job = this.start(line);
+    job.endInput();
+    await job.expectExit();
+    return job.output;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#jobs.map((job) => job.kill()));
+  }
+}
+
+export async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), "close");
+  return port;
+}
