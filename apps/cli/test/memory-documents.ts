@@ -1,6 +1,6 @@
 import { AspenError, type DocumentStatus } from "@aspenjs/api";
 import type { ClusterDocument, DocumentClient } from "@aspenjs/client";
-import type { Entry, SharedDocument } from "@aspenjs/docs-crdt";
+import { decodeDocumentTicket, type Entry, type SharedDocument } from "@aspenjs/docs-crdt";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 
 /** The documents of a cluster of one node, in memory. */
@@ -26,6 +26,8 @@ export class MemoryDocuments {
       });
       return Promise.resolve(this.#statusOf(name));
     },
+    revokeTicket: (name, ticket) =>
+      this.#existing(name).revoke(ticket.startsWith("aspendoc") ? decodeDocumentTicket(ticket).author.id : ticket),
     remove: (name) => {
       this.#existing(name);
       this.documents.delete(name);

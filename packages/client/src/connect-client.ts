@@ -103,6 +103,7 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
     session: new WriteSession(driver, random),
     transport,
     logger,
+    random,
     ownsTransport: options.ownsTransport ?? false,
   });
   return { driver, client };

@@ -5,6 +5,7 @@ import {
   type Logger,
   type NodeActivity,
   type NodeObservation,
+  type Random,
   type RegisteredNode,
   type StateCheck,
 } from "@aspenjs/api";
@@ -21,7 +22,7 @@ import { encodeClientCall, PROTOCOL_IDS, type SecretRotationStatus } from "@aspe
 import type { AspenClient } from "./aspen-client.ts";
 import { readRemoteBackup, type BackupOptions } from "./backup/remote-backup.ts";
 import type { BlobClient } from "./blobs/blob-client.ts";
-import { RemoteBlobs } from "./blobs/remote-blobs.ts";
+import { RemoteBlobs, shareKeyOf } from "./blobs/remote-blobs.ts";
 import { ValueReferences } from "./blobs/value-references.ts";
 import type { ValueStreams } from "./blobs/value-streams.ts";
 import type { CallDriver } from "./calls/call-driver.ts";
@@ -56,6 +57,7 @@ export interface RemoteClientParts {
   readonly session: WriteSession;
   readonly transport: ClientTransport;
   readonly logger: Logger;
+  readonly random: Random;
   /** `close` stops the transport too. */
   readonly ownsTransport: boolean;
 }
@@ -90,7 +92,10 @@ export class RemoteClient implements AspenClient {
   }
 
   async revokeTicket(ticket: string, options?: CallOptions): Promise<number> {
-    return this.#driver.call("revokeTicket", revokeTicketRequest(ticket), options);
+    const revokedCount = await this.#driver.call("revokeTicket", revokeTicketRequest(ticket), options);
+    const key = shareKeyOf(ticket);
+    if (key !== undefined) await this.store.write({ kind: "delete", key }, options);
+    return revokedCount;
   }
 
   async rotateSecret(step: RotateSecretOptions, options?: CallOptions): Promise<SecretRotationStatus> {

@@ -49,6 +49,8 @@ const bounds = {
   addressPollMs: 2_000,
   /** How often a node checks the tickets of connected clients: connections and streams of invalid ones end then. */
   ticketCheckMs: 500,
+  /** Tickets that one ticket can descend from. */
+  ticketIssuersMax: 256,
   /** How often a node takes the next step while the cluster secret is being replaced. */
   rotationPollMs: 500,
   /** How often a member checks whether it has news for the node registry, and the leader whether to write it. */

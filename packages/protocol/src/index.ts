@@ -45,6 +45,7 @@ export {
 } from "./command-results/command-result.ts";
 export { readWriteResult, writeResultRow } from "./command-results/write-result.ts";
 export { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY, encodeDocumentCatalog } from "./documents/document-catalog.ts";
+export { decodeDocumentIssuers, documentIssuersKey, encodeDocumentIssuers } from "./tickets/document-issuers.ts";
 export { decodeKeyOrigin, encodeKeyOrigin, keyOriginKey } from "./documents/key-origin.ts";
 export { keyValueEntryRow, readKeyValueEntry } from "./fields/key-value-entry.ts";
 export { COMMAND_RESULT_BYTES_MAX, COMMAND_RESULT_CELLS_MAX, LOG_COMMAND_BYTES_MAX, protocolLimits } from "./limits.ts";

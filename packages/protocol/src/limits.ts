@@ -133,6 +133,8 @@ export const protocolLimits = {
   documentTicketBytesMax: 128 * KIB,
   documentPeersMax: 16,
   documentGrantsMax: 8,
+  /** Tickets of one document that have neither expired nor been revoked. */
+  documentTicketsMax: 10_000,
   /** Prefixes of one export, and of one filter of an import. */
   documentPrefixesMax: 32,
   documentPriorityMax: 1_000_000,

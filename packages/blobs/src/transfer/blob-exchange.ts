@@ -1,10 +1,12 @@
-import { AspenError, type IncomingRequest, type PeerId } from "@aspenjs/api";
+import { AspenError, type IncomingRequest, type PeerId, type Random } from "@aspenjs/api";
 import { decodeSequence } from "../collections/hash-sequence.ts";
 import { parseBlobHash, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
 import { assertRanges, type RequestedRange } from "../hash/byte-ranges.ts";
 import { limits } from "../limits.ts";
 import type { BlobStatus } from "../store/blob-store.ts";
 import type { BlobHold } from "../store/protections.ts";
+import { groupCountOf } from "../tree/geometry.ts";
+import { GroupRanges } from "../tree/group-ranges.ts";
 import { BlobServer } from "./blob-server.ts";
 import type { FetchedBlob } from "./fetch-report.ts";
 import type { BlobExchangeDeps, FetchOptions } from "./exchange-options.ts";
@@ -17,6 +19,8 @@ const NO_BYTES = new Uint8Array(0);
 /** Children that are looked up in one turn of the event loop. */
 const CHECKED_CHILDREN = 256;
 const PUSH_DEADLINE_MS = 86_400_000;
+const SAMPLE_RUNS = 16;
+const SAMPLE_RUN_GROUPS = 16;
 
 /** Fetches blobs from peers, and lets peers fetch from the store of this node. */
 export class BlobExchange {
@@ -69,6 +73,24 @@ export class BlobExchange {
         session.close();
       }
     });
+  }
+
+  /**
+   * Resolves when a provider has shown that it has the blob, whatever this store holds: it has sent all of a blob of up to
+   * 4 MiB, or 4 MiB from random places of a larger one. Nothing is stored.
+   * @throws AspenError `unavailable` if none has
+   */
+  async challenge(
+    { hash, byteLength }: { readonly hash: BlobHash; readonly byteLength: number },
+    options: Pick<FetchOptions, "providers" | "signal">,
+    random: Pick<Random, "below">,
+  ): Promise<void> {
+    const session = new FetchSession(this.#deps, options);
+    try {
+      await session.challenge(parseBlobHash(hash), sampleOfGroups(groupCountOf(byteLength), random));
+    } finally {
+      session.close();
+    }
   }
 
   /** What a connected peer has of these blobs. */
@@ -159,4 +181,16 @@ export class BlobExchange {
     const status = this.#deps.store.status(hash);
     return status.kind === "absent" ? 0 : status.byteLength;
   }
+}
+
+/** One run of groups from each of some equal parts of the blob. */
+function sampleOfGroups(groupCount: number, random: Pick<Random, "below">): GroupRanges {
+  const sample = new GroupRanges();
+  const partGroups = Math.max(SAMPLE_RUN_GROUPS, Math.ceil(groupCount / SAMPLE_RUNS));
+  for (let first = 0; first < groupCount; first += partGroups) {
+    const spareGroups = Math.max(0, Math.min(partGroups, groupCount - first) - SAMPLE_RUN_GROUPS);
+    const start = first + random.below(spareGroups + 1);
+    sample.add({ start, end: Math.min(start + SAMPLE_RUN_GROUPS, groupCount) });
+  }
+  return sample;
 }

@@ -2,6 +2,7 @@ import { abandonedError, AspenError, type PeerAddress, type PeerId } from "@aspe
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { RequestedRange } from "../hash/byte-ranges.ts";
 import { limits } from "../limits.ts";
+import { GroupRanges } from "../tree/group-ranges.ts";
 import type { BlobExchangeDeps, FetchOptions } from "./exchange-options.ts";
 import { BlobFetch } from "./blob-fetch.ts";
 import type { FetchedBlob } from "./fetch-report.ts";
@@ -45,6 +46,25 @@ export class FetchSession {
         if (!AspenError.isCode(error, "unavailable") || !(await this.#findProvider())) throw error;
       }
     }
+  }
+
+  /** Resolves when one provider has sent all of these groups with the right content. @throws AspenError `unavailable` */
+  async challenge(hash: BlobHash, ranges: GroupRanges): Promise<void> {
+    for (const provider of this.#providers) {
+      const sent = new GroupRanges();
+      try {
+        const link = await provider.link();
+        await link.request({ hash, ranges, withLast: true }, ({ groups }) => {
+          for (const { group } of groups) sent.add({ start: group, end: group + 1 });
+          return Promise.resolve();
+        });
+      } catch (error) {
+        if (!(error instanceof AspenError)) throw error;
+        continue;
+      }
+      if ([...ranges].every((range) => sent.covers(range))) return;
+    }
+    throw new AspenError("unavailable", `no provider has shown that it has blob ${hash}`);
   }
 
   report(byteLength: number): Pick<FetchedBlob, "byteLength" | "receivedBytes" | "providers"> {

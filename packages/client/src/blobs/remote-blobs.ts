@@ -7,6 +7,7 @@ import {
   type KeyValueEntry,
   type KeyValueStore,
   type MemberBlobVerification,
+  type Random,
   type StoredBlob,
   type StoredBlobStatus,
   type TransferOptions,
@@ -14,7 +15,7 @@ import {
   type ValueSource,
 } from "@aspenjs/api";
 import { openDirectory, parseBlobHash, type BlobReads } from "@aspenjs/blobs";
-import { protocolLimits } from "@aspenjs/protocol";
+import { decodeClientTicket, protocolLimits } from "@aspenjs/protocol";
 import type { CallDriver } from "../calls/call-driver.ts";
 import { issueTicketRequest } from "../calls/request-validation.ts";
 import type {
@@ -35,6 +36,16 @@ import { writeBlob } from "./write-blob.ts";
 /** Prefixes of the keys of tags, and of blobs that a ticket shares. */
 const TAG_PREFIX = "blob-tags/";
 const SHARED_PREFIX = "blob-shares/";
+const SHARE_ID_BYTES = 16;
+/** The tickets of release 0.2.0 for one blob have a common key, which ends with the hash. */
+const OWN_SHARE_KEY = new RegExp(`^${SHARED_PREFIX}[0-9a-f]{64}/[0-9a-f]{${2 * SHARE_ID_BYTES}}$`);
+
+/** The key by which this ticket alone keeps a blob. `undefined` for any other text. */
+export function shareKeyOf(ticket: string): string | undefined {
+  const outcome = decodeClientTicket(ticket.trim());
+  const [key = "", ...others] = outcome.kind === "accepted" ? outcome.ticket.keyPrefixes : [];
+  return others.length === 0 && OWN_SHARE_KEY.test(key) ? key : undefined;
+}
 
 export interface RemoteBlobsParts {
   readonly driver: CallDriver;
@@ -42,6 +53,7 @@ export interface RemoteBlobsParts {
   readonly references: ValueReferences;
   /** For tags, which are keys. */
   readonly store: KeyValueStore;
+  readonly random: Random;
 }
 
 export class RemoteBlobs implements BlobClient {
@@ -49,8 +61,10 @@ export class RemoteBlobs implements BlobClient {
   readonly #driver: CallDriver;
   readonly #streams: ValueStreams;
   readonly #references: ValueReferences;
+  readonly #random: Random;
 
-  constructor({ driver, streams, references, store }: RemoteBlobsParts) {
+  constructor({ driver, streams, references, store, random }: RemoteBlobsParts) {
+    this.#random = random;
     this.#driver = driver;
     this.#streams = streams;
     this.#references = references;
@@ -122,15 +136,17 @@ export class RemoteBlobs implements BlobClient {
 
   async ticket(hash: string, { ttlMs, ...options }: CallOptions & { readonly ttlMs?: number } = {}): Promise<string> {
     const blob = await this.#nameable(hash, options);
-    // A hash has a fixed length, so no other key begins with this one.
-    const key = SHARED_PREFIX + blob.hash;
+    // Each ticket has a key of its own, which ends with it. Its length is fixed, so no other key begins with it.
+    const key = `${SHARED_PREFIX}${blob.hash}/${Buffer.from(this.#random.bytes(SHARE_ID_BYTES)).toString("hex")}`;
     const request = issueTicketRequest({
       access: "read",
       keyPrefixes: [key],
       ...(ttlMs === undefined ? {} : { ttlMs }),
     });
+    // In this order, a ticket that is refused leaves no key, and the key does not end before the ticket.
+    const ticket = await this.#driver.call("issueTicket", request, options);
     await this.#references.set({ key, ...(ttlMs === undefined ? {} : { ttlMs }) }, blob, options);
-    return this.#driver.call("issueTicket", request, options);
+    return ticket;
   }
 
   /** A key that names a directory keeps its files, too. */

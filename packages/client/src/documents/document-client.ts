@@ -69,10 +69,20 @@ export interface DocumentClient {
   /** Does not ask the cluster. @throws AspenError `invalid_request` for a name that no document can have */
   open(name: string): ClusterDocument;
   list(options?: CallOptions): Promise<readonly DocumentStatus[]>;
-  /** @throws AspenError `conflict` if there is a document of this name; `invalid_request` for a damaged ticket */
+  /**
+   * A new ticket for the document that has this name replaces the old ticket. Its entries stay, and so do the settings that
+   * the options do not name.
+   * @throws AspenError `conflict` if another document has this name; `invalid_request` for a damaged or expired ticket
+   */
   create(name: string, options?: CreateClusterDocumentOptions): Promise<DocumentStatus>;
   /** Exports or imports keys, or changes how. Needs a ticket with access `admin`. */
   change(name: string, settings: DocumentSettingsChange, options?: CallOptions): Promise<DocumentStatus>;
+  /**
+   * Revokes a ticket of a document that this cluster has created. What its holder has written until now stays. Needs a ticket
+   * with access `admin`.
+   * @param ticket its text, or its id: the author of its entries, in 64 hexadecimal digits
+   */
+  revokeTicket(name: string, ticket: string, options?: CallOptions): Promise<void>;
   /** Deletes the copies of all members. Copies of others stay. */
   remove(name: string, options?: CallOptions): Promise<void>;
   /** Which document a key was imported from. `undefined`: the key does not exist, or was not imported. */

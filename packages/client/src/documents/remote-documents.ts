@@ -57,6 +57,13 @@ export class RemoteDocuments implements DocumentClient {
     return this.#driver.call("changeDocument", { kind: "changeDocument", name, settings }, options);
   }
 
+  async revokeTicket(name: string, ticket: string, options?: CallOptions): Promise<void> {
+    assertDocumentName(name);
+    assertTicketLength(ticket);
+    const request = { kind: "revokeDocumentTicket", name, ticket: ticket.trim() } as const;
+    await this.#driver.call("revokeDocumentTicket", request, options);
+  }
+
   async remove(name: string, options?: CallOptions): Promise<void> {
     assertDocumentName(name);
     await this.#driver.call("removeDocument", { kind: "removeDocument", name }, options, "once");

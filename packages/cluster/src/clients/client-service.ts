@@ -27,7 +27,6 @@ import {
   type DocumentRequest,
   type FeaturesAnswer,
   type HelloAnswer,
-  type IssueTicketRequest,
   type RevokeTicketRequest,
   type TicketAccess,
 } from "@aspenjs/protocol";
@@ -39,16 +38,19 @@ import type { StateComparison } from "../comparison/state-comparison.ts";
 import type { DocumentService } from "../documents/document-service.ts";
 import type { NodeIdentity } from "../node-identity.ts";
 import type { ActivityRecorder } from "../observation/activity-recorder.ts";
+import type { ReplicatedState } from "../replication/replicated-state.ts";
 import type { SecretRotator } from "../secrets/secret-rotator.ts";
 import { assertInScope, assertWatchInScope, logScope } from "../tickets/key-scope.ts";
 import type { RevokedTickets } from "../tickets/revoked-tickets.ts";
 import type { ShownTicket, TicketChecker } from "../tickets/ticket-checker.ts";
 import type { TicketIssuer } from "../tickets/ticket-issuer.ts";
+import { recordIssuers } from "../tickets/ticket-lineage.ts";
 import type { RequestRouter, RoutedRequest } from "./request-router.ts";
 
 export interface ClientServiceDeps {
   readonly transport: Pick<Transport, "handle">;
   readonly router: RequestRouter;
+  readonly state: ReplicatedState;
   /** Without it the node stores no large values. */
   readonly largeValues: LargeValues | undefined;
   /** Without it the node has no documents. */
@@ -60,7 +62,7 @@ export interface ClientServiceDeps {
   readonly rotator: SecretRotator;
   readonly directory: PeerDirectory;
   readonly identity: NodeIdentity;
-  readonly clock: Pick<Clock, "nowMs" | "wallMs">;
+  readonly clock: Pick<Clock, "nowMs">;
   readonly logger: Logger;
   readonly leader: () => NodeId | undefined;
   readonly observe: () => Promise<NodeObservation>;
@@ -136,6 +138,7 @@ const ACCESS_NEEDED: Readonly<Record<RoutedRequest["kind"] | OwnRequestKind, Tic
   changeDocument: "admin",
   removeDocument: "write",
   shareDocument: "admin",
+  revokeDocumentTicket: "admin",
   readDocument: "read",
   scanDocument: "read",
   writeDocument: "write",
@@ -213,10 +216,10 @@ export class ClientService {
     const { issuer, observe, listNodes, activity, checkState, rotator } = this.#deps;
     switch (request.kind) {
       case "issueTicket":
-        this.#assertOutlives(ticket, request);
-        return encodeClientAnswer("issueTicket", issuer.issueClientTicket(request));
+        await recordIssuers(this.#deps.state, ticket.id);
+        return encodeClientAnswer("issueTicket", issuer.issueClientTicket(request, ticket));
       case "joinTicket":
-        return encodeClientAnswer("joinTicket", issuer.issueJoinTicket());
+        return encodeClientAnswer("joinTicket", issuer.issueJoinTicket(ticket));
       case "observe":
         return encodeClientAnswer("observe", await observe());
       case "listNodes":
@@ -240,6 +243,7 @@ export class ClientService {
       case "changeDocument":
       case "removeDocument":
       case "shareDocument":
+      case "revokeDocumentTicket":
       case "readDocument":
       case "scanDocument":
       case "writeDocument":
@@ -248,7 +252,7 @@ export class ClientService {
       case "keyOrigin":
         return encodeClientAnswer(request.kind, (await this.#answerAboutDocuments(request, ticket, incoming)) as never);
       case "revokeTicket":
-        return encodeClientAnswer("revokeTicket", await this.#revoke(request));
+        return encodeClientAnswer("revokeTicket", await this.#revoke(request, ticket));
       case "rotateSecret":
         return encodeClientAnswer("rotateSecret", await rotator.serve(request, ticket.secretName));
       default:
@@ -336,19 +340,12 @@ export class ClientService {
     return ticket;
   }
 
-  /** A ticket cannot issue one that outlives it. */
-  #assertOutlives({ expiresAtMs = Infinity }: ShownTicket, { ttlMs = Infinity }: IssueTicketRequest): void {
-    if (this.#deps.clock.wallMs() + ttlMs <= expiresAtMs) return;
-    throw new AspenError("forbidden", "a ticket cannot issue one that outlives it; ask for a shorter time", {
-      details: { expiresAtMs },
-    });
-  }
-
-  async #revoke({ ticketId, expiresAtMs }: RevokeTicketRequest): Promise<number> {
-    const { revoked, tickets, logger } = this.#deps;
-    const count = await revoked.revoke({ ticketId, expiresAtMs });
+  async #revoke({ ticketId, expiresAtMs }: RevokeTicketRequest, caller: ShownTicket): Promise<number> {
+    const { revoked, tickets, documents, logger } = this.#deps;
+    const count = await revoked.revoke({ ticketId, expiresAtMs }, caller.id);
     logger.log("info", "a ticket was revoked", { ticketId });
     tickets.disconnectInvalid();
+    await documents?.applyRevocations();
     return count;
   }
 

@@ -6,8 +6,10 @@
  * KI2  Members delete a copy only when the catalog says that the document was removed, not when it lacks the document: a
  *      node that has lost its state knows no document for a while.
  */
+import { isDeepStrictEqual } from "node:util";
 import {
   AspenError,
+  assert,
   limits as apiLimits,
   type DocumentImport,
   type DocumentSettings,
@@ -24,6 +26,9 @@ import {
 } from "@aspenjs/protocol";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
 import { SystemValue } from "../replication/system-value.ts";
+import { isTransferred } from "../tickets/key-scope.ts";
+
+type AddedDocument = Omit<CatalogedDocument, keyof DocumentSettings>;
 
 const EMPTY: Catalog = { documents: [], removedIds: [] };
 const NO_SETTINGS: DocumentSettings = { exportedPrefixes: [], imported: undefined };
@@ -70,26 +75,47 @@ export class DocumentCatalog {
     this.refresh();
   }
 
-  /** (KI1) @throws AspenError `conflict`, `resource_exhausted`; as `RaftNode.propose` */
+  /**
+   * Adds a document. Other keys for the document that has this name replace its keys and peers.
+   * @param admit called before the change, with the row that it replaces
+   * @throws AspenError `conflict`, `resource_exhausted`; as `RaftNode.propose`
+   */
   async add(
-    added: Omit<CatalogedDocument, keyof DocumentSettings>,
+    added: AddedDocument,
     change: DocumentSettingsChange,
-  ): Promise<CatalogedDocument> {
-    const document = { ...added, ...changedSettings(NO_SETTINGS, change) };
+    admit: (replaced: CatalogedDocument | undefined) => Promise<void>,
+  ): Promise<void> {
+    await this.freshen();
+    const admitted = this.#replacedBy(added, change);
+    const document = { ...added, ...changedSettings(admitted ?? NO_SETTINGS, change) };
+    await admit(admitted);
     await this.#update(({ documents, removedIds }) => {
-      if (this.find(document.name) !== undefined) {
-        throw new AspenError("conflict", `the cluster has a document "${document.name}" already`);
-      }
-      const same = documents.find(({ documentId }) => documentId === document.documentId);
-      if (same !== undefined) {
-        throw new AspenError("conflict", `the cluster has this document already, under the name "${same.name}"`);
+      const replaced = this.#replacedBy(added, change);
+      if (!isDeepStrictEqual(replaced, admitted)) {
+        throw new AspenError("conflict", `another client has just changed the document "${added.name}"; try again`);
       }
       return {
-        documents: [...documents, document],
+        documents: [...documents.filter((each) => each !== replaced), document],
         removedIds: removedIds.filter((documentId) => documentId !== document.documentId),
       };
     });
-    return document;
+  }
+
+  /** (KI1) @throws AspenError `conflict` */
+  #replacedBy(
+    { name, documentId, keys }: AddedDocument,
+    change: DocumentSettingsChange,
+  ): CatalogedDocument | undefined {
+    const named = this.find(name);
+    if (named === undefined) {
+      const same = this.documents.find((document) => document.documentId === documentId);
+      if (same === undefined) return undefined;
+      throw new AspenError("conflict", `the cluster has this document already, under the name "${same.name}"`);
+    }
+    const isNewTicket = named.documentId === documentId && Buffer.compare(named.keys, keys) !== 0;
+    // What clients have written to a plain document must not become keys by accident.
+    if (isNewTicket && (isTransferred(named) || Object.keys(change).length === 0)) return named;
+    throw new AspenError("conflict", `the cluster has a document "${name}" already`);
   }
 
   /** @throws AspenError `not_found`; as `RaftNode.propose` */
@@ -102,15 +128,19 @@ export class DocumentCatalog {
     return this.#existing(name);
   }
 
-  /** @throws AspenError `not_found`; as `RaftNode.propose` */
-  async remove(name: string): Promise<void> {
+  /** @param admit throws to refuse @throws AspenError `not_found`; as `RaftNode.propose` */
+  async remove(name: string, admit: (removed: CatalogedDocument) => void): Promise<CatalogedDocument> {
+    let removed: CatalogedDocument | undefined;
     await this.#update(({ documents, removedIds }) => {
-      const removed = this.#existing(name);
+      removed = this.#existing(name);
+      admit(removed);
       return {
         documents: documents.filter((document) => document !== removed),
         removedIds: [...removedIds, removed.documentId].slice(-protocolLimits.removedDocumentsMax),
       };
     });
+    assert(removed !== undefined, "an update has looked at the catalog");
+    return removed;
   }
 
   #existing(name: string): CatalogedDocument {

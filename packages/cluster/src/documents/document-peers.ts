@@ -14,12 +14,13 @@ import {
   type Random,
   type Transport,
 } from "@aspenjs/api";
-import { connectToPeer, type DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
+import { connectToPeer, type DocumentSync, type Grant, type SharedDocument } from "@aspenjs/docs-crdt";
 import type { CatalogedDocument } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import { DOCUMENTS } from "../peers/features.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
+import { endOfGrants, REPLACE_TICKET } from "./document-tickets.ts";
 
 export interface DocumentPeersDeps {
   readonly transport: Transport;
@@ -30,6 +31,14 @@ export interface DocumentPeersDeps {
   readonly logger: Logger;
   /** The peer shares a document, and stays connected without a client ticket. */
   readonly onReader: (peerId: PeerId) => void;
+  /** Why the cluster's own ticket for a document has ended. */
+  readonly endOf: (documentId: string) => string | undefined;
+}
+
+/** What a peer has shown. */
+interface Reader {
+  readonly author: string;
+  readonly grants: readonly Grant[];
 }
 
 interface Dialling {
@@ -46,8 +55,8 @@ export class DocumentPeers {
   readonly #members = new Map<PeerId, boolean>();
   /** Members that are being asked. */
   readonly #questions = new Map<PeerId, Promise<boolean>>();
-  /** Ids of the documents that a peer outside of the cluster shares. */
-  readonly #readers = new Map<PeerId, Set<string>>();
+  /** The documents that a peer outside of the cluster shares, by their ids. No reader: this node has begun the exchange. */
+  readonly #readers = new Map<PeerId, Map<string, Reader | undefined>>();
   readonly #dialling = new Map<string, Dialling>();
 
   constructor(deps: DocumentPeersDeps) {
@@ -65,15 +74,16 @@ export class DocumentPeers {
 
   /** (DP1) */
   mayAsk(peerId: PeerId, documentId: string): boolean {
-    return this.#members.get(peerId) === true || this.#readers.get(peerId)?.has(documentId) === true;
+    if (this.#members.get(peerId) === true) return true;
+    return this.#readers.get(peerId)?.has(documentId) === true && this.#deps.endOf(documentId) === undefined;
   }
 
-  noteReader(peerId: PeerId, documentId: string): void {
+  noteReader(peerId: PeerId, documentId: string, reader?: Reader): void {
     const { directory, transport } = this.#deps;
     // The connection may have ended while the last answer was handled.
     if (directory.isMember(peerId) || !transport.connectedPeers.includes(peerId)) return;
-    const shared = this.#readers.get(peerId) ?? new Set();
-    this.#readers.set(peerId, shared.add(documentId));
+    const shared = this.#readers.get(peerId) ?? new Map<string, Reader | undefined>();
+    this.#readers.set(peerId, shared.set(documentId, reader));
     this.#deps.onReader(peerId);
   }
 
@@ -85,6 +95,11 @@ export class DocumentPeers {
   /** Why no peer of the ticket can be reached. */
   problemOf(documentId: string): string | undefined {
     return this.#dialling.get(documentId)?.problem;
+  }
+
+  /** Call it when the cluster has a new ticket for the document: its peers are dialled at once. */
+  forgetFailures(documentId: string): void {
+    this.#dialling.delete(documentId);
   }
 
   /**
@@ -108,7 +123,9 @@ export class DocumentPeers {
     const documentIds = new Set(documents.map(([{ documentId }]) => documentId));
     for (const documentId of this.#dialling.keys()) if (!documentIds.has(documentId)) this.#dialling.delete(documentId);
     for (const [row, document] of documents) {
-      if (row.peers.length === 0 || this.outsidersOf(row.documentId).length > 0) continue;
+      const isEnded = this.#deps.endOf(row.documentId) !== undefined;
+      this.#dropEnded(sync, row, document, isEnded);
+      if (isEnded || row.peers.length === 0 || this.outsidersOf(row.documentId).length > 0) continue;
       const dialling = this.#dialling.get(row.documentId) ?? {
         failureCount: 0,
         nextMs: 0,
@@ -117,6 +134,26 @@ export class DocumentPeers {
       };
       this.#dialling.set(row.documentId, dialling);
       if (!dialling.isRunning && clock.nowMs() >= dialling.nextMs) void this.#connect(sync, row, document, dialling);
+    }
+  }
+
+  /** A peer counts as sharing a document only while its ticket and that of the cluster are good. Without one it is disconnected. */
+  #dropEnded(sync: DocumentSync, row: CatalogedDocument, document: SharedDocument, isEnded: boolean): void {
+    const { clock, directory, transport } = this.#deps;
+    for (const [peerId, shared] of this.#readers) {
+      if (!shared.has(row.documentId)) continue;
+      const reader = shared.get(row.documentId);
+      const isExpired = reader !== undefined && (endOfGrants(reader.grants) ?? Infinity) < clock.wallMs();
+      const isRevoked = reader !== undefined && document.replica.set.isRevoked(reader.author);
+      // A peer of an earlier release stays connected when it refuses the ticket of this cluster.
+      const isRefusing =
+        row.peers.some((peer) => peer.peerId === peerId) &&
+        sync.statusOf(document).some((status) => status.peerId === peerId && isRefusal(status.problem));
+      if (!isEnded && !isExpired && !isRevoked && !isRefusing) continue;
+      shared.delete(row.documentId);
+      if (shared.size > 0) continue;
+      this.#readers.delete(peerId);
+      if (!directory.isNode(peerId)) void transport.disconnect(peerId);
     }
   }
 
@@ -170,7 +207,10 @@ export class DocumentPeers {
         return;
       } catch (error) {
         if (!(error instanceof AspenError)) throw error;
-        dialling.problem = error.message;
+        dialling.problem =
+          error.code === "forbidden"
+            ? `the peer refuses the ticket (${error.message}); ${REPLACE_TICKET}`
+            : error.message;
         if (!this.#readers.has(peerId) && !directory.isMember(peerId)) void transport.disconnect(peerId);
       }
     }
@@ -180,4 +220,8 @@ export class DocumentPeers {
     dialling.nextMs = clock.nowMs() + pauseMs / 2 + random.below(pauseMs);
     dialling.isRunning = false;
   }
+}
+
+function isRefusal(problem: unknown): boolean {
+  return AspenError.isCode(problem, "forbidden") || AspenError.isCode(problem, "not_found");
 }

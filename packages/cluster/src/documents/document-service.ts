@@ -12,25 +12,24 @@ import {
   type Transport,
 } from "@aspenjs/api";
 import { visibleChanges, visibleValue, type SharedDocument } from "@aspenjs/docs-crdt";
-import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import {
-  allows,
   keyOriginKey,
   protocolLimits,
   type AnswerOf,
-  type CreateDocumentRequest,
   type DocumentNews,
   type DocumentPage,
   type DocumentRequest,
   type FollowDocumentRequest,
   type ScanDocumentRequest,
-  type ShareDocumentRequest,
 } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
+import { assertInTransferScope } from "../tickets/key-scope.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
+import { addDocument, changeDocument, revokeDocumentTicket, shareDocument } from "./document-access.ts";
 import type { NodeDocuments } from "./node-documents.ts";
+import { isContentAwaited } from "./proven-content.ts";
 import { documentOfOrigin } from "./transfers/document-of-origin.ts";
 import type { TransferredDocument as OpenDocument } from "./transfers/key-comparison.ts";
 
@@ -43,9 +42,6 @@ export interface DocumentServiceDeps {
   readonly clock: Clock;
 }
 
-/** Enough to find the others: members and addresses in a ticket. */
-const TICKET_PEERS = 5;
-const TICKET_ADDRESSES = 3;
 /** More than fits is left for the next page. */
 const PAGE_BYTES_MAX = 1_048_576;
 /** About what the files of an empty document take. */
@@ -61,32 +57,50 @@ export class DocumentService {
 
   /** @throws AspenError */
   async answer(request: DocumentRequest, ticket: ShownTicket, signal: AbortSignal): Promise<AnswerOf<DocumentRequest>> {
-    const { documents } = this.#deps;
+    const { documents, space } = this.#deps;
+    const find = async (name: string): Promise<SharedDocument> => {
+      const { row, document } = await documents.find(name);
+      assertInTransferScope(ticket, request, row);
+      return document;
+    };
     switch (request.kind) {
       case "listDocuments":
         documents.catalog.refresh();
         await documents.assertListable((name) => isVisible(name, ticket));
         return documents.open.filter(({ row }) => isVisible(row.name, ticket)).map((open) => this.#statusOf(open));
       case "createDocument":
-        return this.#create(request, ticket);
-      case "changeDocument":
-        await documents.catalog.change(request.name, request.settings);
+        await space?.content.admitDocumentWrite(NEW_DOCUMENT_BYTES, false);
+        await addDocument(this.#deps, request, ticket);
         return this.#statusOf(await documents.find(request.name));
-      case "removeDocument":
-        await documents.catalog.remove(request.name);
+      case "changeDocument":
+        await changeDocument(this.#deps, request, ticket);
+        return this.#statusOf(await documents.find(request.name));
+      case "removeDocument": {
+        const removed = await documents.catalog.remove(request.name, (row) =>
+          assertInTransferScope(ticket, request, row),
+        );
         await documents.review();
+        await documents.tickets.forget(removed.documentId);
         return undefined;
+      }
       case "shareDocument":
-        return this.#share(request);
-      case "readDocument":
-        return readValue((await documents.find(request.name)).document, request.key);
-      case "scanDocument":
-        return scan((await documents.find(request.name)).document, request);
-      case "writeDocument":
-        await (await documents.find(request.name)).document.write(request.changes);
+        return shareDocument(this.#deps, await find(request.name), request, ticket);
+      case "revokeDocumentTicket":
+        await revokeDocumentTicket(this.#deps, await find(request.name), request.ticket);
         return undefined;
-      case "followDocument":
-        return this.#follow((await documents.find(request.name)).document, request, signal);
+      case "readDocument":
+        return readValue(await find(request.name), request.key);
+      case "scanDocument":
+        return scan(await find(request.name), request);
+      case "writeDocument":
+        await (await find(request.name)).write(request.changes);
+        return undefined;
+      case "followDocument": {
+        const news = await this.#follow(await find(request.name), request, signal);
+        // The document may have become an export while the request waited.
+        if (ticket.keyPrefixes.length > 0) await find(request.name);
+        return news;
+      }
       case "synchronizeDocument":
         return this.#synchronize(await documents.find(request.name));
       case "keyOrigin":
@@ -96,31 +110,9 @@ export class DocumentService {
     }
   }
 
-  async #create({ name, ticket, settings }: CreateDocumentRequest, shown: ShownTicket): Promise<DocumentStatus> {
-    if (Object.keys(settings).length > 0 && !allows(shown.access, "admin")) {
-      throw new AspenError("forbidden", "to export or import keys, this needs a ticket with admin access");
-    }
-    // In memory, only to get the keys and peers: every member opens a copy of its own.
-    const { id, keys, peers } = createMemoryDocument(ticket === undefined ? {} : { ticket });
-    const { documents } = this.#deps;
-    await this.#deps.space?.content.admitDocumentWrite(NEW_DOCUMENT_BYTES, false);
-    await documents.catalog.add({ name, documentId: id, keys, peers }, settings);
-    return this.#statusOf(await documents.find(name));
-  }
-
-  async #share({ name, grants, ttlMs }: ShareDocumentRequest): Promise<string> {
-    const { documents, directory, clock } = this.#deps;
-    const { document } = await documents.find(name);
-    const expiry = ttlMs === undefined ? {} : { expiresAtMs: clock.wallMs() + ttlMs };
-    const peers = directory.members.slice(0, TICKET_PEERS);
-    return document.createTicket({
-      grants: grants.map((grant) => ({ ...grant, ...expiry })),
-      peers: peers.map(({ peerId, addresses }) => {
-        // The peer is named already, and a QR code needs a short ticket.
-        const short = addresses.map((address) => address.replace(new RegExp(`(?<!p2p-circuit)/p2p/${peerId}$`), ""));
-        return { peerId, addresses: short.slice(0, TICKET_ADDRESSES) };
-      }),
-    });
+  /** Resolves when the tickets that revoked client tickets have issued are revoked on all connected members. */
+  async applyRevocations(): Promise<void> {
+    await this.#deps.documents.applyRevocations();
   }
 
   async #follow(
@@ -145,7 +137,9 @@ export class DocumentService {
 
   async #synchronize({ row, document }: OpenDocument): Promise<DocumentSynchronization> {
     const { documents } = this.#deps;
-    const { sync, peers, transfers } = documents;
+    const { sync, peers, transfers, tickets } = documents;
+    const end = tickets.endOf(document);
+    if (end !== undefined) throw new AspenError("forbidden", `"${row.name}" is no longer synchronized: ${end}`);
     if (transfers.statusOf(row) !== undefined) transfers.compareAll();
     const asked = sync.statusOf(document).filter(({ peerId }) => peers.mayAsk(peerId, row.documentId));
     const outcomes = await Promise.allSettled(asked.map(({ peerId }) => sync.synchronize(document, peerId)));
@@ -199,17 +193,16 @@ async function readValue(document: SharedDocument, key: string): Promise<Documen
 
 /** The key exists, so content that the blob store lacks must not reach the client as `not_found`. */
 async function readContent(document: SharedDocument, key: string): Promise<Uint8Array | undefined> {
-  const { set } = document.replica;
-  const isAwaited = set.blobs.isMissing(set.deciding(key)?.position ?? 0);
+  const remedy = "the node fetches it from a peer that has it. Try again, or ask another node";
+  // (KTK4) The store may hold a blob with this hash for a key, or for another document.
+  if (isContentAwaited(document, key)) {
+    throw new AspenError("unavailable", `this node is waiting for the content of the value; ${remedy}`);
+  }
   try {
     return await document.read(key);
   } catch (cause) {
     if (!AspenError.isCode(cause, "not_found")) throw cause;
-    const problem = isAwaited
-      ? "this node is waiting for the content of the value"
-      : "the value is damaged on this node";
-    const message = `${problem}; the node fetches it from a peer that has it. Try again, or ask another node`;
-    throw new AspenError(isAwaited ? "unavailable" : "corrupt", message, { cause });
+    throw new AspenError("corrupt", `the value is damaged on this node; ${remedy}`, { cause });
   }
 }
 

@@ -25,11 +25,13 @@ import type { DocumentFiles } from "./document-files.ts";
 import { gatherDocuments } from "./document-gathering.ts";
 import { DocumentPeers } from "./document-peers.ts";
 import { DocumentRepairs } from "./document-repairs.ts";
+import { DocumentTickets, type DocumentTicketsDeps } from "./document-tickets.ts";
 import { DocumentValues } from "./document-values.ts";
+import { hasContent, provenExchange, type ContentQuestion } from "./proven-content.ts";
 import type { TransferredDocument as OpenDocument } from "./transfers/key-comparison.ts";
 import { KeyTransfers } from "./transfers/key-transfers.ts";
 
-export interface NodeDocumentsDeps {
+export interface NodeDocumentsDeps extends Pick<DocumentTicketsDeps, "revoked" | "isLeading"> {
   readonly files: DocumentFiles;
   readonly space?: SpaceGuard;
   /** Without it, values have up to 4 KiB. */
@@ -42,7 +44,7 @@ export interface NodeDocumentsDeps {
   /** Not started yet. */
   readonly transport: Transport;
   readonly directory: PeerDirectory;
-  readonly peers: Pick<PeerClient, "listFeatures">;
+  readonly peers: Pick<PeerClient, "listFeatures" | "hasDocumentContent">;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -51,21 +53,27 @@ export interface NodeDocumentsDeps {
   readonly onReader: (peerId: PeerId) => void;
 }
 
+const CHECK = "the check of documents";
+
 export class NodeDocuments {
   readonly catalog: DocumentCatalog;
   readonly sync: DocumentSync;
   readonly peers: DocumentPeers;
+  readonly tickets: DocumentTickets;
   readonly transfers: KeyTransfers;
   readonly #deps: NodeDocumentsDeps;
   readonly #values: DocumentValues | undefined;
   readonly #repairs: DocumentRepairs;
   /** By the id of the document. */
   readonly #open = new Map<string, SharedDocument>();
+  /** The keys with which each copy was opened. */
+  readonly #keys = new WeakMap<SharedDocument, Uint8Array>();
   readonly #problems = new Map<string, AspenError>();
   readonly #removed = new Set<string>();
   /** Closed copies for which all blobs have been protected. */
   readonly #covered = new Set<string>();
   #reviewing: Promise<void> = Promise.resolve();
+  #revoking: Promise<void> = Promise.resolve();
   #cancelTimer: CancelTimer = () => {};
   #isStopped = false;
 
@@ -75,10 +83,13 @@ export class NodeDocuments {
     this.catalog = new DocumentCatalog(state);
     this.#values =
       blobStore && new DocumentValues(blobStore, clock, deps.config.blobGraceMs, () => this.#open.values());
-    this.peers = new DocumentPeers(deps);
+    this.tickets = new DocumentTickets(deps);
+    this.peers = new DocumentPeers({ ...deps, endOf: (documentId) => this.endOf(documentId) });
     this.transfers = new KeyTransfers({ ...deps, documents: this });
     const { transport, random, space } = deps;
-    const exchange = space && deps.exchange ? exchangeWithinRoom(space.content, deps.exchange) : deps.exchange;
+    const find = (documentId: string) => this.#open.get(documentId);
+    const proven = deps.exchange && provenExchange({ ...deps, exchange: deps.exchange, find });
+    const exchange = space && proven ? exchangeWithinRoom(space.content, proven) : proven;
     space?.countDocuments(() => this.#open.values());
     this.sync = new DocumentSync({
       transport,
@@ -87,7 +98,8 @@ export class NodeDocuments {
       logger,
       ...(exchange === undefined ? {} : { exchange }),
       mayAsk: (peerId, documentId) => this.peers.mayAsk(peerId, documentId),
-      onReader: (peerId, documentId) => this.peers.noteReader(peerId, documentId),
+      mayShare: (peerId, documentId) => deps.directory.isNode(peerId) || this.endOf(documentId) === undefined,
+      onReader: (peerId, documentId, reader) => this.peers.noteReader(peerId, documentId, reader),
     });
     this.#repairs = new DocumentRepairs({ ...deps, peers: this.peers, sync: this.sync });
   }
@@ -106,8 +118,44 @@ export class NodeDocuments {
     );
   }
 
+  /** Why the cluster's own ticket for a document has ended. `undefined` while it is valid. */
+  endOf(documentId: string): string | undefined {
+    const document = this.#open.get(documentId);
+    return document && this.tickets.endOf(document);
+  }
+
+  /** For another member (KTK4). */
+  hasContent(question: ContentQuestion): boolean {
+    const document = this.#open.get(question.documentId);
+    return document !== undefined && hasContent(document, question);
+  }
+
+  /** Ends what revoked client tickets have left behind in documents (KTK2, KTK3). @throws AspenError */
+  applyRevocations(): Promise<void> {
+    const next = this.#revoking.then(async () => {
+      this.#deps.revoked.refresh();
+      for (const { document } of this.open) if (await this.tickets.review(document)) await this.spread(document);
+    });
+    this.#revoking = next.catch(() => {});
+    return next;
+  }
+
+  /** Resolves when the connected members have what this copy has. One that fails gets it with the next comparison. */
+  async spread(document: SharedDocument): Promise<void> {
+    const { directory } = this.#deps;
+    const members = directory.members.filter(({ peerId }) => this.peers.mayAsk(peerId, document.id));
+    await Promise.allSettled(
+      members.map(async ({ peerId }) => {
+        // The first call may join a comparison that began before the change.
+        await this.sync.synchronize(document, peerId);
+        await this.sync.synchronize(document, peerId);
+      }),
+    );
+  }
+
   async start(): Promise<void> {
     await this.review();
+    await this.#deps.faults.run(CHECK, () => this.applyRevocations());
     this.#plan();
   }
 
@@ -218,8 +266,9 @@ export class NodeDocuments {
   }
 
   async #reviewAll(): Promise<void> {
-    await this.#deps.faults.run("the check of documents", async () => {
+    await this.#deps.faults.run(CHECK, async () => {
       await this.review();
+      await this.applyRevocations();
       const open = this.open.map(({ row, document }) => [row, document] as const);
       if (this.#isStopped) return;
       this.peers.review(this.sync, open);
@@ -245,7 +294,9 @@ export class NodeDocuments {
     for (const [documentId, document] of this.#open) {
       const row = listed.get(documentId);
       const damage = this.#repairs.isDue(documentId) ? document.replica.damage : undefined;
-      if (row !== undefined && damage === undefined && isUsable(document)) continue;
+      const hasNewTicket = row !== undefined && Buffer.compare(row.keys, this.#keys.get(document) ?? row.keys) !== 0;
+      if (row !== undefined && damage === undefined && isUsable(document) && !hasNewTicket) continue;
+      if (hasNewTicket) this.peers.forgetFailures(documentId);
       this.sync.remove(document);
       this.#open.delete(documentId);
       await document.close();
@@ -287,6 +338,7 @@ export class NodeDocuments {
     try {
       const document = await files.open(documentId, { keys, wallMs: () => clock.wallMs(), ...values });
       this.#open.set(documentId, document);
+      this.#keys.set(document, keys);
       this.sync.add(document);
       this.#problems.delete(documentId);
       this.#covered.delete(documentId);

@@ -157,6 +157,7 @@ export class AspenNode {
 
   /** For consensus, which reports that entries were applied. */
   noteApplied(): void {
+    this.#node.tickets.noteApplied();
     this.#node.watches.noteApplied();
     this.#node.log.noteApplied();
   }

@@ -359,7 +359,7 @@ function createLargeValues(
 
 function createDocuments(
   foundation: NodeFoundation,
-  { peers, unauthenticated }: Authentication,
+  { peers, unauthenticated, revoked }: Authentication,
   largeValues: LargeValues | undefined,
   faults: BackgroundFaults,
 ): NodeDocuments | undefined {
@@ -369,6 +369,8 @@ function createDocuments(
     ...foundation,
     files,
     faults,
+    revoked,
+    isLeading: () => foundation.raft.view.role === "leader",
     blobStore: foundation.blobStore,
     exchange: largeValues?.exchange,
     largeValues,
@@ -394,6 +396,7 @@ function serveClients(foundation: NodeFoundation, services: BasicServices) {
   const localClient = new LocalClient({ transport, directory, issuer, clock, random, logger });
   const clients = new ClientService({
     transport: localClient,
+    state,
     router: new RequestRouter({ ...foundation, controller, leases, sessions, clock, largeValues }),
     largeValues,
     documents: documents && new DocumentService({ ...foundation, documents }),

@@ -105,6 +105,14 @@ export class PeerClient {
     return this.#request(peerId, { kind: "verifyMemberBlobs", isStarting });
   }
 
+  /** @throws AspenError `invalid_request`: its release does not know this message */
+  hasDocumentContent(
+    peerId: PeerId,
+    question: Omit<Extract<ClusterMessage, { kind: "hasDocumentContent" }>, "kind">,
+  ): Promise<boolean> {
+    return this.#request(peerId, { kind: "hasDocumentContent", ...question });
+  }
+
   /** A step of the comparison of states. @throws AspenError `invalid_request`: its release does not know this message */
   compare<Message extends ComparisonMessage>(
     { peerId }: NodeRecord,

@@ -97,6 +97,10 @@ class PeerService {
         return encodeClusterMessageAnswer("deleteMemberBlob", await this.#largeValues.deleteHere(message.hash));
       case "verifyMemberBlobs":
         return encodeClusterMessageAnswer("verifyMemberBlobs", this.#largeValues.verifyHere(message.isStarting));
+      case "hasDocumentContent": {
+        const hasContent = this.#deps.documents?.hasContent(message) === true;
+        return encodeClusterMessageAnswer("hasDocumentContent", hasContent);
+      }
       case "requestComparison":
         await this.#comparison.begin();
         return encodeClusterMessageAnswer("requestComparison", undefined);

@@ -2,12 +2,13 @@ import {
   AspenError,
   documentScopeKey,
   unreachable,
+  type DocumentSettings,
   type KeyRange,
   type TransactionCommand,
   type WatchFilter,
   type WriteCommand,
 } from "@aspenjs/api";
-import type { ClientRequest } from "@aspenjs/protocol";
+import { allows, type ClientRequest, type ClientTicket, type DocumentRequest } from "@aspenjs/protocol";
 import { endOfPrefix } from "./visible-keys.ts";
 
 /** The keys that a request reads or changes. */
@@ -40,12 +41,67 @@ export function logScope(keyPrefixes: readonly string[], asked: readonly string[
   return asked;
 }
 
-function assertReach(keyPrefixes: readonly string[], { keys = [], ranges = [], isEverywhere = false }: Reach): void {
+export function isTransferred({ exportedPrefixes, imported }: DocumentSettings): boolean {
+  return exportedPrefixes.length > 0 || imported !== undefined;
+}
+
+/** @throws AspenError `forbidden` unless the ticket may set up, change and end exports and imports */
+export function assertMayTransfer({ access, keyPrefixes }: ClientTicket): void {
+  if (allows(access, "admin") && keyPrefixes.length === 0) return;
+  throw new AspenError("forbidden", "to export or import keys, this needs a ticket with admin access to all keys");
+}
+
+/**
+ * The key K of a document that is exported or imported is also the key K of the cluster, so the ticket has to reach both.
+ * @throws AspenError `forbidden`
+ */
+export function assertInTransferScope(ticket: ClientTicket, request: DocumentRequest, row: DocumentSettings): void {
+  if (!isTransferred(row)) return;
+  if (request.kind === "removeDocument") return assertMayTransfer(ticket);
+  const chosen = row.imported?.prefixes ?? row.exportedPrefixes;
+  const copied = chosen.length === 0 ? [""] : chosen;
+  const read = (prefix: string) =>
+    copied.flatMap((other) => (prefix.startsWith(other) ? [prefix] : other.startsWith(prefix) ? [other] : []));
+  const reason = "this document is exported or imported, and the ticket does not reach the same keys of the cluster";
+  assertReach(ticket.keyPrefixes, reachOfPrefixes(copiedPrefixesOf(request, read)), reason);
+}
+
+/** A write counts outside of the copied prefixes too: other clusters may import all keys of the document. */
+function copiedPrefixesOf(request: DocumentRequest, read: (prefix: string) => readonly string[]): readonly string[] {
+  switch (request.kind) {
+    case "readDocument":
+      return read(request.key).filter((prefix) => prefix === request.key);
+    case "scanDocument":
+      return read(request.prefix);
+    case "followDocument":
+    case "revokeDocumentTicket":
+      return read("");
+    case "writeDocument":
+      return request.changes.map(({ key }) => key);
+    case "shareDocument":
+      return request.grants.flatMap(({ access, prefix }) => (access === "read" ? read(prefix) : [prefix]));
+    // These neither show nor change an entry, or need a ticket for all keys.
+    case "listDocuments":
+    case "createDocument":
+    case "changeDocument":
+    case "removeDocument":
+    case "synchronizeDocument":
+    case "keyOrigin":
+      return [];
+    default:
+      return unreachable(request);
+  }
+}
+
+function assertReach(
+  keyPrefixes: readonly string[],
+  { keys = [], ranges = [], isEverywhere = false }: Reach,
+  reason = isEverywhere ? "this needs a ticket without key prefixes" : "the ticket does not reach these keys",
+): void {
   if (keyPrefixes.length === 0) return;
   const isKeyAllowed = (key: string) => keyPrefixes.some((prefix) => key.startsWith(prefix));
   const isRangeAllowed = (range: KeyRange) => keyPrefixes.some((prefix) => isRangeWithin(range, prefix));
   if (!isEverywhere && keys.every(isKeyAllowed) && ranges.every(isRangeAllowed)) return;
-  const reason = isEverywhere ? "this needs a ticket without key prefixes" : "the ticket does not reach these keys";
   throw new AspenError("forbidden", reason);
 }
 
@@ -82,6 +138,35 @@ function reachOf(request: ClientRequest): Reach {
     case "collectBlobs":
     case "verifyBlobs":
       return { isEverywhere: true };
+    // Their handlers leave out what the ticket does not reach: keys, leases, sessions and blobs.
+    case "query":
+    case "getLease":
+    case "keepLeaseAlive":
+    case "openSession":
+    case "closeSession":
+    case "listBlobs":
+    case "blobStatus":
+    case "checkStateDetails":
+    // These describe the nodes, and no key.
+    case "hello":
+    case "exchangeFeatures":
+    case "getTerm":
+    case "getLeader":
+    case "currentState":
+    case "getMetrics":
+    case "observe":
+    case "listNodes":
+    case "activity":
+    case "checkState":
+      return NOWHERE;
+    default:
+      return reachInDocuments(request);
+  }
+}
+
+/** A new kind of request does not compile until it has a case here or in `reachOf`. */
+function reachInDocuments(request: DocumentRequest): Reach {
+  switch (request.kind) {
     case "readDocument":
       return { keys: [documentScopeKey(request.name, request.key)] };
     case "scanDocument":
@@ -96,13 +181,17 @@ function reachOf(request: ClientRequest): Reach {
     case "changeDocument":
       return { isEverywhere: true };
     case "removeDocument":
+    case "revokeDocumentTicket":
     case "followDocument":
     case "synchronizeDocument":
       return reachOfDocument(request.name);
     case "keyOrigin":
       return { keys: [request.key] };
-    default:
+    // The answer leaves out the documents that the ticket does not reach.
+    case "listDocuments":
       return NOWHERE;
+    default:
+      return unreachable(request);
   }
 }
 

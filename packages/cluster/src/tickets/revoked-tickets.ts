@@ -8,6 +8,9 @@ import {
 } from "@aspenjs/protocol";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
 import { SystemValue } from "../replication/system-value.ts";
+import { issuersOf, nameOfTicket } from "./ticket-lineage.ts";
+
+const NONE: readonly Revocation[] = [];
 
 /** The tickets that the cluster has revoked, as far as this node has applied the list. */
 export class RevokedTickets {
@@ -15,6 +18,7 @@ export class RevokedTickets {
   readonly #clock: Pick<Clock, "wallMs">;
   readonly #list: SystemValue<readonly Revocation[]>;
   #ticketIds: ReadonlySet<string> = new Set();
+  #names: ReadonlySet<string> = new Set();
 
   constructor(state: ReplicatedState, clock: Pick<Clock, "wallMs">) {
     this.#state = state;
@@ -25,11 +29,23 @@ export class RevokedTickets {
       encode: encodeRevocations,
       onChange: () => {
         this.#ticketIds = new Set(this.#list.value?.map(({ ticketId }) => ticketId));
+        this.#names = new Set(Array.from(this.#ticketIds, nameOfTicket));
       },
     });
   }
 
-  /** As of the last `refresh`. */
+  /** As of the last `refresh`. It is another object after each change. */
+  get list(): readonly Revocation[] {
+    return this.#list.value ?? NONE;
+  }
+
+  /** Whether the ticket is revoked, or one that it descends from (KTK1). @throws AspenError if the state cannot be read */
+  covers(ticketId: string): boolean {
+    if (this.#names.size === 0) return false;
+    return this.has(ticketId) || issuersOf(this.#state, ticketId).some((name) => this.#names.has(name));
+  }
+
+  /** Whether the ticket itself is in the list, as of the last `refresh`. */
   has(ticketId: string): boolean {
     return this.#ticketIds.has(ticketId);
   }
@@ -40,11 +56,16 @@ export class RevokedTickets {
 
   /**
    * Also removes revocations of tickets that have expired since.
+   * @param callerId the ticket that asks for it
    * @returns how many tickets are revoked now
-   * @throws AspenError `resource_exhausted`; as `RaftNode.propose`
+   * @throws AspenError `conflict`, `resource_exhausted`; as `RaftNode.propose`
    */
-  async revoke(revocation: Revocation): Promise<number> {
+  async revoke(revocation: Revocation, callerId = ""): Promise<number> {
     await this.#state.freshen("linearizable");
+    if (issuersOf(this.#state, callerId).includes(nameOfTicket(revocation.ticketId))) {
+      const remedy = 'use a ticket from "aspen cluster ticket --access admin --secret-file FILE", or rotate the secret';
+      throw new AspenError("conflict", `the ticket in use descends from that one, and would end with it; ${remedy}`);
+    }
     await this.#list.update(() => this.#listWith(revocation));
     return this.#ticketIds.size;
   }

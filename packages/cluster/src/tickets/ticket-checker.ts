@@ -41,6 +41,8 @@ export class TicketChecker {
   readonly #shown = new Map<PeerId, ShownTicket>();
   /** Set while any client is connected. */
   #cancelCheck: CancelTimer | undefined;
+  /** The revocations that all connections were last checked against. */
+  #checkedList: RevokedTickets["list"] | undefined;
 
   constructor(deps: TicketCheckerDeps) {
     this.#deps = deps;
@@ -85,8 +87,9 @@ export class TicketChecker {
     const { transport, logger, revoked, keyring } = this.#deps;
     revoked.refresh();
     keyring.refresh();
+    this.#checkedList = revoked.list;
     for (const [peerId, ticket] of this.#shown) {
-      const reason = this.#refusalOf(ticket);
+      const reason = this.#refusalOf(ticket) ?? (revoked.covers(ticket.id) ? "revoked" : undefined);
       if (reason === undefined) continue;
       this.#shown.delete(peerId);
       logger.log("info", "a client is disconnected: its ticket is no longer valid", {
@@ -96,6 +99,16 @@ export class TicketChecker {
       });
       void transport.disconnect(peerId);
     }
+  }
+
+  /** (KV2) Call it before clients learn of entries that were applied: a revoked ticket sees nothing that came later. */
+  noteApplied(): void {
+    if (this.#shown.size === 0) return;
+    const { revoked } = this.#deps;
+    this.#unlessFailing(() => {
+      revoked.refresh();
+      if (revoked.list !== this.#checkedList) this.disconnectInvalid();
+    });
   }
 
   stop(): void {
@@ -110,7 +123,7 @@ export class TicketChecker {
     revoked.refresh();
     keyring.refresh();
     for (const { name: secretName, ticketKey } of keyring.accepted) {
-      const isRevoked = (ticketId: string): boolean => revoked.has(ticketId);
+      const isRevoked = (ticketId: string): boolean => revoked.covers(ticketId);
       const outcome = verifyClientTicket(ticketBytes, { ticketKey, nowMs: clock.wallMs(), clusterId, isRevoked });
       if (outcome.kind === "accepted") return { kind: "accepted", ticket: { ...outcome.ticket, secretName } };
       if (outcome.reason !== "badSignature") return outcome;
@@ -125,16 +138,20 @@ export class TicketChecker {
     return this.#deps.revoked.has(id) ? "revoked" : undefined;
   }
 
+  #unlessFailing(check: () => void): void {
+    try {
+      check();
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      // The state cannot be read: the node is failing, and will close all connections.
+      this.#deps.logger.log("debug", "tickets are not checked now", { reason: error.message });
+    }
+  }
+
   #checkLater(): void {
     this.#cancelCheck ??= this.#deps.clock.setTimer(limits.ticketCheckMs, () => {
       this.#cancelCheck = undefined;
-      try {
-        this.disconnectInvalid();
-      } catch (error) {
-        if (!(error instanceof AspenError)) throw error;
-        // The state cannot be read: the node is failing, and will close all connections.
-        this.#deps.logger.log("debug", "tickets are not checked now", { reason: error.message });
-      }
+      this.#unlessFailing(() => this.disconnectInvalid());
       if (this.#shown.size > 0) this.#checkLater();
     });
   }

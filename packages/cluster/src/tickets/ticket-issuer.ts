@@ -3,6 +3,8 @@ import { encodeClientTicket, encodeJoinTicket, protocolLimits, type TicketAccess
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { NodeIdentity } from "../node-identity.ts";
 import type { Keyring, KeyringSecret } from "../secrets/keyring.ts";
+import type { ShownTicket } from "./ticket-checker.ts";
+import { assertEndsInTime, issuedTicketId } from "./ticket-lineage.ts";
 
 export interface TicketIssuerDeps {
   readonly identity: NodeIdentity;
@@ -28,24 +30,30 @@ export class TicketIssuer {
     this.#deps = deps;
   }
 
-  /** @throws AspenError `unauthorized`: this node has no valid secret */
-  issueClientTicket({ access, keyPrefixes, ttlMs }: ClientTicketOptions): string {
+  /**
+   * @param issuer the ticket that asks for it; none: the program that runs this node, which has the secret
+   * @throws AspenError `forbidden`: it would outlive its issuer; `unauthorized`: this node has no valid secret
+   */
+  issueClientTicket({ access, keyPrefixes, ttlMs }: ClientTicketOptions, issuer?: ShownTicket): string {
     const { identity, clock, random } = this.#deps;
-    return encodeClientTicket(
-      {
-        id: Buffer.from(random.bytes(protocolLimits.ticketIdBytes)).toString("hex"),
-        clusterId: identity.clusterId,
-        addresses: this.#memberAddresses(),
-        access,
-        keyPrefixes,
-        expiresAtMs: ttlMs === undefined ? undefined : clock.wallMs() + ttlMs,
-      },
-      this.#presentSecret().ticketKey,
-    );
+    const expiresAtMs = ttlMs === undefined ? undefined : clock.wallMs() + ttlMs;
+    if (issuer !== undefined) assertEndsInTime(issuer, expiresAtMs);
+    const { name, ticketKey } = this.#presentSecret();
+    // During a rotation, the tickets of the new secret take the place of the administrator's old one.
+    const isFirst = issuer === undefined || (issuer.secretName !== name && issuer.keyPrefixes.length === 0);
+    const id = isFirst
+      ? Buffer.from(random.bytes(protocolLimits.ticketIdBytes)).toString("hex")
+      : issuedTicketId(issuer.id, random);
+    const { clusterId } = identity;
+    const addresses = this.#memberAddresses();
+    return encodeClientTicket({ id, clusterId, addresses, access, keyPrefixes, expiresAtMs }, ticketKey);
   }
 
-  /** @throws AspenError `unauthorized`: this node has no valid secret */
-  issueJoinTicket(): string {
+  /** @throws AspenError as `issueClientTicket` */
+  issueJoinTicket(issuer?: ShownTicket): string {
+    const remedy =
+      "a join ticket contains the cluster secret and does not expire; use an admin ticket without an expiry";
+    if (issuer !== undefined) assertEndsInTime(issuer, undefined, remedy);
     const { clusterId } = this.#deps.identity;
     return encodeJoinTicket({ clusterId, addresses: this.#memberAddresses(), secret: this.#presentSecret().secret });
   }

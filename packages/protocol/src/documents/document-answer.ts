@@ -39,6 +39,8 @@ export interface DocumentAnswerByKind {
   readonly removeDocument: undefined;
   /** The text of the ticket. */
   readonly shareDocument: string;
+  /** The answer has no fields. */
+  readonly revokeDocumentTicket: undefined;
   /** `undefined`: the key has no value. */
   readonly readDocument: DocumentValue | undefined;
   readonly scanDocument: DocumentPage;
@@ -66,6 +68,7 @@ export const DOCUMENT_ANSWER_CODECS: {
   changeDocument: STATUS,
   removeDocument: emptyMessage(undefined),
   shareDocument: { cells: (ticket) => [ticket], read: (row) => row.text("ticket", documentTicketBytesMax) },
+  revokeDocumentTicket: emptyMessage(undefined),
   readDocument: {
     cells: (value) => [value === undefined ? null : valueRow(value)],
     read: (row) => row.optional((cells) => readDocumentValue(cells.row("value"))),

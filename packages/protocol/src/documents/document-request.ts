@@ -46,6 +46,13 @@ export interface ShareDocumentRequest {
   readonly ttlMs: number | undefined;
 }
 
+export interface RevokeDocumentTicketRequest {
+  readonly kind: "revokeDocumentTicket";
+  readonly name: string;
+  /** Its text, or the id of its author. */
+  readonly ticket: string;
+}
+
 export interface ReadDocumentRequest {
   readonly kind: "readDocument";
   readonly name: string;
@@ -101,6 +108,7 @@ export interface DocumentRequestByKind {
   readonly changeDocument: ChangeDocumentRequest;
   readonly removeDocument: RemoveDocumentRequest;
   readonly shareDocument: ShareDocumentRequest;
+  readonly revokeDocumentTicket: RevokeDocumentTicketRequest;
   readonly readDocument: ReadDocumentRequest;
   readonly scanDocument: ScanDocumentRequest;
   readonly writeDocument: WriteDocumentRequest;
@@ -139,6 +147,14 @@ export const DOCUMENT_REQUEST_CODECS: {
       name: readDocumentName(row),
       grants: row.list("grants", documentGrantsMax, (items) => readGrant(items.row("grant"))),
       ttlMs: row.optional((cells) => cells.integer("ttlMs", 1, ticketTtlMsMax)),
+    }),
+  },
+  revokeDocumentTicket: {
+    cells: ({ name, ticket }) => [name, ticket],
+    read: (row) => ({
+      kind: "revokeDocumentTicket",
+      name: readDocumentName(row),
+      ticket: row.text("ticket", documentTicketBytesMax),
     }),
   },
   readDocument: {

@@ -59,6 +59,11 @@ const GOLDEN: readonly (readonly [string, ClusterMessage, string])[] = [
   ["requestComparison", { kind: "requestComparison" }, "82010c"],
   ["expectComparison", { kind: "expectComparison", comparisonId: 7 }, "83010d07"],
   ["getChecksum", { kind: "getChecksum", comparisonId: 7 }, "83010e07"],
+  [
+    "hasDocumentContent",
+    { kind: "hasDocumentContent", documentId: "ef".repeat(32), hash: blob.hash, prefix: "a" },
+    `85010f5820${"ef".repeat(32)}5820${blob.hash}6161`,
+  ],
 ];
 
 const message: fc.Arbitrary<ClusterMessage> = fc.oneof(

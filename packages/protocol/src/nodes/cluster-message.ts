@@ -37,6 +37,7 @@ import {
   readVerification,
   verificationCells,
 } from "../blobs/blob-request.ts";
+import { keyIdCell, readKeyId } from "../documents/document-cells.ts";
 import { emptyMessage, type MessageCodec } from "../fields/message-codec.ts";
 import { readAddresses, readClusterId, readPeerId } from "../fields/node-identity.ts";
 import { enumCell, errorMessageCell, readEnum, readErrorMessage } from "../fields/scalars.ts";
@@ -137,6 +138,14 @@ export interface VerifyMemberBlobsMessage {
   readonly isStarting: boolean;
 }
 
+/** Asks a member whether this blob has arrived for an entry of the document whose key has this prefix. */
+export interface HasDocumentContentMessage {
+  readonly kind: "hasDocumentContent";
+  readonly documentId: string;
+  readonly hash: string;
+  readonly prefix: string;
+}
+
 /** To the leader: start a comparison of the replicas' states. */
 export interface RequestComparisonMessage {
   readonly kind: "requestComparison";
@@ -191,6 +200,7 @@ interface MessageByKind {
   readonly requestComparison: RequestComparisonMessage;
   readonly expectComparison: ExpectComparisonMessage;
   readonly getChecksum: GetChecksumMessage;
+  readonly hasDocumentContent: HasDocumentContentMessage;
 }
 
 interface AnswerByKind {
@@ -216,6 +226,7 @@ interface AnswerByKind {
   /** Whether the member takes part. It does not while it is busy with an earlier comparison. */
   readonly expectComparison: boolean;
   readonly getChecksum: ChecksumAnswer;
+  readonly hasDocumentContent: boolean;
 }
 
 export type ClusterMessageKind = keyof MessageByKind;
@@ -240,6 +251,7 @@ export const CLUSTER_MESSAGE_KINDS = [
   "requestComparison",
   "expectComparison",
   "getChecksum",
+  "hasDocumentContent",
 ] as const satisfies readonly ClusterMessageKind[];
 const ACCEPTED = 0;
 const REFUSED = 1;
@@ -332,6 +344,15 @@ const MESSAGE_CODECS: { readonly [Kind in ClusterMessageKind]: MessageCodec<Mess
     cells: ({ isStarting }) => [isStarting],
     read: (row) => ({ kind: "verifyMemberBlobs", isStarting: row.boolean("isStarting") }),
   },
+  hasDocumentContent: {
+    cells: ({ documentId, hash, prefix }) => [keyIdCell(documentId), blobHashCell(hash), prefix],
+    read: (row) => ({
+      kind: "hasDocumentContent",
+      documentId: readKeyId(row, "documentId"),
+      hash: readBlobHash(row),
+      prefix: row.text("prefix", limits.keyBytesMax),
+    }),
+  },
   requestComparison: emptyMessage({ kind: "requestComparison" }),
   expectComparison: {
     cells: ({ comparisonId }) => [comparisonId],
@@ -390,6 +411,7 @@ const ANSWER_CODECS: { readonly [Kind in ClusterMessageKind]: MessageCodec<Answe
   collectMemberBlobs: { cells: collectionCells, read: readCollection },
   deleteMemberBlob: { cells: (isDeleted) => [isDeleted], read: (row) => row.boolean("isDeleted") },
   verifyMemberBlobs: { cells: verificationCells, read: readVerification },
+  hasDocumentContent: { cells: (hasContent) => [hasContent], read: (row) => row.boolean("hasContent") },
   requestComparison: emptyMessage(undefined),
   expectComparison: { cells: (isTakingPart) => [isTakingPart], read: (row) => row.boolean("isTakingPart") },
   getChecksum: {

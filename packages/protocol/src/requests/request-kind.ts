@@ -49,6 +49,7 @@ export const REQUEST_KINDS = [
   "getWitnessed",
   "getTerm",
   "checkStateDetails",
+  "revokeDocumentTicket",
 ] as const;
 
 export type RequestKind = (typeof REQUEST_KINDS)[number];

@@ -42,6 +42,9 @@ export const target = defineTarget<ClusterMessage>({
     fc.boolean().map((isDryRun) => ({ kind: "collectMemberBlobs" as const, isDryRun })),
     blobHash.map((hash) => ({ kind: "deleteMemberBlob" as const, hash })),
     fc.boolean().map((isStarting) => ({ kind: "verifyMemberBlobs" as const, isStarting })),
+    fc
+      .tuple(blobHash, blobHash)
+      .map(([documentId, hash]) => ({ kind: "hasDocumentContent" as const, documentId, hash, prefix: "a/" })),
     fc.constant({ kind: "requestComparison" as const }),
     fc.nat().map((comparisonId) => ({ kind: "expectComparison" as const, comparisonId })),
     fc.nat().map((comparisonId) => ({ kind: "getChecksum" as const, comparisonId })),

@@ -66,6 +66,7 @@ export const documentRequests: {
     plain,
   ),
   synchronizeDocument: fc.record({ name: documentName }, plain),
+  revokeDocumentTicket: fc.record({ name: documentName, ticket: text }, plain),
   keyOrigin: fc.record({ key }, plain),
 };
 

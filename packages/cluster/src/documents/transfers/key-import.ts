@@ -23,6 +23,7 @@ import { encodeKeyOrigin, keyOriginKey } from "@aspenjs/protocol";
 import type { ReplicatedState } from "../../replication/replicated-state.ts";
 import type { SpaceGuard } from "../../space/space-guard.ts";
 import { isLackOfSpace } from "../../space/space-refusal.ts";
+import { isContentAwaited } from "../proven-content.ts";
 import { documentOfOrigin } from "./document-of-origin.ts";
 import { isBelow, type KeyComparison, type SkippedKeys, type TransferredDocument } from "./key-comparison.ts";
 import { KeyCounts } from "./key-count.ts";
@@ -189,6 +190,8 @@ export class KeyImport implements KeyComparison {
       return this.#contents.isFit(value.byteLength) ? referenceTo(await this.#contents.add(value)) : "unfit";
     }
     if (content?.kind !== "blob") return "unfit";
+    // (KTK4)
+    if (isContentAwaited(document, key)) return "later";
     if (this.#contents.isLarge(content.byteLength)) {
       const { hash, byteLength } = content;
       if (!this.#contents.isFit(byteLength)) return "unfit";

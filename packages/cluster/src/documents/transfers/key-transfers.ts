@@ -36,6 +36,8 @@ export interface KeyTransfersDeps extends LargeContentsDeps {
     /** Whether a document that is imported cannot be read at the moment. */
     readonly isImportDamaged?: boolean;
     readonly peers: Pick<DocumentPeers, "outsidersOf" | "problemOf">;
+    /** Why the cluster's own ticket for a document has ended. */
+    endOf(documentId: string): string | undefined;
   };
   readonly space?: SpaceGuard;
   readonly files: Pick<DocumentFiles, "readProgress" | "writeProgress">;
@@ -86,13 +88,15 @@ export class KeyTransfers {
     const unreachable = isApart
       ? (documents.peers.problemOf(documentId) ?? "no peer of the document is connected")
       : undefined;
+    const apart = documents.endOf(documentId) ?? unreachable;
     const skipped = direction?.comparison.skippedOf(documentId) ?? { localKeys: 0, outrankedKeys: 0, unfitKeys: 0 };
     return {
       ...skipped,
       waitingKeys: direction?.pending.count ?? 0,
-      equalForMs: this.#equalSinceMs === undefined ? undefined : clock.nowMs() - this.#equalSinceMs,
+      equalForMs:
+        this.#equalSinceMs === undefined || apart !== undefined ? undefined : clock.nowMs() - this.#equalSinceMs,
       changedKeys: direction?.comparison.changedOf(documentId) ?? 0,
-      problem: this.#problem ?? unreachable ?? direction?.comparison.problem,
+      problem: this.#problem ?? apart ?? direction?.comparison.problem,
     };
   }
 

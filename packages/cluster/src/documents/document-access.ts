@@ -1,0 +1,128 @@
+/** The requests that link a document to peers outside of the cluster, or to its keys. None of them outlasts its client ticket. */
+import { AspenError, type Clock, type DocumentSettingsChange } from "@aspenjs/api";
+import { decodeDocumentTicket, type SharedDocument } from "@aspenjs/docs-crdt";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import type {
+  CatalogedDocument,
+  ChangeDocumentRequest,
+  CreateDocumentRequest,
+  ShareDocumentRequest,
+} from "@aspenjs/protocol";
+import type { PeerDirectory } from "../admission/peer-directory.ts";
+import { assertMayTransfer, isTransferred } from "../tickets/key-scope.ts";
+import type { ShownTicket } from "../tickets/ticket-checker.ts";
+import { assertEndsInTime } from "../tickets/ticket-lineage.ts";
+import { endOfGrants } from "./document-tickets.ts";
+import type { NodeDocuments } from "./node-documents.ts";
+
+export interface DocumentAccessDeps {
+  readonly documents: NodeDocuments;
+  readonly directory: Pick<PeerDirectory, "members">;
+  readonly clock: Clock;
+}
+
+/** Enough to find the others: members and addresses in a ticket. */
+const TICKET_PEERS = 5;
+const TICKET_ADDRESSES = 3;
+const AUTHOR_ID = /^[0-9a-f]{64}$/;
+
+/** Creates a document, joins one of others, or replaces the cluster's ticket for one. @throws AspenError */
+export async function addDocument(
+  { documents, clock }: DocumentAccessDeps,
+  { name, ticket, settings }: CreateDocumentRequest,
+  shown: ShownTicket,
+): Promise<void> {
+  if (Object.keys(settings).length > 0) assertMayTransfer(shown);
+  // In memory, only to get the keys and peers: every member opens a copy of its own.
+  const { id, keys, peers, author, replica } = createMemoryDocument(ticket === undefined ? {} : { ticket });
+  const expiresAtMs = endOfGrants(replica.membership.grants);
+  if (ticket !== undefined) {
+    if (expiresAtMs !== undefined && expiresAtMs < clock.wallMs()) {
+      throw new AspenError("invalid_request", "the ticket of the document has expired; ask for a new one");
+    }
+    const remedy =
+      "the ticket of the document outlives the client ticket; use one that expires sooner, or a client ticket that lasts longer";
+    assertEndsInTime(shown, expiresAtMs, remedy);
+  }
+  await documents.catalog.add({ name, documentId: id, keys, peers }, settings, async (replaced) => {
+    if (replaced !== undefined) assertReplaceable(replaced, shown);
+    if (ticket === undefined) return;
+    // Until the new ticket is in the catalog, the row of the old one still counts.
+    const before = replaced && createMemoryDocument({ keys: replaced.keys }).author;
+    await documents.tickets.record(id, { author, issuerId: shown.id, expiresAtMs }, (other) => other !== before);
+  });
+  await documents.review();
+}
+
+function assertReplaceable(replaced: CatalogedDocument, shown: ShownTicket): void {
+  if (createMemoryDocument({ keys: replaced.keys }).isOwner) {
+    throw new AspenError("conflict", `this cluster has created the document "${replaced.name}", and needs no ticket`);
+  }
+  if (isTransferred(replaced)) assertMayTransfer(shown);
+}
+
+/** The holder of a ticket for the document reads what is exported, and writes what is imported. @throws AspenError */
+export async function changeDocument(
+  { documents }: DocumentAccessDeps,
+  { name, settings }: ChangeDocumentRequest,
+  shown: ShownTicket,
+): Promise<void> {
+  if (shown.expiresAtMs !== undefined) {
+    await documents.catalog.freshen();
+    const { row, document } = await documents.find(name);
+    const remedy = "the export or import would outlive the ticket that changes it; use a ticket that lasts longer";
+    if (mayWiden(row, settings)) assertEndsInTime(shown, endOfGrants(document.replica.membership.grants), remedy);
+  }
+  await documents.catalog.change(name, settings);
+}
+
+/** Ending an export, disabling an import and changing its priority add no keys. */
+function mayWiden({ imported }: CatalogedDocument, change: DocumentSettingsChange): boolean {
+  const { exportedPrefixes = [], ...importChange } = change;
+  if (exportedPrefixes.length > 0) return true;
+  if (Object.keys(importChange).length === 0 || change.isEnabled === false) return false;
+  return imported === undefined || Object.keys(importChange).some((setting) => setting !== "priority");
+}
+
+/** @returns the ticket @throws AspenError */
+export async function shareDocument(
+  { documents, directory, clock }: DocumentAccessDeps,
+  document: SharedDocument,
+  { grants, ttlMs }: ShareDocumentRequest,
+  shown: ShownTicket,
+): Promise<string> {
+  const expiresAtMs = ttlMs === undefined ? undefined : clock.wallMs() + ttlMs;
+  assertEndsInTime(shown, expiresAtMs);
+  const ticket = document.createTicket({
+    grants: grants.map((grant) => (expiresAtMs === undefined ? grant : { ...grant, expiresAtMs })),
+    peers: directory.members.slice(0, TICKET_PEERS).map(({ peerId, addresses }) => {
+      // The peer is named already, and a QR code needs a short ticket.
+      const short = addresses.map((address) => address.replace(new RegExp(`(?<!p2p-circuit)/p2p/${peerId}$`), ""));
+      return { peerId, addresses: short.slice(0, TICKET_ADDRESSES) };
+    }),
+  });
+  const issued = { author: decodeDocumentTicket(ticket).author.id, issuerId: shown.id, expiresAtMs };
+  await documents.tickets.record(document.id, issued, (author) => document.replica.set.isRevoked(author));
+  return ticket;
+}
+
+/** @param ticket its text, or the id of its author @throws AspenError */
+export async function revokeDocumentTicket(
+  { documents }: DocumentAccessDeps,
+  document: SharedDocument,
+  ticket: string,
+): Promise<void> {
+  const given = AUTHOR_ID.test(ticket) ? undefined : decodeDocumentTicket(ticket);
+  if (given !== undefined && given.document !== document.id) {
+    throw new AspenError("invalid_request", "this ticket is for another document");
+  }
+  const author = given?.author.id ?? ticket;
+  if (document.isOwner && (author === document.author || author === document.id)) {
+    throw new AspenError(
+      "invalid_request",
+      "this is the id of the cluster or of the document, and not that of a ticket",
+    );
+  }
+  if (!document.isOwner || !document.replica.set.isRevoked(author)) await document.revoke(author);
+  await documents.spread(document);
+}

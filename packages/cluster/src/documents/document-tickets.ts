@@ -1,0 +1,117 @@
+/**
+ * Ties the tickets of documents to the client tickets that they come from.
+ *
+ * Invariants
+ * KTK2  When a client ticket is revoked, the leader revokes the authors of the documents that it has shared.
+ * KTK3  The cluster exchanges a document of others with peers outside only while its own ticket for it has not expired, and the
+ *      client ticket that brought that ticket is not revoked.
+ */
+import { AspenError, type Clock } from "@aspenjs/api";
+import type { Grant, SharedDocument } from "@aspenjs/docs-crdt";
+import {
+  decodeDocumentIssuers,
+  documentIssuersKey,
+  encodeDocumentIssuers,
+  protocolLimits,
+  ticketError,
+} from "@aspenjs/protocol";
+import type { ReplicatedState } from "../replication/replicated-state.ts";
+import { SystemValue } from "../replication/system-value.ts";
+import type { RevokedTickets } from "../tickets/revoked-tickets.ts";
+
+export interface DocumentTicketsDeps {
+  readonly state: ReplicatedState;
+  readonly revoked: RevokedTickets;
+  readonly clock: Pick<Clock, "wallMs">;
+  readonly isLeading: () => boolean;
+}
+
+type Issuers = ReturnType<typeof decodeDocumentIssuers>;
+
+export const REPLACE_TICKET =
+  'get a new one, and give it to "aspen peer-cluster add" or "aspen doc join" under the same name';
+
+export class DocumentTickets {
+  readonly #deps: DocumentTicketsDeps;
+  /** The list of revocations that each copy was last checked against. */
+  readonly #checked = new WeakMap<SharedDocument, object>();
+  /** Copies whose own ticket came from a client ticket that is revoked. */
+  readonly #withdrawn = new WeakSet<SharedDocument>();
+
+  constructor(deps: DocumentTicketsDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Call it before the ticket of this author is handed out or used.
+   * @param isOver whether the row of an earlier author is no longer needed
+   * @throws AspenError `resource_exhausted`; `unauthorized` if the issuer is revoked by now; as `RaftNode.propose`
+   */
+  async record(documentId: string, added: Issuers[number], isOver: (author: string) => boolean): Promise<void> {
+    const { state, revoked, clock } = this.#deps;
+    const issuers = this.#issuersOf(documentId);
+    await state.freshen("linearizable");
+    await issuers.update(() => {
+      const nowMs = clock.wallMs();
+      const kept = (issuers.value ?? []).filter(({ author, expiresAtMs = Infinity }) => {
+        return author !== added.author && expiresAtMs >= nowMs && !isOver(author);
+      });
+      const max = protocolLimits.documentTicketsMax;
+      if (kept.length < max) return [...kept, added];
+      const message = `a document has at most ${max} valid tickets; revoke some, or wait until they expire`;
+      throw new AspenError("resource_exhausted", message, { details: { max } });
+    });
+    // A revocation that came first in the log has not seen this row.
+    revoked.refresh();
+    if (revoked.covers(added.issuerId)) throw ticketError("revoked");
+  }
+
+  /** After the document was removed. @throws AspenError as `RaftNode.propose` */
+  async forget(documentId: string): Promise<void> {
+    const { state } = this.#deps;
+    const key = documentIssuersKey(documentId);
+    if (state.machine.get(key) !== undefined) await state.propose({ kind: "delete", key });
+  }
+
+  /** (KTK2) Applies the revocations of client tickets, as of their last `refresh`. @returns whether the copy has changed */
+  async review(document: SharedDocument): Promise<boolean> {
+    const { revoked, isLeading } = this.#deps;
+    const { list } = revoked;
+    if (list.length === 0 || this.#checked.get(document) === list || (document.isOwner && !isLeading())) return false;
+    const issuers = this.#issuersOf(document.id);
+    issuers.refresh();
+    const ended = (issuers.value ?? []).filter(({ issuerId }) => revoked.covers(issuerId)).map(({ author }) => author);
+    if (ended.includes(document.author)) this.#withdrawn.add(document);
+    const due = document.isOwner ? ended.filter((author) => !document.replica.set.isRevoked(author)) : [];
+    await Promise.all(due.map((author) => document.revoke(author)));
+    this.#checked.set(document, list);
+    return due.length > 0;
+  }
+
+  /** (KTK3) Why the cluster's own ticket for the document has ended, and what to do. `undefined` while it is valid. */
+  endOf(document: SharedDocument): string | undefined {
+    const { membership, set } = document.replica;
+    const endMs = endOfGrants(membership.grants);
+    if (endMs !== undefined && endMs < this.#deps.clock.wallMs()) {
+      return `the ticket has expired; ${REPLACE_TICKET}`;
+    }
+    if (set.isRevoked(document.author)) return `the ticket was revoked; ${REPLACE_TICKET}`;
+    if (!this.#withdrawn.has(document)) return undefined;
+    return `the ticket was added with a client ticket that is revoked now; ${REPLACE_TICKET}`;
+  }
+
+  #issuersOf(documentId: string): SystemValue<Issuers> {
+    return new SystemValue(this.#deps.state, {
+      key: documentIssuersKey(documentId),
+      decode: decodeDocumentIssuers,
+      encode: encodeDocumentIssuers,
+      onChange: () => {},
+    });
+  }
+}
+
+/** When the last of them expires. `undefined`: never. */
+export function endOfGrants(grants: readonly Pick<Grant, "expiresAtMs">[]): number | undefined {
+  const endMs = Math.max(0, ...grants.map(({ expiresAtMs = Infinity }) => expiresAtMs));
+  return endMs === Infinity ? undefined : endMs;
+}

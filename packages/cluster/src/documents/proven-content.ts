@@ -1,0 +1,81 @@
+/**
+ * Fetches the large values of documents. They share a store with those of all keys and other documents, and an entry names its
+ * value by a hash alone.
+ *
+ * Invariants
+ * KTK4  The content of an entry has arrived only if the cluster wrote the entry, a member has the content for an entry that
+ *       the same grant reaches, or a peer outside of the cluster has shown that it has the content. Until then nothing reads
+ *       it through this entry.
+ */
+import { AspenError, type PeerId, type Random } from "@aspenjs/api";
+import type { BlobExchange } from "@aspenjs/blobs";
+import type { Entry, SharedDocument, ValueExchange } from "@aspenjs/docs-crdt";
+import type { PeerDirectory } from "../admission/peer-directory.ts";
+import type { PeerClient } from "../peers/peer-client.ts";
+
+export interface ProvenContentDeps {
+  readonly exchange: BlobExchange;
+  readonly directory: Pick<PeerDirectory, "isMember">;
+  readonly peers: Pick<PeerClient, "hasDocumentContent">;
+  readonly random: Random;
+  readonly find: (documentId: string) => SharedDocument | undefined;
+}
+
+export type ContentQuestion = Parameters<PeerClient["hasDocumentContent"]>[1];
+
+/** (KTK4) */
+export function provenExchange({ exchange, directory, peers, random, find }: ProvenContentDeps): ValueExchange {
+  const isVouchedFor = (member: PeerId, question: ContentQuestion): Promise<boolean> =>
+    peers.hasDocumentContent(member, question).catch((error: unknown) => {
+      if (!(error instanceof AspenError)) throw error;
+      // A member of an earlier release does not know the question, and may be the only one with the content.
+      return error.code === "invalid_request";
+    });
+  return {
+    fetch: async (hash, { namedBy, ...options }) => {
+      const document = namedBy && find(namedBy.document);
+      const entry = document && findEntry(document, hash, ({ author }) => author === namedBy?.author);
+      if (document === undefined || entry === undefined) throw new AspenError("unavailable", "the entry is gone");
+      const question = { documentId: document.id, hash, prefix: entry.grant?.prefix ?? "" };
+      // The author's key in a ticket is known to its issuer, too.
+      const isOwn = document.isOwner && entry.author === document.author;
+      if (isOwn || hasContent(document, question)) return exchange.fetch(hash, options);
+      const members = options.providers.filter(({ peerId }) => directory.isMember(peerId));
+      const answers = await Promise.all(members.map(({ peerId }) => isVouchedFor(peerId, question)));
+      if (answers.includes(true)) return exchange.fetch(hash, options);
+      const providers = options.providers.filter((provider) => !members.includes(provider));
+      if (providers.length === 0) throw new AspenError("unavailable", "no member has the content yet");
+      const fetched = await exchange.fetch(hash, { ...options, providers });
+      // The store had some or all of it before.
+      if (fetched.receivedBytes < fetched.byteLength) {
+        await exchange.challenge(fetched, { ...options, providers }, random);
+      }
+      return fetched;
+    },
+  };
+}
+
+/** Whether the content has arrived for some entry below the prefix. */
+export function hasContent(document: SharedDocument, { hash, prefix }: ContentQuestion): boolean {
+  return findEntry(document, hash, ({ key }, isAwaited) => !isAwaited && key.startsWith(prefix)) !== undefined;
+}
+
+/** The first entry that names the blob and passes the test. */
+function findEntry(
+  { replica: { set } }: SharedDocument,
+  hash: string,
+  test: (entry: Entry, isAwaited: boolean) => boolean,
+): Entry | undefined {
+  for (const id of set.blobs.idsOf(hash)) {
+    const head = set.headOf(id);
+    if (head === undefined) continue;
+    const { entry } = set.read(head);
+    if (test(entry, set.blobs.isMissing(head.position))) return entry;
+  }
+  return undefined;
+}
+
+/** Whether the value of this key is large, and its content has not arrived for the document. */
+export function isContentAwaited({ replica: { set } }: SharedDocument, key: string): boolean {
+  return set.blobs.isMissing(set.deciding(key)?.position ?? 0);
+}

@@ -1,0 +1,36 @@
+import { BlobExchange } from "@aspenjs/blobs";
+import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
+import { DocumentSync } from "@aspenjs/docs-crdt";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import type { MemoryCluster } from "./memory-cluster.ts";
+
+export type OutsidePeer = Awaited<ReturnType<typeof startOutsidePeer>>;
+
+/** A program with a copy of a document, which belongs to no cluster. Without a ticket it creates the document. */
+export async function startOutsidePeer(cluster: MemoryCluster, name: string, ticket?: string) {
+  const { clock } = cluster;
+  const transport = cluster.network.createTransport(name, { gate: { mayConnect: () => true, mayUse: () => true } });
+  const store = createMemoryBlobStore({ clock });
+  const exchange = new BlobExchange({ store, transport, clock });
+  const sync = new DocumentSync({ transport, clock, exchange, random: cluster.random.child(name) });
+  const wallMs = () => clock.wallMs();
+  const document = createMemoryDocument({ values: store, wallMs, ...(ticket === undefined ? {} : { ticket }) });
+  await transport.start();
+  sync.add(document);
+  return {
+    document,
+    store,
+    exchange,
+    transport,
+    /** Connects to the node, and makes the two copies equal. */
+    syncWith: async (nodeId: number) => {
+      const peerId = await transport.connect(cluster.node(nodeId).addresses[0] ?? "", { deadlineMs: 5_000 });
+      await sync.synchronize(document, peerId);
+    },
+    share: (expiresAtMs?: number) =>
+      document.createTicket({
+        grants: [{ access: "write", ...(expiresAtMs === undefined ? {} : { expiresAtMs }) }],
+        peers: [{ peerId: name, addresses: transport.addresses }],
+      }),
+  };
+}
