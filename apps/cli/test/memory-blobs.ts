@@ -100,9 +100,9 @@ export class MemoryBlobs {
     return {
       write: async (command, options) => {
         const isLarge = command.kind === "set" && command.value.byteLength > limits.valueBytesMax;
-        if (!isLarge) return store.write(command, options);
+        if (!isLarge) return withBlobs(await store.write(command, options));
         const value = encodeValueBlob(await this.client.add(command.value));
-        return store.write({ ...command, value }, options);
+        return withBlobs(await store.write({ ...command, value }, options));
       },
       get: async (request, options) => {
         const result = await store.get(request, options);
@@ -140,7 +140,17 @@ export class MemoryBlobs {
       keepLeaseAlive: store.keepLeaseAlive.bind(store),
       getLease: store.getLease.bind(store),
       listLeases: store.listLeases.bind(store),
-      watch: store.watch.bind(store),
+      watch: async (request, options) => {
+        const watch = await store.watch(request, options);
+        return {
+          fromRevision: watch.fromRevision,
+          close: () => watch.close(),
+          [Symbol.asyncDispose]: () => watch.close(),
+          async *[Symbol.asyncIterator]() {
+            for await (const batch of watch) yield withBlobs(batch);
+          },
+        };
+      },
     };
   }
 
@@ -154,6 +164,14 @@ export class MemoryBlobs {
     const { entries } = await this.#store.scan({ range: { kind: "prefix", prefix: "" }, limit: 1_000 });
     return entries.filter(({ value }) => decodeValueBlob(value)?.hash === hash).length;
   }
+}
+
+/** Results and changes name large values in `blob`, and leave `value` empty. */
+function withBlobs<Data>(data: Data): Data {
+  if (typeof data !== "object" || data === null) return data;
+  if (Array.isArray(data)) return data.map(withBlobs) as Data;
+  if ("modRevision" in data) return withValueBlob(data as unknown as KeyValueEntry) as Data;
+  return Object.fromEntries(Object.entries(data).map(([name, part]) => [name, withBlobs(part)])) as Data;
 }
 
 function tagOf(entry: KeyValueEntry | undefined): BlobTag | undefined {

@@ -44,3 +44,4 @@ export type { ContactReport, UnreachableCause } from "./members/unreachable-caus
 export type { ReplaceNodeOptions, WaitingHost } from "./membership/replace-node.ts";
 export type { Replacement, ReplacementStep } from "./membership/replacement.ts";
 export type { ValueFields } from "./text/value-text.ts";
+export type { Checked, CheckedEntry, CheckedStore } from "./values/checked-store.ts";

@@ -1,11 +1,6 @@
-import {
-  AspenError,
-  type GetStreamRequest,
-  type LargeValueStore,
-  type ReadLabel,
-  type TransferOptions,
-} from "@aspenjs/api";
+import { AspenError, type GetStreamRequest, type ReadLabel, type TransferOptions } from "@aspenjs/api";
 import type { BlobClient } from "@aspenjs/client";
+import type { CheckedStore } from "@aspenjs/operator";
 
 /** Content of the cluster. */
 export interface RemoteSource {
@@ -43,7 +38,7 @@ export async function openBlob(blobs: BlobClient, hash: string, options: Transfe
 
 /** @returns `undefined` when the key does not exist */
 export async function openValue(
-  store: LargeValueStore,
+  store: CheckedStore,
   request: GetStreamRequest,
   options: TransferOptions,
 ): Promise<(RemoteSource & ReadLabel) | undefined> {

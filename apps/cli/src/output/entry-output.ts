@@ -1,6 +1,6 @@
 /** Entries, leases and read labels in the formats that several commands print. */
-import { encodeValueBlob, type KeyValueEntry, type LeaseStatus, type ReadLabel } from "@aspenjs/api";
-import { entryValueFields, printable, printableEntryValue } from "@aspenjs/operator";
+import { encodeValueBlob, type LeaseStatus, type ReadLabel } from "@aspenjs/api";
+import { entryValueFields, printable, printableEntryValue, type CheckedEntry } from "@aspenjs/operator";
 import type { JsonValue, TableView } from "./report.ts";
 import { formatTable, type Column } from "./table.ts";
 
@@ -15,7 +15,7 @@ export interface EntryTableOptions extends EntryOptions {
   readonly showsLeases?: boolean;
 }
 
-export function entryJson(entry: KeyValueEntry, { keysOnly = false }: EntryOptions = {}): JsonValue {
+export function entryJson(entry: CheckedEntry, { keysOnly = false }: EntryOptions = {}): JsonValue {
   const { key, createRevision, modRevision, version, leaseId } = entry;
   return {
     key,
@@ -36,12 +36,12 @@ export function labelJson({ consistency, appliedIndex, revision }: ReadLabel): J
   return { consistency, appliedIndex, revision };
 }
 
-export function isBoundToLease({ leaseId }: KeyValueEntry): boolean {
+export function isBoundToLease({ leaseId }: CheckedEntry): boolean {
   return leaseId !== undefined;
 }
 
 interface EntryColumn extends Column {
-  readonly cell: (entry: KeyValueEntry, widthMax: number | undefined) => string;
+  readonly cell: (entry: CheckedEntry, widthMax: number | undefined) => string;
 }
 
 const COLUMNS: readonly EntryColumn[] = [
@@ -57,7 +57,7 @@ const LEASE_COLUMN: EntryColumn = {
 const VALUE_COLUMN: EntryColumn = { heading: "VALUE", cell: printableEntryValue };
 
 export function entryTable(
-  entries: readonly KeyValueEntry[],
+  entries: readonly CheckedEntry[],
   { style, widthMax }: TableView,
   { keysOnly = false, showsLeases = entries.some(isBoundToLease) }: EntryTableOptions = {},
 ): string {
@@ -71,13 +71,14 @@ export function entryTable(
  * reference that the cluster stores in its place.
  */
 export function entryLines(
-  entries: readonly KeyValueEntry[],
+  entries: readonly CheckedEntry[],
   { keysOnly = false }: EntryOptions = {},
 ): string | Uint8Array {
   if (keysOnly) return entries.map(({ key }) => `${key}\n`).join("");
   return Buffer.concat(entries.flatMap((entry) => [Buffer.from(`${entry.key}\t`), rawValue(entry), Buffer.from("\n")]));
 }
 
-function rawValue({ value, blob }: KeyValueEntry): Uint8Array {
-  return blob === undefined || value.byteLength > 0 ? value : encodeValueBlob(blob);
+/** A value within a line of the `raw` format. */
+export function rawValue(entry: CheckedEntry): Uint8Array {
+  return entry.blob === undefined ? entry.value : encodeValueBlob(entry.blob);
 }

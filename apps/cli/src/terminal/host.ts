@@ -1,4 +1,5 @@
 import type { AspenClient } from "@aspenjs/client";
+import type { CheckedStore } from "@aspenjs/operator";
 
 export interface OutputStream {
   readonly isTty: boolean;
@@ -48,13 +49,18 @@ export interface ConnectOptions {
   readonly deadlineMs: number;
 }
 
+/** A client whose entries have a `value` only where it is not a large one, so that none is taken for empty. */
+export type ClusterClient = Omit<AspenClient, "store" | "scanAll" | "namespace" | "withCodec"> & {
+  readonly store: CheckedStore;
+};
+
 /** A program to run, which shares the output of this one. */
 export interface ProgramCall {
   readonly words: readonly [string, ...string[]];
   /** Added to the environment. */
   readonly variables: Readonly<Record<string, string>>;
-  /** Its standard input. */
-  readonly input: Uint8Array;
+  /** Its standard input. The program starts only when all pieces have arrived. */
+  readonly input: Uint8Array | AsyncIterable<Uint8Array>;
 }
 
 /** Everything that commands use of the process and the network. Tests replace it. */

@@ -1,23 +1,63 @@
-import { spawn } from "node:child_process";
-import { constants } from "node:os";
+import { spawn, type ChildProcess } from "node:child_process";
+import { mkdtemp, open, rm, writeFile } from "node:fs/promises";
+import { constants, tmpdir } from "node:os";
+import { join } from "node:path";
+import { systemErrorCode } from "@aspenjs/api/fs";
 import { UsageError } from "@aspenjs/operator";
 import type { ProgramCall } from "./host.ts";
 
 const SIGNAL_EXIT_CODE = 128;
 
-/** @throws UsageError if the program cannot be started */
-export function runSystemProgram({ words: [command, ...rest], variables, input }: ProgramCall): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, rest, {
+/**
+ * Input that comes in pieces goes to a file first: a program could not tell a transfer that fails from the end of its input.
+ * @throws UsageError if the program cannot be started
+ */
+export async function runSystemProgram(call: ProgramCall): Promise<number> {
+  const { input } = call;
+  if (input instanceof Uint8Array) return run(call, input);
+  let directory: string | undefined;
+  try {
+    directory = await mkdtemp(join(tmpdir(), "aspen-input-"));
+    const path = join(directory, "value");
+    await writeFile(path, input);
+    const file = await open(path);
+    try {
+      return await run(call, file.fd);
+    } finally {
+      await file.close();
+    }
+  } catch (error) {
+    if (error instanceof UsageError || !(error instanceof Error && "syscall" in error)) throw error;
+    throw new UsageError(
+      `cannot keep the input of "${call.words[0]}" in ${tmpdir()}: ${systemErrorCode(error)}; set TMPDIR to another directory`,
+    );
+  } finally {
+    if (directory !== undefined) await rm(directory, { recursive: true, force: true });
+  }
+}
+
+/** @param input the bytes, or the descriptor of a file */
+function run({ words: [command, ...rest], variables }: ProgramCall, input: Uint8Array | number): Promise<number> {
+  const { promise, resolve, reject } = Promise.withResolvers<number>();
+  const refuse = (error: unknown): void => {
+    reject(new UsageError(`cannot run "${command}": ${error instanceof Error ? error.message : String(error)}`));
+  };
+  let child: ChildProcess;
+  try {
+    child = spawn(command, rest, {
       env: { ...process.env, ...variables },
-      stdio: ["pipe", "inherit", "inherit"],
+      stdio: [typeof input === "number" ? input : "pipe", "inherit", "inherit"],
     });
-    child.once("error", (error) => reject(new UsageError(`cannot run "${command}": ${error.message}`)));
-    child.once("exit", (exitCode, signal) => {
-      resolve(exitCode ?? SIGNAL_EXIT_CODE + (signal === null ? 0 : constants.signals[signal]));
-    });
-    // A program need not read its input.
-    child.stdin.on("error", () => {});
-    child.stdin.end(input);
+  } catch (error) {
+    // Node.js throws some failures to start, such as ENOTDIR and E2BIG, and emits the others.
+    refuse(error);
+    return promise;
+  }
+  child.once("error", refuse);
+  child.once("exit", (exitCode, signal) => {
+    resolve(exitCode ?? SIGNAL_EXIT_CODE + (signal === null ? 0 : constants.signals[signal]));
   });
+  // A program need not read its input.
+  if (typeof input !== "number") child.stdin?.on("error", () => {}).end(input);
+  return promise;
 }

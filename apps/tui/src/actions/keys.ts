@@ -1,17 +1,17 @@
 /** Changes of keys. None of them overwrites a change that the user has not seen. */
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { AspenError, type KeyRange, type LeaseBinding, type Revision, type TransactionCommand } from "@aspenjs/api";
 import {
-  AspenError,
-  type KeyRange,
-  type KeyValueEntry,
-  type LeaseBinding,
-  type Revision,
-  type TransactionCommand,
-} from "@aspenjs/api";
-import type { AspenClient } from "@aspenjs/client";
-import { decodeText, encodeText, formatBytes, formatCount, parseDuration, UsageError } from "@aspenjs/operator";
-import type { Resources } from "../cluster/resources.ts";
+  decodeText,
+  encodeText,
+  formatBytes,
+  formatCount,
+  parseDuration,
+  UsageError,
+  type CheckedEntry,
+} from "@aspenjs/operator";
+import type { Resources, ClusterClient } from "../cluster/resources.ts";
 import { limits } from "../limits.ts";
 import type { ActionContext, Dialog } from "../state/dialog.ts";
 
@@ -116,25 +116,25 @@ export type EditOutcome =
 /** Opens the value in the user's editor, and saves it if the key has not changed meanwhile. */
 export async function editKey(key: string, { cluster, host, signal }: Resources): Promise<EditOutcome> {
   const { store } = cluster.client;
-  const [found] = (await store.getMulti({ keys: [key], omitLargeValues: true }, { deadlineMs, signal })).entries;
-  if (found?.blob !== undefined && found.blob.byteLength > limits.editedFileBytesMax) {
-    const size = formatBytes(found.blob.byteLength);
+  const [entry] = (await store.getMulti({ keys: [key], omitLargeValues: true }, { deadlineMs, signal })).entries;
+  if (entry === undefined) return { kind: "gone" };
+  if (entry.blob !== undefined && entry.blob.byteLength > limits.editedFileBytesMax) {
+    const size = formatBytes(entry.blob.byteLength);
     throw new AspenError(
       "value_too_large",
       `the value has ${size}; "aspen kv get KEY --file FILE" writes it to a file`,
     );
   }
-  const { entry } = await store.get({ key }, { deadlineMs, signal });
-  if (entry === undefined) return { kind: "gone" };
-  const value = withoutAddedLineEnd(entry.value, await host.edit(entry.value, key));
-  if (Buffer.from(value).equals(entry.value)) return { kind: "unchanged" };
+  const before = entry.blob === undefined ? entry.value : await store.readBlob(entry.blob, { deadlineMs, signal });
+  const value = withoutAddedLineEnd(before, await host.edit(before, key));
+  if (Buffer.from(value).equals(before)) return { kind: "unchanged" };
   if (await setKeepingLease(cluster.client, { entry, value }, signal)) return { kind: "saved" };
   const path = await host.createFile(join(tmpdir(), `aspen-edit-${host.clock.wallMs()}`), value);
   return { kind: "conflict", dialog: overwriteDialog(key, value, path) };
 }
 
 function overwriteDialog(key: string, value: Uint8Array, path: string): Dialog {
-  let present: KeyValueEntry | undefined;
+  let present: CheckedEntry | undefined;
   return {
     title: "The key has changed while you edited it",
     review: async (_values, { cluster, signal }) => {
@@ -168,13 +168,13 @@ function withoutAddedLineEnd(before: Uint8Array, after: Uint8Array): Uint8Array 
 }
 
 interface EditedEntry {
-  readonly entry: KeyValueEntry;
+  readonly entry: CheckedEntry;
   readonly value: Uint8Array;
 }
 
 /** A write without a binding would detach the key from its lease. @returns false if the key has changed */
 async function setKeepingLease(
-  client: AspenClient,
+  client: ClusterClient,
   { entry, value }: EditedEntry,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -201,7 +201,7 @@ interface ConditionalSet {
 }
 
 async function setIfUnchanged(
-  client: AspenClient,
+  client: ClusterClient,
   { key, value, binding, expected }: ConditionalSet,
   signal: AbortSignal,
 ): Promise<boolean> {

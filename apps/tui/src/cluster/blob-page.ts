@@ -1,7 +1,7 @@
 import { AspenError, type CallOptions, type StoredBlob } from "@aspenjs/api";
-import type { AspenClient } from "@aspenjs/client";
 import { limits } from "../limits.ts";
 import type { ListPage } from "../state/paged-list.ts";
+import type { ClusterClient } from "./resources.ts";
 
 export interface BlobRow extends StoredBlob {
   readonly tags: readonly string[];
@@ -9,7 +9,7 @@ export interface BlobRow extends StoredBlob {
 
 /** @param start the last blob of the page before */
 export async function readBlobPage(
-  { blobs }: AspenClient,
+  { blobs }: ClusterClient,
   { start, rows: limit }: { readonly start: string; readonly rows: number },
   options: CallOptions,
 ): Promise<ListPage<BlobRow>> {
@@ -23,7 +23,7 @@ export async function readBlobPage(
 }
 
 async function tagsByHash(
-  { tags }: AspenClient["blobs"],
+  { tags }: ClusterClient["blobs"],
   options: CallOptions,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const byHash = new Map<string, string[]>();

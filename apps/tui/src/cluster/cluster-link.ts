@@ -5,13 +5,12 @@
  * UC2  A ticket that is refused is read again: `aspen up` writes a new one when the cluster secret was replaced.
  */
 import { AspenError, type Clock, type NodeId } from "@aspenjs/api";
-import type { AspenClient } from "@aspenjs/client";
 import { membersOf, UsageError, type Member } from "@aspenjs/operator";
 import type { FoundTicket } from "@aspenjs/operator/fs";
 import { limits } from "../limits.ts";
 import { withAnswer, withFailure, withState, type ClusterView } from "../state/cluster-view.ts";
 import { NodePoller, type NodeConnectOptions, type NodePollerDeps } from "./node-poller.ts";
-import type { ClusterAccess } from "./resources.ts";
+import type { ClusterAccess, ClusterClient } from "./resources.ts";
 import { waitFor } from "./waiting.ts";
 
 export interface ConnectOptions extends NodeConnectOptions {
@@ -21,7 +20,7 @@ export interface ConnectOptions extends NodeConnectOptions {
 export interface ClusterLinkDeps {
   readonly clock: Clock;
   readonly findTicket: () => Promise<FoundTicket>;
-  readonly connect: (options: ConnectOptions) => Promise<AspenClient>;
+  readonly connect: (options: ConnectOptions) => Promise<ClusterClient>;
   readonly updateView: (update: (view: ClusterView, nowMs: number) => ClusterView) => void;
   /** The leader's last answer is recent. While it is not, nodes are asked more often. */
   readonly hasLeader: () => boolean;
@@ -36,7 +35,7 @@ export class ClusterLink implements ClusterAccess {
   /** Ends one connection, to begin another with a new ticket. */
   #reconnecting = new AbortController();
   #ended: Promise<void> = Promise.resolve();
-  #client: AspenClient | undefined;
+  #client: ClusterClient | undefined;
   /** Given by an action, instead of the one that is found. */
   #newTicket: string | undefined;
   #ticket = "";
@@ -45,12 +44,12 @@ export class ClusterLink implements ClusterAccess {
     this.#deps = deps;
   }
 
-  get client(): AspenClient {
+  get client(): ClusterClient {
     if (this.#client !== undefined) return this.#client;
     throw new AspenError("unavailable", "there is no connection to the cluster yet");
   }
 
-  clientOf(nodeId: NodeId): AspenClient {
+  clientOf(nodeId: NodeId): ClusterClient {
     const client = this.#pollers.get(nodeId)?.client;
     if (client !== undefined) return client;
     throw new AspenError("unavailable", `there is no connection to node ${nodeId}`);

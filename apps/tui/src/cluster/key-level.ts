@@ -2,7 +2,8 @@
  * Reads one level of the tree that the slashes in keys make. A folder costs one or two small scans, however many keys it
  * holds: the scan jumps behind it.
  */
-import type { CallOptions, KeyValueEntry, KeyValueStore, ReadLabel, Revision } from "@aspenjs/api";
+import type { CallOptions, ReadLabel, Revision } from "@aspenjs/api";
+import type { CheckedEntry, CheckedStore } from "@aspenjs/operator";
 import { limits } from "../limits.ts";
 import type { ListPage } from "../state/paged-list.ts";
 
@@ -29,7 +30,7 @@ const LAST = "\u{10ffff}\u{10ffff}";
 const AFTER_SLASH = "0";
 
 export async function readLevel(
-  store: Pick<KeyValueStore, "scan">,
+  store: Pick<CheckedStore, "scan">,
   { folder, start, rows: rowsMax }: LevelRequest,
   options: CallOptions,
 ): Promise<LevelPage> {
@@ -63,7 +64,7 @@ export async function readLevel(
 
 /** A start from which this row is preceded by some others, if there are any. */
 export async function startBefore(
-  store: Pick<KeyValueStore, "scan">,
+  store: Pick<CheckedStore, "scan">,
   { folder, key }: { readonly folder: string; readonly key: string },
   options: CallOptions,
 ): Promise<string> {
@@ -74,7 +75,7 @@ export async function startBefore(
   return first === undefined || !page.isTruncated ? "" : rowOf(first, folder).key;
 }
 
-function rowOf({ key, modRevision, version }: KeyValueEntry, folder: string): KeyRow {
+function rowOf({ key, modRevision, version }: CheckedEntry, folder: string): KeyRow {
   const slash = key.indexOf("/", folder.length);
   return slash < 0 || key === folder
     ? { kind: "key", key, modRevision, version }

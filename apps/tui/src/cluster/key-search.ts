@@ -1,8 +1,8 @@
 /** Finds keys by a part of them: first those that start with the text, then those that contain it. */
 import { AspenError, type CallOptions } from "@aspenjs/api";
-import type { AspenClient } from "@aspenjs/client";
 import { limits } from "../limits.ts";
 import { endOfFolder, type KeyRow } from "./key-level.ts";
+import type { ClusterClient } from "./resources.ts";
 
 export interface KeySearch {
   readonly folder: string;
@@ -14,7 +14,7 @@ const STATEMENT = `SELECT key, mod_revision, version FROM kv
 
 /** Quick, also among millions of keys. */
 export async function searchByPrefix(
-  { store }: AspenClient,
+  { store }: ClusterClient,
   { folder, text }: KeySearch,
   options: CallOptions,
 ): Promise<readonly KeyRow[]> {
@@ -25,7 +25,7 @@ export async function searchByPrefix(
 
 /** Looks at every key. The node does that in a process of its own, and stops when the signal is aborted. */
 export async function searchAnywhere(
-  { sql }: AspenClient,
+  { sql }: ClusterClient,
   { folder, text }: KeySearch,
   options: CallOptions,
 ): Promise<readonly KeyRow[]> {

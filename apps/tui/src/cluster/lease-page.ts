@@ -1,6 +1,6 @@
 import { AspenError, type CallOptions, type LeaseId, type LeaseStatus } from "@aspenjs/api";
-import type { AspenClient } from "@aspenjs/client";
 import type { ListPage } from "../state/paged-list.ts";
+import type { ClusterClient } from "./resources.ts";
 
 export interface LeaseRow extends LeaseStatus {
   /** `undefined` if the node cannot tell for all leases at once. */
@@ -11,7 +11,7 @@ const COUNTS = "SELECT lease_id, key_count FROM leases WHERE lease_id > ? ORDER 
 
 /** @param start the last lease of the page before, as text */
 export async function readLeasePage(
-  { store, sql }: AspenClient,
+  { store, sql }: ClusterClient,
   { start, rows: limit }: { readonly start: string; readonly rows: number },
   options: CallOptions,
 ): Promise<ListPage<LeaseRow>> {

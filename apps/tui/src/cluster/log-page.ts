@@ -1,6 +1,6 @@
 /** Reads a part of the replicated log. Its cost does not depend on how fast the log grows. */
 import { AspenError, type CallOptions, type LogIndex, type LogRecord } from "@aspenjs/api";
-import type { AspenClient } from "@aspenjs/client";
+import type { ClusterClient } from "./resources.ts";
 
 export interface LogPage {
   readonly records: readonly LogRecord[];
@@ -17,7 +17,7 @@ export interface LogPageRequest {
 const PROGRESS_MS = 100;
 
 export async function readLogPage(
-  client: AspenClient,
+  client: ClusterClient,
   request: LogPageRequest,
   options: CallOptions,
 ): Promise<LogPage> {
@@ -31,7 +31,11 @@ export async function readLogPage(
   }
 }
 
-async function readFrom({ log }: AspenClient, { from, count }: LogPageRequest, options: CallOptions): Promise<LogPage> {
+async function readFrom(
+  { log }: ClusterClient,
+  { from, count }: LogPageRequest,
+  options: CallOptions,
+): Promise<LogPage> {
   await using subscription = await log.subscribe(
     { fromIndex: Math.max(1, from), progressEveryMs: PROGRESS_MS },
     options,

@@ -11,11 +11,11 @@ import {
   type NodeObservation,
   type StateCheck,
 } from "@aspenjs/api";
-import type { AspenClient } from "@aspenjs/client";
 import { unreachableAfter, type Member, type Unreachable } from "@aspenjs/operator";
 import { limits } from "../limits.ts";
 import type { NodeAnswer } from "../state/cluster-view.ts";
 import { waitFor } from "./waiting.ts";
+import type { ClusterClient } from "./resources.ts";
 
 export interface NodeConnectOptions {
   /** Connect to this address only. */
@@ -26,7 +26,7 @@ export interface NodeConnectOptions {
 
 export interface NodePollerDeps {
   readonly clock: Clock;
-  readonly connect: (options: NodeConnectOptions) => Promise<AspenClient>;
+  readonly connect: (options: NodeConnectOptions) => Promise<ClusterClient>;
   readonly periodMs: () => number;
   readonly onAnswer: (nodeId: NodeId, answer: NodeAnswer) => void;
   readonly onFailure: (nodeId: NodeId, failure: Unreachable) => void;
@@ -37,7 +37,7 @@ export class NodePoller {
   readonly #deps: NodePollerDeps;
   readonly #stopping = new AbortController();
   readonly #ended: Promise<void>;
-  #client: AspenClient | undefined;
+  #client: ClusterClient | undefined;
   /** Requests that the node's release does not know. */
   readonly #unknownRequests = new Set<string>();
   /** What changes slowly, and is read less often. */
@@ -51,7 +51,7 @@ export class NodePoller {
     this.#ended = this.#run();
   }
 
-  get client(): AspenClient | undefined {
+  get client(): ClusterClient | undefined {
     return this.#client;
   }
 
@@ -80,7 +80,7 @@ export class NodePoller {
   }
 
   /** Tries all addresses at once. @throws AspenError of the first address */
-  async #connect(): Promise<AspenClient> {
+  async #connect(): Promise<ClusterClient> {
     const { addresses } = this.member;
     if (addresses.length === 0) throw new AspenError("unavailable", "it has no known address");
     const attempts = addresses.map((endpoint) => this.#connectTo(endpoint));
@@ -94,7 +94,7 @@ export class NodePoller {
     }
   }
 
-  async #connectTo(endpoint: string): Promise<AspenClient> {
+  async #connectTo(endpoint: string): Promise<ClusterClient> {
     const { signal } = this.#stopping;
     const deadlineMs = limits.pollDeadlineMs;
     const client = await this.#deps.connect({ endpoint, deadlineMs, signal });
@@ -108,7 +108,7 @@ export class NodePoller {
     }
   }
 
-  async #read(client: AspenClient): Promise<NodeAnswer> {
+  async #read(client: ClusterClient): Promise<NodeAnswer> {
     const options = { deadlineMs: limits.pollDeadlineMs, signal: this.#stopping.signal };
     const isThorough = this.#pollCount % limits.pollsPerObservation === 0;
     this.#pollCount += 1;
@@ -129,7 +129,7 @@ export class NodePoller {
     };
   }
 
-  async #readSlowly(client: AspenClient, options: CallOptions): Promise<void> {
+  async #readSlowly(client: ClusterClient, options: CallOptions): Promise<void> {
     const [observation, check] = await Promise.all([
       this.#readIfKnown("observe", () => client.observe(options)),
       this.#readIfKnown("checkState", () => client.checkState({ ...options, withDetails: true })),
@@ -151,7 +151,7 @@ export class NodePoller {
   }
 }
 
-async function closeUnless(kept: AspenClient, attempt: Promise<AspenClient>): Promise<void> {
+async function closeUnless(kept: ClusterClient, attempt: Promise<ClusterClient>): Promise<void> {
   try {
     const client = await attempt;
     if (client !== kept) await client.close();

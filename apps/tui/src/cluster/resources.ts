@@ -1,12 +1,18 @@
 /** What effects and actions may use: the cluster, and the machine of the user. */
 import type { Clock, NodeId } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { CheckedStore } from "@aspenjs/operator";
+
+/** A client whose entries have a `value` only where it is not a large one, so that none is taken for empty. */
+export type ClusterClient = Omit<AspenClient, "store" | "scanAll" | "namespace" | "withCodec"> & {
+  readonly store: CheckedStore;
+};
 
 export interface ClusterAccess {
   /** Finds the leader, and survives the loss of nodes. @throws AspenError `unavailable` while there is no connection */
-  readonly client: AspenClient;
+  readonly client: ClusterClient;
   /** Reaches one node only. @throws AspenError `unavailable` while there is no connection to it */
-  clientOf(nodeId: NodeId): AspenClient;
+  clientOf(nodeId: NodeId): ClusterClient;
   /** Reads the members again now, after a change. */
   refresh(): void;
   /** Uses this ticket from now on. */

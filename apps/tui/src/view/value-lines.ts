@@ -1,6 +1,5 @@
 /** A value as text, as indented JSON, or as bytes. */
-import type { KeyValueEntry } from "@aspenjs/api";
-import { decodeText, printableEntryValue, textWidth } from "@aspenjs/operator";
+import { decodeText, printableEntryValue, textWidth, type CheckedEntry } from "@aspenjs/operator";
 import { limits } from "../limits.ts";
 import { shownText, type Appearance } from "./line.ts";
 
@@ -16,22 +15,18 @@ export interface ValueView {
 const graphemes = new Intl.Segmenter();
 
 /** The lines of the value that is shown, which are asked for with every frame. */
-const latestLines = new WeakMap<KeyValueEntry, { readonly view: string; readonly lines: readonly string[] }>();
+const latestLines = new WeakMap<CheckedEntry, { readonly view: string; readonly lines: readonly string[] }>();
 
-export function valueLines(entry: KeyValueEntry, view: ValueView): readonly string[] {
+export function valueLines(entry: CheckedEntry, view: ValueView): readonly string[] {
   const name = `${view.form} ${view.columns} ${view.appearance.isAscii}`;
   const known = latestLines.get(entry);
   if (known?.view === name) return known.lines;
-  const lines = isUnread(entry) ? largeValueLines(entry) : computeLines(entry.value, view);
+  const lines = entry.blob === undefined ? computeLines(entry.value, view) : largeValueLines(entry);
   latestLines.set(entry, { view: name, lines });
   return lines;
 }
 
-function isUnread({ value, blob }: KeyValueEntry): boolean {
-  return blob !== undefined && value.byteLength === 0;
-}
-
-function largeValueLines(entry: KeyValueEntry): readonly string[] {
+function largeValueLines(entry: CheckedEntry): readonly string[] {
   return [printableEntryValue(entry), "", '"aspen kv get KEY --file FILE" writes it to a file'];
 }
 

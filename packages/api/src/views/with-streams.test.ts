@@ -13,3 +13,9 @@ test("a store in memory takes and returns values piece by piece", async () => {
   expect(await store.getStream({ key: "b" })).toBeUndefined();
   await expect(store.getStream({ key: "a", start: 6 })).rejects.toMatchObject({ code: "invalid_request" });
 });
+
+test("the large values of the store below can still be read", async () => {
+  const content = Uint8Array.of(1, 2, 3);
+  const below = { ...withStreams(createMemoryKeyValueStore()), readBlob: async () => content };
+  expect(await withStreams(below).readBlob({ hash: "0".repeat(64), byteLength: 3 })).toBe(content);
+});

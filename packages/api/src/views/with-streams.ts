@@ -7,6 +7,7 @@ import type {
   ValueSource,
   ValueStream,
 } from "../blobs/large-value-store.ts";
+import { blobReaderOf } from "../blobs/whole-values.ts";
 import { AspenError } from "../errors/aspen-error.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
 
@@ -26,7 +27,9 @@ export function withStreams(store: KeyValueStore): LargeValueStore {
     getLease: (request, options) => store.getLease(request, options),
     listLeases: (request, options) => store.listLeases(request, options),
     watch: (request, options) => store.watch(request, options),
-    readBlob: ({ hash }) => Promise.reject(new AspenError("not_found", `this store has no blob ${hash}`)),
+    readBlob:
+      blobReaderOf(store) ??
+      (({ hash }) => Promise.reject(new AspenError("not_found", `this store has no blob ${hash}`))),
     putStream: (request, options) => putStream(store, request, options),
     getStream: (request, options) => getStream(store, request, options),
   };
@@ -47,7 +50,7 @@ async function getStream(
   { start = 0, end, ...request }: GetStreamRequest,
   options: TransferOptions | undefined,
 ): Promise<ValueStream | undefined> {
-  const { entry, ...label } = await store.get(request, options);
+  const { entry, ...label } = await store.get({ ...request, omitLargeValues: false }, options);
   if (entry === undefined) return undefined;
   const { byteLength } = entry.value;
   if (start < 0 || start > (end ?? byteLength) || (end ?? 0) > byteLength) {

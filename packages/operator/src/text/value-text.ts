@@ -1,4 +1,5 @@
-import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyValueEntry, ValueBlob } from "@aspenjs/api";
+import type { CheckedValue } from "../values/checked-store.ts";
 import { printable } from "./printable.ts";
 import { formatBytes } from "./quantity.ts";
 
@@ -41,21 +42,27 @@ export function printableValue(value: Uint8Array, widthMax?: number): string {
   return printable(widthMax === undefined ? text : text.slice(0, widthMax * 2));
 }
 
-type ShownValue = Pick<KeyValueEntry, "value" | "blob">;
+type ShownValue = Pick<KeyValueEntry, "value" | "blob"> | CheckedValue;
+
+/** The bytes if the entry has them, or else the blob that it names. */
+function bytesOrBlob(entry: ShownValue): Uint8Array | ValueBlob {
+  const { value = new Uint8Array(), blob } = entry as Partial<KeyValueEntry>;
+  return blob === undefined || value.byteLength > 0 ? value : blob;
+}
 
 const HASH_DIGITS_SHOWN = 12;
 
 /** The value of an entry in a table. A large one, which only some calls read, appears as its size and hash. */
-export function printableEntryValue({ value, blob }: ShownValue, widthMax?: number): string {
-  if (blob === undefined || value.byteLength > 0) return printableValue(value, widthMax);
-  return `(${formatBytes(blob.byteLength)}, BLAKE3 ${blob.hash.slice(0, HASH_DIGITS_SHOWN)}…)`;
+export function printableEntryValue(entry: ShownValue, widthMax?: number): string {
+  const shown = bytesOrBlob(entry);
+  if (!("hash" in shown)) return printableValue(shown, widthMax);
+  return `(${formatBytes(shown.byteLength)}, BLAKE3 ${shown.hash.slice(0, HASH_DIGITS_SHOWN)}…)`;
 }
 
 /** The value of an entry in a JSON object. In place of a large one there is `blob`, with its hash and size. */
-export function entryValueFields({
-  value,
-  blob,
-}: ShownValue): ValueFields | { readonly blob: { readonly hash: string; readonly byteLength: number } } {
-  if (blob === undefined || value.byteLength > 0) return valueFields(value);
-  return { blob: { hash: blob.hash, byteLength: blob.byteLength } };
+export function entryValueFields(
+  entry: ShownValue,
+): ValueFields | { readonly blob: { readonly hash: string; readonly byteLength: number } } {
+  const shown = bytesOrBlob(entry);
+  return "hash" in shown ? { blob: { hash: shown.hash, byteLength: shown.byteLength } } : valueFields(shown);
 }

@@ -1,7 +1,8 @@
 import type { CompareResult, Expected } from "@aspenjs/api";
-import { encodeText, printable, UsageError } from "@aspenjs/operator";
+import { encodeText, printable, UsageError, type Checked } from "@aspenjs/operator";
 import { Command, Option } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
+import { printWithValue } from "../../content/entry-content.ts";
 import { EXIT_CODES } from "../../exit-code.ts";
 import { examples } from "../../invocation/help.ts";
 import type { CommandRunner } from "../../invocation/invocation.ts";
@@ -15,6 +16,8 @@ interface CasOptions {
   readonly expect?: string;
   readonly expectRevision?: number;
 }
+
+type Conflict = Extract<Checked<CompareResult>, { readonly outcome: "conflict" }>;
 
 export function kvCasCommand(runner: CommandRunner): Command {
   return new Command("cas")
@@ -43,13 +46,16 @@ export function kvCasCommand(runner: CommandRunner): Command {
       runner.run(command, async (invocation) => {
         const expected = parseExpected(options);
         const value = await readValue(options.value, invocation.host);
-        const result = await invocation.withClient(({ store }) =>
-          store.write({ kind: "compareAndSwap", key, expected, value }),
-        );
-        await invocation.print(casReport(result));
-        if (result.outcome === "ok") return EXIT_CODES.ok;
-        invocation.hint(`aspen: conflict: ${conflictText(key, result)}`);
-        return EXIT_CODES.negative;
+        return invocation.withClient(async (client) => {
+          const result = await client.store.write({ kind: "compareAndSwap", key, expected, value });
+          if (result.outcome === "ok") {
+            await invocation.print(swapReport(result));
+            return EXIT_CODES.ok;
+          }
+          await printWithValue(invocation, client, result.actual, conflictReport(result));
+          invocation.hint(`aspen: conflict: ${conflictText(key, result)}`);
+          return EXIT_CODES.negative;
+        });
       }),
     );
 }
@@ -61,21 +67,19 @@ function parseExpected({ expectAbsent, expect, expectRevision }: CasOptions): Ex
   throw new UsageError("specify --expect-absent, --expect VALUE or --expect-revision N");
 }
 
-function conflictText(key: string, { actual }: CompareResult & { readonly outcome: "conflict" }): string {
+function conflictText(key: string, { actual }: Conflict): string {
   const name = printable(key);
   if (actual === undefined) return `key "${name}" does not exist`;
   return `key "${name}" exists, last modified at revision ${actual.modRevision}`;
 }
 
-function casReport(result: CompareResult): Report {
-  const { outcome, revision } = result;
-  if (outcome === "ok") {
-    return { json: { outcome, revision }, table: () => `revision ${revision}`, raw: () => `${revision}\n` };
-  }
-  const { actual } = result;
+function swapReport({ outcome, revision }: Checked<CompareResult>): Report {
+  return { json: { outcome, revision }, table: () => `revision ${revision}`, raw: () => `${revision}\n` };
+}
+
+function conflictReport({ outcome, revision, actual }: Conflict): Omit<Report, "raw"> {
   return {
     json: { outcome, revision, actual: actual === undefined ? null : entryJson(actual) },
     table: (view) => (actual === undefined ? "" : entryTable([actual], view)),
-    raw: () => actual?.value ?? "",
   };
 }

@@ -1,5 +1,5 @@
-import { AspenError, limits as apiLimits, type DeleteResult, type KeyRange, type KeyValueStore } from "@aspenjs/api";
-import { formatBytes, formatCount, UsageError } from "@aspenjs/operator";
+import { AspenError, limits as apiLimits, type DeleteResult, type KeyRange } from "@aspenjs/api";
+import { formatBytes, formatCount, UsageError, type Checked, type CheckedStore } from "@aspenjs/operator";
 import { Command, Option } from "commander";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { examples } from "../../invocation/help.ts";
@@ -91,7 +91,11 @@ async function deleteAtOnce(
   await invocation.print(delReport(result));
 }
 
-async function deleteRange(store: KeyValueStore, range: KeyRange, returnPrevious: boolean): Promise<DeleteResult> {
+async function deleteRange(
+  store: CheckedStore,
+  range: KeyRange,
+  returnPrevious: boolean,
+): Promise<Checked<DeleteResult>> {
   try {
     return await store.write({ kind: "deleteRange", range, returnPrevious });
   } catch (error) {
@@ -131,7 +135,7 @@ async function deleteInParts(invocation: Invocation, range: KeyRange): Promise<E
   }
 }
 
-function delReport({ revision, deletedCount, previous }: DeleteResult): Report {
+function delReport({ revision, deletedCount, previous }: Checked<DeleteResult>): Report {
   return {
     json: {
       deletedCount,

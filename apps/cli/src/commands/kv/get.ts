@@ -2,18 +2,17 @@ import {
   AspenError,
   type CallOptions,
   type GetMultiResult,
-  type KeyValueEntry,
-  type LargeValueStore,
   type ReadConsistency,
   type ReadFallback,
   type ReadLabel,
   type Revision,
 } from "@aspenjs/api";
-import { printable, UsageError } from "@aspenjs/operator";
+import { printable, UsageError, type Checked, type CheckedEntry, type CheckedStore } from "@aspenjs/operator";
 import { Command, Option } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { downloadReport, downloadTo } from "../../content/download.ts";
+import { printWithValue } from "../../content/entry-content.ts";
 import { openValue } from "../../content/remote-source.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { examples } from "../../invocation/help.ts";
@@ -22,6 +21,7 @@ import { consistencyOption, fallbackOption, hintIfStale } from "../../invocation
 import { entryJson, entryLines, entryTable, labelJson } from "../../output/entry-output.ts";
 import type { Report } from "../../output/report.ts";
 import { limits } from "../../limits.ts";
+import type { ClusterClient } from "../../terminal/host.ts";
 import { watchForInterruption } from "../../terminal/interruption.ts";
 import { keysOrPrefix } from "./kv-arguments.ts";
 import { readPastEntry } from "./past/key-history.ts";
@@ -68,7 +68,7 @@ export function kvGetCommand(runner: CommandRunner): Command {
       "after",
       `
 With -o raw, one key is printed as its value, byte for byte; several keys are printed as lines of key, tab and value.
-Values above 1 MiB are printed by -o raw and --file only; other formats show their size and hash.
+A value above 1 MiB is printed by --file, and by -o raw of one key; otherwise its size and hash appear.
 ${examples(
   ["aspen kv get greeting", ""],
   ["aspen kv get a b c -o jsonl", "one line for each key that exists"],
@@ -106,10 +106,11 @@ async function get(invocation: Invocation, words: readonly string[], named: GetA
     if (others.length > 0 || file !== undefined) throw new UsageError("--revision takes one key, and no --file");
     return getPast(invocation, key, revision);
   }
-  return invocation.withClient(({ store }) => {
+  return invocation.withClient((client) => {
+    const { store } = client;
     if (others.length > 0) return getSeveral(invocation, store, keys, options);
     return file === undefined || file === "-"
-      ? getOne(invocation, store, key, { ...options, hasOldLines: compatible !== undefined })
+      ? getOne(invocation, client, key, { ...options, hasOldLines: compatible !== undefined })
       : getToFile(invocation, store, { key, file }, options);
   });
 }
@@ -117,16 +118,17 @@ async function get(invocation: Invocation, words: readonly string[], named: GetA
 async function getPast(invocation: Invocation, key: string, revision: Revision): Promise<ExitCode> {
   const interruption = watchForInterruption(invocation.host);
   try {
-    const entry = await invocation.withClient(({ store }) =>
-      readPastEntry(store, { key, revision }, interruption.signal),
-    );
-    if (entry === undefined) throw new AspenError("not_found", `key "${key}" did not exist at revision ${revision}`);
-    const line = entryJson(entry);
-    await invocation.print({
-      json: { entry: line, revision },
-      jsonLines: [line],
-      table: (view) => entryTable([entry], view),
-      raw: () => entry.value,
+    await invocation.withClient(async (client) => {
+      const entry = await readPastEntry(client.store, { key, revision }, interruption.signal);
+      if (entry === undefined) throw new AspenError("not_found", `key "${key}" did not exist at revision ${revision}`);
+      // From here on, Ctrl-C ends the process, as it does while any other value is printed.
+      interruption.end();
+      const line = entryJson(entry);
+      await printWithValue(invocation, client, entry, {
+        json: { entry: line, revision },
+        jsonLines: [line],
+        table: (view) => entryTable([entry], view),
+      });
     });
     return EXIT_CODES.ok;
   } finally {
@@ -136,26 +138,28 @@ async function getPast(invocation: Invocation, key: string, revision: Revision):
 
 async function getOne(
   invocation: Invocation,
-  store: LargeValueStore,
+  client: ClusterClient,
   key: string,
   { consistency, hasOldLines, ...fallback }: GetOptions & { readonly hasOldLines: boolean },
 ): Promise<ExitCode> {
-  const result = await store.getMulti({ keys: [key], consistency, omitLargeValues: true, ...fallback });
+  const result = await client.store.getMulti({ keys: [key], consistency, omitLargeValues: true, ...fallback });
   const [entry] = result.entries;
   hintIfStale(invocation, consistency, result);
   if (entry === undefined) throw new AspenError("not_found", notFoundText(key));
-  const stream =
-    entry.blob !== undefined && invocation.options.output === "raw"
-      ? await store.getStream({ key, consistency, ...fallback })
-      : undefined;
-  if (stream === undefined) await invocation.print(getReport(result, entry, hasOldLines));
-  else for await (const piece of stream) await invocation.host.terminal.output.write(piece);
+  if (entry.blob === undefined || invocation.options.output !== "raw") {
+    await printWithValue(invocation, client, entry, getReport(result, entry, hasOldLines));
+    return EXIT_CODES.ok;
+  }
+  // The newest value, which needs no memory and whose first bytes come at once.
+  const stream = await client.store.getStream({ key, consistency, ...fallback });
+  if (stream === undefined) throw new AspenError("not_found", notFoundText(key));
+  for await (const piece of stream) await invocation.host.terminal.output.write(piece);
   return EXIT_CODES.ok;
 }
 
 function getToFile(
   invocation: Invocation,
-  store: LargeValueStore,
+  store: CheckedStore,
   { key, file }: { readonly key: string; readonly file: string },
   options: GetOptions,
 ): Promise<ExitCode> {
@@ -173,7 +177,7 @@ function getToFile(
 /** Prints the keys that exist, also when others are missing. */
 async function getSeveral(
   invocation: Invocation,
-  store: LargeValueStore,
+  store: CheckedStore,
   keys: readonly string[],
   { consistency, ...fallback }: GetOptions,
 ): Promise<ExitCode> {
@@ -190,17 +194,16 @@ function notFoundText(key: string): string {
 }
 
 /** A line of `jsonl` is an entry, as for several keys. Release 0.1.0 printed the whole result on one line. */
-function getReport(label: ReadLabel, entry: KeyValueEntry, hasOldLines: boolean): Report {
+function getReport(label: ReadLabel, entry: CheckedEntry, hasOldLines: boolean): Omit<Report, "raw"> {
   const json = { entry: entryJson(entry), ...labelJson(label) };
   return {
     json,
     jsonLines: [hasOldLines ? json : json.entry],
     table: (view) => entryTable([entry], view),
-    raw: () => entry.value,
   };
 }
 
-function getMultiReport(result: GetMultiResult, missing: readonly string[]): Report {
+function getMultiReport(result: Checked<GetMultiResult>, missing: readonly string[]): Report {
   const entries = result.entries.filter((entry) => entry !== undefined);
   const lines = entries.map((entry) => entryJson(entry));
   return {

@@ -1,11 +1,12 @@
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { AspenError, limits as apiLimits, type LeaseBinding, type LeaseId, type SetResult } from "@aspenjs/api";
-import { encodeText, printable, shellWord, UsageError } from "@aspenjs/operator";
+import { encodeText, printable, shellWord, UsageError, type Checked } from "@aspenjs/operator";
 import { Command, Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
+import { printWithValue } from "../../content/entry-content.ts";
 import { openLocalFile } from "../../content/local-source.ts";
 import { PieceReader } from "../../content/piece-reader.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
@@ -84,8 +85,18 @@ async function putValue(
   showsPrevious: boolean,
 ): Promise<void> {
   const set = { kind: "set", value, returnPrevious: showsPrevious, ...target } as const;
-  const result = await invocation.withClient(({ store }) => store.write(set));
-  await invocation.print(putReport(result, showsPrevious));
+  await invocation.withClient(async (client) => {
+    const result = await client.store.write(set);
+    if (!showsPrevious) return invocation.print(putReport(result));
+    try {
+      await printWithValue(invocation, client, result.previous, previousReport(result));
+    } catch (error) {
+      if (error instanceof AspenError) {
+        invocation.hint(`the key was set at revision ${result.revision}, but its previous value cannot be read`);
+      }
+      throw error;
+    }
+  });
 }
 
 /** The text itself is the value, as a name like `@alice` is, but `curl` and others would send the file. */
@@ -125,7 +136,7 @@ async function putContent(
       const request = { ...target, ...size, source: reader.rest(PIECE_BYTES) };
       const options = { signal, onProgress: (bytes: number) => void (movedBytes = bytes) };
       const result = await store.putStream(request, options).finally(() => status.end());
-      await invocation.print(putReport(result, false));
+      await invocation.print(putReport(result));
       return EXIT_CODES.ok;
     } catch (error) {
       if (!signal.aborted) throw error;
@@ -138,15 +149,15 @@ async function putContent(
   });
 }
 
-function putReport({ revision, previous }: SetResult, showsPrevious: boolean): Report {
-  const previousJson = previous === undefined ? null : entryJson(previous);
+function putReport({ revision }: Checked<SetResult>): Report {
+  return { json: { revision }, table: () => `revision ${revision}`, raw: () => `${revision}\n` };
+}
+
+function previousReport({ revision, previous }: Checked<SetResult>): Omit<Report, "raw"> {
+  const done = `revision ${revision}`;
   return {
-    json: { revision, ...(showsPrevious ? { previous: previousJson } : {}) },
-    table: (view) => {
-      const done = `revision ${revision}`;
-      if (!showsPrevious) return done;
-      return previous === undefined ? `${done}; the key is new` : `${done}; previous:\n${entryTable([previous], view)}`;
-    },
-    raw: () => (showsPrevious ? (previous?.value ?? "") : `${revision}\n`),
+    json: { revision, previous: previous === undefined ? null : entryJson(previous) },
+    table: (view) =>
+      previous === undefined ? `${done}; the key is new` : `${done}; previous:\n${entryTable([previous], view)}`,
   };
 }

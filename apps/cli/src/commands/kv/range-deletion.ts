@@ -5,7 +5,8 @@
  * IX2  The deletion passes over the range once, so it ends even if others keep writing.
  * IX3  Each part is atomic; the deletion as a whole is not.
  */
-import type { KeyRange, KeyValueStore, Revision } from "@aspenjs/api";
+import type { KeyRange, Revision } from "@aspenjs/api";
+import type { CheckedStore } from "@aspenjs/operator";
 import { limits } from "../../limits.ts";
 
 export interface RangeDeletionProgress {
@@ -16,7 +17,7 @@ export interface RangeDeletionProgress {
 }
 
 export interface RangeDeletionOptions {
-  readonly store: KeyValueStore;
+  readonly store: CheckedStore;
   readonly range: KeyRange;
   /** Ends the deletion after the current part. */
   readonly signal: AbortSignal;

@@ -2,15 +2,20 @@ import {
   assert,
   unreachable,
   type KeyRange,
-  type KeyValueEntry,
-  type KeyValueStore,
   type ReadConsistency,
   type ReadFallback,
   type ReadLabel,
   type ReadOptions,
   type ScanResult,
 } from "@aspenjs/api";
-import { formatCount, safeJson, UsageError } from "@aspenjs/operator";
+import {
+  formatCount,
+  safeJson,
+  UsageError,
+  type Checked,
+  type CheckedEntry,
+  type CheckedStore,
+} from "@aspenjs/operator";
 import { Command, Option } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
 import { examples } from "../../invocation/help.ts";
@@ -82,7 +87,7 @@ ${examples(
 
 async function count(
   invocation: Invocation,
-  store: KeyValueStore,
+  store: CheckedStore,
   range: KeyRange,
   options: ScanOptions,
 ): Promise<void> {
@@ -98,7 +103,7 @@ async function count(
 /** Prints the keys of a range with their values. */
 export async function scan(
   invocation: Invocation,
-  store: KeyValueStore,
+  store: CheckedStore,
   range: KeyRange,
   options: ScanOptions,
 ): Promise<void> {
@@ -106,8 +111,8 @@ export async function scan(
   const printer = new ScanPrinter(invocation.host, invocation.options.output, keysOnly);
   const countMax = options.all === true ? Number.POSITIVE_INFINITY : options.limit;
   let count = 0;
-  let last: ScanResult | undefined;
-  let stale: ScanResult | undefined;
+  let last: Checked<ScanResult> | undefined;
+  let stale: Checked<ScanResult> | undefined;
   do {
     const limit = Math.min(limits.scanPageEntries, countMax - count);
     const continuation = last?.continuation;
@@ -151,7 +156,7 @@ class ScanPrinter {
     this.#keysOnly = keysOnly;
   }
 
-  async page(entries: readonly KeyValueEntry[]): Promise<void> {
+  async page(entries: readonly CheckedEntry[]): Promise<void> {
     if (entries.length > 0) await this.#host.terminal.output.write(this.#pageText(entries));
   }
 
@@ -169,7 +174,7 @@ class ScanPrinter {
     }
   }
 
-  #pageText(entries: readonly KeyValueEntry[]): string | Uint8Array {
+  #pageText(entries: readonly CheckedEntry[]): string | Uint8Array {
     const keysOnly = this.#keysOnly;
     const isFirst = this.#pages === 0;
     this.#pages += 1;

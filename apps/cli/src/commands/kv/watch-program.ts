@@ -1,6 +1,11 @@
-import { unreachable, type KeyChange, type LargeValueStore, type WatchBatch } from "@aspenjs/api";
-import { printable, UsageError } from "@aspenjs/operator";
+import { AspenError, type ErrorCode, type KeyChange, type Revision, type WatchBatch } from "@aspenjs/api";
+import { printable, UsageError, type Checked } from "@aspenjs/operator";
+import { contentOf } from "../../content/entry-content.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
+import type { ClusterClient } from "../../terminal/host.ts";
+
+/** A later attempt would not get the value either, so the watch goes on to the next change. */
+const CONTENT_IS_GONE: ReadonlySet<ErrorCode> = new Set(["compacted", "corrupt"]);
 
 export interface WatchWords {
   /** The key, if there is one. */
@@ -30,18 +35,28 @@ export function splitWatchWords(words: readonly string[], userWords: readonly st
   return { key: keys[0], program: program === undefined ? undefined : [program, ...programArguments] };
 }
 
+export interface ChangeProgramOptions {
+  readonly words: readonly [string, ...string[]];
+  readonly stopsOnFailure: boolean;
+}
+
 /** Runs a program for each change, one after the other, in the order of the changes. */
 export class ChangeProgram {
   readonly #invocation: Invocation;
-  readonly #store: LargeValueStore;
-  readonly #program: readonly [string, ...string[]];
+  readonly #client: ClusterClient;
+  readonly #options: ChangeProgramOptions;
   #running: Promise<unknown> = Promise.resolve();
-  failures = 0;
+  #hasFailed = false;
 
-  constructor(invocation: Invocation, store: LargeValueStore, program: readonly [string, ...string[]]) {
+  constructor(invocation: Invocation, client: ClusterClient, options: ChangeProgramOptions) {
     this.#invocation = invocation;
-    this.#store = store;
-    this.#program = program;
+    this.#client = client;
+    this.#options = options;
+  }
+
+  /** Whether the watch has stopped at a failure of the program, or the program has missed a change. */
+  get hasFailed(): boolean {
+    return this.#hasFailed;
   }
 
   /** Resolves when the program that has started last has ended. */
@@ -49,42 +64,47 @@ export class ChangeProgram {
     await this.#running.catch(() => {});
   }
 
-  /** @throws UsageError if the program cannot be started */
-  async run({ revision, changes }: WatchBatch, signal: AbortSignal): Promise<void> {
+  /**
+   * @returns whether to go on
+   * @throws UsageError if the program cannot be started
+   */
+  async run({ revision, changes }: Checked<WatchBatch>, signal: AbortSignal): Promise<boolean> {
     for (const change of changes) {
-      if (signal.aborted) return;
-      const running = this.#runOne(change, revision);
+      if (signal.aborted) return false;
+      const running = this.#runOne(change, revision, signal);
       this.#running = running;
       await running;
+      if (this.#hasFailed && this.#options.stopsOnFailure) return false;
     }
+    return true;
   }
 
-  async #runOne(change: KeyChange, revision: number): Promise<void> {
+  async #runOne(change: Checked<KeyChange>, revision: Revision, signal: AbortSignal): Promise<void> {
     const key = change.kind === "put" ? change.entry.key : change.key;
-    const exitCode = await this.#invocation.host.runProgram({
-      words: this.#program,
-      variables: { ASPEN_WATCH_KEY: key, ASPEN_WATCH_KIND: change.kind, ASPEN_WATCH_REVISION: String(revision) },
-      input: await this.#valueOf(change),
-    });
-    if (exitCode === 0) return;
-    this.failures += 1;
-    const place = `"${printable(key)}" at revision ${revision}`;
-    this.#invocation.hint(`aspen: the command ended with exit code ${exitCode} for the change of ${place}`);
-  }
-
-  async #valueOf(change: KeyChange): Promise<Uint8Array> {
-    switch (change.kind) {
-      case "delete":
-        return new Uint8Array();
-      case "put": {
-        const { value, blob, key } = change.entry;
-        // The changes have only a reference to a large value. The content is that of the key at present.
-        return blob === undefined || value.byteLength > 0
-          ? value
-          : ((await this.#store.get({ key })).entry?.value ?? value);
+    const place = `the change of "${printable(key)}" at revision ${revision}`;
+    const variables = {
+      // No environment variable can hold U+0000. Cutting the key there, or leaving it out, would name other keys.
+      ASPEN_WATCH_KEY: key.replaceAll("\0", printable("\0")),
+      ASPEN_WATCH_KIND: change.kind,
+      ASPEN_WATCH_REVISION: String(revision),
+      ASPEN_WATCH_KEY_BASE64: Buffer.from(key).toString("base64"),
+    };
+    let exitCode: number;
+    try {
+      const input = change.kind === "put" ? await contentOf(this.#client, change.entry, { signal }) : new Uint8Array();
+      exitCode = await this.#invocation.host.runProgram({ words: this.#options.words, variables, input });
+    } catch (error) {
+      if (signal.aborted || !(error instanceof AspenError)) throw error;
+      const missed = `aspen: the command did not run for ${place}`;
+      if (!CONTENT_IS_GONE.has(error.code)) {
+        this.#invocation.hint(`${missed}; --from ${revision} continues there`);
+        throw error;
       }
-      default:
-        return unreachable(change);
+      this.#hasFailed = true;
+      return this.#invocation.hint(`${missed}: ${printable(error.message)}`);
     }
+    if (exitCode === 0) return;
+    if (this.#options.stopsOnFailure) this.#hasFailed = true;
+    this.#invocation.hint(`aspen: the command ended with exit code ${exitCode} for ${place}`);
   }
 }

@@ -1,13 +1,19 @@
 import {
   unreachable,
   type KeyChange,
-  type KeyValueStore,
   type Revision,
   type WatchBatch,
   type WatchFilter,
   type WatchRequest,
 } from "@aspenjs/api";
-import { parseDuration, printable, printableEntryValue, UsageError } from "@aspenjs/operator";
+import {
+  parseDuration,
+  printable,
+  printableEntryValue,
+  UsageError,
+  type Checked,
+  type CheckedStore,
+} from "@aspenjs/operator";
 import { Command, Option } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
 import { examples } from "../../invocation/help.ts";
@@ -15,10 +21,11 @@ import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
 import { hintIfPrefixIsEmpty } from "../../invocation/read-options.ts";
 import { entryJson, entryLines } from "../../output/entry-output.ts";
 import type { JsonValue, Report } from "../../output/report.ts";
+import type { ClusterClient } from "../../terminal/host.ts";
 import { runUntilInterrupted } from "../../terminal/interruption.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { keyRangeOf, keysOrPrefix } from "./kv-arguments.ts";
-import { ChangeProgram, splitWatchWords } from "./watch-program.ts";
+import { ChangeProgram, splitWatchWords, type ChangeProgramOptions } from "./watch-program.ts";
 
 interface WatchOptions {
   readonly prefix?: string | true;
@@ -56,7 +63,7 @@ export function kvWatchCommand(runner: CommandRunner): Command {
       argParser(parseDuration),
     )
     .option("--count <n>", "exit after this many revisions", argParser(parsePositive))
-    .option("--stop-on-failure", "exit with 1 when the command fails")
+    .option("--stop-on-failure", "exit with 1 as soon as the command fails")
     .addHelpText(
       "after",
       `
@@ -64,8 +71,9 @@ The cluster keeps a limited history. If the requested revision is no longer avai
 oldest one that is. With -o jsonl, each revision is one line.
 
 A command after -- runs once for each change, one at a time and in order. Its standard input is the new value, and
-ASPEN_WATCH_KEY, ASPEN_WATCH_REVISION and ASPEN_WATCH_KIND (put or delete) say what has changed. If it fails, that is
-reported, and the watch continues, unless --stop-on-failure is given. After Ctrl-C, a command that runs may end.
+ASPEN_WATCH_KEY, ASPEN_WATCH_REVISION and ASPEN_WATCH_KIND (put or delete) say what has changed. A zero byte in
+ASPEN_WATCH_KEY appears as \\u0000; ASPEN_WATCH_KEY_BASE64 has the exact key. If the command fails, that is reported, and
+the watch continues, unless --stop-on-failure is given. After Ctrl-C, a command that runs may end.
 ${examples(
   ["aspen kv watch greeting", "until Ctrl-C"],
   ["aspen kv watch --prefix user/ -o jsonl", "for programs"],
@@ -85,15 +93,13 @@ ${examples(
         if (keys[0]?.endsWith("/") === true) {
           invocation.hint(`watching the key "${printable(keys[0])}" alone; --prefix also watches the keys below it`);
         }
-        return invocation.withClient(async ({ store }) => {
-          if (program === undefined) {
-            await watch(invocation, store, request, {
-              countMax: options.count,
-              handle: (batch) => print(invocation, batch),
-            });
-            return EXIT_CODES.ok;
-          }
-          return runForChanges(new ChangeProgram(invocation, store, program), invocation, store, request, options);
+        return invocation.withClient(async (client) => {
+          if (program !== undefined) return runForChanges(invocation, client, request, { ...options, words: program });
+          await watch(invocation, client.store, request, {
+            countMax: options.count,
+            handle: (batch) => print(invocation, batch),
+          });
+          return EXIT_CODES.ok;
         });
       }),
     );
@@ -113,12 +119,12 @@ function isRange({ prefix, start, end, all = false }: WatchOptions): boolean {
 interface WatchHandling {
   readonly countMax: number | undefined;
   /** @returns whether to go on */
-  readonly handle: (batch: WatchBatch, signal: AbortSignal) => Promise<boolean>;
+  readonly handle: (batch: Checked<WatchBatch>, signal: AbortSignal) => Promise<boolean>;
 }
 
 function watch(
   invocation: Invocation,
-  store: KeyValueStore,
+  store: CheckedStore,
   request: WatchRequest,
   { countMax, handle }: WatchHandling,
 ): Promise<void> {
@@ -133,25 +139,22 @@ function watch(
   });
 }
 
-async function print(invocation: Invocation, batch: WatchBatch): Promise<true> {
+async function print(invocation: Invocation, batch: Checked<WatchBatch>): Promise<true> {
   await invocation.print(batchReport(batch));
   return true;
 }
 
 async function runForChanges(
-  program: ChangeProgram,
   invocation: Invocation,
-  store: KeyValueStore,
+  client: ClusterClient,
   request: WatchRequest,
-  { count, stopOnFailure = false }: WatchOptions,
+  { count, stopOnFailure = false, words }: WatchOptions & Pick<ChangeProgramOptions, "words">,
 ): Promise<ExitCode> {
-  const handle = async (batch: WatchBatch, signal: AbortSignal): Promise<boolean> => {
-    await program.run(batch, signal);
-    return !stopOnFailure || program.failures === 0;
-  };
-  await watch(invocation, store, request, { countMax: count, handle });
+  const program = new ChangeProgram(invocation, client, { words, stopsOnFailure: stopOnFailure });
+  const handle: WatchHandling["handle"] = (batch, signal) => program.run(batch, signal);
+  await watch(invocation, client.store, request, { countMax: count, handle });
   await program.ended();
-  return stopOnFailure && program.failures > 0 ? EXIT_CODES.failed : EXIT_CODES.ok;
+  return program.hasFailed ? EXIT_CODES.failed : EXIT_CODES.ok;
 }
 
 type WatchedRange = Omit<WatchOptions, "prefix"> & { readonly prefix: string | undefined };
@@ -175,7 +178,7 @@ function filterOf(key: string | undefined, { prefix, start, end, all = false }: 
 }
 
 /** The changes of one revision. A batch without changes reports that the watch is up to date with the revision. */
-function batchReport({ revision, changes }: WatchBatch): Report {
+function batchReport({ revision, changes }: Checked<WatchBatch>): Report {
   return {
     json: { revision, changes: changes.map(changeJson) },
     table: ({ style, widthMax }) => {
@@ -186,7 +189,7 @@ function batchReport({ revision, changes }: WatchBatch): Report {
   };
 }
 
-function changeJson(change: KeyChange): JsonValue {
+function changeJson(change: Checked<KeyChange>): JsonValue {
   const previous = change.previous === undefined ? {} : { previous: entryJson(change.previous) };
   switch (change.kind) {
     case "put":
@@ -198,14 +201,14 @@ function changeJson(change: KeyChange): JsonValue {
   }
 }
 
-function changeText(change: KeyChange, widthMax: number | undefined): string {
+function changeText(change: Checked<KeyChange>, widthMax: number | undefined): string {
   const was = change.previous === undefined ? "" : `  (was ${printableEntryValue(change.previous, widthMax)})`;
   if (change.kind === "delete") return `delete ${printable(change.key)}${was}`;
   return `put    ${printable(change.entry.key)} = ${printableEntryValue(change.entry, widthMax)}${was}`;
 }
 
 /** A put has the form of a line of `kv scan -o raw`; a deletion is the key alone. */
-function rawLine(change: KeyChange): Uint8Array {
+function rawLine(change: Checked<KeyChange>): Uint8Array {
   const line = change.kind === "put" ? entryLines([change.entry]) : `${change.key}\n`;
   return typeof line === "string" ? Buffer.from(line) : line;
 }

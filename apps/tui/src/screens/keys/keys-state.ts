@@ -1,12 +1,6 @@
 /** What the screen of keys knows, and how it changes when the user moves, searches or follows. */
-import {
-  AspenError,
-  type KeyChange,
-  type KeyValueEntry,
-  type LeaseStatus,
-  type ReadLabel,
-  type Revision,
-} from "@aspenjs/api";
+import { AspenError, type KeyChange, type LeaseStatus, type ReadLabel, type Revision } from "@aspenjs/api";
+import type { Checked, CheckedEntry } from "@aspenjs/operator";
 import { parentOf, readLevel, startBefore, type KeyRow, type LevelPage } from "../../cluster/key-level.ts";
 import { searchAnywhere, searchByPrefix } from "../../cluster/key-search.ts";
 import { waitFor } from "../../cluster/waiting.ts";
@@ -21,7 +15,7 @@ import { callEffect, type Effect, type ScreenContext, type Step } from "../scree
 export interface ReadValue {
   readonly key: string;
   /** `undefined`: the key does not exist. */
-  readonly entry: KeyValueEntry | undefined;
+  readonly entry: CheckedEntry | undefined;
   readonly lease: LeaseStatus | undefined;
   readonly atMs: number;
 }
@@ -37,7 +31,7 @@ export interface KeySearchState {
 
 export interface FollowedChange {
   readonly revision: Revision;
-  readonly change: KeyChange;
+  readonly change: Checked<KeyChange>;
 }
 
 export interface FollowState {

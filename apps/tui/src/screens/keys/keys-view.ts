@@ -76,7 +76,8 @@ function valuePane(state: KeysState, columns: number, rows: number, context: Scr
 
 function entryLines({ key, entry, lease, atMs }: ReadValue, { nowMs }: ScreenContext): readonly Line[] {
   if (entry === undefined) return [];
-  const { value, blob, version, createRevision, modRevision, leaseId } = entry;
+  const { byteLength } = entry.blob === undefined ? entry.value : entry.blob;
+  const { version, createRevision, modRevision, leaseId } = entry;
   const remainingMs = lease === undefined ? 0 : Math.max(0, lease.remainingMs - (nowMs - atMs));
   const left = lease === undefined ? "has ended" : `${formatDuration(Math.floor(remainingMs / 1_000) * 1_000)} left`;
   return [
@@ -84,7 +85,7 @@ function entryLines({ key, entry, lease, atMs }: ReadValue, { nowMs }: ScreenCon
     [
       toned(
         "faint",
-        `revision ${modRevision}  created ${createRevision}  version ${version}  ${shortBytes(blob?.byteLength ?? value.byteLength)}`,
+        `revision ${modRevision}  created ${createRevision}  version ${version}  ${shortBytes(byteLength)}`,
       ),
     ],
     ...(leaseId === undefined ? [] : [[toned("warning", `lease ${leaseId}, ${left}`)]]),

@@ -1,25 +1,24 @@
 import {
   assert,
   unreachable,
-  type KeyValueEntry,
   type OperationResult,
   type TransactionCommand,
   type TransactionOperation,
   type TransactionResult,
 } from "@aspenjs/api";
-import { printable, printableEntryValue } from "@aspenjs/operator";
+import { printable, printableEntryValue, type Checked, type CheckedEntry } from "@aspenjs/operator";
 import { entryJson, entryLines } from "../../../output/entry-output.ts";
 import type { JsonValue, Report } from "../../../output/report.ts";
 
 /** The result of an operation, with the options that affect its output. */
 interface OperationOutput {
-  readonly result: OperationResult;
+  readonly result: Checked<OperationResult>;
   readonly keysOnly: boolean;
   readonly countOnly: boolean;
 }
 
 /** `table` has the format of etcdctl. */
-export function transactionReport(command: TransactionCommand, result: TransactionResult): Report {
+export function transactionReport(command: TransactionCommand, result: Checked<TransactionResult>): Report {
   const { succeeded, revision } = result;
   const outputs = operationOutputs(command, result);
   return {
@@ -33,13 +32,13 @@ export function transactionReport(command: TransactionCommand, result: Transacti
 }
 
 /** The numbers, from 1, of results that do not cover their whole range. */
-export function truncatedResults({ results }: TransactionResult): readonly number[] {
+export function truncatedResults({ results }: Checked<TransactionResult>): readonly number[] {
   return results.flatMap((result, position) => (result.kind === "scan" && result.isTruncated ? [position + 1] : []));
 }
 
 function operationOutputs(
   command: TransactionCommand,
-  { succeeded, results }: TransactionResult,
+  { succeeded, results }: Checked<TransactionResult>,
 ): readonly OperationOutput[] {
   const operations = succeeded ? command.success : command.failure;
   assert(results.length === operations.length, "every operation of the executed branch has a result");
@@ -71,7 +70,7 @@ function resultJson({ result, keysOnly }: OperationOutput): JsonValue {
 }
 
 function resultLines({ result, keysOnly, countOnly }: OperationOutput): readonly string[] {
-  const lines = (entries: readonly KeyValueEntry[]): readonly string[] =>
+  const lines = (entries: readonly CheckedEntry[]): readonly string[] =>
     entries.flatMap((entry) =>
       keysOnly ? [printable(entry.key)] : [printable(entry.key), printableEntryValue(entry)],
     );
@@ -105,6 +104,6 @@ function resultBytes({ result, keysOnly, countOnly }: OperationOutput): string |
   }
 }
 
-function entriesOf(entry: KeyValueEntry | undefined): readonly KeyValueEntry[] {
+function entriesOf(entry: CheckedEntry | undefined): readonly CheckedEntry[] {
   return entry === undefined ? [] : [entry];
 }

@@ -7,7 +7,8 @@
  * IB3  When `run` returns, no batch is in flight, and every line up to `writtenThrough` has been written.
  * IB4  A large value in parts is written alone, after the batches before it, and is streamed from its lines.
  */
-import { AspenError, limits as apiLimits, type KeyValuePair, type LargeValueStore } from "@aspenjs/api";
+import { AspenError, limits as apiLimits, type KeyValuePair } from "@aspenjs/api";
+import type { CheckedStore } from "@aspenjs/operator";
 import { limits } from "../../../limits.ts";
 import type { Line, OverlongLine } from "../../../terminal/line-reader.ts";
 import { LargeValueLines } from "./large-value-lines.ts";
@@ -32,7 +33,7 @@ type ImportEnd =
 export type ImportOutcome = ImportProgress & ImportEnd;
 
 export interface ImporterOptions {
-  readonly store: Pick<LargeValueStore, "write" | "putStream">;
+  readonly store: Pick<CheckedStore, "write" | "putStream">;
   readonly batchPairs: number;
   readonly concurrency: number;
   /** Stops reading. Batches in flight are completed. */

@@ -1,0 +1,44 @@
+/** The bytes of the value that an entry has, which may be of a change or an earlier revision. */
+import { AspenError, limits as apiLimits, type CallOptions } from "@aspenjs/api";
+import type { CheckedEntry } from "@aspenjs/operator";
+import type { Invocation } from "../invocation/invocation.ts";
+import type { Report } from "../output/report.ts";
+import type { ClusterClient } from "../terminal/host.ts";
+
+/**
+ * A large value is read by its hash, so it is never a later value of the key. One that a single call cannot return comes
+ * piece by piece.
+ * @throws AspenError `compacted` when the nodes have removed the content
+ */
+export async function contentOf(
+  { store, blobs }: ClusterClient,
+  entry: CheckedEntry,
+  options?: CallOptions,
+): Promise<Uint8Array | AsyncIterable<Uint8Array>> {
+  if (entry.blob === undefined) return entry.value;
+  const { key, modRevision, blob } = entry;
+  try {
+    if (blob.byteLength <= apiLimits.largeValuesBytesMax) return await store.readBlob(blob, options);
+    return await blobs.get(blob.hash, {}, options);
+  } catch (cause) {
+    if (!AspenError.isCode(cause, "not_found")) throw cause;
+    const message =
+      `the large value that key "${key}" got at revision ${modRevision} is no longer kept; ` +
+      "nodes keep a replaced one for the time of their setting blob-grace-ms";
+    throw new AspenError("compacted", message, { cause });
+  }
+}
+
+/** Prints a report whose `raw` format is the value of the entry, byte for byte, or nothing if there is no entry. */
+export async function printWithValue(
+  invocation: Invocation,
+  client: ClusterClient,
+  entry: CheckedEntry | undefined,
+  report: Omit<Report, "raw">,
+): Promise<void> {
+  const content = entry !== undefined && invocation.options.output === "raw" ? await contentOf(client, entry) : "";
+  if (typeof content === "string" || content instanceof Uint8Array) {
+    return invocation.print({ ...report, raw: () => content });
+  }
+  for await (const piece of content) await invocation.host.terminal.output.write(piece);
+}
