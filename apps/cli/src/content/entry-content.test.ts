@@ -1,4 +1,4 @@
-import { AspenError, limits } from "@aspenjs/api";
+import { AspenError, decodeValueBlob, limits } from "@aspenjs/api";
 import { expect, test, vi } from "vitest";
 import { MemoryHost, textBytes, type ProgramRun } from "../../test/memory-host.ts";
 import type { ProgramCall } from "../terminal/host.ts";
@@ -41,6 +41,16 @@ test("-o raw prints the large value of an earlier revision, of a failed swap and
   const swap = await host.run("kv", "cas", "film", "--expect-absent", "--value", "x", "-o", "raw");
   expect(outcomeOf(swap)).toEqual([3, "second"]);
   expect(outcomeOf(await host.run("put", "film", "x", "--prev", "-o", "raw"))).toEqual([0, "second"]);
+});
+
+test("the lines of a history have the reference to a large value, as those of a scan", async () => {
+  const { host } = await hostWithLargeValues();
+  const { output } = await host.run("kv", "history", "film", "-o", "raw");
+  const values = output
+    .trimEnd()
+    .split("\n")
+    .map((line) => decodeValueBlob(textBytes(line.slice("1\t".length))));
+  expect(values.map((blob) => blob?.byteLength)).toEqual([FIRST.byteLength, SECOND.byteLength]);
 });
 
 test("the command of a watch gets the large value of its own change", async () => {

@@ -1,7 +1,6 @@
 import { AspenError, type CallOptions, type NodeId, type NodeObservation, type StateCheck } from "@aspenjs/api";
-import type { AspenClient } from "@aspenjs/client";
 import { unreachableAfter, type Probe, type StuckDocument, type Unreachable } from "@aspenjs/operator";
-import type { Host } from "../terminal/host.ts";
+import type { Host, ClusterClient } from "../terminal/host.ts";
 
 export interface ProbeOptions {
   readonly ticket: string;
@@ -54,7 +53,7 @@ export async function probeEndpoint(
 
 /** Returns `undefined` if the node's release does not observe its peers, or if another node has answered. */
 export async function observationOf(
-  client: AspenClient,
+  client: ClusterClient,
   nodeId: NodeId,
   options?: CallOptions,
 ): Promise<NodeObservation | undefined> {
@@ -69,7 +68,7 @@ export async function observationOf(
 
 /** Returns `undefined` if the node's release does not tell, or if another node has answered. */
 async function stateCheckOf(
-  client: AspenClient,
+  client: ClusterClient,
   nodeId: NodeId,
   options: CallOptions,
 ): Promise<StateCheck | undefined> {
@@ -83,7 +82,7 @@ async function stateCheckOf(
 }
 
 /** Empty if the node's release has no documents, or if the ticket reaches none. */
-async function stuckDocumentsOf(client: AspenClient, options: CallOptions): Promise<readonly StuckDocument[]> {
+async function stuckDocumentsOf(client: ClusterClient, options: CallOptions): Promise<readonly StuckDocument[]> {
   try {
     const documents = await client.documents.list(options);
     return documents.flatMap(({ name, imported, transfer }) => {

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { OutputFile } from "@aspenjs/api/output";
-import type { AspenClient, BackupOptions } from "@aspenjs/client";
+import type { BackupOptions } from "@aspenjs/client";
 import { formatBytes, formatCount, formatDuration, printable, UsageError } from "@aspenjs/operator";
 import type { BackupHead, BackupOmissions } from "@aspenjs/protocol";
 import { Command } from "commander";
@@ -12,7 +12,7 @@ import { examples } from "../../invocation/help.ts";
 import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
 import { StatusLine } from "../../output/status-line.ts";
 import { bytesText } from "../../output/transfer-progress.ts";
-import type { Host } from "../../terminal/host.ts";
+import type { Host, ClusterClient } from "../../terminal/host.ts";
 import { watchForInterruption } from "../../terminal/interruption.ts";
 import { backupReport, type DescribedBackup } from "../backup/backup-report.ts";
 
@@ -98,7 +98,7 @@ function omissionLines({ keyCount, keys }: BackupOmissions): readonly string[] {
 }
 
 async function copyBackup(
-  client: AspenClient,
+  client: ClusterClient,
   target: OutputFile,
   progress: BackupProgress,
   options: BackupOptions,

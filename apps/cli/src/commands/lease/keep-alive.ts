@@ -1,5 +1,5 @@
-import { AspenError, type KeyValueStore, type LeaseId, type LeaseStatus } from "@aspenjs/api";
-import { formatDuration, printable } from "@aspenjs/operator";
+import { AspenError, type LeaseId, type LeaseStatus } from "@aspenjs/api";
+import { formatDuration, printable, type CheckedStore } from "@aspenjs/operator";
 import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId } from "../../arguments/lease-argument.ts";
@@ -79,12 +79,12 @@ interface Renewal {
 }
 
 class LeaseRenewer {
-  readonly #store: KeyValueStore;
+  readonly #store: CheckedStore;
   readonly #leaseId: LeaseId;
   readonly #host: Pick<Host, "nowMs" | "wait">;
   #last: Renewal | undefined;
 
-  constructor(store: KeyValueStore, leaseId: LeaseId, host: Pick<Host, "nowMs" | "wait">) {
+  constructor(store: CheckedStore, leaseId: LeaseId, host: Pick<Host, "nowMs" | "wait">) {
     this.#store = store;
     this.#leaseId = leaseId;
     this.#host = host;

@@ -1,5 +1,5 @@
-import type { KeyValueStore, LeaseStatus, ListLeasesResult, ReadConsistency } from "@aspenjs/api";
-import { formatCount, formatDuration } from "@aspenjs/operator";
+import type { LeaseStatus, ListLeasesResult, ReadConsistency } from "@aspenjs/api";
+import { formatCount, formatDuration, type CheckedStore } from "@aspenjs/operator";
 import { Command } from "commander";
 import { examples } from "../../invocation/help.ts";
 import type { CommandRunner } from "../../invocation/invocation.ts";
@@ -44,7 +44,7 @@ ${examples(["aspen lease list", ""], ["aspen lease list -o raw", "one ID per lin
     );
 }
 
-async function readLeases(store: KeyValueStore, consistency: ReadConsistency): Promise<AllLeases> {
+async function readLeases(store: CheckedStore, consistency: ReadConsistency): Promise<AllLeases> {
   const leases: LeaseStatus[] = [];
   for (;;) {
     const after = leases.at(-1)?.leaseId ?? 0;

@@ -2,9 +2,8 @@ import { readFile } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type NodeId, type NodeMetrics } from "@aspenjs/api";
 import { systemErrorCode } from "@aspenjs/api/fs";
-import type { AspenClient } from "@aspenjs/client";
 import { limits } from "../../limits.ts";
-import type { Host } from "../../terminal/host.ts";
+import type { Host, ClusterClient } from "../../terminal/host.ts";
 import type { NodeProcess } from "./local-cluster/node-process.ts";
 
 export interface NodeReading {
@@ -25,7 +24,7 @@ export class NodeMonitor {
   readonly #renewTicket: (ticket: string) => Promise<string>;
   readonly #nodes: readonly MonitoredNode[];
   readonly #onRound: () => void;
-  readonly #clients = new Map<NodeId, AspenClient>();
+  readonly #clients = new Map<NodeId, ClusterClient>();
   readonly #readings = new Map<NodeId, NodeReading>();
   readonly #stopping = new AbortController();
   #running: Promise<void> = Promise.resolve();
@@ -102,7 +101,7 @@ export class NodeMonitor {
   }
 
   /** The client reconnects after a restart, because a node keeps its address. */
-  async #client(nodeId: NodeId, endpoint: string): Promise<AspenClient> {
+  async #client(nodeId: NodeId, endpoint: string): Promise<ClusterClient> {
     const existing = this.#clients.get(nodeId);
     if (existing !== undefined) return existing;
     const client = await this.#host.connect({ ticket: this.#ticket, endpoint, deadlineMs: limits.upStatusPollMs });

@@ -1,5 +1,4 @@
 import { unreachable } from "@aspenjs/api";
-import type { AspenClient } from "@aspenjs/client";
 import { formatDuration, parseDuration, UsageError } from "@aspenjs/operator";
 import type { SecretRotation, SecretRotationStatus } from "@aspenjs/protocol";
 import { Command, Option } from "commander";
@@ -12,6 +11,7 @@ import type { Report } from "../../../output/report.ts";
 import { formatFields } from "../../../output/table.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
 import { issuedReport } from "./ticket.ts";
+import type { ClusterClient } from "../../../terminal/host.ts";
 
 interface RotateSecretOptions {
   readonly status?: boolean;
@@ -67,7 +67,11 @@ export function clusterRotateSecretCommand(runner: CommandRunner): Command {
     );
 }
 
-async function takeStep(invocation: Invocation, client: AspenClient, options: RotateSecretOptions): Promise<ExitCode> {
+async function takeStep(
+  invocation: Invocation,
+  client: ClusterClient,
+  options: RotateSecretOptions,
+): Promise<ExitCode> {
   const before = await client.rotateSecret({ step: "look" });
   const { phase, current: secretName } = before.rotation;
   const isForced = options.force === true;
@@ -142,7 +146,7 @@ async function waitForClients(invocation: Invocation, durationMs: number): Promi
  */
 function shareNewSecret(
   invocation: Invocation,
-  client: AspenClient,
+  client: ClusterClient,
   secretName: string,
 ): Promise<SecretRotationStatus | undefined> {
   const begin = () => client.rotateSecret({ step: "begin", secretName });

@@ -3,7 +3,7 @@ import { printableEntryValue } from "@aspenjs/operator";
 import { Command } from "commander";
 import { examples } from "../../../invocation/help.ts";
 import type { CommandRunner, Invocation } from "../../../invocation/invocation.ts";
-import { entryJson } from "../../../output/entry-output.ts";
+import { entryJson, rawValue } from "../../../output/entry-output.ts";
 import type { JsonValue, Report } from "../../../output/report.ts";
 import { formatTable } from "../../../output/table.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
@@ -71,9 +71,9 @@ function historyReport(changes: readonly PastChange[], { firstRevision, revision
   };
 }
 
-/** The revision, a tab, and the value byte for byte. */
+/** The revision, a tab, and the value byte for byte, or the reference to a large one. */
 function rawLine({ revision, change }: PastChange): Uint8Array[] {
-  const value = change.kind === "put" ? change.entry.value : new Uint8Array();
+  const value = change.kind === "put" ? rawValue(change.entry) : new Uint8Array();
   return [Buffer.from(`${revision}\t`), value, Buffer.from("\n")];
 }
 

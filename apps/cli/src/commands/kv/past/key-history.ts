@@ -1,16 +1,10 @@
 /** Reads the changes of a key from the history that the cluster keeps for watches. */
-import {
-  AspenError,
-  limits,
-  type KeyChange,
-  type KeyValueEntry,
-  type KeyValueStore,
-  type Revision,
-} from "@aspenjs/api";
+import { AspenError, limits, type KeyChange, type Revision } from "@aspenjs/api";
+import type { Checked, CheckedEntry, CheckedStore } from "@aspenjs/operator";
 
 export interface PastChange {
   readonly revision: Revision;
-  readonly change: KeyChange;
+  readonly change: Checked<KeyChange>;
 }
 
 export interface KeyHistory {
@@ -20,14 +14,14 @@ export interface KeyHistory {
   readonly firstRevision: Revision;
   /** The newest revision when the history was read. */
   readonly revision: Revision;
-  readonly current: KeyValueEntry | undefined;
+  readonly current: CheckedEntry | undefined;
 }
 
 /** The history may move on between two calls. */
 const ATTEMPTS_MAX = 5;
 
-export async function readKeyHistory(store: KeyValueStore, key: string, signal: AbortSignal): Promise<KeyHistory> {
-  const { entry: current, revision } = await store.get({ key });
+export async function readKeyHistory(store: CheckedStore, key: string, signal: AbortSignal): Promise<KeyHistory> {
+  const { entry: current, revision } = await store.get({ key, omitLargeValues: true });
   let fromRevision = 1;
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -45,11 +39,11 @@ export async function readKeyHistory(store: KeyValueStore, key: string, signal: 
  * @throws AspenError `compacted` when the cluster does not keep the history since then
  */
 export async function readPastEntry(
-  store: KeyValueStore,
+  store: CheckedStore,
   { key, revision }: { readonly key: string; readonly revision: Revision },
   signal: AbortSignal,
-): Promise<KeyValueEntry | undefined> {
-  const newest = await store.get({ key });
+): Promise<CheckedEntry | undefined> {
+  const newest = await store.get({ key, omitLargeValues: true });
   if (revision > newest.revision) {
     throw new AspenError("not_found", `revision ${revision} does not exist yet; the newest is ${newest.revision}`);
   }
@@ -77,7 +71,7 @@ interface ChangeRange {
 }
 
 async function changesOf(
-  store: KeyValueStore,
+  store: CheckedStore,
   { key, fromRevision, throughRevision, signal }: ChangeRange,
 ): Promise<readonly PastChange[]> {
   const changes: PastChange[] = [];

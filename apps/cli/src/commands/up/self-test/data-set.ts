@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { assert, compareKeys, type KeyValuePair, type KeyValueStore } from "@aspenjs/api";
-import { encodeText } from "@aspenjs/operator";
+import { assert, compareKeys, type KeyValuePair } from "@aspenjs/api";
+import { encodeText, type CheckedStore } from "@aspenjs/operator";
 import { limits } from "../../../limits.ts";
 
 /** All MIME types of `mime-db` with their properties as JSON, sorted by key. */
@@ -15,13 +15,15 @@ export async function readMimeTypes(): Promise<readonly KeyValuePair[]> {
 }
 
 /** Reads all keys with linearizable scans. */
-export async function readAll(store: KeyValueStore): Promise<ReadonlyMap<string, Uint8Array>> {
+export async function readAll(store: CheckedStore): Promise<ReadonlyMap<string, Uint8Array>> {
   const found = new Map<string, Uint8Array>();
   let continuation: string | undefined;
   do {
     const request = { range: { kind: "prefix", prefix: "" }, limit: limits.scanPageEntries } as const;
     const page = await store.scan(continuation === undefined ? request : { ...request, continuation });
-    for (const { key, value } of page.entries) found.set(key, value);
+    for (const entry of page.entries) {
+      found.set(entry.key, entry.blob === undefined ? entry.value : await store.readBlob(entry.blob));
+    }
     continuation = page.continuation;
   } while (continuation !== undefined);
   return found;

@@ -10,9 +10,8 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AspenError, assert, type KeyValuePair, type NodeId } from "@aspenjs/api";
-import type { AspenClient } from "@aspenjs/client";
 import { encodeText, ratePerSecond } from "@aspenjs/operator";
-import type { Host } from "../../../terminal/host.ts";
+import type { Host, ClusterClient } from "../../../terminal/host.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
 import type { Line } from "../../../terminal/line-reader.ts";
 import { Importer } from "../../kv/transfer/importer.ts";
@@ -82,7 +81,7 @@ class SelfTest {
     }
   }
 
-  async #writeAndKill(client: AspenClient, pairs: readonly KeyValuePair[]): Promise<Omit<SelfTestResult, "nodes">> {
+  async #writeAndKill(client: ClusterClient, pairs: readonly KeyValuePair[]): Promise<Omit<SelfTestResult, "nodes">> {
     const gap = new FailoverGap();
     let killing: Promise<NodeProcess> | undefined;
     const importer = new Importer({
@@ -116,7 +115,7 @@ class SelfTest {
     };
   }
 
-  async #killLeader(client: AspenClient, gap: FailoverGap, pairsWritten: number): Promise<NodeProcess> {
+  async #killLeader(client: ClusterClient, gap: FailoverGap, pairsWritten: number): Promise<NodeProcess> {
     const leader = await client.cluster.getLeader();
     const node = this.#cluster.nodes.find(({ nodeId }) => nodeId === leader?.nodeId);
     if (node === undefined) throw new AspenError("unavailable", "the self-test found no leader to kill; run it again");
@@ -147,7 +146,7 @@ class SelfTest {
     }
   }
 
-  #connect(ticket: string, endpoint: string | undefined): Promise<AspenClient> {
+  #connect(ticket: string, endpoint: string | undefined): Promise<ClusterClient> {
     return this.#host.connect({ ticket, endpoint, deadlineMs: DEADLINE_MS });
   }
 
