@@ -58,7 +58,10 @@ async function runVitest(given: readonly string[], limit: Readonly<Record<string
   return { exitCode, hasTimedOut, counts };
 }
 
-/** Searches the failed files again with the same seed, one at a time so that they do not slow each other down. Only what fails again counts as failed. */
+/**
+ * Searches the failed files again with the same seed, one at a time so that they do not slow each other down. Only what
+ * fails again counts as failed.
+ */
 async function confirm(first: TestRun): Promise<number> {
   const { failedFiles } = first.counts;
   console.log(`searching again, with the same seed: ${failedFiles.join(", ")}`);
