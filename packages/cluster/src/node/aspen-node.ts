@@ -1,7 +1,7 @@
 import {
   assert,
   type ClusterController,
-  type KeyValueStore,
+  type LargeValueStore,
   type NodeId,
   type NodeMetrics,
   type NodeObservation,
@@ -66,7 +66,7 @@ export class AspenNode {
    * The keys of the cluster, for the program that runs this node. Reads and watches are served here; a write goes to the
    * leader. It stops with the node.
    */
-  get store(): KeyValueStore {
+  get store(): LargeValueStore {
     return this.#node.localClient.store;
   }
 
