@@ -665,12 +665,18 @@ importers:
       '@aspenjs/api':
         specifier: workspace:^
         version: link:../../packages/api
+      '@aspenjs/blobs':
+        specifier: workspace:^
+        version: link:../../packages/blobs
       '@aspenjs/client':
         specifier: workspace:^
         version: link:../../packages/client
       '@aspenjs/cluster':
         specifier: workspace:^
         version: link:../../packages/cluster
+      '@aspenjs/docs-crdt':
+        specifier: workspace:^
+        version: link:../../packages/docs-crdt
       '@aspenjs/state-machine':
         specifier: workspace:^
         version: link:../../packages/state-machine

@@ -3,13 +3,7 @@ import { Command } from "commander";
 import { afterEach, expect, test, vi } from "vitest";
 import { runProgram } from "../../../apps/cli/src/program.ts";
 import { readCommandLine } from "../../../apps/node/src/command-line.ts";
-
-const released = Object.entries(
-  JSON.parse(readFileSync(new URL("../releases/0.1.0/commands.json", import.meta.url), "utf8")) as Record<
-    string,
-    string
-  >,
-);
+import { releasedFile, RELEASES } from "./releases.ts";
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -48,7 +42,9 @@ function missingFrom(command: Command, words: readonly string[]): string[] {
   ];
 }
 
-test("release 0.1.0: every command still takes its arguments and flags", async () => {
+test.each(RELEASES)("release %s: every command still takes its arguments and flags", async (release) => {
+  const recorded = readFileSync(releasedFile(release, "commands.json"), "utf8");
+  const released = Object.entries(JSON.parse(recorded) as Record<string, string>);
   const aspen = await commandOf("parseAsync", () => runProgram([], host));
   const aspenNode = await commandOf("parse", () => readCommandLine(["node", "aspen-node"]));
   const today = new Map([...withSubcommands(aspen), ...withSubcommands(aspenNode)]);

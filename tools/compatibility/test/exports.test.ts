@@ -1,15 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { readWorkspace, SOURCE_CONDITION } from "../../workspace.ts";
-
-interface Entry {
-  readonly values: readonly string[];
-  readonly types: readonly string[];
-}
-
-const released = JSON.parse(
-  readFileSync(new URL("../releases/0.1.0/exports.json", import.meta.url), "utf8"),
-) as Readonly<Record<string, Entry>>;
+import { releasedEntries, RELEASES } from "./releases.ts";
 
 const EXPORT_LIST = /export (?:type )?\{(?<names>[^}]*)\}/g;
 
@@ -38,8 +30,8 @@ function indexOf(entryPoint: string): string {
   throw new Error(`no package has the entry point ${entryPoint}`);
 }
 
-describe("release 0.1.0: entry points still export", () => {
-  test.each(Object.entries(released))("%s", (entryPoint, { values, types }) => {
+describe.each(RELEASES)("release %s: entry points still export", (release) => {
+  test.each(releasedEntries(release))("%s", (entryPoint, { values, types }) => {
     const names = exportedNames(indexOf(entryPoint));
     expect([...values, ...types].filter((name) => !names.has(name))).toEqual([]);
   });

@@ -24,7 +24,7 @@ export const RELEASE_0_1_0: EarlierRelease = {
 
 /** Writes data directories of format 2, with files of changes beside the state. */
 export const RELEASE_OF_FORMAT_2: EarlierRelease = {
-  version: "3bad1855",
+  version: "0.2.0",
   commit: "3bad18559d79e2cf2e97de10e4422b8647d956eb",
 };
 
