@@ -15,6 +15,10 @@ export const limits = {
   logRetryMs: 250,
   /** Time for the last log lines to reach a slow reader, before the process exits. */
   logFlushMsMax: 500,
+  /** Between two checks for the ready-file. */
+  readyCheckEveryMs: 1_000,
+  /** A node that needs longer for a read is not ready. */
+  readyReadMsMax: 5_000,
   /** Characters of invalid input in an error message. */
   quotedCharactersMax: 40,
 } as const;

@@ -32,6 +32,7 @@ test("by default a node listens on the loopback interface", () => {
     secret: undefined,
     secretFile: undefined,
     joinTicketFile: undefined,
+    readyFile: undefined,
     clusterId: undefined,
     nodeId: undefined,
     logLevel: "info",

@@ -23,6 +23,7 @@ export interface NodeOptions {
   readonly nodeId: NodeId | undefined;
   readonly logLevel: LogLevel;
   readonly exitsWithParent: boolean;
+  readonly readyFile: string | undefined;
   readonly isTracing: boolean;
   readonly config: NodeConfig;
   readonly discovery: DiscoveryOptions;
@@ -59,6 +60,7 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
     nodeId: values.nodeId,
     logLevel: values.logLevel,
     exitsWithParent: values.exitWithParent,
+    readyFile: values.readyFile,
     isTracing: values.tracing,
     config: nodeConfigOf(values),
     discovery: discoveryOf(values),

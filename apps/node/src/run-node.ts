@@ -18,6 +18,7 @@ import type { NodeOptions } from "./node-options.ts";
 import { setEngineFlags } from "./engine-flags.ts";
 import { preferEventLoop } from "./engine-threads.ts";
 import { createStepTracer } from "./trace-steps.ts";
+import { keepReadyFile, resetReadyFile } from "./service/ready-file.ts";
 import { notifyReady } from "./service/supervisor-notice.ts";
 import { shrinkYoungGeneration } from "./process-memory.ts";
 
@@ -37,6 +38,7 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
   setEngineFlags();
   preferEventLoop();
   await assertWritable(options.dataDirectory);
+  if (options.readyFile !== undefined) await resetReadyFile(options.readyFile);
   const ticket = await readJoinTicket(options.joinTicketFile);
   const secret = await loadSecret(options, ticket);
   // The setting may be left from the cluster before a restore or a recovery.
@@ -76,24 +78,28 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
     stopSignal.addEventListener("abort", () => resolve("stopped"), { once: true });
   });
   watchForRemoval(node, logger);
-  if (options.clusterId !== undefined && options.clusterId !== node.identity.clusterId) {
-    const fields = { setting: options.clusterId, clusterId: node.identity.clusterId };
-    logger.log(
-      "warn",
-      "the setting cluster-id is not the id of this node's cluster, and is ignored; remove it",
-      fields,
-    );
-  }
+  warnOfOtherClusterId(options.clusterId, node.identity.clusterId, logger);
   if (!node.isInitialized) {
     watchForClusterId(node, options.dataDirectory, logger);
     logger.log("info", waitingText(options, ticket !== undefined));
     if (ticket !== undefined && !mayInitialize(options)) void joinCluster(node, ticket, logger, stopSignal);
     else if (options.bootstrap !== undefined) node.gather(options.bootstrap);
   }
+  const { readyFile } = options;
+  const ending = new AbortController();
+  const readiness = readyFile === undefined ? undefined : keepReadyFile(readyFile, node, logger, ending.signal);
   const exit = await Promise.race([failed.promise, stopped]);
+  ending.abort();
+  await readiness;
   await node.stop();
   if (fault !== undefined) throw fault;
   return exit;
+}
+
+function warnOfOtherClusterId(setting: string | undefined, clusterId: string, logger: Logger): void {
+  if (setting === undefined || setting === clusterId) return;
+  const message = "the setting cluster-id is not the id of this node's cluster, and is ignored; remove it";
+  logger.log("warn", message, { setting, clusterId });
 }
 
 /** What a node without a cluster waits for, and what an operator can do. */

@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { StatefulSet } from "kubernetes-models/apps/v1";
 import { PodDisruptionBudget } from "kubernetes-models/policy/v1";
 import { Service } from "kubernetes-models/v1";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { readCommandLine } from "../command-line.ts";
 import { nodeOptionsOf } from "../node-options.ts";
@@ -57,8 +57,49 @@ test("the schemas of Kubernetes accept the manifest, and the node its arguments"
   });
 });
 
-test("the Dockerfile installs this release, and sets settings of the node", () => {
+function kubernetesParts() {
+  const [service, , set] = parseAllDocuments(serviceFile("kubernetes", PLACE)).map((part) => part.toJS() as never);
+  const { spec } = new StatefulSet(set);
+  return { service: new Service(service).spec, set: spec, container: spec?.template.spec?.containers[0] };
+}
+
+test.runIf(process.platform === "linux")(
+  "a pod is ready while the node renews its file, and needs no ready peers",
+  () => {
+    const { service, set, container } = kubernetesParts();
+    expect([service?.publishNotReadyAddresses, set?.podManagementPolicy]).toEqual([true, "Parallel"]);
+    const { readyFile = "none" } = nodeOptionsOf(
+      settingsOf(container?.args?.filter((word) => !word.includes("$(")) ?? []),
+    );
+    const directory = mkdtempSync(join(tmpdir(), "aspen-probe-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const file = join(directory, "ready");
+    const [program = "none", ...words] = container?.readinessProbe?.exec?.command ?? [];
+    const probe = () =>
+      spawnSync(
+        program,
+        words.map((word) => word.replace(readyFile, file)),
+      ).status;
+    expect(probe()).toBe(1);
+    writeFileSync(file, "");
+    expect(probe()).toBe(0);
+    utimesSync(file, 0, Date.now() / 1_000 - 60);
+    expect(probe()).toBe(1);
+  },
+);
+
+test("a unit warns if the service could not read its program", () => {
+  expect(serviceFile("systemd", { ...PLACE, node: "/usr/bin/node" })).not.toContain("WARNING");
+  for (const script of ["/home/me/aspen/main.js", "/tmp/try/main.js"]) {
+    expect(serviceFile("systemd", { ...PLACE, node: "/usr/bin/node", script })).toMatch(/^# WARNING/);
+  }
+});
+
+test("the Dockerfile installs the user's tarball as the image of the manifest, and sets settings of the node", () => {
   const text = serviceFile("docker", PLACE);
-  expect(text).toContain("@aspenjs/node@1.2.3");
+  expect(text).toContain(
+    "\nCOPY aspen-1.2.3.tgz /opt/\nRUN npm install --global --ignore-scripts /opt/aspen-1.2.3.tgz \\\n",
+  );
+  expect(text).toContain(`docker build --tag ${kubernetesParts().container?.image} .\n`);
   expect(text).toMatch(/^ENV ASPEN_DATA_DIR=\S+ ASPEN_LISTEN=\S+$/m);
 });

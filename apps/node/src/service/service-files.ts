@@ -14,6 +14,7 @@ export interface ProgramPlace {
 /** A node hands its leadership over and completes its requests within seconds. This is for a slow disk. */
 const STOP_SECONDS = 60;
 const PORT = 7_600;
+const READY_FILE = "/tmp/ready";
 const PORT_CHECK = `require("net").connect(${PORT}).on("connect",()=>process.exit()).on("error",()=>process.exit(1))`;
 
 export function addServiceCommand(program: Command, onChosen: (supervisor: Supervisor) => void): void {
@@ -31,10 +32,15 @@ export function serviceFile(supervisor: Supervisor, place: ProgramPlace): string
   return supervisor === "docker" ? dockerfile(place) : kubernetesManifest(place);
 }
 
+const PRIVATE_PLACE_NOTE = `# WARNING: ExecStart names a home directory or a temporary one, which the service usually cannot read. Install Node.js
+# and Aspen for all users (npm install --global), and print this file again with that installation.
+`;
+
 function systemdUnit({ node, script }: ProgramPlace): string {
   const isInHome = [node, script].some((path) => /^\/(home|root|run\/user)\//.test(path));
-  return `# Write this to /etc/systemd/system/aspen-node.service. Before the first start:
-#   useradd --system --home-dir /var/lib/aspen --shell /usr/sbin/nologin aspen
+  const isHidden = isInHome || [node, script].some((path) => /^(\/var)?\/tmp\//.test(path));
+  return `${isHidden ? PRIVATE_PLACE_NOTE : ""}# Write this to /etc/systemd/system/aspen-node.service. Before the first start:
+#   useradd --system --user-group --home-dir /var/lib/aspen --shell /usr/sbin/nologin aspen
 #   install -d -o aspen -g aspen -m 700 /etc/aspen
 #   install -o aspen -g aspen -m 600 cluster.secret /etc/aspen/cluster.secret    # the same on all nodes
 #   systemctl daemon-reload && systemctl enable --now aspen-node
@@ -82,6 +88,8 @@ RestrictRealtime=yes
 RestrictSUIDSGID=yes
 SystemCallArchitectures=native
 SystemCallFilter=@system-service
+# Node.js probes for features such as memory protection keys. A refusal must not kill it.
+SystemCallErrorNumber=EPERM
 
 [Install]
 WantedBy=multi-user.target
@@ -94,15 +102,25 @@ function quotedWord(word: string): string {
   return /[\s"'\\]/.test(word) ? `"${escaped}"` : escaped;
 }
 
+function imageName(version: string): string {
+  return `aspen-node:${version}`;
+}
+
+/** Aspen is in no registry, where a stranger could publish its name. So the image is built from the user's own tarball. */
 function dockerfile({ version }: ProgramPlace): string {
-  return `# docker build --tag aspen-node - < Dockerfile
+  const tarball = `aspen-${version}.tgz`;
+  return `# Save this as Dockerfile in an empty directory, and run there, with the URL from which you installed Aspen:
+# npm pack git+file:///path/to/aspen    # writes ${tarball}
+# docker build --tag ${imageName(version)} .
 # docker run --detach --name aspen --publish ${PORT}:${PORT} --volume aspen:/var/lib/aspen --stop-timeout ${STOP_SECONDS} \\
 #   --read-only --tmpfs /tmp --cap-drop ALL --security-opt no-new-privileges --restart on-failure:3 \\
-#   --env ASPEN_SECRET --env ASPEN_ANNOUNCE=/ip4/ADDRESS-OF-THIS-MACHINE/tcp/${PORT} aspen-node
+#   --env ASPEN_SECRET --env ASPEN_ANNOUNCE=/ip4/ADDRESS-OF-THIS-MACHINE/tcp/${PORT} ${imageName(version)}
 # ASPEN_SECRET is the secret of the cluster, the same for all nodes. Every setting has such a variable.
 # "docker cp aspen:/var/lib/aspen/node.json 1.json" copies what "aspen cluster init" needs to know of a new node.
 FROM node:24-bookworm-slim
-RUN npm install --global @aspenjs/node@${version} @aspenjs/cli@${version} \\
+COPY ${tarball} /opt/
+RUN npm install --global --ignore-scripts /opt/${tarball} \\
+  && npm cache clean --force \\
   && install --directory --owner=node --group=node --mode=700 /var/lib/aspen
 ENV ASPEN_DATA_DIR=/var/lib/aspen ASPEN_LISTEN=/ip4/0.0.0.0/tcp/${PORT}
 USER node
@@ -119,7 +137,7 @@ function kubernetesManifest({ version }: ProgramPlace): string {
 
 const KUBERNETES_NETWORK = `# kubectl create secret generic aspen --from-literal=secret=$(openssl rand -hex 32)
 # kubectl apply -f aspen.yaml
-# The image comes from "aspen-node service docker". The pods find each other by DNS, and found the cluster.
+# The pods find each other by DNS, and found the cluster.
 apiVersion: v1
 kind: Service
 metadata:
@@ -152,6 +170,7 @@ metadata:
 spec:
   serviceName: aspen
   replicas: 3
+  # No pod is ready before a majority runs, so they must not wait for each other.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app: aspen }
@@ -180,7 +199,10 @@ spec:
 function kubernetesContainer(version: string): string {
   return `      containers:
         - name: aspen-node
-          image: aspen-node:${version}
+          # The file of "aspen-node service docker" builds this image. Load it into the machines ("kind load docker-image",
+          # "minikube image load"), or push it to your own registry, name it here, and remove imagePullPolicy.
+          image: ${imageName(version)}
+          imagePullPolicy: Never
           args:
             # The folder of the volume belongs to root.
             - --data-dir=/var/lib/aspen/data
@@ -188,6 +210,7 @@ function kubernetesContainer(version: string): string {
             - --announce=/dns4/$(POD_NAME).aspen.$(POD_NAMESPACE).svc.cluster.local/tcp/${PORT}
             - --dns-services=_aspen._tcp.aspen.$(POD_NAMESPACE).svc.cluster.local
             - --founding-nodes=3
+            - --ready-file=${READY_FILE}
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
@@ -202,9 +225,12 @@ function kubernetesContainer(version: string): string {
             tcpSocket: { port: aspen }
             periodSeconds: 5
             failureThreshold: 180
+          # The node renews this file while it is a voter that has caught up. Only then does an update stop the next pod.
           readinessProbe:
-            tcpSocket: { port: aspen }
+            exec:
+              command: [sh, -c, "find ${READY_FILE} -newermt '15 seconds ago' | grep -q ."]
             periodSeconds: 5
+            timeoutSeconds: 5
           resources:
             requests: { cpu: 500m, memory: 512Mi }
           securityContext:

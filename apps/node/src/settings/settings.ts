@@ -38,7 +38,7 @@ export const SETTINGS = {
     section: "top",
     default: undefined,
     unset: "cluster.secret in the data directory, created if missing",
-    help: "file with the cluster secret; it must have mode 0600",
+    help: "file with the cluster secret; it must have mode 0600, 0400 or 0440",
   },
   secret: {
     kind: "secret",
@@ -81,6 +81,13 @@ export const SETTINGS = {
     section: "top",
     default: false,
     help: "stop when standard input ends, for programs that start nodes",
+  },
+  readyFile: {
+    kind: "path",
+    section: "top",
+    default: undefined,
+    unset: "none",
+    help: "empty file that the node renews every second while it is a voter that has caught up, for readiness probes",
   },
   heartbeatMs: {
     ...MILLISECONDS,

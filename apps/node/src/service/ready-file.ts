@@ -1,0 +1,84 @@
+/** A file that tells a supervisor whether the next node may be stopped. A probe reads its age, and needs no ticket. */
+import { lstat, rm, writeFile } from "node:fs/promises";
+import { setTimeout as delay } from "node:timers/promises";
+import { AspenError, type KeyValueStore, type Logger, type NodeMetrics } from "@aspenjs/api";
+import { isMissingFile, systemErrorCode } from "@aspenjs/api/fs";
+import { limits } from "../limits.ts";
+
+export interface WatchedNode {
+  readonly store: Pick<KeyValueStore, "scan">;
+  metrics(): Pick<NodeMetrics, "role" | "leader" | "appliedIndex">;
+}
+
+const ANY_KEY = { range: { kind: "prefix", prefix: "" }, limit: 1, keysOnly: true } as const;
+
+/**
+ * Removes the file of an earlier process.
+ * @throws AspenError `invalid_request` if it cannot be written, or the path names something that a node did not write
+ */
+export async function resetReadyFile(path: string): Promise<void> {
+  try {
+    const found = await lstat(path).catch((error: unknown) =>
+      isMissingFile(error) ? undefined : Promise.reject(error),
+    );
+    if (found !== undefined && (!found.isFile() || found.size > 0)) {
+      throw new AspenError(
+        "invalid_request",
+        `the ready-file ${path} exists and is not an empty file; choose another path`,
+      );
+    }
+    await writeFile(path, "");
+    await rm(path);
+  } catch (error) {
+    if (error instanceof AspenError) throw error;
+    const problem = `the ready-file ${path} cannot be written (${systemErrorCode(error)})`;
+    throw new AspenError("invalid_request", `${problem}; choose a path in a directory that this user can write to`);
+  }
+}
+
+/**
+ * Returns a check of whether the node votes and has caught up. A learner is not ready: a quorum would be lost if it were
+ * taken for the voter that it replaces.
+ */
+export function readinessCheck(node: WatchedNode, signal: AbortSignal): () => Promise<boolean> {
+  let earlierIndex: number | undefined;
+  const isVoting = (): boolean => {
+    const { role, leader } = node.metrics();
+    return leader !== undefined && (role === "leader" || role === "follower");
+  };
+  return async () => {
+    const before = earlierIndex;
+    earlierIndex = undefined;
+    if (!isVoting()) return false;
+    try {
+      // A quorum confirms a linearizable read, so its index includes all that was committed.
+      const { appliedIndex } = await node.store.scan(ANY_KEY, { deadlineMs: limits.readyReadMsMax, signal });
+      earlierIndex = appliedIndex;
+      // Another node may have answered. During writes, this one is then always a moment behind.
+      return node.metrics().appliedIndex >= (before ?? appliedIndex);
+    } catch (error) {
+      if (error instanceof AspenError) return false;
+      throw error;
+    }
+  };
+}
+
+/** Renews the file while the node is ready, and removes it otherwise. Resolves after the signal, without the file. */
+export async function keepReadyFile(path: string, node: WatchedNode, logger: Logger, stop: AbortSignal): Promise<void> {
+  const check = readinessCheck(node, stop);
+  let state = "the node is not ready";
+  for (let isLast = false; !isLast;) {
+    isLast = stop.aborted;
+    const earlier = state;
+    try {
+      const isReady = !isLast && (await check());
+      await (isReady ? writeFile(path, "") : rm(path, { force: true }));
+      state = isReady ? "the node is ready" : "the node is not ready";
+      if (state !== earlier && !stop.aborted) logger.log("info", state);
+    } catch (error) {
+      state = "the ready-file cannot be renewed";
+      if (state !== earlier && !stop.aborted) logger.log("warn", state, { reason: String(error) });
+    }
+    await delay(limits.readyCheckEveryMs, undefined, { signal: stop }).catch(() => undefined);
+  }
+}
