@@ -37,6 +37,17 @@ export const limits = {
   /** For each peer of a copy that is kept synchronized, and the pause between two rounds. */
   copyDialMs: 3_000,
   copyPauseMs: 500,
+  /** The pause between two attempts to open the file of a document. */
+  copyRetryMs: 50,
+  /** A synchronization closes the file after this time without work, and for a moment after this time with work. */
+  copyLingerMs: 20,
+  copyTurnMs: 1_000,
+  /** A peer whose copy differs asks back within this time. */
+  copyAskedBackMs: 1_500,
+  /** Commands that synchronize one copy at a time. */
+  copySynchronizationsMax: 8,
+  /** Keys that a message about missing content names. */
+  copyKeysNamed: 5,
   /** Keys that `lease ttl --keys` lists. */
   leaseKeysMax: apiLimits.scanLimitMax,
   /** The longest pause before a failed renewal is repeated. */

@@ -104,6 +104,8 @@ export interface DocumentSynchronization {
   readonly equalPeers: number;
   /** Connected peers that did not answer. */
   readonly failedPeers: number;
+  /** Why copies differ although their peers have answered, in one sentence for each reason. */
+  readonly heldBack?: readonly string[];
 }
 
 /** Changes the settings that it names. Naming one of an import makes the document one. */

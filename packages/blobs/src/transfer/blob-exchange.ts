@@ -33,9 +33,9 @@ export class BlobExchange {
 
   constructor(deps: BlobExchangeDeps) {
     this.#deps = deps;
-    const { store, transport, mayRead = () => true } = deps;
+    const { store, served = store, transport, mayRead = () => true } = deps;
     this.#server = new BlobServer(
-      store,
+      served,
       (peerId, hash) => this.#pushed.has(`${peerId} ${hash}`) || mayRead(peerId, hash),
     );
     transport.handle(BLOBS_PROTOCOL, {
@@ -119,12 +119,12 @@ export class BlobExchange {
   }
 
   async #onQuestion({ peerId, body, signal }: IncomingRequest): Promise<Uint8Array> {
-    const { store, mayRead = () => true, mayPush = () => false } = this.#deps;
+    const { store, served = store, mayRead = () => true, mayPush = () => false } = this.#deps;
     const question = decodeQuestion(body);
     if (question.kind === "status") {
       const statuses: BlobStatus[] = [];
       for (const hash of question.hashes) {
-        statuses.push((await mayRead(peerId, hash)) ? store.status(hash) : { kind: "absent" });
+        statuses.push((await mayRead(peerId, hash)) ? await served.status(hash) : { kind: "absent" });
       }
       return encodeStatuses(statuses);
     }

@@ -24,12 +24,12 @@ export type BlobGate = (peerId: PeerId, hash: BlobHash) => boolean | Promise<boo
 
 /** Answers the requests of peers, those of one stream in order. Keeps the invariants WX1, WX2 and WX6 of SPEC.md. */
 export class BlobServer {
-  readonly #store: BlobStore;
+  readonly #store: Pick<BlobStore, "openShared">;
   readonly #mayRead: BlobGate;
   readonly #streamsOfPeers = new Map<PeerId, number>();
   #streamCount = 0;
 
-  constructor(store: BlobStore, mayRead: BlobGate) {
+  constructor(store: Pick<BlobStore, "openShared">, mayRead: BlobGate) {
     this.#store = store;
     this.#mayRead = mayRead;
   }
@@ -137,12 +137,12 @@ function decodeRequest(bytes: Uint8Array): SliceRequest {
 
 /** Two answers are under way at a time, so at most two blobs are open. Most requests name the same one. */
 class RequestedContents {
-  readonly #store: BlobStore;
+  readonly #store: Pick<BlobStore, "openShared">;
   readonly #buffers = [new Uint8Array(WINDOW_BYTES), new Uint8Array(WINDOW_BYTES)];
   readonly #open: { readonly hash: BlobHash; readonly shared: SharedContent }[] = [];
   #isClosed = false;
 
-  constructor(store: BlobStore) {
+  constructor(store: Pick<BlobStore, "openShared">) {
     this.#store = store;
   }
 

@@ -1,12 +1,17 @@
 import type { Clock, PeerAddress, Transport } from "@aspenjs/api";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { RequestedRange } from "../hash/byte-ranges.ts";
-import type { AddOptions, BlobStore } from "../store/blob-store.ts";
+import type { AddOptions, BlobStatus, BlobStore, SharedContent } from "../store/blob-store.ts";
 import type { BlobGate } from "./blob-server.ts";
 import type { FetchProgress } from "./fetch-report.ts";
 
 export interface BlobExchangeDeps {
   readonly store: BlobStore;
+  /** What peers read, if that is not the store into which this exchange fetches. */
+  readonly served?: {
+    readonly status: (hash: BlobHash) => BlobStatus | Promise<BlobStatus>;
+    readonly openShared: (hash: BlobHash) => Promise<SharedContent>;
+  };
   /** Not started yet: the exchange registers its protocol. */
   readonly transport: Transport;
   readonly clock: Clock;

@@ -5,7 +5,7 @@ import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { examples } from "../../invocation/help.ts";
 import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
-import { copyPath, DOCUMENT_ARGUMENT, parseDocument, type DocumentArgument } from "./document-argument.ts";
+import { copyPath, DOCUMENT_ARGUMENT, openCopy, parseDocument, type DocumentArgument } from "./document-argument.ts";
 import { readTicketArgument } from "./ticket-argument.ts";
 
 export function docCreateCommand(runner: CommandRunner): Command {
@@ -48,7 +48,7 @@ export function docJoinCommand(runner: CommandRunner): Command {
     .summary("get a copy of a document that others share")
     .description(
       "Makes a file, or the cluster, a copy of a document. It can be read and changed offline from then on. A copy that\n" +
-        "exists gets the new ticket.",
+        "exists keeps its content and gets the new ticket, which replaces one that has expired or was revoked.",
     )
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
     .argument("<ticket>", 'a ticket from "aspen doc share"; - reads it from standard input')
@@ -89,13 +89,13 @@ async function synchronizeIfPossible(
   invocation: Invocation,
   { path }: { readonly kind: "copy"; readonly path: string },
 ): Promise<void> {
-  const { DocumentCopy } = await import("./copies/document-copy.ts");
   try {
-    await new DocumentCopy(copyPath(invocation, { path }), invocation.options.deadlineMs).synchronize();
+    const { heldBack = [] } = await (await openCopy(invocation, { path })).synchronize();
+    if (heldBack.length > 0) invocation.hint(`it differs from its peer: ${heldBack.join("; ")}`);
   } catch (error) {
     if (!(error instanceof AspenError)) throw error;
-    invocation.hint(`it is empty until it has reached a peer: ${error.message}`);
-    invocation.hint(`when you are online again: aspen doc sync ${printable(path)}`);
+    invocation.hint(`it is not synchronized yet: ${error.message}`);
+    if (error.retryable) invocation.hint(`to try again: aspen doc sync ${printable(path)}`);
   }
 }
 

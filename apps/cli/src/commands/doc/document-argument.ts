@@ -1,8 +1,9 @@
 import { resolve, sep } from "node:path";
 import { documentNameProblem } from "@aspenjs/api";
 import type { ClusterDocument } from "@aspenjs/client";
-import { UsageError } from "@aspenjs/operator";
+import { printable, UsageError } from "@aspenjs/operator";
 import type { Invocation } from "../../invocation/invocation.ts";
+import type { DocumentCopy } from "./copies/document-copy.ts";
 
 /** Ends the name of a copy in a file, so that it differs from the name of a document of the cluster. */
 const COPY_EXTENSION = ".aspendoc";
@@ -37,8 +38,13 @@ export async function withDocument<Result>(
   work: (document: ClusterDocument) => Promise<Result>,
 ): Promise<Result> {
   if (document.kind === "cluster") return invocation.withClient(({ documents }) => work(documents.open(document.name)));
-  const { DocumentCopy } = await import("./copies/document-copy.ts");
-  return work(new DocumentCopy(copyPath(invocation, document), invocation.options.deadlineMs));
+  return work(await openCopy(invocation, document));
+}
+
+export async function openCopy(invocation: Invocation, document: { readonly path: string }): Promise<DocumentCopy> {
+  const { DocumentCopy: Copy } = await import("./copies/document-copy.ts");
+  const onNotice = (text: string): void => invocation.hint(`${printable(document.path)}: ${text}`);
+  return new Copy(copyPath(invocation, document), invocation.options.deadlineMs, onNotice);
 }
 
 export function copyPath({ host }: Invocation, { path }: { readonly path: string }): string {

@@ -1,6 +1,7 @@
 /** The file of a copy. Several commands may want it at a time, so each has it open only briefly. */
+import { existsSync } from "node:fs";
 import { rm, stat } from "node:fs/promises";
-import { basename } from "node:path";
+import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
 import { isMissingFile, systemErrorCode } from "@aspenjs/api/fs";
@@ -8,9 +9,13 @@ import type { BlobStore } from "@aspenjs/blobs";
 import { openBlobStore } from "@aspenjs/blobs/fs";
 import { decodeDocumentTicket, type SharedDocument, type ValueStore } from "@aspenjs/docs-crdt";
 import { openDocument } from "@aspenjs/docs-crdt/sqlite";
+import { shellWord } from "@aspenjs/operator";
 import { limits } from "../../../limits.ts";
 
-const RETRY_MS = 50;
+/** One process at a time has a store open, so no content waits for its entry. The clock may have been set back. */
+const NO_GRACE_MS = Number.NEGATIVE_INFINITY;
+
+type Work<Result> = (copy: SharedDocument, values: CopyValues) => Promise<Result>;
 
 export async function copyExists(path: string): Promise<boolean> {
   try {
@@ -22,7 +27,7 @@ export async function copyExists(path: string): Promise<boolean> {
 }
 
 /** @throws AspenError `not_found` if there is no such file */
-export async function withCopy<Result>(path: string, work: (copy: SharedDocument) => Promise<Result>): Promise<Result> {
+export async function withCopy<Result>(path: string, work: Work<Result>): Promise<Result> {
   if (!(await copyExists(path))) {
     const file = basename(path);
     throw new AspenError("not_found", `there is no document in ${path}; get one with: aspen doc join ${file} TICKET`);
@@ -34,23 +39,51 @@ export async function withCopy<Result>(path: string, work: (copy: SharedDocument
 export async function withNewCopy<Result>(
   path: string,
   options: { readonly ticket?: string },
-  work: (copy: SharedDocument) => Promise<Result>,
+  work: Work<Result>,
 ): Promise<Result> {
   // A wrong ticket leaves no file behind.
-  if (options.ticket !== undefined) decodeDocumentTicket(options.ticket);
-  const values = new LazyValues(path);
-  const copy = await whenFree(() => openDocument({ path, values, ...options }));
+  const { grants = [] } = options.ticket === undefined ? {} : decodeDocumentTicket(options.ticket);
+  const endMs = Math.max(...grants.map(({ expiresAtMs }) => expiresAtMs ?? Number.POSITIVE_INFINITY));
+  if (grants.length > 0 && endMs < Date.now() && (await copyExists(path))) {
+    const problem = `this ticket expired at ${new Date(endMs).toISOString()}`;
+    throw new AspenError("forbidden", `${problem}, so the copy keeps the one that it has. Ask for a new ticket`);
+  }
+  const values = new CopyValues(path, () => copy);
+  const copy: SharedDocument = await whenFree(() => openDocument({ path, values, ...options }));
   try {
-    return await work(copy);
+    const result = await work(copy, values);
+    if (copy.replica.set.blobs.removedCount > 0) await values.collectGarbage();
+    return result;
   } finally {
-    await copy.close();
-    await values.close();
+    try {
+      await values.close();
+    } finally {
+      await copy.close();
+    }
   }
 }
 
-/** Large values lie in a directory beside the file. */
-export function openValues(path: string): Promise<BlobStore> {
-  return whenFree(() => openBlobStore({ directory: `${path}-values` }));
+/**
+ * Opens a store for the content that arrives from peers. Each command that synchronizes takes the first one that is free.
+ * @param wanted the hashes that a garbage collection keeps
+ */
+export async function openTransferStore(path: string, wanted: ReadonlySet<string>): Promise<BlobStore> {
+  const references = () => Array.from(wanted, (hash) => ({ hash, format: "raw" as const }));
+  for (let number = 0; number < limits.copySynchronizationsMax; number += 1) {
+    try {
+      const directory = join(`${path}-values`, `arriving-${number}`);
+      return await openBlobStore({ directory, graceMs: NO_GRACE_MS, references });
+    } catch (error) {
+      if (!isBusy(error)) throw error;
+    }
+  }
+  throw new AspenError("conflict", `${limits.copySynchronizationsMax} commands synchronize ${path} already`);
+}
+
+/** Adds to the refusal of a ticket how to replace it. */
+export function withTicketRemedy(path: string, cause: AspenError, introduction = ""): AspenError {
+  const remedy = `To go on with a new ticket: aspen doc join ${shellWord(basename(path))} TICKET`;
+  return new AspenError(cause.code, `${introduction}${cause.message}. ${remedy}`, { cause });
 }
 
 export async function removeCopy(path: string): Promise<void> {
@@ -73,7 +106,7 @@ async function whenFree<Result>(open: () => Promise<Result>): Promise<Result> {
     } catch (error) {
       if (!isBusy(error) || performance.now() > endMs) throw error;
     }
-    await delay(RETRY_MS);
+    await delay(limits.copyRetryMs);
   }
 }
 
@@ -86,30 +119,54 @@ function isLocked(cause: unknown): boolean {
   return systemErrorCode(cause).startsWith("SQLITE_BUSY");
 }
 
-/** Most documents have no large value, and need no directory for them. */
-class LazyValues implements ValueStore {
-  readonly #path: string;
+/** The large values of a copy lie in a directory beside its file. Most documents have none, and need no directory. */
+export class CopyValues implements ValueStore {
+  readonly #directory: string;
+  readonly #copy: () => SharedDocument;
   #store: Promise<BlobStore> | undefined;
 
-  constructor(path: string) {
-    this.#path = path;
+  constructor(path: string, copy: () => SharedDocument) {
+    this.#directory = `${path}-values`;
+    this.#copy = copy;
   }
 
   async add(bytes: Uint8Array): Promise<{ readonly hash: string }> {
-    return (await this.#open()).add(bytes);
+    return (await this.open()).add(bytes);
   }
 
   async read(hash: string): Promise<Uint8Array> {
-    return (await this.#open()).read(hash);
+    return (await this.open()).read(hash);
+  }
+
+  open(): Promise<BlobStore> {
+    const options = { directory: this.#directory, graceMs: NO_GRACE_MS, references: () => this.#references() };
+    this.#store ??= whenFree(() => openBlobStore(options));
+    return this.#store;
+  }
+
+  /** Removes the content that no entry needs. */
+  async collectGarbage(): Promise<void> {
+    if (!existsSync(this.#directory)) return;
+    try {
+      await this.#copy().replica.flush();
+      await (await this.open()).collectGarbage();
+    } catch (cause) {
+      if (!(cause instanceof AspenError)) throw cause;
+      const problem = `the changes are stored, but replaced values cannot be removed from ${this.#directory}`;
+      throw new AspenError(cause.code, `${problem}: ${cause.message}`, { cause });
+    }
   }
 
   async close(): Promise<void> {
-    await (await this.#store)?.close();
+    // The call that needed the store has reported why it cannot be opened.
+    await (await this.#store?.catch(() => undefined))?.close();
     this.#store = undefined;
   }
 
-  #open(): Promise<BlobStore> {
-    this.#store ??= openValues(this.#path);
-    return this.#store;
+  *#references(): Generator<{ readonly hash: string; readonly format: "raw" }> {
+    const { set } = this.#copy().replica;
+    for (const { hash, position, isHidden } of set.largeValues()) {
+      if (!isHidden || !set.blobs.isMissing(position)) yield { hash, format: "raw" };
+    }
   }
 }

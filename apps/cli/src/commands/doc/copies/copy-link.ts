@@ -1,98 +1,194 @@
-/** Connects copies on this machine with the peers that their tickets name. */
+/** Connects a copy on this machine with peers. It has the file open for single steps, never while it waits for a peer. */
 import { setTimeout as delay } from "node:timers/promises";
-import { AspenError, type PeerId, type Transport } from "@aspenjs/api";
-import { BlobExchange, type BlobStore } from "@aspenjs/blobs";
-import { connectToPeer, DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
-import { createLibp2pTransport, createSystemClock, createSystemRandom } from "@aspenjs/transport/libp2p";
+import { AspenError, limits as apiLimits, type PeerAddress, type PeerId, type Transport } from "@aspenjs/api";
+import { connectToPeer, OnDemandSync } from "@aspenjs/docs-crdt";
+import { createLibp2pTransport, createSystemClock, generateIdentity } from "@aspenjs/transport/libp2p";
+import { limits } from "../../../limits.ts";
+import { withTicketRemedy } from "./copy-file.ts";
+import { CopyLender } from "./copy-lender.ts";
+import { lackingTexts, ValueTransfer, type Lacking } from "./value-transfer.ts";
 
-const POLL_MS = 50;
-/** Values that a peer is asked about at a time. */
-const HASHES_ASKED = 100;
 const GATE = { mayConnect: () => true, mayUse: () => true };
+const NOTHING_LACKING: Lacking = { here: [], there: [] };
+const LOOPBACK = /^\/(ip4\/127\.|ip6\/::1\/)/;
+
+export interface LinkOptions {
+  /** Addresses at which other copies can connect to this one. */
+  readonly listen?: readonly string[];
+  /** Addresses to dial instead of those of the ticket. */
+  readonly peers?: readonly string[];
+}
+
+/** How a synchronization with one peer has ended. */
+export interface Meeting {
+  /** Why entries still differ. */
+  readonly heldBack: readonly string[];
+  /** Which large values are still on one side only. */
+  readonly lacking: readonly string[];
+  readonly redatedEntries: number;
+}
+
+interface Parts {
+  readonly path: string;
+  readonly lender: CopyLender;
+  readonly transport: Transport;
+  readonly sync: OnDemandSync;
+  readonly values: ValueTransfer;
+  readonly peerAddresses: readonly string[];
+}
 
 export class CopyLink {
-  readonly #transport: Transport;
-  readonly #content: { readonly values: BlobStore; readonly exchange: BlobExchange } | undefined;
-  readonly #sync: DocumentSync;
-  readonly #deadlineMs: number;
+  readonly #parts: Parts;
+  /** What was lacking after the last round, and for which peer and position of the copy. */
+  #surveyed: { readonly name: string; readonly lacking: Lacking } | undefined;
+  /** The position of the copy when it was last compared with a peer that has connected to it. */
+  readonly #guests = new Map<PeerId, number | "running">();
+  readonly #dialled = new Set<PeerId>();
 
-  private constructor(transport: Transport, deadlineMs: number, values: BlobStore | undefined) {
-    const clock = createSystemClock();
-    this.#transport = transport;
-    this.#deadlineMs = deadlineMs;
-    const mayRead = (peerId: PeerId, hash: string): boolean => this.#sync.mayRead(peerId, hash);
-    const exchange = values && new BlobExchange({ store: values, transport, clock, mayRead });
-    this.#content = values && exchange && { values, exchange };
-    const random = createSystemRandom();
-    const options = exchange === undefined ? {} : { exchange };
-    this.#sync = new DocumentSync({ transport, clock, random, mayAsk: () => false, ...options });
+  private constructor(parts: Parts) {
+    this.#parts = parts;
   }
 
-  /** @param values without them, large values are not exchanged */
-  static async open(deadlineMs: number, values?: BlobStore): Promise<CopyLink> {
-    const transport = await createLibp2pTransport({ listen: [], gate: GATE });
-    const link = new CopyLink(transport, deadlineMs, values);
-    await transport.start();
+  static async open(path: string, { listen = [], peers = [] }: LinkOptions): Promise<CopyLink> {
+    const lender = new CopyLender(path);
+    const known = await lender.borrow(({ replica }) => Promise.resolve(replica.listener));
+    // Tickets name the peer id of a copy that listens, so it has to stay the same.
+    const { privateKey } = (listen.length > 0 ? known : undefined) ?? (await generateIdentity());
+    const transport = await createLibp2pTransport({ listen, gate: GATE, privateKey });
+    const clock = createSystemClock();
+    const sync = new OnDemandSync({ transport, clock, withDocument: (work) => lender.borrow(work) });
+    const mayRead = (peerId: PeerId, hash: string): Promise<boolean> => sync.mayRead(peerId, hash);
+    const values = await ValueTransfer.open({ path, lender, transport, clock, mayRead });
+    const link = new CopyLink({ path, lender, transport, sync, values, peerAddresses: peers });
+    try {
+      await transport.start();
+      const address = { peerId: transport.localPeerId, addresses: link.addresses };
+      if (listen.length > 0) await lender.borrow(({ replica }) => replica.setListener({ address, privateKey }));
+    } catch (error) {
+      await link.close();
+      throw error;
+    }
     return link;
   }
 
+  /** Where this copy listens. Those that other machines can reach come first. */
+  get addresses(): readonly string[] {
+    const { addresses, localPeerId } = this.#parts.transport;
+    return addresses
+      .map((address) => address.replace(new RegExp(`(?<!p2p-circuit)/p2p/${localPeerId}$`), ""))
+      .toSorted((left, right) => Number(LOOPBACK.test(left)) - Number(LOOPBACK.test(right)))
+      .slice(0, apiLimits.nodeAddressesMax);
+  }
+
   async close(): Promise<void> {
-    this.#sync.close();
-    await this.#transport.stop();
+    const { transport, values, lender } = this.#parts;
+    await transport.stop();
+    await values.close();
+    await lender.close();
+  }
+
+  /** Whether the error comes from the file, so that another peer or another attempt would not help. */
+  isOwnFault(error: unknown): boolean {
+    return this.#parts.lender.isOwnFault(error);
+  }
+
+  async hasPeers(): Promise<boolean> {
+    return (await this.#peers()).length > 0;
   }
 
   /**
-   * Makes the copy equal to that of a peer.
+   * Synchronizes the copy with the first peer that answers.
+   * @param patienceMs how long to wait for large values without any progress
    * @throws AspenError `unavailable` if no peer answers; why they refuse the ticket
    */
-  async synchronize(copy: SharedDocument): Promise<void> {
-    if (copy.peers.length === 0) {
-      throw new AspenError("unavailable", "the ticket of this copy names no peer; others have to connect to it");
-    }
-    this.#sync.add(copy);
-    try {
-      let failure: unknown;
-      for (const peer of copy.peers) {
-        try {
-          await connectToPeer(this.#transport, peer, this.#deadlineMs);
-          await this.#sync.synchronize(copy, peer.peerId);
-          if (this.#content !== undefined) await this.#exchangeValues(copy, peer.peerId);
-          return;
-        } catch (error) {
-          if (!(error instanceof AspenError)) throw error;
-          // A refusal says more than silence.
-          if (failure === undefined || !error.retryable) failure = error;
-        }
+  async synchronize(dialMs: number, patienceMs: number): Promise<Meeting> {
+    let failure: AspenError | undefined;
+    for (const peer of await this.#peers()) {
+      try {
+        return await this.#meet(await this.#connect(peer, dialMs), patienceMs);
+      } catch (error) {
+        if (!(error instanceof AspenError) || this.isOwnFault(error)) throw error;
+        // A refusal says more than silence.
+        if (failure === undefined || !error.retryable) failure = error;
       }
-      throw failure;
-    } finally {
-      this.#sync.remove(copy);
     }
+    const remedy = 'let other copies connect to it with "--listen HOST:PORT", or name one with "--peer HOST:PORT"';
+    throw failure ?? new AspenError("unavailable", `the ticket of this copy names no peer; ${remedy}`);
   }
 
-  /** Waits until both sides have the content of all large values, or the deadline has passed without any progress. */
-  async #exchangeValues(copy: SharedDocument, peerId: PeerId): Promise<void> {
-    let least = Number.POSITIVE_INFINITY;
-    for (let endMs = performance.now() + this.#deadlineMs; performance.now() < endMs;) {
-      const missing = copy.missingContentCount + (await this.#missingAt(copy, peerId));
-      if (missing === 0) return;
-      if (missing < least) endMs = performance.now() + this.#deadlineMs;
-      least = Math.min(least, missing);
-      await delay(POLL_MS);
-    }
-    throw new AspenError("timeout", `${least} large values were not exchanged; try again`);
+  /** Removes content that no entry names, also what an earlier release or an interrupted command has left. */
+  collectGarbage(): Promise<void> {
+    return this.#parts.lender.borrow((_copy, values) => values.collectGarbage());
   }
 
-  async #missingAt(copy: SharedDocument, peerId: PeerId): Promise<number> {
-    if (this.#content === undefined) return 0;
-    const { values, exchange } = this.#content;
-    const own = [...copy.references()].filter(({ hash }) => values.status(hash).kind === "complete");
-    let missing = 0;
-    for (let start = 0; start < own.length; start += HASHES_ASKED) {
-      const hashes = own.slice(start, start + HASHES_ASKED).map(({ hash }) => hash);
-      const statuses = await exchange.ask(peerId, hashes);
-      missing += statuses.filter(({ kind }) => kind !== "complete").length;
+  /** One round for the peers that have connected to this copy: they get its changes, and it gets their large values. */
+  async serveGuests(onMeeting: (meeting: Meeting) => void, onFailure: (error: unknown) => void): Promise<void> {
+    const { sync, lender, values } = this.#parts;
+    const guests = sync.readers.filter((peerId) => !this.#dialled.has(peerId));
+    for (const peerId of this.#guests.keys()) if (!guests.includes(peerId)) this.#guests.delete(peerId);
+    if (guests.length === 0) return;
+    const { position, missing } = await lender.borrow(({ replica }) =>
+      Promise.resolve({ position: replica.durablePosition, missing: Array.from(replica.set.missingValues()) }),
+    );
+    for (const peerId of guests) {
+      if ([position, "running"].includes(this.#guests.get(peerId) ?? "")) continue;
+      this.#guests.set(peerId, "running");
+      // One guest that does not answer must not hold up the others.
+      void sync
+        .synchronize(peerId)
+        .then(
+          ({ heldBack = [], redatedEntries = 0 }) => onMeeting({ heldBack, redatedEntries, lacking: [] }),
+          onFailure,
+        )
+        .finally(() => this.#guests.set(peerId, position));
     }
-    return missing;
+    if (missing.length > 0) await values.fetch(guests, missing);
+  }
+
+  /** A peer that is connected comes first. */
+  async #peers(): Promise<readonly (PeerAddress | string)[]> {
+    const { lender, transport, peerAddresses } = this.#parts;
+    const { peers, ownId } = await lender.borrow((copy) =>
+      Promise.resolve({ peers: copy.peers, ownId: copy.isOwner ? copy.replica.listener?.address.peerId : undefined }),
+    );
+    if (peerAddresses.length > 0) return peerAddresses;
+    const rank = ({ peerId }: PeerAddress): number => (transport.connectedPeers.includes(peerId) ? 0 : 1);
+    return peers.filter(({ peerId }) => peerId !== ownId).toSorted((left, right) => rank(left) - rank(right));
+  }
+
+  async #connect(peer: PeerAddress | string, deadlineMs: number): Promise<PeerId> {
+    const { transport } = this.#parts;
+    if (typeof peer !== "string") await connectToPeer(transport, peer, deadlineMs);
+    const peerId = typeof peer === "string" ? await transport.connect(peer, { deadlineMs }) : peer.peerId;
+    this.#dialled.add(peerId);
+    return peerId;
+  }
+
+  async #meet(peerId: PeerId, patienceMs: number): Promise<Meeting> {
+    const { lender, values } = this.#parts;
+    const first = await this.#exchangeEntries(peerId);
+    let { heldBack = [] } = first;
+    const isWaiting = (): Promise<boolean> =>
+      lender.borrow(({ replica }) => Promise.resolve(replica.incoming.waitingCount > 0));
+    if (heldBack.length > 0 && (await isWaiting())) {
+      // The peer asks back in a moment. If its clock was ahead and is right again, it then corrects its entries.
+      await delay(limits.copyAskedBackMs);
+      heldBack = (await this.#exchangeEntries(peerId)).heldBack ?? [];
+    }
+    const name = `${peerId} ${await lender.borrow(({ replica }) => Promise.resolve(replica.durablePosition))}`;
+    const known = this.#surveyed?.name === name ? this.#surveyed.lacking : await values.survey(peerId);
+    const lacking = known === NOTHING_LACKING ? known : await values.complete(peerId, known, patienceMs);
+    this.#surveyed = { name, lacking: lacking.here.length + lacking.there.length === 0 ? NOTHING_LACKING : lacking };
+    return { heldBack, lacking: lackingTexts(lacking), redatedEntries: first.redatedEntries ?? 0 };
+  }
+
+  async #exchangeEntries(peerId: PeerId): ReturnType<OnDemandSync["synchronize"]> {
+    try {
+      return await this.#parts.sync.synchronize(peerId);
+    } catch (error) {
+      const isRefusal = AspenError.isCode(error, "forbidden") || AspenError.isCode(error, "not_found");
+      if (!isRefusal || this.isOwnFault(error)) throw error;
+      throw withTicketRemedy(this.#parts.path, error, "the peer refuses this copy: ");
+    }
   }
 }

@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { basename } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import {
@@ -9,18 +10,29 @@ import {
   type DocumentWrite,
 } from "@aspenjs/api";
 import type { ClusterDocument, DocumentList, DocumentListRequest, ShareOptions } from "@aspenjs/client";
-import { visibleChanges, visibleValue, type SharedDocument } from "@aspenjs/docs-crdt";
+import { limits as documentLimits, visibleChanges, visibleValue, type SharedDocument } from "@aspenjs/docs-crdt";
+import { shellWord } from "@aspenjs/operator";
 import { limits } from "../../../limits.ts";
-import { openValues, withCopy } from "./copy-file.ts";
-import { CopyLink } from "./copy-link.ts";
+import { withCopy, withTicketRemedy } from "./copy-file.ts";
+import { CopyLink, type LinkOptions, type Meeting } from "./copy-link.ts";
+
+interface CopyState {
+  readonly kind: "listening" | "equal" | "different" | "failed";
+  readonly text: string;
+}
+
+type OnState = (state: CopyState) => void;
 
 /** A copy in a file, with the same methods as a document of a cluster. Only `synchronize` and `changes` use the network. */
 export class DocumentCopy implements ClusterDocument {
   readonly name: string;
   readonly #path: string;
   readonly #deadlineMs: number;
+  readonly #onNotice: (text: string) => void;
 
-  constructor(path: string, deadlineMs: number) {
+  /** @param onNotice tells the user something besides the result */
+  constructor(path: string, deadlineMs: number, onNotice: (text: string) => void) {
+    this.#onNotice = onNotice;
     this.name = basename(path);
     this.#path = path;
     this.#deadlineMs = deadlineMs;
@@ -34,15 +46,15 @@ export class DocumentCopy implements ClusterDocument {
   }
 
   put(key: string, value: string | Uint8Array): Promise<void> {
-    return withCopy(this.#path, (copy) => copy.put(key, value));
+    return this.#write((copy) => copy.put(key, value));
   }
 
   delete(key: string): Promise<void> {
-    return withCopy(this.#path, (copy) => copy.delete(key));
+    return this.#write((copy) => copy.delete(key));
   }
 
   write(changes: readonly DocumentWrite[]): Promise<void> {
-    return withCopy(this.#path, (copy) => copy.write(changes));
+    return this.#write((copy) => copy.write(changes));
   }
 
   list({ limit = limits.documentPageValues, ...request }: DocumentListRequest = {}): Promise<DocumentList> {
@@ -53,81 +65,144 @@ export class DocumentCopy implements ClusterDocument {
   }
 
   async *changes({ signal }: CallOptions = {}): AsyncGenerator<DocumentChange, void> {
-    let position: number | undefined;
-    for await (const changes of this.#follow(signal, (copy) => {
-      const { durablePosition } = copy.replica;
-      const news = position === undefined ? [] : visibleChanges(copy, position).changes;
-      position = durablePosition;
-      return news;
-    })) {
-      yield* changes;
+    const ending = new AbortController();
+    const ended = signal === undefined ? ending.signal : AbortSignal.any([signal, ending.signal]);
+    const firstRound = Promise.withResolvers<void>();
+    const following = this.keepSynchronized(ended, {}, ({ kind, text }) => {
+      if (kind !== "equal") this.#onNotice(text);
+      firstRound.resolve();
+    });
+    try {
+      // What the first round brings is not new. Changes of other commands show even while no peer answers.
+      await Promise.race([following, firstRound.promise, pause(limits.copyDialMs, ended)]);
+      let position = await withCopy(this.#path, ({ replica }) => Promise.resolve(replica.durablePosition));
+      while (!ended.aborted) {
+        await Promise.race([following, pause(limits.copyPauseMs, ended)]);
+        const after = position;
+        const news = await withCopy(this.#path, (copy) => Promise.resolve(visibleChanges(copy, after)));
+        position = news.position;
+        yield* news.changes;
+      }
+    } finally {
+      ending.abort();
+      await following;
     }
   }
 
   createTicket({ grants = [{ access: "write", prefix: "" }], ttlMs }: ShareOptions = {}): Promise<string> {
     const expiry = ttlMs === undefined ? {} : { expiresAtMs: Date.now() + ttlMs };
-    return withCopy(this.#path, (copy) =>
-      Promise.resolve(
-        copy.createTicket({ grants: grants.map((grant) => ({ ...grant, ...expiry })), peers: copy.peers }),
-      ),
-    );
-  }
-
-  async synchronize(): Promise<DocumentSynchronization> {
-    await withCopy(this.#path, (copy) => this.#synchronizeValues(copy, this.#deadlineMs));
-    return { equalPeers: 1, failedPeers: 0 };
-  }
-
-  /** Synchronizes again and again. The file is free in between, for other commands. */
-  async keepSynchronized(signal: AbortSignal, onChange: (problem: string | undefined) => void): Promise<void> {
-    for await (const problem of this.#follow(signal, (_copy, failure) => [failure])) onChange(problem[0]);
-  }
-
-  async *#follow<Item>(
-    signal: AbortSignal | undefined,
-    look: (copy: SharedDocument, problem: string | undefined) => readonly Item[],
-  ): AsyncGenerator<readonly Item[], void> {
-    const link = await CopyLink.open(limits.copyDialMs);
-    let valuesPosition: number | undefined;
-    try {
-      while (signal?.aborted !== true) {
-        yield await withCopy(this.#path, async (copy) => {
-          let problem: string | undefined;
-          try {
-            await link.synchronize(copy);
-            const { durablePosition } = copy.replica;
-            if (durablePosition !== valuesPosition && hasLargeValues(copy)) {
-              await this.#synchronizeValues(copy, limits.copyDialMs);
-            }
-            valuesPosition = copy.replica.durablePosition;
-          } catch (error) {
-            if (!(error instanceof AspenError)) throw error;
-            problem = error.message;
-          }
-          return look(copy, problem);
-        });
-        await delay(limits.copyPauseMs, undefined, signal === undefined ? {} : { signal }).catch(() => {});
+    return withCopy(this.#path, (copy) => {
+      const own = copy.replica.listener?.address;
+      const others = copy.peers.filter(({ peerId }) => peerId !== own?.peerId);
+      const peers = own === undefined ? others : [own, ...others].slice(0, documentLimits.ticketPeersMax);
+      const ticket = copy.createTicket({ grants: grants.map((grant) => ({ ...grant, ...expiry })), peers });
+      if (peers.length === 0) {
+        const listen = `aspen doc sync ${shellWord(this.name)} --listen HOST:PORT`;
+        this.#onNotice(`this ticket names no peer, so its holder needs --peer. Or run "${listen}" and share again`);
       }
+      return Promise.resolve(ticket);
+    });
+  }
+
+  synchronize(): Promise<DocumentSynchronization> {
+    return this.synchronizeWith({});
+  }
+
+  async synchronizeWith(options: LinkOptions): Promise<DocumentSynchronization> {
+    const link = await CopyLink.open(this.#path, options);
+    try {
+      const { heldBack, lacking } = this.#noteRedating(await link.synchronize(this.#deadlineMs, this.#deadlineMs));
+      await link.collectGarbage();
+      if (lacking.length > 0) throw new AspenError("timeout", [...heldBack, ...lacking].join("; "));
+      return { equalPeers: heldBack.length === 0 ? 1 : 0, failedPeers: 0, heldBack };
     } finally {
       await link.close();
     }
   }
-  /** Opens the values for this time only: other commands need them too. */
-  async #synchronizeValues(copy: SharedDocument, deadlineMs: number): Promise<void> {
-    const values = await openValues(this.#path);
+
+  /** Synchronizes again and again until the signal is aborted. Other commands can use the file meanwhile. */
+  async keepSynchronized(signal: AbortSignal, options: LinkOptions, onState: OnState): Promise<void> {
+    const link = await CopyLink.open(this.#path, options);
+    const ending = new AbortController();
+    const ended = AbortSignal.any([signal, ending.signal]);
+    const isListening = (options.listen ?? []).length > 0;
+    if (isListening) onState({ kind: "listening", text: `listening at ${link.addresses.join(" and ")}` });
+    const loops = [
+      this.#dial(link, ended, isListening, withoutRepetitions(onState, ended)),
+      ...(isListening ? [this.#serve(link, ended, withoutRepetitions(onState, ended))] : []),
+    ];
     try {
-      const link = await CopyLink.open(deadlineMs, values);
-      try {
-        await link.synchronize(copy);
-      } finally {
-        await link.close();
-      }
+      await Promise.race([Promise.all(loops), ended.aborted || once(ended, "abort")]);
     } finally {
-      await values.close();
+      ending.abort();
+      // That ends the calls for which the loops wait.
+      await link.close();
+      await Promise.allSettled(loops);
+    }
+  }
+
+  async #dial(link: CopyLink, signal: AbortSignal, isListening: boolean, onState: OnState): Promise<void> {
+    for (let isFirst = true; !signal.aborted; await pause(limits.copyPauseMs, signal)) {
+      try {
+        if (!isListening || (await link.hasPeers())) {
+          onState(stateOf(this.#noteRedating(await link.synchronize(limits.copyDialMs, 0))));
+        }
+        if (isFirst) await link.collectGarbage();
+        isFirst = false;
+      } catch (error) {
+        if (!(error instanceof AspenError) || link.isOwnFault(error)) throw error;
+        onState({ kind: "failed", text: `${error.retryable ? "offline" : "not synchronized"}: ${error.message}` });
+      }
+    }
+  }
+
+  async #serve(link: CopyLink, signal: AbortSignal, onState: OnState): Promise<void> {
+    const failures: unknown[] = [];
+    const onFailure = (error: unknown): void => {
+      if (!(error instanceof AspenError) || link.isOwnFault(error)) failures.push(error);
+      // Otherwise the guest has left, which is what it does after each synchronization.
+      else if (!error.retryable) onState({ kind: "failed", text: `not synchronized with a peer: ${error.message}` });
+    };
+    const onMeeting = (meeting: Meeting): void => {
+      if (this.#noteRedating(meeting).heldBack.length > 0) onState(stateOf(meeting));
+    };
+    for (; !signal.aborted; await pause(limits.copyPauseMs, signal)) {
+      await link.serveGuests(onMeeting, onFailure).catch(onFailure);
+      if (failures.length > 0) throw failures[0];
+    }
+  }
+
+  #noteRedating(meeting: Meeting): Meeting {
+    const { redatedEntries: count } = meeting;
+    const changes = count === 1 ? "1 change that was" : `${count} changes that were`;
+    if (count > 0) this.#onNotice(`corrected the time of ${changes} dated by a clock that was ahead`);
+    return meeting;
+  }
+
+  async #write(write: (copy: SharedDocument) => Promise<void>): Promise<void> {
+    try {
+      await withCopy(this.#path, write);
+    } catch (error) {
+      throw AspenError.isCode(error, "forbidden") ? withTicketRemedy(this.#path, error) : error;
     }
   }
 }
 
-function hasLargeValues(copy: SharedDocument): boolean {
-  return copy.references().next().done !== true;
+function stateOf({ heldBack, lacking }: Meeting): CopyState {
+  const reasons = [...heldBack, ...lacking];
+  if (reasons.length > 0) return { kind: "different", text: `differs from its peer: ${reasons.join("; ")}` };
+  return { kind: "equal", text: "synchronized; other commands can change the copy" };
+}
+
+function withoutRepetitions(onState: OnState, signal: AbortSignal): OnState {
+  let last: string | undefined;
+  return (state) => {
+    if (state.text !== last && !signal.aborted) onState(state);
+    last = state.text;
+  };
+}
+
+/** Ends early when the signal is aborted. */
+async function pause(delayMs: number, signal: AbortSignal): Promise<void> {
+  await delay(delayMs, undefined, { signal }).catch(() => {});
 }

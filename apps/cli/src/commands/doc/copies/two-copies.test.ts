@@ -1,0 +1,137 @@
+import { randomBytes } from "node:crypto";
+import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
+import { createServer, type AddressInfo, type Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { once } from "node:events";
+import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { MemoryHost, MemoryStream, type ProgramRun } from "../../../../test/memory-host.ts";
+import { runProgram } from "../../../program.ts";
+import { withCopy } from "./copy-file.ts";
+
+const WAIT = { timeout: 60_000 };
+const HOUR_MS = 3_600_000;
+const PHOTO_BYTES = 300_000;
+const OWNER = "owner.aspendoc";
+
+let directory: string;
+let listener: ReturnType<typeof start>;
+
+function doc(words: string, input?: Uint8Array): Promise<ProgramRun> {
+  const host = new MemoryHost({ workingDirectory: directory, input: input === undefined ? [] : [input] });
+  return host.run("doc", ...words.split(" "));
+}
+
+async function ok(words: string, input?: Uint8Array): Promise<ProgramRun> {
+  const run = await doc(words, input);
+  expect(run.exitCode, run.errors).toBe(0);
+  return run;
+}
+
+function start(words: string) {
+  const host = new MemoryHost({ workingDirectory: directory });
+  const hints = new MemoryStream(false);
+  const running = runProgram(["doc", ...words.split(" ")], host.host(new MemoryStream(false), hints));
+  return {
+    hints: () => hints.bytes.toString(),
+    async stop(): Promise<void> {
+      host.interrupt();
+      expect(await running).toBe(0);
+    },
+  };
+}
+
+async function joinAs(file: string, flags = ""): Promise<ProgramRun> {
+  return ok(`join ${file} -`, (await ok(`share ${OWNER} -o raw${flags}`)).outputBytes);
+}
+
+/** How many photos the directory of a copy holds. */
+async function photosOf(file: string): Promise<number> {
+  const values = join(directory, `${file}-values`);
+  const names = (await readdir(values, { recursive: true })).filter((name) => name.endsWith(".data"));
+  const sizes = await Promise.all(names.map(async (name) => (await stat(join(values, name))).size));
+  return sizes.filter((size) => size === PHOTO_BYTES).length;
+}
+
+async function withClockAhead<Result>(aheadMs: number, work: () => Promise<Result>): Promise<Result> {
+  const now = Date.now.bind(Date);
+  const clock = vi.spyOn(Date, "now").mockImplementation(() => now() + aheadMs);
+  return await work().finally(() => clock.mockRestore());
+}
+
+beforeAll(async () => {
+  directory = await mkdtemp(join(tmpdir(), "aspen-copies-"));
+  await ok(`create ${OWNER}`);
+  listener = start(`sync ${OWNER} --listen /ip4/127.0.0.1/tcp/0`);
+  await vi.waitUntil(() => listener.hints().includes("listening at"), WAIT);
+}, WAIT.timeout);
+afterEach(() => vi.restoreAllMocks());
+afterAll(async () => {
+  await listener.stop();
+  await rm(directory, { recursive: true, maxRetries: 5 });
+});
+
+test("two copies exchange large values without a cluster, and keep no replaced ones", async () => {
+  const [theirs, ours] = [randomBytes(PHOTO_BYTES), randomBytes(PHOTO_BYTES)];
+  await ok(`set ${OWNER} theirs`, theirs);
+  expect((await joinAs("a.aspendoc")).errors).toBe("");
+  for (const photo of [randomBytes(PHOTO_BYTES), ours]) await ok("set a.aspendoc ours", photo);
+  expect(await photosOf("a.aspendoc")).toBe(2);
+  expect((await ok("sync a.aspendoc")).output).toBe("1 peer has the same copy\n");
+  expect((await ok("get a.aspendoc theirs -o raw")).outputBytes.equals(theirs)).toBe(true);
+  expect((await ok(`get ${OWNER} ours -o raw`)).outputBytes.equals(ours)).toBe(true);
+  await ok(`del ${OWNER} ours theirs`);
+  await ok("sync a.aspendoc");
+  // The owner keeps the value of the other author, which a revocation could show again.
+  expect([await photosOf("a.aspendoc"), await photosOf(OWNER)]).toEqual([0, 1]);
+});
+
+test("content that no copy has is named, and not waited for once its key is deleted", async () => {
+  await joinAs("lost.aspendoc");
+  await ok("set lost.aspendoc lost", randomBytes(5_000));
+  await rm(join(directory, "lost.aspendoc-values"), { recursive: true });
+  await vi.waitFor(async () => {
+    const { exitCode, errors } = await doc("sync lost.aspendoc --deadline 1s");
+    expect([exitCode, errors]).toEqual([4, expect.stringContaining('lacks the content of "lost"')]);
+  }, WAIT);
+  await ok(`del ${OWNER} lost`);
+  await ok("sync lost.aspendoc");
+});
+
+test("a change from the future is held back, and arrives when its clock is right again", async () => {
+  await joinAs("early.aspendoc");
+  await withClockAhead(HOUR_MS / 3, () => ok("set early.aspendoc soon 1"));
+  const { exitCode, output, errors } = await doc("sync early.aspendoc -o json");
+  expect([exitCode, errors]).toEqual([4, expect.stringContaining("the peer holds back 1 change from the future")]);
+  expect(JSON.parse(output)).toMatchObject({ equalPeers: 0, failedPeers: 0 });
+  await ok("rm early.aspendoc");
+  await joinAs("early.aspendoc");
+  await withClockAhead(1_000 * HOUR_MS, () => ok("set early.aspendoc title Oaks"));
+  expect((await ok("sync early.aspendoc")).errors).toContain("corrected the time of 1 change");
+  expect((await ok(`get ${OWNER} title`)).output).toBe("Oaks\n");
+});
+
+test("a revoked ticket is named, and replaced in place by one that has not expired", async () => {
+  await joinAs("old.aspendoc");
+  await ok("set old.aspendoc offline 1");
+  const author = await withCopy(join(directory, "old.aspendoc"), (copy) => Promise.resolve(copy.author));
+  await withCopy(join(directory, OWNER), (copy) => copy.revoke(author));
+  expect((await doc("sync old.aspendoc")).errors).toMatch(/revoked.*aspen doc join old.aspendoc TICKET/);
+  const expired = await withClockAhead(-HOUR_MS, () => ok(`share ${OWNER} -o raw --ttl 1s`));
+  expect((await doc("join old.aspendoc -", expired.outputBytes)).errors).toContain("expired at");
+  await joinAs("old.aspendoc");
+  expect((await ok(`get ${OWNER} offline`)).output).toBe("1\n");
+});
+
+test("a copy can be written while its synchronization waits for a peer that never answers", async () => {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const dialled = once(server, "connection") as Promise<[Socket]>;
+  await ok("create alone.aspendoc");
+  expect((await ok("share alone.aspendoc")).errors).toContain("names no peer");
+  const sync = doc(`sync alone.aspendoc --deadline 1h --peer 127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const [socket] = await dialled;
+  server.close();
+  await ok("set alone.aspendoc title Oaks").finally(() => socket.destroy());
+  expect((await sync).exitCode).toBe(4);
+});

@@ -1,0 +1,207 @@
+/**
+ * Exchanges the large values of a copy with peers. What arrives goes to a store of this command first, because other
+ * commands need the store of the copy meanwhile.
+ */
+import { setTimeout as delay } from "node:timers/promises";
+import { AspenError, type Clock, type PeerId, type Transport } from "@aspenjs/api";
+import { BlobExchange, type BlobStatus, type BlobStore } from "@aspenjs/blobs";
+import { formatCount } from "@aspenjs/operator";
+import { limits } from "../../../limits.ts";
+import { openTransferStore } from "./copy-file.ts";
+import type { CopyLender } from "./copy-lender.ts";
+
+const POLL_MS = 100;
+/** Values that a peer is asked about at a time. */
+const HASHES_ASKED = 100;
+const FETCHES_MAX = 4;
+const PROVIDERS_MAX = 8;
+
+interface TransferDeps {
+  readonly path: string;
+  readonly lender: CopyLender;
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly mayRead: (peerId: PeerId, hash: string) => Promise<boolean>;
+}
+
+interface Value {
+  readonly key: string;
+  readonly hash: string;
+  readonly byteLength: number;
+  readonly position: number;
+}
+
+/** The values of keys whose content one side lacks. */
+export interface Lacking {
+  readonly here: readonly Value[];
+  readonly there: readonly Value[];
+}
+
+export class ValueTransfer {
+  readonly #lender: CopyLender;
+  readonly #arriving: BlobStore;
+  /** The hashes that `#arriving` keeps, so that an interrupted fetch is continued. */
+  readonly #wanted: Set<string>;
+  readonly #exchange: BlobExchange;
+  readonly #closing = new AbortController();
+  #fetching: Promise<unknown> = Promise.resolve();
+
+  private constructor({ lender, transport, clock, mayRead }: TransferDeps, arriving: BlobStore, wanted: Set<string>) {
+    this.#lender = lender;
+    this.#arriving = arriving;
+    this.#wanted = wanted;
+    const served = {
+      status: (hash: string) => lender.borrow(async (_copy, values) => (await values.open()).status(hash)),
+      openShared: (hash: string) =>
+        lender.borrow(async (_copy, values) => {
+          // The files of complete content can be read after the store is closed.
+          const content = await (await values.open()).openContent(hash);
+          return { content, parts: () => undefined, isReplaced: () => false };
+        }),
+    };
+    this.#exchange = new BlobExchange({ store: arriving, served, transport, clock, mayRead });
+  }
+
+  /** Call it before the transport starts. */
+  static async open(deps: TransferDeps): Promise<ValueTransfer> {
+    const wanted = new Set<string>();
+    return new ValueTransfer(deps, await openTransferStore(deps.path, wanted), wanted);
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await this.#fetching;
+    await this.#arriving.close();
+  }
+
+  /** Finds out what each side lacks, and removes the content that this copy no longer needs. */
+  async survey(peerId: PeerId | undefined): Promise<Lacking> {
+    const { here, offered, hidden } = await this.#lender.borrow(async (copy, values) => {
+      const { replica } = copy;
+      const found = { here: [] as Value[], offered: [] as Value[], hidden: [] as Value[] };
+      // Tickets name the owner's copy, which keeps what a revocation could show again.
+      const isKeptThere = !copy.isOwner && copy.peers.some((peer) => peer.peerId === peerId);
+      for (const value of Array.from(replica.set.largeValues())) {
+        const isHere = (await values.open()).status(value.hash).kind === "complete";
+        if (replica.set.blobs.isMissing(value.position) === isHere) replica.setMissing(value.position, !isHere);
+        if (!value.isHidden) found[isHere ? "offered" : "here"].push(value);
+        else if (isHere && isKeptThere) found.hidden.push(value);
+      }
+      return found;
+    });
+    if (peerId === undefined) return { here, there: [] };
+    const spare = (await this.#ask(peerId, hidden)).filter(({ status }) => status.kind === "complete");
+    if (spare.length > 0) {
+      await this.#lender.borrow(async ({ replica }, values) => {
+        for (const { value } of spare) replica.setMissing(value.position, true);
+        await values.collectGarbage();
+      });
+    }
+    return { here, there: lackingOf(await this.#ask(peerId, offered)) };
+  }
+
+  /** Fetches what the peer has, and waits for it to fetch the rest. It gives up after this time without progress. */
+  async complete(peerId: PeerId, lacking: Lacking, patienceMs: number): Promise<Lacking> {
+    let { here, there } = lacking;
+    let least = Number.POSITIVE_INFINITY;
+    for (let endMs = 0; ; await delay(POLL_MS)) {
+      here = await this.fetch([peerId], here);
+      const answers = await this.#ask(peerId, there);
+      there = lackingOf(answers);
+      if (here.length + there.length === 0) return { here, there };
+      const groups = answers.reduce(
+        (sum, { status }) => sum + (status.kind === "partial" ? status.syncedGroups : 0),
+        0,
+      );
+      // Falls with each value that is complete, and with each part of one.
+      const left = here.length + there.length + 1 / (2 + groups);
+      if (left < least) [least, endMs] = [left, performance.now() + patienceMs];
+      if (performance.now() >= endMs) return { here, there };
+    }
+  }
+
+  /** @returns the values that no peer has sent */
+  fetch(peerIds: readonly PeerId[], values: readonly Value[]): Promise<readonly Value[]> {
+    const fetching = this.#fetching.then(() => this.#fetchAll(peerIds, values));
+    // The caller gets the failure.
+    this.#fetching = fetching.catch(() => {});
+    return fetching;
+  }
+
+  async #fetchAll(peerIds: readonly PeerId[], values: readonly Value[]): Promise<readonly Value[]> {
+    if (this.#closing.signal.aborted) return values;
+    this.#wanted.clear();
+    for (const { hash } of values) this.#wanted.add(hash);
+    const queue = Map.groupBy(values, ({ hash }) => hash).values();
+    const fetchNext = async (): Promise<void> => {
+      for (const same of queue) await this.#fetchOne(peerIds, same);
+    };
+    const fetches = Array.from({ length: FETCHES_MAX }, fetchNext);
+    // None may go on after a failure has been reported.
+    await Promise.allSettled(fetches);
+    await Promise.all(fetches);
+    if (this.#arriving.list({ limit: 1 }).length > 0) await this.#arriving.collectGarbage();
+    return values.filter(({ hash }) => this.#wanted.has(hash));
+  }
+
+  /** @param same values with one hash */
+  async #fetchOne(peerIds: readonly PeerId[], same: readonly Value[]): Promise<void> {
+    const [first] = same;
+    const { signal } = this.#closing;
+    if (first === undefined || signal.aborted) return;
+    const { hash, byteLength } = first;
+    const providers = peerIds.slice(0, PROVIDERS_MAX).map((peerId) => ({ peerId, addresses: [] }));
+    try {
+      await this.#exchange.fetch(hash, { providers, ranges: [{ start: 0, end: byteLength }], signal });
+    } catch (error) {
+      // The result names the value as one that is still lacking.
+      if (AspenError.isCode(error, "unavailable") || AspenError.isCode(error, "timeout")) return;
+      throw error;
+    }
+    // The blob is larger than its entry says.
+    if (this.#arriving.status(hash).kind !== "complete") return;
+    await this.#lender.borrow(async ({ replica }, values) => {
+      await (await values.open()).add(this.#arriving.stream(hash));
+      for (const { position } of same) replica.setMissing(position, false);
+    });
+    this.#wanted.delete(hash);
+    await this.#arriving.delete(hash);
+  }
+
+  async #ask(peerId: PeerId, values: readonly Value[]): Promise<readonly Answer[]> {
+    const answers: Answer[] = [];
+    for (let start = 0; start < values.length; start += HASHES_ASKED) {
+      const asked = values.slice(start, start + HASHES_ASKED);
+      const hashes = asked.map(({ hash }) => hash);
+      const statuses = await this.#exchange.ask(peerId, hashes);
+      answers.push(
+        ...asked.map((value, index) => ({ value, status: statuses[index] ?? ({ kind: "absent" } as const) })),
+      );
+    }
+    return answers;
+  }
+}
+
+interface Answer {
+  readonly value: Value;
+  readonly status: BlobStatus;
+}
+
+function lackingOf(answers: readonly Answer[]): readonly Value[] {
+  return answers.filter(({ status }) => status.kind !== "complete").map(({ value }) => value);
+}
+
+/** One sentence for each side that lacks something. */
+export function lackingTexts({ here, there }: Lacking): readonly string[] {
+  const remedy = "synchronize the copy that wrote it, or set or delete the key";
+  return [
+    ...(here.length === 0 ? [] : [`this copy lacks the content of ${keysText(here)}; ${remedy}`]),
+    ...(there.length === 0 ? [] : [`the peer has not fetched the content of ${keysText(there)} yet`]),
+  ];
+}
+
+function keysText(values: readonly Value[]): string {
+  const named = values.slice(0, limits.copyKeysNamed).map(({ key }) => JSON.stringify(key));
+  const more = values.length > named.length ? ` and ${formatCount(values.length - named.length)} more` : "";
+  return named.join(", ") + more;
+}
