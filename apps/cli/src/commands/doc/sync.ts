@@ -43,7 +43,7 @@ export function docSyncCommand(runner: CommandRunner): Command {
       examples(
         ["aspen doc sync notes.aspendoc", "when you are online again"],
         ["aspen doc sync notes.aspendoc --watch", "until Ctrl-C"],
-        ["aspen doc sync notes.aspendoc --listen 127.0.0.1:7700", "without a cluster; 0.0.0.0 for other machines"],
+        ["aspen doc sync notes.aspendoc --watch --listen 127.0.0.1:7700", "0.0.0.0 admits other machines"],
         ["aspen doc sync shared", "a document of the cluster"],
       ),
     )
