@@ -1,3 +1,4 @@
+import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { DocumentSync } from "@aspenjs/docs-crdt";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import { afterEach, expect, test } from "vitest";
@@ -54,12 +55,16 @@ test("a program reads and changes the copy of the node that it runs", async () =
 });
 
 /** A program with a ticket for a document, which belongs to no cluster. */
-async function startLaptop(ticket: string) {
+async function startLaptop(ticket: string, aheadMs = () => 0) {
   const gate = { mayConnect: () => true, mayUse: () => true };
   const transport = cluster.network.createTransport(`laptop-${ticket.length}`, { gate });
   const { clock } = cluster;
   const sync = new DocumentSync({ transport, clock, random: cluster.random.child("laptop") });
-  const document = createMemoryDocument({ ticket, wallMs: () => clock.wallMs() });
+  const document = createMemoryDocument({
+    ticket,
+    wallMs: () => clock.wallMs() + aheadMs(),
+    values: createMemoryBlobStore(),
+  });
   await transport.start();
   sync.add(document);
   return { transport, sync, document };
@@ -88,6 +93,34 @@ test("a laptop that is no member shares a part of a document, and gets nothing e
   await expect(laptop.document.put("plans/2", "x")).rejects.toMatchObject({ code: "forbidden" });
   await store.write({ kind: "set", key: "documents/notes/inbox/1", value: Buffer.from("another key") });
   expect(textOf(await notes.get("inbox/1"))).toBe("a");
+  await laptop.transport.stop();
+});
+
+test("a node says what it holds back, and calls no peer equal that differs", async () => {
+  cluster = new MemoryCluster();
+  await cluster.form(1);
+  const { documents } = await cluster.connect();
+  const limited = (await cluster.connect(cluster.ticket({ keyPrefixes: ["documents/notes/inbox/"] }))).documents;
+  await documents.create("notes");
+  const notes = documents.open("notes");
+  let aheadMs = 0;
+  const laptop = await startLaptop(await notes.createTicket(), () => aheadMs);
+  // The laptop serves no content.
+  await laptop.document.put("photo", new Uint8Array(5_000));
+  aheadMs = 3_600_000;
+  await laptop.document.put("title", "Oaks");
+  await laptop.transport.connect(laptop.document.peers[0]?.addresses[0] ?? "", { deadlineMs: 5_000 });
+  const heldBack = [expect.stringMatching(/1 change from the future.*clock/), expect.stringContaining('key "photo"')];
+  await cluster.eventually(async () => expect(await documents.list()).toMatchObject([{ heldBack }]));
+  await cluster.eventually(async () =>
+    expect(await notes.synchronize()).toEqual({ equalPeers: 0, failedPeers: 0, heldBack }),
+  );
+  expect(JSON.stringify(await limited.list())).toMatch(/lacks the content of large values/);
+  aheadMs = 0;
+  await notes.delete("photo");
+  await cluster.pass(120_000);
+  expect(await notes.synchronize()).toEqual({ equalPeers: 1, failedPeers: 0 });
+  expect(textOf(await notes.get("title"))).toBe("Oaks");
   await laptop.transport.stop();
 });
 

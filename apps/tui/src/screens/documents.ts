@@ -139,7 +139,7 @@ function documentCells({ name, entryCount, peerCount, exportedPrefixes, imported
 }
 
 function detailLines(
-  { name, documentId, exportedPrefixes, imported, transfer }: DocumentStatus,
+  { name, documentId, exportedPrefixes, imported, transfer, heldBack = [] }: DocumentStatus,
   values: readonly DocumentValue[],
   width: number,
 ): readonly Line[] {
@@ -151,6 +151,7 @@ function detailLines(
     ...exported,
     ...(imported === undefined ? [] : [[`imports ${chosen}, priority ${imported.priority}`]]),
     ...(transfer === undefined ? [] : [transferLine(transfer)]),
+    ...heldBack.map((reason): Line => [toned("warning", printable(reason))]),
     [],
     ...values.map((value): Line => {
       const text = value.value === undefined ? "(large)" : printableValue(value.value, width);

@@ -49,6 +49,8 @@ export interface DocumentStatus extends DocumentSettings {
   readonly peerCount: number;
   /** Only from the leader, and only of a document that is exported or imported. */
   readonly transfer: KeyTransfer | undefined;
+  /** In lists: what this copy or a connected peer holds back, and why. Absent if there is nothing. */
+  readonly heldBack?: readonly string[];
 }
 
 interface DocumentEntryHead {
@@ -104,7 +106,7 @@ export interface DocumentSynchronization {
   readonly equalPeers: number;
   /** Connected peers that did not answer. */
   readonly failedPeers: number;
-  /** Why copies differ although their peers have answered, in one sentence for each reason. */
+  /** What this copy or a peer that has answered holds back, in one sentence for each reason. */
   readonly heldBack?: readonly string[];
 }
 

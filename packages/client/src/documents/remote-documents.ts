@@ -39,7 +39,10 @@ export class RemoteDocuments implements DocumentClient {
   }
 
   async list(options?: CallOptions): Promise<readonly DocumentStatus[]> {
-    return this.#driver.call("listDocuments", { kind: "listDocuments" }, options);
+    const documents = await this.#driver.call("listDocuments", { kind: "listDocuments" }, options);
+    if (documents.length === 0) return documents;
+    const heldBack = await heldBackByName(this.#driver, options);
+    return documents.map((document) => ({ ...document, ...heldBack.get(document.name) }));
   }
 
   async create(name: string, options: CreateClusterDocumentOptions = {}): Promise<DocumentStatus> {
@@ -145,7 +148,23 @@ class RemoteDocument implements ClusterDocument {
   }
 
   async synchronize(options?: CallOptions): Promise<DocumentSynchronization> {
-    return this.#driver.call("synchronizeDocument", { kind: "synchronizeDocument", name: this.name }, options);
+    const request = { kind: "synchronizeDocument", name: this.name } as const;
+    const peers = await this.#driver.call("synchronizeDocument", request, options);
+    return { ...peers, ...(await heldBackByName(this.#driver, options)).get(this.name) };
+  }
+}
+
+async function heldBackByName(
+  driver: CallDriver,
+  options: CallOptions | undefined,
+): Promise<ReadonlyMap<string, { readonly heldBack: readonly string[] }>> {
+  try {
+    const documents = await driver.call("listHeldBack", { kind: "listHeldBack" }, options);
+    return new Map(documents.map(({ name, reasons }) => [name, { heldBack: reasons }]));
+  } catch (error) {
+    // The node has an earlier release.
+    if (AspenError.isCode(error, "invalid_request")) return new Map();
+    throw error;
   }
 }
 

@@ -134,6 +134,7 @@ const ACCESS_NEEDED: Readonly<Record<RoutedRequest["kind"] | OwnRequestKind, Tic
   collectBlobs: "admin",
   verifyBlobs: "admin",
   listDocuments: "read",
+  listHeldBack: "read",
   createDocument: "write",
   changeDocument: "admin",
   removeDocument: "write",
@@ -239,6 +240,7 @@ export class ClientService {
       case "verifyBlobs":
         return encodeClientAnswer(request.kind, (await this.#answerAboutBlobs(request, ticket)) as never);
       case "listDocuments":
+      case "listHeldBack":
       case "createDocument":
       case "changeDocument":
       case "removeDocument":

@@ -28,6 +28,7 @@ import type { SpaceGuard } from "../space/space-guard.ts";
 import { assertInTransferScope } from "../tickets/key-scope.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
 import { addDocument, changeDocument, revokeDocumentTicket, shareDocument } from "./document-access.ts";
+import { heldBackOf } from "./held-back.ts";
 import type { NodeDocuments } from "./node-documents.ts";
 import { isContentAwaited } from "./proven-content.ts";
 import { documentOfOrigin } from "./transfers/document-of-origin.ts";
@@ -68,6 +69,8 @@ export class DocumentService {
         documents.catalog.refresh();
         await documents.assertListable((name) => isVisible(name, ticket));
         return documents.open.filter(({ row }) => isVisible(row.name, ticket)).map((open) => this.#statusOf(open));
+      case "listHeldBack":
+        return this.#listHeldBack(ticket);
       case "createDocument":
         await space?.content.admitDocumentWrite(NEW_DOCUMENT_BYTES, false);
         await addDocument(this.#deps, request, ticket);
@@ -143,8 +146,20 @@ export class DocumentService {
     if (transfers.statusOf(row) !== undefined) transfers.compareAll();
     const asked = sync.statusOf(document).filter(({ peerId }) => peers.mayAsk(peerId, row.documentId));
     const outcomes = await Promise.allSettled(asked.map(({ peerId }) => sync.synchronize(document, peerId)));
-    const equalPeers = outcomes.filter(({ status }) => status === "fulfilled").length;
-    return { equalPeers, failedPeers: outcomes.length - equalPeers };
+    const reports = outcomes.filter((outcome) => outcome.status === "fulfilled");
+    const equalPeers = reports.filter(({ value }) => value.heldBack === undefined).length;
+    return { equalPeers, failedPeers: outcomes.length - reports.length };
+  }
+
+  #listHeldBack(ticket: ShownTicket): AnswerOf<{ readonly kind: "listHeldBack" }> {
+    const { open, sync } = this.#deps.documents;
+    return open
+      .filter(({ row }) => isVisible(row.name, ticket))
+      .map(({ row, document }) => ({
+        name: row.name,
+        reasons: heldBackOf(sync, document, ticket.keyPrefixes.length === 0),
+      }))
+      .filter(({ reasons }) => reasons.length > 0);
   }
 
   #statusOf({ row, document }: OpenDocument): DocumentStatus {

@@ -82,6 +82,7 @@ function copiedPrefixesOf(request: DocumentRequest, read: (prefix: string) => re
       return request.grants.flatMap(({ access, prefix }) => (access === "read" ? read(prefix) : [prefix]));
     // These neither show nor change an entry, or need a ticket for all keys.
     case "listDocuments":
+    case "listHeldBack":
     case "createDocument":
     case "changeDocument":
     case "removeDocument":
@@ -189,6 +190,7 @@ function reachInDocuments(request: DocumentRequest): Reach {
       return { keys: [request.key] };
     // The answer leaves out the documents that the ticket does not reach.
     case "listDocuments":
+    case "listHeldBack":
       return NOWHERE;
     default:
       return unreachable(request);

@@ -21,6 +21,8 @@ export interface PeerStatus {
   readonly equalAtMs: number | undefined;
   /** Why the last attempt failed, or why the copies still differed after it. */
   readonly problem: unknown;
+  /** What one of the two held back at the last comparison, in one sentence for each reason. */
+  readonly heldBack?: readonly string[];
 }
 
 export interface CopyQueueDeps {
@@ -63,7 +65,7 @@ export class CopyQueue {
       const { peerId, equalAtMs, isBehind, heldBack } = copy;
       const difference = heldBack && new AspenError("conflict", heldBack.join("; "));
       const isEqual = equalAtMs !== undefined && !isBehind && difference === undefined;
-      return { peerId, isEqual, equalAtMs, problem: problem ?? difference };
+      return { peerId, isEqual, equalAtMs, problem: problem ?? difference, ...(heldBack && { heldBack }) };
     });
   }
 

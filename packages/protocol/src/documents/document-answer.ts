@@ -18,6 +18,10 @@ import { positionRow, readPosition, type DocumentPosition } from "./document-req
 
 const { documentChangesMax, documentsMax, documentTicketBytesMax } = protocolLimits;
 
+/** Bound the answer for a cluster in which every document has reasons. */
+const REASONS_MAX = 3;
+const REASON_CHARACTERS_MAX = 200;
+
 export interface DocumentPage {
   /** In the order of their keys. */
   readonly values: readonly DocumentValue[];
@@ -33,6 +37,8 @@ export interface DocumentNews {
 export interface DocumentAnswerByKind {
   /** In the order of their names. */
   readonly listDocuments: readonly DocumentStatus[];
+  /** Only the documents that have a reason. */
+  readonly listHeldBack: readonly { readonly name: string; readonly reasons: readonly string[] }[];
   readonly createDocument: DocumentStatus;
   readonly changeDocument: DocumentStatus;
   /** The answer has no fields. */
@@ -63,6 +69,10 @@ export const DOCUMENT_ANSWER_CODECS: {
   listDocuments: {
     cells: (documents) => [documents.map(statusRow)],
     read: (row) => row.list("documents", documentsMax, (items) => readStatus(items.row("status"))),
+  },
+  listHeldBack: {
+    cells: (documents) => [documents.map(({ name, reasons }) => [name, reasons.slice(0, REASONS_MAX).map(reasonCell)])],
+    read: (row) => row.list("documents", documentsMax, (items) => readHeldBack(items.row("document"))),
   },
   createDocument: STATUS,
   changeDocument: STATUS,
@@ -131,6 +141,18 @@ function readStatus(row: RowReader): DocumentStatus {
   };
   row.end();
   return status;
+}
+
+function reasonCell(reason: string): string {
+  const isShort = Buffer.byteLength(reason) <= 3 * REASON_CHARACTERS_MAX;
+  return (isShort ? reason : reason.slice(0, REASON_CHARACTERS_MAX)).toWellFormed();
+}
+
+function readHeldBack(row: RowReader): DocumentAnswerByKind["listHeldBack"][number] {
+  const name = readDocumentName(row);
+  const reasons = row.list("reasons", REASONS_MAX, (items) => items.text("reason", 3 * REASON_CHARACTERS_MAX));
+  row.end();
+  return { name, reasons };
 }
 
 function transferRow(transfer: KeyTransfer): Row {

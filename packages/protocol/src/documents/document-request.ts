@@ -19,6 +19,11 @@ export interface ListDocumentsRequest {
   readonly kind: "listDocuments";
 }
 
+/** Asks what the copies of the answering node hold back. */
+interface ListHeldBackRequest {
+  readonly kind: "listHeldBack";
+}
+
 export interface CreateDocumentRequest {
   readonly kind: "createDocument";
   readonly name: string;
@@ -104,6 +109,7 @@ export interface KeyOriginRequest {
 
 export interface DocumentRequestByKind {
   readonly listDocuments: ListDocumentsRequest;
+  readonly listHeldBack: ListHeldBackRequest;
   readonly createDocument: CreateDocumentRequest;
   readonly changeDocument: ChangeDocumentRequest;
   readonly removeDocument: RemoveDocumentRequest;
@@ -123,6 +129,7 @@ export const DOCUMENT_REQUEST_CODECS: {
   readonly [Kind in keyof DocumentRequestByKind]: MessageCodec<DocumentRequestByKind[Kind]>;
 } = {
   listDocuments: emptyMessage({ kind: "listDocuments" }),
+  listHeldBack: emptyMessage({ kind: "listHeldBack" }),
   createDocument: {
     cells: ({ name, ticket, settings }) => [name, ticket ?? null, ...settingsCells(settings)],
     read: (row) => ({

@@ -50,6 +50,7 @@ export const REQUEST_KINDS = [
   "getTerm",
   "checkStateDetails",
   "revokeDocumentTicket",
+  "listHeldBack",
 ] as const;
 
 export type RequestKind = (typeof REQUEST_KINDS)[number];

@@ -128,6 +128,7 @@ export const target = defineTarget<Answered>({
     answers("scanDocument", documentAnswers.scanDocument),
     answers("followDocument", documentAnswers.followDocument),
     answers("synchronizeDocument", documentAnswers.synchronizeDocument),
+    answers("listHeldBack", documentAnswers.listHeldBack),
     answers("keyOrigin", documentAnswers.keyOrigin),
     answers("issueTicket", fc.string({ unit: "grapheme", maxLength: 20 })),
   ),

@@ -37,6 +37,7 @@ export const documentRequests: {
   readonly [Kind in keyof DocumentRequestByKind]: fc.Arbitrary<Omit<DocumentRequestByKind[Kind], "kind">>;
 } = {
   listDocuments: fc.constant({}),
+  listHeldBack: fc.constant({}),
   createDocument: fc.record({ name: documentName, ticket: optional(text), settings }, plain),
   changeDocument: fc.record({ name: documentName, settings }, plain),
   removeDocument: fc.record({ name: documentName }, plain),
@@ -122,6 +123,9 @@ const status = fc.record(
 
 export const documentAnswers = {
   listDocuments: fc.array(status, { maxLength: 3 }),
+  listHeldBack: fc.array(fc.record({ name: documentName, reasons: fc.array(text, { maxLength: 3 }) }, plain), {
+    maxLength: 3,
+  }),
   readDocument: optional(documentValue),
   scanDocument: fc.record({ values: fc.array(documentValue, { maxLength: 3 }), isTruncated: fc.boolean() }, plain),
   followDocument: fc.record({ changes: fc.array(change, { maxLength: 3 }), position }, plain),

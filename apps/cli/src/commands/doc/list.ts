@@ -41,7 +41,10 @@ export function docListCommand(runner: CommandRunner): Command {
     .action((document: DocumentArgument | undefined, { prefix = "", limit }: ListOptions, command: Command) =>
       runner.run(command, async (invocation) => {
         if (document === undefined) {
-          return invocation.print(documentsReport(await invocation.withClient(({ documents }) => documents.list())));
+          const statuses = await invocation.withClient(({ documents }) => documents.list());
+          await invocation.print(documentsReport(statuses));
+          for (const { name, heldBack } of statuses) if (heldBack) invocation.hint(`${name}: ${heldBack.join("; ")}`);
+          return undefined;
         }
         const { values, isTruncated } = await withDocument(invocation, document, (opened) =>
           readValues(opened, prefix, limit),

@@ -23,8 +23,9 @@ export function docSyncCommand(runner: CommandRunner): Command {
   return new Command("sync")
     .summary("exchange changes with the other copies")
     .description(
-      "Makes a copy equal to those of its peers now. If they still differ, it says why and exits with 4. The nodes of a\n" +
-        "cluster do this by themselves; for their documents, the command also compares all exported and imported keys again.",
+      "Makes a copy equal to those of its peers now. It says what is held back, and exits with 4 if no peer is equal\n" +
+        "afterwards. The nodes of a cluster do this by themselves; for their documents, the command also compares all\n" +
+        "exported and imported keys again.",
     )
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
     .option("--watch", "keep a copy in a file equal until Ctrl-C; other commands can use it meanwhile")
@@ -86,6 +87,10 @@ async function report(
     table: () => `${peers} the same copy${failed}`,
     raw: () => `${equalPeers}\n`,
   });
-  if (heldBack.length > 0) throw new AspenError("unavailable", `the copies differ: ${heldBack.join("; ")}`);
+  if (heldBack.length > 0) {
+    const problem = `not everything is synchronized: ${heldBack.join("; ")}`;
+    if (equalPeers === 0) throw new AspenError("unavailable", problem);
+    invocation.hint(problem);
+  }
   if (equalPeers === 0 && failedPeers > 0) throw new AspenError("unavailable", "no other copy could be reached");
 }

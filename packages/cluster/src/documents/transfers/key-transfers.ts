@@ -15,6 +15,7 @@ import {
   type Logger,
   type Revision,
 } from "@aspenjs/api";
+import type { DocumentSync } from "@aspenjs/docs-crdt";
 import type { CatalogedDocument } from "@aspenjs/protocol";
 import { asAspenError } from "../../background-faults.ts";
 import { limits } from "../../limits.ts";
@@ -23,6 +24,7 @@ import type { ReplicatedState } from "../../replication/replicated-state.ts";
 import type { SpaceGuard } from "../../space/space-guard.ts";
 import type { DocumentFiles } from "../document-files.ts";
 import type { DocumentPeers } from "../document-peers.ts";
+import { heldBackEntries } from "../held-back.ts";
 import type { KeyComparison, TransferredDocument } from "./key-comparison.ts";
 import { KeyExport } from "./key-export.ts";
 import { KeyImport } from "./key-import.ts";
@@ -32,6 +34,7 @@ import { decodeTransferProgress, encodeTransferProgress } from "./transfer-progr
 
 export interface KeyTransfersDeps extends LargeContentsDeps {
   readonly documents: {
+    readonly sync: Pick<DocumentSync, "statusOf">;
     readonly open: readonly TransferredDocument[];
     /** Whether a document that is imported cannot be read at the moment. */
     readonly isImportDamaged?: boolean;
@@ -88,7 +91,8 @@ export class KeyTransfers {
     const unreachable = isApart
       ? (documents.peers.problemOf(documentId) ?? "no peer of the document is connected")
       : undefined;
-    const apart = documents.endOf(documentId) ?? unreachable;
+    const copy = imported && direction?.comparison.documents.find(({ row }) => row.documentId === documentId)?.document;
+    const apart = documents.endOf(documentId) ?? unreachable ?? (copy && heldBackEntries(documents.sync, copy)[0]);
     const skipped = direction?.comparison.skippedOf(documentId) ?? { localKeys: 0, outrankedKeys: 0, unfitKeys: 0 };
     return {
       ...skipped,
