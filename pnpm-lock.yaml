@@ -580,16 +580,15 @@ importers:
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@types/better-sqlite3':
+        specifier: 9.6.0
+        version: 9.6.0
       better-sqlite3:
         specifier: 13.2.0
         version: 13.2.0
       hash-wasm:
         specifier: 'catalog:'
         version: 4.13.0
-    devDependencies:
-      '@types/better-sqlite3':
-        specifier: 9.6.0
-        version: 9.6.0
 
   packages/transport:
     dependencies:

@@ -41,8 +41,10 @@ const chosen = process.argv.slice(2);
 let failedCount = 0;
 const scratch = mkdtempSync(join(tmpdir(), "aspen-packages-"));
 try {
-  await checkPackages();
-  if (chosen.length === 0) await checkInstallationFromGit();
+  const halves = [checkPackages(), ...(chosen.length === 0 ? [checkInstallationFromGit()] : [])];
+  // Neither may lose its files because the other has failed.
+  await Promise.allSettled(halves);
+  await Promise.all(halves);
 } finally {
   rmSync(scratch, { recursive: true });
 }
@@ -66,6 +68,10 @@ async function checkPackages(): Promise<void> {
   }
   const project = join(scratch, "project");
   if (await installTogether(packed, project)) {
+    await checkTypes(
+      project,
+      packed.flatMap(({ manifest }) => entryPoints(manifest)),
+    );
     for (const item of packed) await useAsUser(item, project);
     if (chosen.length > 0) return;
     const packageName = "@aspenjs/client/libp2p";
@@ -158,6 +164,14 @@ async function installTogether(packed: readonly PackedPackage[], project: string
   const manifest = { name: "project", private: true, type: "module", dependencies, overrides: tarballs };
   writeFileSync(join(project, "package.json"), JSON.stringify(manifest, undefined, 2));
   return await check("npm install", "npm", ["install", "--ignore-scripts", ...NPM_FLAGS], { cwd: project });
+}
+
+/** As a user without `skipLibCheck` does, who has no types but those that the packages bring. */
+async function checkTypes(project: string, imported: readonly string[]): Promise<void> {
+  writeFileSync(join(project, "types.ts"), imported.map((name) => `import "${name}";\n`).join(""));
+  const types = ["--types", "node", "--typeRoots", join(ROOT_DIRECTORY, "node_modules/@types")];
+  const flags = ["--strict", "--noEmit", "--module", "nodenext", ...types];
+  await check("types of all entry points", "tsc", [...flags, "types.ts"], { cwd: project });
 }
 
 async function useAsUser(item: PackedPackage, project: string): Promise<void> {

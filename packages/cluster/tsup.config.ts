@@ -8,7 +8,7 @@ export default defineConfig({
     "default/examination-process": "src/default/examination/examination-process.ts",
   },
   format: ["esm"],
-  dts: true,
+  onSuccess: "node ../../tools/bundling/declarations.ts",
   sourcemap: true,
   clean: true,
   target: "node22",

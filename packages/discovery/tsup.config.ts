@@ -12,7 +12,7 @@ export default defineConfig({
     "testing/index": "src/testing/index.ts",
   },
   format: ["esm"],
-  dts: true,
+  onSuccess: "node ../../tools/bundling/declarations.ts",
   sourcemap: true,
   clean: true,
   target: "node22",

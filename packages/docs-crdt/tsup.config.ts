@@ -10,7 +10,7 @@ export default defineConfig({
     "yjs/index": "src/yjs/index.ts",
   },
   format: ["esm"],
-  dts: true,
+  onSuccess: "node ../../tools/bundling/declarations.ts",
   sourcemap: true,
   clean: true,
   target: "node22",

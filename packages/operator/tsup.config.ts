@@ -3,7 +3,7 @@ import { defineConfig } from "tsup";
 export default defineConfig({
   entry: { index: "src/index.ts", "fs/index": "src/fs/index.ts" },
   format: ["esm"],
-  dts: true,
+  onSuccess: "node ../../tools/bundling/declarations.ts",
   sourcemap: true,
   clean: true,
   target: "node22",
