@@ -35,7 +35,7 @@ test("every command has a help text with examples", async () => {
       (name) => `blob ${name}`,
     ),
     "doc",
-    ...["create", "join", "set", "get", "del", "ls", "watch", "share", "sync", "export", "rm"].map(
+    ...["create", "join", "set", "get", "del", "ls", "watch", "share", "revoke", "sync", "export", "rm"].map(
       (name) => `doc ${name}`,
     ),
     "peer-cluster",

@@ -12,7 +12,11 @@ export class MemoryDocuments {
     open: (name) => this.#open(name),
     list: () => Promise.resolve([...this.documents.keys()].toSorted().map((name) => this.#statusOf(name))),
     create: async (name, { ticket, deadlineMs: _deadline, signal: _signal, ...settings } = {}) => {
-      if (this.documents.has(name)) throw new AspenError("conflict", `the cluster has a document "${name}" already`);
+      const isNewTicket =
+        ticket !== undefined && this.documents.get(name)?.id === decodeDocumentTicket(ticket).document;
+      if (this.documents.has(name) && !isNewTicket) {
+        throw new AspenError("conflict", `the cluster has a document "${name}" already`);
+      }
       this.documents.set(name, createMemoryDocument(ticket === undefined ? {} : { ticket }));
       return this.client.change(name, settings);
     },
@@ -26,8 +30,7 @@ export class MemoryDocuments {
       });
       return Promise.resolve(this.#statusOf(name));
     },
-    revokeTicket: (name, ticket) =>
-      this.#existing(name).revoke(ticket.startsWith("aspendoc") ? decodeDocumentTicket(ticket).author.id : ticket),
+    revokeTicket: (name, ticket) => this.#existing(name).revokeTicket(ticket),
     remove: (name) => {
       this.#existing(name);
       this.documents.delete(name);

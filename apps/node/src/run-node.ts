@@ -1,8 +1,7 @@
-import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type Logger } from "@aspenjs/api";
-import { decodeTextFile, isMissingFile, replaceFile, systemErrorCode } from "@aspenjs/api/fs";
+import { replaceFile } from "@aspenjs/api/fs";
 import type { AspenNode } from "@aspenjs/cluster";
 import {
   faultError,
@@ -11,6 +10,8 @@ import {
   readSecretFile,
   type DiscoveryOptions,
 } from "@aspenjs/cluster/default";
+import { UsageError } from "@aspenjs/operator";
+import { loadTicket } from "@aspenjs/operator/fs";
 import { decodeJoinTicket, ticketError, ticketKindOf, type ClusterSecret, type JoinTicket } from "@aspenjs/protocol";
 import { createSystemRandom, peerIdOfAddress } from "@aspenjs/transport/libp2p";
 import { assertWritable } from "./data-access.ts";
@@ -176,16 +177,22 @@ async function readJoinTicket(path: string | undefined): Promise<JoinTicket | un
 }
 
 async function readTicketFile(path: string): Promise<string> {
-  try {
-    return (decodeTextFile(await readFile(path)) ?? "").trim();
-  } catch (error) {
-    if (systemErrorCode(error) === "EISDIR") throw new AspenError("invalid_request", `${path} is a directory`);
-    if (!isMissingFile(error)) throw error;
-    throw new AspenError(
-      "not_found",
-      `join ticket file ${path} not found; create one with "aspen cluster ticket --join"`,
-    );
-  }
+  const environment = {
+    variables: process.env,
+    // An absolute path needs no working directory.
+    get workingDirectory() {
+      return process.cwd();
+    },
+    input: () => process.stdin,
+  };
+  const text = await loadTicket(path, environment).catch((error: unknown) => {
+    throw error instanceof UsageError ? new AspenError("invalid_request", error.message) : error;
+  });
+  if (text !== undefined) return text;
+  throw new AspenError(
+    "not_found",
+    `join ticket file ${path} not found; create one with "aspen cluster ticket --join"`,
+  );
 }
 
 async function loadSecret(options: NodeOptions, ticket: JoinTicket | undefined): Promise<ClusterSecret> {

@@ -62,6 +62,11 @@ test("a client ticket in the place of a join ticket is named as such", async () 
   );
 });
 
+test("a join ticket is also taken from a variable", async () => {
+  const { exitCode, errors } = await new NodeProgram(["--join-ticket-file", "env:UNSET_TICKET"], directory).ended;
+  expect([exitCode, errors]).toEqual([2, expect.stringContaining("variable UNSET_TICKET has no ticket")]);
+});
+
 test("configuration errors and unknown options exit with 2", async () => {
   await writeFile(join(directory, "aspen.toml"), "[raft]\nheartbeet-ms = 5\n");
   const invalid = new NodeProgram(["--config", "aspen.toml", "--node-id", "x"], directory);

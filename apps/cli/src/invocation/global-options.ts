@@ -2,6 +2,7 @@ import { formatDuration, parseDuration, parseEndpoint, UsageError } from "@aspen
 import { Option, type Command } from "commander";
 import { argParser } from "../arguments/arg-parser.ts";
 import { parsePath } from "../arguments/path-argument.ts";
+import { TICKET_FORMS } from "../arguments/ticket-argument.ts";
 import { limits } from "../limits.ts";
 import { OUTPUT_FORMATS, type OutputFormat } from "../output/report.ts";
 
@@ -27,10 +28,10 @@ interface ParsedOptions {
 export function addGlobalOptions(program: Command): Command {
   return program
     .addOption(new Option("-o, --output <format>", "output format").choices(OUTPUT_FORMATS).default("table"))
-    .addOption(new Option("--ticket <text>", "client ticket").conflicts("ticketFile"))
+    .addOption(new Option("--ticket <text>", `client ticket: ${TICKET_FORMS}`).conflicts("ticketFile"))
     .option(
       "--ticket-file <file>",
-      "file with a client ticket (default: ASPEN_TICKET, then .aspen/ticket)",
+      "file with a client ticket; - is standard input (default: ASPEN_TICKET, then .aspen/ticket)",
       argParser(parsePath),
     )
     .option("--endpoint <address>", "connect to this node only: host:port or a multiaddr", argParser(parseEndpoint))

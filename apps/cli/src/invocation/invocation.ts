@@ -1,7 +1,8 @@
 import type { AspenClient } from "@aspenjs/client";
-import { printableLines } from "@aspenjs/operator";
-import { findTicket } from "@aspenjs/operator/fs";
+import { printableLines, UsageError } from "@aspenjs/operator";
+import { findTicket, type FoundTicket, type TicketEnvironment } from "@aspenjs/operator/fs";
 import type { Command } from "commander";
+import { ticketEnvironment } from "../arguments/ticket-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../exit-code.ts";
 import { printReport, type Report } from "../output/report.ts";
 import type { Host, OutputStream } from "../terminal/host.ts";
@@ -11,12 +12,16 @@ import { globalOptionsOf, type GlobalOptions } from "./global-options.ts";
 export class Invocation {
   readonly host: Host;
   readonly options: GlobalOptions;
+  readonly #ticketEnvironment: TicketEnvironment;
+  /** Standard input and pipes can be read only once. */
+  #ticket: Promise<FoundTicket> | undefined;
   #ticketSource: string | undefined;
   #reportStream: OutputStream | undefined;
   #hintStream: OutputStream;
 
   constructor(host: Host, options: GlobalOptions) {
-    this.host = host;
+    this.host = options.ticket === "-" || options.ticketFile === "-" ? withoutInput(host) : host;
+    this.#ticketEnvironment = ticketEnvironment(host);
     this.options = options;
     this.#reportStream = host.terminal.output;
     this.#hintStream = host.terminal.errors;
@@ -28,7 +33,8 @@ export class Invocation {
   }
 
   async findTicket(): Promise<string> {
-    const { text, source } = await findTicket(this.options, this.host);
+    this.#ticket ??= findTicket(this.options, this.#ticketEnvironment);
+    const { text, source } = await this.#ticket;
     this.#ticketSource = source;
     return text;
   }
@@ -70,6 +76,15 @@ export class Invocation {
   hint(line: string): void {
     void this.#hintStream.write(`${printableLines(line)}\n`);
   }
+}
+
+/** After the ticket, standard input would look like an empty value. */
+function withoutInput(host: Host): Host {
+  const chunks = (): never => {
+    throw new UsageError("standard input cannot supply both the client ticket and other input; use a file for one");
+  };
+  const terminal = { ...host.terminal, input: { isTty: host.terminal.input.isTty, chunks } };
+  return Object.create(host, { terminal: { value: terminal } }) as Host;
 }
 
 /** Runs the command that commander has parsed, and keeps its exit code and the source of its ticket. */

@@ -52,7 +52,7 @@ export const SETTINGS = {
     section: "top",
     default: undefined,
     unset: "none",
-    help: "file with a join ticket: use its secret, and join its cluster as a learner",
+    help: "file with a join ticket, env:VARIABLE, or - for standard input: use its secret, and join its cluster as a learner",
   },
   clusterId: {
     kind: "word",

@@ -10,6 +10,7 @@ import { ticketCodeLines } from "../view/qr-code.ts";
 
 const deadlineMs = limits.callDeadlineMs;
 const POLL_MS = 500;
+const KEPT = 'Tickets of documents do not depend on the secret, and stay valid: "aspen doc revoke" ends them.';
 
 export function rotateSecretDialog(): Dialog {
   return {
@@ -19,7 +20,8 @@ export function rotateSecretDialog(): Dialog {
       if (rotation.phase === "shared") {
         return {
           lines: [
-            "Both secrets are valid now. This retires the old one: tickets that were made with it stop working at once.",
+            "Both secrets are valid now. This retires the old one: its client, blob and join tickets stop working at once.",
+            KEPT,
             "Issue new tickets to all clients first. The dashboard gets a new ticket of its own, and shows it.",
           ],
           proof: "retire",
@@ -69,7 +71,8 @@ async function retire({ cluster, host, signal, report }: ActionContext, secretNa
   while (!signal.aborted && !isReplaced(cluster, before)) await waitFor(host.clock, POLL_MS / 10, signal);
   await cluster.client.rotateSecret({ step: "finish", secretName }, { deadlineMs, signal });
   const notes = [
-    "The old secret is retired, and all tickets made with it. This is a new admin ticket; keep it secret.",
+    "The old secret is retired, and its client, blob and join tickets. This is a new admin ticket; keep it secret.",
+    KEPT,
   ];
   return {
     kind: "page",

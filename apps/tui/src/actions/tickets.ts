@@ -67,7 +67,10 @@ export function revokeTicketDialog(): Dialog {
     review: ({ ticket = "" }) => {
       if (ticket.trim() === "") throw new UsageError("paste the ticket to revoke, or its ID");
       return {
-        lines: ["Every node refuses the ticket from now on, and ends connections that use it. This cannot be undone."],
+        lines: [
+          "Every node refuses the ticket from now on, and ends connections that use it. This cannot be undone.",
+          "The tickets that were issued with it end too.",
+        ],
       };
     },
     act: async ({ ticket = "" }, { cluster, signal }) => {

@@ -64,7 +64,16 @@ export class RemoteDocuments implements DocumentClient {
     assertDocumentName(name);
     assertTicketLength(ticket);
     const request = { kind: "revokeDocumentTicket", name, ticket: ticket.trim() } as const;
-    await this.#driver.call("revokeDocumentTicket", request, options);
+    try {
+      await this.#driver.call("revokeDocumentTicket", request, options);
+    } catch (error) {
+      if (!AspenError.isCode(error, "invalid_request") || !error.message.includes("not a request of this protocol")) {
+        throw error;
+      }
+      const message =
+        "the leader has an earlier release, which cannot revoke the tickets of documents; upgrade it first";
+      throw new AspenError("unsupported", message, { cause: error });
+    }
   }
 
   async remove(name: string, options?: CallOptions): Promise<void> {

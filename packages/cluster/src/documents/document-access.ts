@@ -24,7 +24,6 @@ export interface DocumentAccessDeps {
 /** Enough to find the others: members and addresses in a ticket. */
 const TICKET_PEERS = 5;
 const TICKET_ADDRESSES = 3;
-const AUTHOR_ID = /^[0-9a-f]{64}$/;
 
 /** Creates a document, joins one of others, or replaces the cluster's ticket for one. @throws AspenError */
 export async function addDocument(
@@ -104,25 +103,4 @@ export async function shareDocument(
   const issued = { author: decodeDocumentTicket(ticket).author.id, issuerId: shown.id, expiresAtMs };
   await documents.tickets.record(document.id, issued, (author) => document.replica.set.isRevoked(author));
   return ticket;
-}
-
-/** @param ticket its text, or the id of its author @throws AspenError */
-export async function revokeDocumentTicket(
-  { documents }: DocumentAccessDeps,
-  document: SharedDocument,
-  ticket: string,
-): Promise<void> {
-  const given = AUTHOR_ID.test(ticket) ? undefined : decodeDocumentTicket(ticket);
-  if (given !== undefined && given.document !== document.id) {
-    throw new AspenError("invalid_request", "this ticket is for another document");
-  }
-  const author = given?.author.id ?? ticket;
-  if (document.isOwner && (author === document.author || author === document.id)) {
-    throw new AspenError(
-      "invalid_request",
-      "this is the id of the cluster or of the document, and not that of a ticket",
-    );
-  }
-  if (!document.isOwner || !document.replica.set.isRevoked(author)) await document.revoke(author);
-  await documents.spread(document);
 }

@@ -27,7 +27,7 @@ import type { ReplicatedState } from "../replication/replicated-state.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import { assertInTransferScope } from "../tickets/key-scope.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
-import { addDocument, changeDocument, revokeDocumentTicket, shareDocument } from "./document-access.ts";
+import { addDocument, changeDocument, shareDocument } from "./document-access.ts";
 import { heldBackOf } from "./held-back.ts";
 import type { NodeDocuments } from "./node-documents.ts";
 import { isContentAwaited } from "./proven-content.ts";
@@ -88,9 +88,12 @@ export class DocumentService {
       }
       case "shareDocument":
         return shareDocument(this.#deps, await find(request.name), request, ticket);
-      case "revokeDocumentTicket":
-        await revokeDocumentTicket(this.#deps, await find(request.name), request.ticket);
+      case "revokeDocumentTicket": {
+        const document = await find(request.name);
+        await document.revokeTicket(request.ticket);
+        await documents.spread(document);
         return undefined;
+      }
       case "readDocument":
         return readValue(await find(request.name), request.key);
       case "scanDocument":

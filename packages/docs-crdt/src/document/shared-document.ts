@@ -9,7 +9,7 @@ import { limits } from "../limits.ts";
 import type { DocumentRoom } from "../ports/document-room.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
 import type { ValueStore } from "../ports/value-store.ts";
-import { encodeDocumentTicket } from "../tickets/document-ticket.ts";
+import { decodeDocumentTicket, encodeDocumentTicket } from "../tickets/document-ticket.ts";
 import { datedCount, expiryText, waitingHereText } from "./held-back.ts";
 import { encodeMembership } from "./membership.ts";
 import { waitFor } from "./news.ts";
@@ -238,6 +238,24 @@ export class SharedDocument {
       } as const;
       return [signEntry(owner, this.id, { author: owner.id, key: author, timeUs, content, grant: undefined })];
     });
+  }
+
+  /**
+   * Revokes the author of one ticket. Its entries up to now stay.
+   * @param ticket its text, or the id of its author
+   */
+  async revokeTicket(ticket: string): Promise<void> {
+    this.#owner("revoke tickets");
+    const given = /^[0-9a-f]{64}$/.test(ticket) ? undefined : decodeDocumentTicket(ticket);
+    if (given !== undefined && given.document !== this.id) {
+      throw new AspenError("invalid_request", "this ticket is for another document");
+    }
+    const author = given?.author.id ?? ticket;
+    if (author === this.author || author === this.id) {
+      throw new AspenError("invalid_request", "this is the id of the document or of its creator, not that of a ticket");
+    }
+    // A second revocation would admit what the author has written since the first.
+    if (!this.replica.set.isRevoked(author)) await this.revoke(author);
   }
 
   /** Entries of others that were refused since this copy was opened, by reason. */

@@ -4,7 +4,7 @@
  */
 export { parseNodeFile, readNodeArgument, readNodeFile, recordOf } from "./node-file.ts";
 export { readSmallFile } from "./small-file.ts";
-export { DATA_DIRECTORY_DEFAULT, findTicket, TICKET_FILE_NAME } from "./ticket-source.ts";
+export { DATA_DIRECTORY_DEFAULT, findTicket, loadTicket, takeTicket, TICKET_FILE_NAME } from "./ticket-source.ts";
 
 export type { NodeFile } from "./node-file.ts";
 export type { FoundTicket, TicketEnvironment, TicketOptions } from "./ticket-source.ts";

@@ -1,5 +1,5 @@
 import { isAbsolute, join, resolve } from "node:path";
-import { isMissingFile } from "@aspenjs/api/fs";
+import { decodeTextFile, isMissingFile } from "@aspenjs/api/fs";
 import { readSmallFile } from "./small-file.ts";
 import { UsageError } from "../usage-error.ts";
 
@@ -7,6 +7,10 @@ import { UsageError } from "../usage-error.ts";
 export const TICKET_FILE_NAME = "ticket";
 /** The default data directory of `aspen up`. */
 export const DATA_DIRECTORY_DEFAULT = ".aspen";
+
+const VARIABLE_PREFIX = "env:";
+/** More than any ticket has. */
+const TICKET_BYTES_MAX = 64 * 1_024;
 
 export interface TicketOptions {
   readonly ticket: string | undefined;
@@ -16,6 +20,8 @@ export interface TicketOptions {
 export interface TicketEnvironment {
   readonly variables: Readonly<Record<string, string | undefined>>;
   readonly workingDirectory: string;
+  /** Standard input. Left out by a program that needs it for itself. */
+  readonly input?: () => AsyncIterable<Uint8Array>;
 }
 
 export interface FoundTicket {
@@ -30,13 +36,10 @@ export interface FoundTicket {
  * @throws UsageError when there is none
  */
 export async function findTicket(options: TicketOptions, environment: TicketEnvironment): Promise<FoundTicket> {
-  const { ticketFile } = options;
-  if (options.ticket !== undefined) return { text: plainTicket(options.ticket), source: "--ticket" };
+  const { ticket, ticketFile } = options;
+  if (ticket !== undefined) return { text: await takeTicket(ticket, environment), source: "--ticket" };
   if (ticketFile !== undefined) {
-    const path = isAbsolute(ticketFile) ? ticketFile : resolve(environment.workingDirectory, ticketFile);
-    const text = await readTicketFile(path);
-    if (text === undefined) throw new UsageError(`ticket file ${ticketFile} not found`);
-    return { text, source: `--ticket-file ${ticketFile}` };
+    return { text: await existingTicket(ticketFile, environment), source: `--ticket-file ${ticketFile}` };
   }
   const variable = plainTicket(environment.variables["ASPEN_TICKET"] ?? "");
   if (variable !== "") return { text: variable, source: "ASPEN_TICKET" };
@@ -50,6 +53,53 @@ export async function findTicket(options: TicketOptions, environment: TicketEnvi
 }
 
 /**
+ * The ticket, of any kind, that an argument holds or names: its text, `@FILE`, `env:VARIABLE`, or `-` for standard input.
+ * @throws UsageError when the named place has none
+ */
+export async function takeTicket(argument: string, environment: TicketEnvironment): Promise<string> {
+  if (argument === "-" || argument.startsWith(VARIABLE_PREFIX)) return existingTicket(argument, environment);
+  return argument.startsWith("@") ? existingTicket(argument.slice(1), environment) : plainTicket(argument);
+}
+
+/**
+ * For the options that name a file with a ticket. They take `env:VARIABLE` and `-` too.
+ * @returns `undefined` when there is no such file
+ * @throws UsageError
+ */
+export async function loadTicket(place: string, environment: TicketEnvironment): Promise<string | undefined> {
+  if (place === "-") return ticketOfInput(environment);
+  if (!place.startsWith(VARIABLE_PREFIX)) {
+    return readTicketFile(isAbsolute(place) ? place : resolve(environment.workingDirectory, place));
+  }
+  const name = place.slice(VARIABLE_PREFIX.length);
+  const ticket = plainTicket(environment.variables[name] ?? "");
+  if (ticket !== "") return ticket;
+  throw new UsageError(`the environment variable ${name} has no ticket`);
+}
+
+async function existingTicket(place: string, environment: TicketEnvironment): Promise<string> {
+  const ticket = await loadTicket(place, environment);
+  if (ticket !== undefined) return ticket;
+  throw new UsageError(`ticket file ${place} not found`);
+}
+
+async function ticketOfInput({ input }: TicketEnvironment): Promise<string> {
+  if (input === undefined) throw new UsageError("this program needs standard input itself; use a file or env:VARIABLE");
+  const chunks: Uint8Array[] = [];
+  let byteLength = 0;
+  for await (const chunk of input()) {
+    byteLength += chunk.byteLength;
+    if (byteLength > TICKET_BYTES_MAX) throw new UsageError("standard input is too long for a ticket");
+    chunks.push(chunk);
+  }
+  const text = decodeTextFile(Buffer.concat(chunks));
+  if (text === undefined) throw new UsageError("standard input is not text in UTF-8 or UTF-16");
+  const ticket = plainTicket(text);
+  if (ticket !== "") return ticket;
+  throw new UsageError("the ticket is empty: standard input has no text");
+}
+
+/**
  * A ticket that was copied from a terminal may have line breaks. One that was scanned from a QR code is in upper case,
  * which makes the code smaller.
  */
@@ -60,7 +110,7 @@ function plainTicket(text: string): string {
 
 async function readTicketFile(path: string): Promise<string | undefined> {
   try {
-    return plainTicket(await readSmallFile(path));
+    return plainTicket(await readSmallFile(path, TICKET_BYTES_MAX));
   } catch (error) {
     if (isMissingFile(error)) return undefined;
     throw error;

@@ -65,9 +65,9 @@ const BLOB_NOTES: readonly Note[] = [
   { when: /HASH/, replace: [["HASH", "$(cat hash)"]] },
   {
     when: /blob fetch/,
-    before: "aspen blob add sent --tag films/1; aspen blob ticket films/1 -o raw > blob.ticket",
-    replace: [[/TICKET|aspenclient…/, "$(cat blob.ticket)"]],
+    before: "aspen blob add sent --tag films/1; aspen blob ticket films/1 -o raw > film.ticket",
   },
+  { when: /blob fetch (TICKET|aspenclient…)/, replace: [[/TICKET|aspenclient…/, "$(cat film.ticket)"]] },
 ];
 
 const DOCUMENT_NOTES: readonly Note[] = [
@@ -75,6 +75,8 @@ const DOCUMENT_NOTES: readonly Note[] = [
   { when: /doc create \.\/notes/, before: "rm -rf notes.aspendoc*" },
   { when: /doc join notes TICKET/, replace: [[/^/, "ASPEN_TICKET=$(cat other/ticket) "]] },
   { when: /doc join .*TICKET/, replace: [[/ TICKET/, " $(cat ticket)"]] },
+  { when: /doc revoke/, before: "aspen doc share notes -o raw > linn.ticket" },
+  { when: /doc revoke notes TICKET/, replace: [["TICKET", "$(cat linn.ticket)"]] },
   { when: /doc get notes photo/, before: "cp photo.jpg sent", after: "cmp sent photo.jpg" },
   endless(/doc watch notes/, /title/, "aspen doc set notes title $RANDOM"),
   endless(/doc sync .*--watch/, /\S/),

@@ -4,9 +4,10 @@ import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
 import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
+import { readTicketOf, TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { openBlob, openValue } from "../../content/remote-source.ts";
 import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
 import { writeContent } from "./get.ts";
 
 export function blobFetchCommand(runner: CommandRunner): Command {
@@ -16,13 +17,22 @@ export function blobFetchCommand(runner: CommandRunner): Command {
       'Writes the blob that a ticket of "aspen blob ticket" is for, as "aspen blob get" does. It works on any machine that\n' +
         "reaches a node, and needs nothing but the ticket.",
     )
-    .argument("<ticket>", 'a ticket from "aspen blob ticket"')
+    .argument("[ticket]", `a ticket from "aspen blob ticket": ${TICKET_FORMS} (default: the ticket in use)`)
     .argument("[file]", "the file or directory to write; - is standard output (default)", argParser(parsePath))
-    .addHelpText("after", examples(["aspen blob fetch aspenclient… film.mkv", ""]))
-    .action((ticket: string, file: string | undefined, _options: object, command: Command) =>
-      runner.run(command, (invocation) => {
-        const key = sharedKey(ticket.trim());
-        return invocation.withTicket(ticket.trim(), invocation.options.endpoint, ({ store, blobs }) =>
+    .addHelpText(
+      "after",
+      examples(
+        ["aspen blob fetch aspenclient… film.mkv", ""],
+        ["aspen blob fetch @film.ticket film.mkv", "keeps the ticket out of the list of processes"],
+      ),
+    )
+    .action((first: string | undefined, second: string | undefined, _options: object, command: Command) =>
+      runner.run(command, async (invocation) => {
+        const hasTicket = first !== undefined && (second !== undefined || namesTicket(invocation, first));
+        const file = hasTicket || first === undefined ? second : parsePath(first);
+        const ticket = await (hasTicket ? readTicketOf(invocation, first) : invocation.findTicket());
+        const key = sharedKey(ticket);
+        return invocation.withTicket(ticket, invocation.options.endpoint, ({ store, blobs }) =>
           writeContent(invocation, file, async (options) => {
             const { entry } = await store.get({ key, omitLargeValues: true }, options);
             if (entry?.blob !== undefined) return openBlob(blobs, entry.blob.hash, options);
@@ -33,6 +43,12 @@ export function blobFetchCommand(runner: CommandRunner): Command {
         );
       }),
     );
+}
+
+/** Whether a single argument is the ticket, and not the file. */
+function namesTicket({ options }: Invocation, argument: string): boolean {
+  if (/^\s*aspen[\w-]{40}/i.test(argument)) return true;
+  return options.ticket === undefined && options.ticketFile === undefined && /^(-$|@|env:)/.test(argument);
 }
 
 /** The ticket of a blob reaches one key, which names the blob. @throws UsageError */

@@ -11,7 +11,7 @@ export function blobTicketCommand(runner: CommandRunner): Command {
     .summary("issue a ticket for one blob")
     .description(
       "Issues a ticket that can read this blob and nothing else. The blob stays as long as the ticket is valid. Needs an\n" +
-        "admin ticket.",
+        'admin ticket, and cannot outlive it. "aspen cluster ticket --revoke" ends it.',
     )
     .argument("<blob>", "its hash or tag")
     .option("--ttl <duration>", "lifetime of the ticket, such as 24h (default: unlimited)", argParser(parseDuration))

@@ -2,6 +2,7 @@ import { AspenError } from "@aspenjs/api";
 import { printable, UsageError } from "@aspenjs/operator";
 import { Command } from "commander";
 import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
+import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { examples } from "../../invocation/help.ts";
 import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
@@ -51,7 +52,7 @@ export function docJoinCommand(runner: CommandRunner): Command {
         "exists keeps its content and gets the new ticket, which replaces one that has expired or was revoked.",
     )
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
-    .argument("<ticket>", 'a ticket from "aspen doc share"; - reads it from standard input')
+    .argument("<ticket>", `a ticket from "aspen doc share": ${TICKET_FORMS}`)
     .addHelpText(
       "after",
       examples(

@@ -5,6 +5,7 @@ import { docCreateCommand, docJoinCommand } from "./create.ts";
 import { docExportCommand } from "./export.ts";
 import { docListCommand } from "./list.ts";
 import { docRemoveCommand } from "./remove.ts";
+import { docRevokeCommand } from "./revoke.ts";
 import { docShareCommand } from "./share.ts";
 import { docSyncCommand } from "./sync.ts";
 import { docDeleteCommand, docGetCommand, docSetCommand } from "./values.ts";
@@ -37,6 +38,7 @@ export function docCommand(runner: CommandRunner): Command {
     docListCommand,
     docWatchCommand,
     docShareCommand,
+    docRevokeCommand,
     docSyncCommand,
     docExportCommand,
     docRemoveCommand,

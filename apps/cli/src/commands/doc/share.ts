@@ -18,7 +18,8 @@ export function docShareCommand(runner: CommandRunner): Command {
     .summary("issue a ticket for a document")
     .description(
       "Issues a ticket with which others get a copy, also those that have no access to the cluster. On a terminal it is shown\n" +
-        "as a QR code, too. Keep it secret. For a document of the cluster this needs an admin ticket.",
+        "as a QR code, too. Keep it secret. For a document of the cluster this needs an admin ticket, and it cannot outlive\n" +
+        'that one. "aspen doc revoke" ends it.',
     )
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
     .addOption(new Option("--access <access>", "what the ticket allows").choices(DOCUMENT_ACCESSES).default("write"))

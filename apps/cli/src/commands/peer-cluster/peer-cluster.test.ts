@@ -24,3 +24,16 @@ test("a peer cluster is added, changed, listed and removed", async () => {
   expect(await run("rm", "berlin")).toMatchObject({ exitCode: 0 });
   expect(await run("status", "berlin")).toMatchObject({ exitCode: 3 });
 });
+
+test("a second ticket replaces the first, and keeps the settings that are not given", async () => {
+  const other = new MemoryHost();
+  await other.run("doc", "create", "shared");
+  const share = async () => (await other.run("doc", "share", "shared", "-o", "raw")).output.trim();
+  const host = new MemoryHost();
+  await host.run("peer-cluster", "add", "berlin", await share(), "--prefix", "app/", "--priority", "5", "--disabled");
+  const replaced = await host.run("peer-cluster", "add", "berlin", await share(), "--exclude", "app/tmp/");
+  expect(replaced.output).toBe("berlin has the new ticket\n");
+  expect(await host.documents.client.list()).toMatchObject([
+    { imported: { priority: 5, isEnabled: false, prefixes: ["app/"], excludedPrefixes: ["app/tmp/"] } },
+  ]);
+});

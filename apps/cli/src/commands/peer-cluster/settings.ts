@@ -3,6 +3,7 @@ import { printable, UsageError } from "@aspenjs/operator";
 import { protocolLimits } from "@aspenjs/protocol";
 import { Command, Option } from "commander";
 import { argParser, parseCount, repeatableArgParser } from "../../arguments/arg-parser.ts";
+import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { examples } from "../../invocation/help.ts";
 import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
 import { readTicketArgument } from "../doc/ticket-argument.ts";
@@ -31,10 +32,11 @@ export function peerClusterAddCommand(runner: CommandRunner): Command {
     .summary("import the keys that another cluster shares")
     .description(
       "Takes over keys from the document of another cluster. Updates and deletions follow. Keys that were set in this cluster\n" +
-        "are never changed. Needs an admin ticket.",
+        "are never changed. If the peer cluster exists, it gets the new ticket, and keeps the settings that are not given.\n" +
+        "Needs an admin ticket.",
     )
     .argument(...NAME_ARGUMENT)
-    .argument("<ticket>", 'a ticket from "aspen doc share" of the other cluster; - reads it from standard input')
+    .argument("<ticket>", `a ticket from "aspen doc share" of the other cluster: ${TICKET_FORMS}`)
     .addOption(
       new Option("--priority <n>", "if several clusters have a key, the one with the lowest number provides it")
         .argParser(parsePriority)
@@ -57,11 +59,21 @@ export function peerClusterAddCommand(runner: CommandRunner): Command {
         command: Command,
       ) =>
         runner.run(command, async (invocation) => {
-          const { prefix = [], exclude = [], priority, disabled = false } = options;
+          const { prefix, exclude, priority, disabled = false } = options;
           const ticket = await readTicketArgument(invocation, text);
-          const settings = { prefixes: prefix, excludedPrefixes: exclude, priority, isEnabled: !disabled };
-          await invocation.withClient(({ documents }) => documents.create(name, { ticket, ...settings }));
-          await printDone(invocation, name, disabled ? "is added, and disabled" : "is added");
+          const done = await invocation.withClient(async ({ documents }) => {
+            const exists = (await documents.list()).some((each) => each.name === name && each.imported !== undefined);
+            const hasPriority = !exists || command.getOptionValueSource("priority") === "cli";
+            await documents.create(name, {
+              ticket,
+              ...(prefix === undefined ? {} : { prefixes: prefix }),
+              ...(exclude === undefined ? {} : { excludedPrefixes: exclude }),
+              ...(hasPriority ? { priority } : {}),
+              ...(disabled ? { isEnabled: false } : {}),
+            });
+            return exists ? "has the new ticket" : "is added";
+          });
+          await printDone(invocation, name, disabled ? `${done}, and disabled` : done);
         }),
     );
 }

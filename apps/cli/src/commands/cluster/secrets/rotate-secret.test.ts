@@ -36,8 +36,9 @@ describe("rotate-secret", () => {
     expect(run.errors.split("\n").slice(0, 3)).toEqual([
       "waiting for nodes 2, 3 to hold the new secret",
       "waiting for node 3 to hold the new secret",
-      "The cluster accepts both secrets now. Replace every ticket that was made with the old secret, then retire it:",
+      "The cluster accepts both secrets now. Replace the client, blob and join tickets of the old secret, then retire it:",
     ]);
+    expect(run.errors).toContain("A rotation does not end the tickets of documents");
     expect(requests).toEqual(["look", ...Array.from({ length: 4 }, () => `begin ${OLD}`)]);
   });
 

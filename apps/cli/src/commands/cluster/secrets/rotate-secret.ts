@@ -20,17 +20,24 @@ interface RotateSecretOptions {
   readonly force?: boolean;
 }
 
-const NEXT_STEPS = `The cluster accepts both secrets now. Replace every ticket that was made with the old secret, then retire it:
+const NOT_ENDED =
+  "A rotation does not end the tickets of documents, nor client tickets that were issued since it began.\n" +
+  '"aspen doc revoke" and "aspen cluster ticket --revoke" end those.';
+
+const NEXT_STEPS = `The cluster accepts both secrets now. Replace the client, blob and join tickets of the old secret, then retire it:
   aspen cluster ticket --access admin    issues a new admin ticket; issue one for every client, too
-  aspen cluster rotate-secret --finish   retires the old secret; run it with the new admin ticket`;
+  aspen cluster rotate-secret --finish   retires the old secret; run it with the new admin ticket
+${NOT_ENDED}`;
+
+const RETIRED = `The old secret is retired, and the client, blob and join tickets made with it.\n${NOT_ENDED}`;
 
 export function clusterRotateSecretCommand(runner: CommandRunner): Command {
   return new Command("rotate-secret")
     .summary("replace the cluster secret without downtime")
     .description(
       "Sends a new cluster secret to every member, and waits until all members have stored it. From then on the cluster\n" +
-        "issues tickets with the new secret and accepts both, until --finish retires the old secret and all tickets made\n" +
-        "with it. The command can be interrupted and run again at any time.",
+        "issues tickets with the new secret and accepts both, until --finish retires the old secret and the client, blob\n" +
+        `and join tickets made with it. The command can be interrupted and run again at any time.\n\n${NOT_ENDED}`,
     )
     .addOption(
       new Option("--status", "show the progress without changing anything").conflicts([
@@ -79,7 +86,9 @@ async function takeStep(
   if (options.finish === true) {
     if (phase === "settled") return printStatus(invocation, before);
     const step = isForced ? "finishAnyway" : "finish";
-    return printStatus(invocation, await client.rotateSecret({ step, secretName }));
+    const exitCode = await printStatus(invocation, await client.rotateSecret({ step, secretName }));
+    invocation.hint(RETIRED);
+    return exitCode;
   }
   if (isForced) {
     if (phase === "settled") {
@@ -110,7 +119,7 @@ async function rotateInOneRun(invocation: Invocation, clientsMs: number): Promis
   await invocation.print(issuedReport(ticket));
   invocation.hint(
     `Both secrets are good for ${formatDuration(clientsMs)}. ` +
-      'Replace every ticket within this time; issue new ones with "aspen cluster ticket".',
+      'Replace the client, blob and join tickets within this time; issue new ones with "aspen cluster ticket".',
   );
   if (!(await waitForClients(invocation, clientsMs))) return EXIT_CODES.unavailable;
   return invocation.withTicket(ticket, invocation.options.endpoint, async (client) => {
@@ -119,7 +128,7 @@ async function rotateInOneRun(invocation: Invocation, clientsMs: number): Promis
     const held = await pollStatus(invocation, look, ({ missing }) => missing.length === 0);
     if (held === undefined) return EXIT_CODES.unavailable;
     await client.rotateSecret({ step: "finish", secretName });
-    invocation.hint("The old secret and all tickets made with it are retired.");
+    invocation.hint(RETIRED);
     return EXIT_CODES.ok;
   });
 }

@@ -13,11 +13,13 @@ import { Command, Option } from "commander";
 import { argParser, repeatableArgParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { readSecretArgument } from "../../../arguments/secret-argument.ts";
+import { readTicketOf, TICKET_FORMS } from "../../../arguments/ticket-argument.ts";
 import { mintTicket } from "../../../admin-ticket.ts";
 import { examples } from "../../../invocation/help.ts";
 import type { CommandRunner, Invocation } from "../../../invocation/invocation.ts";
 import type { Report } from "../../../output/report.ts";
 import { formatFields } from "../../../output/table.ts";
+import { revokeInCluster } from "../../doc/revoke.ts";
 
 interface TicketOptions {
   readonly access: TicketAccess;
@@ -31,17 +33,19 @@ interface TicketOptions {
 }
 
 const ISSUE_OPTIONS = ["access", "prefix", "ttl"];
+const DOCUMENT_TICKET = "aspendoc";
+const DESCRIPTION =
+  "Issues a client ticket or a join ticket, or revokes the ticket of a client, blob or document; this requires an admin\n" +
+  "ticket. A ticket cannot outlive the one that issues it: revoking a ticket also revokes those that were issued with it.\n" +
+  "--decode prints the contents of a ticket without connecting to the cluster.";
 
 export function clusterTicketCommand(runner: CommandRunner): Command {
   return new Command("ticket")
     .summary("issue, decode or revoke tickets")
-    .description(
-      "Issues a client ticket or a join ticket, or revokes a client ticket; this requires an admin ticket. --decode prints\n" +
-        "the contents of a ticket without connecting to the cluster.",
-    )
+    .description(DESCRIPTION)
     .argument(
       "[text]",
-      "with --decode, the ticket to decode (default: the ticket in use); with --revoke, a ticket or its ID",
+      `with --decode, a ticket (default: the ticket in use); with --revoke, a ticket or its ID: ${TICKET_FORMS}`,
     )
     .addOption(new Option("--access <access>", "what the ticket allows").choices(TICKET_ACCESSES).default("read"))
     .option(
@@ -67,7 +71,13 @@ export function clusterTicketCommand(runner: CommandRunner): Command {
       ]),
     )
     .addOption(new Option("--decode", "print the contents of a ticket").conflicts(ISSUE_OPTIONS))
-    .addOption(new Option("--revoke", "revoke a client ticket").conflicts([...ISSUE_OPTIONS, "join", "decode"]))
+    .addOption(
+      new Option("--revoke", "revoke a ticket, and all that were issued with it").conflicts([
+        ...ISSUE_OPTIONS,
+        "join",
+        "decode",
+      ]),
+    )
     .addHelpText(
       "after",
       examples(
@@ -83,7 +93,10 @@ export function clusterTicketCommand(runner: CommandRunner): Command {
     )
     .action((text: string | undefined, options: TicketOptions, command: Command) =>
       runner.run(command, async (invocation) => {
-        if (options.decode === true) return invocation.print(decodedReport(text ?? (await invocation.findTicket())));
+        if (options.decode === true) {
+          const decoded = await (text === undefined ? invocation.findTicket() : readTicketOf(invocation, text));
+          return invocation.print(await decodedReport(decoded));
+        }
         if (options.revoke === true) return invocation.print(await revoke(invocation, text));
         if (text !== undefined) throw new UsageError("a ticket argument requires --decode or --revoke");
         const ticket = await (options.secretFile === undefined
@@ -103,8 +116,13 @@ function parsePrefix(text: string): string {
 }
 
 /** Does not default to the ticket in use: revoking that one would lock the user out. */
-async function revoke(invocation: Invocation, ticket: string | undefined): Promise<Report> {
-  if (ticket === undefined) throw new UsageError("specify the ticket to revoke, or its ID");
+async function revoke(invocation: Invocation, argument: string | undefined): Promise<Report> {
+  if (argument === undefined) throw new UsageError("specify the ticket to revoke, or its ID");
+  const ticket = await readTicketOf(invocation, argument);
+  if (ticket.startsWith(DOCUMENT_TICKET)) return revokeInCluster(invocation, ticket);
+  if (/^[0-9a-f]{64}$/.test(ticket)) {
+    throw new UsageError('this is the ID of the ticket of a document; use "aspen doc revoke DOCUMENT ID"');
+  }
   const revokedCount = await invocation.withClient((client) => client.revokeTicket(ticket));
   const tickets = revokedCount === 1 ? "ticket that has" : "tickets that have";
   const text = `revoked; the cluster lists ${revokedCount} revoked ${tickets} not expired`;
@@ -147,8 +165,22 @@ export function issuedReport(ticket: string): Report {
 }
 
 /** The contents of a ticket, unverified: only a node can verify the signature. Never includes the secret. */
-function decodedReport(text: string): Report {
+async function decodedReport(text: string): Promise<Report> {
+  if (text.startsWith(DOCUMENT_TICKET)) return documentTicketReport(text);
   return ticketKindOf(text) === "aspen" ? joinTicketReport(text) : clientTicketReport(text);
+}
+
+async function documentTicketReport(text: string): Promise<Report> {
+  const { document, author, grants, peers } = (await import("@aspenjs/docs-crdt")).decodeDocumentTicket(text);
+  const endMs = Math.max(0, ...grants.map(({ expiresAtMs = Infinity }) => expiresAtMs));
+  return ticketReport({
+    kind: "document",
+    id: author.id,
+    documentId: document,
+    grants: grants.map(({ access, prefix }) => `${access}:${prefix}*`),
+    expires: new Date(endMs).toJSON(),
+    addresses: peers.flatMap(({ addresses }) => addresses),
+  });
 }
 
 function joinTicketReport(text: string): Report {

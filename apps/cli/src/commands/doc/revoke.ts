@@ -1,0 +1,58 @@
+import { AspenError } from "@aspenjs/api";
+import { printable } from "@aspenjs/operator";
+import { Command } from "commander";
+import { argParser } from "../../arguments/arg-parser.ts";
+import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
+import { examples } from "../../invocation/help.ts";
+import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import type { Report } from "../../output/report.ts";
+import { copyPath, DOCUMENT_ARGUMENT, parseDocument, type DocumentArgument } from "./document-argument.ts";
+import { readTicketArgument } from "./ticket-argument.ts";
+
+export function docRevokeCommand(runner: CommandRunner): Command {
+  return new Command("revoke")
+    .summary("revoke a ticket of a document")
+    .description(
+      "Revokes one ticket of a document that this cluster or file has created. Its holder keeps its copy, and what it has\n" +
+        "written stays. Other copies refuse the ticket once they are synchronized. For a document of the cluster this needs an\n" +
+        "admin ticket.",
+    )
+    .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
+    .argument("<ticket>", `the ticket, or its ID, which is the author of its entries: ${TICKET_FORMS}`)
+    .addHelpText("after", examples(["aspen doc revoke notes TICKET", ""], ["aspen doc revoke notes @linn.ticket", ""]))
+    .action((document: DocumentArgument, argument: string, _options: object, command: Command) =>
+      runner.run(command, async (invocation) => {
+        const ticket = await readTicketArgument(invocation, argument);
+        if (document.kind === "cluster") {
+          await invocation.withClient(({ documents }) => documents.revokeTicket(document.name, ticket));
+          return invocation.print(revokedReport(document.name));
+        }
+        const { withCopy } = await import("./copies/copy-file.ts");
+        await withCopy(copyPath(invocation, document), (copy) => copy.revokeTicket(ticket));
+        await invocation.print(revokedReport(document.path));
+        return invocation.hint("Other copies accept the ticket until they are synchronized with this one.");
+      }),
+    );
+}
+
+/** For `aspen cluster ticket --revoke`, which gets no name. @throws AspenError `not_found` */
+export async function revokeInCluster(invocation: Invocation, ticket: string): Promise<Report> {
+  const { document } = (await import("@aspenjs/docs-crdt")).decodeDocumentTicket(ticket);
+  return invocation.withClient(async ({ documents }) => {
+    const found = (await documents.list()).find(({ documentId }) => documentId === document);
+    if (found === undefined) {
+      const remedy = 'revoke it where the document was created, with "aspen doc revoke"';
+      throw new AspenError("not_found", `the cluster does not have the document of this ticket; ${remedy}`);
+    }
+    await documents.revokeTicket(found.name, ticket);
+    return revokedReport(found.name);
+  });
+}
+
+function revokedReport(name: string): Report {
+  return {
+    json: { document: name, revoked: true },
+    table: () => `the ticket of ${printable(name)} is revoked`,
+    raw: () => "",
+  };
+}
