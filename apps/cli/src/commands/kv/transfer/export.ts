@@ -25,6 +25,8 @@ interface ExportChunk {
   readonly pairs: number;
 }
 
+const LINE_END = "}\n";
+
 export function kvExportCommand(runner: CommandRunner): Command {
   return new Command("export")
     .summary("export keys to a JSON Lines file")
@@ -95,13 +97,19 @@ function exportTo(
 ): Promise<number> {
   return invocation.withClient(async ({ store }) => {
     let pairsRead = 0;
+    // The end of each line waits for the next line. So an export that fails or is killed ends inside a line, and no import
+    // takes it for a whole one.
+    let lineEnd = "";
     const status = showTransfer(invocation.host, () => ({ pairs: pairsRead }));
     try {
       for await (const chunk of exportRecords(store, options)) {
-        if (signal?.aborted === true) break;
-        await target.write(chunk.text);
+        if (signal?.aborted === true) return pairsRead;
+        if (chunk.text === "") continue;
+        await target.write(lineEnd + chunk.text.slice(0, -LINE_END.length));
+        lineEnd = LINE_END;
         pairsRead += chunk.pairs;
       }
+      if (lineEnd !== "") await target.write(lineEnd);
     } finally {
       status.end();
     }

@@ -119,7 +119,7 @@ export class Importer {
         const { outcome, ...place } = next.value;
         if (outcome.kind === "bad") return { kind: "badLine", line: place.line, reason: outcome.reason };
         this.#tally = tallied(this.#tally, outcome);
-        if (outcome.kind === "empty" || outcome.kind === "skipped") continue;
+        if (outcome.kind === "empty" || outcome.kind === "skipped" || outcome.kind === "expired") continue;
         if (outcome.kind === "part") {
           const end = await this.#writeLarge(outcome.part, place, iterator);
           if (end !== undefined) return end;

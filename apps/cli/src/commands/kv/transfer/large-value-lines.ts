@@ -34,6 +34,7 @@ export class LargeValueLines {
       if (next.done === true) throw this.#refuse("the rest of this value is missing");
       this.#lastPlace = next.value;
       const { outcome: record } = next.value;
+      if (record.kind === "empty") continue;
       if (record.kind === "bad") throw this.#refuse(record.reason);
       const isNext =
         record.kind === "part" &&

@@ -34,8 +34,11 @@ export type RecordOutcome =
   | { readonly kind: "pair"; readonly pair: KeyValuePair; readonly ttlMs?: number; readonly loss?: Loss }
   /** The user wants to omit it. */
   | { readonly kind: "skipped" }
+  /** Its time to live had ended when it was exported. */
+  | { readonly kind: "expired" }
   | { readonly kind: "empty" }
-  | { readonly kind: "bad"; readonly reason: string };
+  /** `isOfOneLine`: a whole line of JSON Lines is invalid, which says nothing about the lines before it. */
+  | { readonly kind: "bad"; readonly reason: string; readonly isOfOneLine?: boolean };
 
 /** Without the line feed. */
 export function formatRecord({ key, value }: KeyValuePair): string {
@@ -55,8 +58,9 @@ export function parseRecord(line: Uint8Array): RecordOutcome {
   try {
     record = JSON.parse(text);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    return bad(`the line is not valid JSON, as in ${EXAMPLE}: ${reason}`);
+    if (!(error instanceof SyntaxError)) throw error;
+    const isCut = /^\s*\{/.test(text) && !text.includes("}");
+    return bad(`the line is not valid JSON, as in ${EXAMPLE}${isCut ? "; it is incomplete" : ""}`);
   }
   return typeof record === "object" && record !== null && !Array.isArray(record)
     ? readFields(new Map(Object.entries(record)), text)
@@ -68,8 +72,8 @@ function readFields(fields: ReadonlyMap<string, unknown>, text: string): RecordO
   const names = isPart ? ["key", "size", "offset", "valueBase64"] : ["key", "value", "valueBase64"];
   const unknown = [...fields.keys()].find((name) => !names.includes(name));
   if (unknown !== undefined) {
-    const hint = 'a line has "key" and "value" or "valueBase64"; --from redis imports the fields of an object as keys';
-    return bad(`unknown field "${unknown}"; ${hint}`);
+    const hint = fields.has("key") ? "" : "; --from object imports the fields of an object as keys";
+    return bad(`unknown field "${unknown}"; a line has only "key" and "value" or "valueBase64"${hint}`);
   }
   const key = fields.get("key");
   if (typeof key !== "string") return bad('"key" must be a string');

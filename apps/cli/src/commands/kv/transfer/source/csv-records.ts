@@ -1,14 +1,10 @@
-import { Readable } from "node:stream";
 import { decodeText } from "@aspenjs/operator";
-import type { Info } from "csv-parse";
 import { NOT_UTF8, type RecordOutcome } from "../record-line.ts";
-import type { CsvLayout } from "./csv-layout.ts";
+import { isNamed, LINE_ENDS, type CsvLayout } from "./csv-layout.ts";
 import { badOutcome, pairOutcome, type ImportRecord } from "./import-record.ts";
 
-interface ParsedRow {
-  readonly info: Info;
-  readonly record: readonly Buffer[];
-}
+const [LINE_FEED, RETURN] = [0x0a, 0x0d];
+const QUOTING = 'put the text in double quotes, and write each quote inside it twice: "a ""b"" c"';
 
 export async function* csvRecords(
   chunks: AsyncIterable<Uint8Array>,
@@ -16,40 +12,63 @@ export async function* csvRecords(
   rowBytesMax: number,
 ): AsyncGenerator<ImportRecord, void, void> {
   const { parse, CsvError } = await import("csv-parse");
+  // Rows are taken as they are parsed: as a stream, the parser would drop those before an error.
+  const records: ImportRecord[] = [];
+  let [line, endOffset, isUnended] = [layout.linesBefore + 1, layout.bytesBefore, false];
   const parser = parse({
     delimiter: layout.delimiter,
     encoding: null,
-    from_line: layout.headerLine + 1,
-    info: true,
     ltrim: layout.isSpaced,
     max_record_size: rowBytesMax,
-    record_delimiter: ["\r\n", "\n", "\r"],
+    record_delimiter: LINE_ENDS,
     relax_column_count: true,
-    skip_empty_lines: true,
+    on_record: (cells: readonly unknown[], { bytes }) => {
+      const row = cells as readonly Buffer[];
+      const [lastLine, end] = [row.reduce((sum, cell) => sum + lineEndCount(cell), line), layout.bytesBefore + bytes];
+      const outcome = rowOutcome(row, layout, isUnended);
+      records.push({ line, lastLine, byteLength: end - endOffset, endOffset: end, outcome });
+      [line, endOffset] = [lastLine + 1, end];
+      return null;
+    },
   });
-  const source = Readable.from(chunks, { objectMode: false });
-  source.on("error", (error) => parser.destroy(error));
-  let line = layout.headerLine + 1;
-  let endOffset = 0;
-  try {
-    for await (const { info, record } of source.pipe(parser) as AsyncIterable<ParsedRow>) {
-      const place = { line, lastLine: info.lines, byteLength: info.bytes - endOffset, endOffset: info.bytes };
-      yield { ...place, outcome: rowOutcome(record, layout) };
-      endOffset = info.bytes;
-      line = info.lines + 1;
-    }
-  } catch (error) {
-    if (!(error instanceof CsvError)) throw error;
-    // It has the counters of the parser.
-    const errorLine = "lines" in error && typeof error.lines === "number" ? error.lines : line;
-    yield { line: errorLine, lastLine: errorLine, byteLength: 0, endOffset, outcome: badOutcome(error.message) };
-  } finally {
-    source.destroy();
+  // The callback of each write gets its error.
+  parser.on("error", () => {}).resume();
+  let [offset, lastByte] = [0, LINE_FEED];
+  let error: unknown;
+  for await (const chunk of chunks) {
+    const data = chunk.subarray(Math.max(0, layout.bytesBefore - offset));
+    offset += chunk.byteLength;
+    lastByte = data.at(-1) ?? lastByte;
+    error = await new Promise((resolve) => void parser.write(data, resolve));
+    yield* records.splice(0);
+    if (error instanceof Error) break;
   }
+  if (!(error instanceof Error)) {
+    isUnended = lastByte !== LINE_FEED && lastByte !== RETURN;
+    error = await new Promise((resolve) => void parser.end(resolve));
+    yield* records;
+  }
+  if (!(error instanceof Error)) return;
+  if (!(error instanceof CsvError)) throw error;
+  yield { line, lastLine: line, byteLength: 0, endOffset, outcome: badOutcome(syntaxProblem(error.code, rowBytesMax)) };
 }
 
-function rowOutcome(row: readonly Buffer[], layout: CsvLayout): RecordOutcome {
-  const { keyColumn, valueColumn, columnCount } = layout;
+function syntaxProblem(code: string, rowBytesMax: number): string {
+  if (code === "CSV_QUOTE_NOT_CLOSED") return "the file is incomplete, or a double quote in this row is never closed";
+  if (code === "CSV_MAX_RECORD_SIZE") {
+    return `the row is longer than ${rowBytesMax} bytes, or a double quote in it is never closed`;
+  }
+  return `the row has a double quote in the middle of a text; ${QUOTING}`;
+}
+
+function lineEndCount(cell: Buffer): number {
+  if (!cell.includes(LINE_FEED) && !cell.includes(RETURN)) return 0;
+  return cell.toString("latin1").match(/\r\n|\n|\r/g)?.length ?? 0;
+}
+
+/** @param isUnended whether the file ends without a line end, and this row is at its end */
+function rowOutcome(row: readonly Buffer[], layout: CsvLayout, isUnended: boolean): RecordOutcome {
+  const { keyColumn, valueColumn, columnCount, guessedNames } = layout;
   if (row.every((cell) => cell.toString().trim() === "")) return { kind: "empty" };
   if (row.slice(columnCount).some((cell) => cell.byteLength > 0)) {
     return badOutcome(
@@ -57,10 +76,17 @@ function rowOutcome(row: readonly Buffer[], layout: CsvLayout): RecordOutcome {
     );
   }
   const [key, value] = [row[keyColumn], row[valueColumn]];
-  if (key === undefined || value === undefined) {
-    return badOutcome(`the row has only ${row.length} of ${columnCount} columns`);
+  if (key === undefined || value === undefined || (isUnended && row.length < columnCount)) {
+    const cause = isUnended ? "the file is incomplete: its last row" : "the row";
+    return badOutcome(`${cause} has only ${row.length} of ${columnCount} columns`);
   }
-  const name = decodeText(key);
-  if (name === undefined || decodeText(value) === undefined) return badOutcome(`the row is ${NOT_UTF8}`);
+  const [name, text] = [decodeText(key), decodeText(value)];
+  if (name === undefined || text === undefined) return badOutcome(`the row is ${NOT_UTF8}`);
+  if (guessedNames !== undefined && isNamed(name, guessedNames.key) && isNamed(text, guessedNames.value)) {
+    return badOutcome(
+      "the row looks like the names of the columns; name the one line that has them, as in --header-line 1, " +
+        "or use --header-line 0 if none has: all rows after that line are data",
+    );
+  }
   return pairOutcome({ key: name, value: new Uint8Array(value) });
 }

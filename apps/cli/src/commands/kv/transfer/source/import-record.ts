@@ -1,5 +1,5 @@
 /** What an import reads: the pairs of a file of any format, with the lines that they come from. */
-import { AspenError, assertUserKey, type KeyValuePair } from "@aspenjs/api";
+import { AspenError, assertLeaseTtl, assertUserKey, type KeyValuePair } from "@aspenjs/api";
 import type { Loss, RecordOutcome } from "../record-line.ts";
 
 export interface ImportRecord {
@@ -16,13 +16,14 @@ export interface ImportRecord {
 /** Where a record is in its file. */
 export type RecordPlace = Omit<ImportRecord, "outcome">;
 
-/** Checks the key. The value may be large. */
+/** Checks the key and the time to live. The value may be large. */
 export function pairOutcome(
   pair: KeyValuePair,
   extra: { readonly ttlMs?: number; readonly loss?: Loss } = {},
 ): RecordOutcome {
   try {
     assertUserKey(pair.key);
+    if (extra.ttlMs !== undefined) assertLeaseTtl(extra.ttlMs);
   } catch (error) {
     if (error instanceof AspenError) return badOutcome(error.message);
     throw error;
@@ -37,14 +38,16 @@ export function badOutcome(reason: string): RecordOutcome {
 /** What is not imported as it was. */
 export interface Tally {
   readonly skipped: number;
+  readonly expired: number;
   readonly withoutLease: number;
   readonly withoutFlags: number;
 }
 
-export const NOTHING_LOST: Tally = { skipped: 0, withoutLease: 0, withoutFlags: 0 };
+export const NOTHING_LOST: Tally = { skipped: 0, expired: 0, withoutLease: 0, withoutFlags: 0 };
 
 export function tallied(tally: Tally, outcome: RecordOutcome): Tally {
   if (outcome.kind === "skipped") return { ...tally, skipped: tally.skipped + 1 };
+  if (outcome.kind === "expired") return { ...tally, expired: tally.expired + 1 };
   if (outcome.kind !== "pair" || outcome.loss === undefined) return tally;
   return outcome.loss === "lease"
     ? { ...tally, withoutLease: tally.withoutLease + 1 }

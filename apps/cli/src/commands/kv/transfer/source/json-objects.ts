@@ -3,24 +3,35 @@
  * an array, or in an array inside an object.
  */
 import type { RecordOutcome } from "../record-line.ts";
-import { badOutcome, type ImportRecord } from "./import-record.ts";
+import { badOutcome, type ImportRecord, type RecordPlace } from "./import-record.ts";
 
-/** The brackets around the records: none, those of a list, or those of a list inside an object. */
+/** The brackets around the records: none, those of a list, or those of the list `kvs` inside an object. */
 export type Enclosure = "" | "[" | "{[";
+
+/** Makes pairs of the objects of one format. */
+export interface ObjectReader {
+  object(text: Uint8Array): readonly RecordOutcome[];
+  /** The object around a list of records, without them. */
+  envelope?(text: Uint8Array): readonly RecordOutcome[];
+  /** Called at the end of a text whose objects are all closed. */
+  end?(): readonly RecordOutcome[];
+}
 
 interface ObjectOptions {
   readonly enclosure: Enclosure;
   readonly objectBytesMax: number;
-  readonly parse: (object: Uint8Array) => readonly RecordOutcome[];
+  readonly reader: ObjectReader;
 }
 
+/** The fields around the records are a few numbers. */
+const ENVELOPE_BYTES_MAX = 65_536;
 const [TAB, LINE_FEED, RETURN, SPACE] = [0x09, 0x0a, 0x0d, 0x20];
 const [QUOTE, BACKSLASH, COMMA] = [0x22, 0x5c, 0x2c];
 const [OPEN_OBJECT, CLOSE_OBJECT, OPEN_LIST, CLOSE_LIST] = [0x7b, 0x7d, 0x5b, 0x5d];
 
 export async function* jsonObjectRecords(
   chunks: AsyncIterable<Uint8Array>,
-  { enclosure, objectBytesMax, parse }: ObjectOptions,
+  { enclosure, objectBytesMax, reader }: ObjectOptions,
 ): AsyncGenerator<ImportRecord, void, void> {
   const scanner = new ObjectScanner(enclosure);
   let pieces: Uint8Array[] = [];
@@ -28,12 +39,16 @@ export async function* jsonObjectRecords(
   let offset = 0;
   for await (const chunk of chunks) {
     let next = scanner.next(chunk, 0);
-    for (; next.kind === "object"; next = scanner.next(chunk, next.end)) {
+    for (; next.kind === "object" || next.kind === "envelope"; next = scanner.next(chunk, next.end)) {
+      const place = { line: scanner.objectLine, lastLine: scanner.line, endOffset: offset + next.end };
+      if (next.kind === "envelope") {
+        yield* recordsAt({ ...place, line: scanner.line }, reader.envelope?.(next.text) ?? []);
+        continue;
+      }
       const tail = chunk.subarray(next.start, next.end);
       const object = pieces.length === 0 ? tail : Buffer.concat([...pieces, tail]);
       [pieces, pieceBytes] = [[], 0];
-      const place = { line: scanner.objectLine, lastLine: scanner.line, endOffset: offset + next.end };
-      for (const outcome of parse(object)) yield { ...place, byteLength: object.byteLength, outcome };
+      yield* recordsAt(place, reader.object(object));
     }
     const place = { line: scanner.line, lastLine: scanner.line, byteLength: 0, endOffset: offset };
     if (next.kind === "stray") {
@@ -51,9 +66,20 @@ export async function* jsonObjectRecords(
     }
     offset += chunk.byteLength;
   }
-  if (!scanner.isOpen) return;
-  const place = { line: scanner.line, lastLine: scanner.line, byteLength: 0, endOffset: offset };
-  yield { ...place, outcome: badOutcome("the file is incomplete: it ends inside a JSON object or list") };
+  const cut = badOutcome("the file is incomplete: it ends inside a JSON object or list");
+  const place = { line: scanner.line, lastLine: scanner.line, endOffset: offset };
+  yield* recordsAt(place, scanner.isOpen ? [cut] : (reader.end?.() ?? []));
+}
+
+function recordsAt(
+  place: Omit<RecordPlace, "byteLength">,
+  outcomes: readonly RecordOutcome[],
+): readonly ImportRecord[] {
+  return outcomes.map((outcome) => {
+    const byteLength =
+      outcome.kind === "pair" ? Buffer.byteLength(outcome.pair.key) + outcome.pair.value.byteLength : 0;
+    return { ...place, byteLength, outcome };
+  });
 }
 
 function strayText(bytes: Uint8Array): string {
@@ -67,6 +93,8 @@ function strayText(bytes: Uint8Array): string {
 type Found =
   /** The object ends in this chunk. It may have started in an earlier one; then `start` is 0. */
   | { readonly kind: "object"; readonly start: number; readonly end: number }
+  /** The object around a list of records ends in this chunk. */
+  | { readonly kind: "envelope"; readonly text: Uint8Array; readonly end: number }
   /** Text between the records. */
   | { readonly kind: "stray"; readonly start: number }
   /** The chunk is read. `start` is that of an object which has not ended. */
@@ -84,6 +112,8 @@ class ObjectScanner {
   #isInString = false;
   #isEscaped = false;
   #isAfterReturn = false;
+  /** The object around the records so far, without them. */
+  #envelope: number[] = [];
 
   constructor(enclosure: Enclosure) {
     this.#enclosure = enclosure;
@@ -105,13 +135,16 @@ class ObjectScanner {
   next(chunk: Uint8Array, from: number): Found {
     let start = this.#objectDepth === undefined ? undefined : 0;
     for (let at = from; at < chunk.length; at += 1) {
-      const byte = chunk[at];
+      const byte = chunk[at] ?? 0;
       if (byte === LINE_FEED || byte === RETURN) {
         if (byte === RETURN || !this.#isAfterReturn) this.#line += 1;
         this.#isAfterReturn = byte === RETURN;
         continue;
       }
       this.#isAfterReturn = false;
+      if (this.#isOfEnvelope(byte) && this.#envelope.push(byte) > ENVELOPE_BYTES_MAX) {
+        return { kind: "stray", start: at };
+      }
       if (this.#isInString) {
         if (this.#isEscaped) this.#isEscaped = false;
         else if (byte === BACKSLASH) this.#isEscaped = true;
@@ -128,6 +161,9 @@ class ObjectScanner {
         if (this.#depth === 0) return { kind: "stray", start: at };
         this.#depth -= 1;
         if (this.#depth === this.#skippedDepth) this.#skippedDepth = undefined;
+        if (this.#depth === 0 && this.#enclosure === "{[") {
+          return { kind: "envelope", text: Uint8Array.from(this.#envelope.splice(0)), end: at + 1 };
+        }
         if (this.#depth === this.#objectDepth) {
           this.#objectDepth = undefined;
           return { kind: "object", start: start ?? 0, end: at + 1 };
@@ -146,6 +182,17 @@ class ObjectScanner {
     return this.#depth === 0 || this.#depth === this.#enclosure.length;
   }
 
+  #isOfEnvelope(byte: number): boolean {
+    if (this.#objectDepth !== undefined || this.#enclosure !== "{[") return false;
+    if (this.#depth === 0) return byte === OPEN_OBJECT;
+    return !this.#isBetweenRecords || byte === CLOSE_LIST;
+  }
+
+  /** After the bracket of a list. */
+  get #isListOfRecords(): boolean {
+    return /"kvs"\s*:\s*\[$/.test(Buffer.from(this.#envelope.slice(-64)).toString("latin1"));
+  }
+
   #open(byte: number): "record" | "stray" | "other" {
     if (this.#objectDepth !== undefined || this.#skippedDepth !== undefined) return "other";
     if (this.#depth === this.#enclosure.length) {
@@ -154,7 +201,9 @@ class ObjectScanner {
       this.#objectLine = this.#line;
       return "record";
     }
-    if (byte === this.#enclosure.charCodeAt(this.#depth)) return "other";
+    if (byte === this.#enclosure.charCodeAt(this.#depth) && (this.#depth === 0 || this.#isListOfRecords)) {
+      return "other";
+    }
     if (this.#depth === 0) return "stray";
     this.#skippedDepth = this.#depth;
     return "other";

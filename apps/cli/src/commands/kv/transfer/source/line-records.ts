@@ -1,5 +1,5 @@
 import type { Line, OverlongLine } from "../../../../terminal/line-reader.ts";
-import { parseRecord } from "../record-line.ts";
+import { parseRecord, type RecordOutcome } from "../record-line.ts";
 import { badOutcome, type ImportRecord } from "./import-record.ts";
 
 /** Reads each line as one record, in the format of our own exports. */
@@ -13,7 +13,21 @@ export async function* lineRecords(
       yield { ...place, byteLength: 0, endOffset, outcome: badOutcome("the line is too long") };
       return;
     }
+    const { byteLength } = line.bytes;
+    const hasLineEnd = line.endOffset > endOffset + byteLength;
     ({ endOffset } = line);
-    yield { ...place, byteLength: line.bytes.byteLength, endOffset, outcome: parseRecord(line.bytes) };
+    yield { ...place, byteLength, endOffset, outcome: lineOutcome(line.bytes, hasLineEnd) };
   }
+}
+
+function lineOutcome(line: Uint8Array, hasLineEnd: boolean): RecordOutcome {
+  const outcome = parseRecord(line);
+  if (outcome.kind !== "bad") return outcome;
+  // Without its strings, an object that was cut has no closing brace, also if an editor has added a line end.
+  const syntax = Buffer.from(line)
+    .toString("latin1")
+    .replaceAll(/\\./g, "")
+    .replaceAll(/"[^"]*("|$)/g, "");
+  if (!syntax.includes("{") || syntax.includes("}")) return { ...outcome, isOfOneLine: true };
+  return hasLineEnd ? outcome : badOutcome("the file is incomplete: it ends inside this line");
 }

@@ -107,7 +107,7 @@ test("a text in a legacy encoding is read if it is named, and refused otherwise"
 
 test("objects of names and values are imported if the user says so", async () => {
   const text = '{"config/max":"1500","user/1":"José"}';
-  expect((await read(text)).items).toEqual([expect.stringContaining("--from redis")]);
+  expect((await read(text)).items).toEqual([expect.stringContaining("--from object")]);
   expect((await read(text, { format: "redis" })).items).toEqual(PAIRS);
   const { items } = await read('{"a":["1"]}', { format: "redis", otherTypes: "json" });
   expect(items).toEqual(['a=["1"]']);
@@ -124,10 +124,12 @@ describe("what cannot be imported is named with its line", () => {
     [`${CSV}a,b,c\n`, 4, "double quotes"],
     [`${CSV}a\n`, 4, "1 of 2 columns"],
     [`${CSV},b\n`, 4, "key"],
-    [`${CSV}"two\nlines",1\n"a"b,1\n`, 6, "Quote"],
+    [`${CSV}"two\nlines",1\n"a"b,1\n`, 6, "double quote in the middle"],
     ["```csv\nkey,value\n```", 1, "```"],
     ["\u001f\u008b\b", 1, "neither"],
     [Buffer.of(0x1f, 0x8b, 8, 0, 1), 1, "gunzip"],
+    ["aspen-backup 1\n\0", 1, "aspen-node restore"],
+    ["PK\u0003\u0004", 1, "save the table as CSV"],
     ["REDIS0011\0", 1, "redis-dump"],
     ["\0\0etcd snapshot", 1, "binary"],
   ])("%#", async (text, line, reason) => {
@@ -136,3 +138,81 @@ describe("what cannot be imported is named with its line", () => {
     expect(problem).toContain(reason);
   });
 });
+
+const WORDS = [
+  "flags",
+  "Flags",
+  "Key",
+  "mod_revision",
+  "db",
+  "type",
+  "kvs",
+  "header",
+  '"kvs":[',
+  '","flags":0,"',
+  "\\",
+];
+
+test.each(WORDS)("IF1: our own export stays ours with the key and value %j", async (word) => {
+  for (const value of [word, "true", `${word}${"x".repeat(70_000)}`]) {
+    const line = JSON.stringify({ key: word, value });
+    for (const text of [`${line}\n`, `[${line}]`]) {
+      expect(await read(text)).toEqual({ format: "jsonl", items: [`${word}=${value}`] });
+    }
+  }
+});
+
+const NUMBERED = { columns: { key: "1", value: "2" } };
+const AMBIGUOUS_REDIS = '{"key":"a","type":"string","value":"1"}';
+
+test.each<[string, SourceOptions, string, SourceOptions, readonly string[]]>([
+  ["a,b;c\n", NUMBERED, "--delimiter", { delimiter: "," }, ["a=b;c"]],
+  ["a;1,5\n", NUMBERED, "--delimiter", { delimiter: ";" }, ["a=1,5"]],
+  ["a,b\tc\n", NUMBERED, "--delimiter", { delimiter: "\t" }, ["a,b=c"]],
+  ["key,value\n", NUMBERED, "--header-line", { headerLine: 0 }, ["key=value"]],
+  ["a,b;c\nd,e;f;g\n", NUMBERED, "--delimiter", { delimiter: "," }, ["a=b;c", "d=e;f;g"]],
+  ["a,1\nkey,value\nb,2\n", {}, "--header-line 2", { headerLine: 2 }, ["b=2"]],
+  ["key,value\nkey,value\n", {}, "--header-line 1", { headerLine: 1 }, ["key=value"]],
+  ["key,value,value\na,1,2\n", {}, "--columns 1,2 --header-line 1", { ...NUMBERED, headerLine: 1 }, ["a=1"]],
+  ['{"key":"a","flags":1,"value":"MQ=="}\n', {}, "--from consul", { format: "consul" }, ["a=1"]],
+  ['[{"key":"a","flags":1,"value":"MQ==","owner":"b"}]', {}, "--from consul", { format: "consul" }, ["a=1"]],
+  ['{"kvs":[{"key":"YQ==","value":"MQ=="}]}', {}, "--from etcd", { format: "etcd" }, ["a=1"]],
+  [AMBIGUOUS_REDIS, { format: "redis" }, "--from object", { format: "object" }, ["key=a", "type=string", "value=1"]],
+  [AMBIGUOUS_REDIS, { format: "redis" }, "--from redis-dump", { format: "redis-dump" }, ["a=1"]],
+])("IF2: %j with %j is refused, and %s settles it", async (text, options, flag, settling, pairs) => {
+  expect((await read(text, options)).items).toEqual([expect.stringContaining(flag)]);
+  expect((await read(text, { ...options, ...settling })).items).toEqual(pairs);
+});
+
+test.each<[string, SourceOptions, readonly string[]]>([
+  ['"name, first",key,value\nx,a,1\n', {}, ["a=1"]],
+  ['"two\r\nlines",key,value\r\nx,a,1\r\n', {}, ["a=1"]],
+  ['A 5" title\nkey,value\na,1\n', {}, ["a=1"]],
+  ['key,value\ra,"1\r2"\r', {}, ["a=1\r2"]],
+  ['a,"b;c"\nd,"e;f"\n', NUMBERED, ["a=b;c", "d=e;f"]],
+  ['"a,b";c\n', NUMBERED, ["a,b=c"]],
+  ["a,b;c\nd,e\n", NUMBERED, ["a=b;c", "d=e"]],
+  ["sep=;\na,b;c\n", NUMBERED, ["a,b=c"]],
+  ["REDIS_URL,a\n", NUMBERED, ["REDIS_URL=a"]],
+  ['{"key":"k","type":"t","value":"v","other":"o"}', { format: "redis" }, ["key=k", "type=t", "value=v", "other=o"]],
+  ['{"a":[12345678901234567890,1.0]}', { format: "object", otherTypes: "json" }, ["a=[12345678901234567890,1.0]"]],
+  ['{"kvs":[{"key":"YQ==","mod_revision":1},{"key":"Yg==","mod_revision":1,"value":"MQ=="}]}', {}, ["a=", "b=1"]],
+  [`${ETCD}\n${ETCD}\n`, {}, [...PAIRS, ...PAIRS]],
+  ['[{"key":"folder/","flags":0,"value":""}]', {}, ["folder/="]],
+])("%j with %j has one reading", async (text, options, pairs) => {
+  for (const size of [1, 65_536]) expect((await read(text, options, size)).items).toEqual(pairs);
+});
+
+test("only the list kvs of a dump of etcd has keys", async () => {
+  const text = '{"header":{"cluster_id":1},"responses":[{"key":"YQ==","value":"MQ=="}]}';
+  expect((await read(text)).items).toEqual([expect.stringContaining('"responses"')]);
+});
+
+test.each(['{"key":"a","value":}\n', '[{"key":"a","flags":0,"value":x}]', 'key,value\na,b"c\n', 'key,value\n"a"b,c'])(
+  "the reason why %j is refused is in our own words",
+  async (text) => {
+    const { items } = await read(text);
+    expect(items).toHaveLength(1);
+    expect(items[0]).not.toMatch(/Unexpected|token|Buffer|Invalid|position/);
+  },
+);

@@ -1,29 +1,37 @@
 import { unreachable } from "@aspenjs/api";
+import { formatCount } from "@aspenjs/operator";
 import { limits } from "../../../../limits.ts";
 import { readLines } from "../../../../terminal/line-reader.ts";
 import { textChunks } from "../../../../terminal/text-chunks.ts";
-import { parseRecord, type RecordOutcome } from "../record-line.ts";
-import type { CsvColumns } from "./csv-layout.ts";
+import { parseRecord } from "../record-line.ts";
 import { csvRecords } from "./csv-records.ts";
+import { EtcdReader } from "./etcd-objects.ts";
 import { badOutcome, type ImportRecord } from "./import-record.ts";
-import { jsonObjectRecords } from "./json-objects.ts";
+import { jsonObjectRecords, type ObjectReader } from "./json-objects.ts";
 import { lineRecords } from "./line-records.ts";
-import { isRecognised, layoutOf, type JsonFormat, type SourceFormat, type SourceLayout } from "./source-format.ts";
-import { consulOutcomes, etcdOutcomes, RedisReader, type OtherTypes } from "./store-objects.ts";
+import {
+  isRecognised,
+  layoutOf,
+  type FormatOptions,
+  type JsonFormat,
+  type SourceFormat,
+  type SourceLayout,
+} from "./source-format.ts";
+import { consulOutcomes, RedisReader, type OtherTypes } from "./store-objects.ts";
 
-export interface SourceOptions {
-  readonly format: SourceFormat | undefined;
+export interface SourceOptions extends FormatOptions {
   /** A label that `TextDecoder` knows. By default the file says it, or it is UTF-8. */
-  readonly encoding: string | undefined;
-  readonly columns: CsvColumns | undefined;
-  readonly otherTypes: OtherTypes | undefined;
+  readonly encoding?: string | undefined;
+  readonly otherTypes?: OtherTypes | undefined;
+  readonly allowPartial?: boolean | undefined;
+  readonly expectKeys?: number | undefined;
 }
 
 export interface OpenedRecords {
   /** `undefined` if it is not known. Then the only record says why. */
   readonly format: SourceFormat | undefined;
-  /** Columns of a table that are not imported. */
-  readonly otherColumns: readonly string[];
+  /** For the user: the parts of a table that are not imported, and how it is divided. */
+  readonly notes: readonly string[];
   readonly records: AsyncIterable<ImportRecord>;
 }
 
@@ -31,20 +39,15 @@ const HEAD_BYTES = 65_536;
 const [LINE_FEED, RETURN] = [0x0a, 0x0d];
 
 /** Recognises the format, and reads the pairs. */
-export async function openRecords(
-  chunks: AsyncIterable<Uint8Array>,
-  { encoding, format, columns, otherTypes }: SourceOptions,
-): Promise<OpenedRecords> {
-  const source = await withHead(textChunks(chunks, encoding), (head) => isRecognised(head, { format, columns }));
-  const isOldMac = source.head.includes(RETURN) && !source.head.includes(LINE_FEED);
-  const text = isOldMac ? withLineFeeds(source.chunks) : source.chunks;
-  const start = new TextDecoder().decode(source.head);
-  const head = isOldMac ? start.replaceAll("\r", "\n") : start;
-  const layout = layoutOf(head, { format, columns });
+export async function openRecords(chunks: AsyncIterable<Uint8Array>, options: SourceOptions): Promise<OpenedRecords> {
+  const source = await withHead(textChunks(chunks, options.encoding), (head) => isRecognised(head, options));
+  const layout = await layoutOf(source.head, options, source.isWhole);
+  const isOldMac = layout.kind === "lines" && source.head.includes(RETURN) && !source.head.includes(LINE_FEED);
+  const records = recordsOf(layout, isOldMac ? withLineFeeds(source.chunks) : source.chunks, options);
   return {
     format: layout.kind === "unknown" ? undefined : layout.kind === "table" ? "csv" : jsonFormatOf(layout),
-    otherColumns: layout.kind === "table" ? layout.csv.otherColumns : [],
-    records: recordsOf(layout, text, otherTypes),
+    notes: layout.kind === "table" ? layout.csv.notes : [],
+    records: options.expectKeys === undefined ? records : counted(records, options.expectKeys),
   };
 }
 
@@ -55,15 +58,15 @@ function jsonFormatOf(layout: SourceLayout): SourceFormat {
 function recordsOf(
   layout: SourceLayout,
   chunks: AsyncIterable<Uint8Array>,
-  otherTypes: OtherTypes | undefined,
+  options: SourceOptions,
 ): AsyncIterable<ImportRecord> {
   const objectBytesMax = limits.importLineBytesMax;
   switch (layout.kind) {
     case "lines":
       return lineRecords(readLines(chunks, objectBytesMax));
     case "objects": {
-      const parse = parserOf(layout.format, otherTypes);
-      return jsonObjectRecords(chunks, { enclosure: layout.enclosure, objectBytesMax, parse });
+      const reader = readerOf(layout.format, options);
+      return jsonObjectRecords(chunks, { enclosure: layout.enclosure, objectBytesMax, reader });
     }
     case "table":
       return csvRecords(chunks, layout.csv, objectBytesMax);
@@ -74,22 +77,39 @@ function recordsOf(
   }
 }
 
-function parserOf(
-  format: JsonFormat,
-  otherTypes: OtherTypes | undefined,
-): (object: Uint8Array) => readonly RecordOutcome[] {
+function readerOf(format: JsonFormat, { otherTypes, allowPartial }: SourceOptions): ObjectReader {
   switch (format) {
     case "jsonl":
-      return (object) => [parseRecord(object)];
+      return { object: (text) => [parseRecord(text)] };
     case "etcd":
-      return etcdOutcomes;
+      return new EtcdReader(allowPartial === true);
     case "consul":
-      return consulOutcomes;
+      return { object: consulOutcomes };
     case "redis":
-      return new RedisReader(otherTypes).outcomes;
+    case "redis-dump":
+    case "object":
+      return new RedisReader(format, otherTypes);
     default:
       return unreachable(format);
   }
+}
+
+/** Nothing else can tell that a table or a file of lines was cut at the end of a line. */
+async function* counted(
+  records: AsyncIterable<ImportRecord>,
+  expected: number,
+): AsyncGenerator<ImportRecord, void, void> {
+  let [count, line, endOffset] = [0, 1, 0];
+  for await (const record of records) {
+    const { outcome } = record;
+    if (outcome.kind === "part" ? outcome.part.offset === 0 : outcome.kind !== "empty") count += 1;
+    [line, endOffset] = [record.lastLine, record.endOffset];
+    yield record;
+  }
+  if (count === expected) return;
+  const keys = `it has ${formatCount(count)} keys, and --expect-keys says ${formatCount(expected)}`;
+  const outcome = badOutcome(`the file is ${count < expected ? "incomplete" : "not the expected one"}: ${keys}`);
+  yield { line, lastLine: line, byteLength: 0, endOffset, outcome };
 }
 
 async function* only(record: ImportRecord): AsyncGenerator<ImportRecord, void, void> {
@@ -99,19 +119,19 @@ async function* only(record: ImportRecord): AsyncGenerator<ImportRecord, void, v
 /** Reads ahead until the format is recognised. */
 async function withHead(
   chunks: AsyncIterable<Uint8Array>,
-  isEnough: (head: string) => boolean,
-): Promise<{ readonly head: Uint8Array; readonly chunks: AsyncIterable<Uint8Array> }> {
+  isEnough: (head: Uint8Array) => Promise<boolean>,
+): Promise<{ readonly head: Uint8Array; readonly isWhole: boolean; readonly chunks: AsyncIterable<Uint8Array> }> {
   const iterator = chunks[Symbol.asyncIterator]();
   const read: Uint8Array[] = [];
   let head = Buffer.alloc(0);
   while (head.byteLength < HEAD_BYTES) {
     const next = await iterator.next();
-    if (next.done === true) break;
+    if (next.done === true) return { head, isWhole: true, chunks: rejoined(read, iterator) };
     read.push(next.value);
     head = Buffer.concat([head, next.value]);
-    if (next.value.includes(LINE_FEED) && isEnough(head.toString())) break;
+    if (next.value.includes(LINE_FEED) && (await isEnough(head.subarray(0, HEAD_BYTES)))) break;
   }
-  return { head: head.subarray(0, HEAD_BYTES), chunks: rejoined(read, iterator) };
+  return { head: head.subarray(0, HEAD_BYTES), isWhole: false, chunks: rejoined(read, iterator) };
 }
 
 async function* rejoined(

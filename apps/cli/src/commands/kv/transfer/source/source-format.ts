@@ -1,8 +1,15 @@
-/** Recognises the format of an import by its first bytes. */
+/**
+ * Recognises the format of an import by its first bytes.
+ *
+ * IF1  Only the names and types of fields decide, never the text of a key or a value.
+ * IF2  What can be read in two ways is refused, with the option that settles it.
+ */
+import { findCsvLayout, type CsvLayout, type CsvOptions } from "./csv-layout.ts";
+import { firstFields, type FieldStarts } from "./first-fields.ts";
 import type { Enclosure } from "./json-objects.ts";
-import { findCsvLayout, type CsvColumns, type CsvLayout } from "./csv-layout.ts";
+import { CONSUL_FIELDS } from "./store-objects.ts";
 
-export const SOURCE_FORMATS = ["jsonl", "etcd", "consul", "redis", "csv"] as const;
+export const SOURCE_FORMATS = ["jsonl", "etcd", "consul", "redis", "redis-dump", "object", "csv"] as const;
 export type SourceFormat = (typeof SOURCE_FORMATS)[number];
 
 export type JsonFormat = Exclude<SourceFormat, "csv">;
@@ -12,56 +19,70 @@ export type SourceLayout =
   | { readonly kind: "lines" }
   | { readonly kind: "objects"; readonly format: JsonFormat; readonly enclosure: Enclosure }
   | { readonly kind: "table"; readonly csv: CsvLayout }
-  | { readonly kind: "unknown"; readonly reason: string };
+  | Unknown;
 
-interface Question {
-  readonly format: SourceFormat | undefined;
-  readonly columns: CsvColumns | undefined;
+interface Unknown {
+  readonly kind: "unknown";
+  readonly reason: string;
+}
+
+export interface FormatOptions extends CsvOptions {
+  readonly format?: SourceFormat | undefined;
 }
 
 const ETCD_COMMAND = 'etcdctl get "" --prefix -w json';
 const FORMS = `"aspen kv import --help" lists the formats`;
+const NUMBER_START = /\d/;
 
-/** Without a format, guesses only what is certain. */
-export function layoutOf(head: string, { format, columns }: Question): SourceLayout {
-  const text = head.trimStart();
+/** @param isWhole whether the head is all of the text */
+export async function layoutOf(head: Uint8Array, options: FormatOptions, isWhole: boolean): Promise<SourceLayout> {
+  const { format, columns, delimiter, headerLine } = options;
+  const text = new TextDecoder().decode(head).trimStart();
   const problem = foreignProblem(text);
-  if (problem !== undefined) return { kind: "unknown", reason: problem };
-  if (text === "") return { kind: "lines" };
-  const isJson = /^[[{]/.test(text);
-  if (format === "csv" || (format === undefined && (columns !== undefined || !isJson))) {
-    return tableLayout(head, { format, columns });
+  if (problem !== undefined) return unknown(problem);
+  if (text === "") {
+    const isNeverEmpty = format === "etcd" || format === "consul" || format === "object";
+    return isNeverEmpty ? unknown("the file is empty, so its export has failed") : { kind: "lines" };
   }
-  const guess = format ?? jsonFormat(text);
-  if (!isJson) return { kind: "unknown", reason: notJson(guess) };
-  if (guess === "jsonl" && isObjectOnOneLine(text)) return { kind: "lines" };
-  const isBare = text.startsWith("{") && (guess !== "etcd" || isEntry(text));
-  return { kind: "objects", format: guess, enclosure: text.startsWith("[") ? "[" : isBare ? "" : "{[" };
+  const isJson = /^[[{]/.test(text);
+  const isTable = format === "csv" || (format === undefined && (columns ?? delimiter ?? headerLine) !== undefined);
+  if (isTable || (format === undefined && !isJson)) {
+    const csv = await findCsvLayout(head, options, isWhole);
+    if (csv === undefined) return unknown(isTable ? noColumns(options) : noFormat(text));
+    return typeof csv === "string" ? unknown(csv) : { kind: "table", csv };
+  }
+  const chosen = format ?? jsonFormat(text);
+  if (typeof chosen !== "string") return chosen;
+  if (!isJson) return unknown(notJson(chosen));
+  if (chosen === "jsonl" && isObjectOnOneLine(text)) return { kind: "lines" };
+  if (text.startsWith("[")) return { kind: "objects", format: chosen, enclosure: "[" };
+  // With a key, it is one of `kvs` alone, as `jq '.kvs[]'` prints them.
+  const isAnswer = chosen === "etcd" && !firstFields(text).has("key");
+  return { kind: "objects", format: chosen, enclosure: isAnswer ? "{[" : "" };
 }
 
 /** Whether more text cannot change the layout. A pipe may stay open for hours after its first lines. */
-export function isRecognised(head: string, question: Question): boolean {
-  const layout = layoutOf(head, question);
-  if (layout.kind === "table") return head.split("\n").length > Math.max(1, layout.csv.headerLine);
-  return layout.kind === "lines" && /^\s*\{.*\}[ \t\r]*\n/.test(head);
+export async function isRecognised(head: Uint8Array, options: FormatOptions): Promise<boolean> {
+  const layout = await layoutOf(head, options, false);
+  if (layout.kind === "table") return layout.csv.isSettled;
+  return layout.kind === "lines" && /^\s*\{.*\}[ \t\r]*\n/.test(Buffer.from(head).toString());
 }
 
-function tableLayout(head: string, { format, columns }: Question): SourceLayout {
-  const csv = findCsvLayout(head, columns);
-  if (csv !== undefined) return { kind: "table", csv };
-  if (columns !== undefined) {
-    return { kind: "unknown", reason: `no line has the columns ${columns.key} and ${columns.value}` };
-  }
-  if (format === "csv") {
-    const reason = `no line has the column names "key" and "value"`;
-    return { kind: "unknown", reason: `${reason}; name the columns, as in --columns id,text, or --columns 1,2` };
-  }
-  if (head.includes("\0")) {
-    return { kind: "unknown", reason: `the file is binary; export the keys of etcd with: ${ETCD_COMMAND}` };
-  }
-  const start = JSON.stringify(head.trimStart().split("\n")[0]?.slice(0, 40));
+function unknown(reason: string): Unknown {
+  return { kind: "unknown", reason };
+}
+
+function noColumns({ columns, headerLine }: CsvOptions): string {
+  const lines = headerLine === undefined ? "no line has" : `line ${headerLine} does not have`;
+  if (columns !== undefined) return `${lines} the columns ${columns.key} and ${columns.value}`;
+  return `${lines} the column names "key" and "value"; name the columns, as in --columns id,text, or --columns 1,2`;
+}
+
+function noFormat(text: string): string {
+  if (text.includes("\0")) return `the file is binary; export the keys of etcd with: ${ETCD_COMMAND}`;
+  const start = JSON.stringify(text.split(/[\r\n]/)[0]?.slice(0, 40));
   const reason = `${start} is neither JSON, as in {"key":"greeting","value":"hello"}, nor a table with the columns "key" and "value"`;
-  return { kind: "unknown", reason: `${reason}; export the keys of etcd with: ${ETCD_COMMAND}; ${FORMS}` };
+  return `${reason}; --columns names other columns; export the keys of etcd with: ${ETCD_COMMAND}; ${FORMS}`;
 }
 
 function notJson(format: JsonFormat): string {
@@ -70,32 +91,46 @@ function notJson(format: JsonFormat): string {
   return "this is no JSON";
 }
 
-/** JSON that belongs to one store only. */
-function jsonFormat(text: string): JsonFormat {
-  const first = /^\[?\s*\{[^{}]*/.exec(text)?.[0] ?? "";
-  const has = (...names: readonly string[]): boolean => names.every((name) => first.includes(`"${name}"`));
-  if (/"kvs"\s*:\s*\[/.test(text) || /^\{\s*"header"\s*:\s*\{\s*"cluster_id"/.test(text)) return "etcd";
-  if (has("key", "mod_revision")) return "etcd";
-  if (has("db", "key", "type")) return "redis";
-  if (has("key", "flags") || has("Key", "Flags")) return "consul";
-  return "jsonl";
+/** (IF1) Our own format has none of these fields. */
+function jsonFormat(text: string): JsonFormat | Unknown {
+  const fields = firstFields(text);
+  const isNumber = (name: string): boolean => NUMBER_START.test(fields.get(name) ?? "");
+  if (isEtcdEntry(fields) || isEtcdEntry(firstFields(text, "kvs"))) return "etcd";
+  if (firstFields(text, "header").has("cluster_id")) return "etcd";
+  if (fields.get("kvs") === "[") {
+    return unknown(`"kvs" lacks the revisions of a dump of etcd; if its keys and values are base64, use --from etcd`);
+  }
+  if (isNumber("db") && fields.has("key") && fields.has("type")) return "redis";
+  if (!(fields.has("key") && isNumber("flags")) && !(fields.has("Key") && isNumber("Flags"))) return "jsonl";
+  const isAsOfConsul = text.startsWith("[") || fields.has("ModifyIndex");
+  if (isAsOfConsul && [...fields.keys()].every((name) => CONSUL_FIELDS.has(name))) return "consul";
+  return unknown(
+    `the entries have "flags", but this is not what Consul exports; if the values are base64, use --from consul; ` +
+      `if they are text, keep only the fields "key" and "value": jq -c '{key, value}'`,
+  );
 }
 
-/** One of `kvs` alone, as `jq '.kvs[]'` prints them. */
-function isEntry(text: string): boolean {
-  return /^\{\s*"key"/.test(text);
+function isEtcdEntry(fields: FieldStarts): boolean {
+  return fields.has("key") && fields.has("mod_revision");
 }
 
 /** Whether the first object ends on its line. If not even a mistake can be the reason, it goes on in the next line. */
 function isObjectOnOneLine(text: string): boolean {
-  const line = /^[^\n]*/.exec(text)?.[0] ?? "";
+  const line = /^[^\r\n]*/.exec(text)?.[0] ?? "";
   return text.startsWith("{") && (line.includes("}") || line === text || /"key"/.test(line));
 }
 
 /** Files that cannot be read, with the way to get one that can. */
 function foreignProblem(text: string): string | undefined {
   if (text.startsWith("\u001F\uFFFD")) return "the file is compressed; use: gunzip -c FILE | aspen kv import -";
-  if (text.startsWith("REDIS")) return "this is a snapshot of Redis; convert it with: redis-dump, or rdb -c json FILE";
+  if (text.startsWith("PK\u0003\u0004")) return "this is a workbook or a ZIP archive; save the table as CSV";
+  if (/^aspen-backup \d+\n/.test(text)) return 'this is a backup of a cluster; "aspen-node restore" reads it';
+  if (text.startsWith("SQLite format 3\0")) {
+    return 'this is a database of SQLite; if it is the copy of a document, "aspen doc ls" reads it';
+  }
+  if (/^REDIS00\d\d[^\w,;|\t]/.test(text)) {
+    return "this is a snapshot of Redis; convert it with: redis-dump, or rdb -c json FILE";
+  }
   if (/^\*\d+\r\n\$\d+\r\n/.test(text)) return "this is the log of Redis; export its keys with redis-dump";
   if (text.startsWith("```")) return "the file starts with ```, which is no part of the data; remove the lines with it";
   return undefined;

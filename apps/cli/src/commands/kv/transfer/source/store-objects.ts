@@ -1,92 +1,103 @@
-/** The objects that other stores export, as pairs. */
-import { decodeBase64, decodeText, encodeText } from "@aspenjs/operator";
-import { NOT_UTF8, type RecordOutcome } from "../record-line.ts";
+/** The objects that Consul and Redis export, as pairs. */
+import { encodeText } from "@aspenjs/operator";
+import type { RecordOutcome } from "../record-line.ts";
 import { badOutcome, pairOutcome } from "./import-record.ts";
+import { base64Field, fieldsOf, otherField, type Fields } from "./json-fields.ts";
+import type { ObjectReader } from "./json-objects.ts";
 
-/** What to do with the sets, lists and hashes of Redis. */
+/** What to do with values that are not text: the sets, lists and hashes of Redis, and other JSON. */
 export const OTHER_TYPES = ["json", "skip"] as const;
 export type OtherTypes = (typeof OTHER_TYPES)[number];
 
-type Fields = Readonly<Record<string, unknown>>;
+/** Of `consul kv export`, then of Consul's HTTP interface. */
+export const CONSUL_FIELDS: ReadonlySet<string> = new Set(
+  [
+    ["key", "flags", "value", "namespace", "partition"],
+    ["Key", "Flags", "Value", "Namespace", "Partition", "Session", "LockIndex", "CreateIndex", "ModifyIndex"],
+  ].flat(),
+);
 
-function readObject(text: Uint8Array): Fields | string {
-  const decoded = decodeText(text);
-  if (decoded === undefined) return NOT_UTF8;
-  try {
-    const value: unknown = JSON.parse(decoded);
-    return typeof value === "object" && value !== null && !Array.isArray(value)
-      ? (value as Fields)
-      : "expected a JSON object";
-  } catch (error) {
-    return `not valid JSON: ${error instanceof Error ? error.message : String(error)}`;
-  }
-}
-
-/** An element of `kvs` in the output of `etcdctl get -w json`. */
-export function etcdOutcomes(text: Uint8Array): readonly RecordOutcome[] {
-  const fields = readObject(text);
-  if (typeof fields === "string") return [badOutcome(fields)];
-  const key = base64Field(fields, "key");
-  const value = base64Field(fields, "value");
-  if (typeof key === "string") return [badOutcome(key)];
-  if (typeof value === "string") return [badOutcome(value)];
-  const name = decodeText(key);
-  if (name === undefined) return [badOutcome(`the key ${JSON.stringify(fields["key"])} is not text in UTF-8`)];
-  const hasLease = fields["lease"] !== undefined && fields["lease"] !== 0 && fields["lease"] !== "0";
-  return [pairOutcome({ key: name, value }, hasLease ? { loss: "lease" } : {})];
-}
+const REDIS_FIELDS: ReadonlySet<string> = new Set(["db", "key", "ttl", "type", "value", "size"]);
+const REDIS_TYPES: ReadonlySet<unknown> = new Set(["string", "list", "set", "zset", "hash", "stream", "none"]);
+/** What the command TTL answers. */
+const [TTL_NEVER, TTL_GONE] = [-1, -2];
 
 /** An element of `consul kv export`, or of the answer of Consul's HTTP interface. */
 export function consulOutcomes(text: Uint8Array): readonly RecordOutcome[] {
-  const fields = readObject(text);
+  const fields = fieldsOf(text);
   if (typeof fields === "string") return [badOutcome(fields)];
   const [keyName, valueName, flagsName] = "Key" in fields ? ["Key", "Value", "Flags"] : ["key", "value", "flags"];
   const key = fields[keyName];
   if (typeof key !== "string" || key === "") return [badOutcome(`the entry has no "${keyName}"`)];
+  if (!(valueName in fields)) return [badOutcome(`the entry has no "${valueName}", which Consul always exports`)];
   const value = base64Field(fields, valueName);
   if (typeof value === "string") return [badOutcome(value)];
   const hasFlags = typeof fields[flagsName] === "number" && fields[flagsName] !== 0;
   return [pairOutcome({ key, value }, hasFlags ? { loss: "flags" } : {})];
 }
 
-/** Returns the bytes, or the reason why the field is invalid. These exports omit empty values. */
-function base64Field(fields: Fields, name: string): Uint8Array | string {
-  const text = fields[name] ?? "";
-  const bytes = typeof text === "string" ? decodeBase64(text) : undefined;
-  return bytes ?? `"${name}" must be base64, as in the JSON output of the store`;
-}
-
-/** Reads the objects of one dump of Redis, which must be of one of its databases. */
-export class RedisReader {
+/** Reads the lines of redis-dump, which must be of one database, or objects of names and values. */
+export class RedisReader implements ObjectReader {
+  readonly #format: "redis" | "redis-dump" | "object";
   readonly #otherTypes: OtherTypes | undefined;
+  /** With `redis`, the first object decides. */
+  #isDump: boolean | undefined;
   #database: unknown;
 
-  constructor(otherTypes: OtherTypes | undefined) {
+  constructor(format: "redis" | "redis-dump" | "object", otherTypes: OtherTypes | undefined) {
+    this.#format = format;
     this.#otherTypes = otherTypes;
+    this.#isDump = format === "redis" ? undefined : format === "redis-dump";
   }
 
-  /** A line of redis-dump, or an object of names and values, as `redis-cli --json` and rdb write it. */
-  readonly outcomes = (text: Uint8Array): readonly RecordOutcome[] => {
-    const fields = readObject(text);
+  object(text: Uint8Array): readonly RecordOutcome[] {
+    const fields = fieldsOf(text);
     if (typeof fields === "string") return [badOutcome(fields)];
-    if (!("type" in fields && "key" in fields && "value" in fields)) {
-      return Object.entries(fields).map(([key, value]) => this.#pair(key, value, {}));
+    const mayBeDump = "key" in fields && "value" in fields && REDIS_TYPES.has(fields["type"]);
+    // redis-cli prints all values of a hash as text.
+    const hasNumbers = typeof fields["db"] === "number" || typeof fields["ttl"] === "number";
+    if (mayBeDump && hasNumbers && otherField(fields, REDIS_FIELDS) === undefined) this.#isDump ??= true;
+    if (this.#format === "redis" && this.#isDump !== true && (mayBeDump || (hasNumbers && "key" in fields))) {
+      const reason = "the object may be one key of redis-dump, or have a key in each field";
+      return [badOutcome(`${reason}; use --from redis-dump or --from object`)];
     }
-    const { db, key, ttl, value } = fields;
-    if (typeof key !== "string") return [badOutcome('"key" must be a string')];
+    this.#isDump ??= false;
+    // JSON that is stored keeps the digits of its numbers.
+    const exact = this.#otherTypes === "json" ? fieldsOf(text, withExactNumbers) : fields;
+    if (typeof exact === "string") return [badOutcome(exact)];
+    if (this.#isDump) return [this.#dumpOutcome(fields, exact["value"])];
+    return Object.entries(exact).map(([key, value]) => this.#pair(key, value, {}));
+  }
+
+  #dumpOutcome(fields: Fields, value: unknown): RecordOutcome {
+    const { db, key } = fields;
+    const ttl = fields["ttl"] ?? TTL_NEVER;
+    if (typeof key !== "string" || value === undefined) return badOutcome('a line of redis-dump has "key" and "value"');
+    if (typeof ttl !== "number") return badOutcome('"ttl" must be a number of seconds');
     this.#database ??= db;
     if (db !== this.#database) {
       const reason = `the key ${JSON.stringify(key)} is in database ${String(db)}, and those before it in ${String(this.#database)}`;
-      return [badOutcome(`${reason}; import each database from a file of its own: jq -c 'select(.db == 0)' FILE`)];
+      return badOutcome(`${reason}; import each database from a file of its own: jq -c 'select(.db == 0)' FILE`);
     }
-    return [this.#pair(key, value, typeof ttl === "number" && ttl > 0 ? { ttlMs: ttl * 1_000 } : {})];
-  };
+    if (ttl === 0 || ttl === TTL_GONE) return { kind: "expired" };
+    return this.#pair(key, value, ttl === TTL_NEVER ? {} : { ttlMs: Math.round(ttl * 1_000) });
+  }
 
   #pair(key: string, value: unknown, extra: { readonly ttlMs?: number }): RecordOutcome {
-    if (typeof value === "string") return pairOutcome({ key, value: encodeText(value) }, extra);
+    if (typeof value === "string") {
+      if (!value.isWellFormed()) return badOutcome(`the value of ${JSON.stringify(key)} has an unpaired surrogate`);
+      return pairOutcome({ key, value: encodeText(value) }, extra);
+    }
     if (this.#otherTypes === "skip") return { kind: "skipped" };
     if (this.#otherTypes === "json") return pairOutcome({ key, value: encodeText(JSON.stringify(value)) }, extra);
-    const reason = `the value of ${JSON.stringify(key)} is no text, but a set, list or hash`;
+    const type = value === null ? "null" : typeof value === "object" ? "a set, list or hash" : `a ${typeof value}`;
+    const reason = `the value of ${JSON.stringify(key)} is no text, but ${type}`;
     return badOutcome(`${reason}; --other-types json stores such values as JSON, --other-types skip omits them`);
   }
+}
+
+/** Node.js has `JSON.rawJSON` and the third argument since version 21; the types of ES2024 have neither. */
+function withExactNumbers(_name: string, value: unknown, context?: { readonly source?: string }): unknown {
+  const json = JSON as JSON & { rawJSON(text: string | undefined): unknown };
+  return typeof value === "number" ? json.rawJSON(context?.source) : value;
 }

@@ -1,0 +1,30 @@
+/** The fields of the JSON objects that other stores export. A function that returns text gives a reason for a refusal. */
+import { decodeBase64, decodeText } from "@aspenjs/operator";
+import { NOT_UTF8 } from "../record-line.ts";
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+export function fieldsOf(object: Uint8Array, reviver?: (name: string, value: unknown) => unknown): Fields | string {
+  const text = decodeText(object);
+  if (text === undefined) return NOT_UTF8;
+  try {
+    return JSON.parse(text, reviver) as Fields;
+  } catch (error) {
+    if (error instanceof RangeError) return "the object is nested too deeply";
+    if (error instanceof SyntaxError) return "the object is not valid JSON; check its quotes, commas and backslashes";
+    throw error;
+  }
+}
+
+/** The first field that is not among these, in quotes. */
+export function otherField(fields: Fields, known: ReadonlySet<string>): string | undefined {
+  const other = Object.keys(fields).find((name) => !known.has(name));
+  return other === undefined ? undefined : JSON.stringify(other);
+}
+
+/** These exports omit empty values, or write `null`. */
+export function base64Field(fields: Fields, name: string): Uint8Array | string {
+  const text = fields[name] ?? "";
+  const bytes = typeof text === "string" ? decodeBase64(text) : undefined;
+  return bytes ?? `"${name}" must be base64, as in the JSON output of the store`;
+}
