@@ -5,6 +5,9 @@ import { decodeBlobStreamEvent } from "@aspenjs/protocol";
 import type { BlobRange } from "./blob-client.ts";
 import type { Transfer, ValueStreams } from "./value-streams.ts";
 
+/** Shared by all reads: an instance takes 1 MiB, and a directory has a read for each file. */
+let blake3: Blake3 | undefined;
+
 /**
  * Reads a blob piece by piece. Each piece is compared with the hash before it is returned. When a node fails, another one
  * continues behind the last piece.
@@ -59,7 +62,8 @@ async function* verifiedGroups(
   groups: { readonly start: number; readonly end: number },
 ): AsyncGenerator<PlacedBytes, undefined> {
   const hashBytes = Uint8Array.from(Buffer.from(hash, "hex"));
-  const verifier = new SliceVerifier(new Blake3(), hashBytes, byteLength, GroupRanges.of(groups));
+  blake3 ??= new Blake3();
+  const verifier = new SliceVerifier(blake3, hashBytes, byteLength, GroupRanges.of(groups));
   while (!verifier.isComplete) {
     const chunk = await transfer.next();
     if (chunk === undefined) return;
