@@ -1,6 +1,7 @@
 /** Every command writes to a path that the user has named through this file. */
 import { fstatSync } from "node:fs";
 import { AspenError } from "@aspenjs/api";
+import { systemErrorCode } from "@aspenjs/api/fs";
 import type { OutputFile, OutputFileOptions, OutputTarget } from "@aspenjs/api/output";
 import { errorCodeOf } from "../exit-code.ts";
 import type { Invocation } from "../invocation/invocation.ts";
@@ -33,6 +34,9 @@ export async function writeOutput<Result>(
   try {
     return await writeOutputFile(path, fill, options);
   } catch (error) {
+    if (systemErrorCode(error) === "EPIPE") {
+      throw new AspenError("internal", `the reader of ${file} closed it before everything was written`);
+    }
     throw explainFullDisk(error, file, "some space");
   }
 }

@@ -54,6 +54,24 @@ test.each([
   expect((await host.run(...words, "/dev/fd/1")).outputBytes.equals(Buffer.from(content))).toBe(true);
 });
 
+test("a copy of a document is the same through a link, and a name without room for its companions is refused", async () => {
+  await fs.symlink("folder/notes.aspendoc", at("link.aspendoc"));
+  await run("doc", "create", "link.aspendoc");
+  const value = "v".repeat(10_000);
+  await run("doc", "set", "link.aspendoc", "key", value);
+  expect((await host.run("doc", "get", "folder/notes.aspendoc", "key", "-o", "raw")).output).toBe(value);
+  expect((await fs.stat(at("link.aspendoc"))).mode & 0o777).toBe(0o600);
+  const refused = await host.run("doc", "create", "n.aspendoc".padStart(255, "n"));
+  expect(refused).toMatchObject({ exitCode: 1, errors: expect.stringContaining("choose a shorter name") });
+  expect(await fs.readdir(directory)).toEqual(["folder", "link.aspendoc"]);
+});
+
+test.skipIf(process.platform !== "linux")("blob add reports the size that it has read", async () => {
+  const { byteLength } = await fs.readFile("/proc/version");
+  const { output } = await host.run("blob", "add", "/proc/version", "-o", "jsonl");
+  expect(JSON.parse(output)).toMatchObject({ byteLength });
+});
+
 test("blob get fills the working directory", async () => {
   await run("blob", "add", "folder", "--tag", "folder");
   await fs.rm(at("folder"), { recursive: true });

@@ -2,7 +2,7 @@
  * Rows in SQLite. A commit writes to the write-ahead log without a sync, so that it does not hold up the event loop;
  * `flush` syncs the log on a thread of Node.js, once for all commits before it. Keeps DS1, DS2 and DS4 of SPEC.md.
  */
-import { open, rm, type FileHandle } from "node:fs/promises";
+import { open, rm, stat, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
@@ -14,6 +14,7 @@ import {
   systemErrorCode,
   withFullSync,
 } from "@aspenjs/api/fs";
+import { findOutputTarget } from "@aspenjs/api/output";
 import BetterSqlite3, { type Database } from "better-sqlite3";
 import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts";
 import { LAST } from "../rows/byte-order.ts";
@@ -37,10 +38,11 @@ export class SqliteStore implements SortedStore {
   }
 
   /** @throws AspenError `conflict` if it is open already, `disk_full`, `corrupt`, or `unsupported` for a later format */
-  static async open(path: string): Promise<SqliteStore> {
+  static async open(namedPath: string): Promise<SqliteStore> {
     let database: Database | undefined;
     try {
-      await makeDirectory(dirname(path));
+      await makeDirectory(dirname(namedPath));
+      const path = await databasePath(namedPath);
       // Not opened if it exists: closing a handle would release the lock that this process may have on it.
       await open(path, "wx", PRIVATE_FILE_MODE).then((handle) => handle.close(), ignoreExisting);
       database = withFullSync(new BetterSqlite3(path, { timeout: 0 }));
@@ -173,4 +175,15 @@ async function verifyCopy(path: string): Promise<void> {
 
 function ignoreExisting(error: unknown): void {
   if (systemErrorCode(error) !== "EEXIST") throw error;
+}
+
+/** SQLite follows symbolic links, and keeps its other files next to the target. @throws AspenError */
+async function databasePath(path: string): Promise<string> {
+  const target = await findOutputTarget(path);
+  if (target.kind === "file") return target.path;
+  if (target.kind !== "missing") throw new AspenError("unsupported", `${path} is not a regular file; name one`);
+  // The longest of the names that SQLite and the store derive from this one.
+  const problem = await stat(`${target.path}-journal`).then(() => "", systemErrorCode);
+  if (problem !== "ENAMETOOLONG") return target.path;
+  throw new AspenError("unsupported", `the files next to ${path} need 8 more characters; choose a shorter name`);
 }

@@ -75,7 +75,8 @@ async function add(
       const options = { signal, onProgress, ...size, ...(tag === undefined ? {} : { tag }) };
       const blob = await addSource(blobs, source, options);
       // The size of a directory is that of its files, not that of the list of their hashes.
-      added.push({ ...blob, byteLength: source.byteLength ?? blob.byteLength, name: source.name });
+      const byteLength = source.isCollection ? (source.byteLength ?? 0) : blob.byteLength;
+      added.push({ ...blob, byteLength, name: source.name });
     });
   } catch (error) {
     if (!signal.aborted) throw error;

@@ -1,3 +1,4 @@
+import { existsSync, lstatSync, realpathSync } from "node:fs";
 import { resolve, sep } from "node:path";
 import { documentNameProblem } from "@aspenjs/api";
 import type { ClusterDocument } from "@aspenjs/client";
@@ -47,6 +48,8 @@ export async function openCopy(invocation: Invocation, document: { readonly path
   return new Copy(copyPath(invocation, document), invocation.options.deadlineMs, onNotice);
 }
 
+/** Follows a symbolic link, because the large values of a copy are next to its file. */
 export function copyPath({ host }: Invocation, { path }: { readonly path: string }): string {
-  return resolve(host.workingDirectory, path);
+  const absolute = resolve(host.workingDirectory, path);
+  return existsSync(absolute) && lstatSync(absolute).isSymbolicLink() ? realpathSync.native(absolute) : absolute;
 }
