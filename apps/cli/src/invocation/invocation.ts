@@ -1,11 +1,10 @@
-import type { AspenClient } from "@aspenjs/client";
 import { printableLines, UsageError } from "@aspenjs/operator";
 import { findTicket, type FoundTicket, type TicketEnvironment } from "@aspenjs/operator/fs";
 import type { Command } from "commander";
 import { ticketEnvironment } from "../arguments/ticket-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../exit-code.ts";
 import { printReport, type Report } from "../output/report.ts";
-import type { Host, OutputStream } from "../terminal/host.ts";
+import type { Host, OutputStream, ClusterClient } from "../terminal/host.ts";
 import { globalOptionsOf, type GlobalOptions } from "./global-options.ts";
 
 /** One run of a command: its global options, its connection to the cluster, and its output. */
@@ -40,7 +39,7 @@ export class Invocation {
   }
 
   /** Connects with the ticket and endpoint of the global options, and closes the client afterwards. */
-  async withClient<Result>(work: (client: AspenClient) => Promise<Result>): Promise<Result> {
+  async withClient<Result>(work: (client: ClusterClient) => Promise<Result>): Promise<Result> {
     const ticket = await this.findTicket();
     return this.withTicket(ticket, this.options.endpoint, work);
   }
@@ -48,7 +47,7 @@ export class Invocation {
   async withTicket<Result>(
     ticket: string,
     endpoint: string | undefined,
-    work: (client: AspenClient) => Promise<Result>,
+    work: (client: ClusterClient) => Promise<Result>,
   ): Promise<Result> {
     const client = await this.host.connect({ ticket, endpoint, deadlineMs: this.options.deadlineMs });
     try {

@@ -70,7 +70,7 @@ export interface Host {
   readonly variables: Readonly<Record<string, string | undefined>>;
   /** @throws UsageError if it has no usable path */
   readonly workingDirectory: string;
-  connect(options: ConnectOptions): Promise<AspenClient>;
+  connect(options: ConnectOptions): Promise<ClusterClient>;
   /**
    * Sends SIGINT, SIGTERM and SIGHUP to the listener instead of ending the process.
    * @returns removes the listener

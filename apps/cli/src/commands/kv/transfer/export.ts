@@ -1,6 +1,6 @@
-import { limits as apiLimits, type LargeValueStore, type ReadConsistency } from "@aspenjs/api";
+import { limits as apiLimits, type ReadConsistency } from "@aspenjs/api";
 import type { OutputFile } from "@aspenjs/api/output";
-import { formatCount, shellWord, UsageError } from "@aspenjs/operator";
+import { formatCount, shellWord, UsageError, type CheckedStore } from "@aspenjs/operator";
 import { Command } from "commander";
 import { argParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
@@ -137,7 +137,7 @@ function looksLikeFile(text: string): boolean {
 
 /** Yields a chunk of lines for each page and for each part of a large value, sorted by the bytes of the keys. */
 export async function* exportRecords(
-  store: Pick<LargeValueStore, "scan" | "getStream">,
+  store: Pick<CheckedStore, "scan" | "getStream">,
   { prefix, consistency }: ExportOptions,
 ): AsyncGenerator<ExportChunk, void, void> {
   const request = { range: { kind: "prefix", prefix }, limit: limits.exportPageEntries, consistency } as const;
@@ -166,7 +166,7 @@ export async function* exportRecords(
 
 /** The value that the key has by now. */
 async function* exportContent(
-  store: Pick<LargeValueStore, "getStream">,
+  store: Pick<CheckedStore, "getStream">,
   key: string,
   consistency: ReadConsistency,
 ): AsyncGenerator<ExportChunk, void, void> {
