@@ -20,7 +20,6 @@ const layers = {
   blobs: ["api", "codec"],
   "docs-crdt": ["api", "codec"],
   // Layer 3
-  coordination: ["api", "codec"],
   client: ["api", "blobs", "codec", "protocol", "transport"],
   // Layer 4: a node has a client for the program that runs it
   cluster: [
@@ -43,7 +42,6 @@ const layers = {
     "client",
     "cluster",
     "codec",
-    "coordination",
     "discovery",
     "docs-crdt",
     "linearizability",
@@ -65,7 +63,6 @@ const appLayers = {
     "blobs",
     "client",
     "cluster",
-    "coordination",
     "docs-crdt",
     "operator",
     "prometheus",
