@@ -39,7 +39,7 @@ interface Parts {
 
 export class CopyLink {
   readonly #parts: Parts;
-  /** What was lacking after the last round, and for which peer and position of the copy. */
+  /** What was lacking after the last round, and for which peer and state of the copy. */
   #surveyed: { readonly name: string; readonly lacking: Lacking } | undefined;
   /** The position of the copy when it was last compared with a peer that has connected to it. */
   readonly #guests = new Map<PeerId, number | "running">();
@@ -175,7 +175,9 @@ export class CopyLink {
       await delay(limits.copyAskedBackMs);
       heldBack = (await this.#exchangeEntries(peerId)).heldBack ?? [];
     }
-    const name = `${peerId} ${await lender.borrow(({ replica }) => Promise.resolve(replica.durablePosition))}`;
+    const name = await lender.borrow(({ replica }) =>
+      Promise.resolve(`${peerId} ${replica.durablePosition} ${replica.set.blobs.missingCount}`),
+    );
     const known = this.#surveyed?.name === name ? this.#surveyed.lacking : await values.survey(peerId);
     const lacking = known === NOTHING_LACKING ? known : await values.complete(peerId, known, patienceMs);
     this.#surveyed = { name, lacking: lacking.here.length + lacking.there.length === 0 ? NOTHING_LACKING : lacking };

@@ -41,7 +41,13 @@ export class DocumentCopy implements ClusterDocument {
   get(key: string): Promise<DocumentValue | undefined> {
     return withCopy(this.#path, async (copy) => {
       const entry = copy.get(key);
-      return entry && { ...visibleValue(entry), value: await copy.read(key) };
+      try {
+        return entry && { ...visibleValue(entry), value: await copy.read(key) };
+      } catch (cause) {
+        if (!AspenError.isCode(cause, "not_found")) throw cause;
+        const problem = `this copy lacks the content of ${JSON.stringify(key)}`;
+        throw new AspenError("not_found", `${problem}; to fetch it: aspen doc sync ${shellWord(this.name)}`, { cause });
+      }
     });
   }
 
@@ -59,6 +65,7 @@ export class DocumentCopy implements ClusterDocument {
 
   list({ limit = limits.documentPageValues, ...request }: DocumentListRequest = {}): Promise<DocumentList> {
     return withCopy(this.#path, (copy) => {
+      if (request.after === undefined) for (const reason of copy.heldBack) this.#onNotice(reason);
       const values = copy.list({ ...request, limit }).map(visibleValue);
       return Promise.resolve({ values, isTruncated: values.length === limit });
     });
@@ -72,12 +79,14 @@ export class DocumentCopy implements ClusterDocument {
       if (kind !== "equal") this.#onNotice(text);
       firstRound.resolve();
     });
+    // The end of this method reports the failure.
+    following.catch(() => ending.abort());
     try {
       // What the first round brings is not new. Changes of other commands show even while no peer answers.
-      await Promise.race([following, firstRound.promise, pause(limits.copyDialMs, ended)]);
+      await Promise.race([firstRound.promise, pause(limits.copyDialMs, ended)]);
       let position = await withCopy(this.#path, ({ replica }) => Promise.resolve(replica.durablePosition));
       while (!ended.aborted) {
-        await Promise.race([following, pause(limits.copyPauseMs, ended)]);
+        await pause(limits.copyPauseMs, ended);
         const after = position;
         const news = await withCopy(this.#path, (copy) => Promise.resolve(visibleChanges(copy, after)));
         position = news.position;

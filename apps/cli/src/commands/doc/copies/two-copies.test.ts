@@ -94,6 +94,8 @@ test("content that no copy has is named, and not waited for once its key is dele
     const { exitCode, errors } = await doc("sync lost.aspendoc --deadline 1s");
     expect([exitCode, errors]).toEqual([4, expect.stringContaining('lacks the content of "lost"')]);
   }, WAIT);
+  expect((await ok("ls lost.aspendoc")).errors).toContain('lacks the content of the key "lost"');
+  expect((await doc("get lost.aspendoc lost")).exitCode).toBe(3);
   await ok(`del ${OWNER} lost`);
   await ok("sync lost.aspendoc");
 });
