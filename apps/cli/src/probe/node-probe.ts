@@ -1,4 +1,11 @@
-import { AspenError, type CallOptions, type NodeId, type NodeObservation, type StateCheck } from "@aspenjs/api";
+import {
+  AspenError,
+  type CallOptions,
+  type DocumentStatus,
+  type NodeId,
+  type NodeObservation,
+  type StateCheck,
+} from "@aspenjs/api";
 import { unreachableAfter, type Probe, type StuckDocument, type Unreachable } from "@aspenjs/operator";
 import type { Host, ClusterClient } from "../terminal/host.ts";
 
@@ -40,8 +47,21 @@ export async function probeEndpoint(
       const observation = await observationOf(client, metrics.nodeId, { deadlineMs });
       const check = await stateCheckOf(client, metrics.nodeId, { deadlineMs });
       const { damage, details } = check ?? {};
-      const stuckDocuments = metrics.role === "leader" ? await stuckDocumentsOf(client, { deadlineMs }) : [];
-      return { kind: "answered", metrics, observation, damage, details, blobRepairs: check, stuckDocuments };
+      const documents = await documentsOf(client, { deadlineMs });
+      const stuckDocuments = metrics.role === "leader" ? stuckAmong(documents) : [];
+      const heldBackDocuments = documents.flatMap(({ name, heldBack }) =>
+        heldBack ? [{ name, reasons: heldBack }] : [],
+      );
+      return {
+        kind: "answered",
+        metrics,
+        observation,
+        damage,
+        details,
+        blobRepairs: check,
+        stuckDocuments,
+        heldBackDocuments,
+      };
     } finally {
       await client.close();
     }
@@ -82,17 +102,20 @@ async function stateCheckOf(
 }
 
 /** Empty if the node's release has no documents, or if the ticket reaches none. */
-async function stuckDocumentsOf(client: ClusterClient, options: CallOptions): Promise<readonly StuckDocument[]> {
+async function documentsOf(client: ClusterClient, options: CallOptions): Promise<readonly DocumentStatus[]> {
   try {
-    const documents = await client.documents.list(options);
-    return documents.flatMap(({ name, imported, transfer }) => {
-      if (transfer?.problem === undefined || imported?.isEnabled === false) return [];
-      return [{ name, direction: imported === undefined ? "export" : "import", problem: transfer.problem } as const];
-    });
+    return await client.documents.list(options);
   } catch (error) {
     if (error instanceof AspenError) return [];
     throw error;
   }
+}
+
+function stuckAmong(documents: readonly DocumentStatus[]): readonly StuckDocument[] {
+  return documents.flatMap(({ name, imported, transfer }) => {
+    if (transfer?.problem === undefined || imported?.isEnabled === false) return [];
+    return [{ name, direction: imported === undefined ? "export" : "import", problem: transfer.problem } as const];
+  });
 }
 
 /** A refused connection says more than silence, and silence says more than a failure without contact. */

@@ -41,6 +41,8 @@ export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | { readonly kind: "noQuorum"; readonly answering: number; readonly voters: number; readonly needed: number }
   /** The leader does not get on with copying keys to a document, or from one. */
   | ({ readonly kind: "documentStuck" } & StuckDocument)
+  /** The copy of the node, or that of a connected peer, holds back changes or lacks content. */
+  | { readonly kind: "documentHeldBack"; readonly name: string; readonly reasons: readonly string[] }
   /** A quorum answers, but the loss of one more voter would end it. */
   | { readonly kind: "noSpareVoter"; readonly answering: number; readonly voters: number }
 );
@@ -175,8 +177,11 @@ function damageFindings({ metrics: { nodeId }, damage, details }: Answered): rea
   return findings;
 }
 
-function documentFindings({ stuckDocuments = [] }: Answered): readonly HealthFinding[] {
-  return stuckDocuments.map((stuck) => ({ severity: "notice", kind: "documentStuck", ...stuck }) as const);
+function documentFindings({ stuckDocuments = [], heldBackDocuments = [] }: Answered): readonly HealthFinding[] {
+  return [
+    ...stuckDocuments.map((stuck) => ({ severity: "notice", kind: "documentStuck", ...stuck }) as const),
+    ...heldBackDocuments.map((held) => ({ severity: "notice", kind: "documentHeldBack", ...held }) as const),
+  ];
 }
 
 function lagFindings(lagEntries: number, { lagEntriesMax }: HealthBounds): readonly HealthFinding[] {

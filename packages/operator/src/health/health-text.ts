@@ -63,12 +63,11 @@ export function healthText(finding: HealthFinding): HealthText {
           '"aspen cluster metrics" shows the latency of its writes',
       };
     case "diskLow":
-      return {
-        problem: `has ${formatBytes(finding.availableBytes)} of disk space left`,
-        remedy: "free disk space outside of the data directory; writes that add data are refused when it runs out",
-      };
+      return diskText(finding);
     case "documentStuck":
       return documentText(finding);
+    case "documentHeldBack":
+      return heldBackText(finding);
     case "peerAway":
       return {
         problem: `node ${finding.nodeId} ${unreachableCauseText({ kind: finding.contact === "refused" ? "processGone" : "silent" })}`,
@@ -180,6 +179,22 @@ function clockText({ nodeId, besideNodeId, offsetMs }: FindingOf<"clockDrift">):
   const direction = offsetMs < 0 ? "behind" : "ahead of";
   const difference = formatDuration(Math.abs(offsetMs));
   return `the wall clock of node ${nodeId} is ${difference} ${direction} that of node ${besideNodeId}`;
+}
+
+function diskText({ availableBytes }: FindingOf<"diskLow">): HealthText {
+  return {
+    problem: `has ${formatBytes(availableBytes)} of disk space left`,
+    remedy: "free disk space outside of the data directory; writes that add data are refused when it runs out",
+  };
+}
+
+function heldBackText({ name, reasons }: FindingOf<"documentHeldBack">): HealthText {
+  return {
+    problem: `the document "${name}" is not fully synchronized: ${reasons.join("; ")}`,
+    remedy:
+      'correct the wrong clock, and run "aspen doc sync" on the copy that made the change; a key whose content is lost ' +
+      "can be set again or deleted",
+  };
 }
 
 function documentText({ name, direction, problem }: FindingOf<"documentStuck">): HealthText {

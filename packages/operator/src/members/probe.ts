@@ -23,6 +23,8 @@ export type Probe =
       readonly details?: StateDetails | undefined;
       /** Documents whose keys the leader does not get on with copying. Other nodes do not know. */
       readonly stuckDocuments?: readonly StuckDocument[];
+      /** Documents of which this node or a connected peer holds something back. */
+      readonly heldBackDocuments?: readonly { readonly name: string; readonly reasons: readonly string[] }[];
     }
   | {
       readonly kind: "unreachable";

@@ -79,6 +79,7 @@ const DOCUMENT_NOTES: readonly Note[] = [
   { when: /doc revoke notes TICKET/, replace: [["TICKET", "$(cat linn.ticket)"]] },
   { when: /doc get notes photo/, before: "cp photo.jpg sent", after: "cmp sent photo.jpg" },
   endless(/doc watch notes/, /title/, "aspen doc set notes title $RANDOM"),
+  { when: /doc sync .*--listen/, replace: [["7700", "$PORT"]] },
   endless(/doc sync .*--watch/, /\S/),
   {
     when: /peer-cluster add/,

@@ -109,6 +109,14 @@ describe("health", () => {
     }
   });
 
+  test("a follower tells what its documents hold back", async () => {
+    const host = await hostWith({ 1: { role: "follower", peers: [] } });
+    const notes = await host.documents.client.create("notes");
+    const list = () => Promise.resolve([{ ...notes, heldBack: ["a clock\u001b is ahead"] }]);
+    Object.assign(host.documents.client, { list });
+    expect((await host.run("health")).output).toMatch(/notice: the document "notes" .+a clock[^\u001b]+ is ahead/);
+  });
+
   test.each([
     [{ lostValues: 1, lostKeys: ["film\u001b"] }, 1, /fault: no member has .+"film\\u001b".+\n.+--skip-lost-values/],
     [

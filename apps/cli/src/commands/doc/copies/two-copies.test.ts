@@ -4,7 +4,8 @@ import { createServer, type AddressInfo, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { once } from "node:events";
-import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { openDocument } from "@aspenjs/docs-crdt/sqlite";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { MemoryHost, MemoryStream, type ProgramRun } from "../../../../test/memory-host.ts";
 import { runProgram } from "../../../program.ts";
 import { withCopy } from "./copy-file.ts";
@@ -53,10 +54,10 @@ async function photosOf(file: string): Promise<number> {
   return sizes.filter((size) => size === PHOTO_BYTES).length;
 }
 
-async function withClockAhead<Result>(aheadMs: number, work: () => Promise<Result>): Promise<Result> {
-  const now = Date.now.bind(Date);
-  const clock = vi.spyOn(Date, "now").mockImplementation(() => now() + aheadMs);
-  return await work().finally(() => clock.mockRestore());
+async function setWithClockAhead(file: string, key: string, aheadMs: number): Promise<void> {
+  const copy = await openDocument({ path: join(directory, file), wallMs: () => Date.now() + aheadMs });
+  await copy.put(key, "Oaks");
+  await copy.close();
 }
 
 beforeAll(async () => {
@@ -65,7 +66,6 @@ beforeAll(async () => {
   listener = start(`sync ${OWNER} --listen /ip4/127.0.0.1/tcp/0`);
   await vi.waitUntil(() => listener.hints().includes("listening at"), WAIT);
 }, WAIT.timeout);
-afterEach(() => vi.restoreAllMocks());
 afterAll(async () => {
   await listener.stop();
   await rm(directory, { recursive: true, maxRetries: 5 });
@@ -102,13 +102,13 @@ test("content that no copy has is named, and not waited for once its key is dele
 
 test("a change from the future is held back, and arrives when its clock is right again", async () => {
   await joinAs("early.aspendoc");
-  await withClockAhead(HOUR_MS / 3, () => ok("set early.aspendoc soon 1"));
+  await setWithClockAhead("early.aspendoc", "soon", HOUR_MS / 3);
   const { exitCode, output, errors } = await doc("sync early.aspendoc -o json");
   expect([exitCode, errors]).toEqual([4, expect.stringContaining("the peer holds back 1 change from the future")]);
   expect(JSON.parse(output)).toMatchObject({ equalPeers: 0, failedPeers: 0 });
   await ok("rm early.aspendoc");
   await joinAs("early.aspendoc");
-  await withClockAhead(1_000 * HOUR_MS, () => ok("set early.aspendoc title Oaks"));
+  await setWithClockAhead("early.aspendoc", "title", 1_000 * HOUR_MS);
   expect((await ok("sync early.aspendoc")).errors).toContain("corrected the time of 1 change");
   expect((await ok(`get ${OWNER} title`)).output).toBe("Oaks\n");
 });
@@ -119,8 +119,9 @@ test("a revoked ticket is named, and replaced in place by one that has not expir
   const author = await withCopy(join(directory, "old.aspendoc"), (copy) => Promise.resolve(copy.author));
   await withCopy(join(directory, OWNER), (copy) => copy.revoke(author));
   expect((await doc("sync old.aspendoc")).errors).toMatch(/revoked.*aspen doc join old.aspendoc TICKET/);
-  const expired = await withClockAhead(-HOUR_MS, () => ok(`share ${OWNER} -o raw --ttl 1s`));
-  expect((await doc("join old.aspendoc -", expired.outputBytes)).errors).toContain("expired at");
+  const expired = await ok(`share ${OWNER} -o raw --ttl 1ms`);
+  const joinExpired = async (): Promise<string> => (await doc("join old.aspendoc -", expired.outputBytes)).errors;
+  await vi.waitFor(async () => expect(await joinExpired()).toContain("keeps the one that it has"), WAIT);
   await joinAs("old.aspendoc");
   expect((await ok(`get ${OWNER} offline`)).output).toBe("1\n");
 });
