@@ -197,6 +197,7 @@ test.each<[string, SourceOptions, readonly string[]]>([
   ['{"key":"k","type":"t","value":"v","other":"o"}', { format: "redis" }, ["key=k", "type=t", "value=v", "other=o"]],
   ['{"a":[12345678901234567890,1.0]}', { format: "object", otherTypes: "json" }, ["a=[12345678901234567890,1.0]"]],
   ['{"kvs":[{"key":"YQ==","mod_revision":1},{"key":"Yg==","mod_revision":1,"value":"MQ=="}]}', {}, ["a=", "b=1"]],
+  ['{"header":{"revision":2},"kvs":[{"key":"YQ==","value":"MQ=="}],"count":1}', {}, ["a=1"]],
   [`${ETCD}\n${ETCD}\n`, {}, [...PAIRS, ...PAIRS]],
   ['[{"key":"folder/","flags":0,"value":""}]', {}, ["folder/="]],
 ])("%j with %j has one reading", async (text, options, pairs) => {

@@ -96,7 +96,8 @@ function jsonFormat(text: string): JsonFormat | Unknown {
   const fields = firstFields(text);
   const isNumber = (name: string): boolean => NUMBER_START.test(fields.get(name) ?? "");
   if (isEtcdEntry(fields) || isEtcdEntry(firstFields(text, "kvs"))) return "etcd";
-  if (firstFields(text, "header").has("cluster_id")) return "etcd";
+  const header = firstFields(text, "header");
+  if (header.has("cluster_id") || (header.has("revision") && fields.get("kvs") === "[")) return "etcd";
   if (fields.get("kvs") === "[") {
     return unknown(`"kvs" lacks the revisions of a dump of etcd; if its keys and values are base64, use --from etcd`);
   }
