@@ -64,7 +64,7 @@ function groupByDirectory(files: readonly TreeFile[]): Map<string, Map<string, T
 }
 
 /** Compares decomposed names, because HFS+ lists each name in that form. @throws AspenError `invalid_request` */
-export function assertAllListed(names: readonly string[], listed: readonly string[], directory: string): void {
+function assertAllListed(names: readonly string[], listed: readonly string[], directory: string): void {
   const counts = new Map<string, number>();
   for (const name of listed) counts.set(name.normalize("NFD"), (counts.get(name.normalize("NFD")) ?? 0) + 1);
   for (const name of names) {
