@@ -124,10 +124,10 @@ test("the tickets of one blob end independently, and one that is revoked or refu
   const root = await start(1);
   const { hash } = await root.blobs.add(new Uint8Array(5_000));
   const [long, revoked] = [await root.blobs.ticket(hash, { ttlMs: HOUR_MS }), await root.blobs.ticket(hash)];
-  await root.blobs.ticket(hash, { ttlMs: 1_000 });
   await root.revokeTicket(revoked);
   const brief = await cluster.connect(await root.issueTicket({ access: "admin", ttlMs: HOUR_MS }));
   await expect(brief.blobs.ticket(hash)).rejects.toMatchObject(FORBIDDEN);
+  await root.blobs.ticket(hash, { ttlMs: 1_000 });
   await cluster.pass(3_000);
   expect(await (await cluster.connect(long)).blobs.status(hash)).toMatchObject({ hash, keyCount: 1 });
 });
