@@ -5,11 +5,7 @@ import type { Invocation } from "../../invocation/invocation.ts";
 
 /** The text of a document's ticket, from wherever the argument says. @throws UsageError */
 export async function readTicketArgument(invocation: Invocation, argument: string): Promise<string> {
-  return documentTicket(await readTicketOf(invocation, argument));
-}
-
-/** @throws UsageError */
-export function documentTicket(ticket: string): string {
+  const ticket = await readTicketOf(invocation, argument);
   if (ticket === "") throw new UsageError('the ticket is empty; "aspen doc share" prints one');
   if (ticketKindOf(ticket) !== undefined) {
     throw new UsageError('this ticket is for a cluster; a document has tickets of its own, from "aspen doc share"');
