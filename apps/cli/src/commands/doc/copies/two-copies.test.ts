@@ -1,10 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
-import { createServer, type AddressInfo, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { once } from "node:events";
+import { AspenError } from "@aspenjs/api";
+import { DOCUMENTS_PROTOCOL } from "@aspenjs/docs-crdt";
 import { openDocument } from "@aspenjs/docs-crdt/sqlite";
+import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { MemoryHost, MemoryStream, type ProgramRun } from "../../../../test/memory-host.ts";
 import { runProgram } from "../../../program.ts";
@@ -126,15 +127,23 @@ test("a revoked ticket is named, and replaced in place by one that has not expir
   expect((await ok(`get ${OWNER} offline`)).output).toBe("1\n");
 });
 
-test("a copy can be written while its synchronization waits for a peer that never answers", async () => {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const dialled = once(server, "connection") as Promise<[Socket]>;
+test("a copy can be written while its synchronization waits for the answer of a peer", async () => {
+  const gate = { mayConnect: () => true, mayUse: () => true };
+  const peer = await createLibp2pTransport({ listen: ["/ip4/127.0.0.1/tcp/0"], gate });
+  const [asked, answer] = [Promise.withResolvers<void>(), Promise.withResolvers<Uint8Array>()];
+  peer.handle(DOCUMENTS_PROTOCOL, {
+    onRequest: () => {
+      asked.resolve();
+      return answer.promise;
+    },
+  });
+  await peer.start();
   await ok("create alone.aspendoc");
   expect((await ok("share alone.aspendoc")).errors).toContain("names no peer");
-  const sync = doc(`sync alone.aspendoc --deadline 1h --peer 127.0.0.1:${(server.address() as AddressInfo).port}`);
-  const [socket] = await dialled;
-  server.close();
-  await ok("set alone.aspendoc title Oaks").finally(() => socket.destroy());
-  expect((await sync).exitCode).toBe(4);
+  const sync = doc(`sync alone.aspendoc --deadline 1m --peer ${peer.addresses[0]}`);
+  await asked.promise;
+  const set = await doc("set alone.aspendoc title Oaks");
+  answer.reject(new AspenError("unavailable", "the peer stops"));
+  expect([set.exitCode, (await sync).exitCode]).toEqual([0, 4]);
+  await peer.stop();
 });
