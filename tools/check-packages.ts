@@ -30,7 +30,8 @@ interface PackedPackage {
 
 const EXAMPLE_TIMEOUT_MS = 180_000;
 const PROGRAM_TIMEOUT_MS = 120_000;
-const GIT_INSTALL_TIMEOUT_MS = 600_000;
+/** It shares the machine with the build of the packages. */
+const GIT_INSTALL_TIMEOUT_MS = 900_000;
 const NPM_FLAGS = ["--no-audit", "--no-fund", "--prefer-offline", "--loglevel=error"];
 const TARBALL_FILES_REQUIRED = ["package.json", "README.md", "LICENSE"];
 /** Calls by which the simulation injects faults. Builds must remove them. */

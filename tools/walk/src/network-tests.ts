@@ -7,7 +7,7 @@ import { oldestNodeDirectory } from "./oldest-node.ts";
 /** Parts of the paths of test files. */
 const NETWORK_TESTS = [
   "packages/transport/test/libp2p/",
-  "-over-libp2p.",
+  "packages/client/test/connect-over-libp2p.",
   "packages/discovery/test/",
   "packages/docs-crdt/test/gossipsub-network.",
   "packages/docs-crdt/test/libp2p-sync.",
