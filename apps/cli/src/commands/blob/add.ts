@@ -1,7 +1,7 @@
 import { AspenError, type ValueBlob } from "@aspenjs/api";
 import type { OmittedFile } from "@aspenjs/api/fs";
 import type { AddBlobOptions, BlobClient } from "@aspenjs/client";
-import { formatBytes, formatCount, printable, shellWord, UsageError } from "@aspenjs/operator";
+import { formatBytes, formatCount, printable, UsageError } from "@aspenjs/operator";
 import { Command } from "commander";
 import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
@@ -14,6 +14,7 @@ import { formatTable } from "../../output/table.ts";
 import { showBytes } from "../../output/transfer-progress.ts";
 import { watchForInterruption } from "../../terminal/interruption.ts";
 import { parseTagArgument } from "./blob-arguments.ts";
+import { commandWord } from "../../terminal/command-word.ts";
 
 interface AddOptions {
   readonly tag?: string;
@@ -162,7 +163,7 @@ function omittedLines(name: string, omitted: readonly OmittedFile[]): readonly s
 }
 
 function specialFilesText(name: string, omitted: readonly string[]): string {
-  const shown = omitted.slice(0, OMITTED_SHOWN_MAX).map((path) => printable(shellWord(path)));
+  const shown = omitted.slice(0, OMITTED_SHOWN_MAX).map((path) => printable(commandWord(path)));
   const more = omitted.length > shown.length ? ` and ${formatCount(omitted.length - shown.length)} more` : "";
   return `left out of ${printable(name)}, because they are no regular files: ${shown.join(", ")}${more}`;
 }

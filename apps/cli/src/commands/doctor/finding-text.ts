@@ -1,6 +1,7 @@
 import type { NodeId } from "@aspenjs/api";
-import { HEALTH_BOUNDS_DEFAULT, IF_MAJORITY_LOST, formatBytes, formatCount, shellWord } from "@aspenjs/operator";
+import { HEALTH_BOUNDS_DEFAULT, IF_MAJORITY_LOST, formatBytes, formatCount } from "@aspenjs/operator";
 import type { DoctorFinding } from "./node-examination.ts";
+import { commandWord } from "../../terminal/command-word.ts";
 
 export interface FindingText {
   readonly problem: string;
@@ -55,7 +56,7 @@ const DAMAGE: Pick<Texts, KindsOf<"damage">> = {
   secretOpenToOthers: ({ path, mode }) => ({
     problem: `${path} is accessible to other users (mode ${modeText(mode)})`,
     meaning: `${NO_START} Other users may have copied the secret in this file.`,
-    remedy: [`chmod 600 ${shellWord(path)}`],
+    remedy: [`chmod 600 ${commandWord(path)}`],
   }),
   identityMissing: ({ path }, context) => ({
     problem: `${path} is missing, but the log and the state exist`,
@@ -193,7 +194,7 @@ const NOTICES: Pick<Texts, KindsOf<"notice">> = {
   dataOpenToOthers: ({ path, mode }) => ({
     problem: `${path} is accessible to other users (mode ${modeText(mode)})`,
     meaning: "Other users of this machine can read the data of the cluster.",
-    remedy: [`chmod go= ${shellWord(path)}`],
+    remedy: [`chmod go= ${commandWord(path)}`],
   }),
   neverStarted: () => ({
     problem: "no node has used this directory yet",
@@ -255,7 +256,7 @@ function rejoinSteps(context: FindingContext & { readonly isMissing?: boolean })
     isRunByUp
       ? 'stop "aspen up" and start it again: it creates an empty directory'
       : "start the node with an empty directory",
-    `aspen cluster add-learner --node-file ${shellWord(`${directory}/node.json`)} --wait`,
+    `aspen cluster add-learner --node-file ${commandWord(`${directory}/node.json`)} --wait`,
     `aspen cluster promote ${id}`,
     // The examination has seen all nodes of "aspen up".
     ...(isRunByUp ? [] : [IF_MAJORITY_LOST]),

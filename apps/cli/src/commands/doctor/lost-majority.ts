@@ -1,9 +1,10 @@
 /** Whether so many voters have lost their data that the cluster cannot work again. */
 import type { Membership } from "@aspenjs/api";
-import { printable, shellWord } from "@aspenjs/operator";
+import { printable } from "@aspenjs/operator";
 import type { Style } from "../../output/report.ts";
 import type { ExaminedNode } from "./examine-nodes.ts";
 import type { DoctorFinding } from "./node-examination.ts";
+import { commandWord } from "../../terminal/command-word.ts";
 
 /** A node with such a finding must not rejoin its cluster with its data. */
 const LOSSES: ReadonlySet<DoctorFinding["kind"]> = new Set([
@@ -48,7 +49,7 @@ export function lostMajorityText({ lost, voters, needed, directory }: LostMajori
     "  What to do:",
     "    look for the missing data: with the directory of one more voter, the cluster may have lost nothing",
     "    if it is lost for good, stop all nodes, and make a new cluster from the node that has most:",
-    `    aspen-node recover --new-cluster --data-dir ${printable(shellWord(directory))}`,
+    `    aspen-node recover --new-cluster --data-dir ${printable(commandWord(directory))}`,
   ].join("\n");
 }
 

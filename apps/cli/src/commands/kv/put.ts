@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { AspenError, limits as apiLimits, type LeaseBinding, type LeaseId, type SetResult } from "@aspenjs/api";
-import { encodeText, printable, shellWord, UsageError, type Checked } from "@aspenjs/operator";
+import { encodeText, printable, UsageError, type Checked } from "@aspenjs/operator";
 import { Command, Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";
@@ -16,6 +16,7 @@ import { entryJson, entryTable } from "../../output/entry-output.ts";
 import type { Report } from "../../output/report.ts";
 import { showBytes } from "../../output/transfer-progress.ts";
 import { watchForInterruption } from "../../terminal/interruption.ts";
+import { commandWord } from "../../terminal/command-word.ts";
 
 interface PutOptions {
   readonly file?: string;
@@ -105,7 +106,7 @@ async function hintIfFile(invocation: Invocation, key: string, text: string): Pr
   const file = text.slice(1);
   const stats = await stat(resolve(invocation.host.workingDirectory, file)).catch(() => undefined);
   if (stats?.isFile() !== true) return;
-  const command = `aspen kv put ${shellWord(key)} --file ${shellWord(file)}`;
+  const command = `aspen kv put ${commandWord(key)} --file ${commandWord(file)}`;
   invocation.hint(`the value is the text "${printable(text)}"; to store the file: ${printable(command)}`);
 }
 
@@ -117,7 +118,7 @@ async function putContent(
   showsPrevious: boolean,
 ): Promise<ExitCode> {
   const { host } = invocation;
-  const source = await openLocalFile(file, host, `store it with: aspen blob add ${shellWord(file)}`);
+  const source = await openLocalFile(file, host, `store it with: aspen blob add ${commandWord(file)}`);
   const reader = new PieceReader(source.pieces());
   const start = await reader.takeAll(apiLimits.valueBytesMax + 1);
   if (start.byteLength <= apiLimits.valueBytesMax) {

@@ -1,6 +1,6 @@
 import { limits as apiLimits, type ReadConsistency } from "@aspenjs/api";
 import type { OutputFile } from "@aspenjs/api/output";
-import { formatCount, shellWord, UsageError, type CheckedStore } from "@aspenjs/operator";
+import { formatCount, UsageError, type CheckedStore } from "@aspenjs/operator";
 import { Command } from "commander";
 import { argParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
@@ -14,6 +14,7 @@ import { watchForInterruption } from "../../../terminal/interruption.ts";
 import { writeOutput } from "../../../content/output.ts";
 import { PieceReader } from "../../../content/piece-reader.ts";
 import { formatPart, formatRecord, PART_BYTES } from "./record-line.ts";
+import { commandWord } from "../../../terminal/command-word.ts";
 
 interface ExportOptions {
   readonly prefix: string;
@@ -124,10 +125,10 @@ function exportTo(
  */
 function assertNoFile(prefix: string, file: string | undefined): void {
   if (!looksLikeFile(prefix) || (file !== undefined && looksLikeFile(file))) return;
-  const [keys, meant] = file === undefined ? ["all keys", '""'] : ["the keys with the other prefix", shellWord(file)];
+  const [keys, meant] = file === undefined ? ["all keys", '""'] : ["the keys with the other prefix", commandWord(file)];
   throw new UsageError(
     `nothing was exported: no key starts with "${prefix}"; ` +
-      `to write ${keys} to this file, use: aspen kv export ${meant} ${shellWord(prefix)}`,
+      `to write ${keys} to this file, use: aspen kv export ${meant} ${commandWord(prefix)}`,
   );
 }
 
