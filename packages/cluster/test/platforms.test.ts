@@ -41,8 +41,11 @@ test.each([
 });
 
 test("the state, the catalog of blobs and documents ask macOS to flush the drive", async () => {
-  const require = createRequire(new URL("../../state-machine/package.json", import.meta.url));
-  const pragma = vi.spyOn((require("better-sqlite3") as { readonly prototype: Connection }).prototype, "pragma");
+  const requireOfStateMachine = createRequire(new URL("../../state-machine/package.json", import.meta.url));
+  const pragma = vi.spyOn(
+    (requireOfStateMachine("better-sqlite3") as { readonly prototype: Connection }).prototype,
+    "pragma",
+  );
   const secret = await readOrCreateOwnSecret(directory, createSystemRandom());
   const node = await openDefaultNode({ dataDirectory: directory, secret, listen: ["/ip4/127.0.0.1/tcp/0"] });
   try {

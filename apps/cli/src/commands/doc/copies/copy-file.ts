@@ -9,7 +9,7 @@ import type { BlobStore } from "@aspenjs/blobs";
 import { openBlobStore } from "@aspenjs/blobs/fs";
 import { decodeDocumentTicket, type SharedDocument, type ValueStore } from "@aspenjs/docs-crdt";
 import { openDocument } from "@aspenjs/docs-crdt/sqlite";
-import { shellWord } from "@aspenjs/operator";
+import { commandWord } from "../../../terminal/command-word.ts";
 import { limits } from "../../../limits.ts";
 
 /** One process at a time has a store open, so no content waits for its entry. The clock may have been set back. */
@@ -82,7 +82,7 @@ export async function openTransferStore(path: string, wanted: ReadonlySet<string
 
 /** Adds to the refusal of a ticket how to replace it. */
 export function withTicketRemedy(path: string, cause: AspenError, introduction = ""): AspenError {
-  const remedy = `To go on with a new ticket: aspen doc join ${shellWord(basename(path))} TICKET`;
+  const remedy = `To go on with a new ticket: aspen doc join ${commandWord(basename(path))} TICKET`;
   return new AspenError(cause.code, `${introduction}${cause.message}. ${remedy}`, { cause });
 }
 

@@ -11,7 +11,7 @@ import {
 } from "@aspenjs/api";
 import type { ClusterDocument, DocumentList, DocumentListRequest, ShareOptions } from "@aspenjs/client";
 import { limits as documentLimits, visibleChanges, visibleValue, type SharedDocument } from "@aspenjs/docs-crdt";
-import { shellWord } from "@aspenjs/operator";
+import { commandWord } from "../../../terminal/command-word.ts";
 import { limits } from "../../../limits.ts";
 import { withCopy, withTicketRemedy } from "./copy-file.ts";
 import { CopyLink, type LinkOptions, type Meeting } from "./copy-link.ts";
@@ -46,7 +46,9 @@ export class DocumentCopy implements ClusterDocument {
       } catch (cause) {
         if (!AspenError.isCode(cause, "not_found")) throw cause;
         const problem = `this copy lacks the content of ${JSON.stringify(key)}`;
-        throw new AspenError("not_found", `${problem}; to fetch it: aspen doc sync ${shellWord(this.name)}`, { cause });
+        throw new AspenError("not_found", `${problem}; to fetch it: aspen doc sync ${commandWord(this.name)}`, {
+          cause,
+        });
       }
     });
   }
@@ -106,7 +108,7 @@ export class DocumentCopy implements ClusterDocument {
       const peers = own === undefined ? others : [own, ...others].slice(0, documentLimits.ticketPeersMax);
       const ticket = copy.createTicket({ grants: grants.map((grant) => ({ ...grant, ...expiry })), peers });
       if (peers.length === 0) {
-        const listen = `aspen doc sync ${shellWord(this.name)} --listen HOST:PORT`;
+        const listen = `aspen doc sync ${commandWord(this.name)} --listen HOST:PORT`;
         this.#onNotice(`this ticket names no peer, so its holder needs --peer. Or run "${listen}" and share again`);
       }
       return Promise.resolve(ticket);
