@@ -6,7 +6,11 @@ import type { Note, Scene } from "../scene.ts";
 import { nodeFile, up } from "./clusters.ts";
 
 const KEYS = { greeting: "hello", a: "1", b: "2", c: "3", "user/1": "Linn", counter: "41", config: "{}" };
-const ETCD_DUMP = JSON.stringify({ header: { revision: 2 }, kvs: [{ key: btoa("etcd"), value: btoa("1") }], count: 1 });
+const ETCD_DUMP = JSON.stringify({
+  header: { revision: 2 },
+  kvs: [{ key: btoa("etcd"), value: btoa("1"), create_revision: 2, mod_revision: 2, version: 1 }],
+  count: 1,
+});
 /** Larger than a value in the log, and than a value inside a document. */
 const FILM_BYTES = 1_500_000;
 const PHOTO_BYTES = 200_000;
@@ -40,8 +44,8 @@ const endless = (when: RegExp, prints: RegExp, poke?: string): Note => {
 };
 
 const KEY_NOTES: readonly Note[] = [
-  // The first revision is that of the empty store.
-  { when: /revision (41|17)/, replace: [[/revision \d+/, "revision 2"]] },
+  // The third column is the revision of the last change.
+  { when: /revision (41|17)/, replace: [[/revision \d+/, "revision $(aspen kv get config | awk 'END { print $3 }')"]] },
   { when: /kv get photo/, before: "aspen kv put photo < photo.jpg; cp photo.jpg sent", after: "cmp sent photo.jpg" },
   { when: /kv get film/, before: "aspen kv put film < film.mkv; mv film.mkv sent", after: "cmp sent film.mkv" },
   { when: /^aspen kv txn$/, input: FILES["transaction.txt"] },
