@@ -7,6 +7,8 @@ import type { HashTask, TaskOutcome, ThreadTask } from "./thread-task.ts";
 
 /** The script is beside this module, in the sources and in the build. */
 const SCRIPT = new URL(import.meta.url.endsWith(".ts") ? "./store-worker.ts" : "./store-worker.js", import.meta.url);
+/** Threads inherit the flags of the process, and with `--input-type` Node.js refuses to start one from a file. */
+const START = `import(${JSON.stringify(SCRIPT.href)})`;
 const THREADS_MAX = 4;
 
 interface StoreThread {
@@ -53,7 +55,7 @@ export class StoreThreads {
   }
 
   #startThread(): StoreThread {
-    const thread: StoreThread = { worker: new Worker(SCRIPT, { name: "aspen-blobs" }), waiting: [] };
+    const thread: StoreThread = { worker: new Worker(START, { name: "aspen-blobs", eval: true }), waiting: [] };
     const { worker, waiting } = thread;
     worker.on("message", (outcome: TaskOutcome) => {
       const settled = waiting.shift();

@@ -46,7 +46,9 @@ export class MaintenanceThread implements Maintenance {
 
   #started(): Worker {
     if (this.#worker !== undefined) return this.#worker;
-    const worker = new Worker(urlOf(this.#script), {
+    // Threads inherit the flags of the process, and with `--input-type` Node.js refuses to start one from a file.
+    const worker = new Worker(`import(${JSON.stringify(urlOf(this.#script).href)})`, {
+      eval: true,
       name: `aspen-state-${this.#script}`,
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB_MAX },
     });
