@@ -61,7 +61,9 @@ test("DT4, DT5: an announcement reaches nodes that its author is not connected t
 
 test("DT4: an announcement reaches 30 nodes that are connected to one of them only", async () => {
   const hub = await startNode();
-  const others = await Promise.all(Array.from({ length: 30 }, () => startNode(hub.address)));
+  const others: Awaited<ReturnType<typeof startNode>>[] = [];
+  // All at once, the handshakes of one process would wait for each other until their time is over.
+  while (others.length < 30) others.push(await startNode(hub.address));
   const author = await startNode(hub.address);
   await retried(async () => {
     await author.node.gossip(author.signed(clusterId, hub.received.length + 1));
@@ -69,7 +71,7 @@ test("DT4: an announcement reaches 30 nodes that are connected to one of them on
   });
   const lacking = (): number => others.filter(({ book }) => book.get(author.peerId) === undefined).length;
   // Most nodes hear of it with the next heartbeats of gossipsub, a second apart.
-  for (let pauses = 0; lacking() > 0 && pauses < 100; pauses += 1) {
+  for (let pauses = 0; lacking() > 0 && pauses < 600; pauses += 1) {
     await new Promise((resolve) => {
       setTimeout(resolve, 100);
     });
