@@ -1,6 +1,6 @@
 /**
  * Checks the packages as users get them. Builds all, packs each public one outside the workspace, judges
- * every tarball with publint and attw, installs all of them together with npm into an empty project, and there, under
+ * every tarball with publint, installs all of them together with npm into an empty project, and there, under
  * plain Node, imports every entry point, starts every program and runs the first `ts` block of every README. Then it
  * does what the main README tells a newcomer to do, on the oldest and the present Node: with these packages, and with an
  * installation from git, in which it also runs the examples of all commands (`tools/walk`).
@@ -61,12 +61,7 @@ async function checkPackages(): Promise<void> {
     const isChosen = chosen.length === 0 || chosen.includes(folder);
     if (isChosen && manifest.private !== true) packed.push(await pack(folder, directory));
   }
-  for (const item of packed) {
-    await check(`publint ${item.folder}`, "publint", ["run", item.tarball, "--strict"]);
-    if (item.manifest.exports !== undefined) {
-      await check(`attw ${item.folder}`, "attw", [item.tarball, "--profile=esm-only", "--format=ascii", "--no-emoji"]);
-    }
-  }
+  for (const item of packed) await check(`publint ${item.folder}`, "publint", ["run", item.tarball, "--strict"]);
   const project = join(scratch, "project");
   if (await installTogether(packed, project)) {
     await checkTypes(
@@ -169,7 +164,9 @@ async function installTogether(packed: readonly PackedPackage[], project: string
 
 /** As a user without `skipLibCheck` does, who has no types but those that the packages bring. */
 async function checkTypes(project: string, imported: readonly string[]): Promise<void> {
-  writeFileSync(join(project, "types.ts"), imported.map((name) => `import "${name}";\n`).join(""));
+  // An import without a name would pass for an entry that has no types.
+  const lines = imported.map((name, position) => `export * as entry${position} from "${name}";\n`);
+  writeFileSync(join(project, "types.ts"), lines.join(""));
   const types = ["--types", "node", "--typeRoots", join(ROOT_DIRECTORY, "node_modules/@types")];
   const flags = ["--strict", "--noEmit", "--module", "nodenext", ...types];
   await check("types of all entry points", "tsc", [...flags, "types.ts"], { cwd: project });
