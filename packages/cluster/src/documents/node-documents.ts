@@ -283,7 +283,8 @@ export class NodeDocuments {
       const cause = this.#repairs.failureOf(documentId);
       if (cause !== undefined) throw new AspenError(cause.code, `the document "${name}": ${cause.message}`, { cause });
       const problem = this.#problems.get(documentId);
-      if (problem !== undefined) throw problem;
+      // Whatever keeps a copy closed is a fault of this node's storage, and belongs in its health.
+      if (problem !== undefined) throw new AspenError("internal", problem.message, { cause: problem });
     }
   }
 
