@@ -62,7 +62,8 @@ test("the documents of a recovered cluster keep their settings, and imported key
   await nodes.eventually(async () => {
     const after = await node.documents.list();
     expect(settingsOf(after)).toEqual(settingsOf(before));
-    expect(after.map(({ transfer }) => transfer?.equalForMs !== undefined)).toEqual([false, true, true]);
+    // The export is equal once all transfers have compared their keys. The import has no peer to be equal to.
+    expect(after.map(({ transfer }) => transfer?.equalForMs !== undefined)).toEqual([false, true, false]);
   });
   expect(await node.documents.originOf("imported/a")).toMatchObject({ document: "theirs", isCurrent: true });
   expect(Buffer.from((await node.documents.open("notes").get("title"))?.value ?? []).toString()).toBe("Trees");
