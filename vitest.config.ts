@@ -46,7 +46,7 @@ export default defineConfig({
           name: "unit",
           include: [`${everywhere}/*.test.ts`, "tools/*.test.ts"],
           exclude: [...foreign, ...system, ...searches],
-          // Files of one worker share their modules, which takes half the processor time.
+          // Files of one worker share their modules, which takes half the CPU time.
           isolate: false,
           testTimeout: 60_000,
           sequence: { groupOrder: 0 },

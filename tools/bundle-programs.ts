@@ -55,7 +55,7 @@ export async function buildPrograms(): Promise<string> {
   return kept;
 }
 
-/** A program finds the other programs beside it, and besides them only its own dependencies. */
+/** A program finds the other programs next to it, and besides them only its own dependencies. */
 async function install(program: Program, directory: string): Promise<void> {
   const source = join(ROOT_DIRECTORY, "apps", program);
   const manifest = readManifest(source);

@@ -2,8 +2,8 @@
  * Checks the packages as users get them. Builds all, packs each public one outside the workspace, judges
  * every tarball with publint, installs all of them together with npm into an empty project, and there, under
  * plain Node, imports every entry point, starts every program and runs the first `ts` block of every README. Then it
- * does what the main README tells a newcomer to do, on the oldest and the present Node: with these packages, and with an
- * installation from git, in which it also runs the examples of all commands (`tools/walk`).
+ * does what the main README tells a newcomer to do, on the oldest and the current Node: with these packages, and with
+ * an installation from git, in which it also runs the examples of all commands (`tools/walk`).
  *
  *     pnpm check-packages [folder…]
  *
@@ -88,7 +88,7 @@ async function checkInstallationFromGit(): Promise<void> {
   );
 }
 
-/** A repository of its own has the present files, committed or not. */
+/** A repository of its own has the current files, committed or not. */
 async function installFromGit(project: string): Promise<boolean> {
   const repository = join(scratch, "repository");
   const files = await requireCommand("git", ["ls-files", "-co", "--exclude-standard", "--deduplicate"], {
@@ -109,7 +109,7 @@ async function installFromGit(project: string): Promise<boolean> {
   return await check("npm install git+file://…", "npm", ["install", ...NPM_FLAGS, `git+file://${repository}`], options);
 }
 
-/** On the oldest and the present Node.js at the same time. */
+/** On the oldest and the current Node.js at the same time. */
 async function onEachNode(title: string, problemsOn: (nodeDirectory: string) => Promise<string[]>): Promise<void> {
   const oldest = oldestNodeDirectory();
   if (oldest === undefined) console.log(`skipped ${title} on the oldest Node.js, which is pinned for Linux only`);

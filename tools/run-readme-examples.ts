@@ -1,6 +1,6 @@
 /**
  * Runs the first `ts` block of every README against the sources, and those of earlier releases, in a folder outside the
- * workspace that knows the packages by name only, as a user's project would. `check-packages.ts` runs the present ones
+ * workspace that knows the packages by name only, as a user's project would. `check-packages.ts` runs the current ones
  * against the built tarballs.
  *
  *     node tools/run-readme-examples.ts [folder…]

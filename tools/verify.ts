@@ -28,7 +28,7 @@ interface StepOutcome {
 }
 
 const FAILURE_LINES_MAX = 40;
-/** Most steps use one processor core. The tests use all of them, and run alone. */
+/** Most steps use one CPU core. The tests use all of them, and run alone. */
 const RUNNING_MAX = 2;
 
 /** In the order in which they start: the longest first. */

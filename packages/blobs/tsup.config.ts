@@ -4,7 +4,7 @@ export default defineConfig({
   entry: {
     index: "src/index.ts",
     "fs/index": "src/fs/index.ts",
-    // Started by path, so it must stay beside the adapter under this name.
+    // Started by path, so it must stay next to the adapter under this name.
     "fs/store-worker": "src/fs/workers/store-worker.ts",
     "memory/index": "src/memory/index.ts",
     "testing/index": "src/testing/index.ts",

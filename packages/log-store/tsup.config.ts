@@ -4,7 +4,7 @@ export default defineConfig({
   entry: {
     index: "src/index.ts",
     "lmdb/index": "src/lmdb/index.ts",
-    // A program of its own, started by the LMDB store beside itself.
+    // A separate program, which the LMDB store finds next to its own module.
     "lmdb/probe": "src/lmdb/audit/probe.ts",
     "memory/index": "src/memory/index.ts",
     "segments/index": "src/segments/index.ts",

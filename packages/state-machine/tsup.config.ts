@@ -4,7 +4,7 @@ export default defineConfig({
   entry: {
     index: "src/index.ts",
     "sqlite/index": "src/sqlite/index.ts",
-    // These scripts are started by path, so they must stay beside the adapter under these names.
+    // These scripts are started by path, so they must stay next to the adapter under these names.
     "sqlite/maintenance-worker": "src/sqlite/maintenance/maintenance-worker.ts",
     "sqlite/writing-worker": "src/sqlite/maintenance/writing-worker.ts",
     "sqlite/sql-process": "src/sqlite/queries/sql-process.ts",

@@ -3,8 +3,9 @@
  * has kept.
  *
  * The compile cache of Node.js has only the functions that run while a file is loaded, so each command would compile
- * hundreds of others again, and `kv get` would take half as long again. This one is made after a command has ended, and has all that it has used. It is beside the
- * other, with the same rights. V8 refuses code of another version, or made with other flags.
+ * hundreds of others again, and `kv get` would take half as long again. This one is made after a command has ended, and
+ * has all that it has used. It is next to the other, with the same rights. V8 refuses code of another version, or made
+ * with other flags.
  */
 import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { getCompileCacheDir } from "node:module";

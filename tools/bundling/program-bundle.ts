@@ -1,6 +1,6 @@
 /**
  * The one recipe for the programs of `apps`. Their packages, the installation from git and the tests all use it. A bundle
- * is one flat folder, so a module finds the scripts that it starts beside itself, as it does in the sources.
+ * is one flat folder, so a module finds the scripts that it starts next to itself, as it does in the sources.
  */
 import { writeFileSync } from "node:fs";
 import { basename, join } from "node:path";

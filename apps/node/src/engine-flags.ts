@@ -2,8 +2,8 @@ import { availableParallelism } from "node:os";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 
 /**
- * A collection that shares its work with other threads ends with the last of them. On one or two processors that takes
- * longer than doing all of it on the event loop.
+ * A garbage collection that shares its work with other threads ends with the last of them. On one or two CPUs that
+ * takes longer than doing all of it on the event loop.
  */
 const FEW_PROCESSORS = 2;
 const ONE_THREAD_FLAGS = ["--no-parallel-scavenge", "--no-parallel-compaction", "--no-parallel-pointer-update"];
@@ -31,7 +31,7 @@ const FLAGS = [
 
 /**
  * The V8 of Node.js 24 runs a full collection after each 64 MiB of buffers, however large the cache of entries is: an eighth of
- * the processor time of an import. With this flag, collections become rarer as memory grows. It is not set from the start,
+ * the CPU time of an import. With this flag, collections become rarer as memory grows. It is not set from the start,
  * because a small node would take 30 MiB more.
  */
 const LARGE_MEMORY_FLAG = "--external-memory-accounted-in-global-limit";

@@ -6,7 +6,7 @@ const ENGINE_THREAD = "V8Worker";
 /** A third of the weight of a thread that answers calls. */
 const NICENESS = 5;
 
-/** On a busy machine, event loops come before the work that V8 does beside them. */
+/** On a busy machine, event loops come before the work that V8 does in the background. */
 export function preferEventLoop(): void {
   // Linux alone has a priority for each thread.
   if (process.platform !== "linux") return;

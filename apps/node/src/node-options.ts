@@ -144,7 +144,7 @@ function assertOneSecret({ values, origins }: Configuration): void {
   throw new AspenError("invalid_request", `${places} both set the cluster secret; remove one of them`);
 }
 
-/** A node that uses the hash table must also serve it, because other nodes may know no other address. */
+/** A node that uses the DHT must also serve it, because other nodes may know no other address. */
 function assertHashTableAddress({ values, origins }: Configuration): void {
   if (values.dht !== undefined) return;
   const refuse = (name: "dhtPeers" | "dhtGossip", flag: string): never => {

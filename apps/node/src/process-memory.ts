@@ -9,12 +9,12 @@ export const memorySettings = {
     /**
      * Without a limit, V8 lets the garbage of a busy node take 128 MiB before it looks for what is still in use, and the
      * buffers that belong to this garbage take as much again. A smaller young generation costs no time: it fits better into
-     * the caches of the processor.
+     * the CPU caches.
      */
     `${YOUNG_GENERATION_FLAG}=16`,
     /**
      * What a busy node needs for long takes 30 MiB. V8 would look through it again after each 5 MiB of later garbage, two
-     * to four times a second, which took 7 % of the processor time of a write.
+     * to four times a second, which took 7 % of the CPU time of a write.
      */
     "--initial-old-space-size=64",
   ],

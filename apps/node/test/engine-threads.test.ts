@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { createProgramFolder } from "./node-program.ts";
 
-/** Of the fields behind the name of a thread in `/proc/PID/task/TID/stat`. */
+/** The position of the niceness among the fields after the thread's name in `/proc/PID/task/TID/stat`. */
 const NICENESS_FIELD = 16;
 
 test.runIf(process.platform === "linux")("the engine's own threads come after the event loop", async () => {

@@ -4,7 +4,7 @@ import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol";
 import { expect, test } from "vitest";
 import { createProgramFolder } from "./node-program.ts";
 
-/** Of a cluster without keys. */
+/** A backup of a cluster without keys. */
 function emptyBackup(): Uint8Array {
   const writer = new BackupWriter();
   const head = writer.part(

@@ -1,6 +1,6 @@
 /**
- * Measures the built dashboard: processor and memory while nothing happens and under load, and how long the tree takes to
- * open with a million keys.
+ * Measures the built dashboard: CPU time and memory while nothing happens and under load, and how long the tree takes
+ * to open with a million keys.
  *
  *     pnpm exec turbo run build --filter=@aspenjs/tui
  *     node --conditions=@aspenjs/source apps/tui/bench/figures.ts
@@ -20,7 +20,7 @@ const BATCH_KEYS = 1_000;
 const BATCHES = 1_000;
 const BATCHES_AT_ONCE = 8;
 
-/** Seconds of processor time, and resident bytes. */
+/** Seconds of CPU time, and resident bytes. */
 function usageOf(processId: number): { readonly processorS: number; readonly memoryBytes: number } {
   const fields = readFileSync(`/proc/${processId}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
   const pages = Number(readFileSync(`/proc/${processId}/statm`, "utf8").split(" ")[1]);

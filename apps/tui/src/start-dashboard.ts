@@ -5,7 +5,7 @@ import type { DashboardOptions } from "./run-dashboard.ts";
 
 /**
  * V8 keeps tens of megabytes ready for programs that allocate more than this one, and its optimizing compilers need more
- * memory and processor time than they save here.
+ * memory and CPU time than they save here.
  */
 const MEMORY_FLAGS = ["--optimize-for-size", "--max-lazy", "--no-opt", "--no-maglev"];
 

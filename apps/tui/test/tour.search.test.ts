@@ -23,7 +23,7 @@ const SCREENS = [
   ["8", /films\/1/],
 ] as const;
 
-/** Each would do something to a terminal, or move what is beside it. */
+/** Each would do something to a terminal, or move what is next to it. */
 const HOSTILE_KEYS = [
   "hostile/\u001b[2J\u001b]0;owned\u0007",
   "hostile/line\nbreak\ttab",

@@ -3,7 +3,7 @@ import { assert } from "./errors/assert.ts";
 /** The limits of the public interface. A call that exceeds one fails with a typed error; no value is clamped. */
 export const limits = {
   keyBytesMax: 1_024,
-  /** Of a value in the replicated state. Larger values are stored as blobs. */
+  /** The maximum size of a value in the replicated state. Larger values are stored as blobs. */
   valueBytesMax: 1_048_576,
   /** 16 TiB. */
   blobBytesMax: 2 ** 44,

@@ -23,7 +23,7 @@ export async function serve(directory: string, file: string): Promise<string> {
   return `${transport.localPeerId} ${transport.addresses[0] ?? ""} ${hash}`;
 }
 
-/** The result has the round trips of small requests that went on beside the copy. */
+/** The result has the round trips of small requests that ran during the copy. */
 export async function fetch(directory: string, address: string): Promise<() => Promise<readonly number[]>> {
   const { exchange, transport } = await createNode(directory);
   const [peerId = "", peerAddress = "", hash = ""] = address.split(" ");

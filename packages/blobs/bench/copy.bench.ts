@@ -5,7 +5,7 @@
  *     node --conditions=@aspenjs/source packages/blobs/bench/copy.bench.ts [MIB] [ROUNDS] [SYSTEM…]
  *
  * The time is from the first connection until the content is in the store of the receiver, or in its file. Only ratios
- * within one run are meaningful. Processor time, memory and the delay of the event loop are printed for the receiver and
+ * within one run are meaningful. CPU time, memory and the delay of the event loop are printed for the receiver and
  * for the provider. The own part of the delay leaves out the time that the machine gave to other processes.
  */
 import { fork, spawn, type ChildProcess } from "node:child_process";

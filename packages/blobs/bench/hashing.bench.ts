@@ -1,6 +1,6 @@
 /**
- * Speed of one thread on pieces of 1 MiB, beside other implementations. It counts processor time, so that other work on
- * the machine does not distort it:
+ * Speed of one thread on pieces of 1 MiB, compared with other implementations. It counts CPU time, so that other work
+ * on the machine does not distort it:
  *   node --conditions=@aspenjs/source packages/blobs/bench/hashing.bench.ts
  */
 import { blake3 as noble } from "@noble/hashes/blake3.js";

@@ -1,6 +1,6 @@
 /**
- * Additions, tags, holds, collections and receptions beside garbage collections, all in random order on one store. A
- * model knows what is protected.
+ * Additions, tags, holds, collections and receptions concurrent with garbage collections, all in random order on one
+ * store. A model knows what is protected.
  */
 import { assert } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/api/deterministic";

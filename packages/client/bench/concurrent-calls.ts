@@ -1,5 +1,5 @@
 /**
- * The processor time of a call: many at once, over the memory network, to a node in the same thread that answers
+ * The CPU time of a call: many at once, over the memory network, to a node in the same thread that answers
  * from a map. Both sides, the codec and the framing are in the figure.
  *
  *     node --conditions=@aspenjs/source packages/client/bench/concurrent-calls.ts

@@ -50,8 +50,8 @@ export interface AspenClient extends AsyncDisposable {
   /** The answering node's observation of the other members, of their clocks and of its own disk. */
   observe(options?: CallOptions): Promise<NodeObservation>;
   /**
-   * All present and former members: their addresses, release and status, and when they were last seen. Any node answers,
-   * from the state that it has applied.
+   * All current and former members: their addresses, release and status, and when they were last seen. Any node
+   * answers, from the state that it has applied.
    * @throws AspenError `invalid_request` if the node has an older release, which keeps no registry
    */
   listNodes(options?: CallOptions): Promise<readonly RegisteredNode[]>;

@@ -15,7 +15,7 @@ import { WatchMultiplexer } from "./streams/watch-multiplexer.ts";
 import { WriteSession } from "./writes/write-session.ts";
 
 export interface ConnectClientOptions {
-  /** The text of a client ticket. A function gives the present one for each new connection. */
+  /** The text of a client ticket. A function gives the current one for each new connection. */
   readonly ticket: string | (() => string);
   /** A started transport. It serves one client at a time, because a connection has one ticket. */
   readonly transport: ClientTransport;

@@ -124,7 +124,7 @@ const bounds = {
   blobVerifyBytesPerSecond: 128 * 1_048_576,
   /** Blobs of which members have received wrong content, and that are not compared yet. */
   blobDoubtsMax: 10_000,
-  /** Blobs that a node provides in the hash table, if it uses one: in all, and new ones in a round. */
+  /** Blobs that a node provides in the DHT, if it uses one: in all, and new ones in a round. */
   providedBlobsMax: 1_000,
   provisionsPerRound: 10,
   provisionPeriodMs: 10_000,

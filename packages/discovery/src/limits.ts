@@ -58,7 +58,7 @@ export const limits = {
   dnsTries: 2,
   /** For how long the peer at an address without a peer id is remembered. */
   dnsIdentityMs: 10 * MINUTE_MS,
-  /** Time between two searches of the hash table: at first, while there is no other node, and later. */
+  /** Time between two searches of the DHT: at first, while there is no other node, and later. */
   tablePeriodMsMin: SECOND_MS,
   tableLonelyPeriodMs: 4 * SECOND_MS,
   tablePeriodMs: 15 * SECOND_MS,
@@ -69,13 +69,13 @@ export const limits = {
   /** Peers that one query contacts at a time. */
   tableQueriesMax: 3,
   tableConnectionsMax: 128,
-  /** Connections of the hash table that have not yet proven to have the network key. */
+  /** Connections of the DHT that have not yet proven to have the network key. */
   tableHandshakesMax: 32,
-  /** Announcements that wait for a slow node of the hash table. Further ones are dropped. */
+  /** Announcements that wait for a slow node of the DHT. Further ones are dropped. */
   gossipBufferBytesMax: 262_144,
   /** How often `@libp2p/mdns` asks for other peers. */
   libp2pMdnsPeriodMs: 10 * SECOND_MS,
-  /** Stored records of other nodes and known addresses of hash table nodes, together. */
+  /** Stored records of other nodes and known addresses of DHT nodes, together. */
   tableEntriesMax: 16_384,
   /** Peers that a search for some content returns. */
   contentProvidersMax: 16,

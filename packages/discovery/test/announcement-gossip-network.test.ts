@@ -1,4 +1,4 @@
-/** Gossip in the hash table's network, on real sockets of the loopback interface. */
+/** Gossip in the DHT's network, on real sockets of the loopback interface. */
 import { randomBytes } from "node:crypto";
 import { generateIdentity } from "@aspenjs/transport/libp2p";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,4 +1,4 @@
-/** The hash table on real sockets of the loopback interface. */
+/** The DHT on real sockets of the loopback interface. */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo } from "node:net";

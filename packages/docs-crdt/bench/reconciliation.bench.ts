@@ -6,7 +6,7 @@
  *     RIVALS=/tmp/document-rivals node --conditions=@aspenjs/source \
  *       packages/docs-crdt/bench/reconciliation.bench.ts [aspen|yjs|automerge…] [ENTRIES…]
  *
- * Each figure is the median of up to five reconciliations. Processor time is that of both copies together. Copies of this
+ * Each figure is the median of up to five reconciliations. CPU time is that of both copies together. Copies of this
  * package lie in files, those of the others in memory. A system that takes more than 6 GiB or ten minutes gets a dash.
  */
 import { fork } from "node:child_process";

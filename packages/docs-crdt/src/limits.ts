@@ -37,7 +37,7 @@ export const limits = {
   documentsMax: 1_000,
   /** Reconciliations that a node has begun, and messages of peers that it answers at a time. */
   sessionsMax: 8,
-  /** Of these with one peer, so that a slow one does not hold up the others. */
+  /** The limit on reconciliations with one peer, so that a slow peer does not hold up the others. */
   sessionsPerPeerMax: 2,
   servedMessagesMax: 64,
   answerTimeoutMs: 30_000,

@@ -15,7 +15,7 @@ const PREFIXES = ["", "a", "a/", "a/1", "b"];
 const START_MS = 1_700_000_000_000;
 const SKEW_MS = 300_000;
 const MEETINGS_MAX = 4;
-/** Of ten messages, one is lost and one arrives twice. */
+/** One message in ten is lost, and one in ten arrives twice. */
 const FAULT = { numerator: 1, denominator: 10 };
 
 class LostMessage extends Error {}

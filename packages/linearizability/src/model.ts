@@ -64,8 +64,8 @@ export interface Model<State, Input, Output> {
   isRead?(input: Input, output: Output | UnknownOutput): boolean;
 
   /**
-   * Equal for inputs that do the same in every state. Of several equal operations without an answer only the first one
-   * needs to be tried.
+   * Equal for inputs that do the same in every state. Among several equal operations without an answer, only the first
+   * one needs to be tried.
    */
   inputKey?(input: Input): string;
 

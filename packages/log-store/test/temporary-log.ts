@@ -16,7 +16,7 @@ export const STORE_ID = "node-1";
 export const OPENERS = { lmdb: openLmdbLogStore, segments: openSegmentLogStore } as const;
 export type LogKind = keyof typeof OPENERS;
 
-/** Of an argument of a test program. */
+/** Returns the opener for the kind of log that a test program got as an argument. */
 export function openerOf(kind: string | undefined): (typeof OPENERS)[LogKind] {
   return kind === "segments" ? OPENERS.segments : OPENERS.lmdb;
 }

@@ -1,25 +1,25 @@
 import { assert, limits } from "@aspenjs/api";
 
 const KIB = 1_024;
-/** Heads and fixed fields of a message, beside its large part. */
+/** Heads and fixed fields of a message, besides its large part. */
 const MESSAGE_OVERHEAD_BYTES_MAX = 4 * KIB;
-/** Heads, revisions, version and lease of one entry, beside its key and value. */
+/** Heads, revisions, version and lease of one entry, besides its key and value. */
 const ENTRY_OVERHEAD_BYTES_MAX = 48;
 /** The list itself, key and value as four cells each, and four numbers. */
 const ENTRY_CELLS = 13;
-/** The cells of an answer beside its entries. */
+/** The cells of an answer besides its entries. */
 const ANSWER_CELLS = 32;
 /** The longest encoding of an integer. */
 const INTEGER_BYTES_MAX = 9;
 
-/** Heads and flags of one item of a multi command or a transaction, beside its keys and values. */
+/** Heads and flags of one item of a multi command or a transaction, besides its keys and values. */
 const ITEM_OVERHEAD_BYTES_MAX = 32;
 /** All heads and flags of one command. */
 const COMMAND_OVERHEAD_BYTES_MAX = 64 * KIB;
 /** The length of the longest encoded command. */
 export const LOG_COMMAND_BYTES_MAX = limits.commandBytesMax + COMMAND_OVERHEAD_BYTES_MAX;
 
-/** Heads and numbers in the result of one operation of a transaction, beside its entries. */
+/** Heads and numbers in the result of one operation of a transaction, besides its entries. */
 const OPERATION_OVERHEAD_BYTES_MAX = 32;
 const OPERATION_CELLS = 5;
 const RESULT_OVERHEAD_BYTES_MAX = 256;

@@ -64,7 +64,7 @@ async function apply(machine: KeyValueStateMachine, entries: readonly LogEntry[]
   if (outcome.kind === "fault") throw new Error(outcome.fault.message);
 }
 
-/** Also reports processor time, with checkpoints and garbage collection: on a busy machine it varies less. */
+/** Also reports CPU time, with checkpoints and garbage collection: on a busy machine it varies less. */
 class Stopwatch {
   readonly #startedMs = performance.now();
   readonly #startedCpu = process.cpuUsage();

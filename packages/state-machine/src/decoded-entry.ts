@@ -19,7 +19,7 @@ export type DecodedPayload =
   | {
       readonly kind: "command";
       readonly command: LogCommand;
-      /** Of the action. 0 for a command without a session, whose digest is never compared. */
+      /** The digest of the action. 0 for a command without a session, whose digest is never compared. */
       readonly digest: number;
     };
 

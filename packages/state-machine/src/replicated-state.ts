@@ -1,11 +1,11 @@
 /**
- * The state beside the table of keys, and how one log entry changes both. Pure: every backend runs this class, so that
+ * The state besides the table of keys, and how one log entry changes both. Pure: every backend runs this class, so that
  * replicas which have applied the same entries have the same state.
  *
  * Invariants
  * MA1  Entries are applied in log order, each exactly once.
  * MA2  Log time is the largest stamp applied so far: it never goes back.
- * MA3  One entry raises the revision by one, or leaves it.
+ * MA3  One entry increases the revision by one, or leaves it unchanged.
  * MA4  The membership is that of the last applied membership entry.
  */
 import { Buffer } from "node:buffer";

@@ -1,5 +1,5 @@
 /**
- * Latency of small requests beside a saturating stream, between two processes over libp2p on loopback: without the
+ * Latency of small requests during a saturating stream, between two processes over libp2p on loopback: without the
  * stream, with it on the same session, and with it on another connection.
  *   node --conditions=@aspenjs/source packages/transport/bench/beside-bulk.bench.ts
  */

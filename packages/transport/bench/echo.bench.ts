@@ -1,7 +1,7 @@
 /**
- * Requests per second, processor time per request, and stream throughput between two processes over libp2p on loopback:
+ * Requests per second, CPU time per request, and stream throughput between two processes over libp2p on loopback:
  *   node --conditions=@aspenjs/source packages/transport/bench/echo.bench.ts
- * Processor time is user and system time, printed for each process.
+ * CPU time is user and system time, printed for each process.
  */
 import { fork, type ChildProcess } from "node:child_process";
 import { once } from "node:events";

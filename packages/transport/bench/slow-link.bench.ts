@@ -1,6 +1,6 @@
 /**
- * Latency of small requests beside four streams, over links of 40 Mbit/s and 1 Gbit/s. Makes a network namespace for
- * the server, with `ip` and `tc`, and so needs root:
+ * Latency of small requests concurrent with four streams, over links of 40 Mbit/s and 1 Gbit/s. Makes a network
+ * namespace for the server, with `ip` and `tc`, and so needs root:
  *   node --conditions=@aspenjs/source packages/transport/bench/slow-link.bench.ts
  */
 import { execFileSync, spawn, type ChildProcess } from "node:child_process";

@@ -1,4 +1,4 @@
-/** Traffic beside large streams, over a simulated link with a rate, a delay and a large buffer. */
+/** Traffic concurrent with large streams, over a simulated link with a rate, a delay and a large buffer. */
 import type { TransportStream } from "@aspenjs/api";
 import { createVirtualClock, type VirtualClock } from "@aspenjs/api/deterministic";
 import { describe, expect, test } from "vitest";

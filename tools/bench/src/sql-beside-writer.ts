@@ -9,7 +9,7 @@ export interface SqlBesideWriterReport extends BesideWriterReport {
 
 const SQL = "SELECT count(*), max(mod_revision) FROM kv WHERE key LIKE 'a%'";
 
-/** One query after the other beside the writer. */
+/** Runs one query after another while the writer runs. */
 export async function measureSqlBesideWriter(options: BesideWriterOptions): Promise<SqlBesideWriterReport> {
   const cluster = await ProcessCluster.form(3);
   try {

@@ -29,9 +29,9 @@ const LEVEL_PHASES = 4;
 const LEVEL_MIB_MAX = 1;
 
 /**
- * Unauthenticated peers flood the nodes from a process of their own, beside the writer. They share the machine's cores
- * with the cluster. The memory of nodes grows under writes alone, up to a point: the flood begins when that is reached,
- * and the same writes continue without it afterwards.
+ * Unauthenticated peers flood the nodes from a process of their own, while the writer runs. They share the machine's
+ * cores with the cluster. The memory of nodes grows under writes alone, up to a point: the flood begins when that is
+ * reached, and the same writes continue without it afterwards.
  */
 export async function measureStrangersBesideWriter(options: BesideWriterOptions): Promise<StrangersBesideWriterReport> {
   const cluster = await ProcessCluster.form(3, [], MEMORY_PROBE_FLAGS);

@@ -25,7 +25,7 @@ export interface WatchersReport {
   readonly faults: number;
   readonly warmUpMs: Delivery;
   readonly deliveryMs: Delivery;
-  /** Of each node: before the first write, after the warm-up, then after each quarter. */
+  /** The resident memory of each node: before the first write, after the warm-up, then after each quarter. */
   readonly residentMib: readonly (readonly number[])[];
 }
 

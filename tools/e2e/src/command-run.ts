@@ -11,7 +11,7 @@ export interface CommandRunOptions {
   readonly deadline?: string;
   /** A program and its arguments that runs the command under the same process id. */
   readonly wrapper?: readonly string[];
-  /** The main file of `aspen`; that of the present sources unless given. */
+  /** The main file of `aspen`; that of the current sources unless given. */
   readonly main?: string;
 }
 

@@ -22,7 +22,7 @@ export const RELEASE_0_1_0: EarlierRelease = {
   commit: "3c5f71e11dea31cd5ef149bb84820d6ad27fff4f",
 };
 
-/** Writes data directories of format 2, with files of changes beside the state. */
+/** Writes data directories of format 2, with files of changes next to the state. */
 export const RELEASE_OF_FORMAT_2: EarlierRelease = {
   version: "0.2.0",
   commit: "3bad18559d79e2cf2e97de10e4422b8647d956eb",

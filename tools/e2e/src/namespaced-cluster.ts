@@ -70,7 +70,7 @@ export class NamespacedCluster {
     await this.processes.disconnect(client);
   }
 
-  /** The node's present address, with its peer id. */
+  /** The node's current address, with its peer id. */
   address(nodeId: NodeId): string {
     return `/ip4/${this.network.host(nodeId)}/tcp/${PORT}/p2p/${this.processes.node(nodeId).record.peerId}`;
   }

@@ -19,7 +19,7 @@ export interface NodeProcessOptions {
   /** Left out: the node has a join ticket, or makes a secret of its own. */
   readonly secretFile?: string | undefined;
   readonly flags?: readonly string[];
-  /** The main file of `aspen-node` in another release; that of the present sources unless given. */
+  /** The main file of `aspen-node` in another release; that of the current sources unless given. */
   readonly main?: string;
   /** For V8 itself, such as a limit of the heap. */
   readonly engineFlags?: readonly string[];

@@ -36,7 +36,7 @@ export class ProcessCluster {
     this.#secret = secret;
   }
 
-  /** @param main the main file of `aspen-node`; that of the present sources unless given */
+  /** @param main the main file of `aspen-node`; that of the current sources unless given */
   static async create(main?: string): Promise<ProcessCluster> {
     const directory = await mkdtemp(join(tmpdir(), "aspen-e2e-"));
     const secretFile = join(directory, "cluster.secret");

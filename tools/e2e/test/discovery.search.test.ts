@@ -42,7 +42,7 @@ class SeekingHost {
     createInterface(this.#child.stdout).on("line", (line) => this.heard.push(JSON.parse(line) as FoundPeer));
   }
 
-  /** Whether the last hint about the other host has its present address. */
+  /** Whether the last hint about the other host has its current address. */
   knows(nodeId: NodeId, network: NetworkNamespaces): boolean {
     const last = this.heard.findLast(({ peerId }) => peerId === peerIdOf(nodeId));
     return last?.addresses.join(" ") === `/ip4/${network.host(nodeId)}/tcp/7600`;

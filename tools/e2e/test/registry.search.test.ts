@@ -59,7 +59,7 @@ test("lists all nodes, one that is killed, all of them after a restart, and wher
   await vi.waitFor(async () => {
     expect((await client.listNodes())[2]).toEqual(listed(moved, "online"));
   }, WAIT);
-  // The status asks each member for its present address, not for the one with which it joined.
+  // The status asks each member for its current address, not for the one with which it joined.
   const status = await new CommandRun(["cluster", "status", "-o", "raw"], { ticket: formed.ticket() }).ended();
   expect(status).toMatchObject({ exitCode: 0, errors: "" });
   expect(status.output).toMatch(/^3 (follower|leader)$/m);

@@ -85,7 +85,7 @@ describe.skipIf(!isInstallable)("a cluster of release 0.1.0, replaced node by no
     await cluster?.close();
   }, 60_000);
 
-  /** Stops the node, and starts this program at its address with its data. Without a program: the present sources. */
+  /** Stops the node, and starts this program at its address with its data. Without a program: the current sources. */
   async function replace(nodeId: NodeId, main: string | undefined, flags: readonly string[]): Promise<void> {
     const before = cluster.nodes.get(nodeId);
     await before?.stop();

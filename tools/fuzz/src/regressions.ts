@@ -1,4 +1,4 @@
-/** Inputs that once failed, one file each, beside the target that they failed. They are part of the source. */
+/** Inputs that once failed, one file each, next to the target that they failed. They are part of the source. */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

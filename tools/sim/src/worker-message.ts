@@ -18,7 +18,7 @@ export interface SeedResult {
   readonly violation: Violation | undefined;
   readonly metrics: RunMetrics;
   readonly traceHash: string;
-  /** Processor time. */
+  /** CPU time. */
   readonly cpuMs: number;
 }
 

@@ -3,7 +3,10 @@ import { freePort, type Job, type Shell } from "./shell.ts";
 
 /** What a reader of an example knows without being told. An example without a note runs as printed, and must succeed. */
 export interface Note {
-  /** The examples that it is for. Of several notes, all `before` and `replace` apply, and the last of each other field. */
+  /**
+   * The examples that it is for. With several notes, all `before` and `replace` apply, and the last of each other
+   * field.
+   */
   readonly when: RegExp;
   /** A line that makes what the example needs. */
   readonly before?: string | ((shell: Shell) => Promise<void>);

@@ -21,7 +21,7 @@ export interface StagedContentOptions {
   readonly byteLength: number;
   /** The hash is that of a collection. */
   readonly isCollection: boolean;
-  /** Of a directory, with the bytes that it was read from. */
+  /** For a directory: its index, and the bytes that the index was read from. */
   readonly directory: { readonly index: DirectoryIndex; readonly line: Uint8Array } | undefined;
 }
 
@@ -87,7 +87,10 @@ export class StagedContent {
     return this.#presentBytes;
   }
 
-  /** Writes what follows the present bytes. @throws AspenError `unavailable` if the stream ends too early */
+  /**
+   * Writes what follows the bytes that are already staged.
+   * @throws AspenError `unavailable` if the stream ends too early
+   */
   async write(reader: PieceReader): Promise<void> {
     for (const file of this.#files) {
       if (file.offset + file.byteLength > this.#presentBytes) await this.#writeFile(file, reader);

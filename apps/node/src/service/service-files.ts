@@ -106,7 +106,7 @@ function imageName(version: string): string {
   return `aspen-node:${version}`;
 }
 
-/** Aspen is in no registry, where a stranger could publish its name. So the image is built from the user's own tarball. */
+/** Aspen is in no registry, where anyone could publish its name. So the image is built from the user's own tarball. */
 function dockerfile({ version }: ProgramPlace): string {
   const tarball = `aspen-${version}.tgz`;
   return `# Save this as Dockerfile in an empty directory, and run there, with the URL from which you installed Aspen:

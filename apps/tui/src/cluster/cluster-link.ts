@@ -126,7 +126,7 @@ export class ClusterLink implements ClusterAccess {
     }
   }
 
-  /** One poller for each member, at its present addresses. */
+  /** One poller for each member, at its current addresses. */
   #adjustPollers(members: readonly Member[]): void {
     for (const [nodeId, poller] of this.#pollers) {
       const member = members.find((candidate) => candidate.nodeId === nodeId);

@@ -27,7 +27,7 @@ export interface LogReading {
 }
 
 const NODE_FILE_BYTES_MAX = 64 * 1_024;
-/** Of pino. */
+/** The numbers that pino uses for the log levels. */
 const LEVEL_NUMBERS: Readonly<Record<LogLevelName, number>> = { debug: 20, info: 30, warn: 40, error: 50 };
 
 /** The clusters whose nodes have their data in this directory. */

@@ -11,7 +11,7 @@ interface Chart {
   readonly values: (sample: Sample) => number | undefined;
   /** Drawn as dots above the values. */
   readonly peaks?: (sample: Sample) => number | undefined;
-  /** The present numbers. */
+  /** The current numbers. */
   readonly text: (sample: Sample) => string;
 }
 

@@ -16,7 +16,7 @@ type Statuses = ReadonlyMap<string, StoredBlobStatus>;
 export interface BlobsState {
   readonly list: PagedList<BlobRow>;
   readonly position: ListPosition;
-  /** Of the blobs that are shown, by their hashes. */
+  /** The statuses of the blobs that are shown, by hash. */
   readonly statuses: Statuses;
 }
 

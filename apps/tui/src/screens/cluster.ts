@@ -1,4 +1,4 @@
-/** The nodes at a glance, what is wrong with them and how to mend it, and the last elections. */
+/** The nodes at a glance, what is wrong with them and how to fix it, and the last elections. */
 import type { NodeActivity } from "@aspenjs/api";
 import { formatDuration, healthText } from "@aspenjs/operator";
 import {

@@ -152,7 +152,7 @@ export function leadershipOf(view: ClusterView, nowMs: number): Leadership | und
   return latest === undefined ? undefined : { leader: latest.nodeId, term: latest.term };
 }
 
-/** Adds the present second to the charts. */
+/** Adds the current second to the charts. */
 export function withSample(view: ClusterView, nowMs: number): ClusterView {
   const readings = freshReadings(view, nowMs);
   const leader = leadershipOf(view, nowMs)?.leader;

@@ -4,7 +4,7 @@ import type { Line } from "./line.ts";
 
 /** Modules of the quiet zone. Readers need a lighter border. */
 const BORDER = 2;
-/** Of the largest QR code, as bytes. */
+/** The capacity of the largest QR code, in byte mode. */
 const CHARACTERS_MAX = 2_953;
 const BLOCKS = [" ", "▄", "▀", "█"];
 

@@ -1,7 +1,7 @@
 import type { Compare, TransactionOperation } from "../writes/transaction.ts";
 import type { WriteCommand } from "../writes/write-command.ts";
 
-/** A value that a command writes, or only compares with the present one. */
+/** A value that a command writes, or only compares with the current one. */
 export type ValueUse = "stored" | "compared";
 
 /** Every write passes here, so nothing is allocated. */

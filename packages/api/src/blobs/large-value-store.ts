@@ -45,7 +45,7 @@ export interface GetStreamRequest extends GetRequest {
 export interface ValueStream extends ReadLabel, AsyncIterable<Uint8Array> {
   /** With an empty `value`. */
   readonly entry: KeyValueEntry;
-  /** Of the whole value. */
+  /** The size of the whole value. */
   readonly byteLength: number;
 }
 

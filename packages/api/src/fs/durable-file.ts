@@ -111,7 +111,7 @@ export async function renameOver(staged: string, path: string): Promise<void> {
 }
 
 /**
- * Creates the file unless it exists. Of several writers at once exactly one creates it.
+ * Creates the file unless it exists. If several writers try at once, exactly one creates it.
  * @returns whether this call created it
  */
 export async function createFile(path: string, content: string | Uint8Array): Promise<boolean> {

@@ -1,6 +1,6 @@
 /**
  * Files that survive a crash: each is written completely or not at all, and only its owner can read it. For adapters
- * that keep data beside a database. Also reads the files and directories that users name.
+ * that keep data next to a database. Also reads the files and directories that users name.
  * @packageDocumentation
  */
 export { assertChecksum, withChecksum } from "./checked-record.ts";

@@ -151,7 +151,7 @@ class MemoryKeyValueStore implements KeyValueStore {
     return new MemoryWatch(this.#history, request, this.#clock, options?.signal);
   }
 
-  /** Moves to the present time, and ends each lease that is due by an entry of its own. */
+  /** Moves to the current time, and ends each lease that is due by an entry of its own. */
   #catchUp(): void {
     const nowMs = this.#clock?.nowMs() ?? 0;
     if (nowMs === this.#nowMs) return;

@@ -11,7 +11,7 @@ const PROBE_RUNS = 2;
 
 /**
  * Runs a task once for all items that arrive in a turn of the event loop. While items come one by one, the task runs as soon
- * as the present callback has ended instead: waiting for the end of each turn makes a single request a tenth slower.
+ * as the current callback has ended instead: waiting for the end of each turn makes a single request a tenth slower.
  */
 export class BatchScheduler {
   readonly #clock: Pick<Clock, "defer" | "soon">;

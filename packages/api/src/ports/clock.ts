@@ -10,6 +10,6 @@ export interface Clock {
   setTimer(delayMs: number, callback: () => void): CancelTimer;
   /** Runs the callback once, after the other work of this turn of the event loop. */
   defer(callback: () => void): void;
-  /** Runs the callback once, after the present one and before other input. Without it, `defer` is used. */
+  /** Runs the callback once, after the current one and before other input. Without it, `defer` is used. */
   soon?(callback: () => void): void;
 }

@@ -54,7 +54,7 @@ export interface StateMachine<Result> {
    * `flush` may have much to write. Optional.
    */
   sync?(): Promise<FlushOutcome>;
-  /** Writes a durable snapshot of the present state, concurrently with `apply`. Replaces the latest one. */
+  /** Writes a durable snapshot of the current state, concurrently with `apply`. Replaces the latest one. */
   takeSnapshot(): Promise<TakeSnapshotOutcome>;
   /**
    * An installed snapshot becomes the latest before it replaces the state, so that a restart in between still finds the

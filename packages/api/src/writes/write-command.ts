@@ -112,7 +112,7 @@ export type CompareResult =
       readonly kind: "compare";
       readonly outcome: "conflict";
       readonly revision: Revision;
-      /** The key's present entry; `undefined` when the key does not exist. */
+      /** The key's current entry; `undefined` when the key does not exist. */
       readonly actual: KeyValueEntry | undefined;
     };
 

@@ -22,7 +22,7 @@ export interface BlobReads {
 }
 
 export interface DirectoryContent extends AsyncIterable<Uint8Array> {
-  /** Of the whole stream. */
+  /** The size of the whole stream. */
   readonly byteLength: number;
 }
 

@@ -11,7 +11,7 @@ import { storageError } from "./storage-error.ts";
 import { StoreThreads } from "./workers/store-threads.ts";
 
 export interface ExamineBlobStoreOptions {
-  /** Of a store that no process has open, and none opens meanwhile. */
+  /** The directory of the store. No process may have the store open, or open it during the examination. */
   readonly directory: string;
   /** For a copy of the catalog, because SQLite changes files that it reads. */
   readonly scratchDirectory: string;

@@ -13,7 +13,7 @@ export async function lockDirectory(path: string): Promise<() => void> {
   await open(path, "wx", PRIVATE_FILE_MODE).then((handle) => handle.close(), ignoreExisting);
   const database = new BetterSqlite3(path, { timeout: 0 });
   try {
-    // The journal in memory keeps SQLite from creating one beside the file.
+    // The journal in memory keeps SQLite from creating one next to the file.
     database.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
     return () => database.close();
   } catch (error) {

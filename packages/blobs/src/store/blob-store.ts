@@ -116,8 +116,8 @@ export class BlobStore {
   }
 
   /**
-   * Takes over content that an adapter has staged. It replaces what the store has of the same blob, which mends damaged
-   * content too.
+   * Takes over content that an adapter has staged. It replaces what the store has of the same blob, which repairs
+   * damaged content too.
    */
   async addFinished(finished: FinishedContent, options: AddOptions = {}): Promise<AddedBlob> {
     const { byteLength, place, content } = finished;
@@ -130,7 +130,7 @@ export class BlobStore {
   }
 
   /**
-   * Opens a blob to read it. Of a partial one, the ranges that were fetched can be read.
+   * Opens a blob to read it. If the blob is partial, the ranges that were fetched can be read.
    * @throws AspenError `not_found`
    */
   async open(hash: BlobHash): Promise<BlobReader> {

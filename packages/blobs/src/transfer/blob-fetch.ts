@@ -47,7 +47,7 @@ export class BlobFetch {
   #small: Uint8Array | undefined;
   /** Whether the content was added to the store in another way in the meantime. */
   #isAdded = false;
-  /** A failure of this side, such as a full disk, which no other provider can mend. */
+  /** A failure of this side, such as a full disk, which no other provider can fix. */
   #fault: { readonly error: unknown } | undefined;
   /** Resolves when one provider is not enough: the blob is large, or a provider has failed. */
   readonly #needsMore = Promise.withResolvers<void>();

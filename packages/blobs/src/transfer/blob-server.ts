@@ -114,7 +114,7 @@ async function sendAnswer(stream: TransportStream, answer: Answer): Promise<void
   }
 }
 
-/** Of very many parts, the last ones: the last group proves the size. */
+/** Keeps only the last parts if there are too many, because the last group proves the size. */
 function namedParts(parts: GroupRanges | undefined): GroupRanges | undefined {
   return parts && GroupRanges.of(...[...parts].slice(-limits.rangesMax));
 }

@@ -18,7 +18,7 @@ export interface ProviderReport {
 }
 
 export interface FetchProgress {
-  /** Of all blobs of the fetch whose size is proved. */
+  /** The total size of the blobs in this fetch whose size has been proved. */
   readonly byteLength: number;
   readonly presentBytes: number;
 }

@@ -24,8 +24,8 @@ export function compareHashes(lengths: readonly number[]): void {
 }
 
 /**
- * Lengths at, and one byte beside, the edges of the tree below `lengthMax`: first powers of two, then multiples of
- * groups, chunks and blocks.
+ * Lengths at, and one byte on either side of, the edges of the tree below `lengthMax`: first powers of two, then
+ * multiples of groups, chunks and blocks.
  */
 export function edgeLengths(count: number, lengthMax: number): readonly number[] {
   const lengths = new Set<number>();

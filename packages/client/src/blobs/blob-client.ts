@@ -28,7 +28,7 @@ export interface BlobRange {
 }
 
 export interface BlobContent extends AsyncIterable<Uint8Array> {
-  /** Of the whole blob. */
+  /** The size of the whole blob. */
   readonly byteLength: number;
 }
 

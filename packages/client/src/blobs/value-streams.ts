@@ -91,7 +91,7 @@ export class Transfer {
   /** Since when attempts fail (CV3). */
   #failingSinceMs: number | undefined;
   #isReading = false;
-  /** Of the last stream, and of the next one if that is to go on there. */
+  /** The endpoint of the last stream. The next stream uses it too if the transfer stays on that node. */
   #endpoint: Endpoint | undefined;
   #next: Endpoint | undefined;
   #restartedAt = 0;

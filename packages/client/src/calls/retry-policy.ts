@@ -80,7 +80,7 @@ export class RetryPolicy {
   /** Whether a node of the cluster failed in this round. Others may still wait to join. */
   #hasMember = false;
   #areAllOutside = true;
-  /** Of this round. */
+  /** The refusal of the ticket in this round, if there was one. */
   #ticketRefusal: AspenError | undefined;
   #isTicketAccepted = false;
   #lastError: AspenError | undefined;

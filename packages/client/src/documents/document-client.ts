@@ -48,7 +48,7 @@ export interface ClusterDocument {
   delete(key: string, options?: CallOptions): Promise<void>;
   /** Makes up to 1,000 changes together, all or none. */
   write(changes: readonly DocumentWrite[], options?: CallOptions): Promise<void>;
-  /** The present values in the order of their keys. */
+  /** The current values in the order of their keys. */
   list(request?: DocumentListRequest, options?: CallOptions): Promise<DocumentList>;
   /**
    * The changes from now on, as they come to the answering node. When another node has to go on, it repeats the newest

@@ -25,7 +25,7 @@ import { limits } from "../limits.ts";
  * Invariants
  * KP1  A node id belongs to the peer id that the membership records. A proof of the secret does not change that.
  * KP2  Members and admitted peers may use the consensus protocol, since this node's membership may be out of date. A
- *      new learner knows no members. A node that lags may not know the present leader, or only that it left once, and
+ *      new learner knows no members. A node that lags may not know the current leader, or only that it left once, and
  *      can learn about it only from that leader. A former member can do no harm: nodes that hear from a leader grant no
  *      pre-vote. Members that left with the latest change need no proof, so that they can learn of the change.
  */

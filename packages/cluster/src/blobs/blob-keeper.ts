@@ -97,7 +97,7 @@ export class BlobKeeper {
     else this.#missing.set(hash, blob);
   }
 
-  /** @throws AspenError `unavailable` if this node does not know the present state */
+  /** @throws AspenError `unavailable` if this node does not know the current state */
   async collect(isDryRun: boolean): Promise<CollectedBlobs> {
     const { store, state, references, underWay } = this.#deps;
     await state.freshen("linearizable");

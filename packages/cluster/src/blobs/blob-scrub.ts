@@ -1,5 +1,5 @@
 /**
- * Looks for damage in the blobs of this node, and has it mended.
+ * Looks for damage in the blobs of this node, and has it repaired.
  *
  * Invariants
  * KJ1  Every complete blob is compared with its hash once in `blobScrubMs`, and at once when a member has received wrong

@@ -98,7 +98,7 @@ export class LargeValues {
   readonly #gate: LargeValueGate;
   readonly #provided: ProvidedBlobs | undefined;
   #service: ValueService | undefined;
-  /** Of the sequence that was last looked at for a client. */
+  /** The child hashes of the sequence that was last looked up for a client. */
   #lastChildren: { readonly sequence: string; readonly hashes: ReadonlySet<string> } | undefined;
 
   constructor(deps: LargeValuesDeps) {

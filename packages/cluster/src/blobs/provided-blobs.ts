@@ -1,5 +1,5 @@
 /**
- * Tells the hash table of the cluster which blobs this node has whole, and finds others there.
+ * Tells the cluster's DHT which blobs this node has whole, and finds others there.
  *
  * Invariants
  * KV4  At most `providedBlobsMax` blobs are provided, and `provisionsPerRound` are added in a round. What is no longer

@@ -55,7 +55,7 @@ export interface ValueServiceDeps {
   /** @throws AspenError if the client has no ticket for this */
   readonly authorize: (peerId: PeerId, access: "read" | "write") => BlobClientTicket;
   readonly mayRead: (hash: string, ticket: BlobClientTicket) => Promise<boolean>;
-  /** Has the damage in these bytes of a blob mended. */
+  /** Requests a repair of the damage in these bytes of a blob. */
   readonly verify: (hash: string, range: RequestedRange) => Promise<void>;
   readonly lost: Pick<LostValues, "fetch" | "isNamed">;
 }
@@ -63,7 +63,7 @@ export interface ValueServiceDeps {
 const WORKING = encodeBlobStreamEvent({ kind: "working" });
 /** Groups of one chunk: 256 KiB. */
 const FRAME_GROUPS = 16;
-/** Looked at where one group is damaged: others beside it may be, too. */
+/** Looked at where one group is damaged: others next to it may be, too. */
 const DOUBTED_BYTES = 16 * 1_048_576;
 /** Received between two looks at the free space. */
 const CHECKED_BYTES = 64 * 1_048_576;

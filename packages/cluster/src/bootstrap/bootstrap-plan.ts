@@ -25,7 +25,7 @@ export type BootstrapPlan =
  *
  * Invariants
  * KB1  A node founds no cluster while it can reach a member of one, or a node with the secret that refuses it, or
- *      after it has seen the hash table of another cluster id.
+ *      after it has seen the DHT of another cluster id.
  * KB2  Exactly `foundingNodeCount` new nodes found a cluster. With more of them, nodes could choose different ones.
  * KB3  The founding node with the lowest id asks the others. The others wait for it.
  */

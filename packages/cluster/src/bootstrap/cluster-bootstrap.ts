@@ -32,7 +32,7 @@ export class ClusterBootstrap {
   readonly #deps: ClusterBootstrapDeps;
   #state: "idle" | "running" | "stopped" = "idle";
   #cancelTimer: CancelTimer = () => {};
-  /** The present plan as text, and since when it has been the same. */
+  /** The current plan as text, and since when it has been the same. */
   #plan = { text: "", sinceMs: 0 };
 
   constructor(deps: ClusterBootstrapDeps) {

@@ -19,7 +19,7 @@ function set(client, key, byte, byteLength = 1) {
   return client.store.write({ kind: "set", key, value: new Uint8Array(byteLength).fill(byte) });
 }
 
-/** Sends requests as they are, without the features of the present client. */
+/** Sends requests as they are, without the features of the current client. */
 async function rawClient(nodeId, ticket = {}) {
   const gate = { mayConnect: () => true, mayUse: () => true };
   const transport = cluster.network.createTransport(`raw-${nodeId}`, { gate });

@@ -21,7 +21,7 @@ export interface DiscoveryOptions {
   readonly dnsServices?: readonly string[];
   /** Addresses of DNS servers; those of the system if left out. */
   readonly dnsServers?: readonly string[];
-  /** The distributed hash table of this cluster. */
+  /** The DHT of this cluster. */
   readonly hashTable?: HashTableOptions;
 }
 
@@ -109,7 +109,7 @@ function askedSources(options: DiscoveryOptions, context: DiscoveryContext, book
   return sources;
 }
 
-/** Imported only when it is used: libp2p's hash table is as large as the rest of libp2p. */
+/** Imported only when it is used: libp2p's DHT is as large as the rest of libp2p. */
 async function hashTableSource(
   { entrances = [], ...options }: HashTableOptions,
   context: DiscoveryContext,

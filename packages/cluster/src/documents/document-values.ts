@@ -11,7 +11,7 @@ export class DocumentValues implements ValueStore {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #renewalMs: number;
   readonly #documents: () => Iterable<SharedDocument>;
-  /** Of the values that documents named at the last renewal, and of those added since. */
+  /** Holds the values that documents referred to at the last renewal, and those added since. */
   #hold: BlobHold;
   #renewedMs: number;
 

@@ -73,7 +73,7 @@ export class LocalClient {
       clock,
       random,
     });
-    // Each connection gets a ticket of its own, which the present secret has signed.
+    // Each connection gets a ticket of its own, which the current secret has signed.
     const ticket = () => issuer.issueClientTicket({ access: "admin", keyPrefixes: [], ttlMs: undefined });
     const nearest = transport.nodeAddress;
     return createClient({ ticket, nearest, transport, clock, random, logger, ownsTransport: true });

@@ -23,7 +23,7 @@ export class ReachabilityChecker {
     this.#deps = deps;
   }
 
-  /** The latest check of the present addresses, if there is one. */
+  /** The latest check of the current addresses, if there is one. */
   describe(): OwnReach | undefined {
     if (this.#latest === undefined || !this.#isCurrent(this.#latest)) return undefined;
     const { atMs, ...check } = this.#latest;

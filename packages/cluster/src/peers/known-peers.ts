@@ -26,7 +26,7 @@ export interface NodeDiscovery {
   readonly greet: (peerId: PeerId) => void;
   /** Signs and checks announcements for another cluster from now on. */
   readonly changeCluster?: (clusterId: string) => void;
-  /** What the hash table has found out about other clusters with the same secret. */
+  /** What the DHT has found out about other clusters with the same secret. */
   readonly table?: { readonly hasTriedEntrances: boolean; readonly otherClusterId: string | undefined } | undefined;
   /** Resolves when the book is stored. */
   readonly close: () => Promise<unknown>;

@@ -58,7 +58,7 @@ export class SystemValue<Value> {
   }
 
   /**
-   * Writes what `next` makes of the present value. When another writer comes first, `next` is called again.
+   * Writes what `next` makes of the current value. When another writer comes first, `next` is called again.
    * @param next returns `undefined` when there is nothing to change
    * @returns whether there was something to change
    * @throws AspenError `unavailable` when other writers come first again and again; as `RaftNode.propose`

@@ -137,7 +137,10 @@ export class SpaceGuard {
     return true;
   }
 
-  /** (FS5) The snapshot is stored, and copied beside the state that it replaces. @throws AspenError `resource_exhausted` */
+  /**
+   * (FS5) The snapshot is stored, and copied next to the state that it replaces.
+   * @throws AspenError `resource_exhausted`
+   */
   async admitSnapshot(byteLength: number): Promise<void> {
     await this.#own?.refresh();
     const reading = this.#own?.reading;

@@ -65,8 +65,8 @@ export class TicketIssuer {
   }
 
   /**
-   * The first address of every member, then the second ones, and so on: the ticket works while any node is up. Of this
-   * node the present ones: right after a start at another address, the cluster does not know them yet.
+   * The first address of every member, then the second ones, and so on: the ticket works while any node is up. For this
+   * node, the current addresses are used: right after a start at another address, the cluster does not know them yet.
    */
   #memberAddresses(): readonly string[] {
     const { directory, transport, identity } = this.#deps;

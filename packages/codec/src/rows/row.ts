@@ -41,7 +41,7 @@ export function encodeRowPieces(row: Row): readonly Uint8Array[] {
   return pieces;
 }
 
-/** Of the encoded row. */
+/** The size of the encoded row. */
 export function rowByteLength(row: Row): number {
   return cellLength(row);
 }

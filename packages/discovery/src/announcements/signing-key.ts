@@ -44,7 +44,7 @@ export class SigningKey {
       throw new AspenError("corrupt", "not an Ed25519 private key");
     }
     const key = SigningKey.fromSeed(bytes.subarray(IDENTITY_HEAD.byteLength, -PUBLIC_KEY_BYTES));
-    // With another public key beside its seed, it would make signatures that no peer accepts.
+    // With another public key next to its seed, it would make signatures that no peer accepts.
     if (bytes.subarray(-PUBLIC_KEY_BYTES).equals(key.publicKey)) return key;
     throw new AspenError("corrupt", "the private key does not match its public key");
   }

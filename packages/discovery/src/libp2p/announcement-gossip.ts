@@ -1,5 +1,5 @@
 /**
- * Announcements over gossipsub. Each reaches all nodes of the hash table, although every node passes it on to a few
+ * Announcements over gossipsub. Each reaches all nodes of the DHT, although every node passes it on to a few
  * others only (SPEC.md, DT4 and DT5).
  */
 import {

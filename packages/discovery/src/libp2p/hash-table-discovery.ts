@@ -1,6 +1,6 @@
 /**
- * Peers from a distributed hash table (Kademlia) that only the nodes of the cluster join. Every node stores its signed
- * announcement there and searches for those of others, so one bootstrap address is enough to find all nodes. For
+ * Peers from a distributed hash table (Kademlia DHT) that only the nodes of the cluster join. Every node stores its
+ * signed announcement there and searches for those of others, so one bootstrap address is enough to find all nodes. For
  * clusters whose nodes do not know each other yet, or are not all connected to each other (SPEC.md, DT1 to DT3).
  */
 import {
@@ -27,7 +27,7 @@ import { readOtherTable } from "./other-table.ts";
 
 export interface HashTableDiscoveryOptions extends Omit<HashTableNodeOptions, "onGossip"> {
   /**
-   * Bootstrap addresses: where other nodes listen for the hash table, with or without a peer id. One that answers is
+   * Bootstrap addresses: where other nodes listen for the DHT, with or without a peer id. One that answers is
    * enough.
    */
   readonly entrances: readonly string[];

@@ -1,5 +1,5 @@
 /**
- * A node of the cluster's hash table: libp2p's Kademlia on an endpoint of its own, so that it shares no connection with
+ * A node of the cluster's DHT: libp2p's Kademlia on an endpoint of its own, so that it shares no connection with
  * consensus. Only nodes with the network key get as far as libp2p's handshake (SPEC.md, DT1).
  */
 import { noise } from "@libp2p/noise";

@@ -1,5 +1,5 @@
 /**
- * Peers from a distributed hash table that only the nodes of the cluster join.
+ * Peers from a distributed hash table (DHT) that only the nodes of the cluster join.
  * @packageDocumentation
  */
 export { HashTableDiscovery } from "./hash-table-discovery.ts";

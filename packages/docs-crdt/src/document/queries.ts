@@ -19,7 +19,7 @@ export interface EntryQuery extends ValueQuery {
   readonly author?: KeyId;
 }
 
-/** The present values in the order of their keys: for each key the newest entry of all authors. */
+/** The current values in the order of their keys: for each key the newest entry of all authors. */
 export function listValues(set: EntrySet, query: ValueQuery): readonly Entry[] {
   const limit = limitOf(query);
   const values: Entry[] = [];

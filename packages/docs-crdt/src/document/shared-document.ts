@@ -144,7 +144,7 @@ export class SharedDocument {
     return value === undefined ? undefined : new TextDecoder().decode(value);
   }
 
-  /** Resolves when the content of the present value is in this copy: at once, unless it is a large value of others. */
+  /** Resolves when the content of the current value is in this copy: at once, unless it is a large value of others. */
   async waitForContent(key: string, { signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
     for (;;) {
       this.replica.assertUsable();
@@ -173,7 +173,7 @@ export class SharedDocument {
     ];
   }
 
-  /** The present values in the order of their keys. */
+  /** The current values in the order of their keys. */
   list(query: ValueQuery = {}): readonly Entry[] {
     this.replica.assertUsable();
     return listValues(this.replica.set, query);
@@ -274,7 +274,7 @@ export class SharedDocument {
     return keyText(this.replica.set.fingerprints.summary(ALL_IDS).fingerprint);
   }
 
-  /** Of all authors: values, deletions and revocations. */
+  /** The number of entries of all authors: values, deletions and revocations. */
   get entryCount(): number {
     return this.replica.set.fingerprints.summary(ALL_IDS).count;
   }

@@ -38,14 +38,14 @@ const fingerprinted = new Uint8Array(NUMBER_BYTES + SET_HASH_BYTES);
 
 const NOTHING: Sum = { count: 0, sum: SetHash.ofNothing() };
 
-/** Of a range without entries. */
+/** The fingerprint of a range without entries. */
 export const EMPTY_FINGERPRINT = fingerprintOf(NOTHING);
 
 export class FingerprintIndex {
   readonly #heads: Table;
   readonly #stored: Table;
   readonly #blocks: Block[] = [];
-  /** Of all blocks: most reconciliations compare nothing else. */
+  /** The sum of all blocks. Most reconciliations compare nothing else. */
   readonly #total = { count: 0, sum: SetHash.ofNothing() };
   readonly #summed = SetHash.ofNothing();
   readonly #changed = new Set<Block>();
@@ -205,7 +205,7 @@ function fingerprintOf({ count, sum }: Sum): Uint8Array {
   return hash("sha256", fingerprinted, "buffer");
 }
 
-/** Of the first entries of a block. Adds up the smaller side. */
+/** The hash sum of the first entries of a block. Adds up the smaller side. */
 function sumOfFirst(count: number, hashes: readonly IdAndHash[], block: Block): SetHash {
   const isLowerHalf = count <= hashes.length / 2;
   const sum = isLowerHalf ? SetHash.ofNothing() : SetHash.of(block.sum.bytes);

@@ -1,6 +1,6 @@
 /**
- * Builds a new copy of a damaged document beside it, from its intact entries and those of peers. The new copy replaces the
- * damaged file only when it provably has everything that the file had: DS5 of SPEC.md.
+ * Builds a new copy of a damaged document next to it, from its intact entries and those of peers. The new copy replaces
+ * the damaged file only when it provably has everything that the file had: DS5 of SPEC.md.
  *
  * A copy records each entry twice, as the entry and as its head. Either list, if it is intact, says what the copy had.
  */

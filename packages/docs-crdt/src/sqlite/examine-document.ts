@@ -25,7 +25,7 @@ export type DocumentExamination =
   /** The copy does not fit into the scratch directory. */
   | { readonly kind: "noRoom"; readonly neededBytes: number; readonly availableBytes: number };
 
-/** Reads a whole document, and verifies every row. Changes nothing beside the file. */
+/** Reads a whole document, and verifies every row. Changes nothing next to the file. */
 export async function examineDocument(options: ExamineDocumentOptions): Promise<DocumentExamination> {
   const { path, scratchDirectory } = options;
   const copy = join(scratchDirectory, basename(path));

@@ -11,7 +11,7 @@ export interface RankedHistory<Input, Output> {
   /** Completed operations have the numbers below this, pending ones those from this on. */
   readonly completedCount: number;
   readonly callRanks: Int32Array;
-  /** Of completed operations only. */
+  /** Only completed operations have a return rank. */
   readonly returnRanks: Int32Array;
 }
 

@@ -55,7 +55,7 @@ function mayMatterToSwapRegister<Value extends Scalar>(
   if (effect.kind === "read" || input.kind === "write") return false;
   if (input.kind === "read") return output !== unknownOutput && isSameScalar(effect.value, output);
   if (output === unknownOutput) {
-    // Of two swaps that expect the same value only the first one succeeds.
+    // If two swaps expect the same value, only the first one succeeds.
     const isRival = effect.kind === "compareAndSwap" && isSameScalar(effect.expected, input.expected);
     return isRival || isSameScalar(effect.value, input.expected);
   }

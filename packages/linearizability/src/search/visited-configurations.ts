@@ -26,7 +26,7 @@ export interface Configuration {
  * one only by more pending operations is covered by it: every continuation from there also works from the remembered
  * one.
  *
- * Of the completed operations only the words from `firstOpen` to `lastPlaced` are stored. Their number depends on how
+ * For the completed operations, only the words from `firstOpen` to `lastPlaced` are stored. Their number depends on how
  * many calls overlap, not on the length of the history. Records lie in one array and are chained by hash. A record
  * holds: next record, state, first stored word, count of stored words, count of words of the pending operations, then
  * the words.

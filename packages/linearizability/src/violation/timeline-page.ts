@@ -29,7 +29,7 @@ const LABEL_WIDTH = 130;
 const AXIS_HEIGHT = 30;
 const BAR_WIDTH_MIN = 4;
 const LABEL_CHARACTERS_MAX = 80;
-/** Operations drawn beside the conflict. With more of them browsers become slow. */
+/** Operations drawn next to the conflict. With more of them browsers become slow. */
 const OTHERS_MAX = 2_000;
 const CHARACTER_WIDTH = 6.7;
 
@@ -145,7 +145,7 @@ function barOf<State, Input, Output>(
   const text = (prefix === "" ? description : description.replaceAll(prefix, "")).slice(0, LABEL_CHARACTERS_MAX);
   const arrowed = `${time.beginsBefore(operation) ? "◀ " : ""}${text}${time.endsLater(operation) ? " ▶" : ""}`;
   const labelWidth = (arrowed.length + number.length + 1) * CHARACTER_WIDTH + 6;
-  // The conflict and its order always have labels, beside the bar if necessary; other bars only where the label fits.
+  // The conflict and its order always have labels, next to the bar if necessary; other bars only where the label fits.
   const isWritten = isConflict || position >= 0 || labelWidth <= toX - fromX;
   return {
     fromX,

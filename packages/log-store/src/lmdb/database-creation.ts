@@ -25,7 +25,7 @@ interface NewDatabase extends LogStoreIdentity {
 }
 
 /**
- * Creates the log file in a directory that has none. Of two processes that do it at once, one names its file, and both open
+ * Creates the log file in a directory that has none. If two processes do it at once, one names its file, and both open
  * that one afterwards.
  * @throws Error with LMDB's or the system's code
  */

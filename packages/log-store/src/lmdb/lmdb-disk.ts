@@ -17,7 +17,7 @@ export class LmdbDisk implements RowDisk {
   readonly #logger: Logger;
   readonly #onClosed: () => void;
   readonly #deadRows = new DeadRows();
-  /** Of the last committed change; `undefined` until the store is created or adopted. */
+  /** The header of the last committed change; `undefined` until the store is created or adopted. */
   #header: LogHeader | undefined;
 
   constructor(options: {

@@ -12,7 +12,7 @@ import { open, type RootDatabase } from "lmdb";
 
 export type RowDatabase = RootDatabase<Uint8Array, number>;
 
-/** LMDB's lock file is beside the database. */
+/** LMDB's lock file is next to the database. */
 export const LOCK_SUFFIX = "-lock";
 
 /** Keys are log indexes. The header comes before the first of them. */

@@ -15,7 +15,7 @@ import { limits } from "../limits.ts";
 const ENTRY_VERSION = 1;
 /** The version byte. */
 const ENTRY_HEAD_BYTES = 1;
-/** Of the row of a command: term, index, kind, command. */
+/** The number of cells in the row of a command: term, index, kind, command. */
 const COMMAND_CELLS = 4;
 /** The head of that row, and the kind. */
 const COMMAND_HEAD_BYTES = 2;
@@ -31,7 +31,7 @@ export function encodeEntry(entry: LogEntry): Uint8Array {
   return bytes;
 }
 
-/** Of the encoding. */
+/** The size of the encoded entry. */
 export function encodedByteLength(entry: LogEntry): number {
   const { term, index, payload } = entry;
   const rowBytes =

@@ -59,7 +59,7 @@ export function isLinked(hasher: ChainHasher, previous: Uint8Array, bytes: Uint8
   return isSameHash(hasher.link(previous, rowEntryBytes(bytes)), bytes.subarray(0, HASH_BYTES));
 }
 
-/** Of the encoded entry, without its hash. */
+/** The size of the encoded entry, without its hash. */
 export function entryByteLength(row: StoredRow): number {
   return row.bytes.byteLength - HASH_BYTES;
 }

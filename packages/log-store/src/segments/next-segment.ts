@@ -1,6 +1,6 @@
 /**
  * The file of the next segment, made in advance. Filling it with zeros takes a disk as long as many commits, and a commit
- * that had to do it would be that late. The file grows with the present segment: the nodes of a cluster write the same
+ * that had to do it would be that late. The file grows with the current segment: the nodes of a cluster write the same
  * log, so nodes that share a disk would otherwise all fill their files at the same time.
  */
 import { rm, statfs } from "node:fs/promises";

@@ -26,7 +26,7 @@ export class RowIndex {
     return this.#count === 0;
   }
 
-  /** Of the first row. */
+  /** The position of the first row. */
   get firstPosition(): number | undefined {
     return this.#count === 0 ? undefined : this.#positions[this.#head];
   }

@@ -31,13 +31,13 @@ export interface SegmentDiskOptions {
   readonly hasher: ChainHasher;
   readonly logger: Logger;
   readonly segmentBytes: number;
-  /** Of a new log. */
+  /** The salt to use if a new log is created. */
   readonly salt: number;
   readonly onClosed: () => Promise<void>;
 }
 
 export class SegmentDisk implements RowDisk {
-  /** Files are removed beside the commits, not by them. */
+  /** Files are removed in the background, not by the commits. */
   readonly hasDeadRows = false;
   readonly #options: SegmentDiskOptions;
   readonly #writer: SegmentWriter;

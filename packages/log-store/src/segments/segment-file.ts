@@ -51,7 +51,7 @@ export class SegmentFile {
     return this.#path;
   }
 
-  /** Of the first byte, in the stream that all segments form. */
+  /** The position of the segment's first byte in the stream that all segments form. */
   get position(): number {
     return this.#position;
   }

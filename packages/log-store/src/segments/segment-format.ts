@@ -43,7 +43,7 @@ type FrameKind = (typeof KINDS)[number];
 export interface SegmentHead {
   /** Differs between logs, so that no frame of another log is taken for one of this log. */
   readonly salt: number;
-  /** Of the segment's first byte. */
+  /** The position of the segment's first byte. */
   readonly position: number;
 }
 
@@ -166,7 +166,7 @@ export interface FrameHead {
   readonly frameBytes: number;
   readonly bodyChecksum: number;
   readonly headerBytes: number;
-  /** Of rows; the end of the last frame for a mark. */
+  /** The number of rows. In a mark, this is the end of the last frame instead. */
   readonly count: number;
   readonly zeroSectorCount: number;
 }
@@ -191,7 +191,7 @@ export function readFrameHead(bytes: Buffer, segment: SegmentHead, offset: numbe
 
 export interface FrameRow {
   readonly index: LogIndex;
-  /** Of the row's bytes, within the segment. */
+  /** The offset of the row's bytes within the segment. */
   readonly offset: number;
   readonly byteLength: number;
 }

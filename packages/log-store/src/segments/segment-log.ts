@@ -9,7 +9,7 @@ import { FRAME_HEAD_BYTES, type Frame } from "./segment-format.ts";
 import { scanSegment, type ScannedSegment } from "./segment-scan.ts";
 
 const SUFFIX = ".segment";
-/** Of a file that is not complete yet. */
+/** The suffix of a file that is not complete yet. */
 export const STAGED_SUFFIX = ".new";
 const NAME = /^(\d{16})\.segment$/;
 const PAGE_BYTES = 4_096;

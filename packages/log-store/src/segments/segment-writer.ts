@@ -25,7 +25,7 @@ const RESERVE_BYTES = 16_384;
 /** For a seal. */
 const END_BYTES = 1_024;
 const FIRST_BYTES = 262_144;
-/** Of a segment: between these two places, the file of the next one is made. */
+/** The next segment's file is prepared while the written share of the current one is between these two fractions. */
 const NEXT_BEGINS_AT = 1 / 8;
 const NEXT_ENDS_AT = 3 / 4;
 /** Frames up to this size are encoded into a buffer that is used again. */
@@ -123,7 +123,7 @@ export class SegmentWriter {
   }
 }
 
-/** How much of the next segment's file there should be when so much of the present one is written. */
+/** How much of the next segment's file there should be when so much of the current one is written. */
 function nextShareAt(writtenShare: number): number {
   return (writtenShare - NEXT_BEGINS_AT) / (NEXT_ENDS_AT - NEXT_BEGINS_AT);
 }

@@ -33,7 +33,7 @@ export class EntrySizes {
     this.#firstIndex = nextIndex;
   }
 
-  /** Of the live entries from `from` (included) to `to` (excluded). */
+  /** The total size of the live entries from `from` (included) to `to` (excluded). */
   between(from: LogIndex, to: LogIndex): number {
     return Math.max(0, this.#sumAt(to - 1) - this.#sumAt(from - 1));
   }

@@ -37,7 +37,7 @@ function append(canary?: Canary): TracedRun {
   });
 }
 
-/** Of each acknowledgement, the calls on segments since the one before: `synced` for a write that syncs itself. */
+/** For each acknowledgement, the calls on segments since the previous one. A write that syncs itself is `synced`. */
 function writesBeforeAcknowledgements(calls: readonly SystemCall[]): readonly string[] {
   const selfSyncing = new Set<number>();
   const found: string[] = [];

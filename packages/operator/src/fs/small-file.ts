@@ -6,7 +6,7 @@ import { UsageError } from "../usage-error.ts";
 const SMALL_FILE_BYTES_MAX = 64 * 1_024;
 
 /**
- * Reads a text file that should be small. Of a large file it reads no more than the limit.
+ * Reads a text file that should be small. If the file is large, it reads no more than the limit.
  * @throws UsageError when the file exceeds the limit, or is no text; errors of the system except for directories
  */
 export async function readSmallFile(path: string, bytesMax: number = SMALL_FILE_BYTES_MAX): Promise<string> {

@@ -69,13 +69,13 @@ export class BackupParts {
   readonly #hash = createHash("sha256");
   #rest: Uint8Array[] = [];
   #restBytes = 0;
-  /** Of the first line, then of the next part, as far as it is known. */
+  /** The bytes needed next: the size of the first line, then that of the next part, as far as it is known. */
   #neededBytes = FIRST_LINE.byteLength;
   #checkedBytes = 0;
   #last: BackupPartKind | undefined;
   #digest: string | undefined;
 
-  /** Of all parts so far that are intact. */
+  /** The total size of the intact parts so far. */
   get checkedBytes(): number {
     return this.#checkedBytes;
   }

@@ -30,7 +30,7 @@ export interface DocumentPage {
 
 export interface DocumentNews {
   readonly changes: readonly DocumentChange[];
-  /** The present one, or that of the last change. */
+  /** The current one, or that of the last change. */
   readonly position: DocumentPosition;
 }
 

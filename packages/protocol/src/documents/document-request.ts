@@ -90,7 +90,7 @@ export interface DocumentPosition {
 export interface FollowDocumentRequest {
   readonly kind: "followDocument";
   readonly name: string;
-  /** `undefined`: asks for the present position, without any change. */
+  /** `undefined`: asks for the current position, without any change. */
   readonly after: DocumentPosition | undefined;
   readonly waitMs: number;
 }

@@ -1,6 +1,7 @@
 /**
- * The registry of nodes: addresses, release and status of present and former members. The leader writes it as one value of
- * the replicated state. Operators read it, and nodes find each other's addresses in it. It does not decide membership.
+ * The registry of nodes: addresses, release and status of current and former members. The leader writes it as one value
+ * of the replicated state. Operators read it, and nodes find each other's addresses in it. It does not decide
+ * membership.
  */
 import {
   assert,

@@ -75,7 +75,7 @@ export class ClusterSecret {
     return `aspen/${encodeHex(this.#derive("aspen/gossip-topic/1"))}`;
   }
 
-  /** The key of the cluster's distributed hash table, which is a private network of libp2p. */
+  /** The key of the cluster's DHT, which is a private network of libp2p. */
   hashTableKey(): Uint8Array {
     return this.#derive("aspen/hash-table/1");
   }

@@ -1,6 +1,6 @@
 import type { BackupHead } from "../../src/index.ts";
 
-/** Of a backup with two keys, a lease, a blob and a document. */
+/** The head of a backup with two keys, a lease, a blob and a document. */
 export const BACKUP_HEAD: BackupHead = {
   clusterId: "c",
   release: "0.2.0",

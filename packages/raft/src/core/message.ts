@@ -89,8 +89,8 @@ export type AppendOutcome =
   | { readonly kind: "conflict"; readonly previousIndex: LogIndex; readonly hint: LogId };
 
 /**
- * Resets the followers' election timeouts, and belongs to a read round. Of the log it names only a commit index that the
- * follower has confirmed, so a late heartbeat is never a conflict. The answer does not wait for a disk.
+ * Resets the followers' election timeouts, and belongs to a read round. From the log, it names only a commit index that
+ * the follower has confirmed, so a late heartbeat is never a conflict. The answer does not wait for a disk.
  */
 export interface HeartbeatRequest {
   readonly kind: "heartbeatRequest";

@@ -435,7 +435,7 @@ export class RaftNode<Result> {
     this.#deps.listener?.onApplied?.(through);
   }
 
-  /** Of the followers that have answered within an election timeout, and get entries. */
+  /** The match indexes of the followers that have answered within an election timeout and are being sent entries. */
   #confirmedByFollowers(): readonly LogIndex[] {
     const answering = this.#core.view.leading?.peers.filter(({ flow, contactAgeTicks }) => {
       return (flow === "replicate" || flow === "probe") && contactAgeTicks <= this.#timing.core.electionTicksMax;

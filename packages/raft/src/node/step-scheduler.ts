@@ -29,7 +29,7 @@ export class StepScheduler {
   #run(): void {
     if (!this.#ticks.isLate) return this.#step();
     // After a pause of this process, what has arrived meanwhile is read first: it may show that the others are alive (RS5).
-    // The present turn may have looked for input before the pause, so the step waits for the end of the next one.
+    // The current turn may have looked for input before the pause, so the step waits for the end of the next one.
     this.#isReadingAfterPause = true;
     this.#clock.defer(() => this.#clock.defer(this.#stepAfterPause));
   }

@@ -6,7 +6,7 @@
 import { assert, type LogEntry } from "@aspenjs/api";
 import { CellParser, CellWriter, headLength, LOG_ENTRY_COMMAND, SlabAllocator } from "@aspenjs/codec";
 
-/** Of the cells of an append message. The entries are the last one. */
+/** The cells of an append message. The entries are the last cell. */
 interface AppendCells {
   /** `[kind, term, sequence, previous term, previous index, committed, round]`: none is negative. */
   readonly integers: readonly number[];
@@ -19,7 +19,7 @@ const ENTRY_CELLS = 4;
 /** Where the log id stands among the integers. */
 const PREVIOUS_AT = 3;
 const INTEGERS = 7;
-/** For each command that is longer, a row costs little beside its bytes. */
+/** For each command that is longer, a row costs little compared with its bytes. */
 const SHORT_COMMAND_BYTES = 4_096;
 /** What an entry counts in the parser, and the cells before the entries. */
 const CELLS_PER_ENTRY = 8;

@@ -38,7 +38,7 @@ interface CommittedEntry {
 export class CheckedCluster extends ScenarioCluster {
   readonly #leaders = new Map<Term, NodeId>();
   readonly #votes = new Map<string, NodeId>();
-  /** Of every entry ever written, by log id: its text and the term before it. */
+  /** For every entry ever written, by log id: its text and the term before it. */
   readonly #entries = new Map<string, string>();
   readonly #committed = new Map<LogIndex, CommittedEntry>();
   readonly #views = new Map<NodeId, RaftView>();
@@ -47,7 +47,7 @@ export class CheckedCluster extends ScenarioCluster {
   /** Nodes whose callers still wait for an answer, by token. */
   readonly waiting = new Map<number, NodeId>();
   readonly #answered = new Set<number>();
-  /** Those in force at some time during the present step, which may take many events. */
+  /** Those in force at some time during the current step, which may take many events. */
   #stepMemberships: (Membership | undefined)[] = [];
   /** A snapshot may end with a committed entry of any term. */
   #isSnapshotStep = false;

@@ -4,7 +4,7 @@ import type { RaftEvent } from "../../src/core/event.ts";
 
 interface VoterTime {
   ticks: number;
-  /** When the present step began, which may take many events. */
+  /** When the current step began, which may take many events. */
   stepTick: number;
   promisedTick: number;
 }

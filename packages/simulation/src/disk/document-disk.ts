@@ -7,7 +7,7 @@ type RowChange = (rows: MemoryStore) => void;
 
 const SYNC_MS_MAX = 20;
 
-/** The disk of a shared document. Of the transactions that were not synced, a power cut keeps the first ones at most. */
+/** The disk of a shared document. A power cut keeps at most a prefix of the transactions that were not synced. */
 export class DocumentDisk {
   readonly #random: SeededRandom;
   readonly #sleep: (delayMs: number) => Promise<void>;

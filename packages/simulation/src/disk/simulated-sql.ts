@@ -31,7 +31,7 @@ interface StateCopy {
 }
 
 /**
- * Replaces the process that answers SQL queries beside a real node. That process guarantees only a minimal applied
+ * Replaces the process that answers SQL queries for a real node. That process guarantees only a minimal applied
  * index, so this one answers from the oldest copy of the state that still satisfies it.
  */
 export class SimulatedSql implements SqlReader {

@@ -32,8 +32,8 @@ const CONTENT_BYTES_MAX = 60_000;
 const EXPECTED_FAILURES = ["unavailable", "timeout"] as const;
 
 /**
- * Adds, fetches, tags and releases blobs beside garbage collections, and knows what each of its tags and holds protects:
- * WG1 and WG2 of the SPEC.md of `@aspenjs/blobs`.
+ * Adds, fetches, tags and releases blobs during garbage collections, and knows what each of its tags and holds
+ * protects: WG1 and WG2 of the SPEC.md of `@aspenjs/blobs`.
  */
 export class BlobPeer {
   readonly #options: BlobPeerOptions;

@@ -1,7 +1,7 @@
 /**
  * The changes of consecutive revisions as one row of the state file: `[[logTimeMs, changes], …]`, the oldest first,
  * with the changes of each revision as in `change-row.ts`. One row for each revision would cost SQLite several times as
- * much. The last revision is stored beside it.
+ * much. The last revision is stored alongside it.
  */
 import type { Revision } from "@aspenjs/api";
 import { CellWriter, DecodeError, decodeRow, headLength } from "@aspenjs/codec";
@@ -14,7 +14,7 @@ export interface ChangeChunk {
   readonly content: Uint8Array;
 }
 
-/** Of the heads around the row of one revision. */
+/** The maximum size of the heads around the row of one revision. */
 const HEAD_BYTES_MAX = 32;
 /** The list, the time, and bytes, which weigh four. */
 const REVISION_WEIGHT = 6;

@@ -33,14 +33,14 @@ export class ChangeHistory implements ChangeRecorder {
   readonly #limits: HistoryLimits;
   /** The oldest first. The first one may begin with revisions that are dropped. */
   #segments: ChangeSegment[] = [];
-  /** Of the next segment. A history that stays short takes little memory. */
+  /** The size of the next segment. A history that stays short takes little memory. */
   #segmentBytes = SEGMENT_BYTES_MIN;
   #firstRevision: Revision;
   #lastRevision: Revision;
   #byteLength = 0;
   /**
-   * Of a dropped segment of the full size, for the next one. Under load the garbage collector would run twice as often to
-   * free this memory.
+   * The memory of a dropped full-size segment, kept for the next one. Under load the garbage collector would run twice
+   * as often to free this memory.
    */
   #spareMemory: Uint8Array<ArrayBuffer> | undefined;
 
@@ -66,7 +66,7 @@ export class ChangeHistory implements ChangeRecorder {
     return this.#lastRevision;
   }
 
-  /** Of all kept rows. */
+  /** The total size of all kept rows. */
   get byteLength(): number {
     return this.#byteLength;
   }
@@ -177,7 +177,7 @@ export class ChangeHistory implements ChangeRecorder {
   }
 }
 
-/** Of the state that the history belongs to. */
+/** The revision and log time of the state that the history belongs to. */
 interface HistoryPosition {
   readonly revision: Revision;
   readonly logTimeMs: number;

@@ -1,7 +1,7 @@
 /**
  * The changes of one revision as a row: `[0, entry, previous or null]` for each key that was set and `[1, key, previous
- * or null]` for each deleted one, in key order. Revision and log time are stored beside the row, so that a backend can
- * read them without decoding it.
+ * or null]` for each deleted one, in key order. Revision and log time are stored alongside the row, so that a backend
+ * can read them without decoding it.
  */
 import {
   assert,
@@ -25,12 +25,12 @@ const ENTRY_CELLS = 6;
 /** The changes of one revision, encoded. */
 export interface SavedChanges {
   readonly revision: Revision;
-  /** Of the command that made the changes. */
+  /** The log time of the command that made the changes. */
   readonly logTimeMs: number;
   readonly content: Uint8Array;
 }
 
-/** Of the row that `encodeChanges` makes. */
+/** The size of the row that `encodeChanges` makes. */
 export function changesByteLength(changes: readonly KeyChange[]): number {
   assert(changes.length <= stateMachineLimits.changesMax, "one command changes at most changesMax keys");
   let byteLength = headLength(changes.length);
@@ -70,7 +70,7 @@ export function decodeChanges({ revision, content }: Pick<SavedChanges, "revisio
   return changes;
 }
 
-/** Of the list head, the kind, the entry or key, and the previous entry. */
+/** The encoded size of the list head, the kind, the entry or key, and the previous entry. */
 function changeLength(change: KeyChange): number {
   const current = change.kind === "put" ? entryLength(change.entry) : textLength(change.key);
   return 2 + current + (change.previous === undefined ? 1 : entryLength(change.previous));

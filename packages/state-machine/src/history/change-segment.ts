@@ -123,7 +123,7 @@ export class ChangeSegment {
   }
 }
 
-/** Of the heads before a row: of the list, of any log time, and of the row itself. */
+/** The maximum size of the heads before a row: those of the list, of any log time, and of the row itself. */
 const HEAD_BYTES_MAX = 1 + 2 * headLength(Number.MAX_SAFE_INTEGER);
 
 export function segmentBytesFor(rowBytes: number): number {

@@ -85,7 +85,7 @@ export class MemoryStateDisk {
     return bytesOf(heldIn(this.#contents));
   }
 
-  /** Of the state at the time of the call, even if more is applied while it is hashed. */
+  /** The checksum of the state at the time of the call, even if more is applied while it is hashed. */
   checksum(): Promise<string> {
     const { entries, state } = heldIn(this.#contents);
     return stateChecksum(entries, state, this.#digests);

@@ -58,7 +58,7 @@ export type KeptResult = SessionResult | SetResult;
 
 const setResult = (revision: Revision): CommandResult => ({ kind: "written", result: { kind: "set", revision } });
 
-/** Of the row of a plain `set`, beside its three numbers. */
+/** The size of the row of a plain `set`, without its three numbers. */
 const SET_FRAME_BYTES = rowByteLength([0, 0, commandResultRow(setResult(0))]) - 3 * headLength(0);
 
 export function keepResult(sequence: number, digest: number, result: CommandResult): KeptResult {
@@ -71,7 +71,7 @@ export function storedResult(kept: KeptResult): SessionResult {
   return "row" in kept ? kept : encodeSessionResult(kept.sequence, kept.digest, setResult(kept.revision));
 }
 
-/** Of the stored result. */
+/** The size of the stored result. */
 export function resultByteLength(kept: KeptResult): number {
   if ("row" in kept) return kept.row.byteLength;
   return SET_FRAME_BYTES + headLength(kept.sequence) + headLength(kept.digest) + headLength(kept.revision);

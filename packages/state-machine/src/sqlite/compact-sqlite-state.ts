@@ -15,7 +15,7 @@ import { DAMAGE_FILE, LOCK_FILE, SNAPSHOTS_FOLDER, STATE_FILE } from "./state-di
 export type CompactSqliteStateOutcome =
   | {
       readonly kind: "compacted";
-      /** Of the state and its latest snapshot. */
+      /** The size of the state and its latest snapshot. */
       readonly bytesBefore: number;
       readonly bytesAfter: number;
       /** The state up to here is durable. */

@@ -6,8 +6,8 @@ import { replaceFile } from "@aspenjs/api/fs";
 const TOTAL = "the state must be replaced: ";
 
 /**
- * The first damage that was found in the state. A file beside the state keeps it, so that the next start knows of it before
- * anything reads the damaged part again.
+ * The first damage that was found in the state. A file next to the state keeps it, so that the next start knows of it
+ * before anything reads the damaged part again.
  */
 export class DamageRecord {
   readonly #path: string;

@@ -1,5 +1,5 @@
 /**
- * Examines the state of a stopped node. SQLite cannot read a file in write-ahead mode without writing files beside it,
+ * Examines the state of a stopped node. SQLite cannot read a file in WAL mode without writing files next to it,
  * so it reads a copy, and the original stays as it is.
  */
 import { constants, copyFile, statfs } from "node:fs/promises";
@@ -28,7 +28,7 @@ export interface ExamineSqliteStateOptions {
 /** The steps come in this order. */
 export type StateExaminationStep = "copying" | "structure" | "rows";
 
-/** Of an intact state. */
+/** A summary of an intact state. */
 interface StateContent {
   readonly lastApplied: LogId;
   readonly membership: StoredMembership;

@@ -12,7 +12,7 @@ import { SqliteError, type Database } from "better-sqlite3";
 import { openLockFile } from "./database/open-database.ts";
 
 const PAUSE_MS = 100;
-/** The journal in memory keeps SQLite from creating a journal file beside the lock file. */
+/** The journal in memory keeps SQLite from creating a journal file next to the lock file. */
 const WRITER_STATEMENTS = "PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE";
 const READER_STATEMENTS = "BEGIN; SELECT count(*) FROM sqlite_schema";
 

@@ -11,7 +11,7 @@ import { insertState, loadState } from "./database/state-tables.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { STATE_FILE } from "./state-directory.ts";
 
-/** What the state of a new cluster has beside its entries. */
+/** What the state of a new cluster has besides its entries. */
 export interface FoundingState {
   /** The log of the new cluster continues behind it. */
   readonly lastApplied: LogId;

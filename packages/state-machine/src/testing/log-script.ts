@@ -12,7 +12,7 @@ export function textOf(bytes: Uint8Array): string {
   return textDecoder.decode(bytes);
 }
 
-/** Builds a log: gives every entry the next index, and every command the present log time. */
+/** Builds a log: gives every entry the next index, and every command the current log time. */
 export class LogScript {
   readonly entries: LogEntry[] = [];
   term = 1;

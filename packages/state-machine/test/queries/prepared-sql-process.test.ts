@@ -24,7 +24,7 @@ async function query(): Promise<SqlReadResult["rows"]> {
   return (await machine.sql.read({ ...common, sql: "SELECT 1" })).rows;
 }
 
-/** Of this process, also those that have ended and whose exit it has not noticed yet. */
+/** The children of this process, including those that have ended and whose exit it has not noticed yet. */
 function childPids(): number[] {
   const pids = readdirSync("/proc/self/task").flatMap((thread) =>
     readFileSync(`/proc/self/task/${thread}/children`, "utf8").split(" ").filter(Boolean).map(Number),

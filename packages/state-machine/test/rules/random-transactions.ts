@@ -30,7 +30,7 @@ const round = fc.record({
 interface ModelRun {
   readonly log: LogScript;
   readonly actions: readonly LogAction[];
-  /** Of the model. */
+  /** The results that the model returned. */
   readonly results: readonly CommandResult[];
   readonly model: ReferenceModel;
 }

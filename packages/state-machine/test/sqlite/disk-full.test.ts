@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 
 const CHILD = join(import.meta.dirname, "../programs/disk-full-child.ts");
-/** Of util-linux. */
+/** This program is part of util-linux. */
 const UNSHARE = "/usr/bin/unshare";
 const canMount =
   process.platform === "linux" && spawnSync(UNSHARE, ["-m", "sh", "-c", "mount -t tmpfs none /mnt"]).status === 0;

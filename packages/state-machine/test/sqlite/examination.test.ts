@@ -57,7 +57,7 @@ test("an examination finds the content of the state, with and without a write-ah
   const checksum = await machine.checksum();
   const counts = { entryCount: 501, sessionCount: 1, leaseCount: 1 };
   const expected = { kind: "intact", lastApplied, membership, revision: 501, ...counts, checksum };
-  // The files of a killed process: the newest commits are only in the write-ahead file.
+  // The files of a killed process: the newest commits are only in the WAL.
   const killed = join(root, "killed");
   await cp(directory, killed, { recursive: true });
   await machine.close();

@@ -50,7 +50,7 @@ export function readPrivateKey(privateKey: Uint8Array): IdentityKey {
   const x = bytes.subarray(-SEED_BYTES).toString("base64url");
   const jwk: JsonWebKey = { kty: "OKP", crv: "Ed25519", d, x };
   const key = createPrivateKey({ format: "jwk", key: jwk });
-  // With another public key beside its seed, it would make signatures that no peer accepts.
+  // With another public key next to its seed, it would make signatures that no peer accepts.
   if (createPublicKey(key).export({ format: "jwk" }).x !== x) {
     throw new AspenError("corrupt", "the private key does not match its public key");
   }

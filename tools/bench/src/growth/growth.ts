@@ -8,7 +8,7 @@ import { FEW_KEYS, SizedCluster, type Cost } from "./sized-cluster.ts";
 export interface GrowthOptions {
   readonly keys: number;
   readonly callers: number;
-  /** Of the puts, and of the gets. */
+  /** The duration of the put phase, and also of the get phase. */
   readonly phaseMs: number;
   /** A second cluster with few keys gets each load too, in the same minutes. */
   readonly isPaired: boolean;
@@ -16,12 +16,12 @@ export interface GrowthOptions {
 
 interface Rate {
   readonly perSecond: number;
-  /** Of all nodes, for each operation or imported key. */
+  /** The CPU time of all nodes, per operation or imported key. */
   readonly cpuUs: number;
 }
 
 interface PhaseReport extends Rate {
-  /** Of the second cluster. */
+  /** The rate of the second cluster. */
   readonly paired: Rate | undefined;
 }
 
@@ -35,7 +35,7 @@ export interface GrowthReport {
   readonly get: PhaseReport;
   readonly countSeconds: number;
   readonly startSeconds: number;
-  /** Of a start that applies what the state file did not have. */
+  /** The duration of a start that applies what the state file did not have. */
   readonly replaySeconds: number;
 }
 
@@ -137,7 +137,7 @@ interface Load {
   readonly durationMs: number;
 }
 
-/** The processor time of a cluster includes what it does during the turns of the other one. */
+/** The CPU time of a cluster includes what it does during the turns of the other one. */
 async function runLoad(
   { mode, callers, durationMs }: Load,
   cluster: SizedCluster,

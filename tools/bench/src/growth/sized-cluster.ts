@@ -6,7 +6,7 @@ type Client = Awaited<ReturnType<ProcessCluster["connect"]>>;
 
 export interface Cost {
   readonly seconds: number;
-  /** Of all nodes. */
+  /** The CPU time of all nodes. */
   readonly cpuUs: number;
 }
 

@@ -3,9 +3,8 @@
  * is linearizable if the order of the revisions explains it:
  *
  * YH1  No two changes have one revision, and no change has two: none took effect twice.
- * YH2  A read at a revision returns what the last change up to that revision wrote. Of a change without an answer, such
- *      a
- *      read shows that and when it took effect.
+ * YH2  A read at a revision returns what the last change up to that revision wrote. For a change without an answer,
+ *      such a read shows that and when it took effect.
  * YH3  A call that began after another had ended sees a revision at least as high, and a change gets a higher one.
  */
 import type { Revision } from "@aspenjs/api";

@@ -309,7 +309,10 @@ class DiskTraceReader {
   }
 }
 
-/** The system may take less than it was given. Of a call in which the process died, any part may have been written. */
+/**
+ * The system may take less than it was given. If the process died during a call, any part of its data may have been
+ * written.
+ */
 function writtenBytes({ parameters, result }: SystemCall): Buffer {
   const whole = Buffer.concat([...parameters.matchAll(/"([^"]*)"/g)].map(([, hex = ""]) => bytesOf(hex)));
   return result === undefined ? whole : whole.subarray(0, Number(result));

@@ -13,7 +13,7 @@ export interface Timed {
 
 interface TracedRun<Message> {
   readonly messages: readonly (Message & Timed)[];
-  /** Of the writer, on files below the folder. */
+  /** The writer's calls on files under the folder. */
   readonly calls: readonly DiskCall[];
 }
 

@@ -10,7 +10,7 @@ export interface ContentOptions {
 }
 
 const PREFIX = "data/";
-/** Of the first ten keys. */
+/** The prefix of the first ten keys. */
 export const FIRST_KEYS_PREFIX = `${PREFIX}00000000`;
 const BATCH_KEYS = 1_000;
 const PAGE_KEYS = 5_000;

@@ -4,7 +4,7 @@ import type { Report } from "../../output/report.ts";
 
 export interface DescribedBackup {
   readonly head: BackupHead;
-  /** Of the file, and its SHA-256. */
+  /** The size of the file. `digest` is its SHA-256. */
   readonly byteLength: number;
   readonly digest: string;
 }

@@ -120,7 +120,7 @@ async function copyBackup(
   return { head, byteLength, digest: hash.digest("hex") };
 }
 
-/** Revisions, version and lease of an entry, beside its key and value. */
+/** Revisions, version and lease of an entry, besides its key and value. */
 const ENTRY_HEAD_BYTES = 14;
 
 class BackupProgress {

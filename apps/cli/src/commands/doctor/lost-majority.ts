@@ -16,7 +16,7 @@ export interface LostMajority {
   readonly lost: number;
   readonly voters: number;
   readonly needed: number;
-  /** Of the node whose log ends with the highest entry. */
+  /** The data directory of the node whose log ends with the highest entry. */
   readonly directory: string;
 }
 

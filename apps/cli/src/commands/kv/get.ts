@@ -42,7 +42,7 @@ interface GetArguments extends GetOptions {
   readonly compatible?: string;
 }
 
-/** Of which the output can be requested. */
+/** The earlier releases whose output format can be requested. */
 const EARLIER_RELEASES = ["0.1.0"];
 
 export function kvGetCommand(runner: CommandRunner): Command {

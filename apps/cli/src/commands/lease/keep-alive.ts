@@ -50,7 +50,7 @@ function keepAlive(invocation: Invocation, renewer: LeaseRenewer): Promise<void>
       const status = await renewer.renewWithRetries(signal, ({ code, message }) =>
         invocation.hint(`aspen: ${code}: ${printable(message)}; retrying`),
       );
-      // The lease must not end because nobody reads the output. Renewals are not reported until somebody does.
+      // The lease must not end because nobody reads the output. Renewals are not reported until it is read again.
       if (!isPrinting) {
         isPrinting = true;
         void invocation.print(renewalReport(status)).finally(() => (isPrinting = false));

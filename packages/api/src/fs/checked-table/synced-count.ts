@@ -1,6 +1,7 @@
 /**
- * A small file beside a database that records how many commits have been synced. SQLite takes a damaged frame of its WAL
- * for the end of the WAL and silently drops the later commits. This count tells that loss from an interrupted write.
+ * A small file next to a database that records how many commits have been synced. SQLite takes a damaged frame of its
+ * WAL for the end of the WAL and silently drops the later commits. This count tells that loss from an interrupted
+ * write.
  *
  * The file itself is never synced. After a power cut it may be old, empty or zeros, which only proves less.
  */

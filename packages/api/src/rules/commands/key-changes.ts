@@ -24,7 +24,7 @@ export interface ChangeContext {
   readonly history: ChangeRecorder;
   /** The store's revision before the command. */
   readonly revision: Revision;
-  /** Of the entry that holds the command. New leases take their numbers from it. */
+  /** The index of the entry that holds the command. New leases take their numbers from it. */
   readonly index: LogIndex;
   readonly logTimeMs: number;
   /**

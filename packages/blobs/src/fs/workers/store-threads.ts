@@ -5,7 +5,7 @@ import type { HashedSpan } from "../../tree/span.ts";
 import { storageError } from "../storage-error.ts";
 import type { HashTask, TaskOutcome, ThreadTask } from "./thread-task.ts";
 
-/** The script is beside this module, in the sources and in the build. */
+/** The script is next to this module, in the sources and in the build. */
 const SCRIPT = new URL(import.meta.url.endsWith(".ts") ? "./store-worker.ts" : "./store-worker.js", import.meta.url);
 /** Threads inherit the flags of the process, and with `--input-type` Node.js refuses to start one from a file. */
 const START = `import(${JSON.stringify(SCRIPT.href)})`;

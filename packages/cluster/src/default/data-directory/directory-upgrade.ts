@@ -1,9 +1,9 @@
 /**
  * Upgrades a data directory to a version that this release uses, one step for each version.
  *
- * A step reads the directory and writes changed files into a staging directory beside them. One atomic replacement of
- * `identity.json` then commits the step: it raises the version and lists the files that still have to be put in place.
- * If that is interrupted, the next start repeats it.
+ * A step reads the directory and writes changed files into a staging directory next to them. One atomic replacement of
+ * `identity.json` then commits the step: it upgrades the format version and lists the files that still have to be put
+ * in place. If that is interrupted, the next start repeats it.
  *
  * Invariants
  * KD1  Before the commit only the staging directory has changed, and older releases can still use the data directory.
@@ -52,7 +52,7 @@ export function currentVersion(steps: readonly UpgradeStep[] = UPGRADE_STEPS): n
   return FIRST_VERSION + steps.length;
 }
 
-/** Of new directories. */
+/** The format version of new data directories. */
 export function newVersion(): number {
   return currentVersion();
 }
@@ -176,7 +176,7 @@ function assertChanges({ replaced, removed }: PendingChanges): void {
   assert(!replaced.some(isRemoved), "a step replaces a file or removes it, not both");
 }
 
-/** (KD2) Removes files first, durably: a database must never be opened with the write-ahead file of its predecessor. */
+/** (KD2) Removes files first, durably: a database must never be opened with the WAL of its predecessor. */
 async function putInPlace(directory: string, { replaced, removed }: PendingChanges): Promise<void> {
   const { staging } = dataPaths(directory);
   for (const path of removed) await rm(join(directory, path), { recursive: true, force: true });

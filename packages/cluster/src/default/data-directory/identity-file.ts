@@ -72,7 +72,7 @@ export class IdentityFile implements IdentityStore {
     return new IdentityFile(path, record);
   }
 
-  /** Of the data directory. */
+  /** The format version of the data directory. */
   get version(): number {
     return this.#record.version;
   }

@@ -24,9 +24,9 @@ const ROW_OVERHEAD_BYTES = 64;
 const OLDER_IDENTITY = "the log has a later format than identity.json names: that file is an old copy";
 
 export interface NodeLogOptions {
-  /** Of the log. */
+  /** The directory of the log. */
   readonly directory: string;
-  /** Of the data directory. */
+  /** The format version of the data directory. */
   readonly version: number;
   readonly storeId: string;
   readonly mustExist?: boolean;

@@ -21,8 +21,8 @@ export interface UpgradeStep {
   /** This release can also use the directory as it is. The step waits until it is asked for, or until a later one needs it. */
   readonly isOptional?: boolean;
   /**
-   * The step only raises the version, because the stores upgrade their own files when they are opened. It does not force an
-   * optional step before it, and the directory can be examined without it.
+   * The step only upgrades the format version, because the stores upgrade their own files when they are opened. It does
+   * not force an optional step before it, and the directory can be examined without it.
    */
   readonly isVersionOnly?: boolean;
   /** If it is interrupted, the next start calls it again. It need not sync the files that it writes. */

@@ -78,8 +78,8 @@ export type Finding =
   | ({ readonly severity: "damage" | "omission" } & DiskFull);
 
 /**
- * Codes that say nothing about the file: too little memory, too many open files, or no room for what SQLite writes beside
- * its copy of the state.
+ * Codes that say nothing about the file: too little memory, too many open files, or no room for what SQLite writes next
+ * to its copy of the state.
  */
 const SHORTAGE_START =
   /^(EMFILE|ENFILE|ENOMEM|EAGAIN|ENOBUFS|SQLITE_(NOMEM|CANTOPEN|IOERR_(NOMEM|SHM\w+|WRITE|TRUNCATE|FSYNC)))\b/;

@@ -1,8 +1,8 @@
 /**
  * Makes a node whose cluster has lost its majority the only voter of a new cluster.
  *
- * The new state and log are built beside the old ones, from copies. Only `commit` changes what the next start finds, and it
- * keeps the old files in a folder of their own. Blobs stay where they are: both clusters name the same ones.
+ * The new state and log are built next to the old ones, from copies. Only `commit` changes what the next start finds,
+ * and it keeps the old files in a folder of their own. Blobs stay where they are: both clusters name the same ones.
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -47,7 +47,7 @@ export interface PrepareRecoveryOptions {
 /** What the new cluster will have, and what may be lost. */
 export interface RecoveryPreview extends RecoveredDocuments {
   readonly nodeId: NodeId;
-  /** Of the old cluster, as far as this node knows. */
+  /** The id of the old cluster, as far as this node knows. */
   readonly clusterId: string;
   readonly membership: Membership;
   readonly keyCount: number;
@@ -175,7 +175,10 @@ interface OldSnapshot {
   readonly preview: Omit<RecoveryPreview, "missing">;
 }
 
-/** Applies the rest of the log to a copy of the state. Of the copies only a snapshot remains, since the next one needs space. */
+/**
+ * Applies the rest of the log to a copy of the state. Only a snapshot remains of the copies, since the next one needs
+ * space.
+ */
 async function snapshotOldState(
   paths: DataPaths,
   copies: DataPaths,

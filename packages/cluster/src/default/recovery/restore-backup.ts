@@ -27,7 +27,9 @@ export interface RestoreBackupOptions {
   readonly directory: string;
   /** The bytes of a backup. */
   readonly source: AsyncIterable<Uint8Array>;
-  /** Of the new cluster. Left out: a new one, which `cluster.secret` in the directory holds. */
+  /**
+   * The secret of the new cluster. By default, a new one is generated and stored in `cluster.secret` in the directory.
+   */
   readonly secret?: ClusterSecret;
   /** Ignored: the new cluster always gets a new id, which keeps the old members and tickets out. */
   readonly clusterId?: string;

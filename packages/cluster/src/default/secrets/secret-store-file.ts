@@ -86,7 +86,7 @@ export class SecretStoreFile implements SecretStore {
 }
 
 /**
- * The secret of a node that is given none: the one in its own file, else the present one of its cluster, else a new
+ * The secret of a node that is given none: the one in its own file, else the current one of its cluster, else a new
  * one, which is stored in its own file.
  * @throws AspenError `corrupt`, `forbidden`, `unsupported`; `unauthorized`: the node has no valid secret
  */

@@ -3,7 +3,7 @@ import { DecodeError } from "@aspenjs/codec";
 import { decodeKeyOrigin } from "@aspenjs/protocol";
 
 /**
- * The id of the document that has provided a key, from the entry that the import wrote beside it.
+ * The id of the document that has provided a key, from the entry that the import wrote next to it.
  * @throws AspenError `unsupported` if a newer release wrote the entry
  */
 export function documentOfOrigin({ value }: Pick<KeyValueEntry, "value">): string {

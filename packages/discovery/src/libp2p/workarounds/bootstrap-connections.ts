@@ -1,6 +1,6 @@
 /**
  * libp2p opens a connection for every dial of an address without a peer id, because it notices only after the handshake
- * that it is already connected to that peer. The hash table dials its bootstrap addresses in every round. This
+ * that it is already connected to that peer. The DHT dials its bootstrap addresses in every round. This
  * remembers which peer answered at each address, and dials only when it is not connected to that peer.
  */
 import { multiaddr } from "@multiformats/multiaddr";

@@ -1,6 +1,6 @@
 /**
  * `KadDHT` sends the multihash of a CID, and its peers read that as a CID of version 0, which only SHA-256 has. They refuse
- * all other hashes. In the hash table of a cluster, the digest alone names the content, so it can be called SHA-256.
+ * all other hashes. In the DHT of a cluster, the digest alone names the content, so it can be called SHA-256.
  */
 import { CID } from "multiformats/cid";
 import { create as createDigest } from "multiformats/hashes/digest";

@@ -1,6 +1,6 @@
 /**
  * libp2p does not tell others a public address that it listens on until other peers have confirmed it, which no peer of
- * the hash table does. The nodes then find only their bootstrap address. Its list of addresses also throws, in timers
+ * the DHT does. The nodes then find only their bootstrap address. Its list of addresses also throws, in timers
  * too, while the network interfaces cannot be listed, and that ends the process. This confirms every address that the
  * node listens on, and keeps the last known ones. `OwnAddresses` of the transport does the same for its endpoint.
  */

@@ -47,7 +47,7 @@ export type MapTransaction = Extract<MapInput, { kind: "transaction" }>;
  * - `value`: the value of the key before the operation, `undefined` if it was absent;
  * - `count`: how many keys a deletion removed;
  * - `swapped`, `notSwapped`: whether a conditional change found the expected value, and optionally what it found;
- * - `entries`: the present keys of a scan, with their values;
+ * - `entries`: the keys that a scan found, with their values;
  * - `transacted`: which steps of a transaction ran, and what each `get` among them read, in their order.
  */
 export type MapOutput =

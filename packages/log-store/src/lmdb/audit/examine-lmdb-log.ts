@@ -41,7 +41,7 @@ interface OpenChain {
   readonly header: LogHeader;
   readonly walk: ChainWalk;
   readonly runs: TermRuns;
-  /** Of the entry before `walk.nextIndex`. */
+  /** The term of the entry before `walk.nextIndex`. */
   term: Term;
 }
 

@@ -7,7 +7,7 @@ import { corruptFault, interruptedFault } from "../../store/storage-faults.ts";
 import { lmdbFault, namedDiskFull } from "../lmdb-fault.ts";
 import { DAMAGED_EXIT_CODE, WITHOUT_LMDB } from "./probe-protocol.ts";
 
-/** The probe is beside this module, in the sources and when built. It needs none of the parent's loader flags. */
+/** The probe is next to this module, in the sources and when built. It needs none of the parent's loader flags. */
 const PROBE_FILE = fileURLToPath(new URL(`./probe${extname(import.meta.url)}`, import.meta.url));
 const OUTPUT_BYTES_MAX = 4_096;
 const PROBE_MS_MIN = 30_000;

@@ -43,7 +43,7 @@ export interface CrashReport {
 /** What the disk must hold after a crash: the log that the writer opened, with its operations. */
 export interface CrashExpectation {
   readonly start: ModelLog;
-  /** Of the writer; 0 before the first one. */
+  /** The seed of the writer; 0 before the first writer. */
   readonly seed: number;
   readonly acknowledgedCount: number;
 }

@@ -24,8 +24,8 @@ interface FreshPart {
 }
 
 /**
- * The core's view of the log: ids are in memory, entries in the store. Entries that were appended in the present step stay
- * here until the step's effects hand them to the store.
+ * The core's view of the log: ids are in memory, entries in the store. Entries that were appended in the current step
+ * stay here until the step's effects hand them to the store.
  */
 export class RaftLog {
   readonly #reader: LogReader;
@@ -116,7 +116,7 @@ export class RaftLog {
 
   /**
    * Entries behind `previousIndex`, bounded by count and bytes, but at least one when there are any. They come from the
-   * store or from the present step, never from both: a caller that needs more asks again.
+   * store or from the current step, never from both: a caller that needs more asks again.
    */
   entriesBehind(previousIndex: LogIndex, entriesMax: number, bytesMax: number): LogReadOutcome {
     const from = previousIndex + 1;

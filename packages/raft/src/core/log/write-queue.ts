@@ -41,7 +41,7 @@ export class WriteQueue {
     return this.#sequence > this.#durableSequence ? this.#sequence : 0;
   }
 
-  /** The write that makes the present term and vote durable; 0 when they are. */
+  /** The write that makes the current term and vote durable; 0 when they are. */
   hardStateSequenceToAwait(): number {
     if (this.#hardState !== undefined) return this.#sequence + 1;
     return this.#hardStateSequence > this.#durableSequence ? this.#hardStateSequence : 0;

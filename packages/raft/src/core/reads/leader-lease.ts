@@ -32,7 +32,7 @@ export function notePromise(
   progress: Progress,
   { round, promisedMs }: AppendResponse | HeartbeatResponse,
 ): void {
-  // An earlier member of the same node id cannot promise for the present one (R9).
+  // An earlier member of the same node id cannot promise for the current one (R9).
   if (promisedMs === undefined || round <= progress.sinceRound) return;
   const opened = leader.roundTicks.findLast((record) => record.round <= round);
   if (opened === undefined) return;

@@ -4,7 +4,7 @@ import type { Progress } from "../roles/progress.ts";
 import type { Leader } from "../roles/role.ts";
 import { promiseRequest, recordRound } from "./leader-lease.ts";
 
-/** The present tick may be almost over, so this is the shortest wait that lasts a whole tick. */
+/** The current tick may be almost over, so this is the shortest wait that lasts a whole tick. */
 const READ_QUORUM_TIMEOUT_TICKS = 2;
 
 /**

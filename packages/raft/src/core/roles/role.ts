@@ -40,12 +40,12 @@ export interface Candidate {
 
 export interface Leader {
   readonly kind: "leader";
-  /** Of every other member, and of removed nodes that do not know of their removal yet. */
+  /** The progress of every other member, and of removed nodes that do not know of their removal yet. */
   readonly progress: Map<NodeId, Progress>;
   /** Index of this term's first entry. Until it commits, the leader answers no read and changes no membership (R6, R8). */
   readonly termStart: LogIndex;
   readonly electedTick: number;
-  /** Of the latest append to any follower. */
+  /** The sequence number of the latest append to any follower. */
   sequence: number;
   heartbeatTick: number;
   /** The latest read round. */

@@ -22,7 +22,7 @@ export function purgeableThrough(log: SizedLog, through: LogIndex, { entries, by
   return low;
 }
 
-/** Of the entries behind `index` up to `through`. */
+/** The total size of the entries after `index`, up to and including `through`. */
 export function bytesBehind(log: SizedLog, index: LogIndex, through: LogIndex): number {
   return log.byteLength?.(index + 1, through + 1) ?? 0;
 }

@@ -4,7 +4,7 @@ import { limits } from "../limits.ts";
 
 /** A command that gets its final bytes together with its place in the log, so that they can name the time of that. */
 export interface UnsealedCommand {
-  /** Of the final bytes, more or less. */
+  /** The approximate size of the final bytes. */
   readonly byteLength: number;
   /** Must not throw. */
   readonly seal: () => Uint8Array;

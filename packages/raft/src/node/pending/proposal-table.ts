@@ -7,7 +7,7 @@ interface Waiter<Result> {
   readonly byteLength: number;
   readonly resolve: (result: Result | undefined) => void;
   readonly reject: (error: Error) => void;
-  /** Of the entry; 0 until there is one. */
+  /** The term of the entry; 0 until there is an entry. */
   term: number;
 }
 

@@ -13,7 +13,7 @@ interface Waiter {
  */
 export class TransferTable {
   #waiting: Waiter[] = [];
-  /** Taken by the core in the present step, by token. */
+  /** Taken by the core in the current step, by token. */
   #fresh = new Map<Token, Waiter>();
   /** Taken by the core in an earlier step. */
   readonly #underWay = new Map<Token, Waiter>();

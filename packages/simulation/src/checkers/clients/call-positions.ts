@@ -44,7 +44,7 @@ export function withLogPositions(
     positions.set(item, isChange ? revision : revision + BEHIND_CHANGE);
   }
   for (const [revision, input] of changes) {
-    // Of equal calls, the first one may have come first.
+    // Among equal calls, the first one may have come first.
     const item = unanswered.get(input)?.shift();
     if (item !== undefined) positions.set(item, revision);
   }

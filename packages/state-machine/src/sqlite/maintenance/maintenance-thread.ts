@@ -78,7 +78,7 @@ export class MaintenanceThread implements Maintenance {
   }
 }
 
-/** The scripts are beside this module, in the sources and in the build. */
+/** The scripts are next to this module, in the sources and in the build. */
 function urlOf(script: Script): URL {
   return new URL(`./${script}${import.meta.url.endsWith(".ts") ? ".ts" : ".js"}`, import.meta.url);
 }

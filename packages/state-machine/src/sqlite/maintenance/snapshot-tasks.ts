@@ -39,7 +39,7 @@ export function copyState(databasePath: string, targetPath: string, historyBytes
   });
 }
 
-/** Copies a verified snapshot beside the state that it will replace. File systems that can share the blocks do. */
+/** Copies a verified snapshot next to the state that it will replace. File systems that can share the blocks do. */
 export function stageState(snapshotPath: string, databasePath: string, format: StateFormat): Promise<undefined> {
   const staged = stagedPath(databasePath);
   return writeAnew(staged, async () => {
@@ -107,7 +107,7 @@ const READ_VERSION_OFFSET = 18;
 const WRITE_VERSION_OFFSET = 19;
 const ROLLBACK_JOURNAL_VERSION = 1;
 
-/** SQLite cannot read a file in write-ahead mode without writing files beside it. */
+/** SQLite cannot read a file in WAL mode without writing files next to it. */
 async function isWithoutWriteAhead(path: string): Promise<boolean> {
   const handle = await open(path, "r");
   try {

@@ -23,7 +23,7 @@ export async function compactMostlyFreeState(databasePath: string, logger: Logge
   const before = await fileLength(databasePath);
   if (before === undefined || before < stateMachineLimits.freeBytesMin) return;
   try {
-    // A connection that may write would move the whole write-ahead file of a killed process when it closes.
+    // A connection that may write would move the whole WAL of a killed process when it closes.
     const { reusableBytes, usedBytes } = withDatabase(openFinished(databasePath), spaceOf);
     if (!isWorthwhile(reusableBytes, usedBytes) || usedBytes > stateMachineLimits.compactedAtStartBytesMax) return;
     const { bavail, bsize } = await statfs(dirname(databasePath));

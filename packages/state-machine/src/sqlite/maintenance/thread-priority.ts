@@ -3,7 +3,7 @@ import { setPriority } from "node:os";
 import { basename } from "node:path";
 import { isMainThread } from "node:worker_threads";
 
-/** Callers wait for the event loop, and not for this thread. 10 leaves it a tenth of a busy processor. */
+/** Callers wait for the event loop, and not for this thread. 10 leaves it a tenth of a busy CPU. */
 const NICENESS = 10;
 
 /** Linux alone has a priority for each thread. */

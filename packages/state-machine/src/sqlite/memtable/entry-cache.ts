@@ -13,7 +13,7 @@ import { EntryRecords, IS_LINKED, recordBytes } from "./entry-records.ts";
 import { hashOf } from "./key-hash.ts";
 
 /**
- * Few large pieces are faster than many: what names them stays in the caches of the processor. But a piece is emptied
+ * Few large pieces are faster than many: what names them stays in the CPU caches. But a piece is emptied
  * without a pause.
  */
 const PIECE_BYTES_MAX = 8_388_608;

@@ -15,7 +15,7 @@ function positionsOf(index: HashIndex, hash: number): readonly number[] {
   return positions.sort((left, right) => left - right);
 }
 
-/** Of buffers, without garbage. */
+/** The memory that buffers use after garbage collection. */
 function usedBytes(): number {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;

@@ -6,15 +6,17 @@
  * pause.
  */
 const SLOTS_MIN = 512;
-/** Of the slots. Beyond it, searches take long. */
+/** The maximum share of slots in use. Beyond it, searches are slow. */
 const USED_SHARE_MAX = 5 / 8;
-/** Of the slots of a full table. With fewer records, the next table has the same length. The others were removed. */
+/**
+ * A full table grows only if more than this share of its slots hold records. The other used slots are removed records.
+ */
 const GROWING_SHARE_MIN = USED_SHARE_MAX / 2;
 /** More than enough to empty the old table before the new one is full. */
 const SLOTS_PER_MOVE = 16;
 
 const FREE = 0;
-/** Of a record that was removed or moved. Searches go on behind it. No record has this position. */
+/** Marks the slot of a record that was removed or moved. Searches continue past it. No record has this position. */
 const REMOVED = 0xffff_ffff;
 
 /** Each slot has two words: a hash, and the position of a record. */

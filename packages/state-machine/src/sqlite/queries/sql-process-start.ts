@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { stateMachineLimits as limits } from "../../limits.ts";
 
 const IS_SOURCE = import.meta.url.endsWith(".ts");
-/** The script is beside this module, in the sources and in the build. */
+/** The script is next to this module, in the sources and in the build. */
 const SCRIPT = fileURLToPath(new URL(IS_SOURCE ? "./sql-process.ts" : "./sql-process.js", import.meta.url));
 const SCRIPT_ARGUMENTS = [String(limits.sqlProcessGraceMs), String(limits.sqlProcessBytesMax)];
 const HEAP_MEBIBYTES_MAX = 128;

@@ -31,7 +31,7 @@ process.on("message", (task: SqlTask) => {
   send(outcome);
 });
 process.on("disconnect", () => process.exit());
-// Both threads have loaded their code, so the first query has the processor to itself.
+// Both threads have loaded their code, so the first query has the CPU to itself.
 watchdog.once("message", () => {
   const message: SqlProcessMessage = { kind: "started" };
   send(message);

@@ -38,7 +38,7 @@ CREATE TEMP VIEW leases (${LEASE_COLUMNS.join(", ")}) AS
 }
 
 /**
- * Of two lower bounds that seem equally selective, SQLite searches for that of the view, and reads all keys below the
+ * If two lower bounds seem equally selective, SQLite searches for that of the view, and reads all keys below the
  * range of the query. It assumes that a bound leaves a quarter of the rows, so that of the view claims a little more.
  */
 function isVisibleByKey(keyPrefixes: readonly string[]): string {

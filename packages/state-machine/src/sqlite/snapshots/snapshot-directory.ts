@@ -78,8 +78,8 @@ export class SnapshotDirectory {
   }
 
   /**
-   * Removes a snapshot that only followers would need, who can get a new one. The snapshot of the present state stays: it
-   * explains to the next start why the state is ahead of the log.
+   * Removes a snapshot that only followers would need, who can get a new one. The snapshot of the current state stays:
+   * it explains to the next start why the state is ahead of the log.
    */
   async dropOlderThan(applied: LogIndex): Promise<void> {
     if (this.#latest !== undefined && this.#latest.meta.lastIncluded.index < applied) await this.dropLatest();

@@ -1,8 +1,8 @@
 /**
  * `@libp2p/circuit-relay-v2` dials a relay only once, when the node starts. If the relay is down at that moment, the
- * node does not start or stays unreachable. It also needs a connection of its own to the relay, beside the session.
- * This is a transport of our own: two endpoints meet in a stream that a relay forwards between its sessions (section 9
- * of SPEC.md), which then carries Noise and Yamux like any other connection.
+ * node does not start or stays unreachable. It also needs a connection of its own to the relay, in addition to the
+ * session. This is a transport of our own: two endpoints meet in a stream that a relay forwards between its sessions
+ * (section 9 of SPEC.md), which then carries Noise and Yamux like any other connection.
  */
 import {
   TypedEventEmitter,

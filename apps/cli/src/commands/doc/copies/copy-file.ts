@@ -119,7 +119,7 @@ function isLocked(cause: unknown): boolean {
   return systemErrorCode(cause).startsWith("SQLITE_BUSY");
 }
 
-/** The large values of a copy lie in a directory beside its file. Most documents have none, and need no directory. */
+/** The large values of a copy lie in a directory next to its file. Most documents have none, and need no directory. */
 export class CopyValues implements ValueStore {
   readonly #directory: string;
   readonly #copy: () => SharedDocument;

@@ -45,7 +45,7 @@ interface TimedPair extends KeyValuePair {
   readonly ttlMs: number;
 }
 
-/** Consecutive records. Of those with the same key, only the last pair is kept. */
+/** Consecutive records. Among those with the same key, only the last pair is kept. */
 interface Batch {
   readonly pairs: Map<string, KeyValuePair | TimedPair>;
   bytes: number;

@@ -18,7 +18,7 @@ const EXAMPLE = '{"key":"greeting","value":"hello"}';
 
 /** A part of a large value. */
 export interface ValuePart extends KeyValuePair {
-  /** Of the whole value. */
+  /** The size of the whole value. */
   readonly byteLength: number;
   readonly offset: number;
 }

@@ -89,7 +89,7 @@ export class LocalCluster {
   }
 
   /**
-   * Calls again with a new ticket while the nodes refuse the present one. If they stopped right after a rotation of the
+   * Calls again with a new ticket while the nodes refuse the current one. If they stopped right after a rotation of the
    * cluster secret, they learn only from the log that the old secret is retired.
    */
   async #withValidTicket<Value>(call: (ticket: string) => Promise<Value>): Promise<Value> {

@@ -44,7 +44,7 @@ interface Table {
   /** As Latin-1, so that offsets are those of the bytes. */
   readonly text: string;
   readonly isWhole: boolean;
-  /** Of the lines that may have the column names. */
+  /** The offsets of the lines that may hold the column names. */
   readonly lineStarts: readonly number[];
   readonly delimiters: readonly string[];
   readonly rowsAt: RowFinder;

@@ -176,7 +176,7 @@ class ObjectScanner {
     return { kind: "end", start };
   }
 
-  /** Whether only records and commas may follow here. Beside the list of an object, there may be anything. */
+  /** Whether only records and commas may follow here. Outside the list, an enclosing object may hold anything. */
   get #isBetweenRecords(): boolean {
     if (this.#objectDepth !== undefined || this.#skippedDepth !== undefined) return false;
     return this.#depth === 0 || this.#depth === this.#enclosure.length;

@@ -9,7 +9,7 @@ import type { ObjectReader } from "./json-objects.ts";
 export const OTHER_TYPES = ["json", "skip"] as const;
 export type OtherTypes = (typeof OTHER_TYPES)[number];
 
-/** Of `consul kv export`, then of Consul's HTTP interface. */
+/** The fields of `consul kv export`, then those of Consul's HTTP API. */
 export const CONSUL_FIELDS: ReadonlySet<string> = new Set(
   [
     ["key", "flags", "value", "namespace", "partition"],
