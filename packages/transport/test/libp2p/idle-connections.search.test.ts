@@ -22,18 +22,18 @@ test("idle connections do not keep an honest peer out (TL5)", async () => {
     const honest = await createLibp2pTransport({ listen: [], gate: OPEN_GATE });
     await Promise.all([endpoint.start(), honest.start()]);
     const port = Number(addressOf(endpoint).split("/")[4]);
-    const sockets: Socket[] = [];
-    while (sockets.length < CONNECTIONS) {
+    const sockets = new Set<Socket>();
+    for (let count = 0; count < CONNECTIONS; count += BATCH) {
       const batch = Array.from({ length: BATCH }, () => connect(port, "127.0.0.1"));
       for (const socket of batch) {
+        sockets.add(socket.once("close", () => sockets.delete(socket)));
         socket.on("error", () => {}).resume();
         socket.write(Uint8Array.from(random.pick(FIRST_BYTES)));
       }
-      sockets.push(...batch);
       await eventually(createSystemClock(), () => batch.every(({ connecting }) => !connecting));
+      // If the kernel's queue overflowed, some would stay open on this side without ever reaching the endpoint.
+      await eventually(createSystemClock(), () => sockets.size <= limits.handshakesMax);
     }
-    const openCount = () => sockets.filter(({ readyState }) => readyState === "open").length;
-    await eventually(createSystemClock(), () => openCount() <= limits.handshakesMax);
     expect(await honest.connect(addressOf(endpoint), PROMPT)).toBe(endpoint.localPeerId);
     for (const socket of sockets) socket.destroy();
     await Promise.all([honest.stop(), endpoint.stop()]);
