@@ -30,6 +30,8 @@ interface StepOutcome {
 const FAILURE_LINES_MAX = 40;
 /** Most steps use one CPU core. The tests use all of them, and run alone. */
 const RUNNING_MAX = 2;
+/** Tests have deadlines and use all cores, so nothing runs next to them. */
+const RUN_ALONE = new Set(["network", "tests"]);
 
 /** In the order in which they start: the longest first. */
 const steps: readonly Step[] = [
@@ -94,9 +96,9 @@ const chosen = chooseSteps();
 const logDirectory = mkdtempSync(join(tmpdir(), "aspen-verify-"));
 const startedAtMs = performance.now();
 const outcomes: StepOutcome[] = [];
-const checks = chosen.filter(({ name }) => name !== "tests");
+const checks = chosen.filter(({ name }) => !RUN_ALONE.has(name));
 await Promise.all(Array.from({ length: RUNNING_MAX }, () => runSteps(checks)));
-await runSteps(chosen.filter(({ name }) => name === "tests"));
+await runSteps(chosen.filter(({ name }) => RUN_ALONE.has(name)));
 const failed = outcomes.filter((outcome) => !outcome.isOk).map((outcome) => outcome.step.name);
 const total = seconds(performance.now() - startedAtMs);
 console.log(`\n${outcomes.length - failed.length} of ${outcomes.length} steps are green, in ${total}`);

@@ -65,6 +65,12 @@ test("DT4: an announcement reaches 30 nodes that are connected to one of them on
   // All at once, the handshakes of one process would wait for each other until their time is over.
   while (others.length < 30) others.push(await startNode(hub.address));
   const author = await startNode(hub.address);
+  // The hub offers nothing to a node whose subscription it has not received yet.
+  let sequence = 0;
+  await retried(async () => {
+    await hub.node.gossip(hub.signed(clusterId, (sequence += 1)));
+    return others.every(({ book }) => book.get(hub.peerId) !== undefined);
+  });
   await retried(async () => {
     await author.node.gossip(author.signed(clusterId, hub.received.length + 1));
     return hub.book.get(author.peerId) !== undefined;
