@@ -4,12 +4,11 @@ import {
   unreachable,
   type DocumentSettings,
   type KeyRange,
-  type TransactionCommand,
   type WatchFilter,
-  type WriteCommand,
 } from "@aspenjs/api";
 import { allows, type ClientRequest, type ClientTicket, type DocumentRequest } from "@aspenjs/protocol";
 import { endOfPrefix } from "./visible-keys.ts";
+import { reachOfWrite } from "./write-scope.ts";
 
 /** The keys that a request reads or changes. */
 interface Reach {
@@ -203,37 +202,6 @@ function reachOfDocument(name: string): Reach {
 
 function reachOfPrefixes(keyPrefixes: readonly string[]): Reach {
   return { ranges: keyPrefixes.map((prefix) => ({ kind: "prefix", prefix })) };
-}
-
-function reachOfWrite(command: WriteCommand): Reach {
-  switch (command.kind) {
-    case "setMulti":
-      return { keys: command.pairs.map((pair) => pair.key) };
-    case "deleteMulti":
-      return { keys: command.keys };
-    case "deleteRange":
-      return { ranges: [command.range] };
-    case "transaction":
-      return reachOfTransaction(command);
-    case "leaseGrant":
-    case "leaseRevoke":
-      return NOWHERE;
-    case "set":
-    case "delete":
-    case "compareAndSwap":
-    case "compareAndDelete":
-      return { keys: [command.key] };
-    default:
-      return unreachable(command);
-  }
-}
-
-function reachOfTransaction({ compares, success, failure }: TransactionCommand): Reach {
-  const operations = [...success, ...failure];
-  return {
-    keys: [...compares, ...operations].flatMap((item) => ("key" in item ? [item.key] : [])),
-    ranges: operations.flatMap((operation) => ("range" in operation ? [operation.range] : [])),
-  };
 }
 
 /**
