@@ -6,7 +6,7 @@ import { START_LIMIT_VARIABLE, startLimit } from "./tools/search/src/start-limit
 const conditions = ["@aspenjs/source", "node", "import", "default"];
 
 /** For suites that start the programs of `apps`. */
-const globalSetup = "./tools/bundle-programs.ts";
+const globalSetup = "./tools/test-runner/bundle-programs.ts";
 
 const everywhere = "{packages,apps,tools}/*/{src,test}/**";
 const foreign = ["**/node_modules/**", "**/dist/**"];
@@ -20,7 +20,7 @@ const system = [
   `${everywhere}/*{crash,kill,libp2p,network,e2e,soak,process}*.test.ts`,
   "packages/{cluster,simulation}/test/**/*.test.ts",
   "{apps,tools}/*/test/**/*.test.ts",
-  "tools/gates.test.ts",
+  "tools/gates/gates.test.ts",
   // These replace modules, and need modules of their own for it.
   "packages/api/src/**/aspen-error.test.ts",
 ];
@@ -44,7 +44,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: "unit",
-          include: [`${everywhere}/*.test.ts`, "tools/*.test.ts"],
+          include: [`${everywhere}/*.test.ts`, "tools/{gates,workspace}/*.test.ts"],
           exclude: [...foreign, ...system, ...searches],
           // Files of one worker share their modules, which takes half the CPU time.
           isolate: false,

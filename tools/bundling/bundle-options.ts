@@ -1,5 +1,5 @@
 import type { BuildOptions } from "esbuild";
-import { ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace.ts";
+import { ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/workspace.ts";
 
 /** Packages that a bundle loads from `node_modules`. A program that needs one has it in its `dependencies`. */
 export const INSTALLED_PACKAGES = [

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { Metafile } from "esbuild";
-import { ROOT_DIRECTORY } from "../workspace.ts";
+import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { INSTALLED_PACKAGES } from "./bundle-options.ts";
 
 const OWN_PLACE = /\b(__dirname|__filename|import\.meta\.(url|dirname|filename))\b/;

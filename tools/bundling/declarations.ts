@@ -4,8 +4,8 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { requireCommand } from "../run-command.ts";
-import { readManifest, ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace.ts";
+import { requireCommand } from "../workspace/run-command.ts";
+import { readManifest, ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/workspace.ts";
 
 const files = Object.values(readManifest(".").exports ?? {}).flatMap((target) => {
   const source = typeof target === "string" ? undefined : target[SOURCE_CONDITION];

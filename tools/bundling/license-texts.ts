@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import type { Metafile } from "esbuild";
-import { ROOT_DIRECTORY } from "../workspace.ts";
+import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
 const LICENSE_FILE = /^(licen[cs]e|copying)/i;
 

@@ -5,7 +5,7 @@
 import { writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type Metafile } from "esbuild";
-import { readManifest, ROOT_DIRECTORY } from "../workspace.ts";
+import { readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
 import { bundleCommandLine } from "./command-line-bundle.ts";

@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError } from "commander";
-import { setup as bundlePrograms } from "../../bundle-programs.ts";
+import { setup as bundlePrograms } from "../../test-runner/bundle-programs.ts";
 import { runBeside } from "./beside.ts";
 import { measureFailover } from "./failover.ts";
 import { measureFloor } from "./floor.ts";

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { expect, test } from "vitest";
-import { readWorkspace, ROOT_DIRECTORY } from "../../workspace.ts";
+import { readWorkspace, ROOT_DIRECTORY } from "../../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "../bundle-options.ts";
 import { bundleProblems } from "../bundle-problems.ts";
 import { SCRIPTS } from "../program-bundle.ts";

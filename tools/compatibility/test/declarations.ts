@@ -1,8 +1,8 @@
 /** The type declarations of a checkout, in a form in which those of two releases can be compared. */
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { requireCommand } from "../../run-command.ts";
-import { SOURCE_CONDITION, type Manifest } from "../../workspace.ts";
+import { requireCommand } from "../../workspace/run-command.ts";
+import { SOURCE_CONDITION, type Manifest } from "../../workspace/workspace.ts";
 
 const COMMENT = /^ *\/\*\*[\s\S]*?\*\/\n/gm;
 /** Two classes with private members are never assignable to each other. */

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { readWorkspace, SOURCE_CONDITION } from "../../workspace.ts";
+import { readWorkspace, SOURCE_CONDITION } from "../../workspace/workspace.ts";
 import { releasedEntries, RELEASES } from "./releases.ts";
 
 const EXPORT_LIST = /export (?:type )?\{(?<names>[^}]*)\}/g;

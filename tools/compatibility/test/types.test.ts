@@ -1,8 +1,8 @@
 import { globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runCommand } from "../../run-command.ts";
-import { ROOT_DIRECTORY } from "../../workspace.ts";
+import { runCommand } from "../../workspace/run-command.ts";
+import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
 import { entryFile, writeDeclarations } from "./declarations.ts";
 import { releasedEntries, scratchDirectory, unpack } from "./releases.ts";
 

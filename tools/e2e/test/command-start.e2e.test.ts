@@ -6,7 +6,7 @@ import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { buildPrograms } from "../../bundle-programs.ts";
+import { buildPrograms } from "../../test-runner/bundle-programs.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";
 
 const PRINT_LOADED = fileURLToPath(new URL("programs/print-loaded-modules.ts", import.meta.url));

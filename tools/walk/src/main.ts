@@ -7,9 +7,9 @@ import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
-import { buildPrograms } from "../../bundle-programs.ts";
+import { buildPrograms } from "../../test-runner/bundle-programs.ts";
 import { PROGRAMS } from "../../bundling/program-bundle.ts";
-import { readManifest } from "../../workspace.ts";
+import { readManifest } from "../../workspace/workspace.ts";
 import { oldestNodeDirectory } from "./oldest-node.ts";
 import { listCommands, walkCommands } from "./walk.ts";
 

@@ -1,7 +1,7 @@
 /** Runs the tests of sockets on the oldest Node.js that Aspen supports, whose network modules differ from later ones. */
 import { delimiter, join } from "node:path";
-import { runCommand } from "../../run-command.ts";
-import { ROOT_DIRECTORY } from "../../workspace.ts";
+import { runCommand } from "../../workspace/run-command.ts";
+import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
 import { oldestNodeDirectory } from "./oldest-node.ts";
 
 /** Parts of the paths of test files. */

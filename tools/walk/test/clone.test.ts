@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runCommand } from "../../run-command.ts";
-import { ROOT_DIRECTORY } from "../../workspace.ts";
+import { runCommand } from "../../workspace/run-command.ts";
+import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
 import { oldestNodeDirectory } from "../src/oldest-node.ts";
 
 test("the scripts of a clone refuse a Node.js that cannot read the sources, and say what to run", async ({ skip }) => {

@@ -1,5 +1,5 @@
 /** `pnpm power-cuts --rounds 100 [--seed N]`: cuts the power of a whole cluster on real ext4 file systems. Needs root. */
-import { setup as bundlePrograms } from "../../../bundle-programs.ts";
+import { setup as bundlePrograms } from "../../../test-runner/bundle-programs.ts";
 import { interruption, print, seededRunOptions } from "../seeded-command.ts";
 import { CutCluster } from "./cut-cluster.ts";
 import { loopDiskProblem } from "./loop-disks.ts";

@@ -1,5 +1,5 @@
-import { readmeExample } from "./readme-example.ts";
-import { SOURCE_CONDITION, type ExportsMap, type Manifest } from "./workspace.ts";
+import { readmeExample } from "../workspace/readme-example.ts";
+import { SOURCE_CONDITION, type ExportsMap, type Manifest } from "../workspace/workspace.ts";
 
 /** The files and manifest of one package, read by the caller so that the rules below stay pure. */
 export interface PackageView {

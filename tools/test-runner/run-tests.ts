@@ -1,8 +1,8 @@
 /**
  * Runs the tests; the last line is `N passed, N failed`, and `, N skipped` when tests were skipped.
  *
- *     node tools/run-tests.ts [vitest arguments…]
- *     node tools/run-tests.ts --search [--seconds N] [--seed N] [--start-within N] [--confirm] [vitest arguments…]
+ *     node tools/test-runner/run-tests.ts [vitest arguments…]
+ *     node tools/test-runner/run-tests.ts --search [--seconds N] [--seed N] [--start-within N] [--confirm] [vitest arguments…]
  *
  * With `--search` it runs the searches instead (`*.search.test.ts`), which share N seconds and begin with the seed N.
  * With `--start-within`, the seed decides their order, and those that have not started after N seconds are reported as
@@ -12,10 +12,10 @@ import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SEARCH_SEED_VARIABLE, SEARCH_TIME_VARIABLE, searchSeed } from "@aspenjs/search";
-import { runCommand } from "./run-command.ts";
-import { START_LIMIT_VARIABLE } from "./search/src/start-limit.ts";
+import { runCommand } from "../workspace/run-command.ts";
+import { START_LIMIT_VARIABLE } from "../search/src/start-limit.ts";
 import { COUNTS_FILE_VARIABLE, type TestCounts } from "./test-count-reporter.ts";
-import { ROOT_DIRECTORY } from "./workspace.ts";
+import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
 const RUN_TIMEOUT_MS = 40 * 60_000;
 const SEARCH_SECONDS_DEFAULT = 240;
@@ -40,7 +40,7 @@ async function runVitest(given: readonly string[], limit: Readonly<Record<string
     [
       "run",
       "--reporter=default",
-      "--reporter=./tools/test-count-reporter.ts",
+      "--reporter=./tools/test-runner/test-count-reporter.ts",
       `--project=${isSearch ? "" : "!"}search`,
       ...given,
     ],

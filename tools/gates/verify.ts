@@ -3,14 +3,14 @@
  * prints the first failing lines of each, and ends with 1 when any failed. `pnpm fix` corrects formatting and simple
  * lint.
  *
- *     node tools/verify.ts [--only step,step] [--skip step,step] [--list]
+ *     node tools/gates/verify.ts [--only step,step] [--skip step,step] [--list]
  */
 import { mkdtempSync, rmdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs, stripVTControlCharacters } from "node:util";
-import { runCommand } from "./run-command.ts";
-import { ROOT_DIRECTORY } from "./workspace.ts";
+import { runCommand } from "../workspace/run-command.ts";
+import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
 interface Step {
   readonly name: string;
@@ -38,7 +38,7 @@ const steps: readonly Step[] = [
   {
     name: "packages",
     purpose: "built, packed, installed elsewhere; entries import; every command runs its examples",
-    commands: [["node", "tools/check-packages.ts"]],
+    commands: [["node", "tools/packaging/check-packages.ts"]],
     failureStart: /^FAILED/m,
   },
   {
@@ -50,7 +50,7 @@ const steps: readonly Step[] = [
   {
     name: "examples",
     purpose: "the first example of each README runs on the sources",
-    commands: [["node", "tools/run-readme-examples.ts"]],
+    commands: [["node", "tools/gates/run-readme-examples.ts"]],
     failureStart: /^FAILED/m,
   },
   { name: "format", purpose: "oxfmt has nothing to change", commands: [["oxfmt", "--check", "."]] },
@@ -80,12 +80,16 @@ const steps: readonly Step[] = [
     // The root has dependencies, because it can be installed as a package.
     commands: [["sherif", "--ignore-rule", "root-package-dependencies"]],
   },
-  { name: "anatomy", purpose: "every package has the same parts", commands: [["node", "tools/check-anatomy.ts"]] },
-  { name: "specs", purpose: "every invariant is kept and tested", commands: [["node", "tools/check-specs.ts"]] },
+  {
+    name: "anatomy",
+    purpose: "every package has the same parts",
+    commands: [["node", "tools/gates/check-anatomy.ts"]],
+  },
+  { name: "specs", purpose: "every invariant is kept and tested", commands: [["node", "tools/gates/check-specs.ts"]] },
   {
     name: "tests",
     purpose: "all tests",
-    commands: [["node", "tools/run-tests.ts"]],
+    commands: [["node", "tools/test-runner/run-tests.ts"]],
     failureStart: /^.*(Failed Tests|Failed Suites|Unhandled Errors|^failed: ).*$/m,
   },
 ];

@@ -1,4 +1,4 @@
-import type { Manifest } from "./workspace.ts";
+import type { Manifest } from "../workspace/workspace.ts";
 
 /** With these the package is built after `npm install git+https://…`, which installs all `devDependencies`. */
 const BUILD_TOOLS = ["@types/node", "@typescript/native", "esbuild"];

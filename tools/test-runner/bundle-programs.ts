@@ -19,10 +19,10 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { bundleProgram, PROGRAMS, type Program } from "./bundling/program-bundle.ts";
-import { installedManifest, listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "./workspace.ts";
+import { bundleProgram, PROGRAMS, type Program } from "../bundling/program-bundle.ts";
+import { installedManifest, listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
-const PRELOAD = pathToFileURL(join(ROOT_DIRECTORY, "tools/start-bundled-program.mjs")).href;
+const PRELOAD = pathToFileURL(join(ROOT_DIRECTORY, "tools/test-runner/start-bundled-program.mjs")).href;
 const FOLDER = join(ROOT_DIRECTORY, "node_modules/.cache/programs");
 /** The longest run of tests uses its build for less. */
 const UNUSED_MS_MAX = 2 * 3_600_000;
@@ -75,7 +75,12 @@ function hashOfSources(): string {
     .flatMap((folder) => listFiles(join(ROOT_DIRECTORY, folder)).map((path) => `${folder}/${path}`))
     .filter((path) => !/\.test\.tsx?$/.test(path));
   const settings = folders.flatMap((folder) => [`${folder}/package.json`, `${folder}/tsconfig.json`]);
-  const shared = ["pnpm-lock.yaml", "tsconfig.base.json", "tools/bundle-programs.ts", "tools/workspace.ts"];
+  const shared = [
+    "pnpm-lock.yaml",
+    "tsconfig.base.json",
+    "tools/test-runner/bundle-programs.ts",
+    "tools/workspace/workspace.ts",
+  ];
   // The links to the dependencies are absolute.
   const hash = createHash("sha256").update(ROOT_DIRECTORY);
   for (const path of [...sources, ...settings, ...shared]) {

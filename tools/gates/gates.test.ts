@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { runCommand } from "./run-command.ts";
-import { ROOT_DIRECTORY } from "./workspace.ts";
+import { runCommand } from "../workspace/run-command.ts";
+import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
 let root: string;
 

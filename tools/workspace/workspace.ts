@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
 
 /** The parts of a package.json that the tools judge. Nothing in it is trusted to be there. */
 export interface Manifest {
@@ -33,7 +32,7 @@ export interface WorkspacePackage {
   readonly manifest: Manifest;
 }
 
-export const ROOT_DIRECTORY = dirname(dirname(fileURLToPath(import.meta.url)));
+export const ROOT_DIRECTORY = dirname(dirname(import.meta.dirname));
 
 export const SOURCE_CONDITION = "@aspenjs/source";
 

@@ -9,8 +9,14 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { bundleProgram, PROGRAMS, type Program } from "./bundling/program-bundle.ts";
-import { entryPoints, installedManifest, readWorkspace, ROOT_DIRECTORY, type WorkspacePackage } from "./workspace.ts";
+import { bundleProgram, PROGRAMS, type Program } from "../bundling/program-bundle.ts";
+import {
+  entryPoints,
+  installedManifest,
+  readWorkspace,
+  ROOT_DIRECTORY,
+  type WorkspacePackage,
+} from "../workspace/workspace.ts";
 
 const DIST = join(ROOT_DIRECTORY, "dist");
 const COMPILED = join(DIST, "compiled");
@@ -44,7 +50,7 @@ async function withLinks(sources: readonly WorkspacePackage[], work: () => Promi
 }
 
 function compile(): void {
-  const compiler = [join(MODULES, "@typescript/native/bin/tsc"), "-p", "tools/tsconfig.install.json"];
+  const compiler = [join(MODULES, "@typescript/native/bin/tsc"), "-p", "tools/packaging/tsconfig.install.json"];
   const { status } = spawnSync(process.execPath, compiler, { cwd: ROOT_DIRECTORY, stdio: "inherit" });
   if (status !== 0) throw new Error(`the compiler ended with ${status ?? "a signal"}`);
 }

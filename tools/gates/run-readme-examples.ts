@@ -3,7 +3,7 @@
  * workspace that knows the packages by name only, as a user's project would. `check-packages.ts` runs the current ones
  * against the built tarballs.
  *
- *     node tools/run-readme-examples.ts [folder…]
+ *     node tools/gates/run-readme-examples.ts [folder…]
  */
 import {
   existsSync,
@@ -17,9 +17,9 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { readmeExample } from "./readme-example.ts";
-import { runCommand } from "./run-command.ts";
-import { readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from "./workspace.ts";
+import { readmeExample } from "../workspace/readme-example.ts";
+import { runCommand } from "../workspace/run-command.ts";
+import { readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/workspace.ts";
 
 interface Example {
   readonly name: string;

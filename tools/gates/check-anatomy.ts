@@ -2,13 +2,13 @@
  * Checks that all packages have the same parts. `package-anatomy.ts` has the rules; this file reads the disk and
  * prints.
  *
- *     node tools/check-anatomy.ts
+ *     node tools/gates/check-anatomy.ts
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { installProblems, readCatalog } from "./install-manifest.ts";
 import { anatomyProblems } from "./package-anatomy.ts";
-import { listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "./workspace.ts";
+import { listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
 const root = readManifest(ROOT_DIRECTORY);
 const rules = { license: root.license ?? "", nodeRange: root.engines?.["node"] ?? "" };

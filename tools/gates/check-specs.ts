@@ -2,7 +2,7 @@
  * Checks that every invariant of a SPEC.md is cited by the code that keeps it and by a test, and that no id is defined
  * twice in the project. The rules are in `spec-table.ts`.
  *
- *     node tools/check-specs.ts
+ *     node tools/gates/check-specs.ts
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ import {
   specRows,
   type InvariantDefinition,
 } from "./spec-table.ts";
-import { listFiles, readWorkspace } from "./workspace.ts";
+import { listFiles, readWorkspace } from "../workspace/workspace.ts";
 
 const definitions: InvariantDefinition[] = [];
 let problemCount = 0;

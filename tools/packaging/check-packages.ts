@@ -13,11 +13,11 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, write
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { walkNewcomerPath, type NewcomerProject } from "./newcomer-path.ts";
-import { readmeExample } from "./readme-example.ts";
-import { requireCommand, runCommand, type CommandOptions } from "./run-command.ts";
-import { oldestNodeDirectory } from "./walk/src/oldest-node.ts";
-import { listCommands, walkCommands } from "./walk/src/walk.ts";
-import { entryPoints, readManifest, readWorkspace, ROOT_DIRECTORY, type Manifest } from "./workspace.ts";
+import { readmeExample } from "../workspace/readme-example.ts";
+import { requireCommand, runCommand, type CommandOptions } from "../workspace/run-command.ts";
+import { oldestNodeDirectory } from "../walk/src/oldest-node.ts";
+import { listCommands, walkCommands } from "../walk/src/walk.ts";
+import { entryPoints, readManifest, readWorkspace, ROOT_DIRECTORY, type Manifest } from "../workspace/workspace.ts";
 
 interface PackedPackage {
   readonly folder: string;

@@ -9,9 +9,9 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { delimiter, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { fencedBlocks } from "./readme-example.ts";
-import { requireCommand } from "./run-command.ts";
-import { ROOT_DIRECTORY } from "./workspace.ts";
+import { fencedBlocks } from "../workspace/readme-example.ts";
+import { requireCommand } from "../workspace/run-command.ts";
+import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
 export interface NewcomerProject {
   /** Has Aspen in its `node_modules`. */

@@ -8,12 +8,12 @@ import { basename, dirname, join, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 
 const main = process.argv[1] ?? "";
-const apps = fileURLToPath(new URL("../apps/", import.meta.url));
+const apps = fileURLToPath(new URL("../../apps/", import.meta.url));
 
 if (main.startsWith(apps) && main.endsWith(join(sep, "src", "main.ts"))) {
   const folder = new URL(import.meta.url).search.slice(1);
   const name = basename(dirname(dirname(main)));
-  const built = new URL(`../node_modules/.cache/programs/${folder}/node_modules/@aspenjs/${name}/`, import.meta.url);
+  const built = new URL(`../../node_modules/.cache/programs/${folder}/node_modules/@aspenjs/${name}/`, import.meta.url);
   const bundle = new URL(name === "cli" ? "dist/main.cjs" : "dist/main.js", built);
   // The programs print their own path, and start themselves again with it.
   process.argv[1] = fileURLToPath(bundle);
