@@ -33,7 +33,7 @@ export const memorySettings = {
 
 /**
  * V8 and the allocator read these limits only when the process starts. So the process starts itself again, under the same id
- * and with the same input and output, unless the flag is given. Windows cannot do that, and a node there uses more memory.
+ * and with the same input and output, unless the flag is given (NM1 of SPEC.md). Windows cannot do that.
  */
 export function limitMemory(): void {
   const flags = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].join(" ").replaceAll("_", "-");

@@ -17,7 +17,7 @@ test("--exit-with-parent works with standard input from a file", async () => {
     await rm(root, { recursive: true });
   });
   await program.listening(join(root, "data/node.json"));
-  // It has started itself again under the same id to limit its memory.
+  // NM1: it has started itself again under the same id to limit its memory.
   if (process.platform === "linux") {
     expect(await readFile(`/proc/${program.child.pid}/cmdline`, "utf8")).toContain("--max-semi-space-size=");
     expect(await readFile(`/proc/${program.child.pid}/environ`, "utf8")).toContain("MALLOC_ARENA_MAX=1\0");

@@ -1,12 +1,4 @@
-/**
- * Decides what the checksums of one comparison mean for one member.
- *
- * Invariants
- * KCS1  A member's state is called wrong only if a majority of the voters has computed one other checksum. Members that
- *      do not answer, such as those of earlier releases, count towards no majority.
- * KCS2  A snapshot for a repair comes from a member of that majority. Without a majority it comes from a voter only if
- *      every voter either has the same checksum as that one or knows that its own state is damaged.
- */
+/** Decides what the checksums of one comparison mean for one member. Keeps the invariants KCS1 and KCS2 of SPEC.md. */
 import type { Membership, NodeId } from "@aspenjs/api";
 
 /** What a member has said. Members that have said nothing are left out. */
