@@ -1,9 +1,6 @@
 /**
  * Records in the head of the newest segment how far the log is durable. Without that record, last frames that the disk has
- * lost look like writes that never happened.
- *
- * Invariant:
- *   LS7  The recorded end is never after the durable end. So the record needs no sync, and no commit waits for it.
+ * lost look like writes that never happened. Keeps the invariant LS7 of SPEC.md.
  */
 import { open, type FileHandle } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
