@@ -2,6 +2,8 @@
 
 /** For every package, the packages of lower layers that its sources may import, by their public entry points. */
 const layers = {
+  // Below all layers: every package may import it
+  runtime: [],
   // Layer 0
   api: [],
   linearizability: [],
@@ -83,7 +85,7 @@ const adapters = {
   yjs: "^yjs$",
 };
 
-const ADAPTER_FOLDERS = `(${Object.keys(adapters).join("|")}|dns|fs|http|segments)`;
+const ADAPTER_FOLDERS = `(${Object.keys(adapters).join("|")}|dns|fs|http|segments|system)`;
 const NATIVE_PACKAGE = "node_modules/(lmdb|better-sqlite3|libp2p|@libp2p/[^/]+|@chainsafe/libp2p-[^/]+)/";
 const NETWORK_MODULE = "^(node:)?(child_process|cluster|dgram|dns|http|http2|https|net|tls|worker_threads)(/|$)";
 const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/(test|bench)/)";
@@ -98,12 +100,16 @@ const sourcesOf = (folder) => ({ path: `^${folder}/`, pathNot: [TEST_FILES, CONF
  */
 const layerRule = (folder, allowed) => ({
   name: `layer-${folder.replace("/", "-")}`,
-  comment: `${folder} may import ${allowed.length === 0 ? "no other package" : allowed.join(", ")}`,
+  comment: `${folder} may import ${["runtime", ...allowed].join(", ")}`,
   severity: "error",
   from: sourcesOf(folder),
   to: {
     path: "^(packages|apps)/",
-    pathNot: [`^${folder}/`, ...allowed.map((name) => `^${name.startsWith("apps/") ? name : `packages/${name}`}/`)],
+    pathNot: [
+      `^${folder}/`,
+      "^packages/runtime/",
+      ...allowed.map((name) => `^${name.startsWith("apps/") ? name : `packages/${name}`}/`),
+    ],
   },
 });
 
@@ -142,7 +148,7 @@ export default {
       comment: "the bytes on disk and wire must not change because some other library did",
       severity: "error",
       from: sourcesOf("packages/codec"),
-      to: { pathNot: ["^packages/(codec|api)/"] },
+      to: { pathNot: ["^packages/(codec|api|runtime)/"] },
     },
     {
       name: "no-cycles",
@@ -205,7 +211,7 @@ export default {
       comment: "of the adapters a simulation runs SQLite alone, which is deterministic in memory",
       severity: "error",
       from: sourcesOf("packages/simulation"),
-      to: { path: "^packages/[^/]+/src/(lmdb|segments|libp2p|fs|default)/" },
+      to: { path: "^packages/[^/]+/src/(lmdb|segments|libp2p|fs|system|default)/" },
     },
     {
       name: "raft-core-is-pure",
@@ -222,12 +228,19 @@ export default {
       to: { path: "^packages/raft/src/(?!core/)[^/]+/" },
     },
     {
+      name: "runtime-runs-anywhere",
+      comment: "the plain and deterministic entries of runtime also run where there is no Node.js",
+      severity: "error",
+      from: { path: "^packages/runtime/src/", pathNot: [TEST_FILES, "/src/(fs|system)/"] },
+      to: { dependencyTypes: ["core"] },
+    },
+    {
       name: "contracts-are-pure",
       comment: "contracts and bytes do no I/O; protocol may hash and sign, and acceptance suites may assert",
       severity: "error",
       from: {
         path: "^packages/(api|codec|protocol|linearizability)/src/",
-        pathNot: [TEST_FILES, "/src/(testing|fs)/"],
+        pathNot: [TEST_FILES, "/src/testing/"],
       },
       to: { dependencyTypes: ["core"], pathNot: "^(node:)?crypto$" },
     },
@@ -235,7 +248,7 @@ export default {
       name: "contracts-hash-nothing",
       comment: "of the contracts and bytes only protocol knows of keys and signatures",
       severity: "error",
-      from: { path: "^packages/(api|codec|linearizability)/src/", pathNot: [TEST_FILES, "/src/(testing|fs)/"] },
+      from: { path: "^packages/(api|codec|linearizability)/src/", pathNot: [TEST_FILES, "/src/testing/"] },
       to: { path: "^(node:)?crypto$" },
     },
     {

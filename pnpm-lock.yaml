@@ -125,6 +125,9 @@ importers:
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../../packages/runtime
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../../packages/transport
@@ -170,6 +173,9 @@ importers:
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../../packages/runtime
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../../packages/transport
@@ -225,6 +231,9 @@ importers:
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../../packages/runtime
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../../packages/transport
@@ -254,7 +263,11 @@ importers:
         specifier: 4.0.0
         version: 4.0.0(@types/react@19.3.4)
 
-  packages/api: {}
+  packages/api:
+    dependencies:
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
 
   packages/blobs:
     dependencies:
@@ -530,6 +543,8 @@ importers:
         specifier: workspace:^
         version: link:../transport
 
+  packages/runtime: {}
+
   packages/simulation:
     dependencies:
       '@aspenjs/api':
@@ -595,6 +610,9 @@ importers:
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
       '@chainsafe/libp2p-quic':
         specifier: 2.1.6
         version: 2.1.6

@@ -22,7 +22,7 @@ const system = [
   "{apps,tools}/*/test/**/*.test.ts",
   "tools/gates/gates.test.ts",
   // These replace modules, and need modules of their own for it.
-  "packages/api/src/**/aspen-error.test.ts",
+  "packages/runtime/src/**/aspen-error.test.ts",
 ];
 
 export default defineConfig({

@@ -67,6 +67,7 @@ const LAYER_BREACHES: readonly (readonly [rule: string, path: string, statement:
   ["no-source-imports-test", "raft/src/test-import.ts", 'import "./noun.test.ts";'],
   ["raft-core-is-pure", "raft/src/core/impure.ts", 'import "node:fs";'],
   ["raft-core-knows-no-shell", "raft/src/core/step.ts", 'import "../node/shell.ts";'],
+  ["runtime-runs-anywhere", "runtime/src/files.ts", 'import "node:fs";'],
   ["contracts-are-pure", "api/src/files.ts", 'import "node:fs";'],
   ["contracts-hash-nothing", "api/src/hash.ts", 'import "node:crypto";'],
   ["no-development-dependency-in-sources", "raft/src/development.ts", 'import "fast-check";'],

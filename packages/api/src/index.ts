@@ -11,7 +11,6 @@ export type {
   PutStreamRequest,
   PutStreamResult,
   TransferOptions,
-  RepeatableSource,
   ValueSource,
   ValueStream,
 } from "./blobs/large-value-store.ts";
@@ -141,7 +140,6 @@ export type {
 } from "./log/log-record.ts";
 export { assertLogSubscription } from "./log/log-subscription-validation.ts";
 export type { LogBatch, LogSubscription, LogSubscriptionRequest, ReplicatedLog } from "./log/log-subscription.ts";
-export { TermRuns } from "./log/term-runs.ts";
 
 export type { SqlCell, SqlParameter, SqlQueryRequest, SqlQueryResult, SqlStore, SqlTable } from "./sql/sql-query.ts";
 export { assertSqlDeadline, assertSqlQuery, SqlResultBudget } from "./sql/sql-validation.ts";
@@ -208,19 +206,8 @@ export {
   type RegisteredStatus,
 } from "./cluster/registered-node.ts";
 
-export { abandonedError, AspenError, type AspenErrorOptions, type ErrorDetails } from "./errors/aspen-error.ts";
-export { assert, AssertionFailure, unreachable } from "./errors/assert.ts";
-export { ERROR_CODES, isRetryable, type ErrorCode } from "./errors/error-code.ts";
 export { STORAGE_DONE, type StorageFault, type StorageOutcome } from "./errors/storage-fault.ts";
 
-export { limitedLogger, type LimitedLoggerOptions } from "./logging/limited-logger.ts";
-export { SILENT_LOGGER, type LogFields, type Logger, type LogLevel } from "./logging/logger.ts";
-
-export type { CancelTimer, Clock } from "./ports/clock.ts";
-export { BatchScheduler } from "./ports/batch-scheduler.ts";
-export { NumberMap } from "./collections/number-map.ts";
-export { DeadlineTimer } from "./ports/deadline-timer.ts";
-export type { FaultPointHook } from "./ports/fault-point.ts";
 export type {
   ChangePage,
   CommandResult,
@@ -236,10 +223,8 @@ export {
   type LogStore,
   type LogVerifyOutcome,
   type LogWriteBatch,
-  type TermRun,
 } from "./ports/log-store.ts";
 export type { FoundPeer, PeerDiscovery } from "./ports/peer-discovery.ts";
-export type { Random } from "./ports/random.ts";
 export type {
   SnapshotContents,
   SnapshotInstallOutcome,
@@ -268,3 +253,10 @@ export type {
   Transport,
   TransportStream,
 } from "./ports/transport.ts";
+
+export { abandonedError, AspenError, assert, AssertionFailure, ERROR_CODES, isRetryable } from "@aspenjs/runtime";
+export { BatchScheduler, DeadlineTimer, limitedLogger, NumberMap, SILENT_LOGGER, TermRuns } from "@aspenjs/runtime";
+export { unreachable } from "@aspenjs/runtime";
+export type { AspenErrorOptions, CancelTimer, Clock, ErrorCode, ErrorDetails, FaultPointHook } from "@aspenjs/runtime";
+export type { LimitedLoggerOptions, LogFields, Logger, LogLevel, Random } from "@aspenjs/runtime";
+export type { RepeatableSource, TermRun } from "@aspenjs/runtime";

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { Endpoint } from "./endpoint.ts";
 import { FRAME_KINDS } from "./frames/frame-kind.ts";
 
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { encodeWireError } from "./frames/wire-error.ts";
 import type { SessionLink } from "./session-backend.ts";
 import { DECIDER_ID, LOCAL_ID, OPEN_GATE, ScriptedLink, frame, helloFrame } from "../test/scripted-link.ts";

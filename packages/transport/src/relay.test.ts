@@ -6,7 +6,7 @@ import { createMemoryNetwork, type MemoryNetwork } from "./memory/memory-network
 import { RELAYED_PROTOCOL, RELAY_PROTOCOL, Relay, relayHeader } from "./relay.ts";
 
 import { OPEN_GATE, PROMPT, addressOf, elapsed } from "./testing/transport-harness.ts";
-import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 
 const codeOf = (error: unknown) => (error instanceof AspenError ? error.code : error);
 const CHUNK = new Uint8Array(64 * 1_024);

@@ -1,4 +1,4 @@
-import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { describe, test } from "vitest";
 import { createMemoryNetwork, type MemoryNetwork } from "../src/memory/memory-network.ts";
 import { transportCases } from "../src/testing/transport-cases.ts";

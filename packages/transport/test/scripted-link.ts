@@ -9,7 +9,7 @@ import { ProtocolRegistry } from "../src/protocols/protocol-registry.ts";
 import { RefusalLog } from "../src/protocols/refusal-log.ts";
 import type { LinkReceiver, SessionLink } from "../src/session-backend.ts";
 import { PeerSessions } from "../src/sessions/peer-sessions.ts";
-import { createVirtualClock, type VirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import type { Session } from "../src/sessions/session.ts";
 
 /** A link whose other end is the test. */

@@ -1,6 +1,6 @@
 /** Traffic concurrent with large streams, over a simulated link with a rate, a delay and a large buffer. */
 import type { TransportStream } from "@aspenjs/api";
-import { createVirtualClock, type VirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { connectSlowly, type LinkSpeed, type SlowPair } from "./slow-link.ts";
 

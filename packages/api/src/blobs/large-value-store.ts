@@ -18,11 +18,6 @@ export interface TransferOptions extends CallOptions {
 /** Content, whole or piece by piece. */
 export type ValueSource = Uint8Array | AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
-/** A source that can be read from any byte on, so that an interrupted upload goes on. `fileSource` makes one of a file. */
-export interface RepeatableSource extends AsyncIterable<Uint8Array> {
-  readFrom(start: number): AsyncIterable<Uint8Array>;
-}
-
 export interface PutStreamRequest extends LeaseBinding {
   readonly key: string;
   readonly source: ValueSource;

@@ -1,3 +1,4 @@
+import type { TermRun } from "@aspenjs/runtime";
 import type { StorageFault, StorageOutcome } from "../errors/storage-fault.ts";
 import type { LogEntry, StoredMembership } from "../log/log-entry.ts";
 import type { LogId, LogIndex, Term } from "../log/log-id.ts";
@@ -30,12 +31,6 @@ export interface LogState {
   /** The last entry; equal to `purged` when the log is empty. */
   readonly last: LogId;
   readonly committed: LogIndex;
-}
-
-/** The entries from `firstIndex` up to the next run have `term`. */
-export interface TermRun {
-  readonly term: Term;
-  readonly firstIndex: LogIndex;
 }
 
 export type LogReadOutcome =

@@ -3,6 +3,6 @@
  * @packageDocumentation
  */
 export { createClientTransport } from "../libp2p/create-client-transport.ts";
-export { createSystemClock, createSystemRandom } from "../libp2p/system-environment.ts";
+export { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 
 export type { ClientTransportOptions } from "../libp2p/transport-options.ts";

@@ -5,7 +5,7 @@ import { limits } from "../limits.ts";
 import { createMemoryNetwork } from "../memory/memory-network.ts";
 import { AddressRace } from "./address-race.ts";
 
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { OPEN_GATE, ScriptedLink } from "../../test/scripted-link.ts";
 
 const { addressHeadStartMs, connectTimeoutMs, dialsPerPeerMax } = limits;

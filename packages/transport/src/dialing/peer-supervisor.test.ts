@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { resolveLimits } from "../limits.ts";
 import { PeerSupervisor } from "./peer-supervisor.ts";
 
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 
 function createSupervisor(localPeerId: string) {
   const clock = createVirtualClock();

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { resolveLimits } from "../limits.ts";
 import { FRAME_KINDS } from "./frame-kind.ts";
 import { OutgoingQueue } from "./outgoing-queue.ts";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { ScriptedLink, decodeFrames } from "../../test/scripted-link.ts";
 
 const KIB = 1_024;

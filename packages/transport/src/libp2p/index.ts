@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 export { createLibp2pTransport } from "./create-libp2p-transport.ts";
-export { createSystemClock, createSystemRandom } from "./system-environment.ts";
+export { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 export { generateIdentity, readIdentity } from "./identity.ts";
 export { assertListenAddresses, peerIdOfAddress, relaysAmong } from "./addresses.ts";
 

@@ -2,7 +2,7 @@ import { SILENT_LOGGER, type Clock, type Logger, type PeerId, type Random } from
 import { resolveLimits, type TransportLimits } from "../limits.ts";
 import { RefusalLog } from "../protocols/refusal-log.ts";
 import { generateIdentityKey, readPrivateKey, type IdentityKey } from "./identity.ts";
-import { createSystemClock, createSystemRandom } from "./system-environment.ts";
+import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import type { ClientTransportOptions } from "./transport-options.ts";
 import { IncomingHandshakes } from "./workarounds/incoming-handshakes.ts";
 import { InterfaceAddresses } from "./workarounds/interface-addresses.ts";

@@ -4,7 +4,7 @@ import type { Endpoint } from "../endpoint.ts";
 import { createMemoryNetwork, type MemoryNetwork } from "./memory-network.ts";
 
 import { OPEN_GATE } from "../testing/transport-harness.ts";
-import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 
 const ECHO = "/test/echo/1";
 const MIB = 1_048_576;

@@ -8,7 +8,7 @@ import {
   type ProtocolHandlers,
   type Random,
 } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { Endpoint } from "../endpoint.ts";
 import type { TransportLimits } from "../limits.ts";
 
@@ -28,7 +28,7 @@ export interface TransportHarness {
   crash(endpoint: Endpoint): Promise<void>;
 }
 
-/** A `SeededRandom` of `@aspenjs/api/deterministic`. New code uses that class. */
+/** A `SeededRandom` of `@aspenjs/runtime/deterministic`. New code uses that class. */
 export function createSeededRandom(seed: number): Random {
   return new SeededRandom(seed);
 }

@@ -7,7 +7,7 @@ import { AspenError, contactOfFailure } from "@aspenjs/api";
 import type { Endpoint } from "../../src/endpoint.ts";
 import { assertListenAddresses } from "../../src/libp2p/addresses.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { createSystemClock } from "../../src/libp2p/system-environment.ts";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import { OwnAddresses } from "../../src/libp2p/workarounds/own-addresses.ts";
 import { limits, type TransportLimits } from "../../src/limits.ts";
 import { OPEN_GATE, PROMPT } from "../../src/testing/transport-harness.ts";

@@ -1,10 +1,10 @@
 /** Opens far more connections than an endpoint has places for, which send nothing or the first byte of a handshake. */
 import { connect, type Socket } from "node:net";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { searchSeeds } from "@aspenjs/search";
 import { expect, test } from "vitest";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { createSystemClock } from "../../src/libp2p/system-environment.ts";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import { limits } from "../../src/limits.ts";
 import { OPEN_GATE, PROMPT, addressOf, eventually } from "../../src/testing/transport-harness.ts";
 

@@ -1,5 +1,5 @@
 /** Runs acceptance cases over kinds of links that the seed selects. */
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { searchSeeds } from "@aspenjs/search";
 import { test } from "vitest";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";

@@ -2,7 +2,7 @@
 import type { Endpoint } from "../../src/endpoint.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { generateIdentity, type Identity } from "../../src/libp2p/identity.ts";
-import { createSystemClock } from "../../src/libp2p/system-environment.ts";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import type { Libp2pTransportOptions } from "../../src/libp2p/transport-options.ts";
 import { OPEN_GATE, eventually, type TransportHarness } from "../../src/testing/transport-harness.ts";
 

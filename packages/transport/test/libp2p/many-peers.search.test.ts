@@ -1,10 +1,10 @@
 /** Connects one endpoint to as many peers as it may desire. The seed selects the addresses of each peer. */
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { searchSeeds } from "@aspenjs/search";
 import { expect, test } from "vitest";
 import type { Endpoint } from "../../src/endpoint.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { createSystemClock } from "../../src/libp2p/system-environment.ts";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import { limits } from "../../src/limits.ts";
 import { OPEN_GATE, eventually } from "../../src/testing/transport-harness.ts";
 

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { AspenError } from "@aspenjs/api";
 import type { Endpoint } from "../../src/endpoint.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { createSystemClock } from "../../src/libp2p/system-environment.ts";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import { limits } from "../../src/limits.ts";
 import { ECHO, MIB, OPEN_GATE, PROMPT, addressOf, echo, eventually } from "../../src/testing/transport-harness.ts";
 

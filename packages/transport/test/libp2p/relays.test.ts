@@ -3,7 +3,7 @@ import { AspenError, type TransportStream } from "@aspenjs/api";
 import type { Endpoint } from "../../src/endpoint.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { generateIdentity, type Identity } from "../../src/libp2p/identity.ts";
-import { createSystemClock } from "../../src/libp2p/system-environment.ts";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import type { Libp2pTransportOptions } from "../../src/libp2p/transport-options.ts";
 import { RELAYED_PROTOCOL, RELAY_PROTOCOL } from "../../src/relay.ts";
 import {

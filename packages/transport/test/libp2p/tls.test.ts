@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import type { Endpoint } from "../../src/endpoint.ts";
 import { FRAME_KINDS } from "../../src/frames/frame-kind.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { createSystemClock } from "../../src/libp2p/system-environment.ts";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import { decodeCertificate, type TlsIdentity } from "../../src/libp2p/tls/certificate.ts";
 import { OPEN_GATE, PROMPT, addressOf, eventually } from "../../src/testing/transport-harness.ts";
 import { P256_IDENTITY, derOf, newTlsIdentity, validUntil } from "../certificates.ts";

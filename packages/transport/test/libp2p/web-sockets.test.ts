@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
 import type { Endpoint } from "../../src/endpoint.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { createSystemClock } from "../../src/libp2p/system-environment.ts";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import { MESSAGE_BYTES_MAX } from "../../src/libp2p/workarounds/web-sockets.ts";
 import { OPEN_GATE, addressOf } from "../../src/testing/transport-harness.ts";
 

@@ -1,14 +1,14 @@
-/**
- * Writes files and directories to the paths that users name, as `cp` and `curl -o` do.
- * @packageDocumentation
- */
-export { writeOutputFile } from "./output-file.ts";
-export { findOutputTarget } from "./output-target.ts";
-export { stageOutputDirectory } from "./staged-directory.ts";
-export { stageOutputFile } from "./staged-file.ts";
-
-export type { TreeFile } from "./file-tree.ts";
-export type { OutputFile, OutputFileOptions } from "./output-file.ts";
-export type { OutputTarget } from "./output-target.ts";
-export type { StagedDirectoryOptions } from "./staged-directory.ts";
-export type { StagedFileOptions, StagedOutput } from "./staged-file.ts";
+/** The former place of `@aspenjs/runtime/output`. */
+export {
+  writeOutputFile,
+  findOutputTarget,
+  stageOutputDirectory,
+  stageOutputFile,
+  type TreeFile,
+  type OutputFile,
+  type OutputFileOptions,
+  type OutputTarget,
+  type StagedDirectoryOptions,
+  type StagedFileOptions,
+  type StagedOutput,
+} from "@aspenjs/runtime/output";

@@ -1,6 +1,6 @@
 import { close, fstatSync, open, read, type BigIntStats } from "node:fs";
 import { promisify } from "node:util";
-import type { RepeatableSource } from "../blobs/large-value-store.ts";
+import type { RepeatableSource } from "../ports/repeatable-source.ts";
 import { AspenError } from "../errors/aspen-error.ts";
 
 const PIECE_BYTES = 262_144;

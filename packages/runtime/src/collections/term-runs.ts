@@ -1,6 +1,10 @@
 import { assert } from "../errors/assert.ts";
-import type { TermRun } from "../ports/log-store.ts";
-import type { LogIndex, Term } from "./log-id.ts";
+
+/** The entries from `firstIndex` up to the next run have `term`. */
+export interface TermRun {
+  readonly term: number;
+  readonly firstIndex: number;
+}
 
 /**
  * The term of every entry in a log, stored as one run per term: terms change rarely, so that a long log needs a few
@@ -8,10 +12,10 @@ import type { LogIndex, Term } from "./log-id.ts";
  */
 export class TermRuns {
   readonly #runs: TermRun[];
-  #lastIndex: LogIndex;
+  #lastIndex: number;
 
   /** Covers `purgedIndex + 1` to `lastIndex`. Without runs it is empty, and `purgedIndex + 1` comes next. */
-  constructor(purgedIndex: LogIndex, runs: readonly TermRun[] = [], lastIndex: LogIndex = purgedIndex) {
+  constructor(purgedIndex: number, runs: readonly TermRun[] = [], lastIndex: number = purgedIndex) {
     assert(runs.length > 0 === lastIndex > purgedIndex, "runs cover the log from its purge point to its last entry");
     this.#runs = [...runs];
     this.#lastIndex = lastIndex;
@@ -21,7 +25,7 @@ export class TermRuns {
     return [...this.#runs];
   }
 
-  push(term: Term, index: LogIndex): void {
+  push(term: number, index: number): void {
     // Constant messages: this runs for every appended entry.
     assert(index === this.#lastIndex + 1, "an entry follows the last one without a gap");
     const newest = this.#runs.at(-1);
@@ -31,7 +35,7 @@ export class TermRuns {
   }
 
   /** `undefined` when the log does not hold an entry at this index. */
-  termAt(index: LogIndex): Term | undefined {
+  termAt(index: number): number | undefined {
     if (index > this.#lastIndex) return undefined;
     // Most lookups are about the end of the log.
     const newest = this.#runs.at(-1);
@@ -46,13 +50,13 @@ export class TermRuns {
     return this.#runs[low - 1]?.term;
   }
 
-  truncateFrom(from: LogIndex): void {
+  truncateFrom(from: number): void {
     if (from > this.#lastIndex) return;
     while ((this.#runs.at(-1)?.firstIndex ?? 0) >= from) this.#runs.pop();
     this.#lastIndex = from - 1;
   }
 
-  purgeThrough(through: LogIndex): void {
+  purgeThrough(through: number): void {
     assert(through <= this.#lastIndex, `purge through ${through} goes beyond ${this.#lastIndex}`);
     while ((this.#runs[1]?.firstIndex ?? Number.POSITIVE_INFINITY) <= through + 1) this.#runs.shift();
     const oldest = this.#runs[0];

@@ -1,4 +1,4 @@
-import type { CancelTimer, Clock } from "./clock.ts";
+import type { CancelTimer, Clock } from "../ports/clock.ts";
 
 type TimerState =
   | { readonly kind: "idle" }

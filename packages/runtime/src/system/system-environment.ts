@@ -1,5 +1,6 @@
 import { randomBytes, randomInt } from "node:crypto";
-import type { Clock, Random } from "@aspenjs/api";
+import type { Clock } from "../ports/clock.ts";
+import type { Random } from "../ports/random.ts";
 
 const TIMER_MS_MAX = 2 ** 31 - 1;
 

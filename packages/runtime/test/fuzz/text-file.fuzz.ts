@@ -7,7 +7,7 @@ const TEXTS = ["", "data-dir = 'n1'\r\n", "ключ", "\u{1F600}", BYTE_ORDER_MA
 const encode = (text: string): Uint8Array => new Uint8Array(Buffer.from(BYTE_ORDER_MARK + text));
 
 export const target = defineTarget<string>({
-  name: "api/text-file",
+  name: "runtime/text-file",
   decodes: "a text file, as editors and shells save it",
   covers: ["decodeTextFile"],
   frameBytesMax: 65_536,
@@ -20,7 +20,7 @@ export const target = defineTarget<string>({
   canaries: [
     {
       name: "malformed text is repaired",
-      file: "packages/api/src/fs/text-file.ts",
+      file: "packages/runtime/src/fs/text-file.ts",
       find: "{ fatal: true }",
       replace: "{ fatal: bytes.byteLength < 8 }",
     },

@@ -1,4 +1,4 @@
-import type { Clock } from "./clock.ts";
+import type { Clock } from "../ports/clock.ts";
 
 /** After so many runs in a row with at most one item, waiting for more is not worth it. */
 const SPARSE_RUNS_MIN = 8;

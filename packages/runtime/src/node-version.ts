@@ -1,3 +1,5 @@
+// The programs load this file before they know that Node.js can load the rest: it has no imports and no recent syntax.
+
 /** The same as `engines` in package.json. */
 export const NODE_VERSION_MIN = "22.18.0";
 

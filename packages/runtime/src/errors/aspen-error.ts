@@ -1,0 +1,49 @@
+import { isRetryable, type ErrorCode } from "./error-code.ts";
+
+/** Plain values that are sent along with an error, such as `{ size: 2048, max: 1024 }`. */
+export type ErrorDetails = Readonly<Record<string, string | number | boolean>>;
+
+export interface AspenErrorOptions {
+  readonly details?: ErrorDetails;
+  /** Default: what `isRetryable` returns for the code. */
+  readonly retryable?: boolean;
+  readonly cause?: unknown;
+}
+
+const BRAND = Symbol.for("@aspenjs/api/AspenError");
+
+/**
+ * The error of every public call. `code` is stable. `message` is for people and holds no secrets, so it may be sent to
+ * unauthenticated peers. `instanceof` works across duplicate installs of this package.
+ */
+export class AspenError extends Error {
+  override readonly name = "AspenError";
+  readonly code: ErrorCode;
+  readonly retryable: boolean;
+  readonly details: ErrorDetails;
+
+  constructor(code: ErrorCode, message: string, options: AspenErrorOptions = {}) {
+    super(message, options.cause === undefined ? undefined : { cause: options.cause });
+    this.code = code;
+    this.retryable = options.retryable ?? isRetryable(code);
+    this.details = options.details ?? {};
+  }
+
+  static {
+    Object.defineProperty(this.prototype, BRAND, { value: true });
+  }
+
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return typeof value === "object" && value !== null && BRAND in value;
+  }
+
+  static isCode(error: unknown, code: ErrorCode): error is AspenError {
+    return error instanceof AspenError && error.code === code;
+  }
+}
+
+/** The error of a call whose signal was aborted: the signal's own reason if that is an `AspenError`. */
+export function abandonedError(signal: AbortSignal, details: ErrorDetails = {}): AspenError {
+  if (signal.reason instanceof AspenError) return signal.reason;
+  return new AspenError("timeout", "the caller aborted the call", { details, retryable: false, cause: signal.reason });
+}
