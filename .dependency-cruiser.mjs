@@ -85,7 +85,7 @@ const adapters = {
   yjs: "^yjs$",
 };
 
-const ADAPTER_FOLDERS = `(${Object.keys(adapters).join("|")}|dns|fs|http|segments|system)`;
+const ADAPTER_FOLDERS = `(${Object.keys(adapters).join("|")}|dns|fs|http|segments|system|tls|links)`;
 const NATIVE_PACKAGE = "node_modules/(lmdb|better-sqlite3|libp2p|@libp2p/[^/]+|@chainsafe/libp2p-[^/]+)/";
 const NETWORK_MODULE = "^(node:)?(child_process|cluster|dgram|dns|http|http2|https|net|tls|worker_threads)(/|$)";
 const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/(test|bench)/)";
@@ -211,7 +211,14 @@ export default {
       comment: "of the adapters a simulation runs SQLite alone, which is deterministic in memory",
       severity: "error",
       from: sourcesOf("packages/simulation"),
-      to: { path: "^packages/[^/]+/src/(lmdb|segments|libp2p|fs|system|default)/" },
+      to: { path: "^packages/[^/]+/src/(lmdb|segments|libp2p|tls|links|fs|system|default)/" },
+    },
+    {
+      name: "tls-knows-no-libp2p",
+      comment: "a client that dials over TLS loads no part of libp2p; what both need is in src/links",
+      severity: "error",
+      from: { path: "^packages/transport/src/(tls|links)/", pathNot: TEST_FILES },
+      to: { path: "^packages/transport/src/libp2p/", reachable: true },
     },
     {
       name: "raft-core-is-pure",

@@ -65,6 +65,7 @@ const LAYER_BREACHES: readonly (readonly [rule: string, path: string, statement:
   ["no-deep-import", "raft/src/deep.ts", 'import "../../api/src/noun.ts";'],
   ["no-deep-import", "raft/test/deep.test.ts", 'import "../../log-store/src/noun.ts";'],
   ["no-source-imports-test", "raft/src/test-import.ts", 'import "./noun.test.ts";'],
+  ["tls-knows-no-libp2p", "transport/src/tls/link.ts", 'import "../libp2p/node.ts";'],
   ["raft-core-is-pure", "raft/src/core/impure.ts", 'import "node:fs";'],
   ["raft-core-knows-no-shell", "raft/src/core/step.ts", 'import "../node/shell.ts";'],
   ["runtime-runs-anywhere", "runtime/src/files.ts", 'import "node:fs";'],
@@ -80,6 +81,7 @@ describe("layers", () => {
     createWorkspace();
     write("packages/raft/src/verb.ts", 'import type { Noun } from "./cycle.ts";\nexport type Verb = Noun;\n');
     write("packages/raft/src/noun.test.ts", "export {};\n");
+    write("packages/transport/src/libp2p/node.ts", "export {};\n");
     write("packages/raft/src/node/shell.ts", "export {};\n");
     write("packages/log-store/src/lmdb/store.ts", 'import { open } from "lmdb";\nexport const store = open;\n');
     write("packages/log-store/src/lmdb/index.ts", 'export { store } from "./store.ts";\n');

@@ -1,6 +1,6 @@
 import { sign, createPrivateKey } from "node:crypto";
-import { generateIdentity, readPrivateKey } from "../src/libp2p/identity.ts";
-import { createTlsIdentity, type TlsIdentity } from "../src/libp2p/tls/certificate.ts";
+import { generateIdentity, readPrivateKey } from "../src/links/identity.ts";
+import { createTlsIdentity, type TlsIdentity } from "../src/tls/certificate.ts";
 
 const HEADER_BYTES = 3;
 const SIGNATURE_BYTES = 64;

@@ -2,7 +2,7 @@
  * The transport of clients. It dials over TLS, and loads libp2p only for an address or peer that needs it.
  * @packageDocumentation
  */
-export { createClientTransport } from "../libp2p/create-client-transport.ts";
+export { createClientTransport } from "./create-client-transport.ts";
 export { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 
-export type { ClientTransportOptions } from "../libp2p/transport-options.ts";
+export type { ClientTransportOptions } from "../links/transport-options.ts";

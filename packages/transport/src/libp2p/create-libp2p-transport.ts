@@ -1,11 +1,11 @@
 import { Endpoint } from "../endpoint.ts";
 import { Relay } from "../relay.ts";
 import { assertListenAddresses, relaysAmong } from "./addresses.ts";
-import { createClientTransport } from "./create-client-transport.ts";
-import { createLinkParts } from "./link-parts.ts";
-import { DirectBackend } from "./tls/direct-backend.ts";
-import { TlsConnections } from "./tls/tls-connections.ts";
-import type { Libp2pTransportOptions } from "./transport-options.ts";
+import { createClientTransport } from "../client/create-client-transport.ts";
+import { createLinkParts } from "../links/link-parts.ts";
+import { DirectBackend } from "../tls/direct-backend.ts";
+import { TlsConnections } from "../tls/tls-connections.ts";
+import type { Libp2pTransportOptions } from "../links/transport-options.ts";
 
 /**
  * An endpoint over TCP, WebSockets and QUIC. It listens after `start`.

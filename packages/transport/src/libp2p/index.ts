@@ -4,8 +4,8 @@
  */
 export { createLibp2pTransport } from "./create-libp2p-transport.ts";
 export { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
-export { generateIdentity, readIdentity } from "./identity.ts";
+export { generateIdentity, readIdentity } from "../links/identity.ts";
 export { assertListenAddresses, peerIdOfAddress, relaysAmong } from "./addresses.ts";
 
-export type { Identity } from "./identity.ts";
-export type { Libp2pTransportOptions } from "./transport-options.ts";
+export type { Identity } from "../links/identity.ts";
+export type { Libp2pTransportOptions } from "../links/transport-options.ts";

@@ -5,7 +5,7 @@ import type { TransportLimits } from "../limits.ts";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import { errorFrom } from "../transport-error.ts";
 import { addressOfPeer, peerIdOfAddress } from "./addresses.ts";
-import { dialError } from "./dial-error.ts";
+import { dialError } from "../links/dial-error.ts";
 import { Libp2pLink } from "./libp2p-link.ts";
 import type { DirectDials } from "./workarounds/direct-dials.ts";
 import type { OwnAddresses } from "./workarounds/own-addresses.ts";

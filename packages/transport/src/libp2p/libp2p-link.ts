@@ -2,7 +2,7 @@ import type { Connection, Stream, StreamMessageEvent } from "@libp2p/interface";
 import { assert, type PeerId } from "@aspenjs/api";
 import type { LinkReceiver, SessionLink } from "../session-backend.ts";
 import { errorFrom } from "../transport-error.ts";
-import { CLOSE_TIMEOUT_MS, LINK_CLOSED, type LinkState } from "./link-state.ts";
+import { CLOSE_TIMEOUT_MS, LINK_CLOSED, type LinkState } from "../links/link-state.ts";
 import { reduceWindowUpdates } from "./workarounds/window-updates.ts";
 
 /** A libp2p connection with its one stream. Both end together. */

@@ -2,7 +2,7 @@ import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
 import { addressOfPeer, parseAddress, peerIdOfAddress, transportKindOf } from "../../src/libp2p/addresses.ts";
-import { tcpAddressOf } from "../../src/libp2p/tcp-address.ts";
+import { tcpAddressOf } from "../../src/links/tcp-address.ts";
 
 const PEER = "12D3KooWGyWNaSeqmWSdx1rdeGKkWtnbAhwnFhnLkU2Wh9ZMRQKj";
 
@@ -37,7 +37,7 @@ export const target = defineTarget<string>({
   canaries: [
     {
       name: "a WebSocket is dialled as a plain port",
-      file: "packages/transport/src/libp2p/tcp-address.ts",
+      file: "packages/transport/src/links/tcp-address.ts",
       find: "))?$`",
       replace: "))?`",
     },

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { defineTarget, optional } from "@aspenjs/fuzz";
-import { decodeCertificate } from "../../src/libp2p/tls/certificate.ts";
+import { decodeCertificate } from "../../src/tls/certificate.ts";
 import { P256_IDENTITY, derOf, newTlsIdentity, validUntil } from "../certificates.ts";
 
 /** In the year 2100, when the P-256 certificate is valid too. */
@@ -23,13 +23,13 @@ export const target = defineTarget<string>({
   canaries: [
     {
       name: "a certificate that has expired",
-      file: "packages/transport/src/libp2p/tls/certificate.ts",
+      file: "packages/transport/src/tls/certificate.ts",
       find: " && wallMs <= lastMs",
       replace: "",
     },
     {
       name: "a key of another kind",
-      file: "packages/transport/src/libp2p/tls/certificate.ts",
+      file: "packages/transport/src/tls/certificate.ts",
       find: 'certificate?.key.asymmetricKeyType !== "ed25519"',
       replace: "certificate === undefined",
     },

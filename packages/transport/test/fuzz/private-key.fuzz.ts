@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { generateKeyPair, privateKeyToProtobuf } from "@libp2p/crypto/keys";
-import { readIdentity } from "../../src/libp2p/identity.ts";
+import { readIdentity } from "../../src/links/identity.ts";
 
 const keys = await Promise.all([generateKeyPair("Ed25519"), generateKeyPair("secp256k1")]);
 
@@ -15,7 +15,7 @@ export const target = defineTarget<string>({
   canaries: [
     {
       name: "bytes of another length",
-      file: "packages/transport/src/libp2p/identity.ts",
+      file: "packages/transport/src/links/identity.ts",
       find: "bytes.byteLength !== PRIVATE_KEY_BYTES || ",
       replace: "",
     },

@@ -3,9 +3,9 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Endpoint } from "../../src/endpoint.ts";
-import { createClientTransport } from "../../src/libp2p/create-client-transport.ts";
+import { createClientTransport } from "../../src/client/create-client-transport.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { DeferredBackend } from "../../src/libp2p/deferred-backend.ts";
+import { DeferredBackend } from "../../src/client/deferred-backend.ts";
 import { OPEN_GATE, PROMPT } from "../../src/testing/transport-harness.ts";
 
 let server: Endpoint;

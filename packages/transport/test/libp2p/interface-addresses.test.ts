@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Logger } from "@aspenjs/api";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { InterfaceAddresses } from "../../src/libp2p/workarounds/interface-addresses.ts";
+import { InterfaceAddresses } from "../../src/links/interface-addresses.ts";
 import { ECHO, OPEN_GATE, PROMPT, echo, elapsed } from "../../src/testing/transport-harness.ts";
 
 const clock = createSystemClock();

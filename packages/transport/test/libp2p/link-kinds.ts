@@ -1,9 +1,9 @@
 /** Harnesses for the acceptance cases over each kind of link that the libp2p transport has. */
 import type { Endpoint } from "../../src/endpoint.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { generateIdentity, type Identity } from "../../src/libp2p/identity.ts";
+import { generateIdentity, type Identity } from "../../src/links/identity.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import type { Libp2pTransportOptions } from "../../src/libp2p/transport-options.ts";
+import type { Libp2pTransportOptions } from "../../src/links/transport-options.ts";
 import { OPEN_GATE, eventually, type TransportHarness } from "../../src/testing/transport-harness.ts";
 
 type AddressAt = (port: string) => string;

@@ -12,7 +12,7 @@ import { FRAME_KINDS } from "../../src/frames/frame-kind.ts";
 import { decodeWireError } from "../../src/frames/wire-error.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { InterfaceAddresses } from "../../src/libp2p/workarounds/interface-addresses.ts";
+import { InterfaceAddresses } from "../../src/links/interface-addresses.ts";
 import { webSocketTransport } from "../../src/libp2p/workarounds/web-sockets.ts";
 import { ECHO, OPEN_GATE, PROMPT, addressOf, echo, eventually } from "../../src/testing/transport-harness.ts";
 import { decodeFrames, frame, helloFrame } from "../scripted-link.ts";

@@ -2,9 +2,9 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { AspenError, type TransportStream } from "@aspenjs/api";
 import type { Endpoint } from "../../src/endpoint.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
-import { generateIdentity, type Identity } from "../../src/libp2p/identity.ts";
+import { generateIdentity, type Identity } from "../../src/links/identity.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import type { Libp2pTransportOptions } from "../../src/libp2p/transport-options.ts";
+import type { Libp2pTransportOptions } from "../../src/links/transport-options.ts";
 import { RELAYED_PROTOCOL, RELAY_PROTOCOL } from "../../src/relay.ts";
 import {
   ECHO,

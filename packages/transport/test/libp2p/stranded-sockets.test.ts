@@ -3,7 +3,7 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { SILENT_LOGGER } from "@aspenjs/api";
 import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
-import { StrandedSockets } from "../../src/libp2p/workarounds/stranded-sockets.ts";
+import { StrandedSockets } from "../../src/links/stranded-sockets.ts";
 import { limits } from "../../src/limits.ts";
 
 const { addressPollMs, addressAbsencesMax } = limits;

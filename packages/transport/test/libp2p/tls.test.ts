@@ -11,7 +11,7 @@ import type { Endpoint } from "../../src/endpoint.ts";
 import { FRAME_KINDS } from "../../src/frames/frame-kind.ts";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { decodeCertificate, type TlsIdentity } from "../../src/libp2p/tls/certificate.ts";
+import { decodeCertificate, type TlsIdentity } from "../../src/tls/certificate.ts";
 import { OPEN_GATE, PROMPT, addressOf, eventually } from "../../src/testing/transport-harness.ts";
 import { P256_IDENTITY, derOf, newTlsIdentity, validUntil } from "../certificates.ts";
 import { decodeFrames, frame, helloFrame } from "../scripted-link.ts";

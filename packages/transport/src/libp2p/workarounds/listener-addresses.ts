@@ -4,7 +4,7 @@ import type { Transport } from "@libp2p/interface";
 import { getNetConfig, getThinWaistAddresses, ipPortToMultiaddr, isLinkLocalIp } from "@libp2p/utils";
 import type { Multiaddr } from "@multiformats/multiaddr";
 import { withAdaptedListeners } from "../adapted-listeners.ts";
-import type { InterfaceAddresses } from "./interface-addresses.ts";
+import type { InterfaceAddresses } from "../../links/interface-addresses.ts";
 
 /** Where others reach a port that listens on `address`. */
 export function reachableAt(interfaces: InterfaceAddresses, address: Multiaddr, port: number): Multiaddr[] {

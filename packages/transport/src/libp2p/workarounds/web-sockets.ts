@@ -27,7 +27,7 @@ import type { Multiaddr } from "@multiformats/multiaddr";
 import { WebSocket, WebSocketServer } from "ws";
 import { errorFrom } from "../../transport-error.ts";
 import { transportKindOf } from "../addresses.ts";
-import type { InterfaceAddresses } from "./interface-addresses.ts";
+import type { InterfaceAddresses } from "../../links/interface-addresses.ts";
 import { reachableAt } from "./listener-addresses.ts";
 
 /** The largest message in either direction: a few encrypted frames, which have at most 64 KiB each. */

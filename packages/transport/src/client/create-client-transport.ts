@@ -1,9 +1,9 @@
 import { Endpoint } from "../endpoint.ts";
 import { DeferredBackend } from "./deferred-backend.ts";
-import { createLinkParts } from "./link-parts.ts";
-import { DirectBackend } from "./tls/direct-backend.ts";
-import { TlsConnections } from "./tls/tls-connections.ts";
-import type { ClientTransportOptions } from "./transport-options.ts";
+import { createLinkParts } from "../links/link-parts.ts";
+import { DirectBackend } from "../tls/direct-backend.ts";
+import { TlsConnections } from "../tls/tls-connections.ts";
+import type { ClientTransportOptions } from "../links/transport-options.ts";
 
 /**
  * An endpoint that listens nowhere. It dials over TLS, and loads libp2p for the first address or peer that needs it.
@@ -14,7 +14,7 @@ export async function createClientTransport(options: ClientTransportOptions): Pr
   const { identity, clock, random, logger } = parts;
   const connections = new TlsConnections(parts);
   const libp2p = new DeferredBackend(identity.peerId, async () => {
-    const { createLibp2pNode } = await import("./libp2p-node.ts");
+    const { createLibp2pNode } = await import("../libp2p/libp2p-node.ts");
     const node = await createLibp2pNode({ listen: [] }, parts, connections);
     node.attach(endpoint);
     return node.backend;

@@ -6,10 +6,10 @@ import { once } from "node:events";
 import type { Socket } from "node:net";
 import { connect, createSecureContext, createServer, type Server, type TLSSocket } from "node:tls";
 import { AspenError, type PeerId } from "@aspenjs/api";
-import type { SessionLink } from "../../session-backend.ts";
-import { forbidden } from "../../transport-error.ts";
-import type { LinkParts } from "../link-parts.ts";
-import type { TcpAddress } from "../tcp-address.ts";
+import type { SessionLink } from "../session-backend.ts";
+import { forbidden } from "../transport-error.ts";
+import type { LinkParts } from "../links/link-parts.ts";
+import type { TcpAddress } from "../links/tcp-address.ts";
 import { createTlsIdentity, decodeCertificate } from "./certificate.ts";
 import { TlsLink } from "./tls-link.ts";
 

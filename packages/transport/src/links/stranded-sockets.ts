@@ -5,7 +5,7 @@
  */
 import type { Socket } from "node:net";
 import type { CancelTimer, Clock, Logger } from "@aspenjs/api";
-import type { TransportLimits } from "../../limits.ts";
+import type { TransportLimits } from "../limits.ts";
 
 export interface StrandedSocketsOptions {
   readonly clock: Clock;

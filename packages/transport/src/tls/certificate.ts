@@ -5,7 +5,7 @@
 import { X509Certificate, sign } from "node:crypto";
 import type { PeerId } from "@aspenjs/api";
 import { peerIdOfPublicKey } from "@aspenjs/codec";
-import type { IdentityKey } from "../identity.ts";
+import type { IdentityKey } from "../links/identity.ts";
 
 const KEY_BYTES = 32;
 

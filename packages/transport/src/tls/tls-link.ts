@@ -1,7 +1,7 @@
 import type { TLSSocket } from "node:tls";
 import { assert, type PeerId } from "@aspenjs/api";
-import type { LinkReceiver, SessionLink } from "../../session-backend.ts";
-import { CLOSE_TIMEOUT_MS, LINK_CLOSED, type LinkState } from "../link-state.ts";
+import type { LinkReceiver, SessionLink } from "../session-backend.ts";
+import { CLOSE_TIMEOUT_MS, LINK_CLOSED, type LinkState } from "../links/link-state.ts";
 
 /** A TLS connection to a peer that has authenticated. */
 export class TlsLink implements SessionLink {

@@ -1,6 +1,6 @@
 import { AspenError, type PeerId } from "@aspenjs/api";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
-import { lastPeerIn } from "./tcp-address.ts";
+import { lastPeerIn } from "../links/tcp-address.ts";
 
 /** The backend of an endpoint that listens nowhere. `load` is called for the first dial, and not before. */
 export class DeferredBackend implements SessionBackend {

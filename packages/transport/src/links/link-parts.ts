@@ -4,9 +4,9 @@ import { RefusalLog } from "../protocols/refusal-log.ts";
 import { generateIdentityKey, readPrivateKey, type IdentityKey } from "./identity.ts";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import type { ClientTransportOptions } from "./transport-options.ts";
-import { IncomingHandshakes } from "./workarounds/incoming-handshakes.ts";
-import { InterfaceAddresses } from "./workarounds/interface-addresses.ts";
-import { StrandedSockets } from "./workarounds/stranded-sockets.ts";
+import { IncomingHandshakes } from "./incoming-handshakes.ts";
+import { InterfaceAddresses } from "./interface-addresses.ts";
+import { StrandedSockets } from "./stranded-sockets.ts";
 
 /** What links over TLS and links over libp2p have in common. */
 export interface LinkParts {

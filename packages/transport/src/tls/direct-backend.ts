@@ -1,7 +1,7 @@
 import { AspenError, type PeerId } from "@aspenjs/api";
-import type { SessionBackend, SessionLink } from "../../session-backend.ts";
-import { dialError } from "../dial-error.ts";
-import { tcpAddressOf, type TcpAddress } from "../tcp-address.ts";
+import type { SessionBackend, SessionLink } from "../session-backend.ts";
+import { dialError } from "../links/dial-error.ts";
+import { tcpAddressOf, type TcpAddress } from "../links/tcp-address.ts";
 import type { TlsConnections } from "./tls-connections.ts";
 
 /**
