@@ -236,7 +236,8 @@ export default {
     },
     {
       name: "runtime-runs-anywhere",
-      comment: "the plain and deterministic entries of runtime also run where there is no Node.js",
+      comment:
+        "the plain and deterministic entries of runtime load no module of Node.js, so that browsers can load them",
       severity: "error",
       from: { path: "^packages/runtime/src/", pathNot: [TEST_FILES, "/src/(fs|system)/"] },
       to: { dependencyTypes: ["core"] },

@@ -277,6 +277,9 @@ importers:
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
       better-sqlite3:
         specifier: 13.2.0
         version: 13.2.0
@@ -487,6 +490,9 @@ importers:
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
       hash-wasm:
         specifier: 'catalog:'
         version: 4.13.0
@@ -592,6 +598,9 @@ importers:
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
       '@types/better-sqlite3':
         specifier: 9.6.0
         version: 9.6.0

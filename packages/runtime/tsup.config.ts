@@ -5,6 +5,7 @@ export default defineConfig({
     index: "src/index.ts",
     "deterministic/index": "src/deterministic/index.ts",
     "fs/index": "src/fs/index.ts",
+    "fs/locks/index": "src/fs/locks/index.ts",
     "node-version": "src/node-version.ts",
     "fs/output/index": "src/fs/output/index.ts",
     "system/index": "src/system/index.ts",

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { makeDirectory } from "@aspenjs/api/fs";
-import { lockDirectory } from "../sqlite/directory-lock.ts";
+import { lockStore } from "../sqlite/lock-store.ts";
 import { SqliteCatalog } from "../sqlite/sqlite-catalog.ts";
 import { BlobStore, type BlobStoreOptions } from "../store/blob-store.ts";
 import { FsContentFiles } from "./fs-content-files.ts";
@@ -25,7 +25,7 @@ export async function openBlobStore({ directory, ...options }: FsBlobStoreOption
   try {
     const contentDirectory = join(directory, CONTENT_FOLDER);
     await makeDirectory(contentDirectory);
-    const unlock = await lockDirectory(join(directory, LOCK_FILE));
+    const unlock = await lockStore(join(directory, LOCK_FILE));
     try {
       const threads = new StoreThreads();
       const catalogPath = join(directory, CATALOG_FILE);

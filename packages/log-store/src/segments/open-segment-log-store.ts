@@ -1,7 +1,8 @@
 import { realpath } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { SILENT_LOGGER, type Logger, type StorageFault } from "@aspenjs/api";
-import { isMissingFile, makeDirectory } from "@aspenjs/api/fs";
+import { ifPresent, makeDirectory } from "@aspenjs/runtime/fs";
+import { lockDirectory } from "@aspenjs/runtime/locks";
 import { limits } from "../limits.ts";
 import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import {
@@ -13,10 +14,12 @@ import {
 import { corruptFault } from "../store/storage-faults.ts";
 import { isLmdbNameTaken } from "./lmdb-stand-in.ts";
 import { openSegments } from "./open-segments.ts";
-import { claimLog, type Release } from "./segment-claim.ts";
 import { SegmentDisk, type SegmentDiskOptions } from "./segment-disk.ts";
 import { segmentFault } from "./segment-fault.ts";
 import { findSegments, readSegmentLog } from "./segment-log.ts";
+
+/** How long to wait for a process that is just ending. */
+const LOCK_PATIENCE_MS = 1_900;
 
 export interface SegmentLogStoreOptions extends LogStoreIdentity {
   /** Holds the log, and nothing else; created when missing. One store per directory, on a local disk. */
@@ -32,14 +35,14 @@ export interface SegmentLogStoreOptions extends LogStoreIdentity {
  */
 export async function openSegmentLogStore(options: SegmentLogStoreOptions): Promise<OpenLogStoreOutcome> {
   assertStoreIdentity(options);
-  let release: Release | undefined;
+  let release: (() => Promise<void>) | undefined;
   try {
     if (options.mustExist === true && !(await hasSegmentLog(options.directory))) {
       return { kind: "fault", fault: missingFault(options) };
     }
     await makeDirectory(options.directory);
     const directory = await realpath(options.directory);
-    release = await claimLog(directory);
+    release = await lockDirectory(directory, "aspen-log", LOCK_PATIENCE_MS);
     if (release === undefined) return { kind: "fault", fault: claimedFault(directory) };
     const outcome = await openClaimed({ ...options, directory }, await loadChainHasher(), release);
     if (outcome.kind === "fault") await release();
@@ -52,18 +55,13 @@ export async function openSegmentLogStore(options: SegmentLogStoreOptions): Prom
 
 /** Whether the directory has a log of this kind. */
 export async function hasSegmentLog(directory: string): Promise<boolean> {
-  try {
-    return (await findSegments(directory)).length > 0;
-  } catch (error) {
-    if (isMissingFile(error)) return false;
-    throw error;
-  }
+  return ((await ifPresent(findSegments(directory))) ?? []).length > 0;
 }
 
 async function openClaimed(
   options: SegmentLogStoreOptions,
   hasher: ChainHasher,
-  release: Release,
+  release: () => Promise<void>,
 ): Promise<OpenLogStoreOutcome> {
   const { directory, storeId, logger = SILENT_LOGGER, segmentBytes = limits.segmentBytes } = options;
   const read = await readSegmentLog(hasher, directory);

@@ -6,9 +6,11 @@
  *      returns.
  * AF3  Only the owner can read the files and enter the directories that are created here.
  */
+import { closeSync, openSync } from "node:fs";
 import { link, mkdir, open, rename, rm, stat, type FileHandle } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { isPresent, systemErrorCode } from "./file-access.ts";
 import { withSuffix } from "./staged-name.ts";
 
 export const PRIVATE_FILE_MODE = 0o600;
@@ -156,21 +158,14 @@ async function stage(path: string, content: string | Uint8Array): Promise<void> 
   });
 }
 
-async function isPresent(path: string): Promise<boolean> {
+/**
+ * Creates an empty file unless it exists, without a sync. It does not open an existing one, and closes a new one within
+ * the same turn of the event loop: closing a handle releases the locks that this process has on the file.
+ */
+export function createEmptyFile(path: string): void {
   try {
-    await withHandle(await open(path, "r"), async () => {});
-    return true;
+    closeSync(openSync(path, "wx", PRIVATE_FILE_MODE));
   } catch (error) {
-    if (isMissingFile(error)) return false;
-    throw error;
+    if (systemErrorCode(error) !== "EEXIST") throw error;
   }
-}
-
-/** The error code of the operating system, such as `ENOENT`; an empty string for other errors. */
-export function systemErrorCode(error: unknown): string {
-  return error instanceof Error && "code" in error ? String(error.code) : "";
-}
-
-export function isMissingFile(error: unknown): boolean {
-  return systemErrorCode(error) === "ENOENT";
 }

@@ -6,17 +6,17 @@
 export { assertChecksum, withChecksum } from "./checked-record.ts";
 export { CheckedTable } from "./checked-table/checked-table.ts";
 export {
+  createEmptyFile,
   createFile,
   giveName,
-  isMissingFile,
   makeDirectory,
   PRIVATE_DIRECTORY_MODE,
   PRIVATE_FILE_MODE,
   replaceFile,
   syncDirectory,
   syncFile,
-  systemErrorCode,
 } from "./durable-file.ts";
+export { fileLength, ifPresent, isMissingFile, isPresent, readAtMost, systemErrorCode } from "./file-access.ts";
 export { assertUnchanged, fileSource } from "./file-source.ts";
 export { listFiles } from "./list-files.ts";
 export { withFullSync } from "./full-sync.ts";

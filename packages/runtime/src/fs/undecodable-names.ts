@@ -4,7 +4,7 @@
  */
 import { isUtf8 } from "node:buffer";
 import { readFileSync, readlinkSync } from "node:fs";
-import { isMissingFile, systemErrorCode } from "./durable-file.ts";
+import { isMissingFile, systemErrorCode } from "./file-access.ts";
 
 const REPLACEMENT = "\ufffd";
 

@@ -7,7 +7,8 @@
  */
 import { closeSync, constants, openSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { crc32 } from "node:zlib";
-import { isMissingFile, PRIVATE_FILE_MODE } from "../durable-file.ts";
+import { PRIVATE_FILE_MODE } from "../durable-file.ts";
+import { isMissingFile } from "../file-access.ts";
 
 const COUNT_BYTES = 8;
 const RECORD_BYTES = COUNT_BYTES + 4;

@@ -2,7 +2,8 @@
 import { mkdir, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "../../errors/aspen-error.ts";
-import { isMissingFile, syncFile } from "../durable-file.ts";
+import { syncFile } from "../durable-file.ts";
+import { isMissingFile } from "../file-access.ts";
 import { cannotWrite, outputError, succeeds } from "./output-target.ts";
 import { createEmpty, NEW_FILE_MODE, syncNames } from "./staged-file.ts";
 

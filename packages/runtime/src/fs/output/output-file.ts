@@ -3,7 +3,8 @@ import { constants, fchmod, open as openDescriptor, write } from "node:fs";
 import { open } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
-import { PRIVATE_FILE_MODE, systemErrorCode } from "../durable-file.ts";
+import { PRIVATE_FILE_MODE } from "../durable-file.ts";
+import { systemErrorCode } from "../file-access.ts";
 import { findOutputTarget, outputError, succeeds } from "./output-target.ts";
 import { existsError, NOT_CHANGEABLE, stageOutputFile, type StagedFileOptions } from "./staged-file.ts";
 

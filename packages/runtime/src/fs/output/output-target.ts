@@ -3,7 +3,7 @@ import type { Stats } from "node:fs";
 import { readlink, realpath, stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join, sep } from "node:path";
 import { AspenError } from "../../errors/aspen-error.ts";
-import { isMissingFile, systemErrorCode } from "../durable-file.ts";
+import { ifPresent, systemErrorCode } from "../file-access.ts";
 
 /** `path` has no symbolic link in it. For `missing`, it is where a dangling link points. */
 export type OutputTarget =
@@ -78,15 +78,6 @@ export function outputError(path: string, error: unknown): unknown {
 
 export function cannotWrite(path: string, code: string, cause?: unknown): AspenError {
   return new AspenError("invalid_request", `cannot write ${path}, because ${CAUSES[code]}: ${code}`, { cause });
-}
-
-export async function ifPresent<Result>(call: Promise<Result>): Promise<Result | undefined> {
-  try {
-    return await call;
-  } catch (error) {
-    if (isMissingFile(error)) return undefined;
-    throw error;
-  }
 }
 
 /** @returns false if the call fails with one of these codes */

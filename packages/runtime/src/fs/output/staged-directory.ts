@@ -6,10 +6,10 @@ import { createReadStream } from "node:fs";
 import { lstat, mkdir, readdir, rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { AspenError } from "../../errors/aspen-error.ts";
-import { isMissingFile } from "../durable-file.ts";
+import { ifPresent, isMissingFile } from "../file-access.ts";
 import { createTree, forEach, syncTree, type TreeFile } from "./file-tree.ts";
 import { writeOutputFile } from "./output-file.ts";
-import { findOutputTarget, ifPresent, outputError, succeeds } from "./output-target.ts";
+import { findOutputTarget, outputError, succeeds } from "./output-target.ts";
 import { concurrentError, partialSuffix, placeFile, syncNames, type StagedOutput } from "./staged-file.ts";
 import { withSuffix } from "../staged-name.ts";
 

@@ -8,8 +8,9 @@ import { access, lstat, open, rm, stat, type FileHandle } from "node:fs/promises
 import { tmpdir } from "node:os";
 import { dirname, join, sep } from "node:path";
 import { AspenError } from "../../errors/aspen-error.ts";
-import { giveName, isMissingFile, PRIVATE_FILE_MODE, renameOver, syncDirectory } from "../durable-file.ts";
-import { cannotWrite, findOutputTarget, ifPresent, outputError, succeeds } from "./output-target.ts";
+import { giveName, PRIVATE_FILE_MODE, renameOver, syncDirectory } from "../durable-file.ts";
+import { ifPresent, isMissingFile } from "../file-access.ts";
+import { cannotWrite, findOutputTarget, outputError, succeeds } from "./output-target.ts";
 import { withSuffix } from "../staged-name.ts";
 
 /** A file or a directory under its temporary name. */

@@ -5,14 +5,14 @@ import { clusterIdOf, readOrCreateSecretFile } from "@aspenjs/cluster/default";
 import { UsageError } from "@aspenjs/operator";
 import { recordOf, type NodeFile } from "@aspenjs/operator/fs";
 import { clientTicketBytes, decodeClientTicket, verifyClientTicket, type ClusterSecret } from "@aspenjs/protocol";
-import { createSystemRandom } from "@aspenjs/transport/libp2p";
+import { lockCommand } from "@aspenjs/runtime/locks";
+import { createSystemRandom } from "@aspenjs/runtime/system";
 import { mintAdminTicket } from "../../../admin-ticket.ts";
 import { limits } from "../../../limits.ts";
 import type { Host } from "../../../terminal/host.ts";
 import type { ClusterDirectory, PlannedNode } from "./cluster-directory.ts";
 import { findFreePorts } from "./free-port.ts";
 import { findNodeProgram, NodeProcess } from "./node-process.ts";
-import { takeUpLock } from "./up-lock.ts";
 
 export interface LocalClusterOptions {
   readonly host: Host;
@@ -61,7 +61,10 @@ export class LocalCluster {
   static async open(options: LocalClusterOptions): Promise<LocalCluster> {
     const { directory } = options;
     await directory.make();
-    const unlock = await takeUpLock(directory.root);
+    const unlock = await lockCommand(directory.root, "up", (pid, path) => {
+      const message = `the cluster is already running in process ${pid}; if that is another program, remove ${path}`;
+      return new AspenError("conflict", message);
+    });
     try {
       const plan = await readOrCreatePlan(options);
       const stored = await readOrCreateSecretFile(directory.secretPath, createSystemRandom());

@@ -8,14 +8,15 @@ import { fileURLToPath } from "node:url";
 
 /** Above the highest process ID on Linux. */
 const DEAD_PID = 2 ** 22 + 1;
-const SOURCE = fileURLToPath(new URL("../src/commands/up/local-cluster/up-lock.ts", import.meta.url));
+const SOURCE = fileURLToPath(new URL("../src/fs/locks/command-lock.ts", import.meta.url));
 
 /** Tries to take the lock at the first input, prints the result, and exits at the second input. */
 const RIVAL = `
-  import { takeUpLock } from ${JSON.stringify(SOURCE)};
+  import { lockCommand } from ${JSON.stringify(SOURCE)};
   process.stdin.once("data", async () => {
     process.stdin.once("data", () => process.exit());
-    console.log(await takeUpLock(process.argv[1]).then(() => "locked", (error) => error.code));
+    const taken = lockCommand(process.argv[1], "up", () => new Error("conflict"));
+    console.log(await taken.then(() => "locked", (error) => error.message));
   });
   console.error("ready");
 `;

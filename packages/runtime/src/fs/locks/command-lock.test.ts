@@ -3,9 +3,10 @@ import { once } from "node:events";
 import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { takeUpLock } from "./up-lock.ts";
+import { lockCommand } from "./command-lock.ts";
+
+const takeUpLock = (directory: string) => lockCommand(directory, "up", (pid, path) => new Error(`${pid} ${path}`));
 
 let root: string;
 
@@ -19,7 +20,7 @@ test("a lock that another aspen up holds is respected", async () => {
   // Right after the spawn, the system may not show its arguments yet.
   await once(holder.stdout, "data");
   await writeFile(join(root, "up.lock.3"), `${holder.pid}\n`);
-  await expect(takeUpLock(root)).rejects.toSatisfy((error) => AspenError.isCode(error, "conflict"));
+  await expect(takeUpLock(root)).rejects.toThrow(`${holder.pid} ${join(root, "up.lock.3")}`);
   expect(await readdir(root)).toEqual(["up.lock.3"]);
   holder.kill();
   await once(holder, "close");

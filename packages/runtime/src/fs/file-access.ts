@@ -1,0 +1,47 @@
+import { open, stat } from "node:fs/promises";
+
+/** The error code of the operating system, such as `ENOENT`; an empty string for other errors. */
+export function systemErrorCode(error: unknown): string {
+  return error instanceof Error && "code" in error ? String(error.code) : "";
+}
+
+export function isMissingFile(error: unknown): boolean {
+  return systemErrorCode(error) === "ENOENT";
+}
+
+/** The result of a call to the file system; `undefined` if its file or directory does not exist. */
+export async function ifPresent<Result>(call: Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await call;
+  } catch (error) {
+    if (isMissingFile(error)) return undefined;
+    throw error;
+  }
+}
+
+/** `undefined` when the file does not exist. */
+export async function fileLength(path: string): Promise<number | undefined> {
+  return (await ifPresent(stat(path)))?.size;
+}
+
+/** Whether a file or directory has this path. */
+export async function isPresent(path: string): Promise<boolean> {
+  return (await fileLength(path)) !== undefined;
+}
+
+/** The beginning of a file. Also reads pipes, such as `<(…)` in a shell, which return their content in parts. */
+export async function readAtMost(path: string, bytesMax: number): Promise<Buffer> {
+  const file = await open(path, "r");
+  try {
+    const buffer = Buffer.alloc(bytesMax);
+    let length = 0;
+    while (length < bytesMax) {
+      const { bytesRead } = await file.read(buffer, length, bytesMax - length, null);
+      if (bytesRead === 0) break;
+      length += bytesRead;
+    }
+    return buffer.subarray(0, length);
+  } finally {
+    await file.close();
+  }
+}

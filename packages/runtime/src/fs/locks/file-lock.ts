@@ -1,0 +1,39 @@
+/**
+ * A kernel lock on an empty file, for one writer or for any number of readers. SQLite takes one on any file, within a
+ * process and between processes, without writing to it. No other code may open the file while it is locked: under POSIX,
+ * closing any handle to it would release the lock.
+ */
+import type { SqlDatabase } from "../checked-table/sql-database.ts";
+import { createEmptyFile } from "../durable-file.ts";
+import { systemErrorCode } from "../file-access.ts";
+import { withPatience } from "./patience.ts";
+
+/** Opens an existing file with better-sqlite3, which this package does not load, and with a `timeout` of 0. */
+type OpenLockFile = (path: string, isReadOnly: boolean) => LockFile;
+type LockFile = Pick<SqlDatabase, "exec"> & { close(): unknown };
+
+/**
+ * Locks out writers and readers. Creates the file when it is missing.
+ * @returns a function that releases the lock; `undefined` when the file is still locked after `patienceMs`
+ */
+export async function lockFile(path: string, open: OpenLockFile, patienceMs = 0): Promise<(() => void) | undefined> {
+  createEmptyFile(path);
+  // The journal in memory keeps SQLite from creating a journal file next to the lock file.
+  return withPatience(patienceMs, () => take(open(path, false), "PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE"));
+}
+
+/** Locks out writers. The file must exist. @returns `undefined` when a writer has locked it */
+export function lockFileForReading(path: string, open: OpenLockFile): (() => void) | undefined {
+  return take(open(path, true), "BEGIN; SELECT count(*) FROM sqlite_schema");
+}
+
+function take(file: LockFile, statements: string): (() => void) | undefined {
+  try {
+    file.exec(statements);
+    return () => void file.close();
+  } catch (error) {
+    file.close();
+    if (systemErrorCode(error).startsWith("SQLITE_BUSY")) return undefined;
+    throw error;
+  }
+}
