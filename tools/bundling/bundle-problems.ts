@@ -21,6 +21,6 @@ export function bundleProblems({ outputs }: Metafile, dependencies: readonly str
     .filter((path) => OWN_PLACE.test(readFileSync(resolve(ROOT_DIRECTORY, path), "utf8")));
   return [
     ...missing.map((name) => `the bundle loads ${name}: add it to the dependencies of the program`),
-    ...misplaced.map((path) => `${path} looks for files beside itself: add its package to INSTALLED_PACKAGES`),
+    ...misplaced.map((path) => `${path} looks for files next to itself: add its package to INSTALLED_PACKAGES`),
   ];
 }

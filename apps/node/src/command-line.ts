@@ -48,7 +48,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
   program
     .command("compact")
     .description("give free space in the data directory of a stopped node back to the file system")
-    .option("--upgrade", "also bring the directory to the newest format, which release 0.1.0 cannot use")
+    .option("--upgrade", "also upgrade the directory to the newest format, which release 0.1.0 cannot use")
     .usage("--data-dir <path> [--upgrade]")
     .addHelpText("after", COMPACT_NOTES)
     .action(({ upgrade = false }: { readonly upgrade?: boolean }) => {

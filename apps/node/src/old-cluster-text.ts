@@ -15,8 +15,8 @@ export function oldClusterText(preview: Pick<RecoveryPreview, "nodeId" | "cluste
     ? `was changing its voters from ${outgoingVoters.join(", ")} to ${voters.join(", ")}, and works as soon as ` +
       `${majorityOf(outgoingVoters)} of the former and ${majorityOf(voters)} of the latter run`
     : `has the voters ${voters.join(", ")}, and works as soon as ${majorityOf(voters)} of them run`;
-  const role = isVoter(membership, nodeId) ? "" : " This node is no voter, and may lack writes that each voter has.";
-  return `Its cluster ${clusterId} ${needs}. Go on only if that is impossible.${role}`;
+  const role = isVoter(membership, nodeId) ? "" : " This node is not a voter, and may lack writes that each voter has.";
+  return `Its cluster ${clusterId} ${needs}. Continue only if that is impossible.${role}`;
 }
 
 function majorityOf(voters: readonly NodeId[]): number {

@@ -100,7 +100,7 @@ function lossText(lastNewsMs: number | undefined, nowMs: number): string {
   const minutes = Math.max(0, Math.round((nowMs - lastNewsMs) / MINUTE_MS));
   return (
     `writes that the other voters accepted without this node after ${new Date(lastNewsMs).toISOString()}, when it last ` +
-    `had news from a leader (${minutes} minutes ago).`
+    `heard from a leader (${minutes} minutes ago).`
   );
 }
 

@@ -185,7 +185,7 @@ test.skipIf(TMUX_PROBLEM !== undefined)(`every change of the cluster, ${name}`, 
   await act(["4", "Enter"], /node 5 has replaced node 4/);
   await terminal.shows(/^5 +follower/m);
   await act(["End", "x"], /Node 5 leaves the cluster/);
-  await act(["5", "Enter"], /node 5 is no member any more/);
+  await act(["5", "Enter"], /node 5 is no longer a member/);
   await act(["T"], /Issue a ticket/);
   await act(["Enter", "Enter", "Enter"], /gets read access to every key/);
   await act(["y"], /aspenclient/);

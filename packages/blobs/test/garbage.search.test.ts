@@ -2,6 +2,6 @@ import { searchSeeds } from "@aspenjs/search";
 import { test } from "vitest";
 import { collectBesideWorkers } from "./garbage.ts";
 
-test("WG1, WG2: collections beside other work remove exactly what nothing protects", async () => {
+test("WG1, WG2: collections alongside other work remove exactly what nothing protects", async () => {
   await searchSeeds(collectBesideWorkers);
 });

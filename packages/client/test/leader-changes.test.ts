@@ -150,7 +150,7 @@ describe("cluster calls", () => {
   });
 });
 
-test("a call waits for the first leader of a member beside a node that belongs to no cluster yet", async () => {
+test("a call waits for the first leader of a member alongside a node that belongs to no cluster yet", async () => {
   for (let seed = 1; seed <= 8; seed += 1) {
     const cluster = await new ScriptedCluster(seed).start(2);
     cluster.leader = undefined;

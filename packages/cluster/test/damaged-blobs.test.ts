@@ -30,7 +30,7 @@ async function expectWholeCopies(): Promise<void> {
 
 const messages = (): readonly string[] => cluster.lines.map(({ message }) => message);
 
-test("KU3: a read of a damaged copy gets the whole value, and the copy is mended", async () => {
+test("KU3: a read of a damaged copy gets the whole value, and the copy is repaired", async () => {
   await damageContent(cluster.blobStoreOf(3), hash, 40);
   const reader = await cluster.connectTo(3);
   const { entry } = await reader.store.get({ key: "film" });

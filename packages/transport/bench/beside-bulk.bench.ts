@@ -78,7 +78,7 @@ async function latencies({ client, server }: Connection): Promise<number[]> {
 
 function report(name: string, sorted: readonly number[], mibPerSecond?: number): void {
   const at = (share: number) => (sorted[Math.floor(sorted.length * share)] ?? 0).toFixed(2);
-  const bulk = mibPerSecond === undefined ? "" : `, beside ${mibPerSecond.toFixed(0)} MiB/s`;
+  const bulk = mibPerSecond === undefined ? "" : `, alongside ${mibPerSecond.toFixed(0)} MiB/s`;
   console.log(`${name.padEnd(34)} p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, max ${at(0.9999)} ms${bulk}`);
 }
 

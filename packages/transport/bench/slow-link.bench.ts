@@ -83,7 +83,7 @@ async function measure(client: Endpoint, address: string, mbit: number): Promise
   await Promise.all(streams);
   const sorted = latencies.toSorted((left, right) => left - right);
   const at = (share: number) => (sorted[Math.floor(sorted.length * share)] ?? 0).toFixed(0);
-  console.log(`${mbit} Mbit/s: p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, beside ${mibPerSecond.toFixed(1)} MiB/s`);
+  console.log(`${mbit} Mbit/s: p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, alongside ${mibPerSecond.toFixed(1)} MiB/s`);
 }
 
 async function runAll(): Promise<void> {

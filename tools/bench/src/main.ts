@@ -40,17 +40,17 @@ interface WatchersFlags {
 }
 
 const program = new Command("bench").description(
-  "Measures a real cluster on this machine. Figures of one run compare; others do not.",
+  "Measures a real cluster on this machine. Compare only figures of the same run.",
 );
 
 program
   .command("throughput", { isDefault: true })
-  .description("put and get throughput and latency, beside the floor of the disk")
+  .description("put and get throughput and latency, compared with the disk itself")
   .option("--nodes <n>", "processes in the cluster", wholeNumber, 3)
   .option("--modes <list>", "put, get or both", modes, ["put", "get"] as const)
   .option("--callers <list>", "concurrent callers", wholeNumbers, [1, 16, 64, 256, 1_000])
   .option("--warm-up <n>", "seconds of load before the first point of a mode", wholeNumber, 24)
-  .option("--seconds <n>", "each point, after 2 s of the same load", wholeNumber, 5)
+  .option("--seconds <n>", "duration of each point, after 2 s of the same load", wholeNumber, 5)
   .option("--pause <n>", "ms at most between two operations of a caller, 0 by default", wholeNumber)
   .option("--beside <command>", "another benchmark that prints points as JSON lines, run right after")
   .action(async (flags: ThroughputFlags) => {
@@ -77,7 +77,7 @@ program
 program
   .command("failover")
   .description("how long a closed-loop writer waits when the leader is killed, and when it is stopped")
-  .option("--runs <n>", "of each kind", wholeNumber, 20)
+  .option("--runs <n>", "runs for each signal", wholeNumber, 20)
   .action(async ({ runs }: { readonly runs: number }) => {
     for (const signal of ["SIGKILL", "SIGSTOP"] as const) {
       const onRun = (run: number, gapMs: number) => console.error(`${signal} ${run}: ${Math.round(gapMs)} ms`);
@@ -90,9 +90,9 @@ program
 program
   .command("growth")
   .description("import, puts, gets, a count and the start of a node, with few and with many keys")
-  .option("--keys <list>", "of one cluster each", wholeNumbers, [10_000, 100_000, 1_000_000, 5_000_000])
-  .option("--callers <n>", "of puts and gets", wholeNumber, 256)
-  .option("--seconds <n>", "of puts, and of gets", wholeNumber, 10)
+  .option("--keys <list>", "key counts, one cluster for each", wholeNumbers, [10_000, 100_000, 1_000_000, 5_000_000])
+  .option("--callers <n>", "concurrent callers", wholeNumber, 256)
+  .option("--seconds <n>", "duration of the puts, and of the gets", wholeNumber, 10)
   .option("--paired", "compare each cluster with one of 10,000 keys that runs in the same minutes", false)
   .action(async (flags: { keys: readonly number[]; callers: number; seconds: number; paired: boolean }) => {
     const options = { callers: flags.callers, phaseMs: flags.seconds * 1_000, isPaired: flags.paired };
@@ -106,11 +106,11 @@ program
 
 program
   .command("watchers")
-  .description("how late watchers on prefixes of their own hear of writes, and what nodes need for them")
-  .option("--watchers <n>", "each with a prefix of its own", wholeNumber, 1_000)
-  .option("--writes <n>", "each second", wholeNumber, 3_000)
+  .description("the delay from a write to its watcher, and the load that watchers put on nodes")
+  .option("--watchers <n>", "watchers, each with its own prefix", wholeNumber, 1_000)
+  .option("--writes <n>", "writes per second", wholeNumber, 3_000)
   .option("--warm-up <n>", "seconds at the same pace before anything is measured", wholeNumber, 15)
-  .option("--seconds <n>", "", wholeNumber, 60)
+  .option("--seconds <n>", "duration of the measurement", wholeNumber, 60)
   .option("--clients <n>", "connections that share the watchers and the writes", wholeNumber, 4)
   .action(async ({ watchers, writes, warmUp, seconds, clients }: WatchersFlags) => {
     const report = await measureWatchers({
@@ -129,21 +129,22 @@ program
 
 program
   .command("sql")
-  .description("what a loop of one query after the other costs a writer, phase by phase in one run")
-  .option("--keys <n>", "that the query counts", wholeNumber, 20_000)
+  .description("what a loop of SQL queries costs a writer, phase by phase in one run")
+  .option("--keys <n>", "keys that the query counts", wholeNumber, 20_000)
   .option("--callers <n>", "concurrent writers", wholeNumber, 16)
-  .option("--rounds <n>", "of a phase without and a phase with queries", wholeNumber, 4)
-  .option("--seconds <n>", "each phase", wholeNumber, 5)
+  .option("--rounds <n>", "pairs of phases, without and with queries", wholeNumber, 4)
+  .option("--seconds <n>", "duration of each phase", wholeNumber, 5)
   .action(async ({ seconds, ...flags }: { keys: number; callers: number; rounds: number; seconds: number }) => {
     console.log(renderSqlBesideWriter(await measureSqlBesideWriter({ ...flags, phaseMs: seconds * 1_000 })));
   });
 
 program
-  .command("strangers")
-  .description("what attacks by strangers cost a writer, phase by phase in one run")
+  .command("unauthenticated")
+  .alias("strangers")
+  .description("what floods from unauthenticated peers cost a writer, phase by phase in one run")
   .option("--callers <n>", "concurrent writers", wholeNumber, 16)
-  .option("--rounds <n>", "of a phase without and a phase with attacks", wholeNumber, 4)
-  .option("--seconds <n>", "each phase", wholeNumber, 10)
+  .option("--rounds <n>", "pairs of phases, without and with attacks", wholeNumber, 4)
+  .option("--seconds <n>", "duration of each phase", wholeNumber, 10)
   .action(async ({ seconds, ...flags }: { callers: number; rounds: number; seconds: number }) => {
     const options = { ...flags, keys: 1_000, phaseMs: seconds * 1_000 };
     console.log(renderStrangersBesideWriter(await measureStrangersBesideWriter(options)));

@@ -142,7 +142,7 @@ export function renderStrangersBesideWriter(report: StrangersBesideWriterReport)
   const { attack, phases, ...latencies } = report;
   const { halfOpenConnections, hugeFrames, requestsWithoutTicket } = attack.counts;
   return [
-    ...besideWriterLines("strangers", latencies),
+    ...besideWriterLines("floods", latencies),
     `${halfOpenConnections} connections that never say who they are, ${hugeFrames} frames of 4 GiB`,
     `${requestsWithoutTicket} requests without a ticket, ${attack.turnedAway} attempts that did not get so far`,
     "",
@@ -153,7 +153,7 @@ export function renderStrangersBesideWriter(report: StrangersBesideWriterReport)
 const PHASE_NAMES = {
   before: "writes before",
   quiet: "writes alone",
-  disturbed: "writes and strangers",
+  disturbed: "writes and floods",
   afterwards: "writes afterwards",
 };
 
@@ -166,7 +166,7 @@ function renderMemory(phases: readonly PhaseMemory[]): string {
   const left = leftByStrangers(phases).map((mib) => mib.toFixed(1));
   return [
     renderTable(["at the end of", "MiB in use by each node", "MiB resident"], rows),
-    `left by strangers, MiB of each node: ${left.join(" / ")}`,
+    `left by the floods, MiB of each node: ${left.join(" / ")}`,
   ].join("\n");
 }
 
@@ -175,7 +175,7 @@ function besideWriterLines(disturbance: string, { quiet, disturbed }: BesideWrit
     `${name.padEnd(20)} ${String(writes).padStart(8)} writes  p50 ${p50Ms.toFixed(1)} ms  p99 ${p99Ms.toFixed(1)} ms`;
   return [
     line(`without ${disturbance}`, quiet),
-    line(`beside ${disturbance}`, disturbed),
+    line(`with ${disturbance}`, disturbed),
     `p99 of the writer: ${(disturbed.p99Ms / quiet.p99Ms).toFixed(2)} times`,
   ];
 }

@@ -23,7 +23,7 @@ async function problemsOfDriver(external: string[], dependencies: readonly strin
 }
 
 test("a native driver must stay outside the bundle, and be a dependency of the program", async () => {
-  expect(await problemsOfDriver([], [])).toContainEqual(expect.stringMatching(/better-sqlite3.* beside itself/));
+  expect(await problemsOfDriver([], [])).toContainEqual(expect.stringMatching(/better-sqlite3.* next to itself/));
   expect(await problemsOfDriver(["better-sqlite3"], [])).toEqual([
     expect.stringContaining("add it to the dependencies"),
   ]);

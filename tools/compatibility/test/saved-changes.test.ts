@@ -9,7 +9,7 @@ import { expect, test } from "vitest";
 const ARCHIVE = fileURLToPath(new URL("../releases/next/state-with-saved-changes.tar.gz", import.meta.url));
 const CHECKSUM = "977cc43103ab996cf625c6e48299649e98462970fbd516b800c53daabd6b0ecb";
 
-test("next: the state that a killed node has left has the changes saved beside its file", async () => {
+test("next: the state that a killed node has left has the changes saved next to its file", async () => {
   const directory = mkdtempSync(join(tmpdir(), "aspen-release-"));
   execFileSync("tar", ["-xzf", ARCHIVE, "-C", directory]);
   const opened = await openSqliteStateMachine({ directory: join(directory, "state") });

@@ -32,7 +32,9 @@ describe.skipIf(problem !== undefined)("a cut network", () => {
     const wrapper = namespaces.wrapper(observer);
     await vi.waitFor(async () => {
       const { output } = await new CommandRun(["cluster", "status"], { ticket, wrapper }).ended();
-      expect(output).toContain(`node ${cut} answers node ${leader}, and not this machine: the network between is cut`);
+      expect(output).toContain(
+        `node ${cut} answers node ${leader}, but not this machine: the network between them is cut`,
+      );
     }, WAIT);
   });
 });

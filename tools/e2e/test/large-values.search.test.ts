@@ -165,7 +165,7 @@ test("an empty node in the place of a lost one gets all blobs that keys name", a
   }
 }, 300_000);
 
-test("a lost member's blobs get another copy, and a damaged copy is mended while the node runs", async () => {
+test("a lost member's blobs get another copy, and a damaged copy is repaired while the node runs", async () => {
   const running = await ProcessCluster.form(4, FLAGS);
   cluster = running;
   const client = await running.connect(DEADLINE);

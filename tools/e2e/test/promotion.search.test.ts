@@ -29,7 +29,7 @@ test("a node with a join ticket joins, catches up, and votes where learners are 
   }, WAIT);
   const leader = await cluster.leader(client);
   await vi.waitFor(() => {
-    expect(logLines(leader).map(({ msg }) => msg)).toContain("a learner caught up and votes now");
+    expect(logLines(leader).map(({ msg }) => msg)).toContain("a learner has caught up and is now a voter");
   }, WAIT);
   await vi.waitFor(() => {
     expect(logLines(joined).map(({ msg }) => msg)).toContain("joined the cluster as a learner");

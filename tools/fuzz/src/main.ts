@@ -25,7 +25,7 @@ const stopping = new AbortController();
 const stop = (): void => stopping.abort();
 
 const program = new Command("fuzz")
-  .description("Searches for inputs that a decoder does not survive. What it finds is kept beside the target.")
+  .description("Searches for inputs that a decoder does not survive. What it finds is kept next to the target.")
   .argument("[names...]", "targets, or `all`")
   .option("--seconds <n>", "for each target, or for each canary", wholeNumber, 60)
   .option("--seed <n>", "the same inputs again; drawn and printed when left out", wholeNumber)

@@ -71,7 +71,7 @@ function speedText(virtualMs: number, realMs: number, cpuMs: number, workerCount
   const perCpu = (virtualMs / Math.max(1, cpuMs)).toFixed(0);
   return (
     `simulated ${hours} h in ${(realMs / 1_000).toFixed(1)} s with ${workerCount} workers: ` +
-    `each ${perWorker} times faster than real time, ${perCpu} times by processor time`
+    `each ${perWorker} times faster than real time, ${perCpu} times by CPU time`
   );
 }
 

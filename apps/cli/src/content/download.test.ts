@@ -38,7 +38,7 @@ test("a download to a full disk keeps the old file, and continues when there is 
       expect(full.errors).toMatch(
         /^aspen: disk_full: the disk of disk\/copy is full\. Free .* and run the command again$/m,
       );
-      expect(full.errors.includes("continues behind them")).toBe(content === FILM);
+      expect(full.errors.includes("resumes from there")).toBe(content === FILM);
       expect(await readFile(join(disk, "copy"), "utf8")).toBe("old");
       await rm(join(disk, "other"));
       expect(await host.run(...words)).toMatchObject({ exitCode: 0, errors: "" });

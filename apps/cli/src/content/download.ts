@@ -131,7 +131,7 @@ export async function readDirectoryIndex(
 
 async function keptText(staged: StagedContent): Promise<string> {
   if (staged.isWorthKeeping) {
-    return `; ${formatBytes(staged.presentBytes)} have arrived, and the same command continues behind them`;
+    return `; ${formatBytes(staged.presentBytes)} have arrived, and the same command resumes from there`;
   }
   await staged.discard();
   return "";

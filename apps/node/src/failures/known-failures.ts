@@ -22,7 +22,7 @@ export const KNOWN_FAILURES: readonly KnownFailure[] = [
     pattern: /\bEIO\b|(input\/output|i\/o) error/i,
     meaning: "The disk failed while the node read or wrote.",
     remedy:
-      "look for errors of the disk in the log of the system (dmesg); copy the data directory to another disk, and check the " +
+      "look for disk errors in the system log (dmesg); copy the data directory to another disk, and check the " +
       'copy with "aspen doctor --data DIR" before you start the node with it',
   },
   {
@@ -59,8 +59,8 @@ export const KNOWN_FAILURES: readonly KnownFailure[] = [
   },
   {
     message: "forbidden: …is on a read-only file system…",
-    meaning: "The disk is mounted without write access. Systems do this by themselves after an error of the disk.",
-    remedy: "look for errors of the disk in the log of the system (dmesg); then mount it for writing",
+    meaning: "The disk is mounted without write access. Systems do this automatically after a disk error.",
+    remedy: "look for disk errors in the system log (dmesg); then mount it for writing",
     isSaid: true,
   },
   {
@@ -83,7 +83,7 @@ export const KNOWN_FAILURES: readonly KnownFailure[] = [
   },
   {
     message: "…it belongs to another cluster…",
-    meaning: "The nodes have one secret and different clusters, as after a recovery or a restored backup.",
+    meaning: "The nodes share a secret but are in different clusters, as after a recovery or a restored backup.",
     remedy: "stop the node that is to change its cluster, and start it with an empty data directory and a join ticket",
   },
   {

@@ -21,7 +21,7 @@ export function addServiceCommand(program: Command, onChosen: (supervisor: Super
   program
     .command("service")
     .description("print a file that runs the node with systemd, docker or kubernetes")
-    .addArgument(new Argument("<supervisor>", "who starts and stops the node").choices(SUPERVISORS))
+    .addArgument(new Argument("<supervisor>", "the service manager").choices(SUPERVISORS))
     .usage("systemd|docker|kubernetes")
     .addHelpText("after", "\nExamples:\n  aspen-node service systemd > aspen-node.service")
     .action(onChosen);

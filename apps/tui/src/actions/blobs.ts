@@ -15,7 +15,7 @@ function shortHash(hash: string): string {
 export function tagBlobDialog(hash: string): Dialog {
   return {
     title: "Tag a blob",
-    fields: [{ name: "name", label: "Tag", hint: "such as films/1; a tag of this name moves to the blob" }],
+    fields: [{ name: "name", label: "Tag", hint: "such as films/1; an existing tag of this name is moved" }],
     review: async ({ name = "" }, { cluster, signal }) => {
       if (name === "") throw new UsageError("a tag needs a name");
       const before = await cluster.client.blobs.tags.get(name, { deadlineMs, signal });
@@ -74,12 +74,12 @@ export function collectBlobsDialog(): Dialog {
         ({ nodeId, removedBlobs, removedBytes }) =>
           `Node ${nodeId} removes ${formatCount(removedBlobs)} ${removedBlobs === 1 ? "blob" : "blobs"}, ${formatBytes(removedBytes)}.`,
       );
-      return { lines: [...lines, "No tag and no key has named them for some minutes."] };
+      return { lines: [...lines, "No tag and no key has named them for a few minutes."] };
     },
     act: async (_values, { cluster, signal }) => {
       const nodes = await cluster.client.blobs.collect({}, { deadlineMs: limits.changeDeadlineMs, signal });
       const removedBytes = nodes.reduce((sum, node) => sum + node.removedBytes, 0);
-      return { kind: "done", text: `${formatBytes(removedBytes)} are free again on ${nodes.length} nodes` };
+      return { kind: "done", text: `${formatBytes(removedBytes)} were freed on ${nodes.length} nodes` };
     },
   };
 }

@@ -145,7 +145,7 @@ function overwriteDialog(key: string, value: Uint8Array, path: string): Dialog {
       return {
         lines: [
           `${key} ${state}. Nothing was overwritten, and your text is in ${path}`,
-          "Do you want to replace the present value with yours?",
+          "Do you want to replace the current value with yours?",
         ],
       };
     },

@@ -72,7 +72,7 @@ export function removeDialog({ nodeId }: Member, view: ClusterView): Dialog {
     },
     act: async (_values, { cluster, signal }) => {
       await cluster.client.cluster.removeNode(nodeId, { deadlineMs, signal });
-      return { kind: "done", text: `node ${nodeId} is no member any more` };
+      return { kind: "done", text: `node ${nodeId} is no longer a member` };
     },
   };
 }
@@ -197,7 +197,7 @@ interface Voters {
 async function readVoters(changed: NodeId, view: ClusterView, { cluster, host, signal }: Resources): Promise<Voters> {
   const state = await cluster.client.cluster.currentState({ deadlineMs, signal });
   if (!state.membership.nodes.some(({ nodeId }) => nodeId === changed)) {
-    throw new UsageError(`node ${changed} is no member any more`);
+    throw new UsageError(`node ${changed} is no longer a member`);
   }
   const nowMs = host.clock.nowMs();
   const current = withState(view, state, nowMs);

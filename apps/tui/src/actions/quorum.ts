@@ -29,6 +29,6 @@ export function reviewQuorum(
   function consequence(): string {
     if (spare < 0) return `. Only ${answering} of them answer and ${needed} are needed: the cluster would stop!`;
     if (spare === 0) return ", and writes fail if one of those that answer stops.";
-    return `, and writes go on if ${spare} of them ${spare === 1 ? "stops" : "stop"}.`;
+    return `, and writes continue if ${spare} of them ${spare === 1 ? "stops" : "stop"}.`;
   }
 }

@@ -71,7 +71,7 @@ async function retire({ cluster, host, signal, report }: ActionContext, secretNa
   while (!signal.aborted && !isReplaced(cluster, before)) await waitFor(host.clock, POLL_MS / 10, signal);
   await cluster.client.rotateSecret({ step: "finish", secretName }, { deadlineMs, signal });
   const notes = [
-    "The old secret is retired, and its client, blob and join tickets. This is a new admin ticket; keep it secret.",
+    "The old secret and its client, blob and join tickets are retired. This is a new admin ticket; keep it secret.",
     KEPT,
   ];
   return {

@@ -36,7 +36,7 @@ test("what may cost the quorum needs the ID of the node", async () => {
   expect((await memory.controller.currentState()).membership.voters).toEqual([1, 2, 3]);
   await memory.press("backspace", "2", "enter");
   expect((await memory.controller.currentState()).membership.voters).toEqual([1, 3]);
-  expect(memory.text).toContain("node 2 is no member any more");
+  expect(memory.text).toContain("node 2 is no longer a member");
 });
 
 test("leadership is transferred to the selected node after a question", async () => {
@@ -49,7 +49,7 @@ test("leadership is transferred to the selected node after a question", async ()
   expect((await memory.controller.getLeader())?.nodeId).toBe(2);
 });
 
-test("a node is added by its description, and wrong input is explained beside the field", async () => {
+test("a node is added by its description, and wrong input is explained next to the field", async () => {
   const memory = await MemoryDashboard.start();
   await memory.press("w", "a", ...Array.from("4=peer-4"), "enter");
   expect(memory.text).toContain("is not a member; use ID=PEERID@ADDRESS");
@@ -64,7 +64,7 @@ test("a ticket is shown as text, and as a QR code if there is room", async () =>
   expect(memory.text).toMatch(/[▀▄█]/);
 });
 
-test("what must be typed follows the present voters, not those that the screen still shows", async () => {
+test("what must be typed follows the current voters, not those that the screen still shows", async () => {
   const memory = await MemoryDashboard.start();
   await memory.controller.addLearner(nodeRecord(4));
   await memory.poll([1, 2, 3, 4]);
@@ -75,7 +75,7 @@ test("what must be typed follows the present voters, not those that the screen s
   await memory.press("esc");
   await memory.controller.removeNode(4);
   await memory.press("x");
-  expect(memory.text).toContain("node 4 is no member any more");
+  expect(memory.text).toContain("node 4 is no longer a member");
 });
 
 test("nodes without a cluster become one", async () => {

@@ -20,7 +20,7 @@ async function valueOf(memory: MemoryDashboard, key: string): Promise<string | u
   return entry === undefined ? undefined : new TextDecoder().decode(entry.value);
 }
 
-test("folders are opened and left, and the value of the selected key is beside them", async () => {
+test("folders are opened and left, and the value of the selected key is next to them", async () => {
   const memory = await dashboardWith({ "user/1": "one", "user/2": '{"a":1}', zoo: "z" });
   expect(memory.text).toMatch(/^user\/ /m);
   await memory.press("enter", "down");

@@ -217,8 +217,8 @@ export const GLOBAL_KEYS: readonly (readonly [string, string])[] = [
   ["?", "show the keys of this screen"],
   ["w", "allow or forbid writes"],
   ["Esc", "go back to where you came from"],
-  ["-", "switch to the screen before"],
-  ["Ctrl-L", "draw the screen again"],
+  ["-", "switch to the previous screen"],
+  ["Ctrl-L", "redraw the screen"],
   ["q, Ctrl-C", "quit"],
 ];
 

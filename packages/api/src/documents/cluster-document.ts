@@ -30,7 +30,7 @@ export interface KeyTransfer {
   readonly outrankedKeys: number;
   /** Keys that the other side cannot have: directories, and values that are too large or damaged. */
   readonly unfitKeys: number;
-  /** Why the transfer does not get on. */
+  /** Why the transfer makes no progress. */
   readonly problem: string | undefined;
 }
 

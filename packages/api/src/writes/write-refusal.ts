@@ -18,7 +18,7 @@ const ERRORS: Readonly<Record<WriteRefusal, readonly [code: ErrorCode, message: 
   leaseNotFound: ["not_found", "there is no such lease"],
   leaseExists: ["conflict", "there is a lease with this number"],
   tooManyLeases: ["resource_exhausted", "the store has the maximum number of leases"],
-  tooManyKeys: ["batch_too_large", "more keys than one command may change, or one lease have, so nothing was changed"],
+  tooManyKeys: ["batch_too_large", "too many keys for one command or one lease, so nothing was changed"],
   resultTooLarge: ["batch_too_large", "the result would be too large, so nothing was changed"],
 };
 

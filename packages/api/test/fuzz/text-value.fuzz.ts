@@ -15,7 +15,7 @@ export const target = defineTarget<string>({
   encode: { form: "canonical", write: encodeText },
   canaries: [
     {
-      name: "malformed text is mended",
+      name: "malformed text is repaired",
       file: "packages/api/src/views/codecs/text-codec.ts",
       find: '"utf-8", { fatal: true, ignoreBOM: true }',
       replace: '"utf-8", { fatal: false, ignoreBOM: true }',

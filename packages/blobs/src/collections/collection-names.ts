@@ -44,7 +44,7 @@ export function decodeMeta(bytes: Uint8Array): CollectionMeta {
   const names: string[] = [];
   for (let index = 0; index < count; index += 1) names.push(reader.text());
   if (reader.remaining === 0) return { names, files: undefined };
-  if (reader.number() !== FILES) throw damaged("it has something else than files behind the names");
+  if (reader.number() !== FILES) throw damaged("it has something other than files after the names");
   const files = names.map((name) => {
     const size = reader.number(SIZE_BYTES_MAX);
     return { name, byteLength: Math.floor(size / 2), isExecutable: size % 2 === 1 };

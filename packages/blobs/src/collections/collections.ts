@@ -32,7 +32,7 @@ export async function addCollection(
 /** @throws AspenError `corrupt` if the blob is no collection, and `not_found` if the store lacks it */
 export async function readCollection(store: BlobStore, hash: BlobHash): Promise<readonly CollectionChild[]> {
   const [meta, ...children] = decodeSequence(await store.read(hash));
-  if (meta === undefined) throw new AspenError("corrupt", `blob ${hash} is no collection: it has no names`);
+  if (meta === undefined) throw new AspenError("corrupt", `blob ${hash} is not a collection: it has no names`);
   const { names } = decodeMeta(await store.read(meta));
   if (names.length !== children.length) {
     throw new AspenError("corrupt", `blob ${hash} has ${names.length} names for ${children.length} children`);

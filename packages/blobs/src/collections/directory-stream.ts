@@ -44,7 +44,7 @@ export class DirectorySplitter {
       if (isEnd) this.#begin(position + 1);
       yield { position, bytes, isEnd };
     }
-    if (rest.byteLength > 0) throw malformed("it goes on behind its last file");
+    if (rest.byteLength > 0) throw malformed("it continues after its last file");
   }
 
   /** The files, when all of them have arrived. @throws AspenError `invalid_request` */

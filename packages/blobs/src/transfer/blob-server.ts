@@ -38,7 +38,7 @@ export class BlobServer {
     const { peerId } = stream;
     const streams = this.#streamsOfPeers.get(peerId) ?? 0;
     if (streams >= limits.servedStreamsPerPeerMax || this.#streamCount >= limits.servedStreamsMax) {
-      throw new AspenError("resource_exhausted", "this node serves as many blobs as it may. Try again later");
+      throw new AspenError("resource_exhausted", "this node is at its limit of blob transfers. Try again later");
     }
     this.#streamsOfPeers.set(peerId, streams + 1);
     this.#streamCount += 1;

@@ -88,6 +88,6 @@ export function decodeAnswer(frame: Uint8Array): AnswerFrame {
   }
   if (frame[0] !== SLICE || frame.byteLength < SLICE_HEAD_BYTES) throw new DecodeError("a frame of an unknown kind");
   const claimed = new DataView(frame.buffer, frame.byteOffset).getBigUint64(1);
-  if (claimed > limits.blobBytesMax) throw new DecodeError(`a blob of ${claimed} bytes is larger than any`);
+  if (claimed > limits.blobBytesMax) throw new DecodeError(`a blob of ${claimed} bytes exceeds the maximum size`);
   return { kind: "slice", byteLength: Number(claimed), slice: frame.subarray(SLICE_HEAD_BYTES) };
 }

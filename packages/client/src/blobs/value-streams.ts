@@ -261,10 +261,10 @@ export class Transfer {
     const { clock } = this.#options;
     const silentMs = this.#waiting > 0 ? clock.nowMs() - this.#heardMs : 0;
     if (silentMs >= this.#deadlineMs) {
-      const message = `nothing has moved for the deadline of ${this.#deadlineMs} ms`;
+      const message = `the transfer made no progress for ${this.#deadlineMs} ms`;
       return this.end(new AspenError("timeout", message, { details: { deadlineMs: this.#deadlineMs } }));
     }
-    if (silentMs >= limits.streamSilenceMs) this.#drop(new AspenError("unavailable", "the node has fallen silent"));
+    if (silentMs >= limits.streamSilenceMs) this.#drop(new AspenError("unavailable", "the node stopped answering"));
     const nextMs =
       silentMs >= limits.streamSilenceMs ? this.#deadlineMs : Math.min(this.#deadlineMs, limits.streamSilenceMs);
     this.#cancelTimer = clock.setTimer(Math.max(1, nextMs - silentMs), () => this.#watch());

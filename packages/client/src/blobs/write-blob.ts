@@ -85,7 +85,7 @@ class Upload {
     this.#hash ??= Buffer.from(this.#hasher.finish().hash).toString("hex");
     if (blob.hash === this.#hash && this.#isDirectory) return { ...blob, format: "sequence" };
     if (blob.hash === this.#hash && blob.byteLength === position) return blob;
-    throw new AspenError("corrupt", "the node has stored other content than was sent, or the source has changed");
+    throw new AspenError("corrupt", "the node stored different content than was sent, or the source has changed");
   }
 
   /** @returns whether the same node is to be tried again. @throws the error, if no attempt could succeed */

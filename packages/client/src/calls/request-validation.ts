@@ -119,7 +119,7 @@ export function issueTicketRequest({ access, keyPrefixes = [], ttlMs }: IssueTic
 
 export function rotateSecretRequest({ step, secretName }: RotateSecretOptions): RotateSecretRequest {
   if (!ROTATION_STEPS.includes(step)) throw invalid(`a step is one of ${ROTATION_STEPS.join(", ")}`);
-  if ((step === "look") !== (secretName === undefined)) throw invalid("every step but a look names a secret");
+  if ((step === "look") !== (secretName === undefined)) throw invalid("every step except look names a secret");
   if (secretName !== undefined && !SECRET_NAME.test(secretName)) throw invalid("a secret's name is 32 hex digits");
   return { kind: "rotateSecret", step, secretName };
 }

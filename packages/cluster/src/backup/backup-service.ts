@@ -33,7 +33,7 @@ export function serveBackups(deps: BackupServiceDeps): void {
       if (backupCount >= limits.backupsMax) {
         throw new AspenError(
           "resource_exhausted",
-          `this node makes ${limits.backupsMax} backups already; try another one`,
+          `this node is already making ${limits.backupsMax} backups; try another one`,
         );
       }
       backupCount += 1;

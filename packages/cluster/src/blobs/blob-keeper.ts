@@ -53,7 +53,7 @@ export class BlobKeeper {
   /** Blobs whose last fetch failed because of a storage fault. */
   readonly #unstored = new Set<string>();
   #damagedCount = 0;
-  #mendedCount = 0;
+  #repairedCount = 0;
   #collectAtMs: number;
   #reviewAtMs = 0;
   #homesKey = "";
@@ -78,7 +78,7 @@ export class BlobKeeper {
 
   /** Since the node started. */
   get repairs(): BlobRepairs {
-    return { damagedBlobs: this.#damagedCount, repairedBlobs: this.#mendedCount };
+    return { damagedBlobs: this.#damagedCount, repairedBlobs: this.#repairedCount };
   }
 
   /** Some parts of a complete blob were found to be damaged, and are missing now. */
@@ -166,7 +166,7 @@ export class BlobKeeper {
           this.#noteMended();
         } catch (error) {
           // Health reports lost values by themselves, with their keys.
-          if (isLostError(error)) logger.log("debug", "a lost blob is fetched later", { hash: blob.hash });
+          if (isLostError(error)) logger.log("debug", "fetching a lost blob will be retried", { hash: blob.hash });
           else if (faults.note(REPAIR, error)) this.#unstored.add(blob.hash);
           if (!this.#stopping.signal.aborted) this.#missing.set(blob.hash, blob);
         }
@@ -179,8 +179,8 @@ export class BlobKeeper {
     for (const hash of this.#damaged) {
       if (this.#deps.store.status(hash).kind !== "complete") continue;
       this.#damaged.delete(hash);
-      this.#mendedCount += 1;
-      const fields = { hash, mendedSinceStart: this.#mendedCount };
+      this.#repairedCount += 1;
+      const fields = { hash, mendedSinceStart: this.#repairedCount };
       this.#deps.logger.log("info", "a damaged large value is whole again", fields);
     }
   }

@@ -277,7 +277,7 @@ export class LargeValues {
     const { references } = this.#deps;
     if (references.isNamedBy(hash, (key) => keyPrefixes.some((prefix) => key.startsWith(prefix)))) return true;
     if (references.isScanned) return false;
-    throw new AspenError("unavailable", "this node still reads which keys have large values");
+    throw new AspenError("unavailable", "this node is still scanning its keys for large values");
   }
 
   /** A key that names a sequence lets its reader read the children. */

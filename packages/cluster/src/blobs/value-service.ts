@@ -90,7 +90,7 @@ export class ValueService {
     const { peerId } = stream;
     const streams = this.#streamsOfPeers.get(peerId) ?? 0;
     if (streams >= limits.valueStreamsPerClientMax || this.#streamCount >= limits.valueStreamsMax) {
-      throw new AspenError("resource_exhausted", "this node moves as many large values as it may. Try again later");
+      throw new AspenError("resource_exhausted", "this node is at its limit of large-value transfers. Try again later");
     }
     this.#streamsOfPeers.set(peerId, streams + 1);
     this.#streamCount += 1;
@@ -152,7 +152,7 @@ export class ValueService {
   async #onDamage({ hash, byteLength }: ValueBlob, group: number): Promise<never> {
     const start = group * GROUP_BYTES;
     await this.#deps.verify(hash, { start, end: Math.min(byteLength, start + DOUBTED_BYTES) });
-    throw new AspenError("unavailable", `the copy of blob ${hash} on this node is damaged, and is being mended`);
+    throw new AspenError("unavailable", `the copy of blob ${hash} on this node is damaged, and is being repaired`);
   }
 
   async #write(

@@ -52,7 +52,7 @@ export class ValueUploads {
       if (!upload.isWaiting) continue;
       return upload.end(new AspenError("resource_exhausted", "the node has ended an upload that had lost its client"));
     }
-    throw new AspenError("resource_exhausted", "this node takes as many large values as it may. Try again later");
+    throw new AspenError("resource_exhausted", "this node is at its limit of large-value uploads. Try again later");
   }
 }
 
@@ -108,7 +108,7 @@ export class Upload {
     this.#cancelTimer();
     const attachment = { stream, begun: Promise.withResolvers<number>(), lost: Promise.withResolvers<never>() };
     attachment.lost.promise.catch(() => {});
-    this.#current?.stream.abort(new AspenError("conflict", "the client goes on with another stream"));
+    this.#current?.stream.abort(new AspenError("conflict", "the client continues on another stream"));
     this.#current = attachment;
     this.#isTaken = false;
     this.#arrived.resolve();

@@ -45,12 +45,12 @@ export class LearnerPromoter {
     for (const nodeId of this.#deps.learners()) {
       try {
         await this.#deps.controller.promoteLearner(nodeId);
-        this.#deps.logger.log("info", "a learner caught up and votes now", { nodeId });
+        this.#deps.logger.log("info", "a learner has caught up and is now a voter", { nodeId });
         return;
       } catch (error) {
         if (!(error instanceof AspenError)) throw error;
         // It lags, or another change of the membership is under way. The next round tries again.
-        this.#deps.logger.log("debug", "a learner is not promoted yet", { nodeId, reason: error.message });
+        this.#deps.logger.log("debug", "a learner cannot be promoted yet", { nodeId, reason: error.message });
       }
     }
   }

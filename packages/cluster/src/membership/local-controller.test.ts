@@ -60,7 +60,7 @@ test("a learner that has caught up is promoted, if the configuration says so", a
   const learner = await cluster.startNode(2);
   await learner.join(cluster.node(1).addresses);
   await cluster.eventually(() => {
-    const line: unknown = expect.objectContaining({ message: "a learner caught up and votes now" });
+    const line: unknown = expect.objectContaining({ message: "a learner has caught up and is now a voter" });
     expect(cluster.lines).toContainEqual(line);
   });
   expect((await client.cluster.currentState()).membership.voters).toEqual([1, 2]);

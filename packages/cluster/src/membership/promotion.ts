@@ -35,6 +35,6 @@ export function assertPromotable(
     throw new AspenError("conflict", message, { retryable: true, details: { lag, max } });
   }
   if (!isHealthy(learner)) {
-    throw new AspenError("conflict", `node ${learner} has not answered lately`, { retryable: true });
+    throw new AspenError("conflict", `node ${learner} has not answered recently`, { retryable: true });
   }
 }

@@ -33,7 +33,7 @@ export interface DriftBounds {
 export const DRIFT_BOUNDS_DEFAULT: DriftBounds = { warnMs: 100, alertMs: 500 };
 
 export function driftBoundsProblem({ warnMs, alertMs }: DriftBounds): string | undefined {
-  return warnMs <= alertMs ? undefined : "the warning for clocks that drift must not come after the alarm";
+  return warnMs <= alertMs ? undefined : "the clock drift for a warning must not exceed that for an alert";
 }
 
 /** Weight of a new exchange in the averages. After a clock was set, it takes about ten exchanges to show. */

@@ -125,7 +125,7 @@ describe("a node observes that", () => {
     expect((await cluster.observer.observe()).peers.map(({ contact }) => contact)).toEqual(["unknown", "answering"]);
   });
 
-  test("a node is no member any more", async () => {
+  test("a node is no longer a member", async () => {
     await clock.advance(SOME_TIME_MS);
     cluster.records.pop();
     expect((await observedAfter(SOME_TIME_MS)).peers.map(({ nodeId }) => nodeId)).toEqual([2]);

@@ -115,7 +115,7 @@ export class RegistryKeeper {
     this.#cancelTimer?.();
   }
 
-  /** Whether a leader has said that this node is no member any more (KR4). */
+  /** Whether a leader has said that this node is no longer a member (KR4). */
   get isRemoved(): boolean {
     return this.#isRemoved;
   }

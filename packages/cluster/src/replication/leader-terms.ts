@@ -76,7 +76,7 @@ export class LeaderTerms {
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       if (term.isOver) return;
-      logger.log("debug", "a leader cannot begin a duty yet, and tries again", { reason: error.message });
+      logger.log("debug", "a leader task cannot start yet, and will be retried", { reason: error.message });
       term.setTimer(limits.leaderRetryMs, () => void this.#begin(duty, term));
     }
   }

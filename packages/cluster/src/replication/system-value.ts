@@ -70,6 +70,6 @@ export class SystemValue<Value> {
       if (value === undefined) return false;
       if (await this.replace(value)) return true;
     }
-    throw new AspenError("unavailable", "others change the same value at the same time; try again");
+    throw new AspenError("unavailable", "others are changing the same value; try again");
   }
 }

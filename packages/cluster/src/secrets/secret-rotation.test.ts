@@ -120,7 +120,7 @@ describe("replacing the cluster secret", () => {
     await beginRotation(admin);
   });
 
-  test("a member that missed it is refused by the others, logs why, and returns when it is given the present secret", async () => {
+  test("a member that missed it is refused by the others, logs why, and returns when it is given the current secret", async () => {
     await cluster.form(1, 2, 3);
     await cluster.node(3).stop();
     const old = await cluster.connect();
@@ -199,7 +199,7 @@ describe("replacing the cluster secret", () => {
     });
   });
 
-  test("KS1: a node takes no secret that its cluster has not named, also from a peer that knows the present one", async () => {
+  test("KS1: a node takes no secret that its cluster has not named, also from a peer that knows the current one", async () => {
     await cluster.form(1);
     const admin = await cluster.connect();
     await admin.rotateSecret({ step: "begin", secretName });

@@ -126,7 +126,7 @@ export class OwnSpace {
       await (stateMachine.reclaimSpace?.() ?? stateMachine.flush());
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      return logger.log("debug", "space is reclaimed later", { reason: error.message });
+      return logger.log("debug", "reclaiming space will be retried", { reason: error.message });
     }
     await new Promise<void>((resolve) => clock.setTimer(PURGE_MS, resolve));
     this.#reclaimed = { index, mark, isLogPurged };

@@ -144,7 +144,7 @@ export class TicketChecker {
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       // The state cannot be read: the node is failing, and will close all connections.
-      this.#deps.logger.log("debug", "tickets are not checked now", { reason: error.message });
+      this.#deps.logger.log("debug", "tickets cannot be checked now", { reason: error.message });
     }
   }
 

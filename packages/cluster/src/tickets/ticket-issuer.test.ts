@@ -6,7 +6,7 @@ import { Keyring } from "../secrets/keyring.ts";
 import { MemorySecretStore } from "../secrets/secret-store.ts";
 import { TicketIssuer } from "./ticket-issuer.ts";
 
-test("a ticket names the present address of its node, before other addresses that the cluster has recorded", () => {
+test("a ticket names the current address of its node, before other addresses that the cluster has recorded", () => {
   const clock = createVirtualClock();
   const random = new SeededRandom(1);
   const { state } = new LoneConsensus(clock);

@@ -221,7 +221,7 @@ function membershipFor(
   const known = decodeMembership(stored);
   if (given === undefined) return known;
   if (given.document !== known.document) {
-    throw new AspenError("conflict", "this place holds another document than the one that was asked for");
+    throw new AspenError("conflict", "this store holds a different document than the requested one");
   }
   return known.owner === undefined || copied !== undefined ? given : known;
 }

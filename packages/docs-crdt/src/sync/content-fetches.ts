@@ -94,7 +94,7 @@ export class ContentFetches {
       });
       if (fetched.byteLength !== byteLength) {
         // Another attempt would bring the same. Reading the value says what is wrong.
-        logger.log("warn", "a value has another size than its author named", { document: document.id, hash });
+        logger.log("warn", "a value does not have the size that its author declared", { document: document.id, hash });
       }
       replica.setMissing(position, false);
       this.#pauseMs = limits.retryMsMin;

@@ -41,7 +41,7 @@ export class DocumentServer {
       const request = decoded(body);
       const name = `${request.document} ${peerId}`;
       if (this.#answering.has(name) || this.#answering.size >= limits.servedMessagesMax) {
-        throw new AspenError("resource_exhausted", "this peer answers as many messages as it may. Try again later");
+        throw new AspenError("resource_exhausted", "this peer is at its limit of concurrent messages. Try again later");
       }
       this.#answering.add(name);
       try {

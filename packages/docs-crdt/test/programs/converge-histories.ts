@@ -9,7 +9,5 @@ for (let done = 1; done <= Number(count); done += 1) {
   await convergeAfterHistory(Number(from) + done - 1);
   if (done % REPORTED > 0 && done < Number(count)) continue;
   const { user, system } = process.cpuUsage(start);
-  console.log(
-    `${done} histories from ${from} on converge, in ${((user + system) / 1e6).toFixed(1)} s of processor time`,
-  );
+  console.log(`${done} histories from ${from} on converge, in ${((user + system) / 1e6).toFixed(1)} s of CPU time`);
 }

@@ -78,7 +78,7 @@ describe("who may open a log", () => {
     }));
 });
 
-describe("beside a log in LMDB", () => {
+describe("next to a log in LMDB", () => {
   test("LMDB refuses the text in its place, and changes neither", () =>
     withDirectory(async (directory) => {
       await (await openSegments(directory)).close();

@@ -9,7 +9,7 @@ import type { UnreachableCause } from "../members/unreachable-cause.ts";
 
 export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | { readonly kind: "unreachable"; readonly reason: string; readonly cause: UnreachableCause | undefined }
-  /** The node is no member any more, and serves no clients. */
+  /** The node is no longer a member, and serves no clients. */
   | { readonly kind: "removed" }
   /** The node has never been a member of a cluster. */
   | { readonly kind: "noCluster" }
@@ -39,7 +39,7 @@ export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   /** A positive offset means that the clock of `nodeId` is ahead. */
   | { readonly kind: "clockDrift"; readonly nodeId: NodeId; readonly besideNodeId: NodeId; readonly offsetMs: number }
   | { readonly kind: "noQuorum"; readonly answering: number; readonly voters: number; readonly needed: number }
-  /** The leader does not get on with copying keys to a document, or from one. */
+  /** The leader makes no progress in copying keys to a document, or from one. */
   | ({ readonly kind: "documentStuck" } & StuckDocument)
   /** The copy of the node, or that of a connected peer, holds back changes or lacks content. */
   | { readonly kind: "documentHeldBack"; readonly name: string; readonly reasons: readonly string[] }

@@ -59,7 +59,7 @@ export function healthText(finding: HealthFinding): HealthText {
       return {
         problem: `has ${formatCount(finding.lagEntries)} committed entries left to apply`,
         remedy:
-          "wait if the number is falling; if it is growing, the disk or processor of the node is too slow for the load: " +
+          "wait if the number is falling; if it is growing, the disk or CPU of the node is too slow for the load: " +
           '"aspen cluster metrics" shows the latency of its writes',
       };
     case "diskLow":
@@ -132,7 +132,7 @@ function dataText(
       };
     case "stateDisputed":
       return {
-        problem: `has other data than node ${finding.others.join(" and node ")}, and no majority shows which copy is right: reads may be wrong`,
+        problem: `has different data than node ${finding.others.join(" and node ")}, and no majority shows which copy is right: reads may be wrong`,
         remedy:
           'start or upgrade the other voters, so that a majority can decide; or compare the copies with "aspen kv export --endpoint", ' +
           'remove the wrong node with "aspen cluster remove", and let it join again with an empty data directory',
@@ -145,7 +145,7 @@ function dataText(
     case "spaceFull":
       return {
         problem: `has reached its ${finding.limit} of ${formatBytes(finding.limitBytes)}: the cluster refuses writes that add data`,
-        remedy: `delete keys, or ${finding.limit === "quota" ? "raise quota-bytes" : "free disk space"}; writes then return by themselves`,
+        remedy: `delete keys, or ${finding.limit === "quota" ? "raise quota-bytes" : "free disk space"}; writes then resume by themselves`,
       };
     case "taskFailing":
       return {
@@ -200,12 +200,12 @@ function heldBackText({ name, reasons }: FindingOf<"documentHeldBack">): HealthT
 function documentText({ name, direction, problem }: FindingOf<"documentStuck">): HealthText {
   if (direction === "export") {
     return {
-      problem: `the export of keys to the document "${name}" does not get on: ${problem}`,
+      problem: `the export of keys to the document "${name}" makes no progress: ${problem}`,
       remedy: `"aspen doc ls" shows its state, and "aspen doc sync" compares all keys again`,
     };
   }
   return {
-    problem: `the import of keys from the peer cluster "${name}" does not get on: ${problem}`,
+    problem: `the import of keys from the peer cluster "${name}" makes no progress: ${problem}`,
     remedy:
       "make sure that the nodes of the other cluster run and can be reached, and that its ticket is still valid: " +
       '"aspen peer-cluster status" shows the state; "aspen peer-cluster disable" ends the notice',

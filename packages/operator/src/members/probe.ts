@@ -21,7 +21,7 @@ export type Probe =
       /** `undefined` for nodes of a release that does not tell. */
       readonly blobRepairs?: BlobRepairs | undefined;
       readonly details?: StateDetails | undefined;
-      /** Documents whose keys the leader does not get on with copying. Other nodes do not know. */
+      /** Documents for which the copying of keys is stalled. Only the leader knows them. */
       readonly stuckDocuments?: readonly StuckDocument[];
       /** Documents of which this node or a connected peer holds something back. */
       readonly heldBackDocuments?: readonly { readonly name: string; readonly reasons: readonly string[] }[];

@@ -30,7 +30,7 @@ export function unreachableCause(ownContact: PeerContact, reports: readonly Cont
 export function unreachableCauseText(cause: UnreachableCause): string {
   switch (cause.kind) {
     case "cutOff":
-      return `answers node ${cause.heardBy.join(", ")}, and not this machine: the network between is cut`;
+      return `answers node ${cause.heardBy.join(", ")}, but not this machine: the network between them is cut`;
     case "processGone":
       return "is not running: its machine refuses the connection";
     case "silent":

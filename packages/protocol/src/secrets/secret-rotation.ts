@@ -82,7 +82,7 @@ export const ROTATE_SECRET_CODEC: MessageCodec<RotateSecretRequest> = {
   read: (row) => {
     const step = readEnum(row, "step", ROTATION_STEPS);
     const secretName = row.optional((cells) => readSecretName(cells, "secretName"));
-    if ((step === "look") !== (secretName === undefined)) throw new DecodeError("every step but a look names a secret");
+    if ((step === "look") !== (secretName === undefined)) throw new DecodeError("every step but look names a secret");
     return { kind: "rotateSecret", step, secretName };
   },
 };

@@ -42,7 +42,7 @@ const REFUSALS: Readonly<Record<TicketRefusal, readonly [ErrorCode, string]>> = 
   badAlphabet: ["invalid_request", "the ticket contains invalid characters or lacks some; copy it again as a whole"],
   malformed: ["invalid_request", "the ticket is damaged; copy it again as a whole"],
   unknownVersion: ["unsupported", "the ticket has a version that this release does not know; upgrade to read it"],
-  trailingBytes: ["invalid_request", "there are extra characters behind the end of the ticket"],
+  trailingBytes: ["invalid_request", "there are extra characters after the end of the ticket"],
   tooManyAddresses: ["invalid_request", `a ticket has at most ${protocolLimits.ticketAddressesMax} addresses`],
   badSignature: ["unauthorized", "the ticket was not signed by this cluster, or was changed afterwards"],
   otherCluster: ["unauthorized", "the ticket belongs to another cluster"],

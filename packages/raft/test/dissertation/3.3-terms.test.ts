@@ -47,7 +47,7 @@ test("3.3 a pre-vote request never changes the receiver's term (R1)", () => {
   expect(cluster.view(2)).toMatchObject({ role: "follower", hardState: { term: 0, vote: undefined } });
 });
 
-test("3.3 messages of an earlier term change nothing; requests are answered with the present term (R1)", () => {
+test("3.3 messages of an earlier term change nothing; requests are answered with the current term (R1)", () => {
   const cluster = ManualCluster.withLogs([[4], [4], [4]]);
   const before = cluster.view(2);
   const kinds: string[] = [];

@@ -64,7 +64,7 @@ test("a crash before any file operation of a compaction leaves the whole state",
 
 test("SIGKILL during a compaction leaves the whole state", () => killCompactions(1, 2));
 
-test("a state that was large gives its space back when it is opened, and keeps the snapshot of the present state", async () => {
+test("a state that was large gives its space back when it is opened, and keeps the snapshot of the current state", async () => {
   const directory = await newDirectory();
   const log = new LogScript();
   const machine = await openMachine({ directory, maintenance: "inline" });

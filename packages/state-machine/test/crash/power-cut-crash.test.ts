@@ -105,13 +105,13 @@ async function openedReplica(): Promise<SqliteReplica> {
   return replica;
 }
 
-test("MQ2: the write-ahead file has a durable name before anything is applied, also after a restart", async () => {
+test("MQ2: the WAL has a durable name before anything is applied, also after a restart", async () => {
   const replica = await openedReplica();
   await replica.restart();
   expect(durableNames()).toEqual(expect.arrayContaining(["state.sqlite", "state.sqlite-wal"]));
 });
 
-test("MQ2: a flush syncs the write-ahead file", async () => {
+test("MQ2: a flush syncs the WAL", async () => {
   const { machine } = await openedReplica();
   await machine.flush();
   expect([...syncedFiles]).toEqual(["state.sqlite-wal"]);
@@ -139,7 +139,7 @@ test("a snapshot is removed after the next one is durable", async () => {
   expect(changeOf("rm snapshots/snapshot-1.meta").durableNames).toEqual(expect.arrayContaining(newer));
 });
 
-test("MQ5: an installed state gets its name after the old write-ahead file is gone durably", async () => {
+test("MQ5: an installed state gets its name after the old WAL is gone durably", async () => {
   const donor = await subject.openReplica();
   const log = new LogScript();
   await applied(donor.machine, log.sets(["a", "b"]));

@@ -14,7 +14,7 @@ const META: SnapshotMeta = {
 
 export const target = defineTarget<SnapshotMeta>({
   name: "state-machine/snapshot-meta",
-  decodes: "what lies beside a snapshot on disk",
+  decodes: "what is stored next to a snapshot on disk",
   covers: ["decodeSnapshotMeta"],
   frameBytesMax: stateMachineLimits.snapshotMetaBytesMax,
   seeds: () => [

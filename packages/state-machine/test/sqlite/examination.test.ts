@@ -51,7 +51,7 @@ async function pictureOf(folder: string): Promise<string> {
   return (await Promise.all(lines)).join("\n");
 }
 
-test("an examination finds the content of the state, with and without a write-ahead file, and changes nothing", async () => {
+test("an examination finds the content of the state, with and without a WAL, and changes nothing", async () => {
   const machine = await openFilled();
   const { lastApplied, membership } = machine.appliedState;
   const checksum = await machine.checksum();

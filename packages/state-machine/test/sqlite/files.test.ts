@@ -376,7 +376,7 @@ describe("the files of the SQLite state machine", () => {
   });
 });
 
-describe("the write-ahead file", () => {
+describe("the WAL", () => {
   test("MQ6: stays short while entries are applied without a pause", async () => {
     const subject = new SqliteSubject({ checkpointAfterBytes: 1_048_576 });
     const { machine, directory } = await subject.openReplica();

@@ -22,7 +22,7 @@ export const messageCases: readonly AcceptanceCase<TransportHarness>[] = [
     },
   },
   {
-    name: "bulk messages arrive in the order in which they were sent, beside the others of their protocol (TM4)",
+    name: "bulk messages arrive in the order in which they were sent, alongside the others of their protocol (TM4)",
     run: (harness) => {
       const received: number[] = [];
       return withPair(

@@ -21,7 +21,7 @@ export function parseHashArgument(text: string): string {
 /** A tag that reads as a hash could never be used. @throws UsageError */
 export function parseTagArgument(text: string): string {
   if (text === "") throw new UsageError("the name of a tag is empty; check whether a variable of the shell is unset");
-  if (hashOf(text) !== undefined) throw new UsageError(`"${text}" reads as a hash; choose another name for the tag`);
+  if (hashOf(text) !== undefined) throw new UsageError(`"${text}" looks like a hash; choose another name for the tag`);
   return text;
 }
 

@@ -137,7 +137,7 @@ describe("an interrupted get", () => {
     expect(await partialFiles()).toEqual([]);
   });
 
-  test("beside another one to the same file does no harm", async () => {
+  test("alongside another one to the same file does no harm", async () => {
     await addTagged("film", "film");
     const runs = await Promise.all([1, 2, 3].map(() => host.run("blob", "get", "film", "copy")));
     expect(runs.some(({ exitCode }) => exitCode === 0)).toBe(true);

@@ -48,7 +48,7 @@ const ADD_AGAIN = [
 
 const RESTORE_BACKUP = 'restore a backup with "aspen-node restore", which makes a new cluster';
 
-const MENDED_BY_NODE = [
+const REPAIRED_BY_NODE = [
   "start the node: it fetches the damaged parts from the other members, at once when a client reads them",
 ];
 
@@ -85,7 +85,7 @@ const DAMAGE: Pick<Texts, KindsOf<"damage">> = {
     remedy: rejoinSteps(context),
   }),
   logOfAnotherNode: ({ path }, context) => ({
-    problem: `the log in ${path} belongs to another node than identity.json`,
+    problem: `the log in ${path} does not belong to the node in identity.json`,
     meaning: `${NO_START} Directories were swapped, or only a part of this one was restored from a backup.`,
     remedy: ["if directories of stopped nodes were swapped, swap them back; otherwise:", ...rejoinSteps(context)],
   }),
@@ -111,7 +111,7 @@ const DAMAGE: Pick<Texts, KindsOf<"damage">> = {
   blobsDamaged: ({ path, count, hashes }, context) => ({
     problem: `${formatCount(count)} ${count === 1 ? "blob" : "blobs"} in ${path} ${count === 1 ? "is" : "are"} damaged: ${hashes.join(", ")}${count > hashes.length ? " and others" : ""}`,
     meaning: "The node starts, and serves everything else. Clients read these blobs from other members that have them.",
-    remedy: context.isOnlyVoter === true ? ADD_AGAIN : MENDED_BY_NODE,
+    remedy: context.isOnlyVoter === true ? ADD_AGAIN : REPAIRED_BY_NODE,
   }),
   blobCatalogDamaged: ({ path, problem }, context) => ({
     problem: `the list of the blobs in ${path} cannot be read: ${problem}`,
@@ -125,7 +125,7 @@ const DAMAGE: Pick<Texts, KindsOf<"damage">> = {
       context.isOnlyVoter === true
         ? [`do not change anything in ${path}: no other member is sure to have the document`, RESTORE_BACKUP]
         : [
-            `stop the node; move ${path} to another place, with the files whose names begin like that`,
+            `stop the node; move ${path} to another place, with all files that start with this name`,
             "start the node: it fetches the document from the other members",
           ],
   }),
@@ -139,7 +139,7 @@ const DAMAGE: Pick<Texts, KindsOf<"damage">> = {
   }),
   dataMissing: ({ path }, context) => ({
     problem: `${path} is missing, but the other nodes have this node as a member`,
-    meaning: "The node has lost its votes and entries, so the cluster refuses it until it was removed and added again.",
+    meaning: "The node has lost its votes and entries, so the cluster refuses it until it is removed and added again.",
     remedy: ["if the directory was moved, move it back; otherwise:", ...rejoinSteps({ ...context, isMissing: true })],
   }),
   diskFull: ({ availableBytes }, { directory }) => ({
@@ -246,7 +246,7 @@ function rejoinSteps(context: FindingContext & { readonly isMissing?: boolean })
       "or create a new cluster, and import the keys from state/state.sqlite, which SQLite can read",
     ];
   }
-  if (context.isMajorityLost) return ["keep what is left: the end of this report says how to go on"];
+  if (context.isMajorityLost) return ["keep what is left: the end of this report says how to continue"];
   const id = nodeId ?? "ID";
   return [
     `aspen cluster remove ${id}    (while the other nodes run)`,

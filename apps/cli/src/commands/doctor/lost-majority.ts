@@ -45,10 +45,10 @@ export function currentMembership({ examination }: Pick<ExaminedNode, "examinati
 export function lostMajorityText({ lost, voters, needed, directory }: LostMajority, style: Style): string {
   return [
     `${style.bad("damage:")} ${lost} of ${voters} voters have lost their data, and ${needed} with data are needed`,
-    "  The cluster does not work again with the data that is left, so no node can be replaced.",
+    "  The cluster cannot recover with the data that is left, so no node can be replaced.",
     "  What to do:",
     "    look for the missing data: with the directory of one more voter, the cluster may have lost nothing",
-    "    if it is lost for good, stop all nodes, and make a new cluster from the node that has most:",
+    "    if it is lost for good, stop all nodes, and make a new cluster from the node with the most data:",
     `    aspen-node recover --new-cluster --data-dir ${printable(commandWord(directory))}`,
   ].join("\n");
 }

@@ -129,7 +129,7 @@ describe("health", () => {
       1,
       /fault: the scrub fails: EIO[^\u001b]+\n.+check its disk/,
     ],
-    [{ disputedWith: [2] }, 1, /fault: has other data than node 2, and no majority/],
+    [{ disputedWith: [2] }, 1, /fault: has different data than node 2, and no majority/],
     [{ stateRepairs: 1, failedComparisons: 1 }, 0, /notice: has replaced its copy .+repairs 1, failed comparisons 1/],
   ])("the details %j of a node's own checks are shown", async (found, exitCode, text) => {
     const counts = { matchedComparisons: 0, failedComparisons: 0, stateRepairs: 0, lostValues: 0 };

@@ -142,7 +142,7 @@ export const writeCases: readonly AcceptanceCase<KeyValueStoreSubject>[] = [
     },
   },
   {
-    name: "compareAndSwap changes nothing when the key differs, and returns the present entry",
+    name: "compareAndSwap changes nothing when the key differs, and returns the current entry",
     async run(subject) {
       const { store } = subject;
       const prefix = await freshPrefix(subject, "conflict");

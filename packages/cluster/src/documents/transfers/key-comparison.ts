@@ -21,7 +21,7 @@ export interface KeyComparison {
    * @returns keys that have to be looked at again, since another writer came first or content is missing
    */
   settle(keys: readonly string[]): Promise<readonly string[]>;
-  /** Why the content of a large value does not get on. */
+  /** Why the transfer of a large value makes no progress. */
   readonly problem: string | undefined;
   skippedOf(documentId: string): SkippedKeys;
   changedOf(documentId: string): number;

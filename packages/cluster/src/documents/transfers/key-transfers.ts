@@ -119,7 +119,7 @@ export class KeyTransfers {
       } catch (error) {
         this.#problem = asAspenError(error).message;
         this.#equalSinceMs = undefined;
-        this.#deps.logger.log("debug", "keys are transferred later", { reason: this.#problem });
+        this.#deps.logger.log("debug", "the transfer of keys will be retried", { reason: this.#problem });
         pauseMs = limits.leaderRetryMs;
       }
       await new Promise<void>((resolve) => term.setTimer(pauseMs, resolve));

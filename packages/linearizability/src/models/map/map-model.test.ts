@@ -62,7 +62,7 @@ describe("map", () => {
       ],
     ],
     [
-      "a deletion that counts the present keys",
+      "a deletion that counts the existing keys",
       [
         completed(1, [0, 1], set("x", 1), done),
         completed(1, [2, 3], removeMany("x", "y"), { kind: "count", count: 1 }),

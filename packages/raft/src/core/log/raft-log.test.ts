@@ -69,7 +69,7 @@ describe("terms and ids (R2)", () => {
 });
 
 describe("truncation", () => {
-  test("removes entries of the store and of the present step", () => {
+  test("removes entries of the store and of the current step", () => {
     const log = logOf([1, 1, 2]);
     log.append(2, { kind: "blank" });
     log.truncate(3);
@@ -102,7 +102,7 @@ describe("the last possible match (R2)", () => {
 });
 
 describe("reading entries (R12)", () => {
-  test("returns entries of the store or of the present step, and does not mix them", () => {
+  test("returns entries of the store or of the current step, and does not mix them", () => {
     const log = logOf([1, 1, 1]);
     log.append(2, { kind: "blank" });
     log.append(2, { kind: "blank" });

@@ -7,7 +7,7 @@ import { stateMachineLimits } from "../../limits.ts";
 import { openWriter } from "../database/open-database.ts";
 import { compactMostlyFreeState } from "./state-compaction.ts";
 
-test("asking for the free space leaves the write-ahead file of a killed process as it is", async () => {
+test("asking for the free space leaves the WAL of a killed process as it is", async () => {
   const directory = await mkdtemp(join(tmpdir(), "aspen-state-"));
   try {
     const [living, killed] = [join(directory, "living"), join(directory, "killed")];

@@ -44,7 +44,7 @@ export const writeCases: readonly AcceptanceCase<StateMachineSubject>[] = [
     },
   },
   {
-    name: "several sets of one key in one batch each raise its version",
+    name: "several sets of one key in one batch each increase its version",
     async run(subject) {
       const { machine } = await subject.openReplica();
       const log = new LogScript();
@@ -119,7 +119,7 @@ export const writeCases: readonly AcceptanceCase<StateMachineSubject>[] = [
     },
   },
   {
-    name: "compareAndSwap checks absence, value or revision, and a conflict returns the present entry",
+    name: "compareAndSwap checks absence, value or revision, and a conflict returns the current entry",
     async run(subject) {
       const { machine } = await subject.openReplica();
       const log = new LogScript();

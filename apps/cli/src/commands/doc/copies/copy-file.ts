@@ -82,7 +82,7 @@ export async function openTransferStore(path: string, wanted: ReadonlySet<string
 
 /** Adds to the refusal of a ticket how to replace it. */
 export function withTicketRemedy(path: string, cause: AspenError, introduction = ""): AspenError {
-  const remedy = `To go on with a new ticket: aspen doc join ${commandWord(basename(path))} TICKET`;
+  const remedy = `To continue with a new ticket: aspen doc join ${commandWord(basename(path))} TICKET`;
   return new AspenError(cause.code, `${introduction}${cause.message}. ${remedy}`, { cause });
 }
 

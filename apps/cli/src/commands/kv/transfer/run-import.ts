@@ -79,7 +79,7 @@ async function dryRun(task: Import): Promise<ExitCode> {
   const { invocation, source, signal } = task;
   const found = await check(task, await writablePrefixes(invocation));
   if (signal.aborted) {
-    invocation.hint(`aspen: interrupted: ${source.name} is not checked to its end`);
+    invocation.hint(`aspen: interrupted: ${source.name} was not checked completely`);
     return EXIT_CODES.failed;
   }
   for (const { line, reason } of found.problems) invocation.hint(`${source.name}:${line}: ${printable(reason)}`);

@@ -86,9 +86,9 @@ function noFormat(text: string): string {
 }
 
 function notJson(format: JsonFormat): string {
-  if (format === "etcd") return `this is no JSON; export the keys with: ${ETCD_COMMAND}`;
-  if (format === "consul") return "this is no JSON; export the keys with: consul kv export";
-  return "this is no JSON";
+  if (format === "etcd") return `this is not JSON; export the keys with: ${ETCD_COMMAND}`;
+  if (format === "consul") return "this is not JSON; export the keys with: consul kv export";
+  return "this is not JSON";
 }
 
 /** (IF1) Our own format has none of these fields. */
@@ -133,6 +133,6 @@ function foreignProblem(text: string): string | undefined {
     return "this is a snapshot of Redis; convert it with: redis-dump, or rdb -c json FILE";
   }
   if (/^\*\d+\r\n\$\d+\r\n/.test(text)) return "this is the log of Redis; export its keys with redis-dump";
-  if (text.startsWith("```")) return "the file starts with ```, which is no part of the data; remove the lines with it";
+  if (text.startsWith("```")) return "the file starts with ```, which is not data; remove the lines with it";
   return undefined;
 }

@@ -91,7 +91,7 @@ export class RedisReader implements ObjectReader {
     if (this.#otherTypes === "skip") return { kind: "skipped" };
     if (this.#otherTypes === "json") return pairOutcome({ key, value: encodeText(JSON.stringify(value)) }, extra);
     const type = value === null ? "null" : typeof value === "object" ? "a set, list or hash" : `a ${typeof value}`;
-    const reason = `the value of ${JSON.stringify(key)} is no text, but ${type}`;
+    const reason = `the value of ${JSON.stringify(key)} is not text, but ${type}`;
     return badOutcome(`${reason}; --other-types json stores such values as JSON, --other-types skip omits them`);
   }
 }
