@@ -4,47 +4,44 @@ import { printableLines, UsageError } from "@aspenjs/operator";
 import { Command } from "commander";
 import { errorMessage } from "./error-message.ts";
 import { exitCodeOf, type ExitCode } from "./exit-code.ts";
+import { Program } from "./invocation/aspen-command.ts";
 import { answerUnknownCommand, answerUnknownOption, commandNameOf, completeWords } from "./invocation/command-words.ts";
 import { addGlobalOptions } from "./invocation/global-options.ts";
-import { examples } from "./invocation/help.ts";
-import { CommandRunner } from "./invocation/invocation.ts";
 import type { Host } from "./terminal/host.ts";
 
 const EXIT_CODE_HELP = `
 Exit codes: 0 success, 1 failure, 2 usage error, 3 not found or condition false, 4 unavailable or timeout`;
 
-type CommandBuilder = (runner: CommandRunner) => Command;
-
 /** In the order of the help. Each is loaded only when the command line names it, or needs all. */
-const COMMANDS: Readonly<Record<string, () => Promise<CommandBuilder>>> = {
-  up: async () => (await import("./commands/up/up.ts")).upCommand,
-  tui: async () => (await import("./commands/tui/tui.ts")).tuiCommand,
-  kv: async () => (await import("./commands/kv/kv.ts")).kvCommand,
-  blob: async () => (await import("./commands/blob/blob.ts")).blobCommand,
-  doc: async () => (await import("./commands/doc/doc.ts")).docCommand,
-  "peer-cluster": async () => (await import("./commands/peer-cluster/peer-cluster.ts")).peerClusterCommand,
-  sql: async () => (await import("./commands/sql/sql.ts")).sqlCommand,
-  lease: async () => (await import("./commands/lease/lease.ts")).leaseCommand,
-  log: async () => (await import("./commands/log/log.ts")).logCommand,
-  cluster: async () => (await import("./commands/cluster/cluster.ts")).clusterCommand,
-  backup: async () => (await import("./commands/backup/backup.ts")).backupCommand,
-  health: async () => (await import("./commands/health/health.ts")).healthCommand,
-  metrics: async () => (await import("./commands/metrics/metrics.ts")).metricsCommand,
-  doctor: async () => (await import("./commands/doctor/doctor.ts")).doctorCommand,
-  completion: async () => (await import("./commands/completion/completion.ts")).completionCommand,
+const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
+  up: async () => (await import("./commands/up/up.ts")).upCommand(),
+  tui: async () => (await import("./commands/tui/tui.ts")).tuiCommand(),
+  kv: async () => (await import("./commands/kv/kv.ts")).kvCommand(),
+  blob: async () => (await import("./commands/blob/blob.ts")).blobCommand(),
+  doc: async () => (await import("./commands/doc/doc.ts")).docCommand(),
+  "peer-cluster": async () => (await import("./commands/peer-cluster/peer-cluster.ts")).peerClusterCommand(),
+  sql: async () => (await import("./commands/sql/sql.ts")).sqlCommand(),
+  lease: async () => (await import("./commands/lease/lease.ts")).leaseCommand(),
+  log: async () => (await import("./commands/log/log.ts")).logCommand(),
+  cluster: async () => (await import("./commands/cluster/cluster.ts")).clusterCommand(),
+  backup: async () => (await import("./commands/backup/backup.ts")).backupCommand(),
+  health: async () => (await import("./commands/health/health.ts")).healthCommand(),
+  metrics: async () => (await import("./commands/metrics/metrics.ts")).metricsCommand(),
+  doctor: async () => (await import("./commands/doctor/doctor.ts")).doctorCommand(),
+  completion: async () => (await import("./commands/completion/completion.ts")).completionCommand(),
 };
 
 /** Runs a command line. All output has been written when this resolves. */
 export async function runProgram(userArguments: readonly string[], host: Host): Promise<ExitCode> {
-  const runner = new CommandRunner(host);
+  const program = new Program(host);
   try {
     assertUnchangedArguments(userArguments);
     const words = completeWords(userArguments);
-    const program = await createProgram(host, runner, words);
+    await defineProgram(program, words);
     await program.parseAsync(words, { from: "user" });
-    return runner.exitCode;
+    return program.exitCode;
   } catch (error) {
-    const message = errorMessage(error, runner.ticketSource);
+    const message = errorMessage(error, program.invocation?.ticketSource);
     if (message !== "") await host.terminal.errors.write(message);
     return exitCodeOf(error);
   }
@@ -59,28 +56,24 @@ function assertUnchangedArguments(words: readonly string[]): void {
   );
 }
 
-async function createProgram(host: Host, runner: CommandRunner, words: readonly string[]): Promise<Command> {
-  const program = new Command("aspen")
+async function defineProgram(program: Program, words: readonly string[]): Promise<void> {
+  program
     .description("The command line of Aspen, a replicated key-value store.")
-    .version(ownVersion(), "--version", "print the release");
-  addGlobalOptions(program)
-    .addHelpText("after", EXIT_CODE_HELP)
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen up", "runs three nodes, with their data in .aspen"],
-        ["aspen kv put greeting hello", "in another terminal"],
-        ["aspen kv get greeting", ""],
-        ["aspen cluster status", ""],
-      ),
+    .version(ownVersion(), "--version", "print the release")
+    .notes(EXIT_CODE_HELP)
+    .examples(
+      ["aspen up", "runs three nodes, with their data in .aspen"],
+      ["aspen kv put greeting hello", "in another terminal"],
+      "aspen kv get greeting",
+      "aspen cluster status",
     );
+  addGlobalOptions(program);
   const name = commandNameOf(words) ?? "";
   // Completion offers all commands.
   const load = name === "completion" ? undefined : COMMANDS[name];
   const loading = load === undefined ? Object.values(COMMANDS).map((loadOther) => loadOther()) : [load()];
-  for (const build of await Promise.all(loading)) program.addCommand(build(runner));
-  configureOutput(program, host, words);
-  return program;
+  program.subcommands(...(await Promise.all(loading)));
+  configureOutput(program, program.host, words);
 }
 
 /** Applies to the command and all its subcommands. */

@@ -25,8 +25,8 @@ interface ParsedOptions {
   readonly deadline: number;
 }
 
-export function addGlobalOptions(program: Command): Command {
-  return program
+export function addGlobalOptions(program: Command): void {
+  program
     .addOption(new Option("-o, --output <format>", "output format").choices(OUTPUT_FORMATS).default("table"))
     .addOption(new Option("--ticket <text>", `client ticket: ${TICKET_FORMS}`).conflicts("ticketFile"))
     .option(

@@ -1,11 +1,9 @@
 import { printableLines, UsageError } from "@aspenjs/operator";
 import { findTicket, type FoundTicket, type TicketEnvironment } from "@aspenjs/operator/fs";
-import type { Command } from "commander";
 import { ticketEnvironment } from "../arguments/ticket-argument.ts";
-import { EXIT_CODES, type ExitCode } from "../exit-code.ts";
 import { printReport, type Report } from "../output/report.ts";
 import type { Host, OutputStream, ClusterClient } from "../terminal/host.ts";
-import { globalOptionsOf, type GlobalOptions } from "./global-options.ts";
+import type { GlobalOptions } from "./global-options.ts";
 
 /** One run of a command: its global options, its connection to the cluster, and its output. */
 export class Invocation {
@@ -84,29 +82,4 @@ function withoutInput(host: Host): Host {
   };
   const terminal = { ...host.terminal, input: { isTty: host.terminal.input.isTty, chunks } };
   return Object.create(host, { terminal: { value: terminal } }) as Host;
-}
-
-/** Runs the command that commander has parsed, and keeps its exit code and the source of its ticket. */
-export class CommandRunner {
-  readonly #host: Host;
-  #exitCode: ExitCode = EXIT_CODES.ok;
-  #invocation: Invocation | undefined;
-
-  constructor(host: Host) {
-    this.#host = host;
-  }
-
-  get exitCode(): ExitCode {
-    return this.#exitCode;
-  }
-
-  get ticketSource(): string | undefined {
-    return this.#invocation?.ticketSource;
-  }
-
-  /** Work that returns no exit code has succeeded. */
-  async run(command: Command, work: (invocation: Invocation) => Promise<ExitCode | void>): Promise<void> {
-    this.#invocation = new Invocation(this.#host, globalOptionsOf(command));
-    this.#exitCode = (await work(this.#invocation)) ?? EXIT_CODES.ok;
-  }
 }

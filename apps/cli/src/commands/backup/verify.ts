@@ -4,32 +4,26 @@ import { AspenError } from "@aspenjs/api";
 import { systemErrorCode } from "@aspenjs/api/fs";
 import { UsageError } from "@aspenjs/operator";
 import { readBackup, type BackupHead } from "@aspenjs/protocol";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { showBytes } from "../../output/transfer-progress.ts";
 import { keepYoungGeneration } from "../../young-generation.ts";
 import { backupReport, type DescribedBackup } from "./backup-report.ts";
 
 const READ_BYTES = 1_048_576;
 
-export function backupVerifyCommand(runner: CommandRunner): Command {
-  return new Command("verify")
+export function backupVerifyCommand(): AspenCommand {
+  return new AspenCommand("verify")
     .summary("check a backup and print what it holds")
     .description("Reads a whole backup, compares all its checksums, and prints what it holds. Needs no cluster.")
     .argument("<file>", "what aspen cluster backup has written; - is standard input", argParser(parsePath))
-    .addHelpText(
-      "after",
-      examples(["aspen backup verify aspen.backup", ""], ["gunzip < aspen.backup.gz | aspen backup verify -", ""]),
-    )
-    .action((file: string, _options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const backup = await verify(invocation, file);
-        await invocation.print(backupReport(backup, file));
-      }),
-    );
+    .examples("aspen backup verify aspen.backup", "gunzip < aspen.backup.gz | aspen backup verify -")
+    .run(async (invocation, file: string) => {
+      const backup = await verify(invocation, file);
+      await invocation.print(backupReport(backup, file));
+    });
 }
 
 async function verify({ host }: Invocation, file: string): Promise<DescribedBackup> {

@@ -2,13 +2,12 @@ import { AspenError, type ValueBlob } from "@aspenjs/api";
 import type { OmittedFile } from "@aspenjs/api/fs";
 import type { AddBlobOptions, BlobClient } from "@aspenjs/client";
 import { formatBytes, formatCount, printable, UsageError } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { openLocalSource, type LocalSource } from "../../content/local-source.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
 import { formatTable } from "../../output/table.ts";
 import { showBytes } from "../../output/transfer-progress.ts";
@@ -26,8 +25,8 @@ interface AddedSource extends ValueBlob {
 
 const OMITTED_SHOWN_MAX = 3;
 
-export function blobAddCommand(runner: CommandRunner): Command {
-  return new Command("add")
+export function blobAddCommand(): AspenCommand {
+  return new AspenCommand("add")
     .summary("store files and directories")
     .description(
       "Stores each file or directory as a blob, and prints its hash. Returns when enough members have it on disk. A blob\n" +
@@ -35,30 +34,26 @@ export function blobAddCommand(runner: CommandRunner): Command {
     )
     .argument("<path...>", "files and directories; - is standard input", repeatableArgParser(parsePath))
     .option("--tag <name>", "name the blob, which keeps it", argParser(parseTagArgument))
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 The files of a directory are blobs of their own, which the directory keeps. Symbolic links, empty directories, owners and
 times are left out. So is a file whose name is not UTF-8, has a backslash or begins like "C:"; a warning names it. If a
 file changes while it is read, the command fails.
-${examples(
-  ["aspen blob add film.mkv --tag films/1", ""],
-  ["aspen blob add photos --tag photos", "a directory"],
-  ["pg_dump shop | aspen blob add - --tag backups/shop", ""],
-  ["aspen blob add *.iso -o raw", "only the hashes"],
-)}`,
+`)
+    .examples(
+      "aspen blob add film.mkv --tag films/1",
+      ["aspen blob add photos --tag photos", "a directory"],
+      "pg_dump shop | aspen blob add - --tag backups/shop",
+      ["aspen blob add *.iso -o raw", "only the hashes"],
     )
-    .action((paths: readonly string[], options: AddOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        if (options.tag !== undefined && paths.length > 1) {
-          throw new UsageError("a tag names one blob; add the files one by one, or their directory");
-        }
-        const sources: LocalSource[] = [];
-        // Nothing is sent if one of them is missing.
-        for (const path of paths) sources.push(await openLocalSource(path, invocation.host));
-        return invocation.withClient(({ blobs }) => add(invocation, blobs, sources, options));
-      }),
-    );
+    .run(async (invocation, paths: readonly string[], options: AddOptions) => {
+      if (options.tag !== undefined && paths.length > 1) {
+        throw new UsageError("a tag names one blob; add the files one by one, or their directory");
+      }
+      const sources: LocalSource[] = [];
+      // Nothing is sent if one of them is missing.
+      for (const path of paths) sources.push(await openLocalSource(path, invocation.host));
+      return invocation.withClient(({ blobs }) => add(invocation, blobs, sources, options));
+    });
 }
 
 async function add(

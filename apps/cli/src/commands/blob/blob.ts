@@ -1,6 +1,4 @@
-import { Command } from "commander";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { blobAddCommand } from "./add.ts";
 import { blobFetchCommand } from "./fetch.ts";
 import { blobGetCommand } from "./get.ts";
@@ -11,35 +9,30 @@ import { blobTagCommand, blobUntagCommand } from "./tag.ts";
 import { blobTicketCommand } from "./ticket.ts";
 import { blobVerifyCommand } from "./verify.ts";
 
-export function blobCommand(runner: CommandRunner): Command {
-  const blob = new Command("blob")
+export function blobCommand(): AspenCommand {
+  return new AspenCommand("blob")
     .summary("store files and directories of any size")
     .description(
       "Stores files and directories of any size under the BLAKE3 hash of their content. A blob stays while a tag or a key\n" +
         "names it, and some minutes longer.",
     )
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen blob add film.mkv --tag films/1", ""],
-        ["aspen blob get films/1 film.mkv", "on any machine with a ticket"],
-        ["aspen blob add photos --tag photos", "a directory"],
-        ["aspen blob ticket films/1 --ttl 24h", 'for "aspen blob fetch", which reads this blob only'],
-      ),
+    .examples(
+      "aspen blob add film.mkv --tag films/1",
+      ["aspen blob get films/1 film.mkv", "on any machine with a ticket"],
+      ["aspen blob add photos --tag photos", "a directory"],
+      ["aspen blob ticket films/1 --ttl 24h", 'for "aspen blob fetch", which reads this blob only'],
+    )
+    .subcommands(
+      blobAddCommand(),
+      blobGetCommand(),
+      blobListCommand(),
+      blobStatusCommand(),
+      blobTagCommand(),
+      blobUntagCommand(),
+      blobRemoveCommand(),
+      blobCollectCommand(),
+      blobVerifyCommand(),
+      blobTicketCommand(),
+      blobFetchCommand(),
     );
-  const builders = [
-    blobAddCommand,
-    blobGetCommand,
-    blobListCommand,
-    blobStatusCommand,
-    blobTagCommand,
-    blobUntagCommand,
-    blobRemoveCommand,
-    blobCollectCommand,
-    blobVerifyCommand,
-    blobTicketCommand,
-    blobFetchCommand,
-  ];
-  for (const build of builders) blob.addCommand(build(runner));
-  return blob;
 }

@@ -1,17 +1,16 @@
 import { AspenError } from "@aspenjs/api";
 import { UsageError } from "@aspenjs/operator";
 import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { readTicketOf, TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { openBlob, openValue } from "../../content/remote-source.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { writeContent } from "./get.ts";
 
-export function blobFetchCommand(runner: CommandRunner): Command {
-  return new Command("fetch")
+export function blobFetchCommand(): AspenCommand {
+  return new AspenCommand("fetch")
     .summary("write the blob of a ticket")
     .description(
       'Writes the blob that a ticket of "aspen blob ticket" is for, as "aspen blob get" does. It works on any machine that\n' +
@@ -19,30 +18,25 @@ export function blobFetchCommand(runner: CommandRunner): Command {
     )
     .argument("[ticket]", `a ticket from "aspen blob ticket": ${TICKET_FORMS} (default: the ticket in use)`)
     .argument("[file]", "the file or directory to write; - is standard output (default)", argParser(parsePath))
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen blob fetch aspenclient… film.mkv", ""],
-        ["aspen blob fetch @film.ticket film.mkv", "keeps the ticket out of the list of processes"],
-      ),
-    )
-    .action((first: string | undefined, second: string | undefined, _options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const hasTicket = first !== undefined && (second !== undefined || namesTicket(invocation, first));
-        const file = hasTicket || first === undefined ? second : parsePath(first);
-        const ticket = await (hasTicket ? readTicketOf(invocation, first) : invocation.findTicket());
-        const key = sharedKey(ticket);
-        return invocation.withTicket(ticket, invocation.options.endpoint, ({ store, blobs }) =>
-          writeContent(invocation, file, async (options) => {
-            const { entry } = await store.get({ key, omitLargeValues: true }, options);
-            if (entry?.blob !== undefined) return openBlob(blobs, entry.blob.hash, options);
-            const source = await openValue(store, { key }, options);
-            if (source !== undefined) return source;
-            throw new AspenError("not_found", "the blob of this ticket was removed");
-          }),
-        );
-      }),
-    );
+    .examples("aspen blob fetch aspenclient… film.mkv", [
+      "aspen blob fetch @film.ticket film.mkv",
+      "keeps the ticket out of the list of processes",
+    ])
+    .run(async (invocation, first: string | undefined, second: string | undefined) => {
+      const hasTicket = first !== undefined && (second !== undefined || namesTicket(invocation, first));
+      const file = hasTicket || first === undefined ? second : parsePath(first);
+      const ticket = await (hasTicket ? readTicketOf(invocation, first) : invocation.findTicket());
+      const key = sharedKey(ticket);
+      return invocation.withTicket(ticket, invocation.options.endpoint, ({ store, blobs }) =>
+        writeContent(invocation, file, async (options) => {
+          const { entry } = await store.get({ key, omitLargeValues: true }, options);
+          if (entry?.blob !== undefined) return openBlob(blobs, entry.blob.hash, options);
+          const source = await openValue(store, { key }, options);
+          if (source !== undefined) return source;
+          throw new AspenError("not_found", "the blob of this ticket was removed");
+        }),
+      );
+    });
 }
 
 /** Whether a single argument is the ticket, and not the file. */

@@ -1,22 +1,21 @@
 import type { CallOptions } from "@aspenjs/api";
 import { decodeText, formatBytes, printableTable, UsageError } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { downloadReport, downloadTo, readDirectoryIndex } from "../../content/download.ts";
 import { PieceReader } from "../../content/piece-reader.ts";
 import { openBlob, type RemoteSource } from "../../content/remote-source.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { resolveBlob } from "./blob-arguments.ts";
 
 /** More than a terminal shows at once. */
 const SHOWN_BYTES_MAX = 65_536;
 const PIECE_BYTES = 1_048_576;
 
-export function blobGetCommand(runner: CommandRunner): Command {
-  return new Command("get")
+export function blobGetCommand(): AspenCommand {
+  return new AspenCommand("get")
     .summary("write a blob to a file or directory")
     .description(
       "Writes a blob to a file, or to a directory if it is one. Every piece is compared with the hash. The file appears\n" +
@@ -24,20 +23,15 @@ export function blobGetCommand(runner: CommandRunner): Command {
     )
     .argument("<blob>", "its hash or tag")
     .argument("[file]", "the file or directory to write; - is standard output (default)", argParser(parsePath))
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen blob get films/1 film.mkv", ""],
-        ["aspen blob get photos photos", "a directory, which must be new or empty"],
-        ["aspen blob get backups/shop | psql shop", ""],
-      ),
+    .examples(
+      "aspen blob get films/1 film.mkv",
+      ["aspen blob get photos photos", "a directory, which must be new or empty"],
+      "aspen blob get backups/shop | psql shop",
     )
-    .action((blob: string, file: string | undefined, _options: object, command: Command) =>
-      runner.run(command, (invocation) =>
-        invocation.withClient(({ blobs }) =>
-          writeContent(invocation, file, async (options) =>
-            openBlob(blobs, await resolveBlob(blobs, blob, options), options),
-          ),
+    .run((invocation, blob: string, file: string | undefined) =>
+      invocation.withClient(({ blobs }) =>
+        writeContent(invocation, file, async (options) =>
+          openBlob(blobs, await resolveBlob(blobs, blob, options), options),
         ),
       ),
     );

@@ -1,10 +1,9 @@
 import { AspenError, type StoredBlob } from "@aspenjs/api";
 import type { BlobClient, BlobList, BlobTag } from "@aspenjs/client";
 import { formatBytes, formatCount, printable } from "@aspenjs/operator";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { limits } from "../../limits.ts";
 import type { Report } from "../../output/report.ts";
 import { formatTable } from "../../output/table.ts";
@@ -16,8 +15,8 @@ interface ListOptions {
 
 type TagsByHash = ReadonlyMap<string, readonly string[]>;
 
-export function blobListCommand(runner: CommandRunner): Command {
-  return new Command("ls")
+export function blobListCommand(): AspenCommand {
+  return new AspenCommand("ls")
     .summary("list blobs and their tags")
     .description("Lists the blobs that the answering node knows, in the order of their hashes.")
     .addOption(
@@ -26,26 +25,22 @@ export function blobListCommand(runner: CommandRunner): Command {
         .default(limits.blobPageItems),
     )
     .addOption(new Option("--all", "no maximum").conflicts("limit"))
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 KEYS counts the keys that name a blob: tags, tickets and large values. A blob without any is removed after some minutes,
 unless it belongs to a directory.
-${examples(["aspen blob ls", ""], ["aspen blob ls --all -o raw", "only the hashes"])}`,
-    )
-    .action(({ limit, all = false }: ListOptions, command: Command) =>
-      runner.run(command, (invocation) =>
-        invocation.withClient(async ({ blobs }) => {
-          const countMax = all ? Number.POSITIVE_INFINITY : limit;
-          const found = await readList((after, count) => blobs.list({ ...after, limit: count }), hashOf, countMax);
-          const tags = await tagsByHash(blobs);
-          await invocation.print(listReport(found.items, tags));
-          const more = found.isTruncated ? "; there are more, use --all or a larger --limit" : "";
-          const count = found.items.length;
-          if (invocation.options.output !== "table") return;
-          invocation.hint(`${formatCount(count)} ${count === 1 ? "blob" : "blobs"}${more}`);
-        }),
-      ),
+`)
+    .examples("aspen blob ls", ["aspen blob ls --all -o raw", "only the hashes"])
+    .run((invocation, { limit, all = false }: ListOptions) =>
+      invocation.withClient(async ({ blobs }) => {
+        const countMax = all ? Number.POSITIVE_INFINITY : limit;
+        const found = await readList((after, count) => blobs.list({ ...after, limit: count }), hashOf, countMax);
+        const tags = await tagsByHash(blobs);
+        await invocation.print(listReport(found.items, tags));
+        const more = found.isTruncated ? "; there are more, use --all or a larger --limit" : "";
+        const count = found.items.length;
+        if (invocation.options.output !== "table") return;
+        invocation.hint(`${formatCount(count)} ${count === 1 ? "blob" : "blobs"}${more}`);
+      }),
     );
 }
 

@@ -1,30 +1,26 @@
 import { AspenError, type BlobCollection } from "@aspenjs/api";
 import { formatBytes, formatCount } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
 import { formatTable } from "../../output/table.ts";
 import { parseHashArgument } from "./blob-arguments.ts";
 
-export function blobRemoveCommand(runner: CommandRunner): Command {
-  return new Command("rm")
+export function blobRemoveCommand(): AspenCommand {
+  return new AspenCommand("rm")
     .summary("remove a blob that nothing names")
     .description("Removes a blob from all members at once. Fails while a tag or a key names it. Needs an admin ticket.")
     .argument("<hash>", "the hash of the blob", argParser(parseHashArgument))
-    .addHelpText("after", examples(["aspen blob untag films/1 && aspen blob rm HASH", ""]))
-    .action((hash: string, _options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        await invocation
-          .withClient(({ blobs }) => blobs.delete(hash))
-          .catch((error: unknown) => {
-            if (!AspenError.isCode(error, "conflict")) throw error;
-            throw new AspenError("conflict", `tags or keys name the blob; list them with: ${keysCommand(hash)}`);
-          });
-        await invocation.print({ json: { hash, deleted: true }, table: () => `${hash} is removed`, raw: () => "" });
-      }),
-    );
+    .examples("aspen blob untag films/1 && aspen blob rm HASH")
+    .run(async (invocation, hash: string) => {
+      await invocation
+        .withClient(({ blobs }) => blobs.delete(hash))
+        .catch((error: unknown) => {
+          if (!AspenError.isCode(error, "conflict")) throw error;
+          throw new AspenError("conflict", `tags or keys name the blob; list them with: ${keysCommand(hash)}`);
+        });
+      await invocation.print({ json: { hash, deleted: true }, table: () => `${hash} is removed`, raw: () => "" });
+    });
 }
 
 /** Tags and shared blobs are keys too, so this lists everything that names the blob. */
@@ -32,21 +28,19 @@ function keysCommand(hash: string): string {
   return `aspen sql "SELECT key FROM kv WHERE value_text LIKE '%${hash}%'"`;
 }
 
-export function blobCollectCommand(runner: CommandRunner): Command {
-  return new Command("gc")
+export function blobCollectCommand(): AspenCommand {
+  return new AspenCommand("gc")
     .summary("remove all blobs that nothing names")
     .description(
       "Has every member remove the blobs that no tag and no key has named for some minutes. Members do so by themselves\n" +
         "too. Needs an admin ticket.",
     )
     .option("--dry-run", "only print what would be removed")
-    .addHelpText("after", examples(["aspen blob gc --dry-run", ""]))
-    .action(({ dryRun = false }: { readonly dryRun?: boolean }, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const collections = await invocation.withClient(({ blobs }) => blobs.collect({ isDryRun: dryRun }));
-        await invocation.print(collectReport(collections, dryRun));
-      }),
-    );
+    .examples("aspen blob gc --dry-run")
+    .run(async (invocation, { dryRun = false }: { readonly dryRun?: boolean }) => {
+      const collections = await invocation.withClient(({ blobs }) => blobs.collect({ isDryRun: dryRun }));
+      await invocation.print(collectReport(collections, dryRun));
+    });
 }
 
 function collectReport(collections: readonly BlobCollection[], isDryRun: boolean): Report {

@@ -1,27 +1,23 @@
 import { AspenError, type BlobCopy, type StoredBlobStatus } from "@aspenjs/api";
 import { formatBytes, formatCount } from "@aspenjs/operator";
-import { Command } from "commander";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
 import { formatTable } from "../../output/table.ts";
 import { resolveBlob } from "./blob-arguments.ts";
 
-export function blobStatusCommand(runner: CommandRunner): Command {
-  return new Command("status")
+export function blobStatusCommand(): AspenCommand {
+  return new AspenCommand("status")
     .summary("show which members have a blob")
     .description("Shows the size of a blob, how many keys name it, and which members have it.")
     .argument("<blob>", "its hash or tag")
-    .addHelpText("after", examples(["aspen blob status films/1", ""], ["aspen blob status films/1 -o json", ""]))
-    .action((text: string, _options: object, command: Command) =>
-      runner.run(command, (invocation) =>
-        invocation.withClient(async ({ blobs }) => {
-          const hash = await resolveBlob(blobs, text);
-          const status = await blobs.status(hash);
-          if (status === undefined) throw new AspenError("not_found", `no member has blob ${hash}`);
-          await invocation.print(statusReport(status));
-        }),
-      ),
+    .examples("aspen blob status films/1", "aspen blob status films/1 -o json")
+    .run((invocation, text: string) =>
+      invocation.withClient(async ({ blobs }) => {
+        const hash = await resolveBlob(blobs, text);
+        const status = await blobs.status(hash);
+        if (status === undefined) throw new AspenError("not_found", `no member has blob ${hash}`);
+        await invocation.print(statusReport(status));
+      }),
     );
 }
 

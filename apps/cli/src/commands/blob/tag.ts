@@ -1,45 +1,39 @@
 import { AspenError } from "@aspenjs/api";
 import { formatBytes, printable } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { parseHashArgument, parseTagArgument } from "./blob-arguments.ts";
 
-export function blobTagCommand(runner: CommandRunner): Command {
-  return new Command("tag")
+export function blobTagCommand(): AspenCommand {
+  return new AspenCommand("tag")
     .summary("name a blob, which keeps it")
     .description("Names a blob. A tag of this name moves to it. A blob stays as long as it has a tag.")
     .argument("<name>", "the name of the tag", argParser(parseTagArgument))
     .argument("<hash>", "the hash of the blob", argParser(parseHashArgument))
-    .addHelpText("after", examples(["aspen blob tag films/1 HASH", 'with a hash from "aspen blob ls"']))
-    .action((name: string, hash: string, _options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const tag = await invocation.withClient(({ blobs }) => blobs.tags.set(name, hash));
-        await invocation.print({
-          json: { name, hash: tag.hash, byteLength: tag.byteLength },
-          table: () => `${printable(name)} names ${tag.hash}, ${formatBytes(tag.byteLength)}`,
-          raw: () => `${tag.hash}\n`,
-        });
-      }),
-    );
+    .examples(["aspen blob tag films/1 HASH", 'with a hash from "aspen blob ls"'])
+    .run(async (invocation, name: string, hash: string) => {
+      const tag = await invocation.withClient(({ blobs }) => blobs.tags.set(name, hash));
+      await invocation.print({
+        json: { name, hash: tag.hash, byteLength: tag.byteLength },
+        table: () => `${printable(name)} names ${tag.hash}, ${formatBytes(tag.byteLength)}`,
+        raw: () => `${tag.hash}\n`,
+      });
+    });
 }
 
-export function blobUntagCommand(runner: CommandRunner): Command {
-  return new Command("untag")
+export function blobUntagCommand(): AspenCommand {
+  return new AspenCommand("untag")
     .summary("delete a tag")
     .description("Deletes a tag. A blob that no other tag and no key names is removed after some minutes.")
     .argument("<name>", "the name of the tag", argParser(parseTagArgument))
-    .addHelpText("after", examples(["aspen blob untag films/1", ""]))
-    .action((name: string, _options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const isDeleted = await invocation.withClient(({ blobs }) => blobs.tags.delete(name));
-        if (!isDeleted) throw new AspenError("not_found", `no tag "${name}"`);
-        await invocation.print({
-          json: { name, deleted: true },
-          table: () => `${printable(name)} is deleted`,
-          raw: () => "",
-        });
-      }),
-    );
+    .examples("aspen blob untag films/1")
+    .run(async (invocation, name: string) => {
+      const isDeleted = await invocation.withClient(({ blobs }) => blobs.tags.delete(name));
+      if (!isDeleted) throw new AspenError("not_found", `no tag "${name}"`);
+      await invocation.print({
+        json: { name, deleted: true },
+        table: () => `${printable(name)} is deleted`,
+        raw: () => "",
+      });
+    });
 }

@@ -1,13 +1,11 @@
 import { parseDuration } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { issuedReport } from "../cluster/secrets/ticket.ts";
 import { resolveBlob } from "./blob-arguments.ts";
 
-export function blobTicketCommand(runner: CommandRunner): Command {
-  return new Command("ticket")
+export function blobTicketCommand(): AspenCommand {
+  return new AspenCommand("ticket")
     .summary("issue a ticket for one blob")
     .description(
       "Issues a ticket that can read this blob and nothing else. The blob stays as long as the ticket is valid. Needs an\n" +
@@ -15,19 +13,14 @@ export function blobTicketCommand(runner: CommandRunner): Command {
     )
     .argument("<blob>", "its hash or tag")
     .option("--ttl <duration>", "lifetime of the ticket, such as 24h (default: unlimited)", argParser(parseDuration))
-    .addHelpText(
-      "after",
-      examples(["aspen blob ticket films/1 --ttl 24h", ""], ["aspen blob fetch TICKET film.mkv", "on another machine"]),
-    )
-    .action((text: string, { ttl }: { readonly ttl?: number }, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const ticket = await invocation.withClient(async ({ blobs }) => {
-          const hash = await resolveBlob(blobs, text);
-          return blobs.ticket(hash, ttl === undefined ? {} : { ttlMs: ttl });
-        });
-        // As in `aspen blob ticket films/1 > FILE`, where the shell creates a file that all users can read.
-        invocation.host.terminal.output.makePrivate?.();
-        return invocation.print(issuedReport(ticket));
-      }),
-    );
+    .examples("aspen blob ticket films/1 --ttl 24h", ["aspen blob fetch TICKET film.mkv", "on another machine"])
+    .run(async (invocation, text: string, { ttl }: { readonly ttl?: number }) => {
+      const ticket = await invocation.withClient(async ({ blobs }) => {
+        const hash = await resolveBlob(blobs, text);
+        return blobs.ticket(hash, ttl === undefined ? {} : { ttlMs: ttl });
+      });
+      // As in `aspen blob ticket films/1 > FILE`, where the shell creates a file that all users can read.
+      invocation.host.terminal.output.makePrivate?.();
+      return invocation.print(issuedReport(ticket));
+    });
 }

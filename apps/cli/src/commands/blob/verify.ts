@@ -1,9 +1,8 @@
 import type { BlobVerification, MemberBlobVerification, NodeId } from "@aspenjs/api";
 import { formatBytes, formatCount } from "@aspenjs/operator";
-import { Command } from "commander";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { limits } from "../../limits.ts";
 import type { Report } from "../../output/report.ts";
 import { formatTable } from "../../output/table.ts";
@@ -12,16 +11,16 @@ import { watchForInterruption } from "../../terminal/interruption.ts";
 
 type Members = readonly MemberBlobVerification[];
 
-export function blobVerifyCommand(runner: CommandRunner): Command {
-  return new Command("verify")
+export function blobVerifyCommand(): AspenCommand {
+  return new AspenCommand("verify")
     .summary("compare all blobs with their hashes")
     .description(
       "Has every member compare its blobs with their hashes now, as it does once a week by itself, and waits for the result.\n" +
         "A member fetches what is damaged from the others. Exits with 1 if a blob was damaged, and with 4 if a member does not\n" +
         "answer. Needs an admin ticket.",
     )
-    .addHelpText("after", examples(["aspen blob verify", ""]))
-    .action((_options: object, command: Command) => runner.run(command, verify));
+    .examples("aspen blob verify")
+    .run(verify);
 }
 
 async function verify(invocation: Invocation): Promise<ExitCode> {

@@ -3,13 +3,12 @@ import type { OutputFile } from "@aspenjs/api/output";
 import type { BackupOptions } from "@aspenjs/client";
 import { formatBytes, formatCount, formatDuration, printable, UsageError } from "@aspenjs/operator";
 import type { BackupHead, BackupOmissions } from "@aspenjs/protocol";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { writeOutput } from "../../content/output.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { StatusLine } from "../../output/status-line.ts";
 import { bytesText } from "../../output/transfer-progress.ts";
 import type { Host, ClusterClient } from "../../terminal/host.ts";
@@ -20,8 +19,8 @@ interface BackupFlags {
   readonly skipLostValues?: boolean;
 }
 
-export function clusterBackupCommand(runner: CommandRunner): Command {
-  return new Command("backup")
+export function clusterBackupCommand(): AspenCommand {
+  return new AspenCommand("backup")
     .summary("write a backup of the whole cluster")
     .description(
       "Writes all keys with their revisions, the leases, large values and documents to one file, as of one moment. The\n" +
@@ -33,28 +32,24 @@ export function clusterBackupCommand(runner: CommandRunner): Command {
       argParser(parsePath),
     )
     .option("--skip-lost-values", "leave out the content of large values that no member has, and keep their keys")
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 Needs a ticket with admin access to all keys. One node makes the backup; choose it with --endpoint. It needs free disk space
 for a copy of the keys.
-${examples(
-  ["aspen cluster backup aspen.backup", ""],
-  ["aspen cluster backup - | gzip > aspen.backup.gz", "without a file in between"],
-  ["aspen backup verify aspen.backup", "reads it without a cluster"],
-)}`,
+`)
+    .examples(
+      "aspen cluster backup aspen.backup",
+      ["aspen cluster backup - | gzip > aspen.backup.gz", "without a file in between"],
+      ["aspen backup verify aspen.backup", "reads it without a cluster"],
     )
-    .action((file: string, options: BackupFlags, command: Command) =>
-      runner.run(command, async (invocation) => {
-        if (file !== "-") return backUpToFile(invocation, file, options);
-        const { output } = invocation.host.terminal;
-        if (output.isTty) throw new UsageError("a backup is binary; write it to a file, or pipe it into a program");
-        output.makePrivate?.();
-        const { head, byteLength } = await backUp(invocation, output, options);
-        invocation.hint(`backed up ${formatCount(head.keyCount)} keys, ${formatBytes(byteLength)}`);
-        return EXIT_CODES.ok;
-      }),
-    );
+    .run(async (invocation, file: string, options: BackupFlags) => {
+      if (file !== "-") return backUpToFile(invocation, file, options);
+      const { output } = invocation.host.terminal;
+      if (output.isTty) throw new UsageError("a backup is binary; write it to a file, or pipe it into a program");
+      output.makePrivate?.();
+      const { head, byteLength } = await backUp(invocation, output, options);
+      invocation.hint(`backed up ${formatCount(head.keyCount)} keys, ${formatBytes(byteLength)}`);
+      return EXIT_CODES.ok;
+    });
 }
 
 /** After Ctrl-C or an error, an existing file stays as it is, and nothing new is left. */

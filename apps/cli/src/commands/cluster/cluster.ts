@@ -1,6 +1,4 @@
-import { Command } from "commander";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { clusterBackupCommand } from "./backup.ts";
 import {
   clusterAddLearnerCommand,
@@ -18,28 +16,26 @@ import { clusterTicketCommand } from "./secrets/ticket.ts";
 import { clusterSnapshotCommand } from "./snapshot.ts";
 import { clusterMembersCommand, clusterStatusCommand } from "./status.ts";
 
-export function clusterCommand(runner: CommandRunner): Command {
-  const cluster = new Command("cluster")
+export function clusterCommand(): AspenCommand {
+  return new AspenCommand("cluster")
     .summary("inspect and change the cluster")
     .description("Inspects and changes the cluster. Commands that change the membership return when it is committed.")
-    .addHelpText("after", examples(["aspen cluster status", ""], ["aspen cluster transfer-leader 2", ""]));
-  const builders = [
-    clusterStatusCommand,
-    clusterMembersCommand,
-    clusterNodesCommand,
-    clusterInitCommand,
-    clusterAddLearnerCommand,
-    clusterPromoteCommand,
-    clusterReplaceCommand,
-    clusterChangeMembershipCommand,
-    clusterRemoveCommand,
-    clusterTransferLeaderCommand,
-    clusterBackupCommand,
-    clusterSnapshotCommand,
-    clusterMetricsCommand,
-    clusterTicketCommand,
-    clusterRotateSecretCommand,
-  ];
-  for (const build of builders) cluster.addCommand(build(runner));
-  return cluster;
+    .examples("aspen cluster status", "aspen cluster transfer-leader 2")
+    .subcommands(
+      clusterStatusCommand(),
+      clusterMembersCommand(),
+      clusterNodesCommand(),
+      clusterInitCommand(),
+      clusterAddLearnerCommand(),
+      clusterPromoteCommand(),
+      clusterReplaceCommand(),
+      clusterChangeMembershipCommand(),
+      clusterRemoveCommand(),
+      clusterTransferLeaderCommand(),
+      clusterBackupCommand(),
+      clusterSnapshotCommand(),
+      clusterMetricsCommand(),
+      clusterTicketCommand(),
+      clusterRotateSecretCommand(),
+    );
 }

@@ -1,33 +1,26 @@
 import type { LatencySummary, LogId, NodeMetrics, NodeObservation, OwnReach, PeerClock } from "@aspenjs/api";
 import { formatBytes } from "@aspenjs/operator";
-import { Command } from "commander";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { JsonValue, Report, TableView } from "../../output/report.ts";
 import { formatFields, formatTable, type Column } from "../../output/table.ts";
 import { observationOf } from "../../probe/node-probe.ts";
 import { logIdJson } from "./state-report.ts";
 
-export function clusterMetricsCommand(runner: CommandRunner): Command {
-  return new Command("metrics")
+export function clusterMetricsCommand(): AspenCommand {
+  return new AspenCommand("metrics")
     .summary("show the metrics of one node")
     .description(
       "Shows the metrics of one node: its Raft state and latencies, the other members and their clocks as it sees them, and,\n" +
         "if it is the leader, the replication to each follower.",
     )
-    .addHelpText(
-      "after",
-      examples(["aspen cluster metrics --endpoint 127.0.0.1:7601", ""], ["aspen cluster metrics -o json", ""]),
-    )
-    .action((_options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const report = await invocation.withClient(async (client) => {
-          const metrics = await client.cluster.getMetrics();
-          return metricsReport(metrics, await observationOf(client, metrics.nodeId));
-        });
-        await invocation.print(report);
-      }),
-    );
+    .examples("aspen cluster metrics --endpoint 127.0.0.1:7601", "aspen cluster metrics -o json")
+    .run(async (invocation) => {
+      const report = await invocation.withClient(async (client) => {
+        const metrics = await client.cluster.getMetrics();
+        return metricsReport(metrics, await observationOf(client, metrics.nodeId));
+      });
+      await invocation.print(report);
+    });
 }
 
 function metricsReport(metrics: NodeMetrics, observation: NodeObservation | undefined): Report {

@@ -1,14 +1,12 @@
 import type { RegisteredNode, RegisteredStatus } from "@aspenjs/api";
 import { printable } from "@aspenjs/operator";
-import { Command } from "commander";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { JsonValue, Report, Style, TableView } from "../../output/report.ts";
 import { formatTable, type Column } from "../../output/table.ts";
 import { addressText } from "./state-report.ts";
 
-export function clusterNodesCommand(runner: CommandRunner): Command {
-  return new Command("nodes")
+export function clusterNodesCommand(): AspenCommand {
+  return new AspenCommand("nodes")
     .summary("list current and former members with their status and release")
     .description(
       "Lists the node registry of the cluster: all members, and the nodes that were removed. The status is one of\n" +
@@ -19,16 +17,11 @@ export function clusterNodesCommand(runner: CommandRunner): Command {
         "  removed   a former member\n" +
         "  unknown   the status is not being updated, for example because there is no leader",
     )
-    .addHelpText(
-      "after",
-      examples(["aspen cluster nodes", ""], ["aspen cluster nodes -o jsonl", "one node per line, with peer IDs"]),
-    )
-    .action((_options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const nodes = await invocation.withClient((client) => client.listNodes());
-        await invocation.print(nodesReport(nodes));
-      }),
-    );
+    .examples("aspen cluster nodes", ["aspen cluster nodes -o jsonl", "one node per line, with peer IDs"])
+    .run(async (invocation) => {
+      const nodes = await invocation.withClient((client) => client.listNodes());
+      await invocation.print(nodesReport(nodes));
+    });
 }
 
 const COLUMNS: readonly Column[] = [

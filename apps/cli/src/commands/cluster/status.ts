@@ -1,9 +1,7 @@
 import type { NodeMetrics } from "@aspenjs/api";
 import { unreachableCauseText, type MemberStatus, type Probe } from "@aspenjs/operator";
-import { Command } from "commander";
 import { EXIT_CODES } from "../../exit-code.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { limits } from "../../limits.ts";
 import type { JsonValue, Report, TableView } from "../../output/report.ts";
 import { formatTable, type Column } from "../../output/table.ts";
@@ -11,43 +9,33 @@ import { probeMembers } from "../../probe/cluster-probe.ts";
 import { probeMember } from "../../probe/node-probe.ts";
 import { addressText, stateReport } from "./state-report.ts";
 
-export function clusterMembersCommand(runner: CommandRunner): Command {
-  return new Command("members")
+export function clusterMembersCommand(): AspenCommand {
+  return new AspenCommand("members")
     .summary("list the members")
     .description("Lists the members with their peer IDs and addresses, as one node knows them.")
-    .addHelpText(
-      "after",
-      examples(["aspen cluster members", ""], ["aspen cluster members -o jsonl", "one member per line"]),
-    )
-    .action((_options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const state = await invocation.withClient(({ cluster }) => cluster.currentState());
-        await invocation.print(stateReport(state));
-      }),
-    );
+    .examples("aspen cluster members", ["aspen cluster members -o jsonl", "one member per line"])
+    .run(async (invocation) => {
+      const state = await invocation.withClient(({ cluster }) => cluster.currentState());
+      await invocation.print(stateReport(state));
+    });
 }
 
-export function clusterStatusCommand(runner: CommandRunner): Command {
-  return new Command("status")
+export function clusterStatusCommand(): AspenCommand {
+  return new AspenCommand("status")
     .summary("show the status of every member")
     .description(
       "Connects to every member at its own address and shows its status. Exits with 4 when no leader answers.",
     )
-    .addHelpText(
-      "after",
-      examples(["aspen cluster status", ""], ["aspen cluster status -o jsonl", "one member per line"]),
-    )
-    .action((_options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const state = await invocation.withClient(({ cluster }) => cluster.currentState());
-        const ticket = await invocation.findTicket();
-        const options = { ticket, deadlineMs: Math.min(invocation.options.deadlineMs, limits.statusProbeMs) };
-        const members = await probeMembers(state, (member) => probeMember(invocation.host, member, options));
-        await invocation.print(statusReport(state.clusterId, members));
-        const hasLeader = members.some(({ probe }) => roleOf(probe) === "leader");
-        return hasLeader ? EXIT_CODES.ok : EXIT_CODES.unavailable;
-      }),
-    );
+    .examples("aspen cluster status", ["aspen cluster status -o jsonl", "one member per line"])
+    .run(async (invocation) => {
+      const state = await invocation.withClient(({ cluster }) => cluster.currentState());
+      const ticket = await invocation.findTicket();
+      const options = { ticket, deadlineMs: Math.min(invocation.options.deadlineMs, limits.statusProbeMs) };
+      const members = await probeMembers(state, (member) => probeMember(invocation.host, member, options));
+      await invocation.print(statusReport(state.clusterId, members));
+      const hasLeader = members.some(({ probe }) => roleOf(probe) === "leader");
+      return hasLeader ? EXIT_CODES.ok : EXIT_CODES.unavailable;
+    });
 }
 
 const COLUMNS: readonly Column[] = [

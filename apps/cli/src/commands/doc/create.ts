@@ -1,16 +1,15 @@
 import { AspenError } from "@aspenjs/api";
 import { printable, UsageError } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
 import { copyPath, DOCUMENT_ARGUMENT, openCopy, parseDocument, type DocumentArgument } from "./document-argument.ts";
 import { readTicketArgument } from "./ticket-argument.ts";
 
-export function docCreateCommand(runner: CommandRunner): Command {
-  return new Command("create")
+export function docCreateCommand(): AspenCommand {
+  return new AspenCommand("create")
     .summary("create a document")
     .description("Creates a document in the cluster, or in a file. A cluster has at most 1,000 documents.")
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
@@ -19,33 +18,28 @@ export function docCreateCommand(runner: CommandRunner): Command {
       "keep the document equal to the keys of the cluster with these prefixes; needs an admin ticket",
       repeatableArgParser(parseExportedPrefix),
     )
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen doc create notes", "in the cluster: every node has a copy"],
-        ["aspen doc create ./notes.aspendoc", "in a file, without a cluster"],
-        ["aspen doc create shared --export app/", 'for "aspen peer-cluster add" in other clusters'],
-      ),
+    .examples(
+      ["aspen doc create notes", "in the cluster: every node has a copy"],
+      ["aspen doc create ./notes.aspendoc", "in a file, without a cluster"],
+      ["aspen doc create shared --export app/", 'for "aspen peer-cluster add" in other clusters'],
     )
-    .action((document: DocumentArgument, options: { readonly export?: readonly string[] }, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const exportedPrefixes = options.export;
-        if (document.kind === "cluster") {
-          const settings = exportedPrefixes === undefined ? {} : { exportedPrefixes };
-          const { documentId } = await invocation.withClient(({ documents }) =>
-            documents.create(document.name, settings),
-          );
-          return invocation.print(createdReport(document.name, documentId, "is created"));
-        }
-        if (exportedPrefixes !== undefined) throw new UsageError("only a document of the cluster can export its keys");
-        const documentId = await createCopy(invocation, document.path, undefined);
-        return invocation.print(createdReport(document.path, documentId, "is created"));
-      }),
-    );
+    .run(async (invocation, document: DocumentArgument, options: { readonly export?: readonly string[] }) => {
+      const exportedPrefixes = options.export;
+      if (document.kind === "cluster") {
+        const settings = exportedPrefixes === undefined ? {} : { exportedPrefixes };
+        const { documentId } = await invocation.withClient(({ documents }) =>
+          documents.create(document.name, settings),
+        );
+        return invocation.print(createdReport(document.name, documentId, "is created"));
+      }
+      if (exportedPrefixes !== undefined) throw new UsageError("only a document of the cluster can export its keys");
+      const documentId = await createCopy(invocation, document.path, undefined);
+      return invocation.print(createdReport(document.path, documentId, "is created"));
+    });
 }
 
-export function docJoinCommand(runner: CommandRunner): Command {
-  return new Command("join")
+export function docJoinCommand(): AspenCommand {
+  return new AspenCommand("join")
     .summary("get a copy of a document that others share")
     .description(
       "Makes a file, or the cluster, a copy of a document. It can be read and changed offline from then on. A copy that\n" +
@@ -53,28 +47,23 @@ export function docJoinCommand(runner: CommandRunner): Command {
     )
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
     .argument("<ticket>", `a ticket from "aspen doc share": ${TICKET_FORMS}`)
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen doc join notes.aspendoc TICKET", "on a laptop, which needs no access to the cluster"],
-        ["aspen doc join notes.aspendoc - < ticket", "keeps the ticket out of the list of processes"],
-        ["aspen doc join notes TICKET", "the cluster gets a copy"],
-      ),
+    .examples(
+      ["aspen doc join notes.aspendoc TICKET", "on a laptop, which needs no access to the cluster"],
+      ["aspen doc join notes.aspendoc - < ticket", "keeps the ticket out of the list of processes"],
+      ["aspen doc join notes TICKET", "the cluster gets a copy"],
     )
-    .action((document: DocumentArgument, text: string, _options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const ticket = await readTicketArgument(invocation, text);
-        if (document.kind === "cluster") {
-          const { documentId } = await invocation.withClient(({ documents }) =>
-            documents.create(document.name, { ticket }),
-          );
-          return invocation.print(createdReport(document.name, documentId, "is a copy of the document now"));
-        }
-        const documentId = await createCopy(invocation, document.path, ticket);
-        await invocation.print(createdReport(document.path, documentId, "is a copy of the document now"));
-        return synchronizeIfPossible(invocation, document);
-      }),
-    );
+    .run(async (invocation, document: DocumentArgument, text: string) => {
+      const ticket = await readTicketArgument(invocation, text);
+      if (document.kind === "cluster") {
+        const { documentId } = await invocation.withClient(({ documents }) =>
+          documents.create(document.name, { ticket }),
+        );
+        return invocation.print(createdReport(document.name, documentId, "is a copy of the document now"));
+      }
+      const documentId = await createCopy(invocation, document.path, ticket);
+      await invocation.print(createdReport(document.path, documentId, "is a copy of the document now"));
+      return synchronizeIfPossible(invocation, document);
+    });
 }
 
 /** @returns the id of the document */

@@ -1,12 +1,10 @@
 import { printable, UsageError } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { DOCUMENT_ARGUMENT, parseDocument, type DocumentArgument } from "./document-argument.ts";
 
-export function docExportCommand(runner: CommandRunner): Command {
-  return new Command("export")
+export function docExportCommand(): AspenCommand {
+  return new AspenCommand("export")
     .summary("choose the keys that the cluster keeps in a document")
     .description(
       "The leader keeps the document equal to the keys of the cluster with these prefixes. Keys that no prefix covers any more\n" +
@@ -15,29 +13,25 @@ export function docExportCommand(runner: CommandRunner): Command {
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
     .argument("[prefix...]", "the prefixes")
     .option("--stop", "export no keys any more")
-    .addHelpText(
-      "after",
-      examples(["aspen doc export shared app/ config/", ""], ["aspen doc export shared --stop", "the document stays"]),
-    )
-    .action(
-      (
+    .examples("aspen doc export shared app/ config/", ["aspen doc export shared --stop", "the document stays"])
+    .run(
+      async (
+        invocation,
         document: DocumentArgument,
         prefixes: readonly string[],
         { stop = false }: { readonly stop?: boolean },
-        command: Command,
-      ) =>
-        runner.run(command, async (invocation) => {
-          if (document.kind === "copy") throw new UsageError("only a document of the cluster can export its keys");
-          if (stop === prefixes.length > 0) throw new UsageError("specify prefixes or --stop");
-          if (prefixes.includes("")) throw new UsageError("an empty prefix matches every key; name the keys to export");
-          const { name } = document;
-          await invocation.withClient(({ documents }) => documents.change(name, { exportedPrefixes: prefixes }));
-          const text = stop ? "exports no keys" : `has the keys below ${prefixes.map(printable).join(" ")}`;
-          await invocation.print({
-            json: { document: name, exportedPrefixes: prefixes },
-            table: () => `${printable(name)} ${text}`,
-            raw: () => "",
-          });
-        }),
+      ) => {
+        if (document.kind === "copy") throw new UsageError("only a document of the cluster can export its keys");
+        if (stop === prefixes.length > 0) throw new UsageError("specify prefixes or --stop");
+        if (prefixes.includes("")) throw new UsageError("an empty prefix matches every key; name the keys to export");
+        const { name } = document;
+        await invocation.withClient(({ documents }) => documents.change(name, { exportedPrefixes: prefixes }));
+        const text = stop ? "exports no keys" : `has the keys below ${prefixes.map(printable).join(" ")}`;
+        await invocation.print({
+          json: { document: name, exportedPrefixes: prefixes },
+          table: () => `${printable(name)} ${text}`,
+          raw: () => "",
+        });
+      },
     );
 }

@@ -1,10 +1,9 @@
 import type { DocumentStatus, DocumentValue } from "@aspenjs/api";
 import type { ClusterDocument } from "@aspenjs/client";
 import { formatCount, printable } from "@aspenjs/operator";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { limits } from "../../limits.ts";
 import type { JsonValue, Report } from "../../output/report.ts";
 import { formatTable } from "../../output/table.ts";
@@ -16,9 +15,9 @@ interface ListOptions {
   readonly limit: number;
 }
 
-export function docListCommand(runner: CommandRunner): Command {
+export function docListCommand(): AspenCommand {
   const [, description] = DOCUMENT_ARGUMENT;
-  return new Command("ls")
+  return new AspenCommand("ls")
     .summary("list the documents of the cluster, or the keys of a document")
     .description(
       "Lists the documents of the cluster. With a document, lists its keys and values in the order of the keys.",
@@ -30,30 +29,24 @@ export function docListCommand(runner: CommandRunner): Command {
         .argParser(argParser((text) => parseCount(text, 1, Number.MAX_SAFE_INTEGER)))
         .default(limits.documentPageValues),
     )
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen doc ls", "the documents of the cluster"],
-        ["aspen doc ls notes --prefix drafts/", ""],
-        ["aspen doc ls notes.aspendoc -o jsonl", "a copy, also offline"],
-      ),
-    )
-    .action((document: DocumentArgument | undefined, { prefix = "", limit }: ListOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        if (document === undefined) {
-          const statuses = await invocation.withClient(({ documents }) => documents.list());
-          await invocation.print(documentsReport(statuses));
-          for (const { name, heldBack } of statuses) if (heldBack) invocation.hint(`${name}: ${heldBack.join("; ")}`);
-          return undefined;
-        }
-        const { values, isTruncated } = await withDocument(invocation, document, (opened) =>
-          readValues(opened, prefix, limit),
-        );
-        await invocation.print(valuesReport(values));
-        if (isTruncated) invocation.hint("there are more keys; use a larger --limit");
+    .examples(["aspen doc ls", "the documents of the cluster"], "aspen doc ls notes --prefix drafts/", [
+      "aspen doc ls notes.aspendoc -o jsonl",
+      "a copy, also offline",
+    ])
+    .run(async (invocation, document: DocumentArgument | undefined, { prefix = "", limit }: ListOptions) => {
+      if (document === undefined) {
+        const statuses = await invocation.withClient(({ documents }) => documents.list());
+        await invocation.print(documentsReport(statuses));
+        for (const { name, heldBack } of statuses) if (heldBack) invocation.hint(`${name}: ${heldBack.join("; ")}`);
         return undefined;
-      }),
-    );
+      }
+      const { values, isTruncated } = await withDocument(invocation, document, (opened) =>
+        readValues(opened, prefix, limit),
+      );
+      await invocation.print(valuesReport(values));
+      if (isTruncated) invocation.hint("there are more keys; use a larger --limit");
+      return undefined;
+    });
 }
 
 async function readValues(document: ClusterDocument, prefix: string, countMax: number) {

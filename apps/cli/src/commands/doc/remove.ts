@@ -1,29 +1,25 @@
 import { printable } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { copyPath, DOCUMENT_ARGUMENT, parseDocument, type DocumentArgument } from "./document-argument.ts";
 
-export function docRemoveCommand(runner: CommandRunner): Command {
-  return new Command("rm")
+export function docRemoveCommand(): AspenCommand {
+  return new AspenCommand("rm")
     .summary("remove a document")
     .description(
       "Deletes a document from all nodes of the cluster, or a copy in a file. The copies of others stay. This cannot be\n" +
         "undone: if no other copy is left, the document is lost.",
     )
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
-    .addHelpText("after", examples(["aspen doc rm notes", ""], ["aspen doc rm notes.aspendoc", ""]))
-    .action((document: DocumentArgument, _options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const name = document.kind === "cluster" ? document.name : document.path;
-        if (document.kind === "cluster") await invocation.withClient(({ documents }) => documents.remove(name));
-        else await (await import("./copies/copy-file.ts")).removeCopy(copyPath(invocation, document));
-        await invocation.print({
-          json: { document: name, removed: true },
-          table: () => `${printable(name)} is removed`,
-          raw: () => "",
-        });
-      }),
-    );
+    .examples("aspen doc rm notes", "aspen doc rm notes.aspendoc")
+    .run(async (invocation, document: DocumentArgument) => {
+      const name = document.kind === "cluster" ? document.name : document.path;
+      if (document.kind === "cluster") await invocation.withClient(({ documents }) => documents.remove(name));
+      else await (await import("./copies/copy-file.ts")).removeCopy(copyPath(invocation, document));
+      await invocation.print({
+        json: { document: name, removed: true },
+        table: () => `${printable(name)} is removed`,
+        raw: () => "",
+      });
+    });
 }

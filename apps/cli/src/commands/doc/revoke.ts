@@ -1,16 +1,15 @@
 import { AspenError } from "@aspenjs/api";
 import { printable } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
 import { copyPath, DOCUMENT_ARGUMENT, parseDocument, type DocumentArgument } from "./document-argument.ts";
 import { readTicketArgument } from "./ticket-argument.ts";
 
-export function docRevokeCommand(runner: CommandRunner): Command {
-  return new Command("revoke")
+export function docRevokeCommand(): AspenCommand {
+  return new AspenCommand("revoke")
     .summary("revoke a ticket of a document")
     .description(
       "Revokes one ticket of a document that this cluster or file has created. Its holder keeps its copy, and what it has\n" +
@@ -19,20 +18,18 @@ export function docRevokeCommand(runner: CommandRunner): Command {
     )
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
     .argument("<ticket>", `the ticket, or its ID, which is the author of its entries: ${TICKET_FORMS}`)
-    .addHelpText("after", examples(["aspen doc revoke notes TICKET", ""], ["aspen doc revoke notes @linn.ticket", ""]))
-    .action((document: DocumentArgument, argument: string, _options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const ticket = await readTicketArgument(invocation, argument);
-        if (document.kind === "cluster") {
-          await invocation.withClient(({ documents }) => documents.revokeTicket(document.name, ticket));
-          return invocation.print(revokedReport(document.name));
-        }
-        const { withCopy } = await import("./copies/copy-file.ts");
-        await withCopy(copyPath(invocation, document), (copy) => copy.revokeTicket(ticket));
-        await invocation.print(revokedReport(document.path));
-        return invocation.hint("Other copies accept the ticket until they are synchronized with this one.");
-      }),
-    );
+    .examples("aspen doc revoke notes TICKET", "aspen doc revoke notes @linn.ticket")
+    .run(async (invocation, document: DocumentArgument, argument: string) => {
+      const ticket = await readTicketArgument(invocation, argument);
+      if (document.kind === "cluster") {
+        await invocation.withClient(({ documents }) => documents.revokeTicket(document.name, ticket));
+        return invocation.print(revokedReport(document.name));
+      }
+      const { withCopy } = await import("./copies/copy-file.ts");
+      await withCopy(copyPath(invocation, document), (copy) => copy.revokeTicket(ticket));
+      await invocation.print(revokedReport(document.path));
+      return invocation.hint("Other copies accept the ticket until they are synchronized with this one.");
+    });
 }
 
 /** For `aspen cluster ticket --revoke`, which gets no name. @throws AspenError `not_found` */

@@ -1,9 +1,9 @@
 import { DOCUMENT_ACCESSES, type DocumentAccess } from "@aspenjs/api";
 import { parseDuration, UsageError } from "@aspenjs/operator";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { DOCUMENT_ARGUMENT, parseDocument, withDocument, type DocumentArgument } from "./document-argument.ts";
 
 interface ShareOptions {
@@ -13,8 +13,8 @@ interface ShareOptions {
   readonly qr?: boolean;
 }
 
-export function docShareCommand(runner: CommandRunner): Command {
-  return new Command("share")
+export function docShareCommand(): AspenCommand {
+  return new AspenCommand("share")
     .summary("issue a ticket for a document")
     .description(
       "Issues a ticket with which others get a copy, also those that have no access to the cluster. On a terminal it is shown\n" +
@@ -27,31 +27,26 @@ export function docShareCommand(runner: CommandRunner): Command {
     .option("--ttl <duration>", "lifetime of the ticket, such as 24h (default: unlimited)", argParser(parseDuration))
     .addOption(new Option("--qr", "print the QR code also to a file or pipe"))
     .addOption(new Option("--no-qr", "print no QR code"))
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen doc share notes", 'for "aspen doc join" on another machine'],
-        ["aspen doc share notes --access read --ttl 24h", ""],
-        ["aspen doc share notes --prefix inbox/linn/", "for one part of the document"],
-      ),
+    .examples(
+      ["aspen doc share notes", 'for "aspen doc join" on another machine'],
+      "aspen doc share notes --access read --ttl 24h",
+      ["aspen doc share notes --prefix inbox/linn/", "for one part of the document"],
     )
-    .action((document: DocumentArgument, { access, prefix = [""], ttl, qr }: ShareOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const grants = prefix.map((each) => ({ access, prefix: each }));
-        const ticket = await withDocument(invocation, document, (opened) =>
-          opened.createTicket({ grants, ...(ttl === undefined ? {} : { ttlMs: ttl }) }),
-        );
-        const { output } = invocation.host.terminal;
-        // As in `aspen doc share notes > FILE`, where the shell creates a file that all users can read.
-        output.makePrivate?.();
-        const code = (qr ?? output.isTty) ? await qrCode(invocation, ticket) : undefined;
-        await invocation.print({
-          json: { ticket },
-          table: () => (code === undefined ? ticket : `${ticket}\n\n${code}`),
-          raw: () => `${ticket}\n`,
-        });
-      }),
-    );
+    .run(async (invocation, document: DocumentArgument, { access, prefix = [""], ttl, qr }: ShareOptions) => {
+      const grants = prefix.map((each) => ({ access, prefix: each }));
+      const ticket = await withDocument(invocation, document, (opened) =>
+        opened.createTicket({ grants, ...(ttl === undefined ? {} : { ttlMs: ttl }) }),
+      );
+      const { output } = invocation.host.terminal;
+      // As in `aspen doc share notes > FILE`, where the shell creates a file that all users can read.
+      output.makePrivate?.();
+      const code = (qr ?? output.isTty) ? await qrCode(invocation, ticket) : undefined;
+      await invocation.print({
+        json: { ticket },
+        table: () => (code === undefined ? ticket : `${ticket}\n\n${code}`),
+        raw: () => `${ticket}\n`,
+      });
+    });
 }
 
 function parsePrefix(text: string): string {

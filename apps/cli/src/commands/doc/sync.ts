@@ -1,9 +1,8 @@
 import { AspenError, type DocumentSynchronization } from "@aspenjs/api";
 import { parseEndpoint, printable, UsageError } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { runUntilInterrupted } from "../../terminal/interruption.ts";
 import {
   DOCUMENT_ARGUMENT,
@@ -19,8 +18,8 @@ interface SyncOptions {
   readonly peer?: readonly string[];
 }
 
-export function docSyncCommand(runner: CommandRunner): Command {
-  return new Command("sync")
+export function docSyncCommand(): AspenCommand {
+  return new AspenCommand("sync")
     .summary("exchange changes with the other copies")
     .description(
       "Makes a copy equal to those of its peers now. It says what is held back, and exits with 4 if no peer is equal\n" +
@@ -39,18 +38,13 @@ export function docSyncCommand(runner: CommandRunner): Command {
       "connect to the copy that listens at this host:port, instead of the peers of the ticket",
       repeatableArgParser(parseEndpoint),
     )
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen doc sync notes.aspendoc", "when you are online again"],
-        ["aspen doc sync notes.aspendoc --watch", "until Ctrl-C"],
-        ["aspen doc sync notes.aspendoc --watch --listen 127.0.0.1:7700", "0.0.0.0 admits other machines"],
-        ["aspen doc sync shared", "a document of the cluster"],
-      ),
+    .examples(
+      ["aspen doc sync notes.aspendoc", "when you are online again"],
+      ["aspen doc sync notes.aspendoc --watch", "until Ctrl-C"],
+      ["aspen doc sync notes.aspendoc --watch --listen 127.0.0.1:7700", "0.0.0.0 admits other machines"],
+      ["aspen doc sync shared", "a document of the cluster"],
     )
-    .action((document: DocumentArgument, options: SyncOptions, command: Command) =>
-      runner.run(command, (invocation) => synchronize(invocation, document, options)),
-    );
+    .run(synchronize);
 }
 
 async function synchronize(

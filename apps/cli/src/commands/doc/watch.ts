@@ -1,7 +1,5 @@
-import { Command } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { runUntilInterrupted } from "../../terminal/interruption.ts";
 import { DOCUMENT_ARGUMENT, parseDocument, withDocument, type DocumentArgument } from "./document-argument.ts";
 import { changeJson, changeText } from "./document-output.ts";
@@ -11,8 +9,8 @@ interface WatchOptions {
   readonly count?: number;
 }
 
-export function docWatchCommand(runner: CommandRunner): Command {
-  return new Command("watch")
+export function docWatchCommand(): AspenCommand {
+  return new AspenCommand("watch")
     .summary("watch a document for changes")
     .description(
       "Prints changes of all authors as they arrive, until Ctrl-C. A copy in a file is synchronized meanwhile, and other\n" +
@@ -25,29 +23,24 @@ export function docWatchCommand(runner: CommandRunner): Command {
       "exit after this many changes",
       argParser((text) => parseCount(text, 1, Number.MAX_SAFE_INTEGER)),
     )
-    .addHelpText(
-      "after",
-      examples(["aspen doc watch notes", "until Ctrl-C"], ["aspen doc watch notes -o jsonl", "for programs"]),
-    )
-    .action((document: DocumentArgument, { prefix = "", count: countMax }: WatchOptions, command: Command) =>
-      runner.run(command, (invocation) =>
-        withDocument(invocation, document, (opened) =>
-          runUntilInterrupted(invocation.host, async (signal) => {
-            let count = 0;
-            for await (const change of opened.changes({ signal })) {
-              const isShown =
-                change.key.startsWith(prefix) || (change.kind === "deletePrefix" && prefix.startsWith(change.key));
-              if (!isShown) continue;
-              await invocation.print({
-                json: changeJson(change),
-                table: ({ widthMax }) => changeText(change, widthMax),
-                raw: () => `${change.key}\n`,
-              });
-              count += 1;
-              if (count === countMax) return;
-            }
-          }),
-        ),
+    .examples(["aspen doc watch notes", "until Ctrl-C"], ["aspen doc watch notes -o jsonl", "for programs"])
+    .run((invocation, document: DocumentArgument, { prefix = "", count: countMax }: WatchOptions) =>
+      withDocument(invocation, document, (opened) =>
+        runUntilInterrupted(invocation.host, async (signal) => {
+          let count = 0;
+          for await (const change of opened.changes({ signal })) {
+            const isShown =
+              change.key.startsWith(prefix) || (change.kind === "deletePrefix" && prefix.startsWith(change.key));
+            if (!isShown) continue;
+            await invocation.print({
+              json: changeJson(change),
+              table: ({ widthMax }) => changeText(change, widthMax),
+              raw: () => `${change.key}\n`,
+            });
+            count += 1;
+            if (count === countMax) return;
+          }
+        }),
       ),
     );
 }

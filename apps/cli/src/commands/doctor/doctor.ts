@@ -1,12 +1,11 @@
 import type { ExaminationProgress } from "@aspenjs/cluster/default";
 import { formatBytes, printable } from "@aspenjs/operator";
 import { DATA_DIRECTORY_DEFAULT } from "@aspenjs/operator/fs";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { StepStatus } from "../../output/status-line.ts";
 import { watchForInterruption } from "../../terminal/interruption.ts";
 import { doctorExitCode, doctorReport } from "./doctor-report.ts";
@@ -15,8 +14,8 @@ interface DoctorOptions {
   readonly data: string;
 }
 
-export function doctorCommand(runner: CommandRunner): Command {
-  return new Command("doctor")
+export function doctorCommand(): AspenCommand {
+  return new AspenCommand("doctor")
     .summary("check the data of stopped nodes")
     .description(
       'Checks the data directory of a node, or of all nodes in a directory of "aspen up": identity, log and state, and whether\n' +
@@ -30,16 +29,11 @@ export function doctorCommand(runner: CommandRunner): Command {
       argParser(parsePath),
       DATA_DIRECTORY_DEFAULT,
     )
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen doctor", "all nodes of the cluster in .aspen"],
-        ["aspen doctor --data /var/lib/aspen -o json", "one node, for a program"],
-      ),
+    .examples(
+      ["aspen doctor", "all nodes of the cluster in .aspen"],
+      ["aspen doctor --data /var/lib/aspen -o json", "one node, for a program"],
     )
-    .action((options: DoctorOptions, command: Command) =>
-      runner.run(command, (invocation) => examineAndPrint(invocation, options)),
-    );
+    .run(examineAndPrint);
 }
 
 async function examineAndPrint(invocation: Invocation, { data }: DoctorOptions): Promise<ExitCode> {

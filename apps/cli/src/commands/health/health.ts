@@ -8,11 +8,10 @@ import {
   type HealthBounds,
   type Unreachable,
 } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
 import type { ExitCode } from "../../exit-code.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { probeCluster, probeNode } from "../../probe/cluster-probe.ts";
 import type { ConnectOptions, Host } from "../../terminal/host.ts";
 import { healthExitCode, healthReport, type Health } from "./health-report.ts";
@@ -24,8 +23,8 @@ interface HealthOptions {
 
 const parseLag = (text: string): number => parseCount(text, 0, Number.MAX_SAFE_INTEGER);
 
-export function healthCommand(runner: CommandRunner): Command {
-  return new Command("health")
+export function healthCommand(): AspenCommand {
+  return new AspenCommand("health")
     .summary("check the health of a node or of the cluster")
     .description(
       "Checks one node, or every member, and prints each problem with its remedy. It is suitable for periodic checks: it\n" +
@@ -43,16 +42,11 @@ export function healthCommand(runner: CommandRunner): Command {
       argParser(parseLag),
       HEALTH_BOUNDS_DEFAULT.lagEntriesMax,
     )
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen health --endpoint 127.0.0.1:7600 --deadline 2s", "for a supervisor that restarts unhealthy nodes"],
-        ["aspen health --cluster -o json", "for monitoring"],
-      ),
+    .examples(
+      ["aspen health --endpoint 127.0.0.1:7600 --deadline 2s", "for a supervisor that restarts unhealthy nodes"],
+      ["aspen health --cluster -o json", "for monitoring"],
     )
-    .action((options: HealthOptions, command: Command) =>
-      runner.run(command, (invocation) => checkAndPrint(invocation, options)),
-    );
+    .run(checkAndPrint);
 }
 
 async function checkAndPrint(invocation: Invocation, { cluster = false, lagMax }: HealthOptions): Promise<ExitCode> {

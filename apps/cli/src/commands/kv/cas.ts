@@ -1,11 +1,10 @@
 import type { CompareResult, Expected } from "@aspenjs/api";
 import { encodeText, printable, UsageError, type Checked } from "@aspenjs/operator";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
 import { printWithValue } from "../../content/entry-content.ts";
 import { EXIT_CODES } from "../../exit-code.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { entryJson, entryTable } from "../../output/entry-output.ts";
 import type { Report } from "../../output/report.ts";
 import { readValue } from "./kv-arguments.ts";
@@ -19,8 +18,8 @@ interface CasOptions {
 
 type Conflict = Extract<Checked<CompareResult>, { readonly outcome: "conflict" }>;
 
-export function kvCasCommand(runner: CommandRunner): Command {
-  return new Command("cas")
+export function kvCasCommand(): AspenCommand {
+  return new AspenCommand("cas")
     .summary("compare and swap a key")
     .description("Sets the value of a key if the key is as expected. Exits with 3 when it is not.")
     .argument("<key>", "the key")
@@ -34,30 +33,25 @@ export function kvCasCommand(runner: CommandRunner): Command {
       "expect that the key was last modified at this revision",
       argParser((text) => parseCount(text, 1, Number.MAX_SAFE_INTEGER)),
     )
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen kv cas leader --expect-absent --value node-1", "only the first caller succeeds"],
-        ["aspen kv cas counter --expect 41 --value 42", ""],
-        ["aspen kv cas config --expect-revision 17 --value - < config.json", ""],
-      ),
+    .examples(
+      ["aspen kv cas leader --expect-absent --value node-1", "only the first caller succeeds"],
+      "aspen kv cas counter --expect 41 --value 42",
+      "aspen kv cas config --expect-revision 17 --value - < config.json",
     )
-    .action((key: string, options: CasOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const expected = parseExpected(options);
-        const value = await readValue(options.value, invocation.host);
-        return invocation.withClient(async (client) => {
-          const result = await client.store.write({ kind: "compareAndSwap", key, expected, value });
-          if (result.outcome === "ok") {
-            await invocation.print(swapReport(result));
-            return EXIT_CODES.ok;
-          }
-          await printWithValue(invocation, client, result.actual, conflictReport(result));
-          invocation.hint(`aspen: conflict: ${conflictText(key, result)}`);
-          return EXIT_CODES.negative;
-        });
-      }),
-    );
+    .run(async (invocation, key: string, options: CasOptions) => {
+      const expected = parseExpected(options);
+      const value = await readValue(options.value, invocation.host);
+      return invocation.withClient(async (client) => {
+        const result = await client.store.write({ kind: "compareAndSwap", key, expected, value });
+        if (result.outcome === "ok") {
+          await invocation.print(swapReport(result));
+          return EXIT_CODES.ok;
+        }
+        await printWithValue(invocation, client, result.actual, conflictReport(result));
+        invocation.hint(`aspen: conflict: ${conflictText(key, result)}`);
+        return EXIT_CODES.negative;
+      });
+    });
 }
 
 function parseExpected({ expectAbsent, expect, expectRevision }: CasOptions): Expected {

@@ -1,9 +1,9 @@
 import { AspenError, limits as apiLimits, type DeleteResult, type KeyRange } from "@aspenjs/api";
 import { formatBytes, formatCount, UsageError, type Checked, type CheckedStore } from "@aspenjs/operator";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { limits } from "../../limits.ts";
 import { entryJson, entryTable } from "../../output/entry-output.ts";
 import type { Report } from "../../output/report.ts";
@@ -21,8 +21,8 @@ interface DelOptions {
   readonly inParts?: boolean;
 }
 
-export function kvDelCommand(runner: CommandRunner): Command {
-  return new Command("del")
+export function kvDelCommand(): AspenCommand {
+  return new AspenCommand("del")
     .aliases(["rm", "delete"])
     .summary("delete keys")
     .description("Deletes keys or a range of keys, at one revision. Keys that do not exist are ignored.")
@@ -38,26 +38,22 @@ export function kvDelCommand(runner: CommandRunner): Command {
       ).conflicts("prev"),
     )
     .option("--prev", "print the deleted entries")
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 One command deletes at most ${formatCount(apiLimits.changedKeysMax)} keys. Larger ranges require --in-parts: other clients see the range partly deleted,
 and after Ctrl-C or an error the rest remains. Run the command again to delete it.
-${examples(
-  ["aspen kv del greeting", ""],
-  ["aspen kv del a b c --prev", ""],
-  ["aspen kv del --prefix session/", "all or nothing"],
-  ["aspen kv del --start log/2024 --end log/2025 --in-parts", "any number of keys"],
-)}`,
+`)
+    .examples(
+      "aspen kv del greeting",
+      "aspen kv del a b c --prev",
+      ["aspen kv del --prefix session/", "all or nothing"],
+      ["aspen kv del --start log/2024 --end log/2025 --in-parts", "any number of keys"],
     )
-    .action((keys: readonly string[], options: DelOptions, command: Command) =>
-      runner.run(command, (invocation) => {
-        const named = keysOrPrefix(keys, options.prefix);
-        const range = rangeOf(named, options);
-        if (range !== undefined && options.inParts === true) return deleteInParts(invocation, range);
-        return deleteAtOnce(invocation, range ?? keys, options.prev ?? false);
-      }),
-    );
+    .run((invocation, keys: readonly string[], options: DelOptions) => {
+      const named = keysOrPrefix(keys, options.prefix);
+      const range = rangeOf(named, options);
+      if (range !== undefined && options.inParts === true) return deleteInParts(invocation, range);
+      return deleteAtOnce(invocation, range ?? keys, options.prev ?? false);
+    });
 }
 
 /** Returns `undefined` when the keys are given one by one. @throws UsageError */

@@ -8,15 +8,15 @@ import {
   type Revision,
 } from "@aspenjs/api";
 import { printable, UsageError, type Checked, type CheckedEntry, type CheckedStore } from "@aspenjs/operator";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { downloadReport, downloadTo } from "../../content/download.ts";
 import { printWithValue } from "../../content/entry-content.ts";
 import { openValue } from "../../content/remote-source.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { consistencyOption, fallbackOption, hintIfStale } from "../../invocation/read-options.ts";
 import { entryJson, entryLines, entryTable, labelJson } from "../../output/entry-output.ts";
 import type { Report } from "../../output/report.ts";
@@ -45,8 +45,8 @@ interface GetArguments extends GetOptions {
 /** The earlier releases whose output format can be requested. */
 const EARLIER_RELEASES = ["0.1.0"];
 
-export function kvGetCommand(runner: CommandRunner): Command {
-  return new Command("get")
+export function kvGetCommand(): AspenCommand {
+  return new AspenCommand("get")
     .summary("get one or more keys")
     .description("Prints keys and their values, all at one revision. Exits with 3 when a key does not exist.")
     .argument("[key...]", "up to 1,000 keys")
@@ -64,26 +64,22 @@ export function kvGetCommand(runner: CommandRunner): Command {
     )
     .addOption(consistencyOption())
     .addOption(fallbackOption())
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 With -o raw, one key is printed as its value, byte for byte; several keys are printed as lines of key, tab and value.
 A value above 1 MiB is printed by --file, and by -o raw of one key; otherwise its size and hash appear.
-${examples(
-  ["aspen kv get greeting", ""],
-  ["aspen kv get a b c -o jsonl", "one line for each key that exists"],
-  ["aspen kv get --prefix user/", "the same as: aspen kv scan user/ --all"],
-  ["aspen kv get greeting --revision 41", "an earlier value"],
-  ["aspen kv get photo -o raw > photo.jpg", "the value, byte for byte"],
-  ["aspen kv get film --file film.mkv", "of any size; continues after an interruption"],
-  ["aspen kv get greeting --endpoint 127.0.0.1:7602", "ask this node"],
-  ["aspen kv get greeting --consistency stale", "answers at once, even without a quorum"],
-  ["aspen kv get greeting --fallback local", "stale only if no leader answers"],
-)}`,
+`)
+    .examples(
+      "aspen kv get greeting",
+      ["aspen kv get a b c -o jsonl", "one line for each key that exists"],
+      ["aspen kv get --prefix user/", "the same as: aspen kv scan user/ --all"],
+      ["aspen kv get greeting --revision 41", "an earlier value"],
+      ["aspen kv get photo -o raw > photo.jpg", "the value, byte for byte"],
+      ["aspen kv get film --file film.mkv", "of any size; continues after an interruption"],
+      ["aspen kv get greeting --endpoint 127.0.0.1:7602", "ask this node"],
+      ["aspen kv get greeting --consistency stale", "answers at once, even without a quorum"],
+      ["aspen kv get greeting --fallback local", "stale only if no leader answers"],
     )
-    .action((keys: readonly string[], options: GetArguments, command: Command) =>
-      runner.run(command, (invocation) => get(invocation, keys, options)),
-    );
+    .run(get);
 }
 
 const parseRevision = (text: string): Revision => parseCount(text, 1, Number.MAX_SAFE_INTEGER);

@@ -2,7 +2,7 @@ import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { AspenError, limits as apiLimits, type LeaseBinding, type LeaseId, type SetResult } from "@aspenjs/api";
 import { encodeText, printable, UsageError, type Checked } from "@aspenjs/operator";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
@@ -10,8 +10,8 @@ import { printWithValue } from "../../content/entry-content.ts";
 import { openLocalFile } from "../../content/local-source.ts";
 import { PieceReader } from "../../content/piece-reader.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { entryJson, entryTable } from "../../output/entry-output.ts";
 import type { Report } from "../../output/report.ts";
 import { showBytes } from "../../output/transfer-progress.ts";
@@ -31,8 +31,8 @@ interface PutTarget extends LeaseBinding {
 
 const PIECE_BYTES = 1_048_576;
 
-export function kvPutCommand(runner: CommandRunner): Command {
-  return new Command("put")
+export function kvPutCommand(): AspenCommand {
+  return new AspenCommand("put")
     .alias("set")
     .summary("set the value of a key")
     .description(
@@ -49,34 +49,30 @@ export function kvPutCommand(runner: CommandRunner): Command {
         .conflicts("ttl"),
     )
     .option("--ttl <duration>", "delete the key after this time, such as 30s", argParser(parseTimeToLive))
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 Without --lease and --ttl, a key that was bound to a lease is detached from it and stays until it is deleted.
-${examples(
-  ["aspen kv put greeting hello", ""],
-  ["aspen kv put film --file film.mkv", "of any size"],
-  ["aspen kv put photo < photo.jpg", ""],
-  ["aspen kv put greeting hi --prev -o json", ""],
-  ["aspen kv put session/7 open --ttl 30s", "put it again within 30 s to keep it"],
-  ["aspen kv put member/7 here --lease 12", 'a lease ID from "aspen lease grant"'],
-  ["aspen kv put -- -key -value", "arguments that start with a dash follow --"],
-)}`,
+`)
+    .examples(
+      "aspen kv put greeting hello",
+      ["aspen kv put film --file film.mkv", "of any size"],
+      "aspen kv put photo < photo.jpg",
+      "aspen kv put greeting hi --prev -o json",
+      ["aspen kv put session/7 open --ttl 30s", "put it again within 30 s to keep it"],
+      ["aspen kv put member/7 here --lease 12", 'a lease ID from "aspen lease grant"'],
+      ["aspen kv put -- -key -value", "arguments that start with a dash follow --"],
     )
-    .action((key: string, text: string | undefined, options: PutOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const { file, prev = false, lease, ttl } = options;
-        if (file !== undefined && text !== undefined) throw new UsageError("specify either a value or --file");
-        const binding = {
-          ...(lease === undefined ? {} : { leaseId: lease }),
-          ...(ttl === undefined ? {} : { ttlMs: ttl }),
-        };
-        const target = { key, ...binding };
-        if (text === undefined || text === "-") return putContent(invocation, target, file ?? "-", prev);
-        await putValue(invocation, target, encodeText(text), prev);
-        return hintIfFile(invocation, key, text);
-      }),
-    );
+    .run(async (invocation, key: string, text: string | undefined, options: PutOptions) => {
+      const { file, prev = false, lease, ttl } = options;
+      if (file !== undefined && text !== undefined) throw new UsageError("specify either a value or --file");
+      const binding = {
+        ...(lease === undefined ? {} : { leaseId: lease }),
+        ...(ttl === undefined ? {} : { ttlMs: ttl }),
+      };
+      const target = { key, ...binding };
+      if (text === undefined || text === "-") return putContent(invocation, target, file ?? "-", prev);
+      await putValue(invocation, target, encodeText(text), prev);
+      return hintIfFile(invocation, key, text);
+    });
 }
 
 async function putValue(

@@ -16,10 +16,10 @@ import {
   type CheckedEntry,
   type CheckedStore,
 } from "@aspenjs/operator";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { consistencyOption, fallbackOption, hintIfStale } from "../../invocation/read-options.ts";
 import { limits } from "../../limits.ts";
 import { entryJson, entryLines, entryTable, isBoundToLease, labelJson } from "../../output/entry-output.ts";
@@ -40,8 +40,8 @@ export interface ScanOptions {
   readonly fallback?: ReadFallback;
 }
 
-export function kvScanCommand(runner: CommandRunner): Command {
-  return new Command("scan")
+export function kvScanCommand(): AspenCommand {
+  return new AspenCommand("scan")
     .aliases(["ls", "list", "keys"])
     .summary("list keys in order")
     .description("Lists keys and their values, sorted by the UTF-8 bytes of the keys.")
@@ -62,27 +62,23 @@ export function kvScanCommand(runner: CommandRunner): Command {
     )
     .addOption(consistencyOption())
     .addOption(fallbackOption())
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 A scan reads ${formatCount(limits.scanPageEntries)} keys at a time, each page at its own revision. It is not a snapshot of the whole range.
-${examples(
-  ["aspen kv scan user/", "the first 1,000"],
-  ["aspen kv scan user/ --all --keys-only -o raw", "one key per line"],
-  ["aspen kv scan --start a --end b", ""],
-  ["aspen kv scan log/ --reverse --limit 1", "the last key"],
-  ["aspen kv scan user/ --count", ""],
-)}`,
+`)
+    .examples(
+      ["aspen kv scan user/", "the first 1,000"],
+      ["aspen kv scan user/ --all --keys-only -o raw", "one key per line"],
+      "aspen kv scan --start a --end b",
+      ["aspen kv scan log/ --reverse --limit 1", "the last key"],
+      "aspen kv scan user/ --count",
     )
-    .action((prefix: string | undefined, options: ScanOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        if (prefix !== undefined && options.prefix !== undefined) throw new UsageError("specify one prefix");
-        const range = keyRangeOf(prefix ?? options.prefix, options.start, options.end);
-        await invocation.withClient(({ store }) =>
-          options.count === true ? count(invocation, store, range, options) : scan(invocation, store, range, options),
-        );
-      }),
-    );
+    .run(async (invocation, prefix: string | undefined, options: ScanOptions) => {
+      if (prefix !== undefined && options.prefix !== undefined) throw new UsageError("specify one prefix");
+      const range = keyRangeOf(prefix ?? options.prefix, options.start, options.end);
+      await invocation.withClient(({ store }) =>
+        options.count === true ? count(invocation, store, range, options) : scan(invocation, store, range, options),
+      );
+    });
 }
 
 async function count(

@@ -16,8 +16,8 @@ import {
 } from "@aspenjs/operator";
 import { Command, Option } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand, programOf, type Program } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { hintIfPrefixIsEmpty } from "../../invocation/read-options.ts";
 import { entryJson, entryLines } from "../../output/entry-output.ts";
 import type { JsonValue, Report } from "../../output/report.ts";
@@ -41,8 +41,8 @@ interface WatchOptions {
 
 const parsePositive = (text: string): number => parseCount(text, 1, Number.MAX_SAFE_INTEGER);
 
-export function kvWatchCommand(runner: CommandRunner): Command {
-  return new Command("watch")
+export function kvWatchCommand(): AspenCommand {
+  return new AspenCommand("watch")
     .summary("watch keys for changes")
     .description(
       "Prints changes to keys as they happen, in order of their revisions, until Ctrl-C. If the connection to a node is\n" +
@@ -64,9 +64,7 @@ export function kvWatchCommand(runner: CommandRunner): Command {
     )
     .option("--count <n>", "exit after this many revisions", argParser(parsePositive))
     .option("--stop-on-failure", "exit with 1 as soon as the command fails")
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 The cluster keeps a limited history. If the requested revision is no longer available, the command fails and names the
 oldest one that is. With -o jsonl, each revision is one line.
 
@@ -74,16 +72,16 @@ A command after -- runs once for each change, one at a time and in order. Its st
 ASPEN_WATCH_KEY, ASPEN_WATCH_REVISION and ASPEN_WATCH_KIND (put or delete) say what has changed. A zero byte in
 ASPEN_WATCH_KEY appears as \\u0000; ASPEN_WATCH_KEY_BASE64 has the exact key. If the command fails, that is reported, and
 the watch continues, unless --stop-on-failure is given. After Ctrl-C, a command that runs may end.
-${examples(
-  ["aspen kv watch greeting", "until Ctrl-C"],
-  ["aspen kv watch --prefix user/ -o jsonl", "for programs"],
-  ["aspen kv watch --all --from 1 --prev", "from the first revision, if it is still available"],
-  ["aspen kv watch job/7 --count 1", "wait for the next change"],
-  ["aspen kv watch config/app -- sh -c 'cat > app.conf && systemctl reload app'", ""],
-)}`,
+`)
+    .examples(
+      ["aspen kv watch greeting", "until Ctrl-C"],
+      ["aspen kv watch --prefix user/ -o jsonl", "for programs"],
+      ["aspen kv watch --all --from 1 --prev", "from the first revision, if it is still available"],
+      ["aspen kv watch job/7 --count 1", "wait for the next change"],
+      "aspen kv watch config/app -- sh -c 'cat > app.conf && systemctl reload app'",
     )
-    .action((first: string | undefined, others: readonly string[], options: WatchOptions, command: Command) =>
-      runner.run(command, (invocation) => {
+    .run(
+      (invocation, first: string | undefined, others: readonly string[], options: WatchOptions, command: Command) => {
         const words = first === undefined ? [] : [first, ...others];
         const { key, program } = splitWatchWords(words, userWordsOf(command), isRange(options));
         const { keys, prefix } = keysOrPrefix(key === undefined ? [] : [key], options.prefix);
@@ -101,15 +99,13 @@ ${examples(
           });
           return EXIT_CODES.ok;
         });
-      }),
+      },
     );
 }
 
 /** The words of the whole command line. */
 function userWordsOf(command: Command): readonly string[] {
-  let program = command;
-  while (program.parent !== null) program = program.parent;
-  return (program as Command & { readonly rawArgs: readonly string[] }).rawArgs;
+  return (programOf(command) as Program & { readonly rawArgs: readonly string[] }).rawArgs;
 }
 
 function isRange({ prefix, start, end, all = false }: WatchOptions): boolean {

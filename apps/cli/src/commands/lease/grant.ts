@@ -1,38 +1,30 @@
 import type { LeaseGrantResult, LeaseId } from "@aspenjs/api";
 import { formatDuration } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
 
 interface GrantOptions {
   readonly id?: LeaseId;
 }
 
-export function leaseGrantCommand(runner: CommandRunner): Command {
-  return new Command("grant")
+export function leaseGrantCommand(): AspenCommand {
+  return new AspenCommand("grant")
     .summary("create a lease")
     .description(
       "Creates a lease, which expires after its time to live unless it is renewed. Exits with 3 if the ID is in use.",
     )
     .argument("<ttl>", "time to live, from 100ms to 3660d", argParser(parseTimeToLive))
     .option("--id <id>", "ID of the lease (default: chosen by the cluster)", argParser(parseLeaseId))
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen lease grant 30s", ""],
-        ["aspen lease grant 1h --id 4711", ""],
-        ["lease=$(aspen lease grant 30s -o raw)", "only the ID, for scripts"],
-      ),
-    )
-    .action((ttlMs: number, { id }: GrantOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const grant = { kind: "leaseGrant", ttlMs, ...(id === undefined ? {} : { leaseId: id }) } as const;
-        await invocation.print(grantReport(await invocation.withClient(({ store }) => store.write(grant))));
-      }),
-    );
+    .examples("aspen lease grant 30s", "aspen lease grant 1h --id 4711", [
+      "lease=$(aspen lease grant 30s -o raw)",
+      "only the ID, for scripts",
+    ])
+    .run(async (invocation, ttlMs: number, { id }: GrantOptions) => {
+      const grant = { kind: "leaseGrant", ttlMs, ...(id === undefined ? {} : { leaseId: id }) } as const;
+      await invocation.print(grantReport(await invocation.withClient(({ store }) => store.write(grant))));
+    });
 }
 
 function grantReport({ leaseId, ttlMs, revision }: LeaseGrantResult): Report {

@@ -1,10 +1,9 @@
 import { AspenError, type LeaseId, type LeaseStatus } from "@aspenjs/api";
 import { formatDuration, printable, type CheckedStore } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId } from "../../arguments/lease-argument.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { limits } from "../../limits.ts";
 import { leaseJson } from "../../output/entry-output.ts";
 import type { Report } from "../../output/report.ts";
@@ -15,8 +14,8 @@ interface KeepAliveOptions {
   readonly once?: boolean;
 }
 
-export function leaseKeepAliveCommand(runner: CommandRunner): Command {
-  return new Command("keep-alive")
+export function leaseKeepAliveCommand(): AspenCommand {
+  return new AspenCommand("keep-alive")
     .summary("renew a lease until Ctrl-C")
     .description(
       "Renews a lease each time a third of its time to live has passed, until Ctrl-C, and prints a line for each renewal.\n" +
@@ -24,21 +23,17 @@ export function leaseKeepAliveCommand(runner: CommandRunner): Command {
     )
     .argument("<id>", "ID of the lease", argParser(parseLeaseId))
     .option("--once", "renew it once, then exit")
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 If the cluster is unreachable, the command retries until the lease may have expired. After Ctrl-C, the lease expires
 when its remaining time is over; "aspen lease revoke" ends it at once.
-${examples(["aspen lease keep-alive 12", "until Ctrl-C"], ["aspen lease keep-alive 12 --once", ""])}`,
-    )
-    .action((leaseId: LeaseId, { once = false }: KeepAliveOptions, command: Command) =>
-      runner.run(command, (invocation) =>
-        invocation.withClient(async ({ store }) => {
-          const renewer = new LeaseRenewer(store, leaseId, invocation.host);
-          if (once) return invocation.print(renewalReport(await renewer.renew()));
-          return keepAlive(invocation, renewer);
-        }),
-      ),
+`)
+    .examples(["aspen lease keep-alive 12", "until Ctrl-C"], "aspen lease keep-alive 12 --once")
+    .run((invocation, leaseId: LeaseId, { once = false }: KeepAliveOptions) =>
+      invocation.withClient(async ({ store }) => {
+        const renewer = new LeaseRenewer(store, leaseId, invocation.host);
+        if (once) return invocation.print(renewalReport(await renewer.renew()));
+        return keepAlive(invocation, renewer);
+      }),
     );
 }
 

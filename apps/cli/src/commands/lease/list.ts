@@ -1,8 +1,6 @@
 import type { LeaseStatus, ListLeasesResult, ReadConsistency } from "@aspenjs/api";
 import { formatCount, formatDuration, type CheckedStore } from "@aspenjs/operator";
-import { Command } from "commander";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { consistencyOption } from "../../invocation/read-options.ts";
 import { limits } from "../../limits.ts";
 import { labelJson, leaseJson } from "../../output/entry-output.ts";
@@ -24,24 +22,20 @@ const COLUMNS: readonly Column[] = [
   { heading: "LEFT", align: "right" },
 ];
 
-export function leaseListCommand(runner: CommandRunner): Command {
-  return new Command("list")
+export function leaseListCommand(): AspenCommand {
+  return new AspenCommand("list")
     .alias("ls")
     .summary("list all leases")
     .description("Lists all leases, sorted by ID. This includes the leases of keys that were put with --ttl.")
     .addOption(consistencyOption())
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 Leases are read ${formatCount(limits.leasePageEntries)} at a time, so the list is not a snapshot if leases change in the meantime.
-${examples(["aspen lease list", ""], ["aspen lease list -o raw", "one ID per line"])}`,
-    )
-    .action(({ consistency }: ListOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const all = await invocation.withClient(({ store }) => readLeases(store, consistency));
-        await invocation.print(listReport(all));
-      }),
-    );
+`)
+    .examples("aspen lease list", ["aspen lease list -o raw", "one ID per line"])
+    .run(async (invocation, { consistency }: ListOptions) => {
+      const all = await invocation.withClient(({ store }) => readLeases(store, consistency));
+      await invocation.print(listReport(all));
+    });
 }
 
 async function readLeases(store: CheckedStore, consistency: ReadConsistency): Promise<AllLeases> {

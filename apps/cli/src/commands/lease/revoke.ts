@@ -1,23 +1,19 @@
 import type { LeaseId, LeaseRevokeResult } from "@aspenjs/api";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId } from "../../arguments/lease-argument.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
 
-export function leaseRevokeCommand(runner: CommandRunner): Command {
-  return new Command("revoke")
+export function leaseRevokeCommand(): AspenCommand {
+  return new AspenCommand("revoke")
     .summary("end a lease and delete its keys")
     .description("Ends a lease and deletes its keys, at one revision. Succeeds if the lease does not exist.")
     .argument("<id>", "ID of the lease", argParser(parseLeaseId))
-    .addHelpText("after", examples(["aspen lease revoke 12", ""]))
-    .action((leaseId: LeaseId, _options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const result = await invocation.withClient(({ store }) => store.write({ kind: "leaseRevoke", leaseId }));
-        await invocation.print(revokeReport(leaseId, result));
-      }),
-    );
+    .examples("aspen lease revoke 12")
+    .run(async (invocation, leaseId: LeaseId) => {
+      const result = await invocation.withClient(({ store }) => store.write({ kind: "leaseRevoke", leaseId }));
+      await invocation.print(revokeReport(leaseId, result));
+    });
 }
 
 function revokeReport(leaseId: LeaseId, { wasGranted, deletedCount, revision }: LeaseRevokeResult): Report {

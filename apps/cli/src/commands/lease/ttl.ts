@@ -1,10 +1,8 @@
 import { AspenError, type GetLeaseResult, type LeaseId, type LeaseStatus, type ReadConsistency } from "@aspenjs/api";
 import { formatCount, formatDuration, printable } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId } from "../../arguments/lease-argument.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { consistencyOption } from "../../invocation/read-options.ts";
 import { limits } from "../../limits.ts";
 import { labelJson, leaseJson } from "../../output/entry-output.ts";
@@ -16,8 +14,8 @@ interface TtlOptions {
   readonly consistency: ReadConsistency;
 }
 
-export function leaseTtlCommand(runner: CommandRunner): Command {
-  return new Command("ttl")
+export function leaseTtlCommand(): AspenCommand {
+  return new AspenCommand("ttl")
     .alias("timetolive")
     .summary("show the remaining time of a lease")
     .description(
@@ -26,26 +24,20 @@ export function leaseTtlCommand(runner: CommandRunner): Command {
     .argument("<id>", "ID of the lease", argParser(parseLeaseId))
     .option("--keys", `list its keys, up to ${formatCount(limits.leaseKeysMax)}`)
     .addOption(consistencyOption())
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen lease ttl 12", ""],
-        ["aspen lease ttl 12 --keys", ""],
-        ["aspen lease ttl 12 -o raw", "only the remaining milliseconds"],
-      ),
-    )
-    .action((leaseId: LeaseId, { keys = false, consistency }: TtlOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const request = { leaseId, keysLimit: keys ? limits.leaseKeysMax : 0, consistency };
-        const result = await invocation.withClient(({ store }) => store.getLease(request));
-        const { lease, keyCount } = result;
-        if (lease === undefined) throw new AspenError("not_found", `lease ${leaseId} does not exist`);
-        await invocation.print(ttlReport(result, lease, keys));
-        if (keys && result.keys.length < keyCount) {
-          invocation.hint(`showing the first ${formatCount(result.keys.length)} of ${formatCount(keyCount)} keys`);
-        }
-      }),
-    );
+    .examples("aspen lease ttl 12", "aspen lease ttl 12 --keys", [
+      "aspen lease ttl 12 -o raw",
+      "only the remaining milliseconds",
+    ])
+    .run(async (invocation, leaseId: LeaseId, { keys = false, consistency }: TtlOptions) => {
+      const request = { leaseId, keysLimit: keys ? limits.leaseKeysMax : 0, consistency };
+      const result = await invocation.withClient(({ store }) => store.getLease(request));
+      const { lease, keyCount } = result;
+      if (lease === undefined) throw new AspenError("not_found", `lease ${leaseId} does not exist`);
+      await invocation.print(ttlReport(result, lease, keys));
+      if (keys && result.keys.length < keyCount) {
+        invocation.hint(`showing the first ${formatCount(result.keys.length)} of ${formatCount(keyCount)} keys`);
+      }
+    });
 }
 
 function ttlReport(result: GetLeaseResult, lease: LeaseStatus, showsKeys: boolean): Report {

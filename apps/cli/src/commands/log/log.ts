@@ -1,23 +1,19 @@
 import type { LogBatch, LogIndex, LogSubscriptionRequest, ReplicatedLog } from "@aspenjs/api";
 import { logEntryText, parseDuration } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { hintIfPrefixIsEmpty } from "../../invocation/read-options.ts";
 import type { Report } from "../../output/report.ts";
 import { runUntilInterrupted } from "../../terminal/interruption.ts";
 import { logEntryJson } from "./log-entry-json.ts";
 
-export function logCommand(runner: CommandRunner): Command {
-  return new Command("log")
+export function logCommand(): AspenCommand {
+  return new AspenCommand("log")
     .summary("read the replicated log")
     .description("Reads the replicated log: all committed commands, in order.")
-    .addHelpText(
-      "after",
-      examples(["aspen log tail", "until Ctrl-C"], ["aspen log tail --from 1 -o jsonl", "for programs"]),
-    )
-    .addCommand(logTailCommand(runner));
+    .examples(["aspen log tail", "until Ctrl-C"], ["aspen log tail --from 1 -o jsonl", "for programs"])
+    .subcommands(logTailCommand());
 }
 
 interface TailOptions {
@@ -29,8 +25,8 @@ interface TailOptions {
 
 const parsePositive = (text: string): number => parseCount(text, 1, Number.MAX_SAFE_INTEGER);
 
-function logTailCommand(runner: CommandRunner): Command {
-  return new Command("tail")
+function logTailCommand(): AspenCommand {
+  return new AspenCommand("tail")
     .summary("print log entries as they are committed")
     .description(
       "Prints log entries as they are committed, in order, until Ctrl-C. If the connection to a node is lost, it continues\n" +
@@ -44,23 +40,19 @@ function logTailCommand(runner: CommandRunner): Command {
       argParser(parseDuration),
     )
     .option("--count <n>", "exit after this many entries", argParser(parsePositive))
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 An entry contains a command, not its result: "aspen kv watch" prints the resulting changes. If no node has the requested
 index in its log any more, the command fails and names the oldest one available. With -o jsonl, each entry is one line.
-${examples(
-  ["aspen log tail", "until Ctrl-C"],
-  ["aspen log tail --from 1 -o jsonl", "for programs, from the first entry"],
-  ["aspen log tail --prefix user/ --prefix job/", "only these keys"],
-)}`,
+`)
+    .examples(
+      ["aspen log tail", "until Ctrl-C"],
+      ["aspen log tail --from 1 -o jsonl", "for programs, from the first entry"],
+      ["aspen log tail --prefix user/ --prefix job/", "only these keys"],
     )
-    .action((options: TailOptions, command: Command) =>
-      runner.run(command, (invocation) => {
-        hintIfPrefixIsEmpty(invocation, options.prefix ?? []);
-        return invocation.withClient(({ log }) => tail(invocation, log, requestOf(options), options.count));
-      }),
-    );
+    .run((invocation, options: TailOptions) => {
+      hintIfPrefixIsEmpty(invocation, options.prefix ?? []);
+      return invocation.withClient(({ log }) => tail(invocation, log, requestOf(options), options.count));
+    });
 }
 
 function tail(

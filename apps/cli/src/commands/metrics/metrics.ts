@@ -1,9 +1,8 @@
 import { AspenError } from "@aspenjs/api";
 import type { MetricFamily, NodeReading } from "@aspenjs/prometheus";
-import { Command } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { limits } from "../../limits.ts";
 import type { Report } from "../../output/report.ts";
 import { probeCluster, probeNode } from "../../probe/cluster-probe.ts";
@@ -17,8 +16,8 @@ interface MetricsOptions {
 
 const parsePort = (text: string): number => parseCount(text, 0, 65_535);
 
-export function metricsCommand(runner: CommandRunner): Command {
-  return new Command("metrics")
+export function metricsCommand(): AspenCommand {
+  return new AspenCommand("metrics")
     .summary("print or serve metrics for Prometheus")
     .description(
       "Prints the metrics of one node, or of every member, in the text format of Prometheus. With --serve it serves them over\n" +
@@ -31,16 +30,11 @@ export function metricsCommand(runner: CommandRunner): Command {
       `serve the metrics until Ctrl-C (port ${limits.metricsPortDefault})`,
       argParser(parsePort),
     )
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen metrics --endpoint 127.0.0.1:7600", "one node"],
-        ["aspen metrics --cluster --serve 9464", "all members, at http://127.0.0.1:9464/metrics"],
-      ),
+    .examples(
+      ["aspen metrics --endpoint 127.0.0.1:7600", "one node"],
+      ["aspen metrics --cluster --serve 9464", "all members, at http://127.0.0.1:9464/metrics"],
     )
-    .action((options: MetricsOptions, command: Command) =>
-      runner.run(command, (invocation) => printOrServe(invocation, options)),
-    );
+    .run(printOrServe);
 }
 
 async function printOrServe(invocation: Invocation, { cluster = false, serve }: MetricsOptions): Promise<void> {

@@ -1,6 +1,4 @@
-import { Command } from "commander";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import {
   peerClusterAddCommand,
   peerClusterDisableCommand,
@@ -11,32 +9,27 @@ import {
 } from "./settings.ts";
 import { peerClusterListCommand, peerClusterStatusCommand } from "./status.ts";
 
-export function peerClusterCommand(runner: CommandRunner): Command {
-  const peerCluster = new Command("peer-cluster")
+export function peerClusterCommand(): AspenCommand {
+  return new AspenCommand("peer-cluster")
     .summary("import keys of other clusters")
     .description(
       "Imports keys that other clusters share in a document. This cluster keeps its own value of a key that it has set\n" +
         "itself, and remembers where each imported key comes from.",
     )
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen doc create shared --export app/", "in the other cluster"],
-        ["aspen doc share shared --access read", "in the other cluster: prints a ticket"],
-        ["aspen peer-cluster add berlin TICKET", "in this one"],
-        ["aspen peer-cluster status berlin", ""],
-      ),
+    .examples(
+      ["aspen doc create shared --export app/", "in the other cluster"],
+      ["aspen doc share shared --access read", "in the other cluster: prints a ticket"],
+      ["aspen peer-cluster add berlin TICKET", "in this one"],
+      "aspen peer-cluster status berlin",
+    )
+    .subcommands(
+      peerClusterAddCommand(),
+      peerClusterListCommand(),
+      peerClusterFilterCommand(),
+      peerClusterPriorityCommand(),
+      peerClusterEnableCommand(),
+      peerClusterDisableCommand(),
+      peerClusterRemoveCommand(),
+      peerClusterStatusCommand(),
     );
-  const builders = [
-    peerClusterAddCommand,
-    peerClusterListCommand,
-    peerClusterFilterCommand,
-    peerClusterPriorityCommand,
-    peerClusterEnableCommand,
-    peerClusterDisableCommand,
-    peerClusterRemoveCommand,
-    peerClusterStatusCommand,
-  ];
-  for (const build of builders) peerCluster.addCommand(build(runner));
-  return peerCluster;
 }

@@ -4,8 +4,8 @@ import { protocolLimits } from "@aspenjs/protocol";
 import { Command, Option } from "commander";
 import { argParser, parseCount, repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { readTicketArgument } from "../doc/ticket-argument.ts";
 import { findPeerCluster, NAME_ARGUMENT } from "./peer-cluster-argument.ts";
 
@@ -16,7 +16,7 @@ interface FilterOptions {
 
 const parsePriority = argParser((text) => parseCount(text, 0, protocolLimits.documentPriorityMax));
 
-function addFilterOptions(command: Command): Command {
+function addFilterOptions(command: AspenCommand): AspenCommand {
   return command
     .option("--prefix <prefix...>", "only keys with these prefixes (default: all)", repeatableArgParser(parsePrefix))
     .option("--exclude <prefix...>", "no keys with these prefixes", repeatableArgParser(parsePrefix));
@@ -27,8 +27,8 @@ function parsePrefix(text: string): string {
   throw new UsageError("an empty prefix matches every key");
 }
 
-export function peerClusterAddCommand(runner: CommandRunner): Command {
-  return addFilterOptions(new Command("add"))
+export function peerClusterAddCommand(): AspenCommand {
+  return addFilterOptions(new AspenCommand("add"))
     .summary("import the keys that another cluster shares")
     .description(
       "Takes over keys from the document of another cluster. Updates and deletions follow. Keys that were set in this cluster\n" +
@@ -43,109 +43,95 @@ export function peerClusterAddCommand(runner: CommandRunner): Command {
         .default(100),
     )
     .option("--disabled", "import nothing before it is enabled")
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen doc create shared --export app/", "in the other cluster"],
-        ["aspen doc share shared --access read", "in the other cluster: prints the ticket"],
-        ["aspen peer-cluster add berlin TICKET", "in this one"],
-      ),
+    .examples(
+      ["aspen doc create shared --export app/", "in the other cluster"],
+      ["aspen doc share shared --access read", "in the other cluster: prints the ticket"],
+      ["aspen peer-cluster add berlin TICKET", "in this one"],
     )
-    .action(
-      (
+    .run(
+      async (
+        invocation,
         name: string,
         text: string,
         options: FilterOptions & { readonly priority: number; readonly disabled?: boolean },
         command: Command,
-      ) =>
-        runner.run(command, async (invocation) => {
-          const { prefix, exclude, priority, disabled = false } = options;
-          const ticket = await readTicketArgument(invocation, text);
-          const done = await invocation.withClient(async ({ documents }) => {
-            const exists = (await documents.list()).some((each) => each.name === name && each.imported !== undefined);
-            const hasPriority = !exists || command.getOptionValueSource("priority") === "cli";
-            await documents.create(name, {
-              ticket,
-              ...(prefix === undefined ? {} : { prefixes: prefix }),
-              ...(exclude === undefined ? {} : { excludedPrefixes: exclude }),
-              ...(hasPriority ? { priority } : {}),
-              ...(disabled ? { isEnabled: false } : {}),
-            });
-            return exists ? "has the new ticket" : "is added";
+      ) => {
+        const { prefix, exclude, priority, disabled = false } = options;
+        const ticket = await readTicketArgument(invocation, text);
+        const done = await invocation.withClient(async ({ documents }) => {
+          const exists = (await documents.list()).some((each) => each.name === name && each.imported !== undefined);
+          const hasPriority = !exists || command.getOptionValueSource("priority") === "cli";
+          await documents.create(name, {
+            ticket,
+            ...(prefix === undefined ? {} : { prefixes: prefix }),
+            ...(exclude === undefined ? {} : { excludedPrefixes: exclude }),
+            ...(hasPriority ? { priority } : {}),
+            ...(disabled ? { isEnabled: false } : {}),
           });
-          await printDone(invocation, name, disabled ? `${done}, and disabled` : done);
-        }),
+          return exists ? "has the new ticket" : "is added";
+        });
+        await printDone(invocation, name, disabled ? `${done}, and disabled` : done);
+      },
     );
 }
 
-export function peerClusterFilterCommand(runner: CommandRunner): Command {
-  return addFilterOptions(new Command("filter"))
+export function peerClusterFilterCommand(): AspenCommand {
+  return addFilterOptions(new AspenCommand("filter"))
     .summary("choose which keys are imported")
     .description("Replaces the filter of a peer cluster. Keys that it no longer covers stay as they are.")
     .argument(...NAME_ARGUMENT)
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen peer-cluster filter berlin --prefix app/ --exclude app/tmp/", ""],
-        ["aspen peer-cluster filter berlin", "all keys"],
-      ),
-    )
-    .action((name: string, { prefix = [], exclude = [] }: FilterOptions, command: Command) =>
-      runner.run(command, (invocation) =>
-        change(invocation, name, { prefixes: prefix, excludedPrefixes: exclude }, "has a new filter"),
-      ),
+    .examples("aspen peer-cluster filter berlin --prefix app/ --exclude app/tmp/", [
+      "aspen peer-cluster filter berlin",
+      "all keys",
+    ])
+    .run((invocation, name: string, { prefix = [], exclude = [] }: FilterOptions) =>
+      change(invocation, name, { prefixes: prefix, excludedPrefixes: exclude }, "has a new filter"),
     );
 }
 
-export function peerClusterPriorityCommand(runner: CommandRunner): Command {
-  return new Command("priority")
+export function peerClusterPriorityCommand(): AspenCommand {
+  return new AspenCommand("priority")
     .summary("choose which cluster provides a key that several have")
     .description("If several peer clusters have a key, the one with the lowest number provides it.")
     .argument(...NAME_ARGUMENT)
     .argument("<number>", "from 0; the default is 100", parsePriority)
-    .addHelpText("after", examples(["aspen peer-cluster priority berlin 10", ""]))
-    .action((name: string, priority: number, _options: object, command: Command) =>
-      runner.run(command, (invocation) => change(invocation, name, { priority }, `has priority ${priority}`)),
+    .examples("aspen peer-cluster priority berlin 10")
+    .run((invocation, name: string, priority: number) =>
+      change(invocation, name, { priority }, `has priority ${priority}`),
     );
 }
 
-export function peerClusterEnableCommand(runner: CommandRunner): Command {
-  return new Command("enable")
+export function peerClusterEnableCommand(): AspenCommand {
+  return new AspenCommand("enable")
     .summary("import keys again")
     .description("Continues the import from a peer cluster that was disabled.")
     .argument(...NAME_ARGUMENT)
-    .addHelpText("after", examples(["aspen peer-cluster enable berlin", ""]))
-    .action((name: string, _options: object, command: Command) =>
-      runner.run(command, (invocation) => change(invocation, name, { isEnabled: true }, "is enabled")),
-    );
+    .examples("aspen peer-cluster enable berlin")
+    .run((invocation, name: string) => change(invocation, name, { isEnabled: true }, "is enabled"));
 }
 
-export function peerClusterDisableCommand(runner: CommandRunner): Command {
-  return new Command("disable")
+export function peerClusterDisableCommand(): AspenCommand {
+  return new AspenCommand("disable")
     .summary("stop importing keys")
     .description("Stops the import from a peer cluster. The keys that it has provided stay as they are.")
     .argument(...NAME_ARGUMENT)
-    .addHelpText("after", examples(["aspen peer-cluster disable berlin", ""]))
-    .action((name: string, _options: object, command: Command) =>
-      runner.run(command, (invocation) => change(invocation, name, { isEnabled: false }, "is disabled")),
-    );
+    .examples("aspen peer-cluster disable berlin")
+    .run((invocation, name: string) => change(invocation, name, { isEnabled: false }, "is disabled"));
 }
 
-export function peerClusterRemoveCommand(runner: CommandRunner): Command {
-  return new Command("rm")
+export function peerClusterRemoveCommand(): AspenCommand {
+  return new AspenCommand("rm")
     .summary("remove a peer cluster")
     .description("Ends the import from a peer cluster for good. The keys that it has provided stay as they are.")
     .argument(...NAME_ARGUMENT)
-    .addHelpText("after", examples(["aspen peer-cluster rm berlin", ""]))
-    .action((name: string, _options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        await invocation.withClient(async ({ documents }) => {
-          await findPeerCluster(documents, name);
-          await documents.remove(name);
-        });
-        await printDone(invocation, name, "is removed");
-      }),
-    );
+    .examples("aspen peer-cluster rm berlin")
+    .run(async (invocation, name: string) => {
+      await invocation.withClient(async ({ documents }) => {
+        await findPeerCluster(documents, name);
+        await documents.remove(name);
+      });
+      await printDone(invocation, name, "is removed");
+    });
 }
 
 async function change(

@@ -1,61 +1,52 @@
 import { AspenError, type DocumentStatus, type KeyTransfer } from "@aspenjs/api";
 import { formatCount, formatDuration, printable } from "@aspenjs/operator";
-import { Command } from "commander";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
 import { formatFields, formatTable } from "../../output/table.ts";
 import { statusJson } from "../doc/list.ts";
 import { findPeerCluster } from "./peer-cluster-argument.ts";
 
-export function peerClusterListCommand(runner: CommandRunner): Command {
-  return new Command("ls")
+export function peerClusterListCommand(): AspenCommand {
+  return new AspenCommand("ls")
     .summary("list the peer clusters")
     .description("Lists the clusters whose keys this one imports, the first provider of a key first.")
-    .addHelpText("after", examples(["aspen peer-cluster ls", ""]))
-    .action((_options: object, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const documents = await invocation.withClient((client) => client.documents.list());
-        const peers = documents.filter(({ imported }) => imported !== undefined);
-        await invocation.print(listReport(peers.toSorted((left, right) => priorityOf(left) - priorityOf(right))));
-      }),
-    );
+    .examples("aspen peer-cluster ls")
+    .run(async (invocation) => {
+      const documents = await invocation.withClient((client) => client.documents.list());
+      const peers = documents.filter(({ imported }) => imported !== undefined);
+      await invocation.print(listReport(peers.toSorted((left, right) => priorityOf(left) - priorityOf(right))));
+    });
 }
 
-export function peerClusterStatusCommand(runner: CommandRunner): Command {
-  return new Command("status")
+export function peerClusterStatusCommand(): AspenCommand {
+  return new AspenCommand("status")
     .summary("show how far an import is, or where a key comes from")
     .description(
       "Shows how far the import from a peer cluster is. With --key, shows which peer cluster provides a key.",
     )
     .argument("[name]", "the name of the peer cluster here")
     .option("--key <key>", "a key of this cluster")
-    .addHelpText(
-      "after",
-      examples(["aspen peer-cluster status berlin", ""], ["aspen peer-cluster status --key app/name", ""]),
-    )
-    .action((name: string | undefined, { key }: { readonly key?: string }, command: Command) =>
-      runner.run(command, (invocation) =>
-        invocation.withClient(async ({ documents }) => {
-          if (key !== undefined) {
-            const origin = await documents.originOf(key);
-            if (origin === undefined) throw new AspenError("not_found", `key "${key}" was not imported`);
-            const { document = null, documentId, isCurrent } = origin;
-            const from = document === null ? "a peer cluster that was removed" : printable(document);
-            const text = isCurrent ? `provided by ${from}` : `set here since; it was provided by ${from} before`;
-            return invocation.print({
-              json: { key, peerCluster: document, documentId, isCurrent },
-              table: () => text,
-              raw: () => `${document ?? ""}\n`,
-            });
-          }
-          const statuses = name === undefined ? await documents.list() : [await findPeerCluster(documents, name)];
-          const peers = statuses.filter(({ imported }) => imported !== undefined);
-          if (peers.length === 0) throw new AspenError("not_found", "this cluster has no peer clusters");
-          for (const status of peers) await invocation.print(statusReport(status));
-          return undefined;
-        }),
-      ),
+    .examples("aspen peer-cluster status berlin", "aspen peer-cluster status --key app/name")
+    .run((invocation, name: string | undefined, { key }: { readonly key?: string }) =>
+      invocation.withClient(async ({ documents }) => {
+        if (key !== undefined) {
+          const origin = await documents.originOf(key);
+          if (origin === undefined) throw new AspenError("not_found", `key "${key}" was not imported`);
+          const { document = null, documentId, isCurrent } = origin;
+          const from = document === null ? "a peer cluster that was removed" : printable(document);
+          const text = isCurrent ? `provided by ${from}` : `set here since; it was provided by ${from} before`;
+          return invocation.print({
+            json: { key, peerCluster: document, documentId, isCurrent },
+            table: () => text,
+            raw: () => `${document ?? ""}\n`,
+          });
+        }
+        const statuses = name === undefined ? await documents.list() : [await findPeerCluster(documents, name)];
+        const peers = statuses.filter(({ imported }) => imported !== undefined);
+        if (peers.length === 0) throw new AspenError("not_found", "this cluster has no peer clusters");
+        for (const status of peers) await invocation.print(statusReport(status));
+        return undefined;
+      }),
     );
 }
 

@@ -1,9 +1,9 @@
 import { limits as apiLimits, type SqlStore } from "@aspenjs/api";
 import { decodeText, formatBytes, formatCount, formatDuration, parseDuration, UsageError } from "@aspenjs/operator";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { consistencyOption } from "../../invocation/read-options.ts";
 import { limits } from "../../limits.ts";
 import { readLines } from "../../terminal/line-reader.ts";
@@ -22,8 +22,8 @@ Without a statement, a terminal gets a prompt (enter .help there). Other input i
 semicolon; the command stops at the first one that fails.
 `;
 
-export function sqlCommand(runner: CommandRunner): Command {
-  return new Command("sql")
+export function sqlCommand(): AspenCommand {
+  return new AspenCommand("sql")
     .summary("run SQL queries")
     .description(
       "Runs a SELECT statement, or EXPLAIN QUERY PLAN of one, on the data at one revision. Queries cannot change data.",
@@ -36,24 +36,20 @@ export function sqlCommand(runner: CommandRunner): Command {
         .argParser(argParser(parseTimeout))
         .default(apiLimits.sqlDeadlineMsDefault, formatDuration(apiLimits.sqlDeadlineMsDefault)),
     )
-    .addHelpText(
-      "after",
-      `${HELP}${examples(
-        ["aspen sql 'SELECT key, version FROM kv LIMIT 10'", ""],
-        ["aspen sql 'SELECT count(*) FROM kv WHERE key LIKE ?' 'job/%'", ""],
-        ["aspen sql 'SELECT * FROM leases' -o json", ""],
-        ["aspen sql", "opens a prompt"],
-        ["aspen sql < report.sql", ""],
-      )}`,
+    .notes(HELP)
+    .examples(
+      "aspen sql 'SELECT key, version FROM kv LIMIT 10'",
+      "aspen sql 'SELECT count(*) FROM kv WHERE key LIKE ?' 'job/%'",
+      "aspen sql 'SELECT * FROM leases' -o json",
+      ["aspen sql", "opens a prompt"],
+      "aspen sql < report.sql",
     )
-    .action((statement: string | undefined, parameters: readonly string[], options: QueryOptions, command: Command) =>
-      runner.run(command, (invocation) =>
-        invocation.withClient(async ({ sql }) => {
-          if (statement !== undefined) return runQuery(invocation, sql, statement, options, parameters);
-          if (!invocation.host.terminal.input.isTty) return runInput(invocation, sql, options);
-          return runPrompt(invocation, sql, options);
-        }),
-      ),
+    .run((invocation, statement: string | undefined, parameters: readonly string[], options: QueryOptions) =>
+      invocation.withClient(async ({ sql }) => {
+        if (statement !== undefined) return runQuery(invocation, sql, statement, options, parameters);
+        if (!invocation.host.terminal.input.isTty) return runInput(invocation, sql, options);
+        return runPrompt(invocation, sql, options);
+      }),
     );
 }
 

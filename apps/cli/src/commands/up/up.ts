@@ -1,11 +1,11 @@
 import { resolve } from "node:path";
 import { DATA_DIRECTORY_DEFAULT } from "@aspenjs/operator/fs";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { argParser, parseCount } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
-import { examples } from "../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../invocation/invocation.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Invocation } from "../../invocation/invocation.ts";
 import { limits } from "../../limits.ts";
 import { Interruption } from "../../terminal/interruption.ts";
 
@@ -16,8 +16,8 @@ interface UpOptions {
   readonly once?: boolean;
 }
 
-export function upCommand(runner: CommandRunner): Command {
-  return new Command("up")
+export function upCommand(): AspenCommand {
+  return new AspenCommand("up")
     .summary("run a local cluster")
     .description(
       "Runs a cluster of nodes on this machine, in the foreground. The first start creates the cluster, later ones resume it.\n" +
@@ -40,18 +40,13 @@ export function upCommand(runner: CommandRunner): Command {
         "run a self-test in a temporary directory: import data, kill the leader meanwhile, and compare the data of all nodes",
       ).conflicts("data"),
     )
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen up", "three nodes, with their data in .aspen"],
-        ["aspen up --nodes 5 --data /tmp/five --port 7700", ""],
-        ["aspen up --once", "exits with 0 if all nodes have the same data"],
-      ),
+    .examples(
+      ["aspen up", "three nodes, with their data in .aspen"],
+      "aspen up --nodes 5 --data /tmp/five --port 7700",
+      ["aspen up --once", "exits with 0 if all nodes have the same data"],
     )
-    .action((options: UpOptions, command: Command) =>
-      runner.run(command, (invocation) =>
-        options.once === true ? selfTest(invocation, options) : run(invocation, options),
-      ),
+    .run((invocation, options: UpOptions) =>
+      options.once === true ? selfTest(invocation, options) : run(invocation, options),
     );
 }
 

@@ -3,14 +3,13 @@ import type { ClusterState, NodeRecord } from "@aspenjs/api";
 import { createFile, makeDirectory, systemErrorCode } from "@aspenjs/api/fs";
 import { parseMember, UsageError } from "@aspenjs/operator";
 import { DATA_DIRECTORY_DEFAULT, readNodeFile, recordOf, TICKET_FILE_NAME } from "@aspenjs/operator/fs";
-import { Command } from "commander";
 import { argParser, repeatableArgParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { readSecretArgument } from "../../../arguments/secret-argument.ts";
 import { mintAdminTicket } from "../../../admin-ticket.ts";
 import { writeOutput } from "../../../content/output.ts";
-import { examples } from "../../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../../invocation/invocation.ts";
+import { AspenCommand } from "../../../invocation/aspen-command.ts";
+import type { Invocation } from "../../../invocation/invocation.ts";
 import { stateReport } from "../state-report.ts";
 
 interface InitOptions {
@@ -20,8 +19,8 @@ interface InitOptions {
   readonly ticketOut?: string;
 }
 
-export function clusterInitCommand(runner: CommandRunner): Command {
-  return new Command("init")
+export function clusterInitCommand(): AspenCommand {
+  return new AspenCommand("init")
     .summary("initialize a new cluster")
     .description(
       "Initializes a cluster of running nodes that do not belong to a cluster yet. Run it once per cluster. The nodes must\n" +
@@ -43,27 +42,22 @@ export function clusterInitCommand(runner: CommandRunner): Command {
       "with --secret-file, write the admin ticket to this file (default: .aspen/ticket, unless it exists)",
       argParser(parsePath),
     )
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen cluster init --secret-file cluster.secret --node-file 1/node.json 2/node.json 3/node.json", ""],
-        ["aspen cluster init --member 1=12D3Koo…@/ip4/10.0.0.1/tcp/7600 2=12D3Koo…@/ip4/10.0.0.2/tcp/7600", ""],
-      ),
+    .examples(
+      "aspen cluster init --secret-file cluster.secret --node-file 1/node.json 2/node.json 3/node.json",
+      "aspen cluster init --member 1=12D3Koo…@/ip4/10.0.0.1/tcp/7600 2=12D3Koo…@/ip4/10.0.0.2/tcp/7600",
     )
-    .action((options: InitOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const members = await readMembers(options, invocation.host.workingDirectory);
-        const { state, ticketFile } = await initialize(invocation, members, options);
-        await invocation.print(stateReport(state));
-        if (ticketFile !== undefined) invocation.hint(`The admin ticket is in ${ticketFile}; keep it secret.`);
-        else if (options.secretFile !== undefined) {
-          invocation.hint(
-            "No ticket was written, because .aspen/ticket exists or cannot be written; " +
-              `"aspen cluster ticket --secret-file FILE --node-file FILE --access admin" makes one`,
-          );
-        }
-      }),
-    );
+    .run(async (invocation, options: InitOptions) => {
+      const members = await readMembers(options, invocation.host.workingDirectory);
+      const { state, ticketFile } = await initialize(invocation, members, options);
+      await invocation.print(stateReport(state));
+      if (ticketFile !== undefined) invocation.hint(`The admin ticket is in ${ticketFile}; keep it secret.`);
+      else if (options.secretFile !== undefined) {
+        invocation.hint(
+          "No ticket was written, because .aspen/ticket exists or cannot be written; " +
+            `"aspen cluster ticket --secret-file FILE --node-file FILE --access admin" makes one`,
+        );
+      }
+    });
 }
 
 async function readMembers(

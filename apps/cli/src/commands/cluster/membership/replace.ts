@@ -10,12 +10,11 @@ import {
   type Replacement,
 } from "@aspenjs/operator";
 import { readNodeArgument } from "@aspenjs/operator/fs";
-import { Command } from "commander";
 import { argParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";
-import { examples } from "../../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../../invocation/invocation.ts";
+import { AspenCommand } from "../../../invocation/aspen-command.ts";
+import type { Invocation } from "../../../invocation/invocation.ts";
 import { limits } from "../../../limits.ts";
 import { StepStatus } from "../../../output/status-line.ts";
 import { probeCluster } from "../../../probe/cluster-probe.ts";
@@ -38,8 +37,8 @@ interface Request {
   readonly mayBeAlive: boolean;
 }
 
-export function clusterReplaceCommand(runner: CommandRunner): Command {
-  return new Command("replace")
+export function clusterReplaceCommand(): AspenCommand {
+  return new AspenCommand("replace")
     .summary("replace a failed voter with another node")
     .description(
       "Adds the new node as a learner, waits until it has caught up, then makes it a voter and removes the failed voter in\n" +
@@ -50,19 +49,14 @@ export function clusterReplaceCommand(runner: CommandRunner): Command {
     .argument("[new]", "a running node as ID=PEERID@ADDRESS, or the ID of a learner", argParser(parseSuccessor))
     .option("--node-file <file>", "the node.json in the data directory of the new node", argParser(parsePath))
     .option("--alive", "replace the voter even if it is running")
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen cluster replace 2 --node-file /var/lib/aspen-4/node.json", ""],
-        ["aspen cluster replace 2 4", "node 4 is already a learner"],
-      ),
-    )
-    .action((failed: NodeId, successor: Successor | undefined, options: ReplaceOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const given = await readSuccessor(successor, options, invocation.host.workingDirectory);
-        return replaceAndPrint(invocation, requestOf(failed, given, options.alive === true));
-      }),
-    );
+    .examples("aspen cluster replace 2 --node-file /var/lib/aspen-4/node.json", [
+      "aspen cluster replace 2 4",
+      "node 4 is already a learner",
+    ])
+    .run(async (invocation, failed: NodeId, successor: Successor | undefined, options: ReplaceOptions) => {
+      const given = await readSuccessor(successor, options, invocation.host.workingDirectory);
+      return replaceAndPrint(invocation, requestOf(failed, given, options.alive === true));
+    });
 }
 
 function requestOf(failed: NodeId, given: Successor, mayBeAlive: boolean): Request {

@@ -1,11 +1,11 @@
 import { unreachable } from "@aspenjs/api";
 import { formatDuration, parseDuration, UsageError } from "@aspenjs/operator";
 import type { SecretRotation, SecretRotationStatus } from "@aspenjs/protocol";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { argParser } from "../../../arguments/arg-parser.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";
-import { examples } from "../../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../../invocation/invocation.ts";
+import { AspenCommand } from "../../../invocation/aspen-command.ts";
+import type { Invocation } from "../../../invocation/invocation.ts";
 import { limits } from "../../../limits.ts";
 import type { Report } from "../../../output/report.ts";
 import { formatFields } from "../../../output/table.ts";
@@ -31,8 +31,8 @@ ${NOT_ENDED}`;
 
 const RETIRED = `The old secret is retired, and the client, blob and join tickets made with it.\n${NOT_ENDED}`;
 
-export function clusterRotateSecretCommand(runner: CommandRunner): Command {
-  return new Command("rotate-secret")
+export function clusterRotateSecretCommand(): AspenCommand {
+  return new AspenCommand("rotate-secret")
     .summary("replace the cluster secret without downtime")
     .description(
       "Sends a new cluster secret to every member, and waits until all members have stored it. From then on the cluster\n" +
@@ -56,22 +56,17 @@ export function clusterRotateSecretCommand(runner: CommandRunner): Command {
         .conflicts(["finish", "force"]),
     )
     .option("--force", "do not wait for members without the new secret; a quorum must have it")
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen cluster rotate-secret --finish-after 10m > new.ticket", "or step by step:"],
-        ["aspen cluster rotate-secret", ""],
-        ["aspen cluster ticket --access admin > new.ticket", ""],
-        ["aspen cluster rotate-secret --finish --ticket-file new.ticket", ""],
-      ),
+    .examples(
+      ["aspen cluster rotate-secret --finish-after 10m > new.ticket", "or step by step:"],
+      "aspen cluster rotate-secret",
+      "aspen cluster ticket --access admin > new.ticket",
+      "aspen cluster rotate-secret --finish --ticket-file new.ticket",
     )
-    .action((options: RotateSecretOptions, command: Command) =>
-      runner.run(command, (invocation) => {
-        const { finishAfter } = options;
-        if (finishAfter !== undefined) return rotateInOneRun(invocation, finishAfter);
-        return invocation.withClient((client) => takeStep(invocation, client, options));
-      }),
-    );
+    .run((invocation, options: RotateSecretOptions) => {
+      const { finishAfter } = options;
+      if (finishAfter !== undefined) return rotateInOneRun(invocation, finishAfter);
+      return invocation.withClient((client) => takeStep(invocation, client, options));
+    });
 }
 
 async function takeStep(

@@ -9,14 +9,14 @@ import {
   ticketKindOf,
   type TicketAccess,
 } from "@aspenjs/protocol";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { argParser, repeatableArgParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { readSecretArgument } from "../../../arguments/secret-argument.ts";
 import { readTicketOf, TICKET_FORMS } from "../../../arguments/ticket-argument.ts";
 import { mintTicket } from "../../../admin-ticket.ts";
-import { examples } from "../../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../../invocation/invocation.ts";
+import { AspenCommand } from "../../../invocation/aspen-command.ts";
+import type { Invocation } from "../../../invocation/invocation.ts";
 import type { Report } from "../../../output/report.ts";
 import { formatFields } from "../../../output/table.ts";
 import { revokeInCluster } from "../../doc/revoke.ts";
@@ -39,8 +39,8 @@ const DESCRIPTION =
   "ticket. A ticket cannot outlive the one that issues it: revoking a ticket also revokes those that were issued with it.\n" +
   "--decode prints the contents of a ticket without connecting to the cluster.";
 
-export function clusterTicketCommand(runner: CommandRunner): Command {
-  return new Command("ticket")
+export function clusterTicketCommand(): AspenCommand {
+  return new AspenCommand("ticket")
     .summary("issue, decode or revoke tickets")
     .description(DESCRIPTION)
     .argument(
@@ -78,35 +78,27 @@ export function clusterTicketCommand(runner: CommandRunner): Command {
         "decode",
       ]),
     )
-    .addHelpText(
-      "after",
-      examples(
-        ["aspen cluster ticket --access write --prefix app/ --ttl 24h", ""],
-        [
-          "aspen cluster ticket --access admin --secret-file cluster.secret --endpoint 10.0.0.1:7600",
-          "without a ticket",
-        ],
-        ["aspen cluster ticket --join > join.ticket", "for aspen-node --join-ticket-file"],
-        ["aspen cluster ticket --decode", "the ticket in use"],
-        ["aspen cluster ticket --revoke 000102030405060708090a0b0c0d0e0f", "by ID, as printed by --decode"],
-      ),
+    .examples(
+      "aspen cluster ticket --access write --prefix app/ --ttl 24h",
+      ["aspen cluster ticket --access admin --secret-file cluster.secret --endpoint 10.0.0.1:7600", "without a ticket"],
+      ["aspen cluster ticket --join > join.ticket", "for aspen-node --join-ticket-file"],
+      ["aspen cluster ticket --decode", "the ticket in use"],
+      ["aspen cluster ticket --revoke 000102030405060708090a0b0c0d0e0f", "by ID, as printed by --decode"],
     )
-    .action((text: string | undefined, options: TicketOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        if (options.decode === true) {
-          const decoded = await (text === undefined ? invocation.findTicket() : readTicketOf(invocation, text));
-          return invocation.print(await decodedReport(decoded));
-        }
-        if (options.revoke === true) return invocation.print(await revoke(invocation, text));
-        if (text !== undefined) throw new UsageError("a ticket argument requires --decode or --revoke");
-        const ticket = await (options.secretFile === undefined
-          ? issue(invocation, options)
-          : signTicket(invocation, options.secretFile, options));
-        // As in `aspen cluster ticket > FILE`, where the shell creates a file that all users can read.
-        invocation.host.terminal.output.makePrivate?.();
-        return invocation.print(issuedReport(ticket));
-      }),
-    );
+    .run(async (invocation, text: string | undefined, options: TicketOptions) => {
+      if (options.decode === true) {
+        const decoded = await (text === undefined ? invocation.findTicket() : readTicketOf(invocation, text));
+        return invocation.print(await decodedReport(decoded));
+      }
+      if (options.revoke === true) return invocation.print(await revoke(invocation, text));
+      if (text !== undefined) throw new UsageError("a ticket argument requires --decode or --revoke");
+      const ticket = await (options.secretFile === undefined
+        ? issue(invocation, options)
+        : signTicket(invocation, options.secretFile, options));
+      // As in `aspen cluster ticket > FILE`, where the shell creates a file that all users can read.
+      invocation.host.terminal.output.makePrivate?.();
+      return invocation.print(issuedReport(ticket));
+    });
 }
 
 /** An empty text is more likely an unset variable in a script than a request for every key. @throws UsageError */

@@ -1,29 +1,24 @@
 import { AspenError } from "@aspenjs/api";
 import { printableEntryValue } from "@aspenjs/operator";
-import { Command } from "commander";
-import { examples } from "../../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../../invocation/invocation.ts";
+import { AspenCommand } from "../../../invocation/aspen-command.ts";
+import type { Invocation } from "../../../invocation/invocation.ts";
 import { entryJson, rawValue } from "../../../output/entry-output.ts";
 import type { JsonValue, Report } from "../../../output/report.ts";
 import { formatTable } from "../../../output/table.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
 import { readKeyHistory, type KeyHistory, type PastChange } from "./key-history.ts";
 
-export function kvHistoryCommand(runner: CommandRunner): Command {
-  return new Command("history")
+export function kvHistoryCommand(): AspenCommand {
+  return new AspenCommand("history")
     .summary("list the changes of a key")
     .description("Lists the values that a key had, the oldest first, as far back as the cluster keeps its history.")
     .argument("<key>", "the key")
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 The cluster keeps changes for one hour, and at most the last 65,536 revisions or 32 MiB for all keys together. The current
 value of a key is always listed. If earlier changes are gone, the command says at which revision the history begins.
-${examples(["aspen kv history greeting", ""], ["aspen kv get greeting --revision 41", "one of these values"])}`,
-    )
-    .action((key: string, _options: object, command: Command) =>
-      runner.run(command, (invocation) => printHistory(invocation, key)),
-    );
+`)
+    .examples("aspen kv history greeting", ["aspen kv get greeting --revision 41", "one of these values"])
+    .run(printHistory);
 }
 
 async function printHistory(invocation: Invocation, key: string): Promise<void> {

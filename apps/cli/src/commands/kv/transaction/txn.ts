@@ -1,8 +1,7 @@
 import type { TransactionCommand } from "@aspenjs/api";
-import { Command } from "commander";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";
-import { examples } from "../../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../../invocation/invocation.ts";
+import { AspenCommand } from "../../../invocation/aspen-command.ts";
+import type { Invocation } from "../../../invocation/invocation.ts";
 import { limits } from "../../../limits.ts";
 import type { Host } from "../../../terminal/host.ts";
 import { readLines } from "../../../terminal/line-reader.ts";
@@ -33,27 +32,19 @@ Quote words as in a shell. Double quotes support escapes such as \\n, \\t, \\", 
 binary value. Arguments that start with a dash follow --.
 `;
 
-export function kvTxnCommand(runner: CommandRunner): Command {
-  return new Command("txn")
+export function kvTxnCommand(): AspenCommand {
+  return new AspenCommand("txn")
     .summary("run a transaction")
     .description(
       "Reads a transaction from standard input, in the format of etcdctl: comparisons, and the operations to run if they are\n" +
         "true or false. The operations run atomically, at one revision. Exits with 3 when a comparison is false.",
     )
-    .addHelpText(
-      "after",
-      `${FORMAT_HELP}${examples(
-        ["aspen kv txn", "prompts for each section"],
-        ["aspen kv txn < transaction.txt", ""],
-        [
-          `printf 'version("job") = "0"\\n\\nput job mine --ttl=30s\\n\\nget job\\n' | aspen kv txn`,
-          "take a lock, or print its owner",
-        ],
-      )}`,
-    )
-    .action((_options: object, command: Command) =>
-      runner.run(command, async (invocation) => runTransaction(invocation, await readTransaction(invocation.host))),
-    );
+    .notes(FORMAT_HELP)
+    .examples(["aspen kv txn", "prompts for each section"], "aspen kv txn < transaction.txt", [
+      `printf 'version("job") = "0"\\n\\nput job mine --ttl=30s\\n\\nget job\\n' | aspen kv txn`,
+      "take a lock, or print its owner",
+    ])
+    .run(async (invocation) => runTransaction(invocation, await readTransaction(invocation.host)));
 }
 
 async function runTransaction(invocation: Invocation, command: TransactionCommand): Promise<ExitCode> {

@@ -1,12 +1,11 @@
 import { limits as apiLimits, type ReadConsistency } from "@aspenjs/api";
 import type { OutputFile } from "@aspenjs/api/output";
 import { formatCount, UsageError, type CheckedStore } from "@aspenjs/operator";
-import { Command } from "commander";
 import { argParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";
-import { examples } from "../../../invocation/help.ts";
-import type { CommandRunner, Invocation } from "../../../invocation/invocation.ts";
+import { AspenCommand } from "../../../invocation/aspen-command.ts";
+import type { Invocation } from "../../../invocation/invocation.ts";
 import { consistencyOption } from "../../../invocation/read-options.ts";
 import { limits } from "../../../limits.ts";
 import { showTransfer } from "../../../output/transfer-progress.ts";
@@ -28,8 +27,8 @@ interface ExportChunk {
 
 const LINE_END = "}\n";
 
-export function kvExportCommand(runner: CommandRunner): Command {
-  return new Command("export")
+export function kvExportCommand(): AspenCommand {
+  return new AspenCommand("export")
     .summary("export keys to a JSON Lines file")
     .description(
       "Writes key-value pairs as one JSON object per line, sorted by the bytes of the keys. The same pairs always give the\n" +
@@ -38,32 +37,29 @@ export function kvExportCommand(runner: CommandRunner): Command {
     .argument("[prefix]", 'only keys with this prefix; "" exports all keys')
     .argument("[file]", "the file to write; - is standard output (default)", argParser(parsePath))
     .addOption(consistencyOption())
-    .addHelpText(
-      "after",
-      `
+    .notes(`
 An export reads the keys in pages, each at its own revision. It is not a snapshot if keys change in the meantime. A value
 above 1 MiB takes several lines.
-${examples(
-  ["aspen kv export > all.jsonl", ""],
-  ["aspen kv export user/ users.jsonl", "replaces the file when the export is complete"],
-  ['aspen kv export "" all.jsonl --endpoint 127.0.0.1:7602', "from this node"],
-)}`,
+`)
+    .examples(
+      "aspen kv export > all.jsonl",
+      ["aspen kv export user/ users.jsonl", "replaces the file when the export is complete"],
+      ['aspen kv export "" all.jsonl --endpoint 127.0.0.1:7602', "from this node"],
     )
-    .action(
-      (
+    .run(
+      async (
+        invocation,
         prefix: string | undefined,
         file: string | undefined,
         { consistency }: Pick<ExportOptions, "consistency">,
-        command: Command,
-      ) =>
-        runner.run(command, async (invocation) => {
-          const options = { prefix: prefix ?? "", consistency };
-          if (file !== undefined && file !== "-") return exportToFile(invocation, file, options);
-          const pairs = await exportTo(invocation, invocation.host.terminal.output, options);
-          invocation.hint(`${formatCount(pairs)} keys exported`);
-          if (pairs === 0 && file === undefined) assertNoFile(options.prefix, undefined);
-          return EXIT_CODES.ok;
-        }),
+      ) => {
+        const options = { prefix: prefix ?? "", consistency };
+        if (file !== undefined && file !== "-") return exportToFile(invocation, file, options);
+        const pairs = await exportTo(invocation, invocation.host.terminal.output, options);
+        invocation.hint(`${formatCount(pairs)} keys exported`);
+        if (pairs === 0 && file === undefined) assertNoFile(options.prefix, undefined);
+        return EXIT_CODES.ok;
+      },
     );
 }
 

@@ -1,18 +1,17 @@
 import { limits as apiLimits } from "@aspenjs/api";
 import { UsageError } from "@aspenjs/operator";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { argParser, parseCount } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
-import { examples } from "../../../invocation/help.ts";
-import type { CommandRunner } from "../../../invocation/invocation.ts";
+import { AspenCommand } from "../../../invocation/aspen-command.ts";
 import { limits } from "../../../limits.ts";
 import type { ImportOptions } from "./run-import.ts";
 import { HEADER_LINE_MAX, type CsvColumns } from "./source/csv-layout.ts";
 import { SOURCE_FORMATS } from "./source/source-format.ts";
 import { OTHER_TYPES } from "./source/store-objects.ts";
 
-export function kvImportCommand(runner: CommandRunner): Command {
-  return new Command("import")
+export function kvImportCommand(): AspenCommand {
+  return new AspenCommand("import")
     .summary("import keys from a file, also from the exports of other stores")
     .description(
       'Writes the keys and values of a file. Its format is recognised: JSON Lines as of "aspen kv export", the exports of\n' +
@@ -60,13 +59,18 @@ export function kvImportCommand(runner: CommandRunner): Command {
         initial: limits.importBatchPairsDefault,
       }),
     )
-    .addHelpText("after", HELP_NOTES)
-    .action((file: string, options: ImportOptions, command: Command) =>
-      runner.run(command, async (invocation) => {
-        const { runImport } = await import("./run-import.ts");
-        return runImport(invocation, file, options);
-      }),
-    );
+    .notes(HELP_NOTES)
+    .examples(
+      "aspen kv import users.jsonl",
+      ["aspen kv import dump.json --dry-run", "count the keys, and list what is wrong"],
+      ['etcdctl get "" --prefix -w json | aspen kv import -', "from etcd"],
+      "aspen kv import people.csv --columns email,name",
+      ["aspen kv export | aspen kv import - --ticket-file other/ticket", "copy from one cluster to another"],
+    )
+    .run(async (invocation, file: string, options: ImportOptions) => {
+      const { runImport } = await import("./run-import.ts");
+      return runImport(invocation, file, options);
+    });
 }
 
 const HELP_NOTES = `
@@ -82,13 +86,7 @@ Formats (--from), and how to export from other stores:
 A file is checked first: if it is incomplete or can be read in several ways, nothing is written. A pipe is written as it
 arrives. After Ctrl-C or an invalid line, the import completes the batches in flight, stops, and prints the last line up to
 which everything is written. Import the file again to write the rest: what is written already stays the same.
-${examples(
-  ["aspen kv import users.jsonl", ""],
-  ["aspen kv import dump.json --dry-run", "count the keys, and list what is wrong"],
-  ['etcdctl get "" --prefix -w json | aspen kv import -', "from etcd"],
-  ["aspen kv import people.csv --columns email,name", ""],
-  ["aspen kv export | aspen kv import - --ticket-file other/ticket", "copy from one cluster to another"],
-)}`;
+`;
 
 /** @throws UsageError */
 function parseEncoding(text: string): string {
