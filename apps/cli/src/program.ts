@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { findChangedArgument } from "@aspenjs/api/fs";
 import { printableLines, UsageError } from "@aspenjs/operator";
-import { Command } from "commander";
+import type { Command } from "commander";
 import { errorMessage } from "./error-message.ts";
 import { exitCodeOf, type ExitCode } from "./exit-code.ts";
 import { Program } from "./invocation/aspen-command.ts";

@@ -27,3 +27,16 @@ export function parseCount(text: string, min: number, max: number): number {
   if (/^\d+$/.test(text) && count >= min && count <= max) return count;
   throw new UsageError(`"${text}" is not an integer from ${min} to ${max}`);
 }
+
+/** A parser for commander of an integer in this range. */
+export function countParser(min: number, max = Number.MAX_SAFE_INTEGER): (text: string) => number {
+  return argParser((text) => parseCount(text, min, max));
+}
+
+/** An empty prefix is more likely an unset variable in a script than a request for every key. */
+export function prefixParser(remedy?: string): (text: string, previous?: string[]) => string[] {
+  return repeatableArgParser((text) => {
+    if (text !== "") return text;
+    throw new UsageError(`an empty prefix matches every key${remedy === undefined ? "" : `; ${remedy}`}`);
+  });
+}

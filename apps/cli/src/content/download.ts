@@ -46,7 +46,7 @@ export async function downloadTo(
   open: (options: CallOptions) => Promise<RemoteSource>,
   report: (downloaded: Downloaded) => Promise<void>,
 ): Promise<ExitCode> {
-  const interruption = watchForInterruption(invocation.host);
+  using interruption = watchForInterruption(invocation.host);
   const { signal } = interruption;
   let download: Download | undefined;
   try {
@@ -62,8 +62,6 @@ export async function downloadTo(
     }
     invocation.hint(`aspen: interrupted: ${printable(file)} was not written${kept}`);
     return EXIT_CODES.failed;
-  } finally {
-    interruption.end();
   }
 }
 

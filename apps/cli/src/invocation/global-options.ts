@@ -17,13 +17,7 @@ export interface GlobalOptions {
 }
 
 /** The options as commander names them. */
-interface ParsedOptions {
-  readonly output: OutputFormat;
-  readonly ticket?: string;
-  readonly ticketFile?: string;
-  readonly endpoint?: string;
-  readonly deadline: number;
-}
+type ParsedOptions = Omit<GlobalOptions, "deadlineMs"> & { readonly deadline: number };
 
 export function addGlobalOptions(program: Command): void {
   program

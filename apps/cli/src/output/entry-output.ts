@@ -2,7 +2,7 @@
 import { encodeValueBlob, type LeaseStatus, type ReadLabel } from "@aspenjs/api";
 import { entryValueFields, printable, printableEntryValue, type CheckedEntry } from "@aspenjs/operator";
 import type { JsonValue, TableView } from "./report.ts";
-import { formatTable, type Column } from "./table.ts";
+import { itemTable, right } from "./table.ts";
 
 type JsonObject = { readonly [name: string]: JsonValue };
 
@@ -40,30 +40,18 @@ export function isBoundToLease({ leaseId }: CheckedEntry): boolean {
   return leaseId !== undefined;
 }
 
-interface EntryColumn extends Column {
-  readonly cell: (entry: CheckedEntry, widthMax: number | undefined) => string;
-}
-
-const COLUMNS: readonly EntryColumn[] = [
-  { heading: "KEY", cell: ({ key }) => printable(key) },
-  { heading: "VERSION", align: "right", cell: ({ version }) => String(version) },
-  { heading: "MODIFIED", align: "right", cell: ({ modRevision }) => String(modRevision) },
-];
-const LEASE_COLUMN: EntryColumn = {
-  heading: "LEASE",
-  align: "right",
-  cell: ({ leaseId }) => String(leaseId ?? "-"),
-};
-const VALUE_COLUMN: EntryColumn = { heading: "VALUE", cell: printableEntryValue };
-
 export function entryTable(
   entries: readonly CheckedEntry[],
-  { style, widthMax }: TableView,
+  view: TableView,
   { keysOnly = false, showsLeases = entries.some(isBoundToLease) }: EntryTableOptions = {},
 ): string {
-  const columns = [...COLUMNS, ...(showsLeases ? [LEASE_COLUMN] : []), ...(keysOnly ? [] : [VALUE_COLUMN])];
-  const rows = entries.map((entry) => columns.map(({ cell }) => cell(entry, widthMax)));
-  return formatTable(columns, rows, { style, widthMax });
+  return itemTable(entries, view, {
+    KEY: ({ key }) => printable(key),
+    VERSION: right(({ version }) => version),
+    MODIFIED: right(({ modRevision }) => modRevision),
+    ...(showsLeases ? { LEASE: right(({ leaseId }) => leaseId ?? "-") } : {}),
+    ...(keysOnly ? {} : { VALUE: (entry) => printableEntryValue(entry, view.widthMax) }),
+  });
 }
 
 /**

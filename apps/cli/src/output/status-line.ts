@@ -23,6 +23,10 @@ export class StatusLine {
     if (this.#host.terminal.errors.isTty) void this.#host.terminal.errors.write(CLEAR_LINE);
   }
 
+  [Symbol.dispose](): void {
+    this.end();
+  }
+
   #draw(): void {
     const { errors } = this.#host.terminal;
     const text = this.#render(errors.isTty ? errors.columns : undefined);

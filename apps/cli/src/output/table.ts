@@ -41,6 +41,26 @@ export function formatTable(
   return [headings, ...rows.map(line)].join("\n");
 }
 
+type Cell<Item> = (item: Item) => string | number;
+
+/** A column that is aligned to the right, as numbers are. */
+export function right<Item>(cell: Cell<Item>): { readonly right: Cell<Item> } {
+  return { right: cell };
+}
+
+/** A table with a row for each item. The names of the columns are their headings. */
+export function itemTable<Item>(
+  items: readonly Item[],
+  options: TableOptions,
+  columns: Readonly<Record<string, Cell<Item> | { readonly right: Cell<Item> }>>,
+): string {
+  const list = Object.entries(columns).map(([heading, column]) =>
+    "right" in column ? ({ heading, align: "right", cell: column.right } as const) : { heading, cell: column },
+  );
+  const rows = items.map((item) => list.map(({ cell }) => String(cell(item))));
+  return formatTable(list, rows, options);
+}
+
 /** One name and value on each line. */
 export function formatFields(fields: readonly (readonly [string, string])[], style: Style = PLAIN_STYLE): string {
   const width = Math.max(...fields.map(([name]) => textWidth(name)));

@@ -1,11 +1,4 @@
-import {
-  AspenError,
-  type CallOptions,
-  type DocumentStatus,
-  type NodeId,
-  type NodeObservation,
-  type StateCheck,
-} from "@aspenjs/api";
+import { AspenError, type CallOptions, type DocumentStatus, type NodeId, type NodeObservation } from "@aspenjs/api";
 import { unreachableAfter, type Probe, type StuckDocument, type Unreachable } from "@aspenjs/operator";
 import type { Host, ClusterClient } from "../terminal/host.ts";
 
@@ -45,9 +38,10 @@ export async function probeEndpoint(
     try {
       const metrics = await client.cluster.getMetrics({ deadlineMs });
       const observation = await observationOf(client, metrics.nodeId, { deadlineMs });
-      const check = await stateCheckOf(client, metrics.nodeId, { deadlineMs });
+      const checked = await client.checkState({ deadlineMs, withDetails: true }).catch(ignoreRefusal);
+      const check = checked?.nodeId === metrics.nodeId ? checked : undefined;
       const { damage, details } = check ?? {};
-      const documents = await documentsOf(client, { deadlineMs });
+      const documents = (await client.documents.list({ deadlineMs }).catch(ignoreRefusal)) ?? [];
       const stuckDocuments = metrics.role === "leader" ? stuckAmong(documents) : [];
       const heldBackDocuments = documents.flatMap(({ name, heldBack }) =>
         heldBack ? [{ name, reasons: heldBack }] : [],
@@ -77,38 +71,13 @@ export async function observationOf(
   nodeId: NodeId,
   options?: CallOptions,
 ): Promise<NodeObservation | undefined> {
-  try {
-    const observation = await client.observe(options);
-    return observation.nodeId === nodeId ? observation : undefined;
-  } catch (error) {
-    if (error instanceof AspenError) return undefined;
-    throw error;
-  }
+  const observation = await client.observe(options).catch(ignoreRefusal);
+  return observation?.nodeId === nodeId ? observation : undefined;
 }
 
-/** Returns `undefined` if the node's release does not tell, or if another node has answered. */
-async function stateCheckOf(
-  client: ClusterClient,
-  nodeId: NodeId,
-  options: CallOptions,
-): Promise<StateCheck | undefined> {
-  try {
-    const check = await client.checkState({ ...options, withDetails: true });
-    return check.nodeId === nodeId ? check : undefined;
-  } catch (error) {
-    if (error instanceof AspenError) return undefined;
-    throw error;
-  }
-}
-
-/** Empty if the node's release has no documents, or if the ticket reaches none. */
-async function documentsOf(client: ClusterClient, options: CallOptions): Promise<readonly DocumentStatus[]> {
-  try {
-    return await client.documents.list(options);
-  } catch (error) {
-    if (error instanceof AspenError) return [];
-    throw error;
-  }
+/** A node refuses requests that its release does not know, and those that the ticket does not allow. */
+function ignoreRefusal(error: unknown): undefined {
+  if (!(error instanceof AspenError)) throw error;
 }
 
 function stuckAmong(documents: readonly DocumentStatus[]): readonly StuckDocument[] {

@@ -10,19 +10,19 @@ export class Interruption extends Error {
   }
 }
 
-export interface InterruptionWatch {
+export interface InterruptionWatch extends Disposable {
   /** Aborted at the first Ctrl-C. */
   readonly signal: AbortSignal;
   /** Resolves at the first Ctrl-C. */
   readonly interrupted: Promise<void>;
   /** Settles like the promise, or rejects with `Interruption` at the first Ctrl-C if that comes earlier. */
   guard<Value>(promise: Promise<Value>): Promise<Value>;
-  /** Restores the default handling of signals. */
+  /** Restores the default handling of signals, as disposing does. */
   end(): void;
 }
 
 /**
- * Handles Ctrl-C and requests to terminate until `end` is called. The first one asks the command to stop; the second one
+ * Handles Ctrl-C and requests to terminate until it is disposed. The first one asks the command to stop; the second one
  * calls `onSecond`, which ends the process unless another function is given.
  */
 export function watchForInterruption(host: Host, onSecond = () => host.exitNow()): InterruptionWatch {
@@ -43,6 +43,7 @@ export function watchForInterruption(host: Host, onSecond = () => host.exitNow()
     signal: stopping.signal,
     interrupted: interrupted.promise,
     end,
+    [Symbol.dispose]: end,
     guard: (promise) =>
       Promise.race([
         promise,
@@ -55,12 +56,10 @@ export function watchForInterruption(host: Host, onSecond = () => host.exitNow()
 
 /** Runs the work until it ends or the user presses Ctrl-C, which counts as success. */
 export async function runUntilInterrupted(host: Host, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
-  const interruption = watchForInterruption(host);
+  using interruption = watchForInterruption(host);
   try {
     await interruption.guard(work(interruption.signal));
   } catch (error) {
     if (!(error instanceof Interruption)) throw error;
-  } finally {
-    interruption.end();
   }
 }

@@ -20,12 +20,8 @@ export async function runSystemProgram(call: ProgramCall): Promise<number> {
     directory = await mkdtemp(join(tmpdir(), "aspen-input-"));
     const path = join(directory, "value");
     await writeFile(path, input);
-    const file = await open(path);
-    try {
-      return await run(call, file.fd);
-    } finally {
-      await file.close();
-    }
+    await using file = await open(path);
+    return await run(call, file.fd);
   } catch (error) {
     if (error instanceof UsageError || !(error instanceof Error && "syscall" in error)) throw error;
     throw new UsageError(

@@ -32,13 +32,9 @@ async function verify({ host }: Invocation, file: string): Promise<DescribedBack
   const handle = await openFile(resolve(host.workingDirectory, file));
   const { size } = await handle.stat();
   let doneBytes = 0;
-  const status = showBytes(host, () => doneBytes, { bytesTotal: size });
-  try {
-    const stream = handle.createReadStream({ highWaterMark: READ_BYTES });
-    return await describe(counted(stream, (byteLength) => (doneBytes += byteLength)));
-  } finally {
-    status.end();
-  }
+  using _status = showBytes(host, () => doneBytes, { bytesTotal: size });
+  const stream = handle.createReadStream({ highWaterMark: READ_BYTES });
+  return await describe(counted(stream, (byteLength) => (doneBytes += byteLength)));
 }
 
 async function openFile(path: string) {

@@ -9,7 +9,7 @@ import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
-import { formatTable } from "../../output/table.ts";
+import { itemTable, right } from "../../output/table.ts";
 import { showBytes } from "../../output/transfer-progress.ts";
 import { watchForInterruption } from "../../terminal/interruption.ts";
 import { parseTagArgument } from "./blob-arguments.ts";
@@ -119,14 +119,10 @@ async function send(
   const sum = sources.reduce((bytes, { byteLength }) => bytes + (byteLength ?? Number.NaN), 0);
   const bytesTotal = Number.isNaN(sum) ? undefined : sum;
   let doneBytes = 0;
-  const status = showBytes(host, () => doneBytes, { bytesTotal, isStored: true });
-  try {
-    for (const source of sources) {
-      const before = doneBytes;
-      await sendOne(source, (movedBytes) => (doneBytes = before + movedBytes));
-    }
-  } finally {
-    status.end();
+  using _status = showBytes(host, () => doneBytes, { bytesTotal, isStored: true });
+  for (const source of sources) {
+    const before = doneBytes;
+    await sendOne(source, (movedBytes) => (doneBytes = before + movedBytes));
   }
 }
 
@@ -137,12 +133,12 @@ function addReport(added: readonly AddedSource[], tag: string | undefined): Repo
   return {
     json: { blobs: lines },
     jsonLines: lines,
-    table: ({ style, widthMax }) =>
-      formatTable(
-        [{ heading: "HASH" }, { heading: "SIZE", align: "right" }, { heading: "NAME" }],
-        added.map(({ hash, byteLength, name }) => [hash, formatBytes(byteLength), printable(name)]),
-        { style, widthMax },
-      ),
+    table: (view) =>
+      itemTable(added, view, {
+        HASH: ({ hash }) => hash,
+        SIZE: right(({ byteLength }) => formatBytes(byteLength)),
+        NAME: ({ name }) => printable(name),
+      }),
     raw: () => added.map(({ hash }) => `${hash}\n`).join(""),
   };
 }

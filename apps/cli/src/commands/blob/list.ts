@@ -2,11 +2,11 @@ import { AspenError, type StoredBlob } from "@aspenjs/api";
 import type { BlobClient, BlobList, BlobTag } from "@aspenjs/client";
 import { formatBytes, formatCount, printable } from "@aspenjs/operator";
 import { Option } from "commander";
-import { argParser, parseCount } from "../../arguments/arg-parser.ts";
+import { countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { limits } from "../../limits.ts";
 import type { Report } from "../../output/report.ts";
-import { formatTable } from "../../output/table.ts";
+import { itemTable, right } from "../../output/table.ts";
 
 interface ListOptions {
   readonly limit: number;
@@ -19,11 +19,7 @@ export function blobListCommand(): AspenCommand {
   return new AspenCommand("ls")
     .summary("list blobs and their tags")
     .description("Lists the blobs that the answering node knows, in the order of their hashes.")
-    .addOption(
-      new Option("--limit <n>", "maximum number of blobs")
-        .argParser(argParser((text) => parseCount(text, 1, Number.MAX_SAFE_INTEGER)))
-        .default(limits.blobPageItems),
-    )
+    .option("--limit <n>", "maximum number of blobs", countParser(1), limits.blobPageItems)
     .addOption(new Option("--all", "no maximum").conflicts("limit"))
     .notes(`
 KEYS counts the keys that name a blob: tags, tickets and large values. A blob without any is removed after some minutes,
@@ -33,7 +29,11 @@ unless it belongs to a directory.
     .run((invocation, { limit, all = false }: ListOptions) =>
       invocation.withClient(async ({ blobs }) => {
         const countMax = all ? Number.POSITIVE_INFINITY : limit;
-        const found = await readList((after, count) => blobs.list({ ...after, limit: count }), hashOf, countMax);
+        const found = await readList(
+          (after, count) => blobs.list({ ...after, limit: count }),
+          ({ hash }) => hash,
+          countMax,
+        );
         const tags = await tagsByHash(blobs);
         await invocation.print(listReport(found.items, tags));
         const more = found.isTruncated ? "; there are more, use --all or a larger --limit" : "";
@@ -75,10 +75,6 @@ async function tagsByHash({ tags }: BlobClient): Promise<TagsByHash> {
   return byHash;
 }
 
-function hashOf({ hash }: StoredBlob): string {
-  return hash;
-}
-
 function listReport(blobs: readonly StoredBlob[], tags: TagsByHash): Report {
   const lines = blobs.map(({ hash, byteLength, keyCount, state }) => {
     return { hash, byteLength, keyCount, state, tags: tags.get(hash) ?? [] };
@@ -86,24 +82,14 @@ function listReport(blobs: readonly StoredBlob[], tags: TagsByHash): Report {
   return {
     json: { blobs: lines },
     jsonLines: lines,
-    table: ({ style, widthMax }) =>
-      formatTable(
-        [
-          { heading: "HASH" },
-          { heading: "SIZE", align: "right" },
-          { heading: "KEYS", align: "right" },
-          { heading: "HERE" },
-          { heading: "TAGS" },
-        ],
-        lines.map(({ hash, byteLength, keyCount, state, tags: names }) => [
-          hash,
-          formatBytes(byteLength),
-          formatCount(keyCount),
-          state,
-          names.map(printable).join(", "),
-        ]),
-        { style, widthMax },
-      ),
+    table: (view) =>
+      itemTable(lines, view, {
+        HASH: ({ hash }) => hash,
+        SIZE: right(({ byteLength }) => formatBytes(byteLength)),
+        KEYS: right(({ keyCount }) => formatCount(keyCount)),
+        HERE: ({ state }) => state,
+        TAGS: (line) => line.tags.map(printable).join(", "),
+      }),
     raw: () => lines.map(({ hash }) => `${hash}\n`).join(""),
   };
 }

@@ -3,7 +3,7 @@ import { formatBytes, formatCount } from "@aspenjs/operator";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
-import { formatTable } from "../../output/table.ts";
+import { itemTable, right } from "../../output/table.ts";
 import { parseHashArgument } from "./blob-arguments.ts";
 
 export function blobRemoveCommand(): AspenCommand {
@@ -48,22 +48,13 @@ function collectReport(collections: readonly BlobCollection[], isDryRun: boolean
   return {
     json: { isDryRun, nodes: lines },
     jsonLines: lines,
-    table: ({ style, widthMax }) =>
-      formatTable(
-        [
-          { heading: "NODE" },
-          { heading: isDryRun ? "REMOVABLE" : "REMOVED", align: "right" },
-          { heading: "SIZE", align: "right" },
-          { heading: "KEPT", align: "right" },
-        ],
-        lines.map(({ nodeId, removedBlobs, removedBytes, keptBlobs }) => [
-          nodeId,
-          formatCount(removedBlobs),
-          formatBytes(removedBytes),
-          formatCount(keptBlobs),
-        ]),
-        { style, widthMax },
-      ),
+    table: (view) =>
+      itemTable(lines, view, {
+        NODE: ({ nodeId }) => nodeId,
+        [isDryRun ? "REMOVABLE" : "REMOVED"]: right(({ removedBlobs }) => formatCount(removedBlobs)),
+        SIZE: right(({ removedBytes }) => formatBytes(removedBytes)),
+        KEPT: right(({ keptBlobs }) => formatCount(keptBlobs)),
+      }),
     raw: () => lines.map(({ nodeId, removedBytes }) => `${nodeId}\t${removedBytes}\n`).join(""),
   };
 }

@@ -1,8 +1,8 @@
-import { AspenError, type BlobCopy, type StoredBlobStatus } from "@aspenjs/api";
+import { AspenError, type StoredBlobStatus } from "@aspenjs/api";
 import { formatBytes, formatCount } from "@aspenjs/operator";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
-import { formatTable } from "../../output/table.ts";
+import { itemTable } from "../../output/table.ts";
 import { resolveBlob } from "./blob-arguments.ts";
 
 export function blobStatusCommand(): AspenCommand {
@@ -22,19 +22,14 @@ export function blobStatusCommand(): AspenCommand {
 }
 
 function statusReport({ hash, byteLength, keyCount, copies }: StoredBlobStatus): Report {
-  const lines = copies.map((copy) => ({ nodeId: String(copy.nodeId), state: stateOf(copy) }));
+  const lines = copies.map(({ nodeId, state }) => ({ nodeId: String(nodeId), state: state ?? "unreachable" }));
   return {
     json: { hash, byteLength, keyCount, copies: lines },
-    table: ({ style, widthMax }) => {
+    table: (view) => {
       const named = keyCount === 1 ? "1 key names it" : `${formatCount(keyCount)} keys name it`;
-      const rows = lines.map(({ nodeId, state }) => [nodeId, state]);
-      const table = formatTable([{ heading: "NODE" }, { heading: "COPY" }], rows, { style, widthMax });
+      const table = itemTable(lines, view, { NODE: ({ nodeId }) => nodeId, COPY: ({ state }) => state });
       return `${hash}\n${formatBytes(byteLength)}, ${named}\n${table}`;
     },
     raw: () => lines.map(({ nodeId, state }) => `${nodeId}\t${state}\n`).join(""),
   };
-}
-
-function stateOf({ state }: BlobCopy): string {
-  return state ?? "unreachable";
 }

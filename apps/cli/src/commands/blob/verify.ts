@@ -5,7 +5,7 @@ import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { limits } from "../../limits.ts";
 import type { Report } from "../../output/report.ts";
-import { formatTable } from "../../output/table.ts";
+import { itemTable, right } from "../../output/table.ts";
 import { showBytes } from "../../output/transfer-progress.ts";
 import { watchForInterruption } from "../../terminal/interruption.ts";
 
@@ -25,34 +25,30 @@ export function blobVerifyCommand(): AspenCommand {
 
 async function verify(invocation: Invocation): Promise<ExitCode> {
   const { host } = invocation;
-  const interruption = watchForInterruption(host);
-  try {
-    return await invocation.withClient(async ({ blobs }) => {
-      const seenBytes = new Map<NodeId, number>();
-      let members = await blobs.startVerification();
-      const status = showBytes(host, () => sumOf(members, "verifiedBytes"), {
-        bytesTotal: () => sumOf(members, "totalBytes"),
-      });
-      try {
-        while (!interruption.signal.aborted && members.some(({ verification }) => verification?.isRunning === true)) {
-          await host.wait(limits.verificationPollMs, interruption.signal);
-          if (interruption.signal.aborted) break;
-          members = withoutRestarted(await blobs.verification(), seenBytes);
-        }
-      } finally {
-        status.end();
-      }
-      if (interruption.signal.aborted) {
-        invocation.hint("aspen: interrupted: the members continue; the same command shows how far they are");
-        return EXIT_CODES.failed;
-      }
-      await invocation.print(verificationReport(members));
-      if (sumOf(members, "damagedBlobs") > 0) return EXIT_CODES.failed;
-      return members.every(({ verification }) => verification !== undefined) ? EXIT_CODES.ok : EXIT_CODES.unavailable;
+  using interruption = watchForInterruption(host);
+  return await invocation.withClient(async ({ blobs }) => {
+    const seenBytes = new Map<NodeId, number>();
+    let members = await blobs.startVerification();
+    const status = showBytes(host, () => sumOf(members, "verifiedBytes"), {
+      bytesTotal: () => sumOf(members, "totalBytes"),
     });
-  } finally {
-    interruption.end();
-  }
+    try {
+      while (!interruption.signal.aborted && members.some(({ verification }) => verification?.isRunning === true)) {
+        await host.wait(limits.verificationPollMs, interruption.signal);
+        if (interruption.signal.aborted) break;
+        members = withoutRestarted(await blobs.verification(), seenBytes);
+      }
+    } finally {
+      status.end();
+    }
+    if (interruption.signal.aborted) {
+      invocation.hint("aspen: interrupted: the members continue; the same command shows how far they are");
+      return EXIT_CODES.failed;
+    }
+    await invocation.print(verificationReport(members));
+    if (sumOf(members, "damagedBlobs") > 0) return EXIT_CODES.failed;
+    return members.every(({ verification }) => verification !== undefined) ? EXIT_CODES.ok : EXIT_CODES.unavailable;
+  });
 }
 
 /** A node that has restarted has forgotten what it had compared, which must not read as a result. */
@@ -80,16 +76,12 @@ function verificationReport(members: Members): Report {
   return {
     json: { nodes: lines },
     jsonLines: lines,
-    table: ({ style, widthMax }) =>
-      formatTable(
-        [{ heading: "NODE" }, { heading: "COMPARED", align: "right" }, { heading: "DAMAGED BLOBS", align: "right" }],
-        lines.map(({ nodeId, verifiedBytes, damagedBlobs }) => [
-          nodeId,
-          verifiedBytes === null ? "no answer" : formatBytes(verifiedBytes),
-          damagedBlobs === null ? "-" : formatCount(damagedBlobs),
-        ]),
-        { style, widthMax },
-      ),
+    table: (view) =>
+      itemTable(lines, view, {
+        NODE: ({ nodeId }) => nodeId,
+        COMPARED: right(({ verifiedBytes }) => (verifiedBytes === null ? "no answer" : formatBytes(verifiedBytes))),
+        "DAMAGED BLOBS": right(({ damagedBlobs }) => (damagedBlobs === null ? "-" : formatCount(damagedBlobs))),
+      }),
     raw: () => lines.map(({ nodeId, damagedBlobs }) => `${nodeId}\t${damagedBlobs ?? ""}\n`).join(""),
   };
 }

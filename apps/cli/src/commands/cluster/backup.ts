@@ -54,7 +54,7 @@ for a copy of the keys.
 
 /** After Ctrl-C or an error, an existing file stays as it is, and nothing new is left. */
 async function backUpToFile(invocation: Invocation, file: string, flags: BackupFlags): Promise<ExitCode> {
-  const interruption = watchForInterruption(invocation.host);
+  using interruption = watchForInterruption(invocation.host);
   const { signal } = interruption;
   try {
     const fill = (target: OutputFile) => interruption.guard(backUp(invocation, target, { ...flags, signal }));
@@ -64,8 +64,6 @@ async function backUpToFile(invocation: Invocation, file: string, flags: BackupF
     invocation.hint(`${signal.aborted ? "aspen: interrupted: " : ""}${printable(file)} was not written`);
     if (!signal.aborted) throw error;
     return EXIT_CODES.failed;
-  } finally {
-    interruption.end();
   }
 }
 

@@ -1,8 +1,8 @@
-import type { LatencySummary, LogId, NodeMetrics, NodeObservation, OwnReach, PeerClock } from "@aspenjs/api";
+import type { LatencySummary, LogId, NodeMetrics, NodeObservation, OwnReach } from "@aspenjs/api";
 import { formatBytes } from "@aspenjs/operator";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { JsonValue, Report, TableView } from "../../output/report.ts";
-import { formatFields, formatTable, type Column } from "../../output/table.ts";
+import { formatFields, itemTable, right } from "../../output/table.ts";
 import { observationOf } from "../../probe/node-probe.ts";
 import { logIdJson } from "./state-report.ts";
 
@@ -108,33 +108,25 @@ function metricsFields(metrics: NodeMetrics): readonly (readonly [string, string
 /** Empty unless the node is the leader. */
 function replicationTable({ peers }: NodeMetrics, view: TableView): readonly string[] {
   if (peers.length === 0) return [];
-  const rows = peers.map(({ nodeId, matchIndex, replication, lastContactMs }) => [
-    String(nodeId),
-    String(matchIndex),
-    replication,
-    lastContactMs === undefined ? "never" : millisecondsText(lastContactMs),
-  ]);
-  const columns = [
-    { heading: "PEER" },
-    { heading: "MATCHED", align: "right" },
-    { heading: "REPLICATION" },
-    { heading: "LAST CONTACT" },
-  ] as const;
-  return [formatTable(columns, rows, view)];
+  const table = itemTable(peers, view, {
+    PEER: ({ nodeId }) => nodeId,
+    MATCHED: right(({ matchIndex }) => matchIndex),
+    REPLICATION: ({ replication }) => replication,
+    "LAST CONTACT": ({ lastContactMs }) => (lastContactMs === undefined ? "never" : millisecondsText(lastContactMs)),
+  });
+  return [table];
 }
 
-const PEER_COLUMNS: readonly Column[] = [
-  { heading: "MEMBER" },
-  { heading: "SEEN" },
-  { heading: "ROUND TRIP", align: "right" },
-  { heading: "CLOCK AHEAD", align: "right" },
-  { heading: "CLOCK" },
-];
-
 function observationTexts({ diskAvailableBytes, peers, reach }: NodeObservation, view: TableView): readonly string[] {
-  const rows = peers.map(({ nodeId, contact, clock }) => [String(nodeId), contact, ...clockCells(clock)]);
+  const peerTable = itemTable(peers, view, {
+    MEMBER: ({ nodeId }) => nodeId,
+    SEEN: ({ contact }) => contact,
+    "ROUND TRIP": right(({ clock }) => (clock === undefined ? "-" : `${clock.roundTripMs.toFixed(1)} ms`)),
+    "CLOCK AHEAD": right(({ clock }) => (clock === undefined ? "-" : `${clock.offsetMs.toFixed(1)} ms`)),
+    CLOCK: ({ clock }) => clock?.standing ?? "-",
+  });
   return [
-    ...(rows.length === 0 ? [] : [formatTable(PEER_COLUMNS, rows, view)]),
+    ...(peers.length === 0 ? [] : [peerTable]),
     ...(reach === undefined ? [] : [reachTable(reach, view)]),
     ...(diskAvailableBytes === undefined ? [] : [`${formatBytes(diskAvailableBytes)} of disk space available`]),
   ];
@@ -142,17 +134,10 @@ function observationTexts({ diskAvailableBytes, peers, reach }: NodeObservation,
 
 /** Whether another member reaches the node at the addresses that it announces. */
 function reachTable({ nodeId, addresses }: OwnReach, view: TableView): string {
-  const columns: readonly Column[] = [{ heading: "OWN ADDRESS" }, { heading: `CONTACT FROM NODE ${nodeId}` }];
-  return formatTable(
-    columns,
-    addresses.map(({ address, contact }) => [address, contact]),
-    view,
-  );
-}
-
-function clockCells(clock: PeerClock | undefined): readonly string[] {
-  if (clock === undefined) return ["-", "-", "-"];
-  return [`${clock.roundTripMs.toFixed(1)} ms`, `${clock.offsetMs.toFixed(1)} ms`, clock.standing];
+  return itemTable(addresses, view, {
+    "OWN ADDRESS": ({ address }) => address,
+    [`CONTACT FROM NODE ${nodeId}`]: ({ contact }) => contact,
+  });
 }
 
 function logIdText({ term, index }: LogId): string {

@@ -2,7 +2,7 @@ import type { RegisteredNode, RegisteredStatus } from "@aspenjs/api";
 import { printable } from "@aspenjs/operator";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { JsonValue, Report, Style, TableView } from "../../output/report.ts";
-import { formatTable, type Column } from "../../output/table.ts";
+import { itemTable, right } from "../../output/table.ts";
 import { addressText } from "./state-report.ts";
 
 export function clusterNodesCommand(): AspenCommand {
@@ -24,15 +24,6 @@ export function clusterNodesCommand(): AspenCommand {
     });
 }
 
-const COLUMNS: readonly Column[] = [
-  { heading: "ID" },
-  { heading: "STATUS" },
-  { heading: "RELEASE" },
-  { heading: "DATA", align: "right" },
-  { heading: "LAST SEEN" },
-  { heading: "ADDRESSES" },
-];
-
 function nodesReport(nodes: readonly RegisteredNode[]): Report {
   const lines = nodes.map(nodeJson);
   return {
@@ -43,16 +34,15 @@ function nodesReport(nodes: readonly RegisteredNode[]): Report {
   };
 }
 
-function nodeTable(nodes: readonly RegisteredNode[], { style, widthMax }: TableView): string {
-  const rows = nodes.map(({ nodeId, status, software, lastSeenWallMs, addresses }) => [
-    String(nodeId),
-    statusCell(status, style),
-    printable(software?.release ?? "-"),
-    String(software?.dataVersion ?? "-"),
-    lastSeenWallMs === undefined ? "-" : wholeSeconds(timeText(lastSeenWallMs)),
-    addressText(addresses),
-  ]);
-  return formatTable(COLUMNS, rows, { style, widthMax });
+function nodeTable(nodes: readonly RegisteredNode[], view: TableView): string {
+  return itemTable(nodes, view, {
+    ID: ({ nodeId }) => nodeId,
+    STATUS: ({ status }) => statusCell(status, view.style),
+    RELEASE: ({ software }) => printable(software?.release ?? "-"),
+    DATA: right(({ software }) => software?.dataVersion ?? "-"),
+    "LAST SEEN": ({ lastSeenWallMs }) => (lastSeenWallMs === undefined ? "-" : wholeSeconds(timeText(lastSeenWallMs))),
+    ADDRESSES: ({ addresses }) => addressText(addresses),
+  });
 }
 
 function statusCell(status: RegisteredStatus, style: Style): string {

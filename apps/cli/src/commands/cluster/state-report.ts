@@ -1,7 +1,7 @@
 import type { ClusterState, LogId } from "@aspenjs/api";
 import { membersOf, printable, type Member } from "@aspenjs/operator";
 import type { JsonValue, Report, TableView } from "../../output/report.ts";
-import { formatTable } from "../../output/table.ts";
+import { itemTable } from "../../output/table.ts";
 
 /** The members and the leader. Every command that changes the membership prints it. */
 export function stateReport(state: ClusterState): Report {
@@ -24,17 +24,12 @@ export function stateReport(state: ClusterState): Report {
 }
 
 function memberTable(state: ClusterState, members: readonly Member[], view: TableView): string {
-  const rows = members.map(({ nodeId, kind, peerId, addresses }) => [
-    String(nodeId),
-    nodeId === state.leader ? `${kind}, leader` : kind,
-    peerId,
-    addressText(addresses),
-  ]);
-  return formatTable(
-    [{ heading: "ID" }, { heading: "KIND" }, { heading: "PEER" }, { heading: "ADDRESSES" }],
-    rows,
-    view,
-  );
+  return itemTable(members, view, {
+    ID: ({ nodeId }) => nodeId,
+    KIND: ({ nodeId, kind }) => (nodeId === state.leader ? `${kind}, leader` : kind),
+    PEER: ({ peerId }) => peerId,
+    ADDRESSES: ({ addresses }) => addressText(addresses),
+  });
 }
 
 export function logIdJson({ term, index }: LogId): JsonValue {

@@ -3,8 +3,8 @@ import { unreachableCauseText, type MemberStatus, type Probe } from "@aspenjs/op
 import { EXIT_CODES } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { limits } from "../../limits.ts";
-import type { JsonValue, Report, TableView } from "../../output/report.ts";
-import { formatTable, type Column } from "../../output/table.ts";
+import type { JsonValue, Report, Style, TableView } from "../../output/report.ts";
+import { itemTable, right } from "../../output/table.ts";
 import { probeMembers } from "../../probe/cluster-probe.ts";
 import { probeMember } from "../../probe/node-probe.ts";
 import { addressText, stateReport } from "./state-report.ts";
@@ -38,18 +38,6 @@ export function clusterStatusCommand(): AspenCommand {
     });
 }
 
-const COLUMNS: readonly Column[] = [
-  { heading: "ID" },
-  { heading: "KIND" },
-  { heading: "ROLE" },
-  { heading: "TERM", align: "right" },
-  { heading: "APPLIED", align: "right" },
-  { heading: "COMMITTED", align: "right" },
-  { heading: "LAST", align: "right" },
-  { heading: "LAG", align: "right" },
-  { heading: "ADDRESSES" },
-];
-
 function statusReport(clusterId: string, members: readonly MemberStatus[]): Report {
   const lines = members.map(statusJson);
   return {
@@ -60,21 +48,25 @@ function statusReport(clusterId: string, members: readonly MemberStatus[]): Repo
   };
 }
 
-function statusTable(members: readonly MemberStatus[], { style, widthMax }: TableView): string {
-  const rows = members.map(({ member, probe, lag }) => {
-    const progress = probe.kind === "answered" ? progressCells(probe.metrics, lag) : ["-", "-", "-", "-", "-"];
-    const role = roleOf(probe);
-    const roleCell = probe.kind === "unreachable" ? style.bad(role) : role === "leader" ? style.good(role) : role;
-    return [String(member.nodeId), member.kind, roleCell, ...progress, addressText(member.addresses)];
+function statusTable(members: readonly MemberStatus[], view: TableView): string {
+  const metric = (read: (metrics: NodeMetrics) => number) =>
+    right(({ probe }: MemberStatus) => (probe.kind === "answered" ? read(probe.metrics) : "-"));
+  return itemTable(members, view, {
+    ID: ({ member }) => member.nodeId,
+    KIND: ({ member }) => member.kind,
+    ROLE: ({ probe }) => roleCell(probe, view.style),
+    TERM: metric(({ term }) => term),
+    APPLIED: metric(({ appliedIndex }) => appliedIndex),
+    COMMITTED: metric(({ committedIndex }) => committedIndex),
+    LAST: metric(({ lastLogId }) => lastLogId.index),
+    LAG: right(({ lag }) => lag ?? "-"),
+    ADDRESSES: ({ member }) => addressText(member.addresses),
   });
-  return formatTable(COLUMNS, rows, { style, widthMax });
 }
 
-function progressCells(
-  { term, appliedIndex, committedIndex, lastLogId }: NodeMetrics,
-  lag: number | undefined,
-): string[] {
-  return [term, appliedIndex, committedIndex, lastLogId.index, lag ?? "-"].map(String);
+function roleCell(probe: Probe, style: Style): string {
+  const role = roleOf(probe);
+  return probe.kind === "unreachable" ? style.bad(role) : role === "leader" ? style.good(role) : role;
 }
 
 /** One line for each unreachable member, in one block; nothing if all members answer. */

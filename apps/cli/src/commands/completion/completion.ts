@@ -1,4 +1,4 @@
-import { Argument, Command } from "commander";
+import { Argument, type Command } from "commander";
 import { AspenCommand, programOf } from "../../invocation/aspen-command.ts";
 import { commandPlaces } from "./command-tree.ts";
 import { completionScript, SHELLS, type Shell } from "./shell-scripts.ts";

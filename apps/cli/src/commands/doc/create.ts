@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/api";
 import { printable, UsageError } from "@aspenjs/operator";
-import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
+import { argParser, prefixParser } from "../../arguments/arg-parser.ts";
 import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
@@ -16,7 +16,7 @@ export function docCreateCommand(): AspenCommand {
     .option(
       "--export <prefix...>",
       "keep the document equal to the keys of the cluster with these prefixes; needs an admin ticket",
-      repeatableArgParser(parseExportedPrefix),
+      prefixParser("name the keys to export"),
     )
     .examples(
       ["aspen doc create notes", "in the cluster: every node has a copy"],
@@ -95,9 +95,4 @@ function createdReport(name: string, documentId: string, text: string): Report {
     table: () => `${printable(name)} ${text}`,
     raw: () => `${documentId}\n`,
   };
-}
-
-function parseExportedPrefix(text: string): string {
-  if (text !== "") return text;
-  throw new UsageError("an empty prefix matches every key; name the keys to export");
 }

@@ -1,12 +1,11 @@
 import type { DocumentStatus, DocumentValue } from "@aspenjs/api";
 import type { ClusterDocument } from "@aspenjs/client";
 import { formatCount, printable } from "@aspenjs/operator";
-import { Option } from "commander";
-import { argParser, parseCount } from "../../arguments/arg-parser.ts";
+import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { limits } from "../../limits.ts";
 import type { JsonValue, Report } from "../../output/report.ts";
-import { formatTable } from "../../output/table.ts";
+import { itemTable, right } from "../../output/table.ts";
 import { DOCUMENT_ARGUMENT, parseDocument, withDocument, type DocumentArgument } from "./document-argument.ts";
 import { timeText, valueJson, valueText } from "./document-output.ts";
 
@@ -24,11 +23,7 @@ export function docListCommand(): AspenCommand {
     )
     .argument("[document]", description, argParser(parseDocument))
     .option("--prefix <prefix>", "only keys with this prefix")
-    .addOption(
-      new Option("--limit <n>", "maximum number of keys")
-        .argParser(argParser((text) => parseCount(text, 1, Number.MAX_SAFE_INTEGER)))
-        .default(limits.documentPageValues),
-    )
+    .option("--limit <n>", "maximum number of keys", countParser(1), limits.documentPageValues)
     .examples(["aspen doc ls", "the documents of the cluster"], "aspen doc ls notes --prefix drafts/", [
       "aspen doc ls notes.aspendoc -o jsonl",
       "a copy, also offline",
@@ -66,12 +61,12 @@ function valuesReport(values: readonly DocumentValue[]): Report {
   return {
     json: { values: lines },
     jsonLines: lines,
-    table: ({ style, widthMax }) =>
-      formatTable(
-        [{ heading: "KEY" }, { heading: "CHANGED" }, { heading: "VALUE" }],
-        values.map((value) => [printable(value.key), timeText(value.timeUs), valueText(value, widthMax)]),
-        { style, widthMax },
-      ),
+    table: (view) =>
+      itemTable(values, view, {
+        KEY: ({ key }) => printable(key),
+        CHANGED: ({ timeUs }) => timeText(timeUs),
+        VALUE: (value) => valueText(value, view.widthMax),
+      }),
     raw: () => values.map(({ key }) => `${key}\n`).join(""),
   };
 }
@@ -94,23 +89,14 @@ function documentsReport(documents: readonly DocumentStatus[]): Report {
   return {
     json: { documents: lines },
     jsonLines: lines,
-    table: ({ style, widthMax }) => {
+    table: (view) => {
       if (documents.length === 0) return 'the cluster has no documents; "aspen doc create NAME" creates one';
-      return formatTable(
-        [
-          { heading: "NAME" },
-          { heading: "ENTRIES", align: "right" },
-          { heading: "PEERS", align: "right" },
-          { heading: "KEYS OF THE CLUSTER" },
-        ],
-        documents.map((document) => [
-          printable(document.name),
-          formatCount(document.entryCount),
-          formatCount(document.peerCount),
-          purposeText(document),
-        ]),
-        { style, widthMax },
-      );
+      return itemTable(documents, view, {
+        NAME: ({ name }) => printable(name),
+        ENTRIES: right(({ entryCount }) => formatCount(entryCount)),
+        PEERS: right(({ peerCount }) => formatCount(peerCount)),
+        "KEYS OF THE CLUSTER": purposeText,
+      });
     },
     raw: () => documents.map(({ name }) => `${name}\n`).join(""),
   };

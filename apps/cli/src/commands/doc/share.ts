@@ -1,7 +1,7 @@
 import { DOCUMENT_ACCESSES, type DocumentAccess } from "@aspenjs/api";
-import { parseDuration, UsageError } from "@aspenjs/operator";
+import { parseDuration } from "@aspenjs/operator";
 import { Option } from "commander";
-import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
+import { argParser, prefixParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { DOCUMENT_ARGUMENT, parseDocument, withDocument, type DocumentArgument } from "./document-argument.ts";
@@ -23,10 +23,10 @@ export function docShareCommand(): AspenCommand {
     )
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
     .addOption(new Option("--access <access>", "what the ticket allows").choices(DOCUMENT_ACCESSES).default("write"))
-    .option("--prefix <prefix...>", "only keys with these prefixes", repeatableArgParser(parsePrefix))
+    .option("--prefix <prefix...>", "only keys with these prefixes", prefixParser("omit --prefix to share all of them"))
     .option("--ttl <duration>", "lifetime of the ticket, such as 24h (default: unlimited)", argParser(parseDuration))
-    .addOption(new Option("--qr", "print the QR code also to a file or pipe"))
-    .addOption(new Option("--no-qr", "print no QR code"))
+    .option("--qr", "print the QR code also to a file or pipe")
+    .option("--no-qr", "print no QR code")
     .examples(
       ["aspen doc share notes", 'for "aspen doc join" on another machine'],
       "aspen doc share notes --access read --ttl 24h",
@@ -47,11 +47,6 @@ export function docShareCommand(): AspenCommand {
         raw: () => `${ticket}\n`,
       });
     });
-}
-
-function parsePrefix(text: string): string {
-  if (text !== "") return text;
-  throw new UsageError("an empty prefix matches every key; omit --prefix to share all of them");
 }
 
 /** Light modules are drawn, which suits dark terminals; readers accept both. */

@@ -1,4 +1,4 @@
-import { argParser, parseCount } from "../../arguments/arg-parser.ts";
+import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { runUntilInterrupted } from "../../terminal/interruption.ts";
 import { DOCUMENT_ARGUMENT, parseDocument, withDocument, type DocumentArgument } from "./document-argument.ts";
@@ -18,11 +18,7 @@ export function docWatchCommand(): AspenCommand {
     )
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
     .option("--prefix <prefix>", "only keys with this prefix")
-    .option(
-      "--count <n>",
-      "exit after this many changes",
-      argParser((text) => parseCount(text, 1, Number.MAX_SAFE_INTEGER)),
-    )
+    .option("--count <n>", "exit after this many changes", countParser(1))
     .examples(["aspen doc watch notes", "until Ctrl-C"], ["aspen doc watch notes -o jsonl", "for programs"])
     .run((invocation, document: DocumentArgument, { prefix = "", count: countMax }: WatchOptions) =>
       withDocument(invocation, document, (opened) =>

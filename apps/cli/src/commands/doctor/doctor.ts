@@ -39,7 +39,7 @@ export function doctorCommand(): AspenCommand {
 async function examineAndPrint(invocation: Invocation, { data }: DoctorOptions): Promise<ExitCode> {
   const { host } = invocation;
   const { examineNodes } = await import("./examine-nodes.ts");
-  const interruption = watchForInterruption(host);
+  using interruption = watchForInterruption(host);
   const status = new StepStatus(host);
   let planExitCode: ExitCode | undefined;
   try {
@@ -62,8 +62,6 @@ async function examineAndPrint(invocation: Invocation, { data }: DoctorOptions):
     if (!interruption.signal.aborted) throw error;
     invocation.hint("aspen: interrupted; nothing was changed");
     return EXIT_CODES.failed;
-  } finally {
-    interruption.end();
   }
 }
 

@@ -8,7 +8,7 @@ import {
   type HealthBounds,
   type Unreachable,
 } from "@aspenjs/operator";
-import { argParser, parseCount } from "../../arguments/arg-parser.ts";
+import { countParser } from "../../arguments/arg-parser.ts";
 import type { ExitCode } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
@@ -20,8 +20,6 @@ interface HealthOptions {
   readonly cluster?: boolean;
   readonly lagMax: number;
 }
-
-const parseLag = (text: string): number => parseCount(text, 0, Number.MAX_SAFE_INTEGER);
 
 export function healthCommand(): AspenCommand {
   return new AspenCommand("health")
@@ -39,7 +37,7 @@ export function healthCommand(): AspenCommand {
     .option(
       "--lag-max <entries>",
       "committed entries that a healthy node may have left to apply",
-      argParser(parseLag),
+      countParser(0),
       HEALTH_BOUNDS_DEFAULT.lagEntriesMax,
     )
     .examples(

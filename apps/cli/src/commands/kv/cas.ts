@@ -1,7 +1,7 @@
 import type { CompareResult, Expected } from "@aspenjs/api";
 import { encodeText, printable, UsageError, type Checked } from "@aspenjs/operator";
 import { Option } from "commander";
-import { argParser, parseCount } from "../../arguments/arg-parser.ts";
+import { countParser } from "../../arguments/arg-parser.ts";
 import { printWithValue } from "../../content/entry-content.ts";
 import { EXIT_CODES } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
@@ -28,11 +28,7 @@ export function kvCasCommand(): AspenCommand {
       new Option("--expect-absent", "expect that the key does not exist").conflicts(["expect", "expectRevision"]),
     )
     .addOption(new Option("--expect <value>", "expect this value").conflicts("expectRevision"))
-    .option(
-      "--expect-revision <revision>",
-      "expect that the key was last modified at this revision",
-      argParser((text) => parseCount(text, 1, Number.MAX_SAFE_INTEGER)),
-    )
+    .option("--expect-revision <revision>", "expect that the key was last modified at this revision", countParser(1))
     .examples(
       ["aspen kv cas leader --expect-absent --value node-1", "only the first caller succeeds"],
       "aspen kv cas counter --expect 41 --value 42",

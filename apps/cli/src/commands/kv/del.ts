@@ -110,25 +110,21 @@ function tooLargeText(returnPrevious: boolean): string {
 
 async function deleteInParts(invocation: Invocation, range: KeyRange): Promise<ExitCode> {
   const { host } = invocation;
-  const interruption = watchForInterruption(host);
-  try {
-    return await invocation.withClient(async ({ store }) => {
-      const deletion = new RangeDeletion({ store, range, signal: interruption.signal });
-      const status = showTransfer(host, () => ({ pairs: deletion.progress.deletedCount }));
-      try {
-        const outcome = await deletion.run().finally(() => status.end());
-        await invocation.print(partsReport(outcome));
-        if (!outcome.isInterrupted) return EXIT_CODES.ok;
-        invocation.hint("aspen: interrupted: the rest of the range was not deleted");
-        return EXIT_CODES.failed;
-      } catch (error) {
-        invocation.hint(`${deletion.progress.deletedCount} keys were deleted; run the same command again to continue`);
-        throw error;
-      }
-    });
-  } finally {
-    interruption.end();
-  }
+  using interruption = watchForInterruption(host);
+  return await invocation.withClient(async ({ store }) => {
+    const deletion = new RangeDeletion({ store, range, signal: interruption.signal });
+    const status = showTransfer(host, () => ({ pairs: deletion.progress.deletedCount }));
+    try {
+      const outcome = await deletion.run().finally(() => status.end());
+      await invocation.print(partsReport(outcome));
+      if (!outcome.isInterrupted) return EXIT_CODES.ok;
+      invocation.hint("aspen: interrupted: the rest of the range was not deleted");
+      return EXIT_CODES.failed;
+    } catch (error) {
+      invocation.hint(`${deletion.progress.deletedCount} keys were deleted; run the same command again to continue`);
+      throw error;
+    }
+  });
 }
 
 function delReport({ revision, deletedCount, previous }: Checked<DeleteResult>): Report {

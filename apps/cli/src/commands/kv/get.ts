@@ -9,7 +9,7 @@ import {
 } from "@aspenjs/api";
 import { printable, UsageError, type Checked, type CheckedEntry, type CheckedStore } from "@aspenjs/operator";
 import { Option } from "commander";
-import { argParser, parseCount } from "../../arguments/arg-parser.ts";
+import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { downloadReport, downloadTo } from "../../content/download.ts";
 import { printWithValue } from "../../content/entry-content.ts";
@@ -53,12 +53,8 @@ export function kvGetCommand(): AspenCommand {
     .option("--file <file>", "write the value of one key to this file", argParser(parsePath))
     .option("--prefix [prefix]", "get all keys with this prefix")
     .option("--keys-only", "omit the values; requires --prefix")
-    .option(
-      "--revision <n>",
-      "get one key as it was at this revision, if the cluster still keeps it",
-      argParser(parseRevision),
-    )
-    .addOption(new Option("--rev <n>", "the same").argParser(argParser(parseRevision)).hideHelp())
+    .option("--revision <n>", "get one key as it was at this revision, if the cluster still keeps it", countParser(1))
+    .addOption(new Option("--rev <n>", "the same").argParser(countParser(1)).hideHelp())
     .addOption(
       new Option("--compatible <release>", "print one key with -o jsonl as this release did").choices(EARLIER_RELEASES),
     )
@@ -81,8 +77,6 @@ A value above 1 MiB is printed by --file, and by -o raw of one key; otherwise it
     )
     .run(get);
 }
-
-const parseRevision = (text: string): Revision => parseCount(text, 1, Number.MAX_SAFE_INTEGER);
 
 async function get(invocation: Invocation, words: readonly string[], named: GetArguments): Promise<ExitCode> {
   const { file, rev, revision = rev, compatible, prefix: prefixOption, keysOnly = false, ...options } = named;
@@ -112,24 +106,20 @@ async function get(invocation: Invocation, words: readonly string[], named: GetA
 }
 
 async function getPast(invocation: Invocation, key: string, revision: Revision): Promise<ExitCode> {
-  const interruption = watchForInterruption(invocation.host);
-  try {
-    await invocation.withClient(async (client) => {
-      const entry = await readPastEntry(client.store, { key, revision }, interruption.signal);
-      if (entry === undefined) throw new AspenError("not_found", `key "${key}" did not exist at revision ${revision}`);
-      // From here on, Ctrl-C ends the process, as it does while any other value is printed.
-      interruption.end();
-      const line = entryJson(entry);
-      await printWithValue(invocation, client, entry, {
-        json: { entry: line, revision },
-        jsonLines: [line],
-        table: (view) => entryTable([entry], view),
-      });
-    });
-    return EXIT_CODES.ok;
-  } finally {
+  using interruption = watchForInterruption(invocation.host);
+  await invocation.withClient(async (client) => {
+    const entry = await readPastEntry(client.store, { key, revision }, interruption.signal);
+    if (entry === undefined) throw new AspenError("not_found", `key "${key}" did not exist at revision ${revision}`);
+    // From here on, Ctrl-C ends the process, as it does while any other value is printed.
     interruption.end();
-  }
+    const line = entryJson(entry);
+    await printWithValue(invocation, client, entry, {
+      json: { entry: line, revision },
+      jsonLines: [line],
+      table: (view) => entryTable([entry], view),
+    });
+  });
+  return EXIT_CODES.ok;
 }
 
 async function getOne(

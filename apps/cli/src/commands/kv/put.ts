@@ -124,7 +124,7 @@ async function putContent(
   if (showsPrevious) throw new UsageError("--prev is for values of up to 1 MiB; get the previous one first");
   reader.putBack(start);
   return invocation.withClient(async ({ store }) => {
-    const interruption = watchForInterruption(host);
+    using interruption = watchForInterruption(host);
     const { signal } = interruption;
     let movedBytes = 0;
     const status = showBytes(host, () => movedBytes, { bytesTotal: source.byteLength, isStored: true });
@@ -140,8 +140,6 @@ async function putContent(
       const isUnknown = error instanceof AspenError && error.details["outcome"] === "unknown";
       invocation.hint(`aspen: interrupted: "${printable(target.key)}" ${isUnknown ? "may have been" : "was not"} set`);
       return EXIT_CODES.failed;
-    } finally {
-      interruption.end();
     }
   });
 }

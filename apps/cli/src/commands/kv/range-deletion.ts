@@ -56,12 +56,7 @@ export class RangeDeletion {
   async #delete(range: KeyRange): Promise<void> {
     const { deletedCount, revision } = await this.#options.store.write({ kind: "deleteRange", range });
     const before = this.#progress;
-    this.#progress = {
-      deletedCount: before.deletedCount + deletedCount,
-      parts: before.parts + 1,
-      revision,
-      isInterrupted: false,
-    };
+    this.#progress = { ...before, deletedCount: before.deletedCount + deletedCount, parts: before.parts + 1, revision };
   }
 
   #interrupted(): RangeDeletionProgress {

@@ -17,7 +17,7 @@ import {
   type CheckedStore,
 } from "@aspenjs/operator";
 import { Option } from "commander";
-import { argParser, parseCount } from "../../arguments/arg-parser.ts";
+import { countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { consistencyOption, fallbackOption, hintIfStale } from "../../invocation/read-options.ts";
@@ -49,11 +49,7 @@ export function kvScanCommand(): AspenCommand {
     .option("--prefix <prefix>", "the same as the argument")
     .option("--start <key>", "first key of the range")
     .option("--end <key>", "end of the range, exclusive")
-    .addOption(
-      new Option("--limit <n>", "maximum number of keys")
-        .argParser(argParser((text) => parseCount(text, 1, Number.MAX_SAFE_INTEGER)))
-        .default(limits.scanPageEntries),
-    )
+    .option("--limit <n>", "maximum number of keys", countParser(1), limits.scanPageEntries)
     .addOption(new Option("--all", "no maximum").conflicts("limit"))
     .option("--reverse", "last key first")
     .option("--keys-only", "omit the values")

@@ -14,8 +14,8 @@ import {
   type Checked,
   type CheckedStore,
 } from "@aspenjs/operator";
-import { Command, Option } from "commander";
-import { argParser, parseCount } from "../../arguments/arg-parser.ts";
+import { Option, type Command } from "commander";
+import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand, programOf, type Program } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { hintIfPrefixIsEmpty } from "../../invocation/read-options.ts";
@@ -39,8 +39,6 @@ interface WatchOptions {
   readonly stopOnFailure?: boolean;
 }
 
-const parsePositive = (text: string): number => parseCount(text, 1, Number.MAX_SAFE_INTEGER);
-
 export function kvWatchCommand(): AspenCommand {
   return new AspenCommand("watch")
     .summary("watch keys for changes")
@@ -55,14 +53,14 @@ export function kvWatchCommand(): AspenCommand {
     .option("--start <key>", "first key of the range")
     .option("--end <key>", "end of the range, exclusive")
     .addOption(new Option("--all", "watch all keys").conflicts(["start", "end"]))
-    .option("--from <revision>", "start with the changes since this revision", argParser(parsePositive))
+    .option("--from <revision>", "start with the changes since this revision", countParser(1))
     .option("--prev", "print the previous value, too")
     .option(
       "--progress <duration>",
       "report the current revision this often while nothing changes",
       argParser(parseDuration),
     )
-    .option("--count <n>", "exit after this many revisions", argParser(parsePositive))
+    .option("--count <n>", "exit after this many revisions", countParser(1))
     .option("--stop-on-failure", "exit with 1 as soon as the command fails")
     .notes(`
 The cluster keeps a limited history. If the requested revision is no longer available, the command fails and names the

@@ -5,7 +5,7 @@ import { consistencyOption } from "../../invocation/read-options.ts";
 import { limits } from "../../limits.ts";
 import { labelJson, leaseJson } from "../../output/entry-output.ts";
 import type { Report } from "../../output/report.ts";
-import { formatTable, type Column } from "../../output/table.ts";
+import { itemTable, right } from "../../output/table.ts";
 
 interface ListOptions {
   readonly consistency: ReadConsistency;
@@ -15,12 +15,6 @@ interface AllLeases {
   readonly leases: readonly LeaseStatus[];
   readonly lastPage: ListLeasesResult;
 }
-
-const COLUMNS: readonly Column[] = [
-  { heading: "LEASE", align: "right" },
-  { heading: "GRANTED", align: "right" },
-  { heading: "LEFT", align: "right" },
-];
 
 export function leaseListCommand(): AspenCommand {
   return new AspenCommand("list")
@@ -53,14 +47,12 @@ function listReport({ leases, lastPage }: AllLeases): Report {
   return {
     json: { leases: lines, ...labelJson(lastPage) },
     jsonLines: lines,
-    table: ({ style }) => {
-      const rows = leases.map(({ leaseId, ttlMs, remainingMs }) => [
-        String(leaseId),
-        formatDuration(ttlMs),
-        formatDuration(remainingMs),
-      ]);
-      return formatTable(COLUMNS, rows, { style });
-    },
+    table: (view) =>
+      itemTable(leases, view, {
+        LEASE: right(({ leaseId }) => leaseId),
+        GRANTED: right(({ ttlMs }) => formatDuration(ttlMs)),
+        LEFT: right(({ remainingMs }) => formatDuration(remainingMs)),
+      }),
     raw: () => leases.map(({ leaseId }) => `${leaseId}\n`).join(""),
   };
 }

@@ -1,6 +1,6 @@
 import type { LogBatch, LogIndex, LogSubscriptionRequest, ReplicatedLog } from "@aspenjs/api";
 import { logEntryText, parseDuration } from "@aspenjs/operator";
-import { argParser, parseCount } from "../../arguments/arg-parser.ts";
+import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { hintIfPrefixIsEmpty } from "../../invocation/read-options.ts";
@@ -23,8 +23,6 @@ interface TailOptions {
   readonly count?: number;
 }
 
-const parsePositive = (text: string): number => parseCount(text, 1, Number.MAX_SAFE_INTEGER);
-
 function logTailCommand(): AspenCommand {
   return new AspenCommand("tail")
     .summary("print log entries as they are committed")
@@ -32,14 +30,14 @@ function logTailCommand(): AspenCommand {
       "Prints log entries as they are committed, in order, until Ctrl-C. If the connection to a node is lost, it continues\n" +
         "on another node without a gap.",
     )
-    .option("--from <index>", "start with the entry at this index", argParser(parsePositive))
+    .option("--from <index>", "start with the entry at this index", countParser(1))
     .option("--prefix <prefix...>", "print only what concerns keys with these prefixes")
     .option(
       "--progress <duration>",
       "report the current index this often while nothing is committed",
       argParser(parseDuration),
     )
-    .option("--count <n>", "exit after this many entries", argParser(parsePositive))
+    .option("--count <n>", "exit after this many entries", countParser(1))
     .notes(`
 An entry contains a command, not its result: "aspen kv watch" prints the resulting changes. If no node has the requested
 index in its log any more, the command fails and names the oldest one available. With -o jsonl, each entry is one line.

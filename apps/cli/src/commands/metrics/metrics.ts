@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/api";
 import type { MetricFamily, NodeReading } from "@aspenjs/prometheus";
-import { argParser, parseCount } from "../../arguments/arg-parser.ts";
+import { countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { limits } from "../../limits.ts";
@@ -14,8 +14,6 @@ interface MetricsOptions {
   readonly serve?: number | true;
 }
 
-const parsePort = (text: string): number => parseCount(text, 0, 65_535);
-
 export function metricsCommand(): AspenCommand {
   return new AspenCommand("metrics")
     .summary("print or serve metrics for Prometheus")
@@ -28,7 +26,7 @@ export function metricsCommand(): AspenCommand {
     .option(
       "--serve [port]",
       `serve the metrics until Ctrl-C (port ${limits.metricsPortDefault})`,
-      argParser(parsePort),
+      countParser(0, 65_535),
     )
     .examples(
       ["aspen metrics --endpoint 127.0.0.1:7600", "one node"],
@@ -66,15 +64,11 @@ async function readNodes(host: Host, options: ConnectOptions, isCluster: boolean
 
 async function serveUntilInterrupted(invocation: Invocation, port: number, read: () => Promise<string>): Promise<void> {
   const { serveMetrics } = await import("@aspenjs/prometheus/http");
-  const interruption = watchForInterruption(invocation.host);
-  try {
-    const server = await serveMetrics({ port, read });
-    invocation.hint(`aspen: serving metrics at ${server.url}; press Ctrl-C to stop`);
-    await interruption.interrupted;
-    await server.close();
-  } finally {
-    interruption.end();
-  }
+  using interruption = watchForInterruption(invocation.host);
+  const server = await serveMetrics({ port, read });
+  invocation.hint(`aspen: serving metrics at ${server.url}; press Ctrl-C to stop`);
+  await interruption.interrupted;
+  await server.close();
 }
 
 function metricsReport(

@@ -1,8 +1,8 @@
 import type { DocumentSettingsChange } from "@aspenjs/api";
-import { printable, UsageError } from "@aspenjs/operator";
+import { printable } from "@aspenjs/operator";
 import { protocolLimits } from "@aspenjs/protocol";
-import { Command, Option } from "commander";
-import { argParser, parseCount, repeatableArgParser } from "../../arguments/arg-parser.ts";
+import type { Command } from "commander";
+import { countParser, prefixParser } from "../../arguments/arg-parser.ts";
 import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
@@ -14,17 +14,12 @@ interface FilterOptions {
   readonly exclude?: readonly string[];
 }
 
-const parsePriority = argParser((text) => parseCount(text, 0, protocolLimits.documentPriorityMax));
+const parsePriority = countParser(0, protocolLimits.documentPriorityMax);
 
 function addFilterOptions(command: AspenCommand): AspenCommand {
   return command
-    .option("--prefix <prefix...>", "only keys with these prefixes (default: all)", repeatableArgParser(parsePrefix))
-    .option("--exclude <prefix...>", "no keys with these prefixes", repeatableArgParser(parsePrefix));
-}
-
-function parsePrefix(text: string): string {
-  if (text !== "") return text;
-  throw new UsageError("an empty prefix matches every key");
+    .option("--prefix <prefix...>", "only keys with these prefixes (default: all)", prefixParser())
+    .option("--exclude <prefix...>", "no keys with these prefixes", prefixParser());
 }
 
 export function peerClusterAddCommand(): AspenCommand {
@@ -37,10 +32,11 @@ export function peerClusterAddCommand(): AspenCommand {
     )
     .argument(...NAME_ARGUMENT)
     .argument("<ticket>", `a ticket from "aspen doc share" of the other cluster: ${TICKET_FORMS}`)
-    .addOption(
-      new Option("--priority <n>", "if several clusters have a key, the one with the lowest number provides it")
-        .argParser(parsePriority)
-        .default(100),
+    .option(
+      "--priority <n>",
+      "if several clusters have a key, the one with the lowest number provides it",
+      parsePriority,
+      100,
     )
     .option("--disabled", "import nothing before it is enabled")
     .examples(

@@ -2,7 +2,7 @@ import { AspenError, type DocumentStatus, type KeyTransfer } from "@aspenjs/api"
 import { formatCount, formatDuration, printable } from "@aspenjs/operator";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
-import { formatFields, formatTable } from "../../output/table.ts";
+import { formatFields, itemTable, right } from "../../output/table.ts";
 import { statusJson } from "../doc/list.ts";
 import { findPeerCluster } from "./peer-cluster-argument.ts";
 
@@ -59,18 +59,14 @@ function listReport(peers: readonly DocumentStatus[]): Report {
   return {
     json: { peerClusters: lines },
     jsonLines: lines,
-    table: ({ style, widthMax }) => {
+    table: (view) => {
       if (peers.length === 0) return 'there are no peer clusters; "aspen peer-cluster add" adds one';
-      return formatTable(
-        [{ heading: "NAME" }, { heading: "PRIORITY", align: "right" }, { heading: "STATE" }, { heading: "KEYS" }],
-        peers.map((status) => [
-          printable(status.name),
-          String(priorityOf(status)),
-          stateText(status),
-          filterText(status),
-        ]),
-        { style, widthMax },
-      );
+      return itemTable(peers, view, {
+        NAME: ({ name }) => printable(name),
+        PRIORITY: right(priorityOf),
+        STATE: stateText,
+        KEYS: filterText,
+      });
     },
     raw: () => peers.map(({ name }) => `${name}\n`).join(""),
   };

@@ -1,6 +1,6 @@
 import type { NodeId } from "@aspenjs/api";
 import type { TableView } from "../../output/report.ts";
-import { formatTable, type Column } from "../../output/table.ts";
+import { itemTable, right } from "../../output/table.ts";
 import type { NodeState } from "./local-cluster/node-process.ts";
 import type { NodeReading } from "./node-monitor.ts";
 
@@ -12,28 +12,22 @@ export interface NodeRow {
 }
 
 const MEBIBYTE = 1_048_576;
-const COLUMNS: readonly Column[] = [
-  { heading: "NODE" },
-  { heading: "ROLE" },
-  { heading: "TERM", align: "right" },
-  { heading: "APPLIED", align: "right" },
-  { heading: "LAG", align: "right" },
-  { heading: "RSS", align: "right" },
-  { heading: "ADDRESS" },
-];
 
 export function nodeTable(rows: readonly NodeRow[], view: TableView): string {
   const committed = Math.max(0, ...rows.map(({ reading }) => reading.metrics?.committedIndex ?? 0));
-  const cells = rows.map(({ nodeId, address, state, reading: { metrics, residentBytes } }) => [
-    String(nodeId),
-    roleText(state, metrics?.role, view),
-    metrics === undefined ? "-" : String(metrics.term),
-    metrics === undefined ? "-" : String(metrics.appliedIndex),
-    metrics === undefined ? "-" : String(Math.max(0, committed - metrics.appliedIndex)),
-    residentBytes === undefined ? "-" : `${Math.round(residentBytes / MEBIBYTE)} MiB`,
-    address,
-  ]);
-  return formatTable(COLUMNS, cells, view);
+  return itemTable(rows, view, {
+    NODE: ({ nodeId }) => nodeId,
+    ROLE: ({ state, reading }) => roleText(state, reading.metrics?.role, view),
+    TERM: right(({ reading }) => reading.metrics?.term ?? "-"),
+    APPLIED: right(({ reading }) => reading.metrics?.appliedIndex ?? "-"),
+    LAG: right(({ reading: { metrics } }) =>
+      metrics === undefined ? "-" : Math.max(0, committed - metrics.appliedIndex),
+    ),
+    RSS: right(({ reading: { residentBytes } }) =>
+      residentBytes === undefined ? "-" : `${Math.round(residentBytes / MEBIBYTE)} MiB`,
+    ),
+    ADDRESS: ({ address }) => address,
+  });
 }
 
 function roleText(state: NodeState, role: string | undefined, { style }: TableView): string {

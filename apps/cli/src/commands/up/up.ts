@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { DATA_DIRECTORY_DEFAULT } from "@aspenjs/operator/fs";
 import { Option } from "commander";
-import { argParser, parseCount } from "../../arguments/arg-parser.ts";
+import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
@@ -26,13 +26,13 @@ export function upCommand(): AspenCommand {
     .option(
       "--nodes <n>",
       `number of nodes, 1 to ${limits.upNodesMax} (default: ${limits.upNodesDefault}, or that of the existing cluster)`,
-      argParser((text) => parseCount(text, 1, limits.upNodesMax)),
+      countParser(1, limits.upNodesMax),
     )
     .option("--data <directory>", "data of the nodes, and the ticket", argParser(parsePath), DATA_DIRECTORY_DEFAULT)
     .option(
       "--port <port>",
       `first port to try for a new cluster (default: ${limits.upPortDefault})`,
-      argParser((text) => parseCount(text, 1_024, 65_000)),
+      countParser(1_024, 65_000),
     )
     .addOption(
       new Option(

@@ -70,7 +70,7 @@ function requestOf(failed: NodeId, given: Successor, mayBeAlive: boolean): Reque
 
 async function replaceAndPrint(invocation: Invocation, request: Request): Promise<ExitCode> {
   const { host } = invocation;
-  const interruption = watchForInterruption(host);
+  using interruption = watchForInterruption(host);
   const status = new StepStatus(host);
   const onStep = (text: string): void => status.show(text);
   try {
@@ -82,8 +82,6 @@ async function replaceAndPrint(invocation: Invocation, request: Request): Promis
     if (!(error instanceof Interruption)) throw error;
     invocation.hint("aspen: interrupted; committed changes remain, run the same command again to continue");
     return EXIT_CODES.failed;
-  } finally {
-    interruption.end();
   }
 }
 

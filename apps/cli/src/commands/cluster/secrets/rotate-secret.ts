@@ -131,17 +131,13 @@ async function rotateInOneRun(invocation: Invocation, clientsMs: number): Promis
 /** @returns false when it was interrupted */
 async function waitForClients(invocation: Invocation, durationMs: number): Promise<boolean> {
   const { host } = invocation;
-  const interruption = watchForInterruption(host);
-  try {
-    await host.wait(durationMs, interruption.signal);
-    if (!interruption.signal.aborted) return true;
-    invocation.hint(
-      "Interrupted: the cluster still accepts both secrets. Run --finish with the new ticket to retire the old.",
-    );
-    return false;
-  } finally {
-    interruption.end();
-  }
+  using interruption = watchForInterruption(host);
+  await host.wait(durationMs, interruption.signal);
+  if (!interruption.signal.aborted) return true;
+  invocation.hint(
+    "Interrupted: the cluster still accepts both secrets. Run --finish with the new ticket to retire the old.",
+  );
+  return false;
 }
 
 /**
@@ -164,23 +160,19 @@ async function pollStatus(
   isDone: (status: SecretRotationStatus) => boolean,
 ): Promise<SecretRotationStatus | undefined> {
   const { host } = invocation;
-  const interruption = watchForInterruption(host);
+  using interruption = watchForInterruption(host);
   let lastText = "";
-  try {
-    for (;;) {
-      const status = await request();
-      if (isDone(status)) return status;
-      const text = waitingText(status);
-      if (text !== lastText) invocation.hint(text);
-      lastText = text;
-      await host.wait(limits.rotationPollMs, interruption.signal);
-      if (interruption.signal.aborted) {
-        invocation.hint("Interrupted: the cluster continues the rotation. Run the command again to see its progress.");
-        return undefined;
-      }
+  for (;;) {
+    const status = await request();
+    if (isDone(status)) return status;
+    const text = waitingText(status);
+    if (text !== lastText) invocation.hint(text);
+    lastText = text;
+    await host.wait(limits.rotationPollMs, interruption.signal);
+    if (interruption.signal.aborted) {
+      invocation.hint("Interrupted: the cluster continues the rotation. Run the command again to see its progress.");
+      return undefined;
     }
-  } finally {
-    interruption.end();
   }
 }
 

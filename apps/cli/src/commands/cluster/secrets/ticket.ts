@@ -10,7 +10,7 @@ import {
   type TicketAccess,
 } from "@aspenjs/protocol";
 import { Option } from "commander";
-import { argParser, repeatableArgParser } from "../../../arguments/arg-parser.ts";
+import { argParser, prefixParser, repeatableArgParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { readSecretArgument } from "../../../arguments/secret-argument.ts";
 import { readTicketOf, TICKET_FORMS } from "../../../arguments/ticket-argument.ts";
@@ -51,7 +51,7 @@ export function clusterTicketCommand(): AspenCommand {
     .option(
       "--prefix <prefix...>",
       "restrict the ticket to keys with these prefixes; for its holder, no other keys exist",
-      repeatableArgParser(parsePrefix),
+      prefixParser("omit --prefix to issue a ticket for all keys"),
     )
     .option("--ttl <duration>", "lifetime of the ticket, such as 24h (default: unlimited)", argParser(parseDuration))
     .addOption(
@@ -99,12 +99,6 @@ export function clusterTicketCommand(): AspenCommand {
       invocation.host.terminal.output.makePrivate?.();
       return invocation.print(issuedReport(ticket));
     });
-}
-
-/** An empty text is more likely an unset variable in a script than a request for every key. @throws UsageError */
-function parsePrefix(text: string): string {
-  if (text !== "") return text;
-  throw new UsageError("an empty prefix matches every key; omit --prefix to issue a ticket for all keys");
 }
 
 /** Does not default to the ticket in use: revoking that one would lock the user out. */

@@ -4,7 +4,7 @@ import { AspenCommand } from "../../../invocation/aspen-command.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";
 import { entryJson, rawValue } from "../../../output/entry-output.ts";
 import type { JsonValue, Report } from "../../../output/report.ts";
-import { formatTable } from "../../../output/table.ts";
+import { itemTable, right } from "../../../output/table.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
 import { readKeyHistory, type KeyHistory, type PastChange } from "./key-history.ts";
 
@@ -22,23 +22,19 @@ value of a key is always listed. If earlier changes are gone, the command says a
 }
 
 async function printHistory(invocation: Invocation, key: string): Promise<void> {
-  const interruption = watchForInterruption(invocation.host);
-  try {
-    const history = await invocation.withClient(({ store }) => readKeyHistory(store, key, interruption.signal));
-    const { current, firstRevision } = history;
-    const changes = withPresent(history);
-    if (changes.length === 0) {
-      throw new AspenError(
-        "not_found",
-        `key "${key}" does not exist, and has no changes since revision ${firstRevision}`,
-      );
-    }
-    await invocation.print(historyReport(changes, history));
-    const isWhole = firstRevision === 1 || (current !== undefined && changes.length === current.version);
-    if (!isWhole) invocation.hint(`changes before revision ${firstRevision} are no longer kept`);
-  } finally {
-    interruption.end();
+  using interruption = watchForInterruption(invocation.host);
+  const history = await invocation.withClient(({ store }) => readKeyHistory(store, key, interruption.signal));
+  const { current, firstRevision } = history;
+  const changes = withPresent(history);
+  if (changes.length === 0) {
+    throw new AspenError(
+      "not_found",
+      `key "${key}" does not exist, and has no changes since revision ${firstRevision}`,
+    );
   }
+  await invocation.print(historyReport(changes, history));
+  const isWhole = firstRevision === 1 || (current !== undefined && changes.length === current.version);
+  if (!isWhole) invocation.hint(`changes before revision ${firstRevision} are no longer kept`);
 }
 
 /** With the value that the key had before the first change, which may be older than the history. */
@@ -53,15 +49,12 @@ function historyReport(changes: readonly PastChange[], { firstRevision, revision
   return {
     json: { changes: lines, firstRevision, revision },
     jsonLines: lines,
-    table: ({ style, widthMax }) => {
-      const columns = [{ heading: "REVISION", align: "right" }, { heading: "CHANGE" }, { heading: "VALUE" }] as const;
-      const rows = changes.map(({ revision: at, change }) => [
-        String(at),
-        change.kind,
-        change.kind === "put" ? printableEntryValue(change.entry, widthMax) : "",
-      ]);
-      return formatTable(columns, rows, { style, widthMax });
-    },
+    table: (view) =>
+      itemTable(changes, view, {
+        REVISION: right((past) => past.revision),
+        CHANGE: ({ change }) => change.kind,
+        VALUE: ({ change }) => (change.kind === "put" ? printableEntryValue(change.entry, view.widthMax) : ""),
+      }),
     raw: () => Buffer.concat(changes.flatMap(rawLine)),
   };
 }

@@ -65,7 +65,7 @@ above 1 MiB takes several lines.
 
 /** After Ctrl-C or an error, an existing file stays as it is. */
 async function exportToFile(invocation: Invocation, file: string, options: ExportOptions): Promise<ExitCode> {
-  const interruption = watchForInterruption(invocation.host);
+  using interruption = watchForInterruption(invocation.host);
   const { signal } = interruption;
   const fill = async (target: OutputFile): Promise<number> => {
     const pairs = await interruption.guard(exportTo(invocation, target, options, signal));
@@ -80,8 +80,6 @@ async function exportToFile(invocation: Invocation, file: string, options: Expor
     if (!signal.aborted) throw error;
     invocation.hint(`aspen: interrupted: ${file} was not written`);
     return EXIT_CODES.failed;
-  } finally {
-    interruption.end();
   }
 }
 
@@ -97,19 +95,15 @@ function exportTo(
     // The end of each line waits for the next line. So an export that fails or is killed ends inside a line, and no import
     // takes it for a whole one.
     let lineEnd = "";
-    const status = showTransfer(invocation.host, () => ({ pairs: pairsRead }));
-    try {
-      for await (const chunk of exportRecords(store, options)) {
-        if (signal?.aborted === true) return pairsRead;
-        if (chunk.text === "") continue;
-        await target.write(lineEnd + chunk.text.slice(0, -LINE_END.length));
-        lineEnd = LINE_END;
-        pairsRead += chunk.pairs;
-      }
-      if (lineEnd !== "") await target.write(lineEnd);
-    } finally {
-      status.end();
+    using _status = showTransfer(invocation.host, () => ({ pairs: pairsRead }));
+    for await (const chunk of exportRecords(store, options)) {
+      if (signal?.aborted === true) return pairsRead;
+      if (chunk.text === "") continue;
+      await target.write(lineEnd + chunk.text.slice(0, -LINE_END.length));
+      lineEnd = LINE_END;
+      pairsRead += chunk.pairs;
     }
+    if (lineEnd !== "") await target.write(lineEnd);
     return pairsRead;
   });
 }

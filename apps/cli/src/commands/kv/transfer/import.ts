@@ -1,7 +1,7 @@
 import { limits as apiLimits } from "@aspenjs/api";
 import { UsageError } from "@aspenjs/operator";
 import { Option } from "commander";
-import { argParser, parseCount } from "../../../arguments/arg-parser.ts";
+import { argParser, countParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { AspenCommand } from "../../../invocation/aspen-command.ts";
 import { limits } from "../../../limits.ts";
@@ -33,31 +33,27 @@ export function kvImportCommand(): AspenCommand {
     .option(
       "--header-line <n>",
       "the line of a table that has the column names; 0 if none has",
-      argParser((text) => parseCount(text, 0, HEADER_LINE_MAX)),
+      countParser(0, HEADER_LINE_MAX),
     )
     .option("--allow-partial", "accept a dump of etcd that lacks keys or values")
-    .option(
-      "--expect-keys <n>",
-      "refuse a file with another number of keys, such as one that was cut",
-      argParser((text) => parseCount(text, 0, Number.MAX_SAFE_INTEGER)),
-    )
+    .option("--expect-keys <n>", "refuse a file with another number of keys, such as one that was cut", countParser(0))
     .addOption(
       new Option("--other-types <how>", "store the sets, lists and hashes of Redis as JSON, or skip them").choices(
         OTHER_TYPES,
       ),
     )
     .option("--dry-run", "only check the file and the ticket's rights, without a cluster")
-    .addOption(
-      countOption("--concurrency <n>", "number of concurrent batches", {
-        max: limits.importConcurrencyMax,
-        initial: limits.importConcurrencyDefault,
-      }),
+    .option(
+      "--concurrency <n>",
+      "number of concurrent batches",
+      countParser(1, limits.importConcurrencyMax),
+      limits.importConcurrencyDefault,
     )
-    .addOption(
-      countOption("--batch <n>", "pairs per batch; each batch is atomic", {
-        max: apiLimits.batchItemsMax,
-        initial: limits.importBatchPairsDefault,
-      }),
+    .option(
+      "--batch <n>",
+      "pairs per batch; each batch is atomic",
+      countParser(1, apiLimits.batchItemsMax),
+      limits.importBatchPairsDefault,
     )
     .notes(HELP_NOTES)
     .examples(
@@ -109,12 +105,4 @@ function parseDelimiter(text: string): string {
   if (text === "tab" || text === String.raw`\t`) return "\t";
   if (/^[\t !#-~]$/.test(text)) return text;
   throw new UsageError(`"${text}" is not a separator; use one character such as "," or ";", or the word tab`);
-}
-
-function countOption(
-  flags: string,
-  description: string,
-  { max, initial }: { readonly max: number; readonly initial: number },
-): Option {
-  return new Option(flags, description).argParser(argParser((text) => parseCount(text, 1, max))).default(initial);
 }

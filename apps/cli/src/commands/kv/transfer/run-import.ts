@@ -40,13 +40,9 @@ interface Import {
 
 export async function runImport(invocation: Invocation, file: string, options: ImportOptions): Promise<ExitCode> {
   const source = await openSource(file, invocation.host);
-  const interruption = watchForInterruption(invocation.host);
+  using interruption = watchForInterruption(invocation.host);
   const task = { invocation, source, options, signal: interruption.signal };
-  try {
-    return await (options.dryRun === true ? dryRun(task) : importSource(task));
-  } finally {
-    interruption.end();
-  }
+  return await (options.dryRun === true ? dryRun(task) : importSource(task));
 }
 
 async function openSource(file: string, host: Host): Promise<Source> {

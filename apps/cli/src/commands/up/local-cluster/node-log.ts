@@ -30,15 +30,11 @@ export async function readNodeError(path: string, start: number): Promise<string
 
 async function readEnd(path: string, start: number): Promise<string> {
   try {
-    const file = await open(path, "r");
-    try {
-      const { size } = await file.stat();
-      const length = Math.max(0, Math.min(size - start, limits.nodeErrorBytesMax));
-      const { bytesRead, buffer } = await file.read(Buffer.alloc(length), 0, length, size - length);
-      return buffer.toString("utf8", 0, bytesRead);
-    } finally {
-      await file.close();
-    }
+    await using file = await open(path, "r");
+    const { size } = await file.stat();
+    const length = Math.max(0, Math.min(size - start, limits.nodeErrorBytesMax));
+    const { bytesRead, buffer } = await file.read(Buffer.alloc(length), 0, length, size - length);
+    return buffer.toString("utf8", 0, bytesRead);
   } catch (error) {
     if (systemErrorCode(error) !== "") return "";
     throw error;

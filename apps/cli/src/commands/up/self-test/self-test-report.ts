@@ -1,7 +1,7 @@
 import type { NodeId } from "@aspenjs/api";
 import { formatCount, formatDuration } from "@aspenjs/operator";
 import type { Report } from "../../../output/report.ts";
-import { formatTable } from "../../../output/table.ts";
+import { itemTable, right } from "../../../output/table.ts";
 
 /** The comparison of one node's data with the written data. */
 export interface NodeComparison {
@@ -45,28 +45,18 @@ export function selfTestReport(result: SelfTestResult): Report {
       nodes: lines,
     },
     jsonLines: lines,
-    table: ({ style, widthMax }) => {
-      const rows = lines.map(({ nodeId, keys, equal, role, wasKilled, readMs }) => [
-        nodeId,
-        formatCount(keys),
-        equal ? style.good("yes") : style.bad("NO"),
-        wasKilled ? `${role}, was killed` : role,
-        formatDuration(readMs),
-      ]);
-      const columns = [
-        { heading: "NODE" },
-        { heading: "KEYS", align: "right" },
-        { heading: "EQUAL" },
-        { heading: "STATE" },
-        { heading: "TIME", align: "right" },
-      ] as const;
+    table: (view) => {
+      const { style } = view;
+      const table = itemTable(lines, view, {
+        NODE: ({ nodeId }) => nodeId,
+        KEYS: right(({ keys }) => formatCount(keys)),
+        EQUAL: ({ equal }) => (equal ? style.good("yes") : style.bad("NO")),
+        STATE: ({ role, wasKilled }) => (wasKilled ? `${role}, was killed` : role),
+        TIME: right(({ readMs }) => formatDuration(readMs)),
+      });
       const written = `${formatCount(keysWritten)} keys written, ${formatCount(keysPerSecond)}/s`;
       const verdict = hasPassed(result) ? style.good("all equal") : style.bad("DIFFERENCES");
-      return [
-        formatTable(columns, rows, { style, widthMax }),
-        "",
-        `${written}; failover gap ${Math.round(failoverGapMs)} ms; ${verdict}`,
-      ].join("\n");
+      return `${table}\n\n${written}; failover gap ${Math.round(failoverGapMs)} ms; ${verdict}`;
     },
     raw: () => `${hasPassed(result) ? "ok" : "failed"}\n`,
   };
