@@ -30,7 +30,7 @@ export default defineConfig({
   ssr: { resolve: { conditions } },
   test: {
     execArgv: ["--conditions=@aspenjs/source"],
-    // Threads and processes that tests start run the sources. Each would strip the types from them anew, in WebAssembly,
+    // Threads and processes that tests start run the sources. Each would strip the types from them again, in WebAssembly,
     // which takes longer than most tests; and V8 sometimes crashes where many such threads come and go.
     env: { NODE_COMPILE_CACHE: fileURLToPath(new URL("node_modules/.cache/compiled-sources", import.meta.url)) },
     // Native bindings need processes of their own. CI and most laptops that build this have two cores.

@@ -42,7 +42,7 @@ export function runProcess(): Promise<void> {
   return program.runProcess(keepCompiledCode);
 }
 
-/** The program works without it, so a full disk or a directory without write access is no error. */
+/** The program works without it, so a full disk or a directory without write access is not an error. */
 function keepCompiledCode(): void {
   if (directory === undefined || codeFile === undefined || script.cachedDataRejected === false) return;
   try {

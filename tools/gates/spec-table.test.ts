@@ -58,7 +58,7 @@ test("an acceptance suite is a test", () => {
   expect(specProblems(spec, [suite, unitTest, scenarioTest])).toHaveLength(2);
 });
 
-test("an id has one meaning: definitions are rows and lines of comments with two spaces behind the id", () => {
+test("an id has one meaning: definitions are rows and lines of comments with two spaces after the id", () => {
   const head =
     "/**\n * R1  At most one leader in a term.\n * This file keeps R2 too.\n */\n// R3  Votes are durable.\n";
   const definitions = definitionsInSource("packages/raft/src/step.ts", head);

@@ -13,7 +13,7 @@ export const limits = {
   /** How often each node is asked for its metrics, and how often while no leader is known. */
   pollMs: 1_000,
   pollWithoutLeaderMs: 250,
-  /** A node is asked for its disk and the clocks of the others only in one of so many polls. */
+  /** A node is asked for its disk and the clocks of the others only in one of this many polls. */
   pollsPerObservation: 5,
   /** For one answer of one node. */
   pollDeadlineMs: 2_000,

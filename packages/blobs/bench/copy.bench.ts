@@ -6,7 +6,7 @@
  *
  * The time is from the first connection until the content is in the store of the receiver, or in its file. Only ratios
  * within one run are meaningful. CPU time, memory and the delay of the event loop are printed for the receiver and
- * for the provider. The own part of the delay leaves out the time that the machine gave to other processes.
+ * for the provider. Our part of the delay leaves out the time that the machine gave to other processes.
  */
 import { fork, spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
@@ -29,7 +29,7 @@ const RIVALS = join(tmpdir(), "aspen-blob-rivals");
 const [mebibytes = "1024", rounds = "1", ...chosen] = process.argv.slice(2);
 const systems = chosen.length > 0 ? chosen : ["libp2p", "aspen", "helia", "hypercore"];
 
-/** Their packages are no dependencies of this repository. */
+/** Their packages are not dependencies of this repository. */
 async function installRivals(): Promise<void> {
   await cp(fileURLToPath(new URL("./rivals", import.meta.url)), RIVALS, { recursive: true });
   if (existsSync(join(RIVALS, "node_modules", "helia"))) return;

@@ -7,7 +7,7 @@ const MIB = 1_048_576;
 export const limits = {
   /** 16 TiB. Larger sizes that a peer claims are refused before anything is allocated. */
   blobBytesMax: 2 ** 44,
-  /** Content up to this size lies in the catalog. It is one group, so it has no outboard. */
+  /** Content up to this size is stored in the catalog. It is one group, so it has no outboard. */
   inlineBytesMax: GROUP_BYTES,
   /** What `read` returns at once. Use `stream` or `open` for more. */
   readBytesMax: 256 * MIB,
@@ -23,7 +23,7 @@ export const limits = {
   directoryIndexBytesMax: 8 * MIB,
   /** The names of a collection together, in its first child. */
   collectionNamesBytesMax: 64 * MIB,
-  /** Written to a partial blob before it is synced in the background. It is hashed again after a crash. */
+  /** Bytes that a partial blob takes before a background sync starts. They are hashed again after a crash. */
   unsyncedBytesMax: 64 * MIB,
   /** Records that a garbage collection removes in one transaction. */
   removedRecordsMax: 256,
@@ -54,7 +54,7 @@ export const limits = {
   attemptsMax: 3,
   retryDelayMs: 250,
   openTimeoutMs: 5_000,
-  /** A provider that owes an answer and sends nothing for this long is given up. */
+  /** A provider is dropped when a request to it is pending and it sends nothing for this long. */
   silenceMaxMs: 15_000,
 } as const;
 

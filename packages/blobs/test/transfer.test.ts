@@ -184,7 +184,7 @@ describe("refusals", () => {
     await refused(receiver.exchange.fetch(hash, { providers: [] }), "unavailable");
   });
 
-  test("WX2: ranges that overlap, are too many or lie behind the end are refused", async () => {
+  test("WX2: ranges that overlap, are too many or lie after the end are refused", async () => {
     const providers = [network.addressOf(source)];
     const many = Array.from({ length: 10_000 }, (_, index) => ({ start: 2 * index, end: 2 * index + 1 }));
     const wrong = [

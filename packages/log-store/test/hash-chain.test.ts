@@ -63,7 +63,7 @@ describe.each(backends)("the hash chain (%s)", (_name, withStore) => {
       expect(await (await reopen(store)).verify()).toEqual({ kind: "intact", entryCount: 12 });
     }));
 
-  test("a truncation right behind the purge point returns to the hash there, not to genesis", () =>
+  test("a truncation right after the purge point returns to the hash there, not to genesis", () =>
     withStore(async (store, reopen) => {
       await store.append({ entries: ten });
       await store.purge({ term: 1, index: 6 });

@@ -21,9 +21,9 @@ export interface NodeReading {
   readonly metrics: NodeMetrics | undefined;
   /** What the node observes of its peers and its disk, if it does. */
   readonly observation?: NodeObservation | undefined;
-  /** The damage that the node has found in its blobs, if it tells. */
+  /** The damage that the node has found in its blobs, if it reports that. */
   readonly blobRepairs?: BlobRepairs | undefined;
-  /** The damage that the node has found in its state. It counts only if the node tells `details`. */
+  /** The damage that the node has found in its state. It counts only if the node reports `details`. */
   readonly damage?: string | undefined;
   readonly details?: StateDetails | undefined;
 }

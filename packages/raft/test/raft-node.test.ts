@@ -131,7 +131,7 @@ describe("RaftNode", () => {
     await expect(leader.raft.readIndex("quorum")).rejects.toMatchObject({ code: "shutting_down" });
   });
 
-  test("a state machine that ends between two calls stops the node, also if nothing is written", async () => {
+  test("a state machine that ends between two calls stops the node, even if nothing is written", async () => {
     const cluster = new NodeCluster(11);
     await cluster.form(1, 2, 3);
     const leader = await cluster.leader();

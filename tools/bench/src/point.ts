@@ -1,4 +1,4 @@
-/** One measured point: a closed loop of so many callers for so long. */
+/** One measured point: a closed loop of this many callers for this long. */
 export interface Point {
   readonly system: string;
   readonly mode: "put" | "get";

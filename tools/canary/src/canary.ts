@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 
-/** A bug planted on purpose: what a process with it loads differs from the source in one place. */
+/** A bug planted on purpose: a process with this canary loads the source with one replacement. */
 export interface Canary {
   readonly name: string;
   /** Relative to the repository's root. */
@@ -17,7 +17,7 @@ export interface CanaryLaunch {
 
 export const CANARY_VARIABLE = "ASPEN_CANARY";
 
-/** How to start a Node process in which the canary lives. */
+/** How to start a Node.js process that has the canary's bug. */
 export function canaryLaunch(canary: Canary): CanaryLaunch {
   return {
     execArgv: [`--import=${fileURLToPath(new URL("register.ts", import.meta.url))}`],

@@ -46,7 +46,7 @@ export class CountingWriter {
     this.#running = this.#run();
   }
 
-  /** Resolves after so many more acknowledgements. Rejects at the writer's first error, and after `withinMs`. */
+  /** Resolves after this many more acknowledgements. Rejects at the writer's first error, and after `withinMs`. */
   async advancedBy(count: number, withinMs = ADVANCE_MS_MAX): Promise<void> {
     const target = this.#acknowledged + count;
     let isLate = false;

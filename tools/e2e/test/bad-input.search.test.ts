@@ -35,7 +35,7 @@ const WARM_ROUNDS = 60;
 const REQUESTS_MAX = 2_048;
 const FLOOD_REQUESTS = 1_500;
 const FLOOD_ROUNDS = 8;
-/** So many requests without a ticket must be refused by each node, on a slow machine too. */
+/** This many requests without a ticket must be refused by each node, on a slow machine too. */
 const FLOOD_REFUSALS_MIN = 2_000;
 const MEMORY_SAMPLES_MAX = 60;
 const MEMORY_SAMPLES_MIN = 6;

@@ -12,7 +12,7 @@ import { runTracedWriter, runWriter } from "../src/power-cut/writer-run.ts";
 /** Enough for SQLite to checkpoint its WAL and reuse it. */
 const MESSAGES = 80;
 const CUTS = 12;
-/** The writer prints one line for so many keys, and deletes one in `DELETED_EVERY` again. */
+/** The writer prints one line for this many keys, and deletes one in `DELETED_EVERY` again. */
 const KEYS_PER_MESSAGE = 4;
 const DELETED_EVERY = 32;
 

@@ -82,7 +82,7 @@ describe("announcements", () => {
     await expectLine(node, stranger, `forbidden | ${ANNOUNCEMENT_PROTOCOL}`);
   }, 60_000);
 
-  test("cannot speak for a member, also when the sender knows the secret", async () => {
+  test("cannot speak for a member, even when the sender knows the secret", async () => {
     const [node, victim] = [cluster.node(2), cluster.node(3)];
     const insider = await enter();
     const nodePeer = await insider.meet(node.address);

@@ -1,4 +1,4 @@
-/** A machine that is no member, and has nothing but a ticket for a document. */
+/** A machine that is not a member, and has nothing but a ticket for a document. */
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -54,7 +54,7 @@ describe.skipIf(problem !== undefined)("partitions", () => {
       const random = createSeededRandom(searchSeed);
       const history = await recordHistory({
         cluster: formed,
-        // Clients that use one node each, also when it is cut off; and one client that follows the leader.
+        // Clients that use one node each, even when it is cut off; and one client that follows the leader.
         clients: [...NODE_IDS.map((nodeId) => ({ endpoint: formed.node(nodeId).address })), {}],
         consistencies: reads,
         seed: searchSeed,

@@ -42,7 +42,7 @@ function filled(filling: readonly number[], byteLength: number): Uint8Array {
   return new Uint8Array(Buffer.alloc(byteLength, Uint8Array.from(filling)));
 }
 
-/** A valid row: a list of so many cells. */
+/** A valid row: a list of this many cells. */
 function listOf(filling: readonly number[], frameBytesMax: number): Uint8Array {
   const count = Math.max(0, Math.floor((frameBytesMax - 9) / filling.length));
   return new Uint8Array(Buffer.concat([rowHead(LIST, count), filled(filling, count * filling.length)]));

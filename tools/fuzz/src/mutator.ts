@@ -159,7 +159,7 @@ function writeNumber(bytes: Uint8Array, random: SeededRandom): Uint8Array {
   return replaced(bytes, at, at + width, random.isOneIn(2) ? number : number.toReversed());
 }
 
-/** The same cell with another number, length or count, and everything behind it as it was. */
+/** The same cell with another number, length or count, and everything after it as it was. */
 function changeArgument(cell: RowCell, bytes: Uint8Array, random: SeededRandom): Uint8Array {
   const near = cell.argument + random.pick([1, -1, 2, 256]);
   const argument = random.isOneIn(2) ? near : (NUMBERS[random.below(NUMBERS.length)] ?? 0);

@@ -1,4 +1,4 @@
-/** Inputs that once failed, one file each, next to the target that they failed. They are part of the source. */
+/** Inputs that once failed, one file each, next to their target. They are part of the source. */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -27,7 +27,7 @@ export function regressionsOf(place: TargetPlace): readonly Regression[] {
 
 /**
  * Writes the input to a file, named by the kind of finding and a hash of the bytes. Returns `undefined` for a large
- * input: every run makes full frames anew (extremes.ts).
+ * input: every run makes full frames again (extremes.ts).
  */
 export function keepRegression(place: TargetPlace, { kind, input }: Finding): string | undefined {
   if (input.byteLength > FILE_BYTES_MAX) return undefined;

@@ -53,7 +53,7 @@ function kindsOf(target: AnyTarget): readonly string[] {
 }
 
 describe("an input", () => {
-  test("that is accepted or refused as documented is no finding", () => {
+  test("that is accepted or refused as documented is not a finding", () => {
     expect(new Examiner(targetOf()).examine([GOOD, Uint8Array.of(8), new Uint8Array()])).toEqual([]);
   });
 
@@ -257,6 +257,6 @@ test("all bytes convert to text, and every text converts to bytes", () => {
     expect(textOf(bytesOf(text))).toBe(text);
   }
   expect(textOf(Uint8Array.of(0xff, 0x80, 0xc0, 0x61, 0xe2, 0x82))).toBe("\u00ff\u0080\u00c0a\u00e2\u0082");
-  // Overlong forms of "q", in three bytes and in four, are no sequences.
+  // Overlong forms of "q", in three bytes and in four, are not sequences.
   expect(textOf(Uint8Array.of(0xe0, 0x81, 0xb1, 0xf0, 0x80, 0x81, 0xb1))).not.toContain("q");
 });

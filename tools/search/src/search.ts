@@ -18,7 +18,7 @@ export const searchMs = numberOf(SEARCH_TIME_VARIABLE) ?? SEARCH_MS_DEFAULT;
 /** Searches of real clusters then use less data. The default time of `pnpm test:search` is long enough for all of it. */
 export const isShortSearch = searchMs < SHORT_SEARCH_MS_MAX;
 
-/** A new one in every run, unless one is given. */
+/** The seed is new in every run, unless one is given. */
 export const searchSeed = numberOf(SEARCH_SEED_VARIABLE) ?? Date.now() % SEED_BOUND;
 
 export interface SearchReport {

@@ -17,7 +17,7 @@ test("without time a search runs its first seed and no other", async () => {
   expect(report).toEqual({ firstSeed: 42, seedCount: 1 });
 });
 
-test("a search goes on with the next seeds, and a failure names its own", async () => {
+test("a search continues with the next seeds, and a failure names its own", async () => {
   const { searchSeeds } = await searchWith(7, 60_000);
   const failing = searchSeeds((seed) => {
     if (seed === 9) throw new Error("lost a write");

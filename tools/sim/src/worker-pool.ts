@@ -50,7 +50,7 @@ export class SimulationWorker {
         reject(new Error(`a simulation worker ended with ${signal ?? `exit code ${code}`}`));
       });
     });
-    // Without a request under way the end of the process is no error.
+    // Without a request under way the end of the process is not an error.
     this.#failed.catch(() => {});
   }
 

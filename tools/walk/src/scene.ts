@@ -14,7 +14,7 @@ export interface Note {
   readonly replace?: readonly (readonly [string | RegExp, string])[];
   readonly input?: string;
   readonly prints?: RegExp;
-  /** It runs on after it has printed `prints`, until Ctrl-C. */
+  /** It keeps running after it has printed `prints`, until Ctrl-C. */
   readonly isEndless?: boolean;
   /** A line that is repeated until it has printed `prints`. */
   readonly poke?: string;

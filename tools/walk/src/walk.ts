@@ -27,7 +27,7 @@ export async function listCommands(installation: Installation): Promise<CommandH
   });
 }
 
-/** @returns what has failed, in words */
+/** @returns a description of each failure */
 export async function walkCommands(
   installation: Installation,
   tree: readonly CommandHelp[],
@@ -62,7 +62,7 @@ async function play(scene: Scene, shell: Shell, examples: readonly Example[]): P
   return problems;
 }
 
-/** Nothing of the checkout or of its user reaches the commands, but the search path for the tools of the system. */
+/** Isolates the commands from the checkout and its user. They keep only the PATH to the system's tools. */
 async function inHome<Result>(
   { binDirectory, nodeDirectory }: Installation,
   use: (home: string, variables: NodeJS.ProcessEnv) => Promise<Result>,

@@ -7,7 +7,7 @@ export class PieceReader {
     this.#pieces = pieces[Symbol.asyncIterator]();
   }
 
-  /** The next bytes, at most so many; `undefined` at the end. */
+  /** The next bytes, at most this many; `undefined` at the end. */
   async take(byteLengthMax: number): Promise<Uint8Array | undefined> {
     while (this.#rest.byteLength === 0) {
       const next = await this.#pieces.next();
@@ -19,7 +19,7 @@ export class PieceReader {
     return taken;
   }
 
-  /** So many bytes, or fewer at the end. */
+  /** This many bytes, or fewer at the end. */
   async takeAll(byteLength: number): Promise<Uint8Array> {
     const parts: Uint8Array[] = [];
     let takenBytes = 0;

@@ -2,14 +2,14 @@ import { AspenError, type GetStreamRequest, type ReadLabel, type TransferOptions
 import type { BlobClient } from "@aspenjs/client";
 import type { CheckedStore } from "@aspenjs/operator";
 
-/** Content of the cluster. */
+/** A value or blob that is read from the cluster. */
 export interface RemoteSource {
   /** `undefined` for a small value. */
   readonly hash: string | undefined;
   readonly byteLength: number;
-  /** The content is a directory, and the hash that of its collection. */
+  /** The content is a directory, and `hash` is the hash of its collection. */
   readonly isCollection: boolean;
-  /** All of it. */
+  /** The whole content. */
   readonly pieces: AsyncIterable<Uint8Array>;
   /** The content from this byte on. */
   readFrom(start: number): Promise<AsyncIterable<Uint8Array>>;

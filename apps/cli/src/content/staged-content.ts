@@ -3,7 +3,7 @@
  *
  * Invariants
  * SC1  The target keeps its name and content until everything is there.
- * SC2  What was written stays after an interruption, and the next run continues behind it. It is compared with the hash
+ * SC2  What was written stays after an interruption, and the next run continues after it. It is compared with the hash
  *      then, because a power cut may have damaged it.
  */
 import { createReadStream } from "node:fs";

@@ -37,7 +37,7 @@ test.each([
   expect(JSON.parse(fileText(result, "a.jsonl"))).toEqual({ [text]: text });
 });
 
-test("numbers stay numbers, and base64 is no formula", () => {
+test("numbers stay numbers, and base64 is not a formula", () => {
   const result = { columns: ["a", "b", "c"], rows: [[-5n, -1e-7, new Uint8Array([0xf8])]] };
   expect(fileText(result, "a.csv")).toBe("a,b,c\r\n-5,-1e-7,'+A==\r\n");
 });

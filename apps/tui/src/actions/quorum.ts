@@ -4,7 +4,7 @@ import { isFresh, type ClusterView } from "../state/cluster-view.ts";
 
 export interface QuorumReview {
   readonly text: string;
-  /** Writes go on if one more voter stops. */
+  /** Writes continue if one more voter stops. */
   readonly isSafe: boolean;
 }
 

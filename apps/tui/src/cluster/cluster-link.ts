@@ -1,7 +1,7 @@
 /**
  * The connection of the dashboard: one client that finds the leader, and one for each member, whose metrics are read.
  *
- * UC1  While a node answers, what is shown comes from it within two periods, also when others fail.
+ * UC1  While a node answers, what is shown comes from it within two periods, even when others fail.
  * UC2  A ticket that is refused is read again: `aspen up` writes a new one when the cluster secret was replaced.
  */
 import { AspenError, type Clock, type NodeId } from "@aspenjs/api";
@@ -36,7 +36,7 @@ export class ClusterLink implements ClusterAccess {
   #reconnecting = new AbortController();
   #ended: Promise<void> = Promise.resolve();
   #client: ClusterClient | undefined;
-  /** Given by an action, instead of the one that is found. */
+  /** A ticket that an action has supplied. It replaces the one from the usual sources. */
   #newTicket: string | undefined;
   #ticket = "";
 

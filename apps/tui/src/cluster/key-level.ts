@@ -1,6 +1,6 @@
 /**
  * Reads one level of the tree that the slashes in keys make. A folder costs one or two small scans, however many keys it
- * holds: the scan jumps behind it.
+ * holds: the scan jumps after it.
  */
 import type { CallOptions, ReadLabel, Revision } from "@aspenjs/api";
 import type { CheckedEntry, CheckedStore } from "@aspenjs/operator";

@@ -62,7 +62,7 @@ export const activityScreen: Screen<undefined> = {
   bindings: [],
   lines: (_state, context) => {
     const { columns, rows, cluster } = context;
-    // Charts always cover the same time. What was before the start is blank.
+    // Charts always cover the same time. The time before the dashboard started is blank.
     const missing = Array.from({ length: limits.historySamples - cluster.samples.length }, () => undefined);
     const samples = [...missing, ...cluster.samples];
     const width = Math.floor((columns - GAP.length) / COLUMNS_OF_CHARTS);

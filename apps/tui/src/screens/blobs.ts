@@ -94,7 +94,7 @@ function withSelected(
   return blob === undefined ? { state } : { state, dialog: dialogOf(blob) };
 }
 
-/** @returns `undefined` if the text is no hash */
+/** @returns `undefined` if the text is not a hash */
 function hashBefore(text: string): string | undefined {
   if (!/^[0-9a-f]{64}$/.test(text)) return undefined;
   const number = BigInt(`0x${text}`);

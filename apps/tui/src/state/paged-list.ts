@@ -3,7 +3,7 @@
  * others, it remembers where they start.
  *
  * UL1  All pages but the last have the same number of rows, so the position of a row tells its page.
- * UL2  When a page is read again and ends elsewhere, everything behind it is forgotten.
+ * UL2  When a page is read again and ends elsewhere, everything after it is forgotten.
  */
 export interface PagedList<Row> {
   readonly pageRows: number;

@@ -36,7 +36,7 @@ const COLOURED: Readonly<Record<Tone, Format>> = {
   bad: "red",
   accent: "cyan",
 };
-/** For `NO_COLOR`: attributes are no colours. */
+/** For `NO_COLOR`: attributes are not colours. */
 const COLOURLESS: Readonly<Record<Tone, Format | undefined>> = {
   faint: "dim",
   strong: "bold",

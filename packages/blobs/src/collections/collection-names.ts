@@ -1,8 +1,8 @@
 /**
  * The first child of a collection: the names of the others. The layout is that of iroh-blobs: 13 bytes of header, the
- * number of names, and each name in UTF-8 behind its length. Numbers are LEB128.
+ * number of names, and each name in UTF-8 after its length. Numbers are LEB128.
  *
- * A collection of files has more behind the names, which iroh-blobs does not read: a byte, and for each file a number with
+ * A collection of files has more after the names, which iroh-blobs does not read: a byte, and for each file a number with
  * its size and, in the lowest bit, whether it is executable.
  */
 import { AspenError, assert, utf8ByteLength } from "@aspenjs/api";

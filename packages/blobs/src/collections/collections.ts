@@ -29,7 +29,7 @@ export async function addCollection(
   return await store.add(encodeSequence([meta.hash, ...hashes]), { ...options, format: "sequence" });
 }
 
-/** @throws AspenError `corrupt` if the blob is no collection, and `not_found` if the store lacks it */
+/** @throws AspenError `corrupt` if the blob is not a collection, and `not_found` if the store lacks it */
 export async function readCollection(store: BlobStore, hash: BlobHash): Promise<readonly CollectionChild[]> {
   const [meta, ...children] = decodeSequence(await store.read(hash));
   if (meta === undefined) throw new AspenError("corrupt", `blob ${hash} is not a collection: it has no names`);

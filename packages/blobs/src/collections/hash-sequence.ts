@@ -13,7 +13,7 @@ export function encodeSequence(hashes: readonly BlobHash[]): Uint8Array {
   return bytes;
 }
 
-/** @throws AspenError `corrupt` if the content is no sequence */
+/** @throws AspenError `corrupt` if the content is not a sequence */
 export function decodeSequence(bytes: Uint8Array): BlobHash[] {
   if (bytes.byteLength % HASH_BYTES !== 0 || bytes.byteLength > limits.childrenMax * HASH_BYTES) {
     throw new AspenError("corrupt", `content of ${bytes.byteLength} bytes is not a sequence of hashes`);

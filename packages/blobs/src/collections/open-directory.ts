@@ -28,13 +28,13 @@ export interface DirectoryContent extends AsyncIterable<Uint8Array> {
 
 type CollectedFile = IndexedFile & SizedBlob;
 
-/** Small files are read in advance, so many at a time. */
+/** Small files are read in advance, this many at a time. */
 const AHEAD_FILES = 8;
 const AHEAD_BYTES_MAX = 262_144;
 
 /**
  * Reads a collection as the stream that `addDirectoryStream` takes, from any byte on.
- * @returns `undefined` if the blob is no collection
+ * @returns `undefined` if the blob is not a collection
  */
 export async function openDirectory(
   reads: BlobReads,

@@ -35,7 +35,7 @@ export type CatalogChange =
   | { readonly kind: "tag"; readonly tag: BlobTag }
   | { readonly kind: "untag"; readonly name: string };
 
-/** Which items of a list to return: those behind `after`, at most `count`. */
+/** Which items of a list to return: those after `after`, at most `count`. */
 export interface CatalogPage {
   readonly after: string | undefined;
   readonly count: number;

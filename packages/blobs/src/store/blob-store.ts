@@ -223,7 +223,7 @@ export class BlobStore {
     return damagedBytes;
   }
 
-  /** In the order of hashes. The next page begins behind the last hash of this one. */
+  /** In the order of hashes. The next page begins after the last hash of this one. */
   list(page: PageRequest = {}): readonly ListedBlob[] {
     return this.catalog
       .list(assertPage(page))

@@ -11,14 +11,14 @@ export interface VerifyOptions {
   /** Only the groups that have these bytes. Default: all. */
   readonly range?: RequestedRange;
   readonly signal?: AbortSignal;
-  /** Called after each piece. The search goes on when the result has resolved, so a caller can slow it down. */
+  /** Called after each piece. The search waits for the returned promise, so a caller can slow it down. */
   readonly onVerified?: (byteLength: number) => Promise<void> | void;
 }
 
 /** 256 KiB: hashing them takes less than a millisecond. */
 const STEP_GROUPS = 16;
 
-/** The groups whose content, or the way from them to the hash, is wrong or cannot be read. */
+/** The groups whose content, or whose path to the root hash, is wrong or cannot be read. */
 export async function findDamage(
   blake3: Blake3,
   hash: BlobHash,

@@ -71,7 +71,7 @@ export class BlobServer {
     const request = decodeRequest(next.value);
     try {
       if (!(await this.#mayRead(peerId, request.hash))) {
-        // Whether this store has the blob is not told to a peer that may not read it.
+        // A peer that may not read the blob must not learn whether this store has it.
         throw new AspenError("not_found", `blob ${request.hash} is not in this store`);
       }
       const shared = await contents.open(request.hash);
@@ -106,7 +106,7 @@ async function sendAnswer(stream: TransportStream, answer: Answer): Promise<void
     if (answer.head !== undefined) await stream.write(answer.head);
     for (let frame = answer.first; frame.done !== true; frame = await answer.frames.next()) {
       writeSliceHead(frame.value, answer.byteLength);
-      // The transport has copied the frame then, and its memory serves later ones.
+      // Once the write resolves, the transport has copied the frame, and its memory can be reused.
       await stream.write(frame.value);
     }
   } catch (error) {

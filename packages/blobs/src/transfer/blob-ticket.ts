@@ -5,7 +5,7 @@ import { HASH_BYTES } from "../blake3/blake3.ts";
 import { BLOB_FORMATS, hashBytes, hashText, type BlobReference } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
 
-/** Names a blob and peers that have it. It is no secret and grants nothing. */
+/** Names a blob and peers that have it. It is not a secret and grants nothing. */
 export interface BlobTicket extends BlobReference {
   readonly providers: readonly PeerAddress[];
 }

@@ -47,7 +47,7 @@ export class SliceVerifier {
     return this.#waiting.length === 0;
   }
 
-  /** @returns `undefined` if the frame does not end with a whole pair or group, or goes on behind the slice */
+  /** @returns `undefined` if the frame does not end with a whole pair or group, or continues after the slice */
   accept(frame: Uint8Array): VerifiedFrame | undefined {
     const verified = { pairs: [] as VerifiedPair[], groups: [] as VerifiedGroup[], wrongGroups: [] as number[] };
     let offset = 0;

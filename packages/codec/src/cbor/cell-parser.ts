@@ -32,7 +32,7 @@ import { type Cell, DecodeError } from "./cell.ts";
 import type { SlabAllocator } from "../rows/slab-allocator.ts";
 import { readUtf8 } from "./utf8.ts";
 
-/** Longer byte strings are most of what they are read from. */
+/** Longer byte strings are not pooled, because they make up most of their input anyway. */
 const POOLED_BYTES_MAX = 1_024;
 
 export class CellParser {
@@ -59,7 +59,7 @@ export class CellParser {
     return this.#at === this.#bytes.byteLength;
   }
 
-  /** Skips the head of a list if one with so many cells comes next. Its cells are then read one by one. */
+  /** Skips the head of a list if one with this many cells comes next. Its cells are then read one by one. */
   skipsListHead(cellCount: number): boolean {
     assert(cellCount < ONE_BYTE, "the head of a short list has one byte");
     if (this.#bytes[this.#at] !== (MAJOR_LIST << MAJOR_SHIFT) + cellCount) return false;
@@ -113,7 +113,7 @@ export class CellParser {
 
   #list(cellCount: number, depth: number): readonly Cell[] {
     if (depth === limits.rowDepthMax) throw new DecodeError("lists are nested too deeply");
-    // Every cell takes a byte, and counts. So a list that cannot end well is refused before its cells are read.
+    // Every cell takes at least one byte and counts towards the limit, so a list that cannot fit is refused early.
     if (cellCount > this.#bytes.byteLength - this.#at) throw new DecodeError("not a canonical row: it ends too early");
     if (cellCount > this.#cellsLeft) throw new DecodeError("too many cells");
     const cells: Cell[] = [];

@@ -58,7 +58,7 @@ export class CellWriter {
     this.#offset += byteLength;
   }
 
-  /** The caller puts the bytes themselves behind it. */
+  /** The caller puts the bytes themselves after the head. */
   bytesHead(byteLength: number): void {
     this.#head(MAJOR_BYTES, byteLength);
   }

@@ -15,10 +15,10 @@ interface OutboundStream {
 
 /**
  * Makes a gossipsub service that has not started send frames of at most `frameBytesMax`, and drop the messages for a peer
- * whose buffer is half full. The other half is for subscriptions and control messages, which nobody sends again.
+ * whose buffer is half full. The other half is for subscriptions and control messages, which are never sent again.
  */
 export function boundGossipFrames<Service extends object>(service: Service, frameBytesMax: number): Service {
-  // Users may install a later version of gossipsub. If it keeps its streams in another way, it works as it comes.
+  // Users may install a later version of gossipsub. If it keeps its streams in another way, it is left unchanged.
   if (!("streamsOutbound" in service) || !(service.streamsOutbound instanceof Map)) return service;
   const streams = service.streamsOutbound as Map<string, OutboundStream>;
   const add = streams.set.bind(streams);

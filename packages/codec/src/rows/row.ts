@@ -93,7 +93,7 @@ function cellLength(cell: Cell): number {
   return byteLength;
 }
 
-/** @param putLong puts a long byte string behind the head that was written */
+/** @param putLong puts a long byte string after the head that was written */
 function writeCell(cell: Cell, putLong?: (bytes: Uint8Array) => void): void {
   switch (typeof cell) {
     case "number":

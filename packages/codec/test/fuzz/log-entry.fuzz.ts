@@ -37,13 +37,13 @@ export const target = defineTarget<LogEntry>({
   encode: { form: "canonical", write: (entry) => encodeRow(logEntryToRow(entry)) },
   canaries: [
     {
-      name: "cells behind the payload",
+      name: "cells after the payload",
       file: "packages/codec/src/log/log-entry-row.ts",
       find: "  row.end();\n",
       replace: "",
     },
     {
-      name: "cells behind a membership",
+      name: "cells after a membership",
       file: "packages/codec/src/log/membership-row.ts",
       find: "  row.end();\n  return membership;",
       replace: "  return membership;",

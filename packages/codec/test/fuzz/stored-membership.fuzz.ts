@@ -32,7 +32,7 @@ export const target = defineTarget<StoredMembership>({
   encode: { form: "canonical", write: (stored) => encodeRow(storedMembershipToRow(stored)) },
   canaries: [
     {
-      name: "cells behind a log id",
+      name: "cells after a log id",
       file: "packages/codec/src/log/membership-row.ts",
       find: "  row.end();\n  return logId;",
       replace: "  return logId;",

@@ -57,7 +57,7 @@ export async function rewriteDatabase(
   }
 }
 
-/** Without it, a power cut could bring the old file back after entries were written to the new one. */
+/** Makes the rename durable, or a power cut could bring the old file back after the new one was written to. */
 export async function settleName(directory: string): Promise<StorageFault | undefined> {
   try {
     await syncDirectory(directory);

@@ -3,7 +3,7 @@ import type { IndexRange } from "../rows/log-change.ts";
 
 /**
  * Rows that the header no longer names, and that are still in the file. Each transaction removes a bounded number, so that a
- * large purge is no large transaction. After a crash the next start finds the rest.
+ * large purge is not a large transaction. After a crash the next start finds the rest.
  */
 export class DeadRows {
   #ranges: IndexRange[] = [];

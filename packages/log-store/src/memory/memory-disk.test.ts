@@ -33,7 +33,7 @@ describe("a disk with manual sync", () => {
     expect(disk.completeSync()).toBe(false);
   });
 
-  test("a crash loses all unsynced batches, or those behind a number of them", async () => {
+  test("a crash loses all unsynced batches, or those after a number of them", async () => {
     for (const keptBatches of [0, 1, 2]) {
       const disk = new MemoryDisk();
       const store = storeOf(await openOn(disk));

@@ -17,7 +17,7 @@ export interface SealedRows {
   readonly tip: Uint8Array;
 }
 
-/** Encodes and chains entries behind `anchor`. All rows share one buffer, so a batch needs one allocation. */
+/** Encodes and chains entries after `anchor`. All rows share one buffer, so a batch needs one allocation. */
 export function sealRows(hasher: ChainHasher, anchor: Uint8Array, entries: readonly LogEntry[]): SealedRows {
   assert(anchor.byteLength === HASH_BYTES, "an anchor is a whole hash");
   const rowBytes: number[] = [];

@@ -12,7 +12,7 @@ export interface RowPlace {
  * Where the row of each live entry is: 12 bytes an entry.
  *
  * Invariant:
- *   LS2  Positions ascend with indexes, because a row is only replaced together with all rows behind it.
+ *   LS2  Positions ascend with indexes, because a row is only replaced together with all rows after it.
  */
 export class RowIndex {
   #positions = new Float64Array(CAPACITY_MIN);
@@ -38,7 +38,7 @@ export class RowIndex {
     return { position, byteLength: this.#lengths[this.#head + place] ?? 0 };
   }
 
-  /** Replaces the row and all behind it. Rows before a gap are forgotten: they cannot be live together with this one. */
+  /** Replaces the row and all after it. Rows before a gap are forgotten: they cannot be live together with this one. */
   put(index: LogIndex, position: number, byteLength: number): void {
     if (index < this.#firstIndex || index > this.#firstIndex + this.#count) {
       this.#count = 0;

@@ -142,7 +142,7 @@ function writeFrameHead(
   frame.writeUInt32LE(crc32(frame.subarray(4, FRAME_HEAD_BYTES), salt), 0);
 }
 
-/** Sectors behind the first one in which all bytes of the frame are zero. A write that stopped there looks the same. */
+/** Sectors after the first one in which all bytes of the frame are zero. A write that stopped there looks the same. */
 export function zeroSectorCount(frame: Buffer, offset: number): number {
   let count = 0;
   for (let at = SECTOR_BYTES - (offset % SECTOR_BYTES); at < frame.byteLength; at += SECTOR_BYTES) {

@@ -11,7 +11,7 @@ const WINDOW_BYTES = 65_536;
 export class SegmentRows {
   /** In order. */
   readonly segments: SegmentFile[];
-  /** Bytes behind it are not read: they may still change. */
+  /** Bytes after it are not read: they may still change. */
   endPosition: number;
   #window: { readonly position: number; readonly bytes: Buffer } | undefined;
   /** Where the row that was read last ends. */

@@ -3,7 +3,7 @@
  *
  * Only the last write of a log can be incomplete, because each write is durable before the next one begins. It replaces zeros,
  * and a disk writes whole sectors. So an interrupted write leaves sectors of zeros that the frame does not have, and no frame
- * behind it. Everything else that cannot be read is damage, and so is an end before the one that the head records (LS7).
+ * after it. Everything else that cannot be read is damage, and so is an end before the one that the head records (LS7).
  */
 import {
   alignedOffset,

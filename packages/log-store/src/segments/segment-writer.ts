@@ -20,7 +20,7 @@ import {
 } from "./segment-format.ts";
 import { segmentPath, STAGED_SUFFIX } from "./segment-log.ts";
 
-/** Kept free behind the last row, so that a purge can still be written when the disk is full. */
+/** Kept free after the last row, so that a purge can still be written when the disk is full. */
 const RESERVE_BYTES = 16_384;
 /** For a seal. */
 const END_BYTES = 1_024;
@@ -123,7 +123,7 @@ export class SegmentWriter {
   }
 }
 
-/** How much of the next segment's file there should be when so much of the current one is written. */
+/** How much of the next segment's file there should be when this much of the current one is written. */
 function nextShareAt(writtenShare: number): number {
   return (writtenShare - NEXT_BEGINS_AT) / (NEXT_ENDS_AT - NEXT_BEGINS_AT);
 }

@@ -21,7 +21,7 @@ export class LogVerification {
   readonly #startHeader: LogHeader;
   #walk: ChainWalk;
   #entryCount = 0;
-  /** Entries behind this index were replaced or removed since the start. */
+  /** Entries after this index were replaced or removed since the start. */
   #keptThrough: LogIndex = Number.MAX_SAFE_INTEGER;
 
   /** Verifies the log of the current header. From now on, `noteChange` is called for each change of that header. */

@@ -54,7 +54,7 @@ export class RecentEntries {
     while (this.#firstIndex <= through && this.#dropOldest());
   }
 
-  /** Drops the oldest entries beyond the bounds, but none behind `durableThrough`, which are in memory only. */
+  /** Drops the oldest entries beyond the bounds, but none after `durableThrough`, which are in memory only. */
   evict(durableThrough: LogIndex): void {
     while (this.#firstIndex <= durableThrough && this.#isOverfull() && this.#dropOldest());
   }

@@ -31,7 +31,7 @@ export class ModelLog {
     return model;
   }
 
-  /** The entries behind the purge point, in order. */
+  /** The entries after the purge point, in order. */
   get entries(): readonly LogEntry[] {
     return this.#entries;
   }

@@ -7,7 +7,7 @@ const SMALL_FILE_BYTES_MAX = 64 * 1_024;
 
 /**
  * Reads a text file that should be small. If the file is large, it reads no more than the limit.
- * @throws UsageError when the file exceeds the limit, or is no text; errors of the system except for directories
+ * @throws UsageError when the file exceeds the limit, is not text, or is a directory; other system errors as they are
  */
 export async function readSmallFile(path: string, bytesMax: number = SMALL_FILE_BYTES_MAX): Promise<string> {
   const file = await open(path, "r");
@@ -18,7 +18,7 @@ export async function readSmallFile(path: string, bytesMax: number = SMALL_FILE_
     if (text === undefined) throw new UsageError(`${path} is not a text file in UTF-8 or UTF-16`);
     return text;
   } catch (error) {
-    // Without the path, which the message of the system lacks, it would say little.
+    // The system's message for this error lacks the path.
     if (systemErrorCode(error) === "EISDIR") throw new UsageError(`${path} is a directory`);
     throw error;
   } finally {

@@ -12,7 +12,7 @@ export interface HealthText {
   readonly remedy: string;
 }
 
-/** Only people can know it. */
+/** Only an operator can tell whether a majority is lost for good. */
 export const IF_MAJORITY_LOST = 'if a majority of the voters is lost for good, see "aspen-node recover --help"';
 
 export function healthText(finding: HealthFinding): HealthText {

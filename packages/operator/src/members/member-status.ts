@@ -43,7 +43,7 @@ export function voterSets(members: readonly MemberStatus[]): readonly (readonly 
   return [members.filter(({ member }) => member.kind === "voter"), ...(old.length > 0 ? [old] : [])];
 }
 
-/** Compares the answers of all members. */
+/** Derives the status of each member from the answers of all. */
 export function memberStatuses(probed: readonly ProbedMember[]): readonly MemberStatus[] {
   const probes = probed.map(({ probe }) => probe);
   const committed = Math.max(

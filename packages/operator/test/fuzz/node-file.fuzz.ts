@@ -23,7 +23,7 @@ export const target = defineTarget<NodeFile>({
   },
   canaries: [
     {
-      name: "JSON that is no object",
+      name: "JSON that is not an object",
       file: "packages/operator/src/fs/node-file.ts",
       find: 'if (typeof value !== "object" || value === null) return undefined;',
       replace: 'if (typeof value !== "object") return undefined;',

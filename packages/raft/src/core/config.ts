@@ -6,7 +6,7 @@ export interface RaftConfig {
   /** Length of a tick. Nodes tell each other durations in milliseconds, because their ticks may differ. */
   readonly tickMs: number;
   readonly heartbeatTicks: number;
-  /** An election starts after a number of ticks drawn from this range, anew at every campaign. */
+  /** An election starts after a number of ticks drawn from this range, again at every campaign. */
   readonly electionTicksMin: number;
   readonly electionTicksMax: number;
   /**

@@ -49,7 +49,7 @@ export interface VoteResponse {
   readonly isGranted: boolean;
 }
 
-/** Entries behind `previous`, possibly none. The follower answers when they are durable there. */
+/** Entries after `previous`, possibly none. The follower answers when they are durable there. */
 export interface AppendRequest {
   readonly kind: "appendRequest";
   readonly term: Term;

@@ -88,7 +88,7 @@ export class RaftCore {
 }
 
 /**
- * The time is told first (RS5), and what is due by then happens behind the messages and completions of the same step. They may
+ * The time is told first (RS5), and what is due by then happens after the messages and completions of the same step. They may
  * have waited while this node was paused, and show that other nodes and the disk are not silent.
  */
 function takeAll(raft: Raft, events: readonly RaftEvent[]): void {

@@ -30,7 +30,7 @@ export interface RaftStart {
   readonly termRuns: readonly TermRun[];
   readonly reader: LogReader;
   readonly applied: LogId;
-  /** The membership at `applied`, then every one in the log behind it, ascending. */
+  /** The membership at `applied`, then every one in the log after it, ascending. */
   readonly memberships: readonly StoredMembership[];
 }
 
@@ -160,7 +160,7 @@ export class Raft {
   }
 
   /**
-   * A node whose disk stalls, or that is no voter, must not campaign. While the entry that removes a voter is uncommitted,
+   * A node whose disk stalls, or that is not a voter, must not campaign. While the entry that removes a voter is uncommitted,
    * that voter still may: it can be the only node that is able to commit the entry (section 4.2.2).
    */
   canCampaign(): boolean {

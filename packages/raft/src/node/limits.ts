@@ -9,11 +9,11 @@ export const limits = {
   holdMsMax: 10,
   /** Then they wait for the next commands of its callers, but not longer than this after it was applied. */
   gatherMsMax: 1,
-  /** Commands of so many bytes wait for no other write. */
+  /** Commands of this many bytes wait for no other write. */
   heldBytesMax: 128 * 1024,
   /** Reads that wait, over all rounds, by default. */
   readsMax: 65_536,
-  /** Up to so many reads of one turn are answered together; more are answered in two halves. */
+  /** Up to this many reads of one turn are answered together; more are answered in two halves. */
   groupReadsMax: 32,
   /** Entries in one apply call. The first one has one entry; later ones adapt to how long the entries take. */
   applyEntriesMax: 1_024,

@@ -121,7 +121,7 @@ export class RaftNode<Result> {
       onResults: (entries, results) => this.#proposals.settle(entries, results),
       onApplied: (through) => this.#noteApplied(through),
       onFault: (fault) => this.#fail({ kind: "storage", fault }),
-      // Another leader applies what is committed. This node goes on voting, and keeps the log.
+      // Another leader applies what is committed. This node continues voting, and keeps the log.
       onStuck: () => {
         this.#proposals.rejectAll(unknownOutcomeError());
         this.#reads.rejectAll(stuckStateError(this.#core.view.membership.membership));

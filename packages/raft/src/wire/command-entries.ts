@@ -19,9 +19,9 @@ const ENTRY_CELLS = 4;
 /** Where the log id stands among the integers. */
 const PREVIOUS_AT = 3;
 const INTEGERS = 7;
-/** For each command that is longer, a row costs little compared with its bytes. */
+/** For longer commands, the overhead of a row object is small compared with copying their bytes. */
 const SHORT_COMMAND_BYTES = 4_096;
-/** What an entry counts in the parser, and the cells before the entries. */
+/** How many cells the parser counts for one entry, and for the fields before the entries. */
 const CELLS_PER_ENTRY = 8;
 const CELLS_BEFORE_ENTRIES = 16;
 
@@ -81,7 +81,7 @@ function writeEntries(entries: readonly LogEntry[]): void {
 /**
  * @param kind the first cell of append messages
  * @param sharesBytes commands are views of the given bytes
- * @throws DecodeError on bytes that are no row
+ * @throws DecodeError on bytes that are not a row
  */
 export function decodeCommandAppend(
   bytes: Uint8Array,

@@ -105,7 +105,7 @@ test("3.4 a vote of an earlier term does not count in a later one (R1)", () => {
   expect(cluster.view(1).role).toBe("leader");
 });
 
-test("3.4 votes of nodes that are no voters do not count (R1, R7)", () => {
+test("3.4 votes of nodes that are not voters do not count (R1, R7)", () => {
   const cluster = ManualCluster.of(5);
   cluster.step(1, { kind: "campaign" });
   cluster.pass("preVoteRequest");

@@ -52,7 +52,7 @@ describe("5 log compaction", () => {
     }
   });
 
-  test("during a snapshot transfer no appends are sent, and the entries behind the snapshot stay (R5)", () => {
+  test("during a snapshot transfer no appends are sent, and the entries after the snapshot stay (R5)", () => {
     const cluster = compacted(0);
     cluster.run(11);
     cluster.offerSnapshot(1, 3);
@@ -80,7 +80,7 @@ describe("5 log compaction", () => {
     expect(cluster.view(3)).toMatchObject({ applied: 6, last: { term: 1, index: 6 } });
   });
 
-  test("a log that has the snapshot's last entry keeps the entries behind it (5.1, R2)", () => {
+  test("a log that has the snapshot's last entry keeps the entries after it (5.1, R2)", () => {
     const cluster = ManualCluster.withLogs([
       [1, 1, 1],
       [1, 1, 1],

@@ -14,7 +14,7 @@ export const target = defineTarget<number>({
   encode: { form: "canonical", write: encodeRepairRequest },
   canaries: [
     {
-      name: "cells behind a request",
+      name: "cells after a request",
       file: "packages/raft/src/wire/snapshot-codec.ts",
       find: "  row.end();\n  return indexMin;",
       replace: "  return indexMin;",

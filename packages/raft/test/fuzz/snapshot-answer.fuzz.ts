@@ -24,7 +24,7 @@ export const target = defineTarget<SnapshotAnswer>({
   encode: { form: "canonical", write: encodeAnswer },
   canaries: [
     {
-      name: "cells behind an answer",
+      name: "cells after an answer",
       file: "packages/raft/src/wire/snapshot-codec.ts",
       find: '    offset: row.optional((cells) => cells.integer("offset")),\n    matched: row.integer("matched"),\n  };\n  row.end();',
       replace:

@@ -48,7 +48,7 @@ export const target = defineTarget<SnapshotOffer>({
   encode: { form: "canonical", write: encodeOffer },
   canaries: [
     {
-      name: "cells behind an offer",
+      name: "cells after an offer",
       file: "packages/raft/src/wire/snapshot-codec.ts",
       find: "  row.end();\n  return { term, meta };",
       replace: "  return { term, meta };",

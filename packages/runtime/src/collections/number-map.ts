@@ -20,7 +20,7 @@ export function placeOf(number: number, capacity: number): number {
  * copies all of it, which takes a hundred times as long. This map uses its memory again instead.
  */
 export class NumberMap<Value> {
-  /** Twice as many places as entries, at least. An entry is at the place of its number, or behind it. */
+  /** Twice as many places as entries, at least. An entry is at the place of its number, or after it. */
   #numbers = new Float64Array(CAPACITY_MIN).fill(FREE);
   #values = freeValues<Value>(CAPACITY_MIN);
   #size = 0;
@@ -49,7 +49,7 @@ export class NumberMap<Value> {
     let free = this.#find(number);
     if (this.#numbers[free] === FREE) return false;
     this.#size -= 1;
-    // Entries behind it that are not at their own place move up, so that they are still found.
+    // Entries after it that are not at their own place move up, so that they are still found.
     const mask = this.#numbers.length - 1;
     for (let place = (free + 1) & mask; this.#numbers[place] !== FREE; place = (place + 1) & mask) {
       const own = placeOf(this.#numbers[place] as number, this.#numbers.length);

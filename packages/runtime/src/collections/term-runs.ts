@@ -8,7 +8,7 @@ export interface TermRun {
 
 /**
  * The term of every entry in a log, stored as one run per term: terms change rarely, so that a long log needs a few
- * numbers. Runs ascend in index and in term, and cover the entries behind the purge point without a gap.
+ * numbers. Runs ascend in index and in term, and cover the entries after the purge point without a gap.
  */
 export class TermRuns {
   readonly #runs: TermRun[];

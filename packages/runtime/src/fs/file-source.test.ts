@@ -46,7 +46,7 @@ test.each([
   await expect(pieces.next()).rejects.toMatchObject({ code: "conflict", message: expect.stringContaining(path) });
 });
 
-test("a file that is replaced is read to its end, and can be read anew but not continued", async () => {
+test("a file that is replaced is read to its end, and can be read again but not continued", async () => {
   const source = fileSource(path);
   const pieces: Uint8Array[] = [];
   for await (const piece of source) if (pieces.push(piece) === 1) await replace();

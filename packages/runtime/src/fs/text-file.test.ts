@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { decodeTextFile } from "./text-file.ts";
 
-test("a byte order mark tells the encoding, and is no part of the text", () => {
+test("a byte order mark tells the encoding, and is not part of the text", () => {
   const utf16 = Buffer.from("\ufeffnode-id = 7 # é", "utf16le");
   expect(decodeTextFile(utf16)).toBe("node-id = 7 # é");
   expect(decodeTextFile(Buffer.from(utf16).swap16())).toBe("node-id = 7 # é");

@@ -1,6 +1,6 @@
 import type { Clock } from "../ports/clock.ts";
 
-/** After so many runs in a row with at most one item, waiting for more is not worth it. */
+/** After this many runs in a row with at most one item, waiting for more is not worth it. */
 const SPARSE_RUNS_MIN = 8;
 /**
  * At this interval, some runs wait anyway, to find out whether a turn brings several items again. The first of them may begin

@@ -161,7 +161,7 @@ export class SimulatedNode {
     return { nodeId: this.nodeId, peerId: this.peerId, addresses: [this.#environment.network.addressOf(this.peerId)] };
   }
 
-  /** @returns a function that ends this */
+  /** @returns a function that undoes the override */
   overridePace(pace: DiskPace): () => void {
     return this.#pace.add(pace);
   }

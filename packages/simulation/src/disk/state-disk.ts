@@ -12,7 +12,7 @@ export interface StateDisk {
   kill(): void;
   /** The machine lost its power: changes that were not flushed are lost. */
   cutPower(): void;
-  /** Makes all writes fail. @returns a function that ends this; `undefined` if this disk cannot fail */
+  /** Makes all writes fail. @returns a function that repairs the disk; `undefined` if this disk cannot fail */
   breakDown(code: "disk_full" | "io_failed"): (() => void) | undefined;
 }
 

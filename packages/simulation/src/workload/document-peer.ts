@@ -149,7 +149,7 @@ export class DocumentPeer {
     return undefined;
   }
 
-  /** Whether the own entry for the key, or one that replaces it, is as new as this. */
+  /** Whether the local entry for the key, or one that replaces it, is as new as this. */
   #hasSince(key: string, timeUs: number): boolean {
     return this.#document.entries({ author: this.#document.author }).some((entry) => {
       const isCovering = entry.content.kind === "deletePrefix" && key.startsWith(entry.key);

@@ -25,7 +25,7 @@ export class DeferredBackend implements SessionBackend {
     await backend?.stop();
   }
 
-  /** An address that names a peer in another way gets `undefined`. The dial finds the peer, or that it is no address. */
+  /** An address that names a peer in another way gets `undefined`. The dial finds the peer, or that it is not an address. */
   peerIdOf(address: string): PeerId | undefined {
     return lastPeerIn(address);
   }

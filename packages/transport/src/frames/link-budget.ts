@@ -41,7 +41,7 @@ const RATE_MEMORY_SHARE = 3 / 4;
 const SHORT_QUEUE_SHARE = 1 / 4;
 /** If fragments wait for more than this many times `linkQueueMs` and the delay, the link itself may have changed. */
 const LONG_QUEUE_SHARE = 3;
-/** Over a long link, fragments arrive in bursts. So much more than its delay is no queue, and keeps it busy. */
+/** Over a long link, fragments arrive in bursts. This much beyond its delay keeps it busy, and is not a queue. */
 const BURST_SHARE = 1 / 4;
 /** A link that is always busy is emptied this often to measure its delay, and less often if that takes long. */
 const EMPTY_LINK_AGE_MS = 2_000;
@@ -62,7 +62,7 @@ export class LinkBudget {
   /** Whether fragments wait until all earlier ones have arrived. */
   #isEmptying = false;
   #period: Period;
-  /** What the link carries. Falls slowly, because a suspended process is no slow link. */
+  /** What the link carries. Falls slowly, because a suspended process is not a slow link. */
   #bytesPerMs = 0;
   #peerPingAtMs = Number.NEGATIVE_INFINITY;
 

@@ -140,7 +140,7 @@ function createConnectionObserver({ incomingHandshakes, strandedSockets }: LinkP
   };
 }
 
-/** As the socket names it, so that a host counts once, over libp2p and over TLS. */
+/** Uses the socket's form of the address, so that a host counts once across libp2p and TLS. */
 function hostOf(connection: MultiaddrConnection): string {
   if ("socket" in connection && connection.socket instanceof Socket) return connection.socket.remoteAddress ?? "";
   const { remoteAddr } = connection;

@@ -62,7 +62,7 @@ export class MemoryNetwork {
     this.faults.setSilent(address, isSilent);
   }
 
-  /** Sets the delay of one route, or of all routes without an own one. */
+  /** Sets the delay of one route, or of all routes that have none of their own. */
   setDelay(delay: Delay, from?: PeerId, to?: PeerId): void {
     this.faults.setDelay(delay, from, to);
   }

@@ -54,7 +54,7 @@ export const connectionCases: readonly AcceptanceCase<TransportHarness>[] = [
     },
   },
   {
-    name: "`connect` rejects for malformed text, the own address, and an address where no peer listens",
+    name: "`connect` rejects for malformed text, its own address, and an address where no peer listens",
     run: async (harness) => {
       const endpoint = await startEcho(harness, "alone");
       const gone = await startEcho(harness, "gone");

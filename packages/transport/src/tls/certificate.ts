@@ -52,7 +52,7 @@ function parse(der: Uint8Array) {
     const { publicKey: key, validFrom, validTo } = new X509Certificate(der);
     return { key, firstMs: Date.parse(validFrom), lastMs: Date.parse(validTo) };
   } catch {
-    // The bytes are no certificate, or OpenSSL does not know this kind of key.
+    // The bytes are not a certificate, or OpenSSL does not know this kind of key.
     return undefined;
   }
 }

@@ -34,7 +34,7 @@ export const target = defineTarget<string>({
       replace: "name.byteLength === 0",
     },
     {
-      name: "bytes that are no text",
+      name: "bytes that are not text",
       file: "packages/transport/src/protocols/protocol-names.ts",
       find: "    return strictTextDecoder.decode(bytes);\n  } catch {",
       replace:

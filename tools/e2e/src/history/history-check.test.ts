@@ -15,7 +15,7 @@ function saw([startedMs, endedMs]: Interval, revision: number, key: string, valu
 
 const NEVER = Infinity;
 
-test("what the revisions explain is linearizable, also when the calls overlap", () => {
+test("what the revisions explain is linearizable, even when the calls overlap", () => {
   const history = [
     saw([0, 1], 0, "a"),
     wrote([2, 9], "a", "1", 2),

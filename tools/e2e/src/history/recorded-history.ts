@@ -19,7 +19,7 @@ export interface HistoryOptions {
   readonly consistencies: readonly ReadConsistency[];
   readonly seed: number;
   readonly loadMs: number;
-  /** The load lasts longer until so many calls are answered: a short history shows little. Default 0. */
+  /** The load lasts longer until this many calls are answered: a short history shows little. Default 0. */
   readonly answeredMin?: number;
   /** Runs again and again while the callers call. Returns what it did. */
   readonly disturb: () => Promise<string>;

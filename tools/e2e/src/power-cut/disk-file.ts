@@ -3,7 +3,7 @@ import type { Random } from "@aspenjs/api";
 const SECTOR_BYTES = 512;
 const PER_MILLE = 1_000;
 
-/** How much of the data that was not synced survives a power cut: each part by chance, so many in a thousand. */
+/** How much of the data that was not synced survives a power cut: each part by chance, this many in a thousand. */
 export interface CutMercy {
   readonly random: Random;
   readonly keptPerMille: number;

@@ -10,7 +10,7 @@ export type DoctorFinding =
   | { readonly severity: "omission"; readonly kind: "examinationFailed"; readonly problem: string };
 
 export interface NodeExamination extends Omit<DirectoryExamination, "findings"> {
-  /** Damage first. */
+  /** Findings of damage come first. */
   readonly findings: readonly DoctorFinding[];
 }
 

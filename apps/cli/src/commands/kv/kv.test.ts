@@ -226,7 +226,7 @@ describe("kv put", () => {
     expect((await host.store.get({ key: "-k" })).entry?.value).toEqual(textBytes("-v"));
   });
 
-  test("a text that begins with @ is stored as it is, also if a file has this name", async () => {
+  test("a text that begins with @ is stored as it is, even if a file has this name", async () => {
     const directory = await mkdtemp(join(tmpdir(), "aspen-cli-"));
     try {
       await writeFile(join(directory, "alice"), "the file");

@@ -15,7 +15,7 @@ export interface WatchWords {
 }
 
 /**
- * Separates the key from the program behind `--`. `watch -- KEY` without another `--` names a key that starts with a dash.
+ * Separates the key from the program after `--`. `watch -- KEY` without another `--` names a key that starts with a dash.
  * @param words the arguments, without the first `--`
  * @param userWords the whole command line
  * @throws UsageError
@@ -65,7 +65,7 @@ export class ChangeProgram {
   }
 
   /**
-   * @returns whether to go on
+   * @returns whether to continue
    * @throws UsageError if the program cannot be started
    */
   async run({ revision, changes }: Checked<WatchBatch>, signal: AbortSignal): Promise<boolean> {

@@ -10,7 +10,7 @@ import { joinSpans, SPAN_BYTES, SPAN_GROUPS, type HashedSpan } from "../../tree/
 import type { StoreThreads } from "../workers/store-threads.ts";
 import { readFully, writeFully } from "./file-access.ts";
 
-/** Until the size is known, the pairs of each span lie as if there were no nodes above the spans. */
+/** Until the size is known, the pairs of the spans are stored without gaps for the tree nodes above them. */
 const SPAN_PAIRS_BYTES = (SPAN_GROUPS - 1) * PAIR_BYTES;
 /** Spans that wait for a thread, for each thread. Beyond that, the writer waits. */
 const WAITING_PER_THREAD = 2;
@@ -46,7 +46,7 @@ export class ContentBuilder {
     await this.extendTo(this.#byteLength + bytes.byteLength);
   }
 
-  /** The data file has this much content now. */
+  /** Reports that the data file has grown to this length. */
   async extendTo(byteLength: number): Promise<void> {
     this.#byteLength = byteLength;
     while ((this.#startedSpans + 1) * SPAN_BYTES <= byteLength) await this.#startSpan(SPAN_BYTES);
@@ -100,7 +100,7 @@ export class ContentBuilder {
     this.#spans[span] = { value, pairs: pairs.slice(0, PAIR_BYTES) };
   }
 
-  /** The nodes above the spans make room for themselves: every span moves back, the last one first. */
+  /** Makes room for the tree nodes above the spans: every span moves towards the end, the last one first. */
   async #placeSpans(places: readonly number[]): Promise<void> {
     const outboardBytes = outboardBytesOf(this.#byteLength);
     for (let span = places.length - 1; span >= 0; span -= 1) {

@@ -23,7 +23,7 @@ export async function writeFully(handle: FileHandle, position: number, sources: 
   }
 }
 
-/** What is left of the buffers behind their first bytes. */
+/** What is left of the buffers after their first bytes. */
 function without(buffers: readonly Uint8Array[], byteLength: number): Uint8Array[] {
   let done = byteLength;
   return buffers.flatMap((buffer) => {

@@ -26,7 +26,7 @@ function assertEnds(state: LogState, purged: number, last: number, term = 1): vo
 
 export const removalCases: readonly AcceptanceCase<LogStoreSubject>[] = [
   {
-    name: "truncating behind the last entry changes nothing",
+    name: "truncating after the last entry changes nothing",
     async run(subject) {
       const store = await openWithTen(subject);
       await assertDone(store.append({ truncateFrom: 11, entries: [] }));
@@ -109,7 +109,7 @@ export const removalCases: readonly AcceptanceCase<LogStoreSubject>[] = [
     },
   },
   {
-    name: "the log continues behind a purge point, also after a restart",
+    name: "the log continues after a purge point, also after a restart",
     async run(subject) {
       let store = await openWithTen(subject);
       await assertDone(store.purge({ term: 1, index: 10 }));
@@ -138,7 +138,7 @@ export const removalCases: readonly AcceptanceCase<LogStoreSubject>[] = [
     },
   },
   {
-    name: "a reset leaves an empty log behind the given entry, and keeps the vote",
+    name: "a reset leaves an empty log after the given entry, and keeps the vote",
     async run(subject) {
       let store = await openWithTen(subject);
       await assertDone(store.reset({ term: 4, index: 50 }));
@@ -152,7 +152,7 @@ export const removalCases: readonly AcceptanceCase<LogStoreSubject>[] = [
     },
   },
   {
-    name: "entries behind a reset never return",
+    name: "entries after a reset never return",
     async run(subject) {
       let store = await openWithTen(subject);
       await assertDone(store.reset({ term: 2, index: 4 }));

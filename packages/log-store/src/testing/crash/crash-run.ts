@@ -20,7 +20,7 @@ import { WriterProcess } from "./writer-process.ts";
 /** A writer is killed some time after it has acknowledged a number of operations, however slow its disk is. */
 const ACKNOWLEDGED_FIRST_MAX = 5;
 const DELAY_MS_MAX = 60;
-/** One in so many writers is killed while it starts. */
+/** One in this many writers is killed while it starts. */
 const EARLY_KILL_ODDS = 6;
 const EARLY_KILL_MS_MAX = 250;
 

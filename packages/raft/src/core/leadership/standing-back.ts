@@ -1,8 +1,8 @@
 /**
  * A node whose state is damaged votes and replicates as before, and leaves leading to the other voters:
  *
- * - As the leader it hands over to one of them after the other. A target whose state is damaged too ignores that.
- * - Otherwise it does not campaign. Only when no other voter has been elected for several election timeouts it does: its log
+ * - As the leader it tries to hand over to each of them in turn. A target whose state is damaged too ignores that.
+ * - Otherwise it campaigns only when no other voter has been elected for several election timeouts, because its log
  *   may be the one that the others need. Once they have it, it hands over again.
  * - A node whose state ends before its log starts never campaigns.
  */
@@ -27,7 +27,7 @@ function newHandOver({ term, now, config }: Raft): HandOver {
   return { term, tried: new Set(), nextRoundTick: now, roundDelayTicks: 4 * config.electionTicksMax };
 }
 
-/** @returns whether it is the turn of the others */
+/** @returns whether this node should let the other voters campaign first */
 export function leavesElectionToOthers(raft: Raft): boolean {
   const { standingBack, membership, config, now } = raft;
   const isAlone = [...membership.voters, ...membership.outgoingVoters].every((nodeId) => nodeId === raft.nodeId);
@@ -63,7 +63,7 @@ export function handOverIfDamaged(raft: Raft, leader: Leader): void {
   }
 }
 
-/** The leader takes no proposals while it waits for its successor, so that one must answer and lack few entries. */
+/** The leader takes no proposals while it waits for its successor, which must be responsive and nearly caught up. */
 function nextSuccessor(raft: Raft, leader: Leader, tried: ReadonlySet<NodeId>): NodeId | undefined {
   const { membership, log, config, now } = raft;
   return membership.voters.find((nodeId) => {

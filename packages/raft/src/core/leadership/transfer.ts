@@ -42,7 +42,7 @@ export function expireTransfer(raft: Raft, leader: Leader): void {
   }
 }
 
-/** For a leader that is no voter any more: the best voter campaigns at once instead of after an election timeout. */
+/** For a leader that is not a voter any more: the best voter campaigns at once instead of after an election timeout. */
 export function handOverAndStepDown(raft: Raft, leader: Leader): void {
   const successor = mostUpToDateVoter(raft, leader);
   if (successor !== undefined) raft.send(successor, { kind: "timeoutNowRequest", term: raft.term });

@@ -14,7 +14,7 @@ function entry(term: number, index: number): LogEntry {
   return { term, index, payload: { kind: "command", command: new Uint8Array(84) } };
 }
 
-/** A store that holds entries of these terms behind `purged`. */
+/** A store that holds entries of these terms after `purged`. */
 class StoredEntries {
   readonly entries: LogEntry[];
   readonly purged: number;
@@ -134,7 +134,7 @@ describe("purge and reset (R5)", () => {
     expect(log.termAt(3)).toBe(2);
   });
 
-  test("after a reset the log is empty, and continues behind the given entry", () => {
+  test("after a reset the log is empty, and continues after the given entry", () => {
     const log = logOf([1, 1, 2]);
     log.append(3, { kind: "blank" });
     log.reset({ term: 5, index: 9 });
@@ -144,7 +144,7 @@ describe("purge and reset (R5)", () => {
   });
 });
 
-test("followers that are up to date get one list of new entries, also when the log changes between them", () => {
+test("followers that are up to date get one list of new entries, even when the log changes between them", () => {
   const log = logOf([1, 1]);
   const behind = (): readonly LogEntry[] => {
     const outcome = log.entriesBehind(2, 10, 1_000);

@@ -115,7 +115,7 @@ export class RaftLog {
   }
 
   /**
-   * Entries behind `previousIndex`, bounded by count and bytes, but at least one when there are any. They come from the
+   * Entries after `previousIndex`, bounded by count and bytes, but at least one when there are any. They come from the
    * store or from the current step, never from both: a caller that needs more asks again.
    */
   entriesBehind(previousIndex: LogIndex, entriesMax: number, bytesMax: number): LogReadOutcome {

@@ -1,7 +1,7 @@
 import { assert, type LogId, type LogIndex, type StoredMembership } from "@aspenjs/api";
 
 /**
- * The last committed membership, and those in the log behind it. The latest in the log is in force as soon as it is
+ * The last committed membership, and those in the log after it. The latest in the log is in force as soon as it is
  * appended, committed or not (section 4.1). Truncation puts the one before it in force again.
  */
 export class MembershipHistory {

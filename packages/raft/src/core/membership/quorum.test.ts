@@ -95,7 +95,7 @@ describe("a ballot (R1, R7)", () => {
     expect(ballotOutcome(joint, granted(1, 3, 4))).toBe("won");
   });
 
-  test("answers of nodes that are no voters do not count", () => {
+  test("answers of nodes that are not voters do not count", () => {
     const membership = { voters: [1, 2, 3], outgoingVoters: [], learners: [4], nodes: [] };
     expect(ballotOutcome(membership, new Map([4, 5, 6].map((id) => [id, true] as const)))).toBe("open");
   });

@@ -193,7 +193,7 @@ function continueStalledFlow(raft: Raft, leader: Leader, nodeId: NodeId, progres
 
 /**
  * Large appends may need longer than an election timeout, and sending them again would only delay them. So the leader sends an
- * append without entries behind them. A follower that lacks one of them refuses it, and the pipeline restarts.
+ * append without entries after them. A follower that lacks one of them refuses it, and the pipeline restarts.
  */
 function askWhatArrived(raft: Raft, leader: Leader, nodeId: NodeId, progress: Progress): void {
   if (raft.log.termAt(progress.nextIndex - 1) === undefined) return startProbe(progress, raft.now, false);

@@ -8,7 +8,7 @@ export type Flow =
   | { readonly kind: "probe"; isWaiting: boolean }
   /** Pipelined: the appends under way, oldest first. */
   | { readonly kind: "replicate"; readonly inflight: InflightAppend[]; inflightBytes: number }
-  /** No appends until the snapshot transfer ends. Entries behind `lastIncluded` stay in the log for the follower. */
+  /** No appends until the snapshot transfer ends. Entries after `lastIncluded` stay in the log for the follower. */
   | { readonly kind: "snapshot"; readonly transfer: SnapshotTransferId; lastIncluded: LogIndex | undefined }
   /** The follower no longer has entries that it confirmed: it gets no appends, and counts for no quorum. */
   | { readonly kind: "lost" };

@@ -13,7 +13,7 @@ export function decideSnapshot(raft: Raft, from: NodeId, token: Token, term: Ter
 }
 
 /**
- * The state machine holds the snapshot's state now. If the log has the snapshot's last entry, the entries behind it stay
+ * The state machine holds the snapshot's state now. If the log has the snapshot's last entry, the entries after it stay
  * (dissertation section 5.1). Otherwise the log contradicts what is committed, and all of it goes.
  */
 export function onSnapshotInstalled(raft: Raft, lastIncluded: LogId, membership: StoredMembership): void {

@@ -7,7 +7,7 @@ import { advanceCommit } from "../replication/commit.ts";
 import { advanceMatch, startProbe, type Progress } from "../roles/progress.ts";
 import type { Leader } from "../roles/role.ts";
 
-/** From now on the log keeps the entries behind the snapshot, which the follower needs next. */
+/** From now on the log keeps the entries after the snapshot, which the follower needs next. */
 export function onSnapshotSending(
   leader: Leader,
   to: NodeId,

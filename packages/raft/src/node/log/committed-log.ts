@@ -3,7 +3,7 @@ import type { LogEntry, LogIndex, LogStore, StorageFault } from "@aspenjs/api";
 /** Entries that are committed and applied on this node, from the requested index on. */
 export type CommittedRead =
   | { readonly kind: "entries"; readonly entries: readonly LogEntry[] }
-  /** The log begins behind that index: it was compacted, or a snapshot replaced it. */
+  /** The log begins after that index: it was compacted, or a snapshot replaced it. */
   | { readonly kind: "compacted"; readonly firstIndex: LogIndex };
 
 export type CommittedReadOutcome = CommittedRead | { readonly kind: "fault"; readonly fault: StorageFault };

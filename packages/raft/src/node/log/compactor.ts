@@ -4,7 +4,7 @@ import { bytesBehind, purgeableThrough, type Retention, type SizedLog } from "./
 export interface CompactorDeps {
   readonly logStore: SizedLog;
   readonly stateMachine: Pick<StateMachine<unknown>, "flush" | "sync" | "latestSnapshot">;
-  /** A compaction removes at least so many entries or bytes. */
+  /** A compaction removes at least this many entries or bytes. */
   readonly compactionEntries: number;
   readonly compactionBytes: number;
   readonly retained: Retention;
@@ -81,7 +81,7 @@ export class Compactor {
     );
   }
 
-  /** Whether the entries behind `index` are worth a compaction, besides those that stay. */
+  /** Whether the entries after `index` are worth a compaction, besides those that stay. */
   #isEnough(index: LogIndex, through: LogIndex, { entries, bytes }: Retention): boolean {
     const { logStore, compactionEntries, compactionBytes } = this.#deps;
     if (through - index >= entries + compactionEntries) return true;

@@ -67,7 +67,7 @@ test("RS3: after a failed write nothing is reported and nothing leaves", async (
   expect(log).toEqual(["io_failed"]);
 });
 
-test("a task runs behind the messages that wait for the next write, and at once when none waits", async () => {
+test("a task runs after the messages that wait for the next write, and at once when none waits", async () => {
   const task = (name: string) => (): void => void log.push(name);
   pipeline.afterMessages(task("at once"));
   persist(1);

@@ -53,7 +53,7 @@ export class LogPipeline {
         this.#await(write, logStore.reset(operation.to));
         return;
       case "purge":
-        // No message waits for a purge: the entries behind it are durable without it.
+        // No message waits for a purge: the entries after it are durable without it.
         this.#await({ sequence, isDone: false }, logStore.purge(operation.through));
         this.#complete(write);
         return;

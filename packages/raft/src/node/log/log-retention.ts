@@ -2,7 +2,7 @@ import type { LogIndex, LogStore } from "@aspenjs/api";
 
 export type SizedLog = Pick<LogStore, "state" | "byteLength">;
 
-/** What stays in the log for followers that are slightly behind: so many of the newest entries, or fewer of that size. */
+/** What stays in the log for followers that are slightly behind: this many of the newest entries, or fewer of that size. */
 export interface Retention {
   readonly entries: number;
   readonly bytes: number;
@@ -11,7 +11,7 @@ export interface Retention {
 /** The log may lose the entries up to the returned one, when those up to `through` are no longer needed here. */
 export function purgeableThrough(log: SizedLog, through: LogIndex, { entries, bytes }: Retention): LogIndex {
   const { purged } = log.state;
-  // The answer is in low..high: behind `high` nothing is retained.
+  // The answer is in low..high: after `high` nothing is retained.
   let low = Math.max(purged.index, through - entries);
   let high = Math.max(low, through);
   while (low < high) {

@@ -42,7 +42,7 @@ export function describeNode(measures: NodeMeasures): NodeMetrics {
   };
 }
 
-/** The contract calls a follower that is no voter a learner. */
+/** The contract calls a follower that is not a voter a learner. */
 function roleOf(view: RaftView): NodeRole {
   const { voters, outgoingVoters } = view.membership.membership;
   const isVoter = voters.includes(view.nodeId) || outgoingVoters.includes(view.nodeId);

@@ -6,7 +6,7 @@ interface Waiter {
   readonly reject: (error: Error) => void;
 }
 
-/** Callers that wait for a membership change: until a membership that is not joint is committed at or behind its entry. */
+/** Callers that wait for a membership change: until a membership that is not joint is committed at or after its entry. */
 export class MembershipWaiters {
   #waiters: Waiter[] = [];
 

@@ -2,7 +2,7 @@ import type { CancelTimer, Clock, LogIndex } from "@aspenjs/api";
 import type { Proposal, Token } from "../../core/event.ts";
 import { limits } from "../limits.ts";
 
-/** A command that gets its final bytes together with its place in the log, so that they can name the time of that. */
+/** A command that is encoded only when it gets its place in the log, so that it can carry the time of that moment. */
 export interface UnsealedCommand {
   /** The approximate size of the final bytes. */
   readonly byteLength: number;
@@ -82,7 +82,7 @@ export class ProposalQueue {
     this.#expectedCount = this.#count + this.#waiting.length;
   }
 
-  /** Nothing that this node has proposed is under way any more. */
+  /** Stops waiting for the commands that this node proposed as the leader. */
   noteLeadershipLost(): void {
     this.#lastIndex = 0;
     this.#expectedCount = 0;

@@ -22,7 +22,7 @@ export class ReadTable {
   readonly #gathering: Record<ReadMode, ReadGroup[]> = { quorum: [], lease: [] };
   readonly #asked = new NumberMap<readonly ReadGroup[]>();
   #ready: Ready[] = [];
-  /** Their index is applied. They wait until the answers to earlier reads are sent. */
+  /** Reads whose index is applied, and that wait until the answers to earlier reads are sent. */
   readonly #postponed: (readonly ReadGroup[])[] = [];
   #size = 0;
 

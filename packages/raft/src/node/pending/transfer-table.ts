@@ -22,7 +22,7 @@ export class TransferTable {
     return new Promise((resolve, reject) => this.#waiting.push({ target, resolve, reject }));
   }
 
-  /** Call it once per step, and put the events behind all others: what those change happened before. */
+  /** Call it once per step, and put the events after all others: what those change happened before. */
   takeEvents(nextToken: () => Token): readonly RaftEvent[] {
     if (this.#fresh.size === 0 && this.#waiting.length === 0) return [];
     for (const [token, waiter] of this.#fresh) this.#underWay.set(token, waiter);

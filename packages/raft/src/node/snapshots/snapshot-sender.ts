@@ -30,7 +30,7 @@ export interface SnapshotSenderDeps {
   readonly peerIdOf: (nodeId: NodeId) => PeerId | undefined;
   /** Where the log begins. After an older snapshot a follower would still lack entries. */
   readonly purgedIndex: () => LogIndex;
-  /** The log behind the snapshot is too long to keep it for a follower. */
+  /** The log after the snapshot is too long to keep it for a follower. */
   readonly isOvertaken: (meta: SnapshotMeta) => boolean;
   readonly onEvent: (event: RaftEvent) => void;
 }

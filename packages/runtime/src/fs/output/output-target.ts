@@ -59,7 +59,7 @@ async function followLinks(start: string): Promise<string> {
     path = join(directory, basename(path));
     if (DESCRIPTOR_PATH.test(path)) return path;
     const link = await readlink(path).catch((error: unknown) => {
-      // Systems differ in their code for "this is no link". `stat` has reported the errors that matter.
+      // Systems differ in their code for "this is not a link". `stat` has reported the errors that matter.
       if (systemErrorCode(error) === "") throw error;
       return undefined;
     });

@@ -84,7 +84,7 @@ test.each([
   expect(await list("")).toEqual([]);
 });
 
-test("a name that the file system only decomposes is no collision", async () => {
+test("a name that the file system only decomposes is not a collision", async () => {
   foldNames((path) => path.normalize("NFD"));
   await (await stageOutputDirectory(at("out"), [{ name: "caf\u00e9" }])).commit();
   expect(await list("out")).toEqual(["cafe\u0301"]);

@@ -16,11 +16,11 @@ const CHECKED_KINDS: ReadonlySet<LogAction["kind"]> = new Set([
   ...(["compareAndSwap", "compareAndDelete", "transaction"] as const),
 ]);
 
-/** What changed nothing was done at a revision that was there before. */
+/** An operation that changed nothing is placed just after the change that made its revision. */
 const BEHIND_CHANGE = 1 / 2;
 
 /**
- * Adds to each operation where the log has it. The search for an order of all calls may take forever when many of them have
+ * Adds its log position to each operation. The search for an order of all calls may take forever when many of them have
  * no answer, and the order of the log needs no search.
  */
 export function withLogPositions(

@@ -5,7 +5,7 @@ import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { LogDelivery } from "../../observation/client-events.ts";
 
 /**
- * A log subscription delivers every committed entry once, in order and as it was applied, also when nodes die and the
+ * A log subscription delivers every committed entry once, in order and as it was applied, even when nodes die and the
  * client continues at another one. It leaves out only the entries that record log time for leases.
  */
 export class LogOrder implements ClusterObserver {

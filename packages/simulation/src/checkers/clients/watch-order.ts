@@ -4,7 +4,7 @@ import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { AppliedHistory, KeyVersion } from "../state/applied-history.ts";
 
 /**
- * A watch delivers every revision that changed one of its keys once, completely and in order, also when nodes die and
+ * A watch delivers every revision that changed one of its keys once, completely and in order, even when nodes die and
  * the client continues at another one. A new watch does not start before a revision that a client knew already.
  */
 export class WatchOrder implements ClusterObserver {

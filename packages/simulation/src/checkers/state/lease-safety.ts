@@ -4,7 +4,7 @@ import type { LeaseLoss, LockHolding } from "../../observation/client-events.ts"
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 
 /**
- * A lease lives at least its full TTL after it was granted or kept alive, also when the leader changes. So a lock never
+ * A lease lives at least its full TTL after it was granted or kept alive, even when the leader changes. So a lock never
  * has two holders. A change of leader does not start its TTL again.
  */
 export class LeaseSafety implements ClusterObserver {

@@ -14,7 +14,7 @@ import { resultText, type AppliedHistory } from "./applied-history.ts";
 export interface StateMachineSafetyOptions {
   readonly history: AppliedHistory;
   /**
-   * Compare checksums after every so many entries, and after a snapshot is installed. `undefined`: only when the caller
+   * Compare checksums after every this many entries, and after a snapshot is installed. `undefined`: only when the caller
    * asks for it, because a checksum on a real disk may include later entries.
    */
   readonly checksumInterval: number | undefined;

@@ -137,7 +137,7 @@ export class ValueTransfer {
       for (const same of queue) await this.#fetchOne(peerIds, same);
     };
     const fetches = Array.from({ length: FETCHES_MAX }, fetchNext);
-    // None may go on after a failure has been reported.
+    // None may continue after a failure has been reported.
     await Promise.allSettled(fetches);
     await Promise.all(fetches);
     if (this.#arriving.list({ limit: 1 }).length > 0) await this.#arriving.collectGarbage();

@@ -29,7 +29,7 @@ interface OperationLine {
   readonly flags: ReadonlyMap<string, Word>;
 }
 
-/** Stands in the place of a key. */
+/** This flag takes the place of a key. */
 const ALL_FLAG = "--all";
 const PREVIOUS_VALUE_FLAGS = ["--prev-kv", "--prev"];
 /** Flags that are valid for ranges only. */

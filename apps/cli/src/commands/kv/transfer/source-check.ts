@@ -6,7 +6,7 @@ import { limits } from "../../../limits.ts";
 import { LargeValueLines } from "./large-value-lines.ts";
 import { NOTHING_LOST, tallied, type ImportRecord, type Tally } from "./source/import-record.ts";
 
-/** Keys are compared with so many of the first ones, so that memory is bounded for any file. */
+/** Keys are compared with this many of the first ones, so that memory is bounded for any file. */
 const COMPARED_KEYS_MAX = 100_000;
 const COMPARED_KEY_LENGTH_MAX = 8 * 1_048_576;
 

@@ -129,7 +129,7 @@ export class LocalCluster {
     for (const node of this.nodes) node.killNow();
   }
 
-  /** Waits for the restart of nodes that have exited only if the others are no majority. */
+  /** Waits for the restart of nodes that have exited only if the others are not a majority. */
   async #majority(): Promise<readonly NodeRecord[]> {
     const files = await Promise.all(this.nodes.map((node) => node.firstRun()));
     const started = files.filter((file) => file !== undefined);

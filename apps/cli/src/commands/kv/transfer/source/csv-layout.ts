@@ -56,7 +56,7 @@ export const HEADER_LINE_MAX = 20;
 const DELIMITERS = [",", ";", "\t", "|"];
 const DELIMITER_NAMES: Readonly<Record<string, string>> = { ",": "commas", ";": "semicolons", "\t": "tabs" };
 const DEFAULT_COLUMNS: CsvColumns = { key: "key", value: "value" };
-/** So many rows may show that only one separator fits. */
+/** This many rows may show that only one separator fits. */
 const COMPARED_ROWS_MAX = 1_000;
 /** The first line of a file for Excel may name its separator. */
 const SEPARATOR_LINE = /^"?sep=(.)"?[\r\n]/i;

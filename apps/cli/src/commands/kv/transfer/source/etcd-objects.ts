@@ -7,7 +7,7 @@ import type { ObjectReader } from "./json-objects.ts";
 
 const ANSWER_FIELDS = new Set(["header", "kvs", "more", "count"]);
 const ENTRY_FIELDS = new Set(["key", "value", "create_revision", "mod_revision", "version", "lease"]);
-/** A dump that starts with so many empty values counts as one without values. */
+/** A dump that starts with this many empty values counts as one without values. */
 const WITHHELD_KEYS_MAX = 10_000;
 const COMMAND = 'etcdctl get "" --prefix -w json';
 

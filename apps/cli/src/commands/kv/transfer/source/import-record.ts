@@ -35,7 +35,7 @@ export function badOutcome(reason: string): RecordOutcome {
   return { kind: "bad", reason };
 }
 
-/** What is not imported as it was. */
+/** Counts the records that are skipped or changed by the import. */
 export interface Tally {
   readonly skipped: number;
   readonly expired: number;

@@ -23,7 +23,7 @@ export async function* lineRecords(
 function lineOutcome(line: Uint8Array, hasLineEnd: boolean): RecordOutcome {
   const outcome = parseRecord(line);
   if (outcome.kind !== "bad") return outcome;
-  // Without its strings, an object that was cut has no closing brace, also if an editor has added a line end.
+  // Without its strings, an object that was cut has no closing brace, even if an editor has added a line end.
   const syntax = Buffer.from(line)
     .toString("latin1")
     .replaceAll(/\\./g, "")

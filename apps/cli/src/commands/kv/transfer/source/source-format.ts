@@ -115,7 +115,7 @@ function isEtcdEntry(fields: FieldStarts): boolean {
   return fields.has("key") && fields.has("mod_revision");
 }
 
-/** Whether the first object ends on its line. If not even a mistake can be the reason, it goes on in the next line. */
+/** Whether the first object ends on its line. If not even a mistake can be the reason, it continues in the next line. */
 function isObjectOnOneLine(text: string): boolean {
   const line = /^[^\r\n]*/.exec(text)?.[0] ?? "";
   return text.startsWith("{") && (line.includes("}") || line === text || /"key"/.test(line));
