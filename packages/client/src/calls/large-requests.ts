@@ -1,9 +1,6 @@
 /**
  * Lets calls with large requests take turns. Sending them at the same time would not be faster, and a node would have to
- * hold all of them in memory.
- *
- * CG1  The large requests that run have at most `bytesMax` together, or there is only one.
- * CG2  Calls take turns in the order in which they asked. A call keeps its turn for all its attempts, until it ends.
+ * hold all of them in memory. Keeps the invariants CG1 and CG2 of SPEC.md.
  */
 interface WaitingCall {
   readonly bytes: number;
