@@ -23,12 +23,14 @@ const layers = {
   "docs-crdt": ["api", "codec"],
   // Layer 3
   client: ["api", "blobs", "codec", "protocol", "transport"],
+  "data-directory": ["api", "blobs", "docs-crdt", "log-store", "protocol", "state-machine", "transport"],
   // Layer 4: a node has a client for the program that runs it
   cluster: [
     "api",
     "blobs",
     "client",
     "codec",
+    "data-directory",
     "discovery",
     "docs-crdt",
     "log-store",

@@ -335,6 +335,9 @@ importers:
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/data-directory':
+        specifier: workspace:^
+        version: link:../data-directory
       '@aspenjs/discovery':
         specifier: workspace:^
         version: link:../discovery
@@ -365,6 +368,33 @@ importers:
       '@aspenjs/api':
         specifier: workspace:^
         version: link:../api
+
+  packages/data-directory:
+    dependencies:
+      '@aspenjs/api':
+        specifier: workspace:^
+        version: link:../api
+      '@aspenjs/blobs':
+        specifier: workspace:^
+        version: link:../blobs
+      '@aspenjs/docs-crdt':
+        specifier: workspace:^
+        version: link:../docs-crdt
+      '@aspenjs/log-store':
+        specifier: workspace:^
+        version: link:../log-store
+      '@aspenjs/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
+      '@aspenjs/state-machine':
+        specifier: workspace:^
+        version: link:../state-machine
+      '@aspenjs/transport':
+        specifier: workspace:^
+        version: link:../transport
 
   packages/discovery:
     dependencies:

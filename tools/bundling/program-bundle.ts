@@ -17,7 +17,7 @@ export type Program = (typeof PROGRAMS)[number];
 /** Threads and processes that are started by path. Each is also an entry in the `tsup.config.ts` of its package. */
 export const SCRIPTS = [
   "packages/blobs/src/fs/workers/store-worker.ts",
-  "packages/cluster/src/default/examination/examination-process.ts",
+  "packages/data-directory/src/fs/examination/examination-process.ts",
   "packages/log-store/src/lmdb/audit/probe.ts",
   "packages/state-machine/src/sqlite/maintenance/maintenance-worker.ts",
   "packages/state-machine/src/sqlite/maintenance/writing-worker.ts",

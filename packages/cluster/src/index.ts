@@ -16,6 +16,6 @@ export type { DriftBounds } from "./observation/clock-estimate.ts";
 export type { BootstrapOptions, IssueTicketOptions } from "./node/aspen-node.ts";
 export type { CreateAspenNodeOutcome } from "./node/create-aspen-node.ts";
 export type { NodeConfig } from "./node-config.ts";
-export type { IdentityStore, NodeIdentity } from "./node-identity.ts";
+export type { IdentityStore, NodeIdentity } from "@aspenjs/data-directory";
 export type { ObservationParts } from "./observation/node-observer.ts";
-export type { HeldSecrets, SecretStore } from "./secrets/secret-store.ts";
+export type { HeldSecrets, SecretStore } from "@aspenjs/data-directory";

@@ -1,4 +1,5 @@
 import { assert } from "@aspenjs/api";
+import { limits as directoryLimits } from "@aspenjs/data-directory";
 import { protocolLimits } from "@aspenjs/protocol";
 
 const bounds = {
@@ -148,10 +149,6 @@ const bounds = {
   transferStoreMs: 1_000,
   /** How often a waiting call checks its condition. */
   pollMs: 25,
-  /** How long a starting node waits for the previous process to release the data directory. */
-  claimPatienceMs: 2_000,
-  /** With less free space than this a node is about to stop. */
-  diskBytesMin: 64 * 1_048_576,
   /** For calls without a deadline of their own. */
   callMsDefault: 30_000,
 } as const;
@@ -159,6 +156,7 @@ const bounds = {
 /** Bounds of a node's services. The last six are former names. */
 export const limits = {
   ...bounds,
+  ...directoryLimits,
   probationMs: bounds.unauthenticatedPeerMs,
   strangersMax: bounds.unauthenticatedPeersMax,
   strangerHeldBytesMax: bounds.unauthenticatedBytesMax,

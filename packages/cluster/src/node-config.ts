@@ -1,10 +1,11 @@
 import { AspenError, limits as apiLimits, type NodeId } from "@aspenjs/api";
+import { LOG_RETENTION_DEFAULTS, type LogRetention } from "@aspenjs/data-directory";
 import { raftOptionsProblem, type RaftNodeOptions } from "@aspenjs/raft";
 import { limits } from "./limits.ts";
 import { spaceSettingsProblem } from "./space/space-budget.ts";
 
 /** The settings of a node besides its parts. Every value has a default. */
-export interface NodeConfig {
+export interface NodeConfig extends LogRetention {
   /** The unit in which consensus counts time. The other durations are rounded to it. */
   readonly tickMs: number;
   readonly heartbeatMs: number;
@@ -16,13 +17,8 @@ export interface NodeConfig {
   readonly failoverMsMax: number;
   /** Subtracted from every leader lease, for clocks that run at different rates; `undefined` disables leader leases. */
   readonly leaseDriftMs: number | undefined;
-  /** The log is compacted when it can lose so many entries or bytes. */
+  /** The log is compacted when it can lose so many entries. */
   readonly compactionEntries: number;
-  readonly compactionBytes: number;
-  /** Entries that stay in the log for followers that are behind, and fewer of them if they are larger than the bytes. */
-  readonly retainedEntriesMin: number;
-  /** `undefined`: as `compactionBytes`. */
-  readonly retainedBytesMax: number | undefined;
   /** Memory for entries of the state. `undefined`: an eighth of what the process may use. */
   readonly cacheBytesMax: number | undefined;
   /** Entries in one message to a follower, and such messages under way at a time. */
@@ -65,9 +61,7 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
   failoverMsMax: 120,
   leaseDriftMs: undefined,
   compactionEntries: 100_000,
-  compactionBytes: 64 * 1024 * 1024,
-  retainedEntriesMin: 10_000,
-  retainedBytesMax: undefined,
+  ...LOG_RETENTION_DEFAULTS,
   cacheBytesMax: undefined,
   messageEntriesMax: 1_000,
   inflightMessagesMax: 32,

@@ -1,8 +1,4 @@
-import { AspenError } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
-import { ClusterSecret } from "@aspenjs/protocol";
 import { expect, test } from "vitest";
-import { formatSecretRecord, parseSecretRecord } from "../src/default/secrets/secret-record.ts";
 import { decodeTransferProgress, encodeTransferProgress } from "../src/documents/transfers/transfer-progress.ts";
 
 /** Every flipped bit, and every tail of zeros. */
@@ -12,23 +8,6 @@ function* damagedCopies(whole: Uint8Array): Generator<Buffer> {
     yield Buffer.from(whole).fill(0, at);
   }
 }
-
-test("damaged secrets are refused", () => {
-  const random = new SeededRandom(1);
-  const text = formatSecretRecord({
-    secrets: [ClusterSecret.generate(random)],
-    retired: [ClusterSecret.generate(random).name()],
-  });
-  const read = (bytes: Buffer): string => {
-    try {
-      return formatSecretRecord(parseSecretRecord("secrets.json", bytes.toString()));
-    } catch (error) {
-      if (error instanceof AspenError) return "refused";
-      throw error;
-    }
-  };
-  expect(new Set(Array.from(damagedCopies(Buffer.from(text)), read))).toEqual(new Set([text, "refused"]));
-});
 
 test("damaged progress of transfers is not used", () => {
   const bytes = encodeTransferProgress({ settings: "a1", revision: 7, positions: new Map([["ab", 3]]) });

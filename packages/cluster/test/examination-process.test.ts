@@ -17,11 +17,10 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openBlobStore } from "@aspenjs/blobs/fs";
+import { examine, newVersion, type DirectoryExamination } from "@aspenjs/data-directory/fs";
 import { openDocument } from "@aspenjs/docs-crdt/sqlite";
 import { emptyHeader, encodeEntry, encodeHeader, loadChainHasher } from "@aspenjs/log-store";
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
-import { newVersion } from "../src/default/data-directory/directory-upgrade.ts";
-import { examine, type DirectoryExamination } from "../src/default/examination/examination.ts";
 import { examineDataDirectory, type Finding } from "../src/default/index.ts";
 import { StoppedCluster, WRITE_COUNT } from "./stopped-cluster.ts";
 

@@ -3,19 +3,24 @@ import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
 import type { BlobStore } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { connectClient, type AspenClient } from "@aspenjs/client";
+import type { IdentityStore, SecretStore } from "@aspenjs/data-directory";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
-import { clientTicketBytes, ClusterSecret, encodeClientTicket, type ClientTicket } from "@aspenjs/protocol";
+import {
+  clientTicketBytes,
+  clusterIdOf,
+  ClusterSecret,
+  encodeClientTicket,
+  type ClientTicket,
+} from "@aspenjs/protocol";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import { PeerDirectory } from "../src/admission/peer-directory.ts";
-import { clusterIdOf } from "../src/default/secrets/secret-file.ts";
 import type { NodeConfig } from "../src/node-config.ts";
-import type { IdentityStore } from "../src/node-identity.ts";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 import { createAspenNode } from "../src/node/create-aspen-node.ts";
 import type { ObservationParts } from "../src/observation/node-observer.ts";
 import type { NodeDiscovery } from "../src/peers/known-peers.ts";
-import { MemorySecretStore, type SecretStore } from "../src/secrets/secret-store.ts";
+import { MemorySecretStore } from "../src/secrets/secret-store.ts";
 import { MemoryDocumentFiles } from "./memory-document-files.ts";
 
 /** What survives the end of a process. */

@@ -1,13 +1,11 @@
 /** What differs on macOS, on Windows and in containers, as far as any system can check it. */
-import { chmod, mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { createSystemRandom } from "@aspenjs/transport/libp2p";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { dataPaths } from "../src/default/data-directory/data-directory.ts";
-import { permissionFindings } from "../src/default/examination/permission-findings.ts";
-import { openDefaultNode, readOrCreateOwnSecret, readSecretFile } from "../src/default/index.ts";
+import { openDefaultNode, readOrCreateOwnSecret } from "../src/default/index.ts";
 
 interface Connection {
   readonly name: string;
@@ -21,23 +19,6 @@ beforeEach(async () => {
 afterEach(async () => {
   vi.restoreAllMocks();
   await rm(directory, { recursive: true });
-});
-
-test.each([
-  { platform: "linux", mode: "400", isAccepted: true },
-  { platform: "linux", mode: "440", isAccepted: true },
-  { platform: "linux", mode: "444", isAccepted: false },
-  { platform: "linux", mode: "460", isAccepted: false },
-  { platform: "darwin", mode: "640", isAccepted: false },
-  { platform: "win32", mode: "666", isAccepted: true },
-] as const)("a secret with mode $mode on $platform is accepted by node and doctor: $isAccepted", async (row) => {
-  const paths = dataPaths(directory);
-  await readOrCreateOwnSecret(directory, createSystemRandom());
-  await chmod(paths.ownSecret, row.mode);
-  vi.spyOn(process, "platform", "get").mockReturnValue(row.platform);
-  const [read] = await Promise.allSettled([readSecretFile(paths.ownSecret)]);
-  expect(read).toMatchObject(row.isAccepted ? { status: "fulfilled" } : { reason: { code: "forbidden" } });
-  expect(await permissionFindings(directory, paths)).toHaveLength(row.isAccepted ? 0 : 1);
 });
 
 test("the state, the catalog of blobs and documents ask macOS to flush the drive", async () => {

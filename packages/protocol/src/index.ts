@@ -71,6 +71,7 @@ export { decodeClientCall, encodeClientCall } from "./requests/client-request.ts
 export { leaderHintOf, notLeaderError } from "./requests/leader-hint.ts";
 export { deniesMembership, notMemberError, removedNodeError } from "./requests/removed-node.ts";
 export { REQUEST_KINDS } from "./requests/request-kind.ts";
+export { clusterIdOf } from "./secrets/cluster-id.ts";
 export { ClusterSecret } from "./secrets/cluster-secret.ts";
 export {
   decodeSecretRotation,

@@ -1,7 +1,9 @@
 import { AspenError, type IncomingRequest, type Logger, type PeerId, type Random, type Transport } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import type { IdentityStore, NodeIdentity } from "@aspenjs/data-directory";
 import {
   admissionProof,
+  clusterIdOf,
   decodeAdmissionAnswer,
   decodeAdmissionRequest,
   encodeAdmissionAnswer,
@@ -14,8 +16,6 @@ import {
   type AdmittedNode,
 } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
-import type { IdentityStore, NodeIdentity } from "../node-identity.ts";
-import { clusterIdOf } from "../secrets/cluster-id.ts";
 import type { Keyring, KeyringSecret } from "../secrets/keyring.ts";
 import type { PeerDirectory } from "./peer-directory.ts";
 

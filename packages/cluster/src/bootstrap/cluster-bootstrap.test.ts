@@ -1,10 +1,9 @@
 import type { NodeId } from "@aspenjs/api";
 import { PeerBook } from "@aspenjs/discovery";
 import { MemoryLan } from "@aspenjs/discovery/memory";
-import { ClusterSecret } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
 import { MemoryCluster } from "../../test/memory-cluster.ts";
-import { clusterIdOf } from "../default/secrets/secret-file.ts";
 import type { AspenNode } from "../node/aspen-node.ts";
 
 let cluster: MemoryCluster;

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { Membership } from "@aspenjs/api";
 import { encodeRow, membershipToRow } from "@aspenjs/codec";
-import { FOUNDING_LEARNED, type IdentityStore } from "../node-identity.ts";
+import { FOUNDING_LEARNED, type IdentityStore } from "@aspenjs/data-directory";
 
 /**
  * Agrees to found a cluster with certain members. A node agrees to one founding membership ever, and remembers it by

@@ -14,6 +14,7 @@ import {
   type WatchFilter,
 } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import type { NodeIdentity } from "@aspenjs/data-directory";
 import {
   decodeClientCall,
   encodeClientAnswer,
@@ -36,7 +37,6 @@ import { assertWithoutBlobs } from "../blobs/old-clients.ts";
 import type { BackgroundFaults } from "../background-faults.ts";
 import type { StateComparison } from "../comparison/state-comparison.ts";
 import type { DocumentService } from "../documents/document-service.ts";
-import type { NodeIdentity } from "../node-identity.ts";
 import type { ActivityRecorder } from "../observation/activity-recorder.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
 import type { SecretRotator } from "../secrets/secret-rotator.ts";

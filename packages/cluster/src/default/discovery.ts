@@ -1,14 +1,13 @@
 import type { Clock, Logger, PeerDiscovery, PeerId, Random, Transport } from "@aspenjs/api";
+import { dataPaths } from "@aspenjs/data-directory";
 import { GossipDiscovery, SigningKey, StaticDiscovery, type ContentProviders, type PeerBook } from "@aspenjs/discovery";
 import { DnsDiscovery } from "@aspenjs/discovery/dns";
 import { PeerBookFile } from "@aspenjs/discovery/fs";
 import { MdnsDiscovery } from "@aspenjs/discovery/mdns";
-import type { ClusterSecret } from "@aspenjs/protocol";
+import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
-import { clusterIdOf } from "../secrets/cluster-id.ts";
-import { dataPaths } from "./data-directory/data-directory.ts";
 
 /** Where a node searches for peers. Connected peers tell each other the addresses of others in any case. */
 export interface DiscoveryOptions {

@@ -1,8 +1,8 @@
 import { readdir, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { isMissingFile } from "@aspenjs/api/fs";
+import { dataPaths } from "@aspenjs/data-directory";
 import type { DiskUsage } from "../space/space-budget.ts";
-import { dataPaths } from "./data-directory/data-directory.ts";
 
 /** Parts of the directory may be on disks of their own: the fullest counts. */
 export async function measureDataDirectory(directory: string): Promise<DiskUsage> {

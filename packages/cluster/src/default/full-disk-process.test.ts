@@ -2,10 +2,10 @@ import { spawnSync } from "node:child_process";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { availableBytes } from "@aspenjs/data-directory/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { createSystemRandom } from "@aspenjs/transport/libp2p";
 import { expect, test } from "vitest";
-import { availableBytes } from "./data-directory/data-directory.ts";
 import { examineDataDirectory, openDefaultNode } from "./index.ts";
 
 test("a node on a full disk says so, and its examination finds no damage", async (context) => {

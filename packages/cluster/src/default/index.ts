@@ -2,40 +2,8 @@
  * A node with files for the log, SQLite for the state and libp2p for the network.
  * @packageDocumentation
  */
-export { compactDataDirectory } from "./compaction/compact-data-directory.ts";
-export { examineDataDirectory } from "./examination/examine-data-directory.ts";
-export { prepareRecovery } from "./recovery/recover-directory.ts";
-export { restoreBackup } from "./recovery/restore-backup.ts";
-export { undoRecovery } from "./recovery/undo-recovery.ts";
-export { asOwnerOfDataDirectory } from "./data-directory/file-owners.ts";
-export { faultError } from "./fault-error.ts";
 export { NodeBuilder, openDefaultNode } from "./node-builder.ts";
 export type { DiscoveryOptions } from "./discovery.ts";
-export { clusterIdOf, readOrCreateSecretFile, readSecretFile } from "./secrets/secret-file.ts";
-export { readOrCreateOwnSecret } from "./secrets/secret-store-file.ts";
-
-export type {
-  CompactDataDirectoryOptions,
-  CompactedPart,
-  CompactionProgress,
-  DirectoryCompaction,
-} from "./compaction/compact-data-directory.ts";
-export type {
-  DirectoryExamination,
-  ExaminationProgress,
-  ExaminedLog,
-  ExaminedState,
-} from "./examination/examination.ts";
-export type { ExamineDataDirectoryOptions } from "./examination/examine-data-directory.ts";
-export type { Damage, Finding, Notice, Omission } from "./examination/finding.ts";
-export type {
-  PreparedRecovery,
-  PrepareRecoveryOptions,
-  RecoveredNode,
-  RecoveryPreview,
-} from "./recovery/recover-directory.ts";
-export type { RestoreBackupOptions, RestoredNode } from "./recovery/restore-backup.ts";
-export type { UndoneRecovery, UndoRecoveryOptions } from "./recovery/undo-recovery.ts";
 export type {
   CreateTransport,
   DefaultNodeOptions,
@@ -46,3 +14,40 @@ export type {
   StateMachineContext,
   TransportContext,
 } from "./node-builder.ts";
+
+// These have moved to other packages.
+export { compactDataDirectory, type CompactDataDirectoryOptions } from "./compaction.ts";
+export { faultError } from "@aspenjs/data-directory";
+export { clusterIdOf } from "@aspenjs/protocol";
+export {
+  asOwnerOfDataDirectory,
+  examineDataDirectory,
+  prepareRecovery,
+  readOrCreateOwnSecret,
+  readOrCreateSecretFile,
+  readSecretFile,
+  restoreBackup,
+  undoRecovery,
+} from "@aspenjs/data-directory/fs";
+export type {
+  CompactedPart,
+  CompactionProgress,
+  Damage,
+  DirectoryCompaction,
+  DirectoryExamination,
+  ExaminationProgress,
+  ExamineDataDirectoryOptions,
+  ExaminedLog,
+  ExaminedState,
+  Finding,
+  Notice,
+  Omission,
+  PreparedRecovery,
+  PrepareRecoveryOptions,
+  RecoveredNode,
+  RecoveryPreview,
+  RestoreBackupOptions,
+  RestoredNode,
+  UndoneRecovery,
+  UndoRecoveryOptions,
+} from "@aspenjs/data-directory/fs";

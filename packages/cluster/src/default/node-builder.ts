@@ -14,7 +14,16 @@ import {
   type Transport,
 } from "@aspenjs/api";
 import { openBlobStore } from "@aspenjs/blobs/fs";
-import type { ClusterSecret } from "@aspenjs/protocol";
+import { dataPaths, faultError } from "@aspenjs/data-directory";
+import {
+  availableBytes,
+  IdentityFile,
+  lockDataDirectory,
+  openNodeLog,
+  SecretStoreFile,
+  upgradeDirectory,
+} from "@aspenjs/data-directory/fs";
+import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { createLibp2pTransport, createSystemClock, createSystemRandom, relaysAmong } from "@aspenjs/transport/libp2p";
@@ -26,16 +35,9 @@ import { DRIFT_BOUNDS_DEFAULT, type DriftBounds } from "../observation/clock-est
 import type { TraceStep } from "../replication/trace-step.ts";
 import type { ObservationParts } from "../observation/node-observer.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
-import { availableBytes, dataPaths, lockDataDirectory } from "./data-directory/data-directory.ts";
-import { upgradeDirectory } from "./data-directory/directory-upgrade.ts";
-import { IdentityFile } from "./data-directory/identity-file.ts";
-import { openNodeLog } from "./data-directory/node-log.ts";
 import { measureDataDirectory } from "./disk-usage.ts";
 import { DocumentDirectory } from "./documents/document-directory.ts";
-import { faultError } from "./fault-error.ts";
 import { openDiscovery, type DiscoveryContext, type DiscoveryOptions } from "./discovery.ts";
-import { clusterIdOf } from "./secrets/secret-file.ts";
-import { SecretStoreFile } from "./secrets/secret-store-file.ts";
 
 export interface DefaultNodeOptions {
   /** Holds identity, log and state. Created if it is missing. Only one process at a time can use it. */

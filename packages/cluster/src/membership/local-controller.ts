@@ -25,12 +25,12 @@ import {
   type NodeRecord,
   type PromoteLearnerOptions,
 } from "@aspenjs/api";
+import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { RaftNode } from "@aspenjs/raft";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
 import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
-import type { NodeIdentity } from "../node-identity.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import { assertPromotable } from "./promotion.ts";
 import { waitUntil, withinDeadline } from "./waiting.ts";

@@ -11,9 +11,9 @@ import {
   type Term,
 } from "@aspenjs/api";
 import type { DocumentClient } from "@aspenjs/client";
+import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { TicketAccess } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
-import type { NodeIdentity } from "../node-identity.ts";
 import { startServices, stopServices } from "../service.ts";
 import { isInitialized, recordOf, type AssembledNode } from "./assemble-node.ts";
 

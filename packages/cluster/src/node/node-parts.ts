@@ -9,14 +9,13 @@ import type {
   Transport,
 } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
+import type { IdentityStore, SecretStore } from "@aspenjs/data-directory";
 import type { RaftFailure, RaftListener } from "@aspenjs/raft";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { DocumentFiles } from "../documents/document-files.ts";
-import type { IdentityStore } from "../node-identity.ts";
 import type { TraceStep } from "../replication/trace-step.ts";
 import type { ObservationParts } from "../observation/node-observer.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
-import type { SecretStore } from "../secrets/secret-store.ts";
 import type { DiskUsage } from "../space/space-budget.ts";
 
 /**

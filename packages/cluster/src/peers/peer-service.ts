@@ -7,6 +7,7 @@ import {
   type Transport,
 } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import type { NodeIdentity } from "@aspenjs/data-directory";
 import {
   decodeClusterMessage,
   encodeClusterMessageAnswer,
@@ -20,7 +21,6 @@ import type { LargeValues } from "../blobs/large-values.ts";
 import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
 import type { StateComparison } from "../comparison/state-comparison.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
-import type { NodeIdentity } from "../node-identity.ts";
 import { AddressProber } from "../observation/address-prober.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import type { SecretRotator } from "../secrets/secret-rotator.ts";

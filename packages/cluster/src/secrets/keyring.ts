@@ -9,6 +9,7 @@
  */
 import type { KeyObject } from "node:crypto";
 import { AspenError } from "@aspenjs/api";
+import type { HeldSecrets, SecretStore } from "@aspenjs/data-directory";
 import {
   decodeSecretRotation,
   encodeSecretRotation,
@@ -19,7 +20,6 @@ import {
 import type { ReplicatedState } from "../replication/replicated-state.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import { withRetired } from "./rotation-steps.ts";
-import type { HeldSecrets, SecretStore } from "./secret-store.ts";
 
 export interface KeyringSecret {
   readonly name: string;

@@ -1,7 +1,7 @@
 import type { Clock, Random, Transport } from "@aspenjs/api";
+import type { NodeIdentity } from "@aspenjs/data-directory";
 import { encodeClientTicket, encodeJoinTicket, protocolLimits, type TicketAccess } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
-import type { NodeIdentity } from "../node-identity.ts";
 import type { Keyring, KeyringSecret } from "../secrets/keyring.ts";
 import type { ShownTicket } from "./ticket-checker.ts";
 import { assertEndsInTime, issuedTicketId } from "./ticket-lineage.ts";

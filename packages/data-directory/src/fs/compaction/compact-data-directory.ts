@@ -1,0 +1,117 @@
+/**
+ * Gives the free space in the data directory of a stopped node back to the file system. Log and state are copied without
+ * it, and each copy replaces its file when it is complete. So a kill at any instant loses nothing.
+ */
+import { open } from "node:fs/promises";
+import { join } from "node:path";
+import { SILENT_LOGGER, STORAGE_DONE, type LogId, type Logger, type LogStore } from "@aspenjs/api";
+import { compactSqliteState, stateFileNames } from "@aspenjs/state-machine/sqlite";
+import { LOG_RETENTION_DEFAULTS, type LogRetention } from "../../limits.ts";
+import { dataPaths } from "../../data-paths.ts";
+import { completeUpgrade } from "../upgrade/directory-upgrade.ts";
+import { assertRoom, bytesOfFiles } from "../directory/disk-room.ts";
+import { compactNodeLog, LMDB_VERSION, logCopyBytes } from "../directory/node-log.ts";
+import { StoppedDirectory } from "../directory/stopped-directory.ts";
+import { faultError } from "../../fault-error.ts";
+
+export interface CompactDataDirectoryOptions {
+  readonly directory: string;
+  /** Decides which entries stay in the log, as on a running node. */
+  readonly config?: Partial<LogRetention>;
+  /** Also moves a log in LMDB, as release 0.1.0 had it, to segment files. That release can then no longer use the directory. */
+  readonly isUpgrading?: boolean;
+  readonly logger?: Logger;
+  /** Ends the compaction before its next step, which then throws the reason. */
+  readonly signal?: AbortSignal;
+  readonly onProgress?: (progress: CompactionProgress) => void;
+}
+
+export type CompactionProgress =
+  | { readonly step: "state" }
+  | { readonly step: "log"; readonly entriesDone: number; readonly entriesTotal: number };
+
+export interface CompactedPart {
+  readonly bytesBefore: number;
+  readonly bytesAfter: number;
+}
+
+export interface DirectoryCompaction {
+  readonly state: CompactedPart;
+  readonly log: CompactedPart;
+}
+
+/**
+ * Needs free space for a copy of what is stored. The files keep their owners and modes.
+ * @throws AspenError `not_found`: no node has used the directory; `conflict`: one uses it now; `resource_exhausted`: the
+ * copy would not fit; `disk_full`, `corrupt`, `forbidden`, `unsupported`
+ */
+export async function compactDataDirectory(options: CompactDataDirectoryOptions): Promise<DirectoryCompaction> {
+  const stopped = await StoppedDirectory.ofNode(options.directory, options.logger ?? SILENT_LOGGER);
+  const compaction = await compact(stopped, options).catch((error: unknown) => stopped.closeAfter(error));
+  await stopped.close();
+  return compaction;
+}
+
+async function compact(stopped: StoppedDirectory, options: CompactDataDirectoryOptions): Promise<DirectoryCompaction> {
+  const { directory, signal, logger = SILENT_LOGGER, onProgress = () => {} } = options;
+  const paths = dataPaths(directory);
+  await assertRoom(directory, "the compaction of the state", await usedStateBytes(paths.state));
+  if (options.isUpgrading === true) await completeUpgrade(directory, logger);
+  const { version, storeId, isLogExpected } = await stopped.readIdentity();
+  signal?.throwIfAborted();
+  onProgress({ step: "state" });
+  const state = await compactSqliteState(paths.state);
+  if (state.kind === "fault") throw faultError(state.fault);
+  await stopped.restoreOwners();
+  if (!isLogExpected) return { state, log: { bytesBefore: 0, bytesAfter: 0 } };
+  signal?.throwIfAborted();
+  const log = await compactNodeLog({
+    directory: paths.log,
+    version,
+    storeId,
+    logger,
+    prepare: async (store) => {
+      const through = purgeableEntry(store, state.lastApplied, { ...LOG_RETENTION_DEFAULTS, ...options.config });
+      const outcome = through === undefined ? STORAGE_DONE : await store.purge(through);
+      // Segment files are only removed, and need no room.
+      if (version === LMDB_VERSION) await assertRoom(directory, "the compaction of the log", logCopyBytes(store));
+      return outcome;
+    },
+    onProgress: (entriesDone, entriesTotal) => onProgress({ step: "log", entriesDone, entriesTotal }),
+  });
+  return { state, log };
+}
+
+/** The size of the state's files without the free pages that the header of the SQLite file counts. */
+async function usedStateBytes(folder: string): Promise<number> {
+  const names = stateFileNames(folder);
+  if (names[0] === undefined) return 0;
+  const header = Buffer.alloc(40);
+  const file = await open(join(folder, names[0]), "r");
+  try {
+    await file.read(header, 0, header.byteLength, 0);
+  } finally {
+    await file.close();
+  }
+  const pageBytes = header.readUInt16BE(16) === 1 ? 65_536 : header.readUInt16BE(16);
+  return Math.max(0, (await bytesOfFiles(folder, names)) - header.readUInt32BE(36) * pageBytes);
+}
+
+/**
+ * The last entry that a running node would remove from its log, with a durable state up to `applied`. None if the log does not
+ * hold that entry: the next start decides what that means.
+ */
+function purgeableEntry(store: LogStore, applied: LogId, config: LogRetention): LogId | undefined {
+  const { purged, last } = store.state;
+  const runs = store.termRuns();
+  const termAt = (index: number) => runs.findLast(({ firstIndex }) => firstIndex <= index)?.term;
+  if (applied.index <= purged.index || applied.index > last.index || termAt(applied.index) !== applied.term) {
+    return undefined;
+  }
+  const { retainedEntriesMin, compactionBytes, retainedBytesMax = compactionBytes } = config;
+  const bytesBehind = (index: number) => store.byteLength?.(index + 1, applied.index + 1) ?? 0;
+  let index = Math.max(purged.index, applied.index - retainedEntriesMin);
+  while (index < applied.index && bytesBehind(index) > retainedBytesMax) index += 1;
+  const term = termAt(index);
+  return index === purged.index || term === undefined ? undefined : { term, index };
+}

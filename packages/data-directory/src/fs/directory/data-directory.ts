@@ -1,0 +1,39 @@
+import { statfs } from "node:fs/promises";
+import { AspenError } from "@aspenjs/api";
+import { isMissingFile, makeDirectory } from "@aspenjs/api/fs";
+import { FileLock } from "@aspenjs/state-machine/sqlite";
+import { dataPaths } from "../../data-paths.ts";
+import { limits } from "../../limits.ts";
+
+/**
+ * Creates the directory if it is missing, and locks it for this process. Call it before you read anything in there:
+ * another process could replace it.
+ * @throws AspenError `conflict`: another process has the lock
+ */
+export async function lockDataDirectory(directory: string): Promise<FileLock> {
+  await makeDirectory(directory);
+  const lock = await FileLock.forWriting(dataPaths(directory).lock, limits.claimPatienceMs);
+  if (lock !== undefined) return lock;
+  throw new AspenError("conflict", `${directory} is open already: only one process at a time can use a data directory`);
+}
+
+/** The free disk space for a user that is not root. Parts of the directory may be on disks of their own: the fullest counts. */
+export async function availableBytes(directory: string): Promise<number> {
+  const { log, state, blobs, documents } = dataPaths(directory);
+  const parts = await Promise.all([log, state, blobs, documents].map(freeBytesIfPresent));
+  return Math.min(await freeBytes(directory), ...parts.filter((bytes) => bytes !== undefined));
+}
+
+async function freeBytesIfPresent(directory: string): Promise<number | undefined> {
+  try {
+    return await freeBytes(directory);
+  } catch (error) {
+    if (isMissingFile(error)) return undefined;
+    throw error;
+  }
+}
+
+async function freeBytes(directory: string): Promise<number> {
+  const { bavail, bsize } = await statfs(directory);
+  return bavail * bsize;
+}

@@ -1,0 +1,136 @@
+import { assert, AspenError, utf8ByteLength, type NodeId, type Random } from "@aspenjs/api";
+import { replaceFile, systemErrorCode } from "@aspenjs/api/fs";
+import { protocolLimits } from "@aspenjs/protocol";
+import { generateIdentity, readIdentity } from "@aspenjs/transport/libp2p";
+import { FOUNDING_LEARNED, type IdentityStore, type NodeIdentity } from "../../node-identity.ts";
+import { dataPaths } from "../../data-paths.ts";
+import { newVersion } from "../upgrade/directory-upgrade.ts";
+import { formatIdentityRecord, parseIdentityRecord, type IdentityRecord } from "./identity-record.ts";
+import { isPresent, readPrivateFile } from "./private-file.ts";
+
+export interface IdentityFileOptions {
+  /** The node's data directory, which belongs to this process. */
+  readonly directory: string;
+  /** Stored at the first start, and ignored later. */
+  readonly clusterId: string;
+  readonly random: Random;
+  /** For the first start; a random one if left out. Later it must be the same. */
+  readonly nodeId: NodeId | undefined;
+}
+
+/** Keeps a node's identity in `identity.json` of its data directory. */
+export class IdentityFile implements IdentityStore {
+  readonly identity: Omit<NodeIdentity, "clusterId"> & { clusterId: string };
+  readonly privateKey: Uint8Array;
+  readonly #path: string;
+  #record: IdentityRecord;
+  #isFounding = false;
+
+  private constructor(path: string, record: IdentityRecord) {
+    this.#path = path;
+    this.#record = record;
+    this.privateKey = new Uint8Array(Buffer.from(record.privateKey, "base64"));
+    this.identity = {
+      nodeId: Number(record.nodeId),
+      peerId: readIdentity(this.privateKey).peerId,
+      storeId: record.storeId,
+      clusterId: record.clusterId,
+    };
+  }
+
+  /** @throws AspenError `corrupt`, `forbidden`, or `invalid_request` when the file is another node's */
+  static async open(options: IdentityFileOptions): Promise<IdentityFile> {
+    const path = dataPaths(options.directory).identity;
+    const text = await readPrivateFile(path);
+    if (text === undefined) return IdentityFile.#create(path, options);
+    const file = new IdentityFile(path, parseIdentityRecord(path, text));
+    const { nodeId } = file.identity;
+    if (options.nodeId !== undefined && options.nodeId !== nodeId) {
+      throw new AspenError("invalid_request", `${path} is node ${nodeId}'s, not node ${options.nodeId}'s`);
+    }
+    if (!text.includes('"checksum"')) await file.#addChecksum();
+    return file;
+  }
+
+  static async #create(path: string, options: IdentityFileOptions): Promise<IdentityFile> {
+    const { directory, clusterId, random, nodeId } = options;
+    if (utf8ByteLength(clusterId) > protocolLimits.clusterIdBytesMax) {
+      throw new AspenError("invalid_request", `"${clusterId.slice(0, 32)}…" is longer than the id of a cluster`);
+    }
+    await assertUnused(directory);
+    const { privateKey } = await generateIdentity();
+    const record: IdentityRecord = {
+      version: newVersion(),
+      nodeId: String(nodeId ?? randomNodeId(random)),
+      clusterId,
+      storeId: Buffer.from(random.bytes(16)).toString("hex"),
+      privateKey: Buffer.from(privateKey).toString("base64"),
+      founding: null,
+      isLogExpected: false,
+    };
+    await replaceFile(path, formatIdentityRecord(record));
+    return new IdentityFile(path, record);
+  }
+
+  /** The format version of the data directory. */
+  get version(): number {
+    return this.#record.version;
+  }
+
+  get founding(): string | undefined {
+    return this.#record.founding ?? undefined;
+  }
+
+  get isLogExpected(): boolean {
+    return this.#record.isLogExpected;
+  }
+
+  get canLearnClusterId(): boolean {
+    return this.#record.founding === null && !this.#isFounding;
+  }
+
+  async learnClusterId(clusterId: string): Promise<void> {
+    assert(this.canLearnClusterId, "a node learns one cluster id");
+    this.identity.clusterId = clusterId;
+    this.#record = { ...this.#record, clusterId, founding: FOUNDING_LEARNED };
+    await this.#update(this.#record);
+  }
+
+  async recordFounding(digest: string): Promise<void> {
+    this.#isFounding = true;
+    await this.#update({ ...this.#record, founding: digest });
+  }
+
+  async recordLogMade(): Promise<void> {
+    if (!this.#record.isLogExpected) await this.#update({ ...this.#record, isLogExpected: true });
+  }
+
+  /** Earlier releases wrote none. On a full disk the node starts without it, and a later start adds it. */
+  async #addChecksum(): Promise<void> {
+    try {
+      await this.#update(this.#record);
+    } catch (error) {
+      if (!["ENOSPC", "EDQUOT"].includes(systemErrorCode(error))) throw error;
+    }
+  }
+
+  async #update(record: IdentityRecord): Promise<void> {
+    await replaceFile(this.#path, formatIdentityRecord(record));
+    this.#record = record;
+  }
+}
+
+/** A log without an identity holds the votes of a lost node: a new identity must not take them over. */
+async function assertUnused(directory: string): Promise<void> {
+  const { log, state, identity } = dataPaths(directory);
+  for (const path of [log, state]) {
+    if (!(await isPresent(path))) continue;
+    const advice = "put it back from a copy, or remove the node from the cluster and start with an empty directory";
+    throw new AspenError("corrupt", `${identity} is gone, but ${path} is there: ${advice}`);
+  }
+}
+
+/** 53 random bits, so that two nodes of a cluster do not get the same id. */
+function randomNodeId(random: Random): NodeId {
+  return random.below(2 ** 32) * 2 ** 21 + random.below(2 ** 21 - 1) + 1;
+}

@@ -1,0 +1,100 @@
+/**
+ * The log of a data directory. Directories of version 1 have it in LMDB, later ones in segment files. LMDB's native code is
+ * loaded for the former only.
+ */
+import { readdir } from "node:fs/promises";
+import { AspenError, type Logger, type LogStore, type StorageOutcome } from "@aspenjs/api";
+import { isMissingFile } from "@aspenjs/api/fs";
+import { limits } from "@aspenjs/log-store";
+import {
+  compactSegmentLog,
+  examineSegmentLog,
+  hasSegmentLog,
+  openSegmentLogStore,
+  type ExamineLogOptions,
+  type LogExamination,
+} from "@aspenjs/log-store/segments";
+import { faultError } from "../../fault-error.ts";
+
+export const LMDB_VERSION = 1;
+/** A log that is compacted after so many bytes has about this many files. */
+const FILES_PER_COMPACTION = 4;
+const FILE_BYTES_MIN = 1_048_576;
+const ROW_OVERHEAD_BYTES = 64;
+const OLDER_IDENTITY = "the log has a later format than identity.json names: that file is an old copy";
+
+export interface NodeLogOptions {
+  /** The directory of the log. */
+  readonly directory: string;
+  /** The format version of the data directory. */
+  readonly version: number;
+  readonly storeId: string;
+  readonly mustExist?: boolean;
+  readonly logger?: Logger;
+}
+
+export interface OpenNodeLogOptions extends NodeLogOptions {
+  /** After which the log is compacted. Purged entries leave the disk file by file, so smaller logs have smaller files. */
+  readonly compactionBytes?: number;
+}
+
+/** @throws AspenError */
+export async function openNodeLog(options: OpenNodeLogOptions): Promise<LogStore> {
+  const { version, compactionBytes = Infinity, ...others } = options;
+  const fileBytes = Math.max(FILE_BYTES_MIN, Math.floor(compactionBytes / FILES_PER_COMPACTION));
+  const segmentBytes = Math.min(limits.segmentBytes, fileBytes);
+  const outcome = await (version === LMDB_VERSION
+    ? openLmdbLog(others)
+    : openSegmentLogStore({ ...others, segmentBytes }));
+  if (outcome.kind === "fault") throw faultError(outcome.fault);
+  return outcome.store;
+}
+
+async function openLmdbLog(options: Omit<NodeLogOptions, "version">) {
+  if (await hasSegmentLog(options.directory)) {
+    throw new AspenError("corrupt", `${options.directory}: ${OLDER_IDENTITY}; put the present one back`);
+  }
+  const { openLmdbLogStore } = await import("@aspenjs/log-store/lmdb");
+  return openLmdbLogStore(options);
+}
+
+export interface CompactNodeLogOptions extends NodeLogOptions {
+  readonly prepare: (store: LogStore) => Promise<StorageOutcome>;
+  readonly onProgress: (entriesDone: number, entriesTotal: number) => void;
+}
+
+/** @throws AspenError */
+export async function compactNodeLog({ version, ...options }: CompactNodeLogOptions) {
+  const outcome = await (version === LMDB_VERSION
+    ? (await import("@aspenjs/log-store/lmdb")).compactLmdbLog(options)
+    : compactSegmentLog(options));
+  if (outcome.kind === "fault") throw faultError(outcome.fault);
+  const { bytesBefore, bytesAfter } = outcome;
+  return { bytesBefore, bytesAfter };
+}
+
+/** @param version `undefined` if the directory does not tell it: the files do */
+export async function examineNodeLog(version: number | undefined, options: ExamineLogOptions): Promise<LogExamination> {
+  // What cannot be listed is for the examination to report.
+  const hasSegments = await hasSegmentLog(options.directory).catch(() => false);
+  if (version === LMDB_VERSION && hasSegments) return { kind: "damaged", problem: OLDER_IDENTITY };
+  if (hasSegments || (version ?? LMDB_VERSION) !== LMDB_VERSION) return examineSegmentLog(options);
+  return (await import("@aspenjs/log-store/lmdb")).examineLmdbLog(options);
+}
+
+/** About how much disk space a copy of the entries takes. */
+export function logCopyBytes(store: LogStore): number {
+  const { purged, last } = store.state;
+  const entryBytes = last.index === purged.index ? 0 : (store.byteLength?.(purged.index + 1, last.index + 1) ?? 0);
+  return entryBytes + (last.index - purged.index) * ROW_OVERHEAD_BYTES;
+}
+
+/** The names of the files that hold the log or stand in its place, without those that only serve as locks. */
+export async function logFileNames(directory: string): Promise<readonly string[]> {
+  try {
+    return (await readdir(directory)).filter((name) => /\.(mdb|segment)$/.test(name));
+  } catch (error) {
+    if (isMissingFile(error)) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,83 @@
+import { AspenError, type Logger } from "@aspenjs/api";
+import type { FileLock } from "@aspenjs/state-machine/sqlite";
+import { dataPaths } from "../../data-paths.ts";
+import { lockDataDirectory } from "./data-directory.ts";
+import { discardStaged, upgradeDirectory } from "../upgrade/directory-upgrade.ts";
+import { FileOwners } from "./file-owners.ts";
+import { parseIdentityRecord, type IdentityRecord } from "./identity-record.ts";
+import { isPresent, readPrivateFile } from "./private-file.ts";
+
+/** A data directory that an offline command has locked. Every such command ends with `close`, also when it fails. */
+export class StoppedDirectory {
+  readonly #path: string;
+  readonly #owners: FileOwners;
+  #lock: FileLock | undefined;
+
+  private constructor(path: string, owners: FileOwners, lock: FileLock) {
+    this.#path = path;
+    this.#owners = owners;
+    this.#lock = lock;
+  }
+
+  /** Completes what an interrupted command has left to do. @throws AspenError `not_found`, and as `lock` */
+  static async ofNode(path: string, logger: Logger): Promise<StoppedDirectory> {
+    // The lock would create the directory.
+    if (!(await isPresent(dataPaths(path).identity))) throw noNodeError(path);
+    const directory = await StoppedDirectory.lock(path);
+    try {
+      await upgradeDirectory(path, logger);
+      return directory;
+    } catch (error) {
+      return directory.closeAfter(error);
+    }
+  }
+
+  /** Creates the directory if it is missing. @throws AspenError `conflict`: another process uses it */
+  static async lock(path: string): Promise<StoppedDirectory> {
+    const lock = await lockDataDirectory(path);
+    try {
+      const owners = await FileOwners.note(path);
+      await owners.giveNew(dataPaths(path).lock);
+      return new StoppedDirectory(path, owners, lock);
+    } catch (error) {
+      lock.release();
+      throw error;
+    }
+  }
+
+  /** @throws AspenError `corrupt`, `forbidden`, `not_found` */
+  async readIdentity(): Promise<IdentityRecord> {
+    const { identity } = dataPaths(this.#path);
+    const text = await readPrivateFile(identity);
+    if (text === undefined) throw noNodeError(this.#path);
+    return parseIdentityRecord(identity, text);
+  }
+
+  restoreOwners(): Promise<void> {
+    return this.#owners.restore();
+  }
+
+  /** Removes what was staged and not committed, restores the owners, and unlocks. Later calls do nothing. */
+  async close(): Promise<void> {
+    const lock = this.#lock;
+    if (lock === undefined) return;
+    this.#lock = undefined;
+    try {
+      await this.#owners.restore();
+      await discardStaged(this.#path);
+    } finally {
+      lock.release();
+    }
+  }
+
+  /** Closes, and throws the error that has ended the command. */
+  async closeAfter(error: unknown): Promise<never> {
+    // The first error says why. The next start removes what could not be removed here.
+    await this.close().catch(() => {});
+    throw error;
+  }
+}
+
+function noNodeError(directory: string): AspenError {
+  return new AspenError("not_found", `${directory} is not the data directory of a node: it has no identity.json`);
+}

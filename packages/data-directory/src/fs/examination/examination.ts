@@ -1,0 +1,219 @@
+/**
+ * Examines the data directory of a stopped node: whether it holds everything that the node needs, and whether its parts
+ * belong together.
+ *
+ * Invariants
+ * KE1  Nothing in the directory is changed: no byte, no name, no time stamp.
+ * KE2  Log and state are read under a lock that keeps nodes from starting. While a node runs, they are not examined.
+ * KE3  Everything that a start would refuse is reported as damage, and so is damage that a start would not notice.
+ */
+import { access, constants } from "node:fs/promises";
+import type { LogId, LogIndex, Membership, NodeId, Revision, Term } from "@aspenjs/api";
+import { systemErrorCode } from "@aspenjs/api/fs";
+import { examineBlobStore, type BlobStoreExamination } from "@aspenjs/blobs/fs";
+import type { LogExamination } from "@aspenjs/log-store/segments";
+import {
+  examineSnapshots,
+  examineSqliteState,
+  FileLock,
+  type StateExamination,
+  type StateExaminationStep,
+} from "@aspenjs/state-machine/sqlite";
+import { limits } from "../../limits.ts";
+import { dataPaths, type DataPaths } from "../../data-paths.ts";
+import { availableBytes } from "../directory/data-directory.ts";
+import { blobFindings } from "./blob-findings.ts";
+import { examineDocuments, type ExaminedDocuments } from "./examine-documents.ts";
+import type { Finding } from "./finding.ts";
+import { fitFindings } from "./fit-findings.ts";
+import { examineIdentity, type IdentityExamination } from "./identity-examination.ts";
+import { permissionFindings } from "./permission-findings.ts";
+import { examineNodeLog } from "../directory/node-log.ts";
+import { isPresent } from "../directory/private-file.ts";
+
+export interface ExaminationTask {
+  readonly directory: string;
+  /** Empty. The caller creates and removes it. */
+  readonly scratchDirectory: string;
+}
+
+export type ExaminationProgress =
+  | { readonly step: "log"; readonly entriesDone: number; readonly entriesTotal: number }
+  | { readonly step: "blobs"; readonly bytesDone: number; readonly bytesTotal: number }
+  | { readonly step: "documents"; readonly documentsDone: number; readonly documentsTotal: number }
+  | { readonly step: StateExaminationStep | "snapshots" };
+
+export interface ExaminedLog {
+  readonly purged: LogId;
+  readonly last: LogId;
+  readonly committed: LogIndex;
+  readonly term: Term;
+  /** The last membership in the log, committed or not; `undefined` if it has none. */
+  readonly membership?: Membership | undefined;
+}
+
+export interface ExaminedState {
+  readonly lastApplied: LogId;
+  readonly membership: Membership;
+  readonly revision: Revision;
+  readonly keyCount: number;
+  readonly byteLength: number;
+  /** Equal on all nodes that have applied the same entries. */
+  readonly checksum: string;
+}
+
+/** The content of large values, as far as it is complete here. */
+export interface ExaminedBlobs {
+  readonly blobCount: number;
+  readonly byteLength: number;
+}
+
+/** `undefined` stands for what is missing, damaged or not examined. */
+export interface DirectoryExamination {
+  readonly directory: string;
+  readonly nodeId: NodeId | undefined;
+  /** The version of the whole directory. */
+  readonly version: number | undefined;
+  readonly log: ExaminedLog | undefined;
+  readonly state: ExaminedState | undefined;
+  readonly blobs?: ExaminedBlobs | undefined;
+  readonly documents?: ExaminedDocuments | undefined;
+  /** Damage first. */
+  readonly findings: readonly Finding[];
+}
+
+type Stores = Pick<DirectoryExamination, "log" | "state" | "blobs" | "documents" | "findings">;
+
+const SEVERITIES: readonly Finding["severity"][] = ["damage", "omission", "notice"];
+/** While a snapshot is installed, it exists as it was received and as the new state. */
+const INSTALLATION_COPIES = 2;
+const NO_STORES: Stores = { log: undefined, state: undefined, findings: [] };
+const IN_USE: Stores = { ...NO_STORES, findings: [{ severity: "omission", kind: "inUse" }] };
+
+/** Blocks its thread for a long time. `examineDataDirectory` runs it in its own process. */
+export async function examine(
+  task: ExaminationTask,
+  onProgress: (progress: ExaminationProgress) => void,
+): Promise<DirectoryExamination> {
+  const { directory } = task;
+  const paths = dataPaths(directory);
+  const obstacle = await findObstacle(directory, paths);
+  if (obstacle !== undefined) {
+    return { directory, nodeId: undefined, version: undefined, ...NO_STORES, findings: [obstacle] };
+  }
+  const identity = await examineIdentity(paths);
+  const permissions = await permissionFindings(directory, paths);
+  const stores = await examineStores(task, paths, identity, onProgress);
+  const disk = await diskFindings(directory, stores.state?.byteLength ?? 0);
+  const findings = [...identity.findings, ...permissions, ...stores.findings, ...disk];
+  return {
+    directory,
+    nodeId: identity.record === undefined ? undefined : Number(identity.record.nodeId),
+    version: identity.version,
+    log: stores.log,
+    state: stores.state,
+    blobs: stores.blobs,
+    documents: stores.documents,
+    findings: SEVERITIES.flatMap((severity) => findings.filter((finding) => finding.severity === severity)),
+  };
+}
+
+/** The reason why nothing can be examined, if there is one. */
+async function findObstacle(directory: string, paths: DataPaths): Promise<Finding | undefined> {
+  if (!(await isPresent(directory))) return { severity: "notice", kind: "neverStarted" };
+  for (const path of [directory, paths.identity, paths.lock, paths.log, paths.state, paths.blobs, paths.documents]) {
+    if (await isForbidden(path)) return { severity: "omission", kind: "notPermitted", path };
+  }
+  return undefined;
+}
+
+async function isForbidden(path: string): Promise<boolean> {
+  try {
+    await access(path, constants.R_OK);
+    return false;
+  } catch (error) {
+    return ["EACCES", "EPERM"].includes(systemErrorCode(error));
+  }
+}
+
+/** (KE2) Files of another version are not examined: only their own release can read them. */
+async function examineStores(
+  task: ExaminationTask,
+  paths: DataPaths,
+  { record, version }: IdentityExamination,
+  onProgress: (progress: ExaminationProgress) => void,
+): Promise<Stores> {
+  // A node creates this file first.
+  const hasLock = await isPresent(paths.lock);
+  const lock = hasLock ? FileLock.forReading(paths.lock) : undefined;
+  if (hasLock && lock === undefined) return IN_USE;
+  try {
+    if (record === undefined && version !== undefined) return NO_STORES;
+    return await examineParts(task, paths, record, onProgress);
+  } finally {
+    lock?.release();
+  }
+}
+
+async function examineParts(
+  { scratchDirectory }: ExaminationTask,
+  paths: DataPaths,
+  identity: IdentityExamination["record"],
+  onProgress: (progress: ExaminationProgress) => void,
+): Promise<Stores> {
+  const log = await examineNodeLog(identity?.version, {
+    directory: paths.log,
+    onProgress: (entriesDone, entriesTotal) => onProgress({ step: "log", entriesDone, entriesTotal }),
+  });
+  const state = await examineSqliteState({
+    directory: paths.state,
+    scratchDirectory,
+    onProgress: (step) => onProgress({ step }),
+  });
+  onProgress({ step: "snapshots" });
+  const snapshots = await examineSnapshots(paths.state);
+  const findings: Finding[] = [...fitFindings({ paths, identity, log, state, snapshots })];
+  const { interruptedPaths, damagedPaths } = snapshots;
+  if (interruptedPaths.length > 0) {
+    findings.push({ severity: "notice", kind: "snapshotInterrupted", paths: interruptedPaths });
+  }
+  if (damagedPaths.length > 0) findings.push({ severity: "notice", kind: "snapshotDamaged", paths: damagedPaths });
+  const blobs = await examineBlobStore({
+    directory: paths.blobs,
+    scratchDirectory,
+    onProgress: (bytesDone, bytesTotal) => onProgress({ step: "blobs", bytesDone, bytesTotal }),
+  });
+  findings.push(...blobFindings(paths.blobs, blobs));
+  const { documents, findings: documentFindings } = await examineDocuments(
+    paths.documents,
+    scratchDirectory,
+    (documentsDone, documentsTotal) => onProgress({ step: "documents", documentsDone, documentsTotal }),
+  );
+  findings.push(...documentFindings);
+  return { log: examinedLog(log), state: examinedState(state), blobs: examinedBlobs(blobs), documents, findings };
+}
+
+function examinedLog(log: LogExamination): ExaminedLog | undefined {
+  if (log.kind !== "intact") return undefined;
+  const { purged, last, committed, hardState } = log.state;
+  return { purged, last, committed, term: hardState.term, membership: log.membership };
+}
+
+function examinedState(state: StateExamination): ExaminedState | undefined {
+  if (state.kind !== "intact") return undefined;
+  const { lastApplied, membership, revision, entryCount, byteLength, checksum } = state;
+  return { lastApplied, membership: membership.membership, revision, keyCount: entryCount, byteLength, checksum };
+}
+
+function examinedBlobs(blobs: BlobStoreExamination): ExaminedBlobs | undefined {
+  if (blobs.kind !== "examined") return undefined;
+  return { blobCount: blobs.blobCount, byteLength: blobs.byteLength };
+}
+
+async function diskFindings(directory: string, stateBytes: number): Promise<readonly Finding[]> {
+  const leftBytes = await availableBytes(directory);
+  if (leftBytes < limits.diskBytesMin) return [{ severity: "omission", kind: "diskFull", availableBytes: leftBytes }];
+  const neededBytes = INSTALLATION_COPIES * stateBytes;
+  if (leftBytes >= neededBytes) return [];
+  return [{ severity: "notice", kind: "diskNearlyFull", availableBytes: leftBytes, neededBytes }];
+}

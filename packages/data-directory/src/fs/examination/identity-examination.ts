@@ -1,0 +1,62 @@
+import { readFile } from "node:fs/promises";
+import { AspenError } from "@aspenjs/api";
+import { isMissingFile } from "@aspenjs/api/fs";
+import { readIdentity } from "@aspenjs/transport/libp2p";
+import type { DataPaths } from "../../data-paths.ts";
+import { parseDirectoryRecord } from "../directory/directory-record.ts";
+import { currentVersion, isUpgradeNeeded } from "../upgrade/directory-upgrade.ts";
+import { unreadableFinding, type Finding } from "./finding.ts";
+import { parseIdentityRecord, type IdentityRecord } from "../directory/identity-record.ts";
+import { isPresent } from "../directory/private-file.ts";
+
+export interface IdentityExamination {
+  /** `undefined` if this release cannot read it. */
+  readonly record: IdentityRecord | undefined;
+  readonly version: number | undefined;
+  readonly findings: readonly Finding[];
+}
+
+/** Does not check who may read the file: that is a finding of its own. */
+export async function examineIdentity({ identity: path, log, state }: DataPaths): Promise<IdentityExamination> {
+  const unknown = { record: undefined, version: undefined };
+  try {
+    return examineText(path, await readFile(path, "utf8"));
+  } catch (error) {
+    if (error instanceof AspenError) {
+      return { ...unknown, findings: [{ severity: "damage", kind: "identityDamaged", path, problem: error.message }] };
+    }
+    if (!isMissingFile(error)) {
+      const problem = error instanceof Error ? error.message : String(error);
+      return { ...unknown, findings: [unreadableFinding(path, problem)] };
+    }
+    const hasData = (await isPresent(log)) || (await isPresent(state));
+    const finding: Finding = hasData
+      ? { severity: "damage", kind: "identityMissing", path }
+      : { severity: "notice", kind: "neverStarted" };
+    return { ...unknown, findings: [finding] };
+  }
+}
+
+/** @throws AspenError `corrupt` */
+function examineText(path: string, text: string): IdentityExamination {
+  const { version, pending } = parseDirectoryRecord(path, text);
+  const versionMax = currentVersion();
+  if (version > versionMax) {
+    return {
+      record: undefined,
+      version,
+      findings: [{ severity: "damage", kind: "laterVersion", version, versionMax }],
+    };
+  }
+  // Only the upgrade can read the fields of an earlier version.
+  if (pending !== undefined) {
+    return { record: undefined, version, findings: [{ severity: "omission", kind: "upgradeInterrupted" }] };
+  }
+  if (isUpgradeNeeded(version)) {
+    const finding: Finding = { severity: "omission", kind: "earlierVersion", version, versionMax };
+    return { record: undefined, version, findings: [finding] };
+  }
+  const record = parseIdentityRecord(path, text);
+  readIdentity(new Uint8Array(Buffer.from(record.privateKey, "base64")));
+  return { record, version, findings: [] };
+}

@@ -1,0 +1,41 @@
+import { readdir, stat } from "node:fs/promises";
+import { join } from "node:path";
+import type { DataPaths } from "../../data-paths.ts";
+import type { Finding } from "./finding.ts";
+import { isOpenToOthers } from "../directory/private-file.ts";
+
+/**
+ * Finds files that users other than the owner can read. Files with secrets are damage, since a node refuses them. Other
+ * files are reported only if the directory itself is open, because others cannot reach them otherwise.
+ */
+export async function permissionFindings(directory: string, paths: DataPaths): Promise<readonly Finding[]> {
+  const findings: Finding[] = [];
+  for (const path of [paths.identity, paths.secrets, paths.ownSecret]) {
+    const mode = await openMode(path);
+    if (mode !== undefined) findings.push({ severity: "damage", kind: "secretOpenToOthers", path, mode });
+  }
+  const directoryMode = await openMode(directory);
+  if (directoryMode === undefined) return findings;
+  for (const folder of [paths.log, paths.state]) {
+    if ((await openMode(folder)) === undefined) continue;
+    for (const name of await namesIn(folder)) {
+      const path = join(folder, name);
+      const mode = await openMode(path);
+      if (mode !== undefined) findings.push({ severity: "notice", kind: "dataOpenToOthers", path, mode });
+    }
+  }
+  return findings;
+}
+
+/** The permissions if others have any. A file that cannot be examined is reported elsewhere. */
+async function openMode(path: string): Promise<number | undefined> {
+  const mode = await stat(path).then(
+    (stats) => stats.mode & 0o777,
+    () => 0,
+  );
+  return isOpenToOthers(mode) ? mode : undefined;
+}
+
+async function namesIn(folder: string): Promise<readonly string[]> {
+  return readdir(folder).catch(() => []);
+}

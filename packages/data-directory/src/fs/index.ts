@@ -1,0 +1,40 @@
+/**
+ * Examines, compacts, restores and recovers the data directory of a stopped node.
+ * @packageDocumentation
+ */
+export { compactDataDirectory } from "./compaction/compact-data-directory.ts";
+export { asOwnerOfDataDirectory } from "./directory/file-owners.ts";
+export { examineDataDirectory, type ExamineDataDirectoryOptions } from "./examination/examine-data-directory.ts";
+export { prepareRecovery } from "./recovery/recover-directory.ts";
+export { restoreBackup, type RestoreBackupOptions, type RestoredNode } from "./recovery/restore-backup.ts";
+export { undoRecovery, type UndoneRecovery, type UndoRecoveryOptions } from "./recovery/undo-recovery.ts";
+export { readOrCreateSecretFile, readSecretFile } from "./secrets/secret-file.ts";
+export { readOrCreateOwnSecret } from "./secrets/secret-store-file.ts";
+
+export type {
+  CompactDataDirectoryOptions,
+  CompactedPart,
+  CompactionProgress,
+  DirectoryCompaction,
+} from "./compaction/compact-data-directory.ts";
+export type {
+  DirectoryExamination,
+  ExaminationProgress,
+  ExaminedLog,
+  ExaminedState,
+} from "./examination/examination.ts";
+export type { Damage, Finding, Notice, Omission } from "./examination/finding.ts";
+export type {
+  PreparedRecovery,
+  PrepareRecoveryOptions,
+  RecoveredNode,
+  RecoveryPreview,
+} from "./recovery/recover-directory.ts";
+
+// For `@aspenjs/cluster` and its tests only.
+export { availableBytes, lockDataDirectory } from "./directory/data-directory.ts";
+export { IdentityFile } from "./directory/identity-file.ts";
+export { openNodeLog } from "./directory/node-log.ts";
+export { examine } from "./examination/examination.ts";
+export { SecretStoreFile } from "./secrets/secret-store-file.ts";
+export { newVersion, upgradeDirectory } from "./upgrade/directory-upgrade.ts";

@@ -1,0 +1,76 @@
+/** The identity, log and state that a recovery or its undoing replaces. They stay in a folder of the data directory. */
+import { constants, copyFile, link, mkdir, readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { isMissingFile, PRIVATE_DIRECTORY_MODE, syncDirectory, syncFile } from "@aspenjs/api/fs";
+import { stateFileNames } from "@aspenjs/state-machine/sqlite";
+import { dataPaths } from "../../data-paths.ts";
+import type { PendingChanges } from "../directory/directory-record.ts";
+import { logFileNames } from "../directory/node-log.ts";
+import { isPresent } from "../directory/private-file.ts";
+
+export type KeptFolderName = "before-recovery" | "undone-recovery";
+
+/** They belong to the replaced state or log, or describe its cluster. */
+const OUTDATED = ["state/state.sqlite-shm", "state/snapshots", "log/raft-log.mdb-lock", "peers.book", "node.json"];
+
+/** The files of log and state, relative to the directory. */
+export async function storeFiles(directory: string): Promise<readonly string[]> {
+  const { log, state } = dataPaths(directory);
+  const damage = (await isPresent(join(state, "state.damage"))) ? ["state.damage"] : [];
+  return [
+    ...[...stateFileNames(state), ...damage].map((name) => `state/${name}`),
+    ...(await logFileNames(log)).map((name) => `log/${name}`),
+  ];
+}
+
+/** The highest number that such a folder has: 1 for the bare name, and 0 if there is none. */
+export async function lastFolderNumber(directory: string, name: KeptFolderName): Promise<number> {
+  const pattern = new RegExp(`^${name}(?:-([1-9]\\d{0,8}))?$`);
+  const matches = (await readdir(directory)).map((found) => pattern.exec(found));
+  return Math.max(0, ...matches.map((match) => (match === null ? 0 : Number(match[1] ?? 1))));
+}
+
+export function folderName(name: KeptFolderName, number: number): string {
+  return number === 1 ? name : `${name}-${number}`;
+}
+
+/**
+ * Stages a new folder with the current files, so that it appears with the commit and never without it.
+ * @param staged the files that take their place
+ */
+export async function keepCurrentFiles(
+  directory: string,
+  name: KeptFolderName,
+  staged: readonly string[],
+): Promise<PendingChanges & { readonly folder: string }> {
+  const folder = folderName(name, (await lastFolderNumber(directory, name)) + 1);
+  const current = await storeFiles(directory);
+  await linkFiles(directory, join(dataPaths(directory).staging, folder), ["identity.json", ...current]);
+  const removed = [...OUTDATED, ...current.filter((path) => !staged.includes(path))];
+  return { folder, replaced: [...staged, folder], removed };
+}
+
+/** Durable when it resolves. Files that cannot be linked are copied. */
+export async function linkFiles(from: string, to: string, paths: readonly string[]): Promise<void> {
+  const folders = await makeStoreFolders(to);
+  for (const path of paths) {
+    await link(join(from, path), join(to, path)).catch(async (error: unknown) => {
+      if (isMissingFile(error)) throw error;
+      await copyFile(join(from, path), join(to, path), constants.COPYFILE_FICLONE);
+      await syncFile(join(to, path));
+    });
+  }
+  for (const folder of [...folders, to]) await syncDirectory(folder);
+}
+
+/** File systems that can share the blocks do. */
+export async function copyFiles(from: string, to: string, paths: readonly string[]): Promise<void> {
+  await makeStoreFolders(to);
+  for (const path of paths) await copyFile(join(from, path), join(to, path), constants.COPYFILE_FICLONE);
+}
+
+async function makeStoreFolders(directory: string): Promise<readonly string[]> {
+  const { log, state } = dataPaths(directory);
+  for (const folder of [log, state]) await mkdir(folder, { recursive: true, mode: PRIVATE_DIRECTORY_MODE });
+  return [log, state];
+}

@@ -1,0 +1,181 @@
+import { rename, rm, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { AspenError, SILENT_LOGGER, type Logger, type NodeId, type ValueBlob } from "@aspenjs/api";
+import { createFile, makeDirectory, PRIVATE_FILE_MODE, syncDirectory, syncFile } from "@aspenjs/api/fs";
+import type { BlobStore } from "@aspenjs/blobs";
+import { openBlobStore } from "@aspenjs/blobs/fs";
+import {
+  clusterIdOf,
+  ClusterSecret,
+  readBackup,
+  type BackupDocument,
+  type BackupHead,
+  type BackupItem,
+  type BackupLease,
+} from "@aspenjs/protocol";
+import { createSystemRandom } from "@aspenjs/runtime/system";
+import { dataPaths, type DataPaths } from "../../data-paths.ts";
+import { upgradeDirectory } from "../upgrade/directory-upgrade.ts";
+import { assertRoom } from "../directory/disk-room.ts";
+import { FileOwners } from "../directory/file-owners.ts";
+import { isPresent } from "../directory/private-file.ts";
+import { StoppedDirectory } from "../directory/stopped-directory.ts";
+import { FoundedNode, randomId, type Founded } from "./founded-node.ts";
+
+export interface RestoreBackupOptions {
+  /** Becomes the data directory of the first node of a new cluster. It must not hold a node. */
+  readonly directory: string;
+  /** The bytes of a backup. */
+  readonly source: AsyncIterable<Uint8Array>;
+  /**
+   * The secret of the new cluster. By default, a new one is generated and stored in `cluster.secret` in the directory.
+   */
+  readonly secret?: ClusterSecret;
+  /** Ignored: the new cluster always gets a new id, which keeps the old members and tickets out. */
+  readonly clusterId?: string;
+  readonly nodeId?: NodeId;
+  readonly logger?: Logger;
+  readonly onBegun?: (head: BackupHead) => void;
+}
+
+export interface RestoredNode extends Founded {
+  readonly head: BackupHead;
+  /** SHA-256 of the backup. */
+  readonly digest: string;
+  /** Other nodes can compute the id of the cluster from its secret. If not, they learn it from a member. */
+  readonly isClusterIdOfSecret: boolean;
+}
+
+type Items = AsyncGenerator<BackupItem, void>;
+
+/** SQLite's pages are not full, and each row has its revisions and its checksum. */
+const PAGE_FACTOR = 1.2;
+const ROW_BYTES = 40;
+
+/**
+ * Makes the first node of a new cluster from a backup. If anything fails, the directory stays as it was. The files belong to
+ * the owner of the directory.
+ * @throws AspenError `conflict`: the directory holds a node; `corrupt`, `unsupported`, `invalid_request`: the backup cannot be
+ * used; `resource_exhausted`: it would not fit; `disk_full`, `forbidden`
+ */
+export async function restoreBackup(options: RestoreBackupOptions): Promise<RestoredNode> {
+  const { directory } = options;
+  const paths = dataPaths(directory);
+  const wasMissing = async (path: string): Promise<readonly string[]> => ((await isPresent(path)) ? [] : [path]);
+  const created = (await Promise.all([paths.ownSecret, paths.lock, directory].map(wasMissing))).flat();
+  await assertWithoutNode(directory);
+  const stopped = await StoppedDirectory.lock(directory);
+  try {
+    await assertWithoutNode(directory);
+    const restored = await restore(options);
+    await stopped.close();
+    return restored;
+  } catch (error) {
+    // With an identity the directory is committed, by this process or by one that had the lock before.
+    const isCommitted = await isPresent(paths.identity);
+    for (const path of isCommitted ? [] : created) await rm(path, { recursive: true, force: true });
+    return stopped.closeAfter(error);
+  }
+}
+
+async function assertWithoutNode(directory: string): Promise<void> {
+  const { identity, log, state, blobs, documents } = dataPaths(directory);
+  for (const path of [identity, log, state, blobs, documents]) {
+    if (!(await isPresent(path))) continue;
+    const message = `${directory} holds the data of a node: ${path} exists; restore into an empty directory`;
+    throw new AspenError("conflict", message);
+  }
+}
+
+async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
+  const { directory, source, nodeId, logger = SILENT_LOGGER, onBegun } = options;
+  const random = createSystemRandom();
+  const items = readBackup(source);
+  const first = await items.next();
+  if (first.done === true || first.value.kind !== "head") throw new AspenError("corrupt", "the backup has no head");
+  const { head } = first.value;
+  onBegun?.(head);
+  const stateBytes = PAGE_FACTOR * (head.entryBytes + head.entryCount * ROW_BYTES);
+  await assertRoom(directory, "the restore", stateBytes + head.blobBytes + head.documentBytes);
+  const { ownSecret, staging } = dataPaths(directory);
+  const hasSecret = options.secret !== undefined || (await isPresent(ownSecret));
+  const secret = hasSecret ? undefined : ClusterSecret.generate(random);
+  // The id that belongs to a given secret may be that of the old cluster, or of another one from the same backup.
+  const clusterId = secret === undefined ? randomId(random) : clusterIdOf(secret);
+  const node = await FoundedNode.begin({ directory, clusterId, nodeId, random, logger });
+  try {
+    const { leases, digest } = await takeItems(items, node, dataPaths(staging));
+    if (secret !== undefined) await placeSecret(directory, secret);
+    const replaced = [
+      ...["state", "log"],
+      ...(head.blobCount > 0 ? ["blobs"] : []),
+      ...(head.documentCount > 0 ? ["documents"] : []),
+    ];
+    const old = { ...head, leases, wallMs: head.createdMs };
+    const founded = await node.commit(old, async () => ({ replaced, removed: [] }));
+    await upgradeDirectory(directory, logger);
+    return { ...founded, head, digest, isClusterIdOfSecret: secret !== undefined };
+  } catch (error) {
+    node.state.discard();
+    throw error;
+  }
+}
+
+/** Before the commit: a node reads its secret before it completes an interrupted restore, and would create another one. */
+async function placeSecret(directory: string, secret: ClusterSecret): Promise<void> {
+  const { ownSecret, staging } = dataPaths(directory);
+  const staged = dataPaths(staging).ownSecret;
+  await createFile(staged, `${secret.format()}\n`);
+  await (await FileOwners.note(directory)).giveNew(staged);
+  await rename(staged, ownSecret);
+}
+
+/** Stores what follows the head. @returns what is stored in the end */
+async function takeItems(
+  items: Items,
+  node: FoundedNode,
+  staging: DataPaths,
+): Promise<{ readonly leases: readonly BackupLease[]; readonly digest: string }> {
+  const leases: BackupLease[] = [];
+  let blobs: BlobStore | undefined;
+  let digest = "";
+  try {
+    for await (const item of items) {
+      if (item.kind === "entries") await node.state.add(item.entries);
+      else if (item.kind === "leases") leases.push(...item.leases);
+      else if (item.kind === "blob") {
+        blobs ??= await openBlobStore({ directory: staging.blobs });
+        await takeBlob(items, item.blob, blobs);
+      } else if (item.kind === "document") await takeDocument(items, item.document, staging.documents);
+      else if (item.kind === "end") digest = item.digest;
+    }
+  } finally {
+    await blobs?.close();
+  }
+  return { leases, digest };
+}
+
+async function takeBlob(items: Items, { hash, byteLength }: ValueBlob, blobs: BlobStore): Promise<void> {
+  const added = await blobs.add(contentFrom(items, byteLength));
+  if (added.hash !== hash) throw new AspenError("corrupt", `the backup has wrong content for the blob ${hash}`);
+}
+
+async function takeDocument(items: Items, document: BackupDocument, directory: string): Promise<void> {
+  await makeDirectory(directory);
+  const path = join(directory, `${document.documentId}.sqlite`);
+  await writeFile(path, contentFrom(items, document.byteLength), { mode: PRIVATE_FILE_MODE });
+  await syncFile(path);
+  await syncDirectory(directory);
+}
+
+/** The next `byteLength` bytes of content. `readBackup` makes sure that they follow. */
+async function* contentFrom(items: Items, byteLength: number): AsyncGenerator<Uint8Array, void> {
+  for (let missingBytes = byteLength; missingBytes > 0;) {
+    const next = await items.next();
+    if (next.done === true || next.value.kind !== "content") {
+      throw new AspenError("corrupt", "a blob or a document is incomplete");
+    }
+    missingBytes -= next.value.bytes.byteLength;
+    yield next.value.bytes;
+  }
+}

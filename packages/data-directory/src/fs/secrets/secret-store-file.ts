@@ -1,0 +1,100 @@
+import { AspenError, type Logger, type Random } from "@aspenjs/api";
+import { replaceFile } from "@aspenjs/api/fs";
+import { ClusterSecret } from "@aspenjs/protocol";
+import type { HeldSecrets, SecretStore } from "../../secret-store.ts";
+import { dataPaths, type DataPaths } from "../../data-paths.ts";
+import { isPresent, readPrivateFile } from "../directory/private-file.ts";
+import { readOrCreateSecretFile } from "./secret-file.ts";
+import { formatSecretRecord, parseSecretRecord } from "./secret-record.ts";
+
+export interface SecretStoreFileOptions {
+  /** The node's data directory, locked by this process. */
+  readonly directory: string;
+  /** The secret that the node was started with. */
+  readonly secret: ClusterSecret;
+  readonly logger: Logger;
+}
+
+const NO_VALID_SECRET =
+  "the cluster replaced its secret while this node was away, and the secret that the node was given is retired; " +
+  "start it with the present one, from the data directory of another node or a new join ticket";
+const GIVEN_RETIRED =
+  "the secret that this node was given is retired; it uses the present one, which it has stored; " +
+  "replace the file or setting that holds the retired one";
+
+/**
+ * Keeps a node's secrets in `secrets.json` of its data directory. The file does not exist before the cluster replaces
+ * its secret: until then the node uses the secret that it is given.
+ */
+export class SecretStoreFile implements SecretStore {
+  readonly #paths: DataPaths;
+  #held: HeldSecrets;
+
+  private constructor(paths: DataPaths, held: HeldSecrets) {
+    this.#paths = paths;
+    this.#held = held;
+  }
+
+  /**
+   * A given secret that was retired is ignored (KS2). One that the node has not stored replaces all stored ones: an
+   * operator has decided so.
+   * @throws AspenError `corrupt`, `forbidden`, `unsupported`; `unauthorized`: the node has no valid secret
+   */
+  static async open({ directory, secret, logger }: SecretStoreFileOptions): Promise<SecretStoreFile> {
+    const paths = dataPaths(directory);
+    const text = await readPrivateFile(paths.secrets);
+    if (text === undefined) return new SecretStoreFile(paths, { secrets: [secret], retired: [] });
+    const file = new SecretStoreFile(paths, parseSecretRecord(paths.secrets, text));
+    const { secrets, retired } = file.held;
+    const name = secret.name();
+    if (retired.includes(name)) {
+      if (secrets.length === 0) throw new AspenError("unauthorized", NO_VALID_SECRET);
+      const isOwnSecret = await file.#updateOwnSecret();
+      if (!isOwnSecret) logger.log("warn", GIVEN_RETIRED, { secret: name });
+    } else if (!secrets.some((held) => held.name() === name)) {
+      logger.log("info", "the node was given another cluster secret, and uses that one", { secret: name });
+      await file.keep({ secrets: [secret], retired });
+    }
+    return file;
+  }
+
+  get held(): HeldSecrets {
+    return this.#held;
+  }
+
+  async keep(held: HeldSecrets): Promise<void> {
+    try {
+      await replaceFile(this.#paths.secrets, formatSecretRecord(held));
+      this.#held = held;
+      await this.#updateOwnSecret();
+    } catch (cause) {
+      if (cause instanceof AspenError) throw cause;
+      throw new AspenError("internal", `${this.#paths.secrets} cannot be written`, { cause });
+    }
+  }
+
+  /** Replaces a retired secret in the file that `aspen-node` created for itself. @returns whether there was one */
+  async #updateOwnSecret(): Promise<boolean> {
+    const { secrets, retired } = this.#held;
+    const [present] = secrets;
+    const text = await readPrivateFile(this.#paths.ownSecret);
+    if (text === undefined || present === undefined) return false;
+    if (!retired.includes(ClusterSecret.parse(text).name())) return false;
+    await replaceFile(this.#paths.ownSecret, `${present.format()}\n`);
+    return true;
+  }
+}
+
+/**
+ * The secret of a node that is given none: the one in its own file, else the current one of its cluster, else a new
+ * one, which is stored in its own file.
+ * @throws AspenError `corrupt`, `forbidden`, `unsupported`; `unauthorized`: the node has no valid secret
+ */
+export async function readOrCreateOwnSecret(directory: string, random: Random): Promise<ClusterSecret> {
+  const paths = dataPaths(directory);
+  const text = (await isPresent(paths.ownSecret)) ? undefined : await readPrivateFile(paths.secrets);
+  if (text === undefined) return readOrCreateSecretFile(paths.ownSecret, random);
+  const [present] = parseSecretRecord(paths.secrets, text).secrets;
+  if (present === undefined) throw new AspenError("unauthorized", NO_VALID_SECRET);
+  return present;
+}

@@ -1,0 +1,220 @@
+/**
+ * Upgrades a data directory to a version that this release uses, one step for each version.
+ *
+ * A step reads the directory and writes changed files into a staging directory next to them. One atomic replacement of
+ * `identity.json` then commits the step: it upgrades the format version and lists the files that still have to be put
+ * in place. If that is interrupted, the next start repeats it.
+ *
+ * Invariants
+ * KD1  Before the commit only the staging directory has changed, and older releases can still use the data directory.
+ * KD2  After the commit older releases refuse the directory, and an interrupted step is completed before any store is
+ *      opened.
+ * KD3  A directory of a later version than this release knows is refused, and not changed.
+ */
+import { copyFile, mkdir, rename, rm, stat } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { assert, AspenError, type Logger } from "@aspenjs/api";
+import {
+  isMissingFile,
+  PRIVATE_DIRECTORY_MODE,
+  replaceFile,
+  syncDirectory,
+  syncFile,
+  systemErrorCode,
+} from "@aspenjs/api/fs";
+import { dataPaths } from "../../data-paths.ts";
+import {
+  formatDirectoryRecord,
+  isPathWithin,
+  parseDirectoryRecord,
+  type DirectoryRecord,
+  type PendingChanges,
+} from "../directory/directory-record.ts";
+import { FileOwners } from "../directory/file-owners.ts";
+import { LOG_IN_SEGMENTS } from "./log-upgrade.ts";
+import { readPrivateFile } from "../directory/private-file.ts";
+import type { UpgradeChanges, UpgradeStep } from "./upgrade-step.ts";
+
+const FIRST_VERSION = 1;
+
+/** From version 2 to 3. Earlier releases would take the new formats for damage, instead of refusing the directory. */
+const CHECKED_STORES: UpgradeStep = {
+  name: "the state, the documents and the catalog of blobs get new formats",
+  isVersionOnly: true,
+  prepare: async ({ fields }) => ({ fields, replaced: [], removed: [] }),
+};
+
+/** The first step makes version 2. Each change that an older release would misread needs a step. */
+const UPGRADE_STEPS: readonly UpgradeStep[] = [LOG_IN_SEGMENTS, CHECKED_STORES];
+
+/** The latest that this release knows. */
+export function currentVersion(steps: readonly UpgradeStep[] = UPGRADE_STEPS): number {
+  return FIRST_VERSION + steps.length;
+}
+
+/** The format version of new data directories. */
+export function newVersion(): number {
+  return currentVersion();
+}
+
+/** Whether this release must upgrade a directory of the version before it can read it. */
+export function isUpgradeNeeded(version: number, steps: readonly UpgradeStep[] = UPGRADE_STEPS): boolean {
+  return steps.slice(version - FIRST_VERSION).some((step) => step.isOptional !== true && step.isVersionOnly !== true);
+}
+
+/** Also takes the optional steps. Call it after `upgradeDirectory`. @throws AspenError */
+export async function completeUpgrade(directory: string, logger: Logger): Promise<void> {
+  const steps = UPGRADE_STEPS.map((step): UpgradeStep => ({ ...step, isOptional: false }));
+  await upgradeDirectory(directory, logger, steps);
+}
+
+/**
+ * Call it while this process has the directory locked. A directory without an identity is not changed.
+ * @throws AspenError `unsupported`: a later release wrote the directory; `corrupt`, `forbidden`
+ */
+export async function upgradeDirectory(
+  directory: string,
+  logger: Logger,
+  steps: readonly UpgradeStep[] = UPGRADE_STEPS,
+): Promise<void> {
+  const { identity, staging } = dataPaths(directory);
+  for (;;) {
+    const text = await readPrivateFile(identity);
+    if (text === undefined) return removeLeftovers(staging, logger);
+    const record = parseDirectoryRecord(identity, text);
+    const { version, pending } = record;
+    if (version > currentVersion(steps)) throw laterVersionError(directory, version, currentVersion(steps));
+    if (pending !== undefined) {
+      await putInPlace(directory, pending);
+      await replaceIdentity(directory, { ...record, pending: undefined });
+      continue;
+    }
+    const next = steps[version - FIRST_VERSION];
+    const step = next?.isVersionOnly === true || isUpgradeNeeded(version, steps) ? next : undefined;
+    if (step === undefined) return removeLeftovers(staging, logger);
+    logger.log("info", "upgrading the data directory", { from: version, to: version + 1, step: step.name });
+    await commitStep(directory, step, record);
+  }
+}
+
+/** Removes what an upgrade, a restore or a recovery has staged. Those of root must not keep a node from starting. */
+async function removeLeftovers(staging: string, logger: Logger): Promise<void> {
+  try {
+    await rm(staging, { recursive: true, force: true });
+  } catch (error) {
+    if (systemErrorCode(error) !== "EACCES") throw error;
+    logger.log("warn", "a command of another user was interrupted; delete the files that it has left", { staging });
+  }
+}
+
+/** Removes the staging directory, unless a commit still needs its files. */
+export async function discardStaged(directory: string): Promise<void> {
+  const { identity, staging } = dataPaths(directory);
+  const text = await readPrivateFile(identity);
+  if (text !== undefined) {
+    const { version, pending } = parseDirectoryRecord(identity, text);
+    if (pending !== undefined || version > currentVersion()) return;
+  }
+  await rm(staging, { recursive: true, force: true });
+}
+
+/** @returns the staging directory, which is empty */
+export async function makeStaging(directory: string): Promise<string> {
+  const { staging } = dataPaths(directory);
+  await rm(staging, { recursive: true, force: true });
+  await mkdir(staging, { mode: PRIVATE_DIRECTORY_MODE });
+  await (await FileOwners.note(directory)).giveNew(staging);
+  return staging;
+}
+
+/** Atomic. The new file and all other staged ones get their owners first. */
+async function replaceIdentity(directory: string, record: DirectoryRecord): Promise<void> {
+  const { identity, staging } = dataPaths(directory);
+  const staged = dataPaths(staging).identity;
+  await replaceFile(staged, formatDirectoryRecord(record));
+  await (await FileOwners.note(directory)).prepareStaged();
+  await rename(staged, identity);
+  await syncDirectory(directory);
+}
+
+function laterVersionError(directory: string, version: number, known: number): AspenError {
+  const versions = `${directory} has format version ${version}; this release knows versions up to ${known}`;
+  return new AspenError("unsupported", `${versions}. Run a release that is as new as the one that wrote it`);
+}
+
+async function commitStep(directory: string, step: UpgradeStep, { version, fields }: DirectoryRecord): Promise<void> {
+  const stagingDirectory = await makeStaging(directory);
+  try {
+    await commitStaged(directory, version + 1, await step.prepare({ directory, stagingDirectory, fields }));
+  } catch (error) {
+    // The first error says why. The next start removes what could not be removed here.
+    await discardStaged(directory).catch(() => {});
+    throw error;
+  }
+}
+
+/** (KD1) Makes what is in the staging directory the content of the data directory. `upgradeDirectory` puts it in place. */
+export async function commitStaged(directory: string, version: number, changes: UpgradeChanges): Promise<void> {
+  const { staging } = dataPaths(directory);
+  const { replaced, removed, fields } = changes;
+  assertChanges(changes);
+  for (const path of replaced) await syncStaged(join(staging, path));
+  await syncFolders(staging, replaced);
+  await syncDirectory(directory);
+  await replaceIdentity(directory, { version, pending: { replaced, removed }, fields });
+}
+
+/** A whole directory is durable inside already. */
+async function syncStaged(path: string): Promise<void> {
+  await ((await stat(path)).isDirectory() ? syncDirectory(path) : syncFile(path));
+}
+
+/** Putting the files in place may happen twice, so no file may be both replaced and removed. */
+function assertChanges({ replaced, removed }: PendingChanges): void {
+  assert([...replaced, ...removed].every(isPathWithin), "a step only changes files of the data directory");
+  const isRemoved = (path: string): boolean => removed.some((gone) => path === gone || path.startsWith(`${gone}/`));
+  assert(!replaced.some(isRemoved), "a step replaces a file or removes it, not both");
+}
+
+/** (KD2) Removes files first, durably: a database must never be opened with the WAL of its predecessor. */
+async function putInPlace(directory: string, { replaced, removed }: PendingChanges): Promise<void> {
+  const { staging } = dataPaths(directory);
+  for (const path of removed) await rm(join(directory, path), { recursive: true, force: true });
+  await syncFolders(directory, removed);
+  for (const path of replaced) {
+    const target = join(directory, path);
+    await mkdir(dirname(target), { recursive: true, mode: PRIVATE_DIRECTORY_MODE });
+    await move(directory, join(staging, path), target).catch(ignoreMissing);
+  }
+  await syncFolders(directory, replaced);
+}
+
+/** The log or the state may be on a disk of its own. */
+async function move(directory: string, staged: string, target: string): Promise<void> {
+  try {
+    await rename(staged, target);
+  } catch (error) {
+    if (systemErrorCode(error) !== "EXDEV") throw error;
+    const copy = `${target}.moving`;
+    await rm(copy, { force: true });
+    await copyFile(staged, copy);
+    await (await FileOwners.note(directory)).giveNew(copy);
+    await syncFile(copy);
+    await rename(copy, target);
+  }
+}
+
+/** Syncs every folder between the root and one of the paths. */
+async function syncFolders(root: string, paths: readonly string[]): Promise<void> {
+  const folders = new Set([""]);
+  for (const path of paths) {
+    const names = path.split("/").slice(0, -1);
+    for (let depth = 1; depth <= names.length; depth += 1) folders.add(names.slice(0, depth).join("/"));
+  }
+  for (const folder of folders) await syncDirectory(join(root, folder)).catch(ignoreMissing);
+}
+
+/** A file or folder is missing if it was moved or removed before an interruption. */
+function ignoreMissing(error: unknown): void {
+  if (!isMissingFile(error)) throw error;
+}

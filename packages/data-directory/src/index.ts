@@ -1,0 +1,10 @@
+/**
+ * The layout of a node's data directory, and the ports through which a node keeps its identity and secrets.
+ * `@aspenjs/data-directory/fs` reads and writes the files.
+ * @packageDocumentation
+ */
+export { dataPaths, type DataPaths } from "./data-paths.ts";
+export { faultError } from "./fault-error.ts";
+export { limits, LOG_RETENTION_DEFAULTS, type LogRetention } from "./limits.ts";
+export { FOUNDING_LEARNED, type IdentityStore, type NodeIdentity } from "./node-identity.ts";
+export type { HeldSecrets, SecretStore } from "./secret-store.ts";

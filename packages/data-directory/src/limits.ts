@@ -1,0 +1,24 @@
+/** Bounds of the use of a data directory. */
+export const limits = {
+  /** How long a starting node waits for the previous process to release the data directory. */
+  claimPatienceMs: 2_000,
+  /** With less free space than this a node is about to stop. */
+  diskBytesMin: 64 * 1_048_576,
+} as const;
+
+/** Which entries stay in the log when it is compacted. */
+export interface LogRetention {
+  /** The log of a running node is compacted when it can lose so many bytes. */
+  readonly compactionBytes: number;
+  /** Entries that stay in the log for followers that are behind, and fewer of them if they are larger than the bytes. */
+  readonly retainedEntriesMin: number;
+  /** `undefined`: as `compactionBytes`. */
+  readonly retainedBytesMax: number | undefined;
+}
+
+/** The same for a running node and for the compaction of a stopped one. */
+export const LOG_RETENTION_DEFAULTS: LogRetention = {
+  compactionBytes: 64 * 1_048_576,
+  retainedEntriesMin: 10_000,
+  retainedBytesMax: undefined,
+};

@@ -1,0 +1,10 @@
+import { createHash } from "node:crypto";
+import type { ClusterSecret } from "./cluster-secret.ts";
+
+/**
+ * The public id of the cluster that starts with this secret. It says nothing of the secret, and is known before the
+ * first node runs, so that tickets can be issued. The cluster keeps it when its secret is replaced.
+ */
+export function clusterIdOf(secret: ClusterSecret): string {
+  return createHash("sha256").update(secret.gossipTopic()).update("/cluster-id").digest("hex").slice(0, 32);
+}
