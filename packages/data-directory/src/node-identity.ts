@@ -9,7 +9,7 @@ export interface NodeIdentity {
   readonly clusterId: string;
 }
 
-/** Stands in place of a digest, so that a node that knows of a cluster never founds another one with the same id. */
+/** Stored instead of a digest, so that a node that knows of a cluster never founds another one with the same id. */
 export const FOUNDING_LEARNED = "learned";
 
 /** Keeps a node's identity across restarts. */

@@ -26,7 +26,6 @@ export class ByteSource {
     return this.byte() % 2 === 1;
   }
 
-  /** One of the choices. */
   pick<Choice>(choices: readonly [Choice, ...Choice[]]): Choice {
     return choices[this.byte() % choices.length] ?? choices[0];
   }

@@ -34,7 +34,7 @@ export interface WindowPlanInit {
 const SLOW_FACTOR = 2;
 const SLOW_MS_MIN = 30;
 const TAKERS_MAX = 3;
-/** A provider that has nothing more of use is asked again after this time. */
+/** A provider that has nothing more that is needed is asked again after this time. */
 const PARTS_AGE_MS = 500;
 
 export class WindowPlan {

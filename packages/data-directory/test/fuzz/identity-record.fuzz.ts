@@ -40,7 +40,7 @@ export const target = defineTarget<IdentityRecord>({
   },
   canaries: [
     {
-      name: "JSON that is no object",
+      name: "JSON that is not an object",
       file: "packages/data-directory/src/fs/directory/identity-record.ts",
       find: 'if (typeof value !== "object" || value === null) throw',
       replace: 'if (typeof value !== "object") throw',

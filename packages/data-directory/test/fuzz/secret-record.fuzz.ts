@@ -31,7 +31,7 @@ export const target = defineTarget<HeldSecrets>({
   },
   canaries: [
     {
-      name: "JSON that is no object",
+      name: "JSON that is not an object",
       file: "packages/data-directory/src/fs/secrets/secret-record.ts",
       find: 'if (typeof value !== "object" || value === null) throw',
       replace: 'if (typeof value !== "object") throw',

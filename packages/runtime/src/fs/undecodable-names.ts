@@ -1,6 +1,6 @@
 /**
  * Names with bytes that are not UTF-8. Node.js puts U+FFFD in the place of such bytes, in arguments, variables and the path
- * of the working directory, and would then use other files than the user has named.
+ * of the working directory, and would then use files other than those the user has named.
  */
 import { isUtf8 } from "node:buffer";
 import { readFileSync, readlinkSync } from "node:fs";

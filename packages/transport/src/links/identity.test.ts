@@ -9,7 +9,7 @@ test("identities are those of libp2p", async () => {
   expect(privateKeyFromProtobuf(privateKey).publicKey.toString()).toBe(peerId);
 });
 
-test("a private key beside the public key of another one is corrupt", async () => {
+test("a private key paired with the public key of another one is corrupt", async () => {
   const [{ privateKey }, other] = await Promise.all([generateIdentity(), generateIdentity()]);
   const mixed = Uint8Array.from([...privateKey.subarray(0, -32), ...other.privateKey.subarray(-32)]);
   expect(() => readIdentity(mixed)).toThrow("does not match");

@@ -15,7 +15,7 @@ import { TlsLink } from "./tls-link.ts";
 
 /**
  * Negotiated in the handshake (ALPN), so that a later way to set up links can have another name. It is sent in the
- * clear, so it does not tell that this is Aspen.
+ * clear, so it does not reveal that this is Aspen.
  */
 const TLS_SESSION_PROTOCOL = "session/1";
 /** Type of the first TLS record. The first byte of libp2p is 19, the length of a protocol name (TI2). */

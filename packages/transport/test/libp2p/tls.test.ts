@@ -142,7 +142,7 @@ describe("a dialled port", () => {
     expect(received).toEqual([]);
   });
 
-  test("is refused if another peer than the expected one answers (TI1)", async () => {
+  test("is refused if a peer other than the expected one answers (TI1)", async () => {
     const { address, received } = await listen(identity);
     const other = decodeCertificate(derOf((await newTlsIdentity()).cert), clock.wallMs());
     await expect(endpoint.connect(`${address}/p2p/${other}`, PROMPT)).rejects.toMatchObject({ code: "unavailable" });

@@ -52,7 +52,7 @@ export async function openNodeLog(options: OpenNodeLogOptions): Promise<LogStore
 
 async function openLmdbLog(options: Omit<NodeLogOptions, "version">) {
   if (await hasSegmentLog(options.directory)) {
-    throw new AspenError("corrupt", `${options.directory}: ${OLDER_IDENTITY}; put the present one back`);
+    throw new AspenError("corrupt", `${options.directory}: ${OLDER_IDENTITY}; put the current one back`);
   }
   const { openLmdbLogStore } = await import("@aspenjs/log-store/lmdb");
   return openLmdbLogStore(options);
@@ -73,7 +73,7 @@ export async function compactNodeLog({ version, ...options }: CompactNodeLogOpti
   return { bytesBefore, bytesAfter };
 }
 
-/** @param version `undefined` if the directory does not tell it: the files do */
+/** @param version `undefined` if it is not recorded: the files then decide */
 export async function examineNodeLog(version: number | undefined, options: ExamineLogOptions): Promise<LogExamination> {
   // What cannot be listed is for the examination to report.
   const hasSegments = await hasSegmentLog(options.directory).catch(() => false);

@@ -12,7 +12,7 @@ const IS_SOURCE = import.meta.url.endsWith(".ts");
 const SCRIPT = fileURLToPath(new URL(`./examination-process.${IS_SOURCE ? "ts" : "js"}`, import.meta.url));
 
 const SCRATCH_PREFIX = "aspen-doctor-";
-/** No examination takes so long. */
+/** No examination takes this long. */
 const SCRATCH_MS_MAX = 24 * 3_600_000;
 
 export interface ExamineDataDirectoryOptions {

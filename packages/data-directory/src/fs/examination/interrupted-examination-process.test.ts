@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterEach(() => void vi.unstubAllEnvs());
 afterAll(() => rm(directory, { recursive: true }));
 
-test("a missing directory for temporary files is no damage", async () => {
+test("a missing directory for temporary files is not damage", async () => {
   vi.stubEnv("TMPDIR", join(directory, "gone"));
   const examining = examineDataDirectory({ directory });
   await expect(examining).rejects.toMatchObject(NOT_EXAMINED);
@@ -29,7 +29,7 @@ test.each(["SIGKILL", "SIGTERM"])("an examination that %s ends finds no damage",
   await expect(examining).rejects.toThrow(signal);
 });
 
-test("too many open files are no damage, and a failing disk is", () => {
+test("too many open files are not damage, and a failing disk is", () => {
   expect(() => unreadableFinding("log", "EMFILE: too many open files, open 'log'")).toThrow("too many open files");
   expect(unreadableFinding("log", "EIO: i/o error, read")).toMatchObject({ severity: "damage", kind: "unreadable" });
 });

@@ -14,7 +14,7 @@ const LEAP = 1_000_000_000;
 const CLOCK_NUMBER_MAX = 2 ** 51;
 /** Log indexes must stay below 2^52, where hidden session numbers begin. This leaves 2^50 for the cluster. */
 const FIRST_NUMBER_MAX = 2 ** 52 - 2 ** 50;
-/** Clocks of two machines may differ by so much without being wrong. */
+/** Clocks of two machines may differ by this much without being wrong. */
 const CLOCK_SKEW_MS_MAX = 10_000;
 
 export interface NumberSource {

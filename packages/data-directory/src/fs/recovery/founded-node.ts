@@ -99,7 +99,7 @@ export function randomId(random: Random): string {
   return Buffer.from(random.bytes(16)).toString("hex");
 }
 
-/** An empty log that continues behind the state. */
+/** An empty log that continues after the state. */
 async function createLog(directory: string, storeId: string, lastApplied: LogId): Promise<void> {
   const store = await openNodeLog({ directory, version: newVersion(), storeId });
   try {

@@ -78,7 +78,7 @@ describe("the stored secrets of a node", () => {
     expect(await heldNames(second)).toEqual([second.name()]);
   });
 
-  test("a node that is given no secret uses the present one of its cluster", async () => {
+  test("a node that is given no secret uses the current one of its cluster", async () => {
     const random = createSystemRandom();
     await (await open(first)).keep({ secrets: [second], retired: [first.name()] });
     expect((await readOrCreateOwnSecret(directory, random)).name()).toBe(second.name());

@@ -1,6 +1,6 @@
 /**
  * A restarted node does not know what it promised to a leader before. So it keeps the longest promise
- * that there is, also with other settings than before (R13).
+ * that there is, even with changed settings (R13).
  */
 import type { Membership, NodeId, StoredMembership, Term } from "@aspenjs/api";
 import type { RaftConfig } from "../config.ts";
