@@ -17,6 +17,9 @@ export { SILENT_LOGGER, type LogFields, type Logger, type LogLevel } from "./log
 
 export { BatchScheduler } from "./timers/batch-scheduler.ts";
 export { DeadlineTimer } from "./timers/deadline-timer.ts";
+export { sleep } from "./timers/sleep.ts";
 
+export { concatBytes } from "./collections/concat-bytes.ts";
+export { firstWhere } from "./collections/first-where.ts";
 export { NumberMap } from "./collections/number-map.ts";
 export { TermRuns, type TermRun } from "./collections/term-runs.ts";

@@ -1,3 +1,4 @@
+import { firstWhere } from "../collections/first-where.ts";
 import { assert } from "../errors/assert.ts";
 import type { CancelTimer, Clock } from "../ports/clock.ts";
 
@@ -122,15 +123,7 @@ class TimerQueue {
 
   /** The first position whose timer is not later than this one. */
   #positionOf(timer: VirtualTimer): number {
-    let low = 0;
-    let high = this.#timers.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const other = this.#timers[middle];
-      if (other !== undefined && isLater(other, timer)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstWhere(this.#timers, (other) => !isLater(other, timer));
   }
 }
 

@@ -1,4 +1,4 @@
-import { open, stat } from "node:fs/promises";
+import { open, stat, statfs } from "node:fs/promises";
 
 /** The error code of the operating system, such as `ENOENT`; an empty string for other errors. */
 export function systemErrorCode(error: unknown): string {
@@ -27,6 +27,12 @@ export async function fileLength(path: string): Promise<number | undefined> {
 /** Whether a file or directory has this path. */
 export async function isPresent(path: string): Promise<boolean> {
   return (await fileLength(path)) !== undefined;
+}
+
+/** The free space of the disk that holds this path, without what is reserved for root. */
+export async function availableBytes(path: string): Promise<number> {
+  const { bavail, bsize } = await statfs(path);
+  return bavail * bsize;
 }
 
 /** The beginning of a file. Also reads pipes, such as `<(…)` in a shell, which return their content in parts. */

@@ -1,17 +1,21 @@
 import { describe, expect, test } from "vitest";
 import { BatchScheduler } from "./batch-scheduler.ts";
 
+type Task = () => void;
+
 /** An event loop in which each item arrives in a callback of its own. */
 function eventLoop({ hasSoon = true } = {}) {
-  const [deferred, soon, batches] = [[], [], []];
-  const drain = (queue) => queue.splice(0).forEach((callback) => callback());
-  const clock = { defer: (run) => deferred.push(run), soon: hasSoon ? (run) => soon.push(run) : undefined };
+  const deferred: Task[] = [];
+  const soon: Task[] = [];
+  const batches: number[] = [];
+  const drain = (queue: Task[]) => queue.splice(0).forEach((callback) => callback());
+  const clock = { defer: (run: Task) => deferred.push(run), ...(hasSoon && { soon: (run: Task) => soon.push(run) }) };
   let waiting = 0;
   const scheduler = new BatchScheduler(clock, () => {
     batches.push(waiting);
     waiting = 0;
   });
-  const turn = (itemCount, schedule = () => scheduler.schedule()) => {
+  const turn = (itemCount: number, schedule = () => scheduler.schedule()) => {
     for (let item = 0; item < itemCount; item += 1) {
       waiting += 1;
       schedule();
@@ -21,7 +25,7 @@ function eventLoop({ hasSoon = true } = {}) {
     drain(deferred);
     return { early, atEnd: batches.splice(0) };
   };
-  const turns = (count, itemCount) => Array.from({ length: count }, () => turn(itemCount));
+  const turns = (count: number, itemCount: number) => Array.from({ length: count }, () => turn(itemCount));
   return { scheduler, turn, turns };
 }
 

@@ -1,0 +1,12 @@
+const addLength = (sum: number, piece: Uint8Array): number => sum + piece.byteLength;
+
+/** A copy of all pieces in memory of its own, which `Buffer.concat` does not promise. */
+export function concatBytes(pieces: readonly Uint8Array[]): Uint8Array {
+  const bytes = new Uint8Array(pieces.reduce(addLength, 0));
+  let offset = 0;
+  for (const piece of pieces) {
+    bytes.set(piece, offset);
+    offset += piece.byteLength;
+  }
+  return bytes;
+}
