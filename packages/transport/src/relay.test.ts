@@ -1,3 +1,4 @@
+import { sleep } from "@aspenjs/runtime";
 import { beforeEach, describe, expect, test } from "vitest";
 import { AspenError, type PeerGate, type TransportStream } from "@aspenjs/api";
 import type { Endpoint } from "./endpoint.ts";
@@ -5,7 +6,7 @@ import { resolveLimits, type TransportLimits } from "./limits.ts";
 import { createMemoryNetwork, type MemoryNetwork } from "./memory/memory-network.ts";
 import { RELAYED_PROTOCOL, RELAY_PROTOCOL, Relay, relayHeader } from "./relay.ts";
 
-import { OPEN_GATE, PROMPT, addressOf, elapsed } from "./testing/transport-harness.ts";
+import { OPEN_GATE, PROMPT, addressOf } from "./testing/transport-harness.ts";
 import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 
 const codeOf = (error: unknown) => (error instanceof AspenError ? error.code : error);
@@ -74,7 +75,7 @@ describe("a relay", () => {
       await stream.end();
       for await (const chunk of stream) received.push(...chunk);
       expect(received).toEqual([1, 2, 3]);
-      await elapsed(clock, 10);
+      await sleep(clock, 10);
       expect([near, far].map(({ localPeerId }) => relay.sessionLoad(localPeerId)?.streams)).toEqual([0, 0]);
     }));
 
@@ -109,7 +110,7 @@ describe("a relay", () => {
       expect(await endOf(await open())).toBe("resource_exhausted");
       await first.end();
       expect(await endOf(first)).toBe("ended");
-      await elapsed(clock, 10);
+      await sleep(clock, 10);
       const next = await open();
       await next.end();
       expect(await endOf(next)).toBe("ended");
@@ -122,7 +123,7 @@ describe("a relay", () => {
       const writing = (async () => {
         for (; written < 1_000; written += 1) await stream.write(CHUNK);
       })().catch(codeOf);
-      await elapsed(clock, 1_000);
+      await sleep(clock, 1_000);
       const loads = [near, far].map(({ localPeerId }) => relay.sessionLoad(localPeerId));
       const heldBytes = loads.reduce((sum, load) => sum + (load?.queuedBytes ?? 0) + (load?.streamBytes ?? 0), 0);
       expect(heldBytes).toBeLessThanOrEqual(2 * resolveLimits().streamWindowBytes);
@@ -135,7 +136,7 @@ describe("a relay", () => {
     withRelay({ onStream: mirror }, async ({ open, far }) => {
       const stream = await open();
       await stream.write(Uint8Array.of(1));
-      await elapsed(clock, 10);
+      await sleep(clock, 10);
       const end = endOf(stream);
       await network.crash(far.localPeerId);
       expect(await end).toBe("unavailable");

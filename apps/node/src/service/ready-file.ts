@@ -2,7 +2,7 @@
 import { lstat, rm, writeFile } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type KeyValueStore, type Logger, type NodeMetrics } from "@aspenjs/api";
-import { isMissingFile, systemErrorCode } from "@aspenjs/api/fs";
+import { ifPresent, systemErrorCode } from "@aspenjs/runtime/fs";
 import { limits } from "../limits.ts";
 
 export interface WatchedNode {
@@ -18,9 +18,7 @@ const ANY_KEY = { range: { kind: "prefix", prefix: "" }, limit: 1, keysOnly: tru
  */
 export async function resetReadyFile(path: string): Promise<void> {
   try {
-    const found = await lstat(path).catch((error: unknown) =>
-      isMissingFile(error) ? undefined : Promise.reject(error),
-    );
+    const found = await ifPresent(lstat(path));
     if (found !== undefined && (!found.isFile() || found.size > 0)) {
       throw new AspenError(
         "invalid_request",

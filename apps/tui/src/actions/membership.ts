@@ -11,8 +11,8 @@ import {
   type MemberStatus,
 } from "@aspenjs/operator";
 import { readNodeFile, recordOf } from "@aspenjs/operator/fs";
+import { sleep } from "@aspenjs/runtime";
 import type { Host, Resources } from "../cluster/resources.ts";
-import { waitFor } from "../cluster/waiting.ts";
 import { limits } from "../limits.ts";
 import { statusesOf, withState, type ClusterView } from "../state/cluster-view.ts";
 import type { Dialog } from "../state/dialog.ts";
@@ -109,7 +109,7 @@ export function replaceDialog({ nodeId: failed }: Member, view: ClusterView): Di
       const { nodeId: successor, record } = await readSuccessor(node, host);
       const { clock } = host;
       await replaceNode({
-        host: { nowMs: () => clock.nowMs(), wait: (durationMs, ending) => waitFor(clock, durationMs, ending) },
+        host: { nowMs: () => clock.nowMs(), wait: (durationMs, ending) => sleep(clock, durationMs, ending) },
         cluster: cluster.client.cluster,
         replacement: { failed, successor },
         record,

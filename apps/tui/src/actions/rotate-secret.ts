@@ -3,8 +3,8 @@
  * retired. In between, the holders of tickets get new ones.
  */
 import { AspenError } from "@aspenjs/api";
+import { sleep } from "@aspenjs/runtime";
 import type { ActionContext, Dialog } from "../state/dialog.ts";
-import { waitFor } from "../cluster/waiting.ts";
 import { limits } from "../limits.ts";
 import { ticketCodeLines } from "../view/qr-code.ts";
 
@@ -57,7 +57,7 @@ async function share({ cluster, host, signal, report }: ActionContext, secretNam
     );
     if (rotation.phase !== "offered") return;
     report(`waiting for ${missing.length === 1 ? "node" : "nodes"} ${missing.join(", ")} to store the new secret`);
-    await waitFor(host.clock, POLL_MS, signal);
+    await sleep(host.clock, POLL_MS, signal);
   }
   throw new AspenError("timeout", "the rotation continues in the cluster", { retryable: false });
 }
@@ -68,7 +68,7 @@ async function retire({ cluster, host, signal, report }: ActionContext, secretNa
   const before = cluster.client;
   cluster.useTicket(ticket);
   report("connecting with a new ticket");
-  while (!signal.aborted && !isReplaced(cluster, before)) await waitFor(host.clock, POLL_MS / 10, signal);
+  while (!signal.aborted && !isReplaced(cluster, before)) await sleep(host.clock, POLL_MS / 10, signal);
   await cluster.client.rotateSecret({ step: "finish", secretName }, { deadlineMs, signal });
   const notes = [
     "The old secret and its client, blob and join tickets are retired. This is a new admin ticket; keep it secret.",

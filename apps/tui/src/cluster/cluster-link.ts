@@ -7,11 +7,11 @@
 import { AspenError, type Clock, type NodeId } from "@aspenjs/api";
 import { membersOf, UsageError, type Member } from "@aspenjs/operator";
 import type { FoundTicket } from "@aspenjs/operator/fs";
+import { sleep } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import { withAnswer, withFailure, withState, type ClusterView } from "../state/cluster-view.ts";
 import { NodePoller, type NodeConnectOptions, type NodePollerDeps } from "./node-poller.ts";
 import type { ClusterAccess, ClusterClient } from "./resources.ts";
-import { waitFor } from "./waiting.ts";
 
 export interface ConnectOptions extends NodeConnectOptions {
   readonly ticket: string;
@@ -90,7 +90,7 @@ export class ClusterLink implements ClusterAccess {
         if (AspenError.isCode(error, "unauthorized")) this.#newTicket = undefined;
       }
       await this.#disconnect();
-      if (!this.#reconnecting.signal.aborted) await waitFor(clock, limits.reconnectMs, this.#stopping.signal);
+      if (!this.#reconnecting.signal.aborted) await sleep(clock, limits.reconnectMs, this.#stopping.signal);
     }
   }
 
@@ -122,7 +122,7 @@ export class ClusterLink implements ClusterAccess {
           updateView((view) => ({ ...view, clusterId: client.clusterId, connection: { kind: "noCluster" } }));
         }
       }
-      await waitFor(clock, limits.statePollMs, waiting);
+      await sleep(clock, limits.statePollMs, waiting);
     }
   }
 

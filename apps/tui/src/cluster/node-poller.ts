@@ -12,9 +12,9 @@ import {
   type StateCheck,
 } from "@aspenjs/api";
 import { unreachableAfter, type Member, type Unreachable } from "@aspenjs/operator";
+import { sleep } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import type { NodeAnswer } from "../state/cluster-view.ts";
-import { waitFor } from "./waiting.ts";
 import type { ClusterClient } from "./resources.ts";
 
 export interface NodeConnectOptions {
@@ -75,7 +75,7 @@ export class NodePoller {
       }
       // All nodes are asked at the same time, so that their answers make one frame.
       const period = periodMs();
-      await waitFor(clock, period - (clock.nowMs() % period), signal);
+      await sleep(clock, period - (clock.nowMs() % period), signal);
     }
   }
 

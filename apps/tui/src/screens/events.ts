@@ -1,4 +1,5 @@
 /** The logs of the nodes, where this machine has them: filtered by level, node and text. */
+import { sleep } from "@aspenjs/runtime";
 import {
   clusterIdIn,
   LOG_LEVELS,
@@ -7,7 +8,6 @@ import {
   type LogOffsets,
   type NodeEvent,
 } from "../cluster/node-logs.ts";
-import { waitFor } from "../cluster/waiting.ts";
 import { limits } from "../limits.ts";
 import { LIST_START, moveInList, selectRow, type ListPosition } from "../state/list-position.ts";
 import { editField, EMPTY_FIELD, fieldLine, pasteText, type TextField } from "../state/text-field.ts";
@@ -114,7 +114,7 @@ function followEffect(known: LogOffsets): Effect<EventsState> {
         const reading = await readNodeLogs(directory, offsets);
         ({ offsets } = reading);
         apply((state) => ({ state: withEvents(state, reading.events, reading.offsets) }));
-        await waitFor(host.clock, limits.eventPollMs, signal);
+        await sleep(host.clock, limits.eventPollMs, signal);
       }
     },
   };

@@ -1,8 +1,8 @@
 /** The replicated log as it grows, and what each command does. */
 import type { LogAction, LogIndex, LogRecord } from "@aspenjs/api";
 import { logEntryText } from "@aspenjs/operator";
+import { sleep } from "@aspenjs/runtime";
 import { readLogPage, type LogPage } from "../cluster/log-page.ts";
-import { waitFor } from "../cluster/waiting.ts";
 import { limits } from "../limits.ts";
 import { editField, EMPTY_FIELD, fieldLine, type TextField } from "../state/text-field.ts";
 import { selectedLine, toned, type Line } from "../view/line.ts";
@@ -68,7 +68,7 @@ function followEffect(): Effect<LogState> {
           const page = await readLogPage(cluster.client, { from, count: limits.logPageEntries }, options);
           apply((state) => ({ state: takePage(state, page) }));
         }
-        await waitFor(host.clock, limits.logPollMs, signal);
+        await sleep(host.clock, limits.logPollMs, signal);
       }
     },
   };

@@ -1,3 +1,4 @@
+import { concatBytes } from "@aspenjs/runtime";
 import type {
   GetStreamRequest,
   LargeValueStore,
@@ -67,11 +68,5 @@ async function collect(source: ValueSource): Promise<Uint8Array> {
   if (source instanceof Uint8Array) return source;
   const pieces: Uint8Array[] = [];
   for await (const piece of source) pieces.push(piece);
-  const value = new Uint8Array(pieces.reduce((sum, { byteLength }) => sum + byteLength, 0));
-  let offset = 0;
-  for (const piece of pieces) {
-    value.set(piece, offset);
-    offset += piece.byteLength;
-  }
-  return value;
+  return concatBytes(pieces);
 }

@@ -1,7 +1,7 @@
-import { copyFile, stat, statfs } from "node:fs/promises";
+import { copyFile, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/api/fs";
+import { fileLength, isPresent } from "@aspenjs/runtime/fs";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import { SqliteCatalog } from "../sqlite/sqlite-catalog.ts";
 import { BlobStore, type ListedBlob } from "../store/blob-store.ts";
@@ -36,7 +36,7 @@ export async function examineBlobStore(options: ExamineBlobStoreOptions): Promis
   const { directory, scratchDirectory } = options;
   const original = join(directory, CATALOG_FILE);
   const copy = join(scratchDirectory, CATALOG_FILE);
-  const [catalogBytes, logBytes] = await Promise.all([byteLengthOf(original), byteLengthOf(`${original}-wal`)]);
+  const [catalogBytes, logBytes] = await Promise.all([fileLength(original), fileLength(`${original}-wal`)]);
   if (catalogBytes === undefined) return { kind: "missing" };
   const neededBytes = catalogBytes + (logBytes ?? 0);
   const { bavail, bsize } = await statfs(scratchDirectory);
@@ -44,7 +44,7 @@ export async function examineBlobStore(options: ExamineBlobStoreOptions): Promis
   try {
     await copyFile(original, copy);
     if (logBytes !== undefined) await copyFile(`${original}-wal`, `${copy}-wal`);
-    if ((await byteLengthOf(`${original}-synced`)) !== undefined) {
+    if (await isPresent(`${original}-synced`)) {
       await copyFile(`${original}-synced`, `${copy}-synced`);
     }
     const catalog = await SqliteCatalog.open(copy, () => Promise.resolve());
@@ -94,14 +94,5 @@ function* completeBlobs(store: BlobStore): Generator<ListedBlob, undefined> {
     yield* page.filter(({ isComplete }) => isComplete);
     const last = page.at(-1);
     page = last === undefined ? [] : store.list({ after: last.hash });
-  }
-}
-
-async function byteLengthOf(path: string): Promise<number | undefined> {
-  try {
-    return (await stat(path)).size;
-  } catch (error) {
-    if (isMissingFile(error)) return undefined;
-    throw error;
   }
 }

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { readdir, rm, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { AspenError, assert } from "@aspenjs/api";
-import { isMissingFile, makeDirectory, syncDirectory } from "@aspenjs/api/fs";
+import { ifPresent, makeDirectory, syncDirectory } from "@aspenjs/runtime/fs";
 import { Blake3 } from "../blake3/blake3.ts";
 import type { BlobRecord } from "../ports/catalog.ts";
 import type {
@@ -49,11 +49,8 @@ export class FsContentFiles implements ContentFiles {
     assert(place.kind === "file" || place.kind === "external", "the content is complete and in files");
     const { dataPath, outboardPath } = this.#namesOf(place.file);
     if (place.kind === "file") return FileContent.open(byteLength, dataPath, outboardPath);
-    const { size, mtimeMs } = await stat(place.path).catch((error: unknown) => {
-      if (isMissingFile(error)) return { size: -1, mtimeMs: 0 };
-      throw error;
-    });
-    if (size !== byteLength || mtimeMs !== place.modifiedMs) {
+    const found = await ifPresent(stat(place.path));
+    if (found?.size !== byteLength || found.mtimeMs !== place.modifiedMs) {
       throw new AspenError("corrupt", `${place.path} has changed since it was added by reference. Add it again`);
     }
     return FileContent.open(byteLength, place.path, outboardPath);

@@ -5,6 +5,7 @@
  * providers share its missing groups.
  */
 import { AspenError, type Clock } from "@aspenjs/api";
+import { sleep } from "@aspenjs/runtime";
 import { GROUP_BYTES } from "../blake3/blake3.ts";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import { resolveRange, type RequestedRange } from "../hash/byte-ranges.ts";
@@ -114,18 +115,12 @@ export class BlobFetch {
     await this.#begun.promise;
     this.#candidateCount += 1;
     if (this.#reception === undefined || !this.#hasProgress()) return false;
-    await this.#pause(ABSENCE_MS);
+    await sleep(this.#init.clock, ABSENCE_MS);
     return true;
   }
 
   #hasProgress(): boolean {
     return this.#init.clock.nowMs() - this.#progressAtMs < limits.silenceMaxMs;
-  }
-
-  #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.#init.clock.setTimer(delayMs, resolve);
-    });
   }
 
   async #useUntilDone(provider: Provider): Promise<void> {

@@ -1,4 +1,5 @@
 import { abandonedError, AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
+import { sleep } from "@aspenjs/runtime";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { RequestedRange } from "../hash/byte-ranges.ts";
 import { limits } from "../limits.ts";
@@ -148,10 +149,7 @@ export class FetchSession {
         const stream = await this.#deps.transport.openStream(peerId, BLOBS_PROTOCOL, NO_BYTES, options);
         return new ProviderLink(stream, store.blake3, clock);
       },
-      pause: (delayMs) =>
-        new Promise((resolve) => {
-          clock.setTimer(delayMs, resolve);
-        }),
+      pause: (delayMs) => sleep(clock, delayMs),
     });
   }
 

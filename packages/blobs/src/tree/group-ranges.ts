@@ -1,3 +1,5 @@
+import { firstWhere } from "@aspenjs/runtime";
+
 /** Groups from `start` up to, and without, `end`. */
 export interface GroupRange {
   readonly start: number;
@@ -99,14 +101,6 @@ export class GroupRanges implements Iterable<GroupRange> {
 
   /** The position of the first range that ends at `group` or later. */
   #firstEndingAt(group: number): number {
-    let low = 0;
-    let high = this.#ranges.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const range = this.#ranges[middle];
-      if (range !== undefined && range.end < group) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstWhere(this.#ranges, ({ end }) => end >= group);
   }
 }

@@ -1,5 +1,5 @@
-import { statfs } from "node:fs/promises";
 import type { StorageFault } from "@aspenjs/api";
+import { availableBytes } from "@aspenjs/runtime/fs";
 import { corruptFault } from "../store/storage-faults.ts";
 
 const LMDB_MAP_FULL = -30_792;
@@ -27,14 +27,10 @@ const COMMIT_OVERHEAD_BYTES = 65_536;
 export async function namedDiskFull(fault: StorageFault, file: string, rowBytes: number): Promise<StorageFault> {
   if (fault.code !== "io_failed") return fault;
   try {
-    const { bavail, bsize } = await statfs(file);
-    const availableBytes = bavail * bsize;
-    if (availableBytes >= rowBytes + COMMIT_OVERHEAD_BYTES) return fault;
-    return {
-      ...fault,
-      code: "disk_full",
-      message: `the disk is full, ${availableBytes} bytes are available: ${fault.message}`,
-    };
+    const leftBytes = await availableBytes(file);
+    if (leftBytes >= rowBytes + COMMIT_OVERHEAD_BYTES) return fault;
+    const message = `the disk is full, ${leftBytes} bytes are available: ${fault.message}`;
+    return { ...fault, code: "disk_full", message };
   } catch {
     // The disk does not answer this either: the first fault stays.
     return fault;

@@ -8,7 +8,7 @@ import {
   type StorageFault,
   type StorageOutcome,
 } from "@aspenjs/api";
-import { isMissingFile, makeDirectory } from "@aspenjs/api/fs";
+import { isPresent, makeDirectory } from "@aspenjs/runtime/fs";
 import { limits } from "../limits.ts";
 import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import type { ChainedLogStore } from "../store/chained-log-store.ts";
@@ -176,16 +176,6 @@ async function openDatabase(options: DatabaseOptions): Promise<DatabaseOutcome> 
   }
   await database?.close();
   return { kind: "fault", fault };
-}
-
-async function isPresent(file: string): Promise<boolean> {
-  try {
-    await stat(file);
-    return true;
-  } catch (error) {
-    if (isMissingFile(error)) return false;
-    throw error;
-  }
 }
 
 /** The store that had the log open until now has rewritten its file. */

@@ -5,9 +5,8 @@
  * file they would find no log, begin an empty one, and vote again in terms in which the node has voted. They refuse this file
  * instead.
  */
-import { stat } from "node:fs/promises";
 import { join } from "node:path";
-import { isMissingFile, replaceFile } from "@aspenjs/api/fs";
+import { isPresent, replaceFile } from "@aspenjs/runtime/fs";
 import { DATABASE_FILE } from "../lmdb/database-file.ts";
 
 const TEXT = `This file is not the Raft log. The log is in the files beside it whose names end with ".segment".
@@ -18,13 +17,7 @@ Without it they would begin an empty log, and the node would forget its votes an
 
 /** Whether there is this text, or a log in LMDB. @throws Error with the system's code */
 export async function isLmdbNameTaken(directory: string): Promise<boolean> {
-  try {
-    await stat(join(directory, DATABASE_FILE));
-    return true;
-  } catch (error) {
-    if (isMissingFile(error)) return false;
-    throw error;
-  }
+  return isPresent(join(directory, DATABASE_FILE));
 }
 
 /** Writes the text durably, unless the name is taken. @throws Error with the system's code */

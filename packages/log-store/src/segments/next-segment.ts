@@ -3,8 +3,9 @@
  * that had to do it would be that late. The file grows with the current segment: the nodes of a cluster write the same
  * log, so nodes that share a disk would otherwise all fill their files at the same time.
  */
-import { rm, statfs } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import { availableBytes } from "@aspenjs/runtime/fs";
 import { SegmentFile } from "./segment-file.ts";
 import { STAGED_SUFFIX } from "./segment-log.ts";
 
@@ -77,8 +78,8 @@ export class NextSegment {
   }
 
   async #create(path: string): Promise<SegmentFile | undefined> {
-    const { bavail, bsize } = await statfs(this.#directory);
-    if (bavail * bsize >= FREE_SEGMENTS_MIN * this.#byteLength) return SegmentFile.create(path);
+    const leftBytes = await availableBytes(this.#directory);
+    if (leftBytes >= FREE_SEGMENTS_MIN * this.#byteLength) return SegmentFile.create(path);
     this.#hasFailed = true;
     return undefined;
   }

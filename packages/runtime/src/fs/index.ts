@@ -16,7 +16,15 @@ export {
   syncDirectory,
   syncFile,
 } from "./durable-file.ts";
-export { availableBytes, fileLength, ifPresent, isMissingFile, isPresent, readAtMost, systemErrorCode } from "./file-access.ts";
+export {
+  availableBytes,
+  fileLength,
+  ifPresent,
+  isMissingFile,
+  isPresent,
+  readAtMost,
+  systemErrorCode,
+} from "./file-access.ts";
 export { assertUnchanged, fileSource } from "./file-source.ts";
 export { listFiles } from "./list-files.ts";
 export { withFullSync } from "./full-sync.ts";

@@ -1,9 +1,10 @@
 import { join } from "node:path";
 import { LOG_ID_ZERO, SILENT_LOGGER, type LogId, type StorageFault } from "@aspenjs/api";
+import { fileLength } from "@aspenjs/runtime/fs";
 import { stateMachineLimits } from "../limits.ts";
 import { DamageRecord } from "./damage-record.ts";
 import { openWriter } from "./database/open-database.ts";
-import { fileLength, withDatabase } from "./database/state-files.ts";
+import { withDatabase } from "./database/state-files.ts";
 import { checkSchema } from "./database/state-schema.ts";
 import { loadState } from "./database/state-tables.ts";
 import { FileLock } from "./file-lock.ts";

@@ -2,13 +2,13 @@
  * Examines the state of a stopped node. SQLite cannot read a file in WAL mode without writing files next to it,
  * so it reads a copy, and the original stays as it is.
  */
-import { constants, copyFile, statfs } from "node:fs/promises";
+import { constants, copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogId, Revision, StoredMembership } from "@aspenjs/api";
+import { availableBytes, fileLength } from "@aspenjs/runtime/fs";
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../history/change-row.ts";
 import { openWriter } from "./database/open-database.ts";
-import { fileLength } from "./database/state-files.ts";
 import { assertIntact, checkSchema, formatOf } from "./database/state-schema.ts";
 import { verifyState } from "./maintenance/verify-state.ts";
 import { CorruptStateError } from "./sqlite-fault.ts";
@@ -68,8 +68,8 @@ export async function examineSqliteState(options: ExamineSqliteStateOptions): Pr
       .map((name) => join(directory, name));
     neededBytes = byteLength;
     for (const path of companions) neededBytes += (await fileLength(path)) ?? 0;
-    const availableBytes = await availableBytesAt(scratchDirectory);
-    if (availableBytes < neededBytes) return { kind: "noRoom", neededBytes, availableBytes };
+    const leftBytes = await availableBytes(scratchDirectory);
+    if (leftBytes < neededBytes) return { kind: "noRoom", neededBytes, availableBytes: leftBytes };
     onProgress("copying");
     await copyFile(original, copy, constants.COPYFILE_FICLONE);
     for (const path of companions) await copyFile(path, copy + path.slice(original.length), constants.COPYFILE_FICLONE);
@@ -115,9 +115,4 @@ async function examineDatabase(
   const { lastApplied, membership, revision, sessions, leases } = state;
   const counts = { entryCount, sessionCount: sessions.length, leaseCount: leases.leases.length };
   return { lastApplied, membership, revision, ...counts, checksum };
-}
-
-async function availableBytesAt(path: string): Promise<number> {
-  const { bavail, bsize } = await statfs(path);
-  return bavail * bsize;
 }

@@ -8,7 +8,7 @@ import {
   type LogStore,
   type StorageFault,
 } from "@aspenjs/api";
-import { makeDirectory } from "@aspenjs/api/fs";
+import { fileLength, makeDirectory } from "@aspenjs/runtime/fs";
 import { stateMachineLimits } from "../limits.ts";
 import { DamageRecord } from "./damage-record.ts";
 import { FileLock } from "./file-lock.ts";
@@ -24,7 +24,7 @@ import { SqlProcessPool } from "./queries/sql-process-pool.ts";
 import { SqliteStateMachine } from "./sqlite-state-machine.ts";
 import { DAMAGE_FILE, LOCK_FILE, SNAPSHOTS_FOLDER, STATE_FILE } from "./state-directory.ts";
 import { prepareState } from "./upgrade/prepare-state.ts";
-import { fileLength, removeDatabase, stagedPath } from "./database/state-files.ts";
+import { removeDatabase, stagedPath } from "./database/state-files.ts";
 import type { StateFormat } from "./database/state-schema.ts";
 
 export interface SqliteStateMachineOptions {

@@ -1,3 +1,5 @@
+import { concatBytes } from "@aspenjs/runtime";
+
 const BLOCK_BYTES_MIN = 4_096;
 const BLOCK_BYTES_MAX = 1_048_576;
 const NO_BYTES = new Uint8Array(0);
@@ -41,12 +43,7 @@ export class BodyAssembly {
   body(): Uint8Array {
     const last = this.#block.subarray(0, this.#blockBytes);
     if (this.#full.length === 0) return last;
-    const body = new Uint8Array(this.#byteLength);
-    let offset = 0;
-    for (const block of [...this.#full, last]) {
-      body.set(block, offset);
-      offset += block.byteLength;
-    }
+    const body = concatBytes([...this.#full, last]);
     this.#full.length = 0;
     return body;
   }

@@ -1,12 +1,12 @@
 import { deepStrictEqual, ok, rejects, strictEqual } from "node:assert/strict";
 import { AspenError, type PeerEvent, type PeerGate } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { sleep } from "@aspenjs/runtime";
 import {
   ECHO,
   PROMPT,
   addressOf,
   echo,
-  elapsed,
   eventually,
   failsWith,
   isConnected,
@@ -121,7 +121,7 @@ export const connectionCases: readonly AcceptanceCase<TransportHarness>[] = [
           from.setDesiredPeers([]);
           await to.disconnect(from.localPeerId);
           await eventually(harness.clock, () => !isConnected(from, to));
-          await elapsed(harness.clock, 300);
+          await sleep(harness.clock, 300);
           ok(!isConnected(from, to), "a peer that is no longer desired is not dialled");
         } finally {
           await Promise.all([from.stop(), to.stop()]);
@@ -169,7 +169,7 @@ export const connectionCases: readonly AcceptanceCase<TransportHarness>[] = [
             right.connect(addressOf(left), PROMPT),
           ]);
           deepStrictEqual(answered, [right.localPeerId, left.localPeerId]);
-          await elapsed(harness.clock, 50);
+          await sleep(harness.clock, 50);
           const answers = await Promise.all([
             left.request(right.localPeerId, ECHO, new Uint8Array(5), PROMPT),
             right.request(left.localPeerId, ECHO, new Uint8Array(6), PROMPT),

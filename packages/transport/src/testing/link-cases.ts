@@ -1,6 +1,7 @@
 import { deepStrictEqual, ok, rejects, strictEqual } from "node:assert/strict";
 import type { PeerGate, TransportStream } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { sleep } from "@aspenjs/runtime";
 import type { Endpoint } from "../endpoint.ts";
 import { limits } from "../limits.ts";
 import {
@@ -11,7 +12,6 @@ import {
   addressOf,
   createSignal,
   echo,
-  elapsed,
   eventually,
   failsWith,
   isConnected,
@@ -149,7 +149,7 @@ export const linkCases: readonly AcceptanceCase<TransportHarness>[] = [
         await filled.promise;
         for await (const chunk of stream) {
           receivedBytes += chunk.byteLength;
-          await elapsed(harness.clock, 1);
+          await sleep(harness.clock, 1);
         }
         done.fire();
       };

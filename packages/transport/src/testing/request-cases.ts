@@ -1,13 +1,13 @@
 import { deepStrictEqual, ok, rejects, strictEqual } from "node:assert/strict";
 import { AspenError, type IncomingRequest } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { sleep } from "@aspenjs/runtime";
 import {
   ECHO,
   MIB,
   PROMPT,
   createSignal,
   echo,
-  elapsed,
   eventually,
   failsWith,
   patternedBytes,
@@ -254,7 +254,7 @@ export const requestCases: readonly AcceptanceCase<TransportHarness>[] = [
       } finally {
         await lonely.stop();
       }
-      await elapsed(harness.clock, 1);
+      await sleep(harness.clock, 1);
     },
   },
 ];

@@ -1,12 +1,12 @@
 import { deepStrictEqual, ok, rejects, strictEqual } from "node:assert/strict";
 import { AspenError, type TransportStream } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { sleep } from "@aspenjs/runtime";
 import {
   ECHO,
   MIB,
   PROMPT,
   createSignal,
-  elapsed,
   eventually,
   failsWith,
   patternedBytes,
@@ -81,7 +81,7 @@ export const streamCases: readonly AcceptanceCase<TransportHarness>[] = [
         await client.request(serverId, ECHO, new Uint8Array(1), PROMPT);
         const windowChunks = Math.floor(WINDOW_BYTES / (CHUNK_BYTES + 64));
         await eventually(harness.clock, () => written >= windowChunks);
-        await elapsed(harness.clock, 50);
+        await sleep(harness.clock, 50);
         strictEqual(written, windowChunks);
         release.fire();
         await writing;

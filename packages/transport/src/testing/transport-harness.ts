@@ -8,6 +8,7 @@ import {
   type ProtocolHandlers,
   type Random,
 } from "@aspenjs/api";
+import { sleep } from "@aspenjs/runtime";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { Endpoint } from "../endpoint.ts";
 import type { TransportLimits } from "../limits.ts";
@@ -119,14 +120,8 @@ export async function eventually(clock: Clock, isTrue: () => boolean, withinMs =
   const untilMs = clock.nowMs() + withinMs;
   while (!isTrue()) {
     if (clock.nowMs() > untilMs) throw new Error(`the condition is false after ${withinMs} ms`);
-    await elapsed(clock, POLL_MS);
+    await sleep(clock, POLL_MS);
   }
-}
-
-export function elapsed(clock: Clock, ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    clock.setTimer(ms, resolve);
-  });
 }
 
 /** A prime number, so that fragments of any usual size differ from each other. */

@@ -1,12 +1,13 @@
 /** A process that cannot list its network interfaces, as in a systemd service without `AF_NETLINK`. */
 import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
+import { sleep } from "@aspenjs/runtime";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Logger } from "@aspenjs/api";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { InterfaceAddresses } from "../../src/links/interface-addresses.ts";
-import { ECHO, OPEN_GATE, PROMPT, echo, elapsed } from "../../src/testing/transport-harness.ts";
+import { ECHO, OPEN_GATE, PROMPT, echo } from "../../src/testing/transport-harness.ts";
 
 const clock = createSystemClock();
 const { networkInterfaces } = os;
@@ -55,7 +56,7 @@ test("an endpoint that can never list them listens on all interfaces, reports lo
     ]);
     await client.connect(server.addresses[0] ?? "", PROMPT);
     // libp2p reads its addresses one second after it has begun to listen. An error there would end the process.
-    await elapsed(clock, 1_200);
+    await sleep(clock, 1_200);
     expect(await client.request(server.localPeerId, ECHO, new Uint8Array(3), PROMPT)).toHaveLength(3);
     expect(logged).toEqual(["warn"]);
   } finally {

@@ -1,9 +1,9 @@
 /** What the screen of keys knows, and how it changes when the user moves, searches or follows. */
 import { AspenError, type KeyChange, type LeaseStatus, type ReadLabel, type Revision } from "@aspenjs/api";
 import type { Checked, CheckedEntry } from "@aspenjs/operator";
+import { sleep } from "@aspenjs/runtime";
 import { parentOf, readLevel, startBefore, type KeyRow, type LevelPage } from "../../cluster/key-level.ts";
 import { searchAnywhere, searchByPrefix } from "../../cluster/key-search.ts";
-import { waitFor } from "../../cluster/waiting.ts";
 import { limits } from "../../limits.ts";
 import { LIST_START, selectRow, type ListPosition } from "../../state/list-position.ts";
 import { emptyList, missingPage, rowAt, withPage, type PagedList } from "../../state/paged-list.ts";
@@ -182,7 +182,7 @@ function readValueEffect(key: string): Effect<KeysState> {
     "value",
     async ({ cluster, host, signal }): Promise<Omit<ReadValue, "atMs"> | undefined> => {
       // The user may be on the way to another key.
-      await waitFor(host.clock, limits.previewDelayMs, signal);
+      await sleep(host.clock, limits.previewDelayMs, signal);
       if (signal.aborted) return undefined;
       const { store } = cluster.client;
       const options = { deadlineMs: limits.callDeadlineMs, signal };
@@ -204,7 +204,7 @@ export function searchEffect({ folder }: KeysState, text: string): Effect<KeysSt
   return {
     slot: "search",
     run: async ({ cluster, host, signal, apply }) => {
-      await waitFor(host.clock, limits.searchDelayMs, signal);
+      await sleep(host.clock, limits.searchDelayMs, signal);
       if (signal.aborted) return;
       const options = { deadlineMs: limits.callDeadlineMs, signal };
       const first = await searchByPrefix(cluster.client, { folder, text }, options);

@@ -10,6 +10,7 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { isDeepStrictEqual } from "node:util";
+import { setTimeout as pause } from "node:timers/promises";
 import { assert } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/api/deterministic";
 import { nextOperation } from "../log-workload.ts";
@@ -105,10 +106,4 @@ function isSameLog(left: ModelLog, right: ModelLog): boolean {
     isDeepStrictEqual(left.state, right.state) &&
     isDeepStrictEqual(packEntries(left.entries), packEntries(right.entries))
   );
-}
-
-function pause(delayMs: number): Promise<void> {
-  return new Promise((resolve) => {
-    setTimeout(resolve, delayMs);
-  });
 }

@@ -1,7 +1,7 @@
 /** Replaces and removes the files of a database that no connection has open. */
-import { rename, rm, stat } from "node:fs/promises";
+import { rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
-import { isMissingFile, syncDirectory } from "@aspenjs/api/fs";
+import { syncDirectory } from "@aspenjs/runtime/fs";
 import type { Database } from "better-sqlite3";
 
 /**
@@ -23,15 +23,6 @@ export function stagedPath(databasePath: string): string {
 /** Also removes the files that a crash may have left next to it. */
 export async function removeDatabase(path: string): Promise<void> {
   for (const suffix of ["", "-journal", "-wal", "-shm"]) await rm(`${path}${suffix}`, { force: true });
-}
-
-/** `undefined` when the file does not exist. */
-export async function fileLength(path: string): Promise<number | undefined> {
-  const stats = await stat(path).catch((error: unknown) => {
-    if (isMissingFile(error)) return undefined;
-    throw error;
-  });
-  return stats?.size;
 }
 
 /** Closes the connection after its use. */

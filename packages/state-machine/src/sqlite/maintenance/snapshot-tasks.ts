@@ -1,10 +1,10 @@
 /** Makes, verifies and stages the files of snapshots. */
 import { Buffer } from "node:buffer";
 import { createReadStream } from "node:fs";
-import { constants, copyFile, open, stat, statfs } from "node:fs/promises";
+import { constants, copyFile, open, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { isSameLogId, type SnapshotMeta } from "@aspenjs/api";
-import { syncFile } from "@aspenjs/api/fs";
+import { availableBytes, syncFile } from "@aspenjs/runtime/fs";
 import { DecodeError } from "@aspenjs/codec";
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../../history/change-row.ts";
@@ -66,9 +66,9 @@ async function assertRoom(usedBytes: number, historyBytes: number, targetPath: s
   const { snapshotReserveBytes } = stateMachineLimits;
   // The copy may hold the history twice while it gets the format of snapshots. Half of the reserve stays free even then.
   const neededBytes = usedBytes + Math.max(snapshotReserveBytes, historyBytes + snapshotReserveBytes / 2);
-  const { bavail, bsize } = await statfs(dirname(targetPath));
-  if (bavail * bsize >= neededBytes) return;
-  const message = `a snapshot needs ${neededBytes} bytes of free disk space, and there are ${bavail * bsize}`;
+  const leftBytes = await availableBytes(dirname(targetPath));
+  if (leftBytes >= neededBytes) return;
+  const message = `a snapshot needs ${neededBytes} bytes of free disk space, and there are ${leftBytes}`;
   throw new SqliteError(message, "SQLITE_FULL");
 }
 

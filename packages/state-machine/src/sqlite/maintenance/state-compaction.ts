@@ -2,13 +2,12 @@
  * SQLite uses free pages again, but its file never shrinks. A copy without them gives the space back. It replaces the state
  * as an installed snapshot does, so a crash at any instant leaves one of two files with the same content.
  */
-import { statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Logger } from "@aspenjs/api";
-import { syncFile } from "@aspenjs/api/fs";
+import { availableBytes, fileLength, syncFile } from "@aspenjs/runtime/fs";
 import { stateMachineLimits } from "../../limits.ts";
 import { createPrivateFile, emptyWal, openFinished, openWriter } from "../database/open-database.ts";
-import { fileLength, removeDatabase, stagedPath, swapState, withDatabase } from "../database/state-files.ts";
+import { removeDatabase, stagedPath, swapState, withDatabase } from "../database/state-files.ts";
 import { assertIntact, spaceOf } from "../database/state-schema.ts";
 import { storageFaultOf } from "../state-fault.ts";
 
@@ -26,8 +25,7 @@ export async function compactMostlyFreeState(databasePath: string, logger: Logge
     // A connection that may write would move the whole WAL of a killed process when it closes.
     const { reusableBytes, usedBytes } = withDatabase(openFinished(databasePath), spaceOf);
     if (!isWorthwhile(reusableBytes, usedBytes) || usedBytes > stateMachineLimits.compactedAtStartBytesMax) return;
-    const { bavail, bsize } = await statfs(dirname(databasePath));
-    if (bavail * bsize < 2 * usedBytes) return;
+    if ((await availableBytes(dirname(databasePath))) < 2 * usedBytes) return;
     await stageCompactCopy(databasePath);
   } catch (error) {
     // What is wrong with the state itself shows when it is opened.

@@ -1,7 +1,8 @@
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import type { LogId } from "@aspenjs/api";
-import { fileLength, stagedPath } from "../database/state-files.ts";
+import { fileLength } from "@aspenjs/runtime/fs";
+import { stagedPath } from "../database/state-files.ts";
 import { digestFile } from "../maintenance/snapshot-tasks.ts";
 import { INCOMING_FILE, takeSnapshotInventory } from "./snapshot-inventory.ts";
 import { SNAPSHOTS_FOLDER, STATE_FILE } from "../state-directory.ts";

@@ -11,10 +11,10 @@
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogIndex, Logger, SnapshotMeta } from "@aspenjs/api";
-import { makeDirectory, replaceFile, syncDirectory } from "@aspenjs/api/fs";
+import { fileLength, makeDirectory, replaceFile, syncDirectory } from "@aspenjs/runtime/fs";
 import { isSameSnapshot } from "../../snapshots/snapshot-meta.ts";
 import { createPrivateFile } from "../database/open-database.ts";
-import { fileLength, removeDatabase } from "../database/state-files.ts";
+import { removeDatabase } from "../database/state-files.ts";
 import {
   INCOMING_FILE,
   INCOMING_META_FILE,

@@ -2,7 +2,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { SnapshotMeta } from "@aspenjs/api";
-import { fileLength } from "../database/state-files.ts";
+import { fileLength } from "@aspenjs/runtime/fs";
 import { readSnapshotMeta } from "./snapshot-meta-file.ts";
 
 export interface StoredSnapshot {

@@ -3,9 +3,9 @@ import { Buffer } from "node:buffer";
 import { readFile } from "node:fs/promises";
 import type { SnapshotMeta } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import { fileLength } from "@aspenjs/runtime/fs";
 import { decodeSnapshotMeta, encodeSnapshotMeta } from "../../snapshots/snapshot-meta.ts";
 import { contentCrc, plainBytes } from "../database/checksums.ts";
-import { fileLength } from "../database/state-files.ts";
 
 const CRC_BYTES = 4;
 

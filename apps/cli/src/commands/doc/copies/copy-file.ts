@@ -4,7 +4,7 @@ import { rm, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile, systemErrorCode } from "@aspenjs/api/fs";
+import { ifPresent, systemErrorCode } from "@aspenjs/runtime/fs";
 import type { BlobStore } from "@aspenjs/blobs";
 import { openBlobStore } from "@aspenjs/blobs/fs";
 import { decodeDocumentTicket, type SharedDocument, type ValueStore } from "@aspenjs/docs-crdt";
@@ -18,12 +18,7 @@ const NO_GRACE_MS = Number.NEGATIVE_INFINITY;
 type Work<Result> = (copy: SharedDocument, values: CopyValues) => Promise<Result>;
 
 export async function copyExists(path: string): Promise<boolean> {
-  try {
-    return (await stat(path)).isFile();
-  } catch (error) {
-    if (isMissingFile(error)) return false;
-    throw error;
-  }
+  return (await ifPresent(stat(path)))?.isFile() === true;
 }
 
 /** @throws AspenError `not_found` if there is no such file */

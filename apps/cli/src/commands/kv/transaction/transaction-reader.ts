@@ -15,6 +15,7 @@ import {
   type TransactionOperation,
 } from "@aspenjs/api";
 import { UsageError } from "@aspenjs/operator";
+import { firstWhere } from "@aspenjs/runtime";
 import { limits } from "../../../limits.ts";
 import { parseCompare } from "./compare-line.ts";
 import { isBlankLine, LineScanner } from "./line-scanner.ts";
@@ -96,14 +97,10 @@ export function overlongTransaction(): UsageError {
 function assertChangesOnce(branch: readonly NumberedOperation[]): void {
   const operations = operationsOf(branch);
   if (!changesKeyTwice(operations)) return;
-  let [low, high] = [0, branch.length - 1];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (changesKeyTwice(operations.slice(0, middle + 1))) high = middle;
-    else low = middle + 1;
-  }
+  const position = firstWhere(operations, (_, last) => changesKeyTwice(operations.slice(0, last + 1)));
+  const line = branch[position]?.line;
   throw new UsageError(
-    `line ${branch[low]?.line}: this key is already changed by an earlier operation; a branch can change each key once`,
+    `line ${line}: this key is already changed by an earlier operation; a branch can change each key once`,
   );
 }
 

@@ -1,7 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, isNodeId, type NodeId } from "@aspenjs/api";
-import { isMissingFile, makeDirectory, replaceFile } from "@aspenjs/api/fs";
+import { ifPresent, makeDirectory, replaceFile } from "@aspenjs/runtime/fs";
 import { readSmallFile, TICKET_FILE_NAME } from "@aspenjs/operator/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 
@@ -101,12 +101,7 @@ export class ClusterDirectory {
 }
 
 async function readIfPresent(path: string): Promise<string | undefined> {
-  try {
-    return (await readSmallFile(path)).trim();
-  } catch (error) {
-    if (isMissingFile(error)) return undefined;
-    throw error;
-  }
+  return (await ifPresent(readSmallFile(path)))?.trim();
 }
 
 /** A damaged file is reported by its node. */

@@ -1,17 +1,12 @@
 /** The file that a node of `aspen up` logs to. */
-import { open, rename, stat, type FileHandle } from "node:fs/promises";
-import { isMissingFile, PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/api/fs";
+import { open, rename, type FileHandle } from "node:fs/promises";
+import { fileLength, ifPresent, PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/runtime/fs";
 import { printable } from "@aspenjs/operator";
 import { limits } from "../../../limits.ts";
 
 /** Keeps one previous log file. */
 export async function openNodeLog(path: string): Promise<FileHandle> {
-  try {
-    const { size } = await stat(path);
-    if (size > limits.nodeLogBytesMax) await rename(path, `${path}.1`);
-  } catch (error) {
-    if (!isMissingFile(error)) throw error;
-  }
+  if (((await fileLength(path)) ?? 0) > limits.nodeLogBytesMax) await ifPresent(rename(path, `${path}.1`));
   return open(path, "a", PRIVATE_FILE_MODE);
 }
 
