@@ -368,6 +368,9 @@ importers:
       '@aspenjs/api':
         specifier: workspace:^
         version: link:../api
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
 
   packages/data-directory:
     dependencies:
@@ -471,6 +474,9 @@ importers:
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
       better-sqlite3:
         specifier: 13.2.0
         version: 13.2.0
@@ -538,6 +544,9 @@ importers:
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
       string-width:
         specifier: 9.0.0
         version: 9.0.0
@@ -556,6 +565,9 @@ importers:
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
 
   packages/raft:
     dependencies:

@@ -3,6 +3,7 @@
  * this process, not input from outside.
  */
 import { assert } from "@aspenjs/api";
+import { concatBytes } from "@aspenjs/runtime";
 
 /** What is known of a protobuf message that is a list of independent fields. */
 interface Shape {
@@ -35,7 +36,7 @@ export function splitFrame(frame: Uint8Array, frameBytesMax: number): readonly U
 
 /** Only the subscriptions and the control messages. */
 export function withoutMessages(frame: Uint8Array): Uint8Array {
-  return joined(fieldsOf(frame).flatMap(({ number, bytes }) => (number === MESSAGES ? [] : [bytes])));
+  return concatBytes(fieldsOf(frame).flatMap(({ number, bytes }) => (number === MESSAGES ? [] : [bytes])));
 }
 
 function split(message: Uint8Array, { heading, lists }: Shape, bytesMax: number): readonly Uint8Array[] {
@@ -60,7 +61,7 @@ function split(message: Uint8Array, { heading, lists }: Shape, bytesMax: number)
       roomLeft = 0;
     }
   }
-  return parts.map((part) => joined([head, ...part]));
+  return parts.map((part) => concatBytes([head, ...part]));
 }
 
 function fieldsOf(message: Uint8Array): readonly Field[] {
@@ -89,14 +90,4 @@ function fieldsOf(message: Uint8Array): readonly Field[] {
 
 function varint(value: number): Uint8Array {
   return value < 128 ? Uint8Array.of(value) : Uint8Array.of((value % 128) + 128, ...varint(Math.floor(value / 128)));
-}
-
-function joined(pieces: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.byteLength, 0));
-  let at = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, at);
-    at += piece.byteLength;
-  }
-  return bytes;
 }

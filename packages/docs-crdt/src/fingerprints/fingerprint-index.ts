@@ -5,9 +5,10 @@
  */
 import { hash } from "node:crypto";
 import { assert } from "@aspenjs/api";
+import { firstWhere } from "@aspenjs/runtime";
 import { headOf } from "../entries/entry-head.ts";
 import { ALL_IDS, type IdRange } from "../entries/entry-id.ts";
-import { compareBytes, firstWhere, LAST, nameOfBytes, NO_BYTES, sharedLength } from "../rows/byte-order.ts";
+import { compareBytes, LAST, nameOfBytes, NO_BYTES, sharedLength } from "../rows/byte-order.ts";
 import { NUMBER_BYTES, numberAt, numberBytes, type Table } from "../rows/table.ts";
 import { SET_HASH_BYTES, SetHash } from "./set-hash.ts";
 

@@ -1,5 +1,6 @@
+import { firstWhere } from "@aspenjs/runtime";
 import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts";
-import { firstWhere, nameOfBytes } from "../rows/byte-order.ts";
+import { nameOfBytes } from "../rows/byte-order.ts";
 
 /** A block that grows beyond this is cut in two. */
 const BLOCK_ROWS_MAX = 512;

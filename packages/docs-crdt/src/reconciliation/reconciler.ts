@@ -4,6 +4,7 @@
  * Copies that were equal before first send what has come since. Keeps the invariants DX3 to DX6 of SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
+import { firstWhere } from "@aspenjs/runtime";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { Replica } from "../document/replica.ts";
 import { scopeRanges } from "../document/scope.ts";
@@ -11,7 +12,7 @@ import { SHORT_HASH_BYTES, shortName } from "../entries/entry-head.ts";
 import type { IdRange } from "../entries/entry-id.ts";
 import { EMPTY_FINGERPRINT } from "../fingerprints/fingerprint-index.ts";
 import { limits } from "../limits.ts";
-import { compareBytes, firstWhere, nameOfBytes } from "../rows/byte-order.ts";
+import { compareBytes, nameOfBytes } from "../rows/byte-order.ts";
 import type { Differences } from "./differences.ts";
 import type { RangePart, SyncMessage } from "./message.ts";
 import type { OtherCopy } from "./other-copy.ts";

@@ -19,15 +19,3 @@ export function sharedLength(left: Uint8Array, right: Uint8Array): number {
   while (length < end && left[length] === right[length]) length += 1;
   return length;
 }
-
-/** The number of the first item for which the test holds, or the number of items. It must hold for all later ones. */
-export function firstWhere<Item>(items: readonly Item[], holds: (item: Item) => boolean): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (holds(items[middle] as Item)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}

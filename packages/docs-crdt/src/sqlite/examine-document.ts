@@ -1,7 +1,7 @@
-import { copyFile, rm, stat, statfs } from "node:fs/promises";
+import { copyFile, rm, statfs } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile, systemErrorCode } from "@aspenjs/api/fs";
+import { fileLength, ifPresent, systemErrorCode } from "@aspenjs/runtime/fs";
 import BetterSqlite3 from "better-sqlite3";
 import { findInconsistency } from "../document/consistency.ts";
 import { SharedDocument } from "../document/shared-document.ts";
@@ -29,16 +29,12 @@ export type DocumentExamination =
 export async function examineDocument(options: ExamineDocumentOptions): Promise<DocumentExamination> {
   const { path, scratchDirectory } = options;
   const copy = join(scratchDirectory, basename(path));
-  const neededBytes = (await byteLengthOf(path)) + (await byteLengthOf(`${path}-wal`));
+  const neededBytes = ((await fileLength(path)) ?? 0) + ((await fileLength(`${path}-wal`)) ?? 0);
   const { bavail, bsize } = await statfs(scratchDirectory);
   if (bavail * bsize < neededBytes) return { kind: "noRoom", neededBytes, availableBytes: bavail * bsize };
   try {
     await copyFile(path, copy);
-    for (const suffix of ["-wal", "-synced"]) {
-      await copyFile(path + suffix, copy + suffix).catch((error: unknown) => {
-        if (!isMissingFile(error)) throw error;
-      });
-    }
+    for (const suffix of ["-wal", "-synced"]) await ifPresent(copyFile(path + suffix, copy + suffix));
     return await examineCopy(copy, options.documentId);
   } catch (error) {
     return problemOf(error);
@@ -76,13 +72,4 @@ function problemOf(error: unknown): DocumentExamination {
   const code = systemErrorCode(error instanceof AspenError ? cause : error);
   const isDamaged = !isOfSystem || /^SQLITE_(CORRUPT|NOTADB)/.test(code);
   return isDamaged ? { kind: "damaged", problem: message } : { kind: "unreadable", problem: `${code}: ${message}` };
-}
-
-async function byteLengthOf(path: string): Promise<number> {
-  try {
-    return (await stat(path)).size;
-  } catch (error) {
-    if (isMissingFile(error)) return 0;
-    throw error;
-  }
 }

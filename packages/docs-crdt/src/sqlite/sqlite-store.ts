@@ -8,12 +8,13 @@ import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
 import {
   CheckedTable,
+  createEmptyFile,
   makeDirectory,
   PRIVATE_FILE_MODE,
   syncDirectory,
   systemErrorCode,
   withFullSync,
-} from "@aspenjs/api/fs";
+} from "@aspenjs/runtime/fs";
 import { findOutputTarget } from "@aspenjs/api/output";
 import BetterSqlite3, { type Database } from "better-sqlite3";
 import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts";
@@ -43,8 +44,7 @@ export class SqliteStore implements SortedStore {
     try {
       await makeDirectory(dirname(namedPath));
       const path = await databasePath(namedPath);
-      // Not opened if it exists: closing a handle would release the lock that this process may have on it.
-      await open(path, "wx", PRIVATE_FILE_MODE).then((handle) => handle.close(), ignoreExisting);
+      createEmptyFile(path);
       database = withFullSync(new BetterSqlite3(path, { timeout: 0 }));
       // Holds the lock of the file until the process ends, so that there is one writer.
       database.pragma("locking_mode = EXCLUSIVE");
@@ -171,10 +171,6 @@ async function verifyCopy(path: string): Promise<void> {
   } finally {
     database.close();
   }
-}
-
-function ignoreExisting(error: unknown): void {
-  if (systemErrorCode(error) !== "EEXIST") throw error;
 }
 
 /** SQLite follows symbolic links, and keeps its other files next to the target. @throws AspenError */

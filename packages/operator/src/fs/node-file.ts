@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import type { NodeRecord } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/api/fs";
+import { ifPresent } from "@aspenjs/runtime/fs";
 import { UsageError } from "../usage-error.ts";
 import { validNodeRecord } from "../arguments/node-argument.ts";
 import { readSmallFile } from "./small-file.ts";
@@ -33,14 +33,9 @@ export function parseNodeFile(text: string): NodeFile | undefined {
 
 /** @throws UsageError when the file is missing or invalid */
 export async function readNodeFile(path: string): Promise<NodeFile> {
-  let text: string;
-  try {
-    text = await readSmallFile(path);
-  } catch (error) {
-    if (isMissingFile(error)) {
-      throw new UsageError(`node file ${path} not found; aspen-node writes it when it starts to listen`);
-    }
-    throw error;
+  const text = await ifPresent(readSmallFile(path));
+  if (text === undefined) {
+    throw new UsageError(`node file ${path} not found; aspen-node writes it when it starts to listen`);
   }
   const file = parseNodeFile(text);
   if (file === undefined) throw new UsageError(`${path} is not a node.json written by aspen-node`);

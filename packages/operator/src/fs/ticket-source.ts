@@ -1,5 +1,5 @@
 import { isAbsolute, join, resolve } from "node:path";
-import { decodeTextFile, isMissingFile } from "@aspenjs/api/fs";
+import { decodeTextFile, ifPresent } from "@aspenjs/runtime/fs";
 import { readSmallFile } from "./small-file.ts";
 import { UsageError } from "../usage-error.ts";
 
@@ -109,10 +109,6 @@ function plainTicket(text: string): string {
 }
 
 async function readTicketFile(path: string): Promise<string | undefined> {
-  try {
-    return plainTicket(await readSmallFile(path, TICKET_BYTES_MAX));
-  } catch (error) {
-    if (isMissingFile(error)) return undefined;
-    throw error;
-  }
+  const text = await ifPresent(readSmallFile(path, TICKET_BYTES_MAX));
+  return text === undefined ? undefined : plainTicket(text);
 }

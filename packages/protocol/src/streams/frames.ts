@@ -1,6 +1,7 @@
 /** Frames on a stream of bytes. Each frame follows its length; chunks of the stream may end anywhere. */
 import { assert } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import { concatBytes } from "@aspenjs/runtime";
 
 const LENGTH_BYTES = 4;
 const NO_BYTES = new Uint8Array(0);
@@ -36,7 +37,7 @@ export class FrameAssembly {
     this.#parts.push(chunk);
     this.#bufferedBytes += chunk.byteLength;
     if (this.#bufferedBytes < this.#neededBytes()) return [];
-    let rest = concatenated(this.#parts, this.#bufferedBytes);
+    let rest = this.#parts.length === 1 ? (this.#parts[0] as Uint8Array) : concatBytes(this.#parts);
     const frames: Uint8Array[] = [];
     for (;;) {
       const frameBytes = this.#frameLength(rest);
@@ -64,16 +65,4 @@ export class FrameAssembly {
     if (frameBytes <= this.#frameBytesMax) return frameBytes;
     throw new DecodeError(`a frame of ${frameBytes} bytes exceeds ${this.#frameBytesMax}`);
   }
-}
-
-function concatenated(parts: readonly Uint8Array[], byteLength: number): Uint8Array {
-  const [first] = parts;
-  if (parts.length === 1 && first !== undefined) return first;
-  const bytes = new Uint8Array(byteLength);
-  let at = 0;
-  for (const part of parts) {
-    bytes.set(part, at);
-    at += part.byteLength;
-  }
-  return bytes;
 }
