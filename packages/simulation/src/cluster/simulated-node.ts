@@ -9,6 +9,7 @@ import {
   type NodeRecord,
   type PeerId,
   type StorageFault,
+  type Transport,
 } from "@aspenjs/api";
 import type { SeededRandom } from "@aspenjs/api/deterministic";
 import {
@@ -23,12 +24,12 @@ import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import { PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
 import { decodeMessage, type RaftFailure } from "@aspenjs/raft";
 import { Endpoint, type TransportLimits } from "@aspenjs/transport";
-import { ObservedLogStore } from "../disk/observed-log-store.ts";
-import { ObservedStateMachine } from "../disk/observed-state-machine.ts";
+import { observeLogStore } from "../disk/observed-log-store.ts";
+import { observeStateMachine } from "../disk/observed-state-machine.ts";
 import type { StateDisk } from "../disk/state-disk.ts";
 import { MachineClock } from "../machine/machine-clock.ts";
 import { SimulatedProcess } from "../machine/simulated-process.ts";
-import { LossyTransport, type MessageCounts, type MessageFaults } from "../network/lossy-transport.ts";
+import { createLossyTransport, type MessageCounts, type MessageFaults } from "../network/lossy-transport.ts";
 import type { VirtualNetwork } from "../network/virtual-network.ts";
 import type { ObserverMethods } from "../observation/combined-observer.ts";
 import type { Trace } from "../observation/trace.ts";
@@ -227,7 +228,7 @@ export class SimulatedNode {
       {
         transport: this.#createLossyTransport(process, directory, endpoint),
         directory,
-        logStore: this.#observeLog(process, opened.store),
+        logStore: observeLogStore(opened.store, this.nodeId, this.#environment.observer, () => process.isAlive),
         stateMachine: this.#observeStateMachine(process, stateMachine),
         identityStore: this.#createIdentityStore(process),
         secrets: new MemorySecretStore(this.#environment.secret),
@@ -299,10 +300,10 @@ export class SimulatedNode {
     this.#noteFault(failure.fault);
   }
 
-  #createLossyTransport(process: SimulatedProcess, directory: PeerDirectory, transport: Endpoint): LossyTransport {
+  #createLossyTransport(process: SimulatedProcess, directory: PeerDirectory, transport: Endpoint): Transport {
     const { messageFaults, messageCounts } = this.#environment;
     const random = this.#random.child(`messages of life ${this.#startCount}`);
-    return new LossyTransport({
+    return createLossyTransport({
       transport,
       process,
       random,
@@ -316,12 +317,6 @@ export class SimulatedNode {
     });
   }
 
-  #observeLog(process: SimulatedProcess, store: Required<LogStore>): LogStore {
-    const { nodeId } = this;
-    const { observer } = this.#environment;
-    return new ObservedLogStore({ store, nodeId, observer, isAlive: () => process.isAlive });
-  }
-
   #observeStateMachine(process: SimulatedProcess, machine: KeyValueStateMachine): KeyValueStateMachine {
     const { observer, time } = this.#environment;
     const pace = (): Promise<void> => {
@@ -329,7 +324,7 @@ export class SimulatedNode {
       if (delayUs === 0) return Promise.resolve();
       return new Promise((resolve) => time.after(delayUs, () => process.run(resolve)));
     };
-    return new ObservedStateMachine({ machine, nodeId: this.nodeId, observer, pace });
+    return observeStateMachine({ machine, nodeId: this.nodeId, observer, pace });
   }
 
   #createIdentityStore(process: SimulatedProcess): IdentityStore {

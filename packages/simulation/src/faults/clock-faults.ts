@@ -1,7 +1,7 @@
 import type { SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
 import { DRIFT_PPM_MAX } from "../machine/machine-clock.ts";
-import type { Fault } from "./fault.ts";
+import { injected, INSTANT, type Fault } from "./fault.ts";
 
 /** Clocks run at different rates. With leader leases the difference stays within the allowed drift. */
 export const driftClocks: Fault = {
@@ -18,11 +18,10 @@ export const driftClocks: Fault = {
       if (odd !== undefined) return position === odd ? -bound : bound;
       return random.pick([-bound, 0, bound, random.between(-bound, bound)]);
     });
-    return {
-      kind: "injected",
-      text: `clocks are off by ${rates.join(", ")} ppm`,
-      undo: setRates(world, nodes, (_node, position) => rates[position] ?? 0),
-    };
+    return injected(
+      `clocks are off by ${rates.join(", ")} ppm`,
+      setRates(world, nodes, (_node, position) => rates[position] ?? 0),
+    );
   },
 };
 
@@ -48,13 +47,12 @@ function setRates(
 
 export const jumpWallClock: Fault = {
   name: "clock-jump",
-  durationMsMin: 0,
-  durationMsMax: 0,
+  ...INSTANT,
   weight: 1,
   strike({ world }, random) {
     const node = random.pick([...world.nodes.values()]);
     const byMs = random.between(-3_600_000, 3_600_000);
     node.machineClock.jumpWall(byMs);
-    return { kind: "injected", text: `the wall clock of node ${node.nodeId} jumps by ${byMs} ms` };
+    return injected(`the wall clock of node ${node.nodeId} jumps by ${byMs} ms`);
   },
 };

@@ -1,6 +1,6 @@
 import type { SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
-import type { Fault, Undo } from "./fault.ts";
+import { injected, type Fault, type Undo } from "./fault.ts";
 
 const CUT_OFF_US = 60_000;
 const LAST_TERM_US = 400_000;
@@ -24,11 +24,7 @@ export const competingLeaders: Fault = {
   strike({ world }) {
     const leaders = new CompetingLeaders(world);
     leaders.start();
-    return {
-      kind: "injected",
-      text: "two leaders write different entries at the same index",
-      undo: () => leaders.end(),
-    };
+    return injected("two leaders write different entries at the same index", () => leaders.end());
   },
 };
 

@@ -1,7 +1,7 @@
 import type { SeededRandom } from "@aspenjs/api/deterministic";
 import type { SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
-import { SKIPPED, type Fault } from "./fault.ts";
+import { injected, INSTANT, SKIPPED, type Fault } from "./fault.ts";
 import { pickRunning } from "./process-faults.ts";
 
 export const slowDisk: Fault = {
@@ -13,11 +13,7 @@ export const slowDisk: Fault = {
     const node = random.pick([...world.nodes.values()]);
     const syncUsMax = 20_000 + random.below(2_500_000);
     const undo = node.overridePace({ syncUsMin: syncUsMax >> 3, syncUsMax, workUsMax: random.below(100_000) });
-    return {
-      kind: "injected",
-      text: `node ${node.nodeId} needs up to ${syncUsMax} us for a sync`,
-      undo,
-    };
+    return injected(`node ${node.nodeId} needs up to ${syncUsMax} us for a sync`, undo);
   },
 };
 
@@ -32,11 +28,7 @@ export const failLogSync: Fault = {
     if (node === undefined) return SKIPPED;
     const code = random.below(2) === 0 ? "io_failed" : "disk_full";
     node.logDisk.failNextSync(code);
-    return {
-      kind: "injected",
-      text: `the next sync of the log of node ${node.nodeId} fails, ${code}`,
-      undo: () => world.startAgain(node),
-    };
+    return injected(`the next sync of the log of node ${node.nodeId} fails, ${code}`, () => world.startAgain(node));
   },
 };
 
@@ -51,22 +43,16 @@ export const failStateDisk: Fault = {
     const code = random.below(2) === 0 ? "io_failed" : "disk_full";
     const repair = node.stateDisk.breakDown(code);
     if (repair === undefined) return SKIPPED;
-    return {
-      kind: "injected",
-      text: `nothing can be written to the state of node ${node.nodeId}, ${code}`,
-      undo: () => {
-        repair();
-        world.startAgain(node);
-      },
-    };
+    return injected(`nothing can be written to the state of node ${node.nodeId}, ${code}`, repair, () =>
+      world.startAgain(node),
+    );
   },
 };
 
 /** A bit of the stored log flips. The node must notice it when it reads the entry, and has to be replaced. */
 export const rotBit: Fault = {
   name: "bit-rot",
-  durationMsMin: 0,
-  durationMsMax: 0,
+  ...INSTANT,
   weight: 1,
   strike({ world, operator }, random) {
     const node = pickDispensable(world, operator.isSettled, random);
@@ -78,29 +64,27 @@ export const rotBit: Fault = {
     if (index === undefined || rowBytes === undefined) return SKIPPED;
     logDisk.flipEntryBit(index, random.below(rowBytes * 8));
     node.isDamaged = true;
-    return { kind: "injected", text: `a bit of entry ${index} of node ${node.nodeId} flips` };
+    return injected(`a bit of entry ${index} of node ${node.nodeId} flips`);
   },
 };
 
 /** The machine is destroyed, and its node has to be replaced. */
 export const loseMachine: Fault = {
   name: "machine-loss",
-  durationMsMin: 0,
-  durationMsMax: 0,
+  ...INSTANT,
   weight: 1,
   strike({ world, operator }, random) {
     const node = pickDispensable(world, operator.isSettled, random);
     if (node === undefined) return SKIPPED;
     world.lose(node);
-    return { kind: "injected", text: `node ${node.nodeId} is lost for good` };
+    return injected(`node ${node.nodeId} is lost for good`);
   },
 };
 
 /** The machine restarts with empty disks. Its node must refuse to take part, because it has forgotten its votes. */
 export const wipeMachine: Fault = {
   name: "machine-wiped",
-  durationMsMin: 0,
-  durationMsMax: 0,
+  ...INSTANT,
   weight: 1,
   strike({ world, operator }, random) {
     const node = pickDispensable(world, operator.isSettled, random);
@@ -109,7 +93,7 @@ export const wipeMachine: Fault = {
     node.isDamaged = true;
     node.logDisk.erase();
     world.startAgain(node);
-    return { kind: "injected", text: `node ${node.nodeId} comes back with empty disks` };
+    return injected(`node ${node.nodeId} comes back with empty disks`);
   },
 };
 

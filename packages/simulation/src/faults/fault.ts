@@ -30,3 +30,12 @@ export interface Fault {
 }
 
 export const SKIPPED: FaultOutcome = { kind: "skipped" };
+
+/** The `undos` end it, in their order. */
+export function injected(text: string, ...undos: readonly Undo[]): FaultOutcome {
+  if (undos.length === 0) return { kind: "injected", text };
+  return { kind: "injected", text, undo: () => undos.forEach((undo) => undo()) };
+}
+
+/** For a fault without a duration. */
+export const INSTANT = { durationMsMin: 0, durationMsMax: 0 };

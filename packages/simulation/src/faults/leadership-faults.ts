@@ -2,7 +2,7 @@ import { ratio, type SeededRandom } from "@aspenjs/api/deterministic";
 import type { SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
 import { NO_MESSAGE_FAULTS } from "../network/lossy-transport.ts";
-import { SKIPPED, type Fault, type Undo } from "./fault.ts";
+import { injected, SKIPPED, type Fault, type Undo } from "./fault.ts";
 import { isolateLeader } from "./network-faults.ts";
 
 const OPERATIONS_MAX = 50;
@@ -25,11 +25,7 @@ export const unheardHandover: Fault = {
     workload.burst(leader);
     const others = [...world.nodes.values()].filter((node) => node !== leader);
     const undo = world.network.cut(others.map(({ peerId }) => [peerId, leader.peerId]));
-    return {
-      kind: "injected",
-      text: `leadership moves away from node ${leader.nodeId}, which receives no messages`,
-      undo,
-    };
+    return injected(`leadership moves away from node ${leader.nodeId}, which receives no messages`, undo);
   },
 };
 
@@ -53,14 +49,7 @@ export const restartVoters: Fault = {
       for (const restart of restarts) restart();
     };
     world.time.after(random.below(QUICK_RESTART_MS_MAX) * 1_000, restartAll);
-    return {
-      kind: "injected",
-      text: `${isolation.text}, and all other nodes restart`,
-      undo: () => {
-        restartAll();
-        isolation.undo?.();
-      },
-    };
+    return injected(`${isolation.text}, and all other nodes restart`, restartAll, () => isolation.undo?.());
   },
 };
 
@@ -77,14 +66,7 @@ export const shortLeaderTerms: Fault = {
     const loss = ratio(random.below(50), 100);
     const terms = new ShortLeaderTerms(world, random);
     const endLoss = world.messageFaults.add({ ...NO_MESSAGE_FAULTS, loss });
-    return {
-      kind: "injected",
-      text: `each leader dies soon, ${loss.numerator} % of messages are lost`,
-      undo: () => {
-        terms.end();
-        endLoss();
-      },
-    };
+    return injected(`each leader dies soon, ${loss.numerator} % of messages are lost`, () => terms.end(), endLoss);
   },
 };
 

@@ -4,7 +4,7 @@ import type { World } from "../cluster/world.ts";
 import type { MessageFaults } from "../network/lossy-transport.ts";
 import type { Route } from "../network/virtual-network.ts";
 import { slowClock } from "./clock-faults.ts";
-import { SKIPPED, type Fault, type FaultOutcome } from "./fault.ts";
+import { injected, INSTANT, SKIPPED, type Fault, type FaultOutcome } from "./fault.ts";
 
 function nodePeers(world: World): readonly PeerId[] {
   return [...world.nodes.values()].map(({ peerId }) => peerId);
@@ -24,9 +24,9 @@ function between(left: readonly PeerId[], right: readonly PeerId[]): readonly Ro
 function cut(world: World, random: SeededRandom, routes: readonly Route[], text: string): FaultOutcome {
   const { network } = world;
   if (random.below(3) === 0) {
-    return { kind: "injected", text: `${text}, connections reset`, undo: network.sever(routes) };
+    return injected(`${text}, connections reset`, network.sever(routes));
   }
-  return { kind: "injected", text, undo: network.cut(routes) };
+  return injected(text, network.cut(routes));
 }
 
 export const isolateNode: Fault = {
@@ -58,13 +58,7 @@ export const isolateLeader: Fault = {
     const endClockFault = slowClock(world, leader);
     const outcome = cut(world, random, between([leader.peerId], others), `${leader.peerId}, the leader, is cut off`);
     if (outcome.kind !== "injected") return outcome;
-    return {
-      ...outcome,
-      undo: () => {
-        endClockFault();
-        outcome.undo?.();
-      },
-    };
+    return injected(outcome.text, endClockFault, () => outcome.undo?.());
   },
 };
 
@@ -96,7 +90,7 @@ export const cutOneWay: Fault = {
     const text = isReceiver
       ? `${from} receives nothing from ${cutOff.join(" ")}`
       : `${from} cannot send to ${cutOff.join(" ")}`;
-    return { kind: "injected", text, undo: world.network.cut(routes) };
+    return injected(text, world.network.cut(routes));
   },
 };
 
@@ -122,14 +116,13 @@ export const bridgeCluster: Fault = {
 
 export const resetConnections: Fault = {
   name: "reset-connections",
-  durationMsMin: 0,
-  durationMsMax: 0,
+  ...INSTANT,
   weight: 2,
   strike({ world }, random) {
     const [left, right] = random.shuffled(allPeers(world));
     if (left === undefined || right === undefined) return SKIPPED;
     world.network.reset(left, right);
-    return { kind: "injected", text: `connections between ${left} and ${right} break` };
+    return injected(`connections between ${left} and ${right} break`);
   },
 };
 
@@ -145,11 +138,10 @@ export const slowLink: Fault = {
     const delayUsMin = 10_000 + random.below(200_000);
     const bytesPerMs = random.below(2) === 0 ? 0 : 5 + random.below(200);
     const quality = { ...world.quality, delayUsMin, delayUsMax: 2 * delayUsMin, bytesPerMs };
-    return {
-      kind: "injected",
-      text: `${from} to ${to} takes ${delayUsMin} us or twice that, ${bytesPerMs} bytes per ms`,
-      undo: conditions.overrideRouteQuality(from, to, quality),
-    };
+    return injected(
+      `${from} to ${to} takes ${delayUsMin} us or twice that, ${bytesPerMs} bytes per ms`,
+      conditions.overrideRouteQuality(from, to, quality),
+    );
   },
 };
 
@@ -165,7 +157,7 @@ export const badNetwork: Fault = {
     const corruption = ratio(random.below(10), 1_000);
     const undo = conditions.overrideQuality({ ...world.quality, loss, corruption });
     const text = `${loss.numerator} % of segments lost, ${corruption.numerator} of 1,000 changed`;
-    return { kind: "injected", text, undo };
+    return injected(text, undo);
   },
 };
 
@@ -183,10 +175,9 @@ export const badMessages: Fault = {
       delayUsMax: 1_000 + random.below(400_000),
     };
     const { loss, duplication, delay } = faults;
-    return {
-      kind: "injected",
-      text: `${loss.numerator} % of messages lost, ${duplication.numerator} % duplicated, ${delay.numerator} % delayed`,
-      undo: world.messageFaults.add(faults),
-    };
+    return injected(
+      `${loss.numerator} % of messages lost, ${duplication.numerator} % duplicated, ${delay.numerator} % delayed`,
+      world.messageFaults.add(faults),
+    );
   },
 };

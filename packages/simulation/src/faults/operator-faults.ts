@@ -1,16 +1,12 @@
 /** Calls of an operator. They are not faults, but may be made while faults last. */
-import { SKIPPED, type Fault } from "./fault.ts";
-
-const INSTANT = { durationMsMin: 0, durationMsMax: 0 };
+import { injected, INSTANT, SKIPPED, type Fault } from "./fault.ts";
 
 export const transferLeadership: Fault = {
   ...INSTANT,
   name: "transfer-leadership",
   weight: 3,
   strike({ operator }, random) {
-    return operator.transferLeadership(random)
-      ? { kind: "injected", text: "a leadership transfer is requested" }
-      : SKIPPED;
+    return operator.transferLeadership(random) ? injected("a leadership transfer is requested") : SKIPPED;
   },
 };
 
@@ -19,7 +15,7 @@ export const takeSnapshot: Fault = {
   name: "take-snapshot",
   weight: 3,
   strike({ operator }, random) {
-    return operator.takeSnapshot(random) ? { kind: "injected", text: "a snapshot is requested" } : SKIPPED;
+    return operator.takeSnapshot(random) ? injected("a snapshot is requested") : SKIPPED;
   },
 };
 
@@ -29,6 +25,6 @@ export const changeMembership: Fault = {
   weight: 5,
   strike({ operator }, random) {
     const text = operator.changeMembership(random);
-    return text === undefined ? SKIPPED : { kind: "injected", text };
+    return text === undefined ? SKIPPED : injected(text);
   },
 };

@@ -1,7 +1,7 @@
 import type { SeededRandom } from "@aspenjs/api/deterministic";
 import type { CrashKind, SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
-import { SKIPPED, type Fault, type FaultOutcome, type Undo } from "./fault.ts";
+import { injected, INSTANT, SKIPPED, type Fault, type FaultOutcome, type Undo } from "./fault.ts";
 
 const OPERATIONS_MAX = 60;
 
@@ -17,13 +17,7 @@ export function pickRunning(world: World, random: SeededRandom): SimulatedNode |
 function takeDown(world: World, nodes: readonly SimulatedNode[], kind: CrashKind): FaultOutcome {
   const restarts = nodes.map((node) => world.takeDown(node, kind));
   const names = nodes.map(({ nodeId }) => nodeId).join(", ");
-  return {
-    kind: "injected",
-    text: `${kind} ${names}`,
-    undo: () => {
-      for (const restart of restarts) restart();
-    },
-  };
+  return injected(`${kind} ${names}`, () => restarts.forEach((restart) => restart()));
 }
 
 /** `kill -9`. */
@@ -57,15 +51,11 @@ export const killMidway: Fault = {
       restart = world.takeDown(node, kind);
       if (isOver) restart();
     });
-    return {
-      kind: "injected",
-      text: `node ${node.nodeId} dies after ${operations} operations`,
-      undo: () => {
-        isOver = true;
-        cancel();
-        restart?.();
-      },
-    };
+    return injected(`node ${node.nodeId} dies after ${operations} operations`, () => {
+      isOver = true;
+      cancel();
+      restart?.();
+    });
   },
 };
 
@@ -103,15 +93,11 @@ export const pauseProcess: Fault = {
     if (node === undefined || process === undefined) return SKIPPED;
     const resume = process.pause();
     world.trace.note("life", node.name, "paused");
-    return {
-      kind: "injected",
-      text: `node ${node.nodeId} is paused`,
-      undo: () => {
-        const wasPaused = process.isPaused;
-        resume();
-        if (wasPaused && !process.isPaused) world.trace.note("life", node.name, "resumed");
-      },
-    };
+    return injected(`node ${node.nodeId} is paused`, () => {
+      const wasPaused = process.isPaused;
+      resume();
+      if (wasPaused && !process.isPaused) world.trace.note("life", node.name, "resumed");
+    });
   },
 };
 
@@ -134,11 +120,10 @@ export const floodPaused: Fault = {
 /** Also a client with open calls or locks. */
 export const killClient: Fault = {
   name: "kill-client",
-  durationMsMin: 0,
-  durationMsMax: 0,
+  ...INSTANT,
   weight: 2,
   strike({ workload }, random) {
     const name = workload.replaceClient(random);
-    return name === undefined ? SKIPPED : { kind: "injected", text: `client ${name} dies` };
+    return name === undefined ? SKIPPED : injected(`client ${name} dies`);
   },
 };

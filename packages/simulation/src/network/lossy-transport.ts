@@ -1,15 +1,6 @@
-import {
-  assert,
-  type PeerAddress,
-  type PeerEvent,
-  type PeerId,
-  type ProtocolHandlers,
-  type RequestOptions,
-  type SendOutcome,
-  type Transport,
-  type TransportStream,
-} from "@aspenjs/api";
+import { assert, type PeerId, type SendOutcome, type Transport } from "@aspenjs/api";
 import { NEVER, type Ratio, type SeededRandom } from "@aspenjs/api/deterministic";
+import { decorate } from "../decorate.ts";
 import type { SimulatedProcess } from "../machine/simulated-process.ts";
 
 /** Faults of one-way messages. The port promises order and no duplicates, but consensus must not rely on that. */
@@ -40,96 +31,49 @@ export interface LossyTransportInit {
   readonly onSend: (peerId: PeerId, protocol: string, body: Uint8Array) => void;
 }
 
+const UNCHANGED = [
+  ...(["localPeerId", "addresses", "connectedPeers", "start", "stop", "handle", "connect", "probe"] as const),
+  ...(["setDesiredPeers", "disconnect", "onPeerEvent", "request", "openStream"] as const),
+];
+
 /** A transport that loses, duplicates and reorders one-way messages. Requests and streams are not affected. */
-export class LossyTransport implements Transport {
-  readonly #init: LossyTransportInit;
+export function createLossyTransport(init: LossyTransportInit): Transport {
+  const { transport } = init;
+  return decorate(transport, UNCHANGED, {
+    send: (peerId: PeerId, protocol: string, body: Uint8Array) =>
+      sendWithFaults(init, peerId, protocol, body, () => transport.send(peerId, protocol, body)),
+    sendBulk(peerId: PeerId, protocol: string, pieces: readonly Uint8Array[]): SendOutcome {
+      assert(transport.sendBulk !== undefined, "the transport in memory sends bulk data");
+      const pass = transport.sendBulk.bind(transport, peerId, protocol, pieces);
+      return sendWithFaults(init, peerId, protocol, Buffer.concat(pieces), pass);
+    },
+  });
+}
 
-  constructor(init: LossyTransportInit) {
-    this.#init = init;
+function sendWithFaults(
+  init: LossyTransportInit,
+  peerId: PeerId,
+  protocol: string,
+  body: Uint8Array,
+  pass: () => SendOutcome,
+): SendOutcome {
+  const { process, random, counts } = init;
+  const { loss, duplication, delay, delayUsMax } = init.faults();
+  if (!process.operate()) return "queued";
+  init.onSend(peerId, protocol, body);
+  counts.sent += 1;
+  if (random.chance(loss)) {
+    counts.lost += 1;
+    return "queued";
   }
-
-  get localPeerId(): PeerId {
-    return this.#init.transport.localPeerId;
+  if (random.chance(duplication)) {
+    counts.duplicated += 1;
+    pass();
   }
-
-  get addresses(): readonly string[] {
-    return this.#init.transport.addresses;
+  if (random.chance(delay)) {
+    counts.reordered += 1;
+    process.clock.setTimer(random.below(delayUsMax) / 1_000, pass);
+    return "queued";
   }
-
-  get connectedPeers(): readonly PeerId[] {
-    return this.#init.transport.connectedPeers;
-  }
-
-  start(): Promise<void> {
-    return this.#init.transport.start();
-  }
-
-  stop(): Promise<void> {
-    return this.#init.transport.stop();
-  }
-
-  handle(protocol: string, handlers: ProtocolHandlers): void {
-    this.#init.transport.handle(protocol, handlers);
-  }
-
-  connect(address: string, options: RequestOptions): Promise<PeerId> {
-    return this.#init.transport.connect(address, options);
-  }
-
-  probe(address: string, options: RequestOptions): Promise<PeerId> {
-    return this.#init.transport.probe(address, options);
-  }
-
-  setDesiredPeers(peers: readonly PeerAddress[]): void {
-    this.#init.transport.setDesiredPeers(peers);
-  }
-
-  disconnect(peerId: PeerId): Promise<void> {
-    return this.#init.transport.disconnect(peerId);
-  }
-
-  onPeerEvent(listener: (event: PeerEvent) => void): () => void {
-    return this.#init.transport.onPeerEvent(listener);
-  }
-
-  request(peerId: PeerId, protocol: string, body: Uint8Array, options: RequestOptions): Promise<Uint8Array> {
-    return this.#init.transport.request(peerId, protocol, body, options);
-  }
-
-  openStream(peerId: PeerId, protocol: string, header: Uint8Array, options: RequestOptions): Promise<TransportStream> {
-    return this.#init.transport.openStream(peerId, protocol, header, options);
-  }
-
-  send(peerId: PeerId, protocol: string, body: Uint8Array): SendOutcome {
-    return this.#send(peerId, protocol, body, () => this.#init.transport.send(peerId, protocol, body));
-  }
-
-  sendBulk(peerId: PeerId, protocol: string, pieces: readonly Uint8Array[]): SendOutcome {
-    const { transport } = this.#init;
-    assert(transport.sendBulk !== undefined, "the transport in memory sends bulk data");
-    const pass = transport.sendBulk.bind(transport, peerId, protocol, pieces);
-    return this.#send(peerId, protocol, Buffer.concat(pieces), pass);
-  }
-
-  #send(peerId: PeerId, protocol: string, body: Uint8Array, pass: () => SendOutcome): SendOutcome {
-    const { process, random, counts } = this.#init;
-    const { loss, duplication, delay, delayUsMax } = this.#init.faults();
-    if (!process.operate()) return "queued";
-    this.#init.onSend(peerId, protocol, body);
-    counts.sent += 1;
-    if (random.chance(loss)) {
-      counts.lost += 1;
-      return "queued";
-    }
-    if (random.chance(duplication)) {
-      counts.duplicated += 1;
-      pass();
-    }
-    if (random.chance(delay)) {
-      counts.reordered += 1;
-      process.clock.setTimer(random.below(delayUsMax) / 1_000, pass);
-      return "queued";
-    }
-    return pass();
-  }
+  return pass();
 }

@@ -62,20 +62,18 @@ class Shrinker {
   }
 
   async simplify(): Promise<void> {
-    while (this.best.options.clientCount > 1) {
-      const { options } = this.best;
-      if (!(await this.#try({ ...options, clientCount: options.clientCount - 1 }))) break;
-    }
-    while (this.best.options.lockHolderCount > 0) {
-      const { options } = this.best;
-      if (!(await this.#try({ ...options, lockHolderCount: options.lockHolderCount - 1 }))) break;
-    }
-    while (this.best.options.watcherCount > 0) {
-      const { options } = this.best;
-      if (!(await this.#try({ ...options, watcherCount: options.watcherCount - 1 }))) break;
-    }
+    await this.#lower("clientCount", 1);
+    await this.#lower("lockHolderCount", 0);
+    await this.#lower("watcherCount", 0);
     if (this.best.options.groupCount > 1) await this.#try({ ...this.best.options, groupCount: 1 });
     if (this.best.options.nodeCount > 3) await this.#try({ ...this.best.options, nodeCount: 3 });
+  }
+
+  async #lower(count: "clientCount" | "lockHolderCount" | "watcherCount", min: number): Promise<void> {
+    while (this.best.options[count] > min) {
+      const { options } = this.best;
+      if (!(await this.#try({ ...options, [count]: options[count] - 1 }))) return;
+    }
   }
 
   get #mayRun(): boolean {

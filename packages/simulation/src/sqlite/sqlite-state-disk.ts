@@ -4,7 +4,7 @@ import { AspenError, type KeyValueStateMachine, type LogStore } from "@aspenjs/a
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import type { StateDisk } from "../disk/state-disk.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";
-import { RealTimeStateMachine } from "./real-time-state-machine.ts";
+import { inRealTime, type RealTimeStateMachine } from "./real-time-state-machine.ts";
 
 /** Small, so that processes die at any distance from the last flush. */
 const FLUSH_BOUNDS = { flushAfterEntries: 30, flushAfterBytes: 1_200 };
@@ -35,7 +35,7 @@ export class SqliteStateDisk implements StateDisk {
       openSqliteStateMachine({ directory, log, maintenance: "inline", flushBounds: FLUSH_BOUNDS }),
     );
     if (opened.kind === "fault") throw new AspenError("internal", opened.fault.message);
-    this.#machine = new RealTimeStateMachine(opened.machine, time);
+    this.#machine = inRealTime(opened.machine, time);
     return this.#machine;
   }
 

@@ -12,6 +12,7 @@ import {
 } from "@aspenjs/api";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { fellBack, type Answer, type Call, type RecordedCall } from "../../observation/client-events.ts";
+import { latin1 } from "../latin1.ts";
 import type { AppliedHistory } from "../state/applied-history.ts";
 
 interface KnownRevision {
@@ -248,10 +249,6 @@ function possibleValues(command: WriteCommand): readonly KeyValuePair[] {
 function acknowledgedValues(command: WriteCommand, result: WriteResult): readonly KeyValuePair[] {
   if (command.kind !== "transaction" || result.kind !== "transaction") return possibleValues(command);
   return branchOf(command, result).filter((operation) => operation.kind === "set");
-}
-
-function latin1(value: Uint8Array): string {
-  return Buffer.from(value).toString("latin1");
 }
 
 function textOf(entry: KeyValueEntry | undefined): string {

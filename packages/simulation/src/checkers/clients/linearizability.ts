@@ -19,6 +19,7 @@ import {
 } from "@aspenjs/linearizability";
 import { groupOf, type KeySpace } from "../../workload/key-space.ts";
 import { fellBack, type Answer, type Call, type RecordedCall } from "../../observation/client-events.ts";
+import { latin1 } from "../latin1.ts";
 import { withLogPositions } from "./call-positions.ts";
 import type { AppliedHistory } from "../state/applied-history.ts";
 
@@ -90,12 +91,12 @@ export class Linearizability {
     if (call.kind === "scan" && answer.kind === "scan") {
       const prefix = call.range.kind === "prefix" ? call.range.prefix : "";
       const keys = this.#options.keys.keysWithPrefix(prefix);
-      const entries = answer.result.entries.map((entry) => [entry.key, textOf(entry.value)] as const);
+      const entries = answer.result.entries.map((entry) => [entry.key, latin1(entry.value)] as const);
       return { input: { kind: "scan", keys }, output: { kind: "entries", entries } };
     }
     if (call.kind === "getMulti" && answer.kind === "getMulti") {
       const present = answer.result.entries.filter((entry) => entry !== undefined);
-      const entries = present.map((entry) => [entry.key, textOf(entry.value)] as const);
+      const entries = present.map((entry) => [entry.key, latin1(entry.value)] as const);
       return { input: { kind: "scan", keys: call.keys }, output: { kind: "entries", entries } };
     }
     if (call.kind === "write" && answer.kind === "write") return this.#written(call.command, answer.result);
@@ -127,16 +128,16 @@ export class Linearizability {
   #writeInput(command: WriteCommand): MapInput {
     switch (command.kind) {
       case "set":
-        return { kind: "set", key: command.key, value: textOf(command.value) };
+        return { kind: "set", key: command.key, value: latin1(command.value) };
       case "setMulti":
-        return { kind: "setMany", entries: command.pairs.map(({ key, value }) => [key, textOf(value)]) };
+        return { kind: "setMany", entries: command.pairs.map(({ key, value }) => [key, latin1(value)]) };
       case "delete":
         return { kind: "delete", key: command.key };
       case "deleteMulti":
         return { kind: "deleteMany", keys: command.keys };
       case "compareAndSwap": {
         const { key, value, expected } = command;
-        return { kind: "compareAndSwap", key, value: textOf(value), expected: this.#expected(key, expected) };
+        return { kind: "compareAndSwap", key, value: latin1(value), expected: this.#expected(key, expected) };
       }
       case "compareAndDelete": {
         const { key, expected } = command;
@@ -173,10 +174,10 @@ export class Linearizability {
       case "absent":
         return undefined;
       case "value":
-        return textOf(expected.value);
+        return latin1(expected.value);
       case "modRevision": {
         const entry = this.#options.history.versionOf(key, expected.modRevision);
-        return entry?.modRevision === expected.modRevision ? textOf(entry.value) : IMPOSSIBLE_VALUE;
+        return entry?.modRevision === expected.modRevision ? latin1(entry.value) : IMPOSSIBLE_VALUE;
       }
     }
   }
@@ -188,16 +189,12 @@ function stepOf(operation: TransactionOperation): MapStep {
     case "delete":
       return { kind: operation.kind, key: operation.key };
     case "set":
-      return { kind: "set", key: operation.key, value: textOf(operation.value) };
+      return { kind: "set", key: operation.key, value: latin1(operation.value) };
     default:
       throw new TypeError("clients use no ranges in transactions");
   }
 }
 
 function valueOf(entry: KeyValueEntry | undefined): string | undefined {
-  return entry === undefined ? undefined : textOf(entry.value);
-}
-
-function textOf(value: Uint8Array): string {
-  return Buffer.from(value).toString("latin1");
+  return entry === undefined ? undefined : latin1(entry.value);
 }

@@ -1,7 +1,5 @@
 import {
   assert,
-  type CommandResult,
-  type KeyValueStateMachine,
   type LogEntry,
   type LogId,
   type LogIndex,
@@ -30,7 +28,7 @@ export class CommittedEntries implements ClusterObserver {
     this.#logs = logs;
   }
 
-  onApplied(nodeId: NodeId, entry: LogEntry, _result: CommandResult | undefined, _machine: KeyValueStateMachine): void {
+  onApplied(nodeId: NodeId, entry: LogEntry): void {
     const digest = entryDigest(entry);
     const known = this.#committed.get(entry.index);
     if (known !== undefined) {

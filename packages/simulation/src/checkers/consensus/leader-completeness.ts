@@ -1,14 +1,4 @@
-import {
-  assert,
-  type CommandResult,
-  type KeyValueStateMachine,
-  type LogEntry,
-  type LogId,
-  type LogIndex,
-  type NodeId,
-  type NodeRole,
-  type Term,
-} from "@aspenjs/api";
+import { assert, type LogEntry, type LogId, type LogIndex, type NodeId, type NodeRole, type Term } from "@aspenjs/api";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { NodeLogs } from "./node-logs.ts";
 
@@ -28,12 +18,7 @@ export class LeaderCompleteness implements ClusterObserver {
     this.#logs = logs;
   }
 
-  onApplied(
-    nodeId: NodeId,
-    { index, term }: LogEntry,
-    _result: CommandResult | undefined,
-    _machine: KeyValueStateMachine,
-  ): void {
+  onApplied(nodeId: NodeId, { index, term }: LogEntry): void {
     if (index <= this.#lastCommitted) return;
     this.#lastCommitted = index;
     // The first node that applies an entry is in the term of the leader that committed it.

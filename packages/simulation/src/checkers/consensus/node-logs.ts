@@ -10,6 +10,7 @@ import {
   type Term,
 } from "@aspenjs/api";
 import type { ClusterObserver, NodeStart } from "../../observation/cluster-observer.ts";
+import { latin1 } from "../latin1.ts";
 
 /** The entry ids in the log of one node. A snapshot covers everything up to `floor`. */
 export class LogCopy {
@@ -126,12 +127,8 @@ export function entryDigest({ term, index, payload }: LogEntry): string {
     case "blank":
       return `${index}.${term} blank`;
     case "command":
-      return `${index}.${term} ${latin1Text(payload.command)}`;
+      return `${index}.${term} ${latin1(payload.command)}`;
     case "membership":
       return `${index}.${term} ${JSON.stringify(payload.membership)}`;
   }
-}
-
-function latin1Text({ buffer, byteOffset, byteLength }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, byteLength).toString("latin1");
 }
