@@ -1,5 +1,6 @@
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
+import type { AcceptanceCase } from "./acceptance-case.ts";
 
 /** No other client may write to the store while a case runs. The cases do not change existing keys and leases. */
 export interface KeyValueStoreSubject {
@@ -14,13 +15,29 @@ const textEncoder = new TextEncoder();
 const textDecoder = new TextDecoder();
 const SHOWN_BYTES_MAX = 200;
 
-/**
- * A prefix that no earlier case has used, in this run or another. It contains the current revision, and every case that
- * leaves keys in the store has taken a revision.
- */
-export async function freshPrefix({ store }: Pick<KeyValueStoreSubject, "store">, topic: string): Promise<string> {
-  const { revision } = await store.get({ key: "acceptance/revision" });
-  return `acceptance/${topic}/${revision}/`;
+export type KeyValueStoreCase = AcceptanceCase<KeyValueStoreSubject>;
+
+interface CaseContext {
+  readonly subject: KeyValueStoreSubject;
+  readonly store: KeyValueStore;
+  /**
+   * No earlier case has used it, in this run or another. It contains the current revision, and every case that leaves keys
+   * in the store has taken a revision.
+   */
+  readonly prefix: string;
+  /** A key with this prefix. */
+  readonly key: string;
+}
+
+/** Declares a case, which gets keys of its own. */
+export function test(name: string, body: (context: CaseContext) => Promise<void>): KeyValueStoreCase {
+  const run = async (subject: KeyValueStoreSubject): Promise<void> => {
+    const { store } = subject;
+    const { revision } = await store.get({ key: "acceptance/revision" });
+    const prefix = `acceptance/case/${revision}/`;
+    await body({ subject, store, prefix, key: `${prefix}key` });
+  };
+  return { name, run };
 }
 
 /** The bytes of an ASCII prefix that count towards the limit of keys. */

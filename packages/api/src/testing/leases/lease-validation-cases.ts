@@ -2,8 +2,7 @@ import { deepEqual, equal } from "node:assert/strict";
 import type { LeaseBinding } from "../../leases/lease.ts";
 import { limits } from "../../limits.ts";
 import type { WriteCommand } from "../../writes/write-command.ts";
-import type { AcceptanceCase } from "../acceptance-case.ts";
-import { bytes, freshPrefix, type KeyValueStoreSubject } from "../key-value-store-subject.ts";
+import { bytes, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";
 import { refusal } from "../refusal.ts";
 import { leaseOf, LONG_TTL_MS } from "./lease-numbers.ts";
 
@@ -19,66 +18,52 @@ function bindingWrites(key: string, binding: LeaseBinding): WriteCommand[] {
   return [set, { ...head, success: [set], failure: [] }, { ...head, success: [], failure: [set] }];
 }
 
-export const leaseValidationCases: readonly AcceptanceCase<KeyValueStoreSubject>[] = [
-  {
-    name: "a lease id that is not an integer from 1 to 2^53 - 1 is an invalid_request",
-    async run(subject) {
-      const { store } = subject;
-      const key = `${await freshPrefix(subject, "lease-number")}key`;
-      for (const leaseId of INVALID_LEASE_IDS) {
-        await refusal(store.write({ kind: "leaseGrant", leaseId, ttlMs: LONG_TTL_MS }), "invalid_request");
-        await refusal(store.write({ kind: "leaseRevoke", leaseId }), "invalid_request");
-        await refusal(store.keepLeaseAlive(leaseId), "invalid_request");
-        await refusal(store.getLease({ leaseId }), "invalid_request");
-        for (const command of bindingWrites(key, { leaseId })) await refusal(store.write(command), "invalid_request");
-      }
-      equal((await store.get({ key })).entry, undefined);
-    },
-  },
-  {
-    name: "a time to live that is not a whole number of milliseconds from 100 to ten years is refused, not clamped",
-    async run(subject) {
-      const { store } = subject;
-      const key = `${await freshPrefix(subject, "lease-ttl")}key`;
-      for (const ttlMs of INVALID_TTLS) {
-        const error = await refusal(store.write({ kind: "leaseGrant", ttlMs }), "invalid_request");
-        deepEqual(error.details, { min, max });
-        for (const command of bindingWrites(key, { ttlMs })) await refusal(store.write(command), "invalid_request");
-      }
-      const granted = await store.write({ kind: "leaseGrant", ttlMs: min });
-      equal(granted.ttlMs, min);
-      await store.write({ kind: "leaseRevoke", leaseId: granted.leaseId });
-      await store.write({ kind: "set", key, value: bytes("value"), ttlMs: max });
-      const leaseId = (await leaseOf(subject, key)) ?? 0;
-      equal((await store.getLease({ leaseId })).lease?.ttlMs, max);
-      await store.write({ kind: "delete", key });
-    },
-  },
-  {
-    name: "a set with both a lease and a time to live is an invalid_request",
-    async run(subject) {
-      const { store } = subject;
-      const key = `${await freshPrefix(subject, "lease-both")}key`;
-      const { leaseId } = await store.write({ kind: "leaseGrant", ttlMs: LONG_TTL_MS });
-      for (const command of bindingWrites(key, { leaseId, ttlMs: LONG_TTL_MS })) {
-        await refusal(store.write(command), "invalid_request");
-      }
-      equal((await store.get({ key })).entry, undefined);
-      await store.write({ kind: "leaseRevoke", leaseId });
-    },
-  },
-  {
-    name: "lists of leases and of their keys refuse an invalid limit or position",
-    async run({ store }) {
-      for (const limit of INVALID_LIMITS) {
-        await refusal(store.listLeases({ limit }), "invalid_request");
-        await refusal(store.getLease({ leaseId: 1, keysLimit: limit }), "invalid_request");
-      }
-      for (const after of [-1, 1.5, Number.NaN, limits.leaseIdMax + 1, Number.POSITIVE_INFINITY]) {
-        await refusal(store.listLeases({ after }), "invalid_request");
-      }
-      await store.listLeases({ after: 0, limit: limits.scanLimitMax });
-      await store.getLease({ leaseId: 1, keysLimit: limits.scanLimitMax });
-    },
-  },
+export const leaseValidationCases: readonly KeyValueStoreCase[] = [
+  test("a lease id that is not an integer from 1 to 2^53 - 1 is an invalid_request", async ({ store, key }) => {
+    for (const leaseId of INVALID_LEASE_IDS) {
+      await refusal(store.write({ kind: "leaseGrant", leaseId, ttlMs: LONG_TTL_MS }), "invalid_request");
+      await refusal(store.write({ kind: "leaseRevoke", leaseId }), "invalid_request");
+      await refusal(store.keepLeaseAlive(leaseId), "invalid_request");
+      await refusal(store.getLease({ leaseId }), "invalid_request");
+      for (const command of bindingWrites(key, { leaseId })) await refusal(store.write(command), "invalid_request");
+    }
+    equal((await store.get({ key })).entry, undefined);
+  }),
+  test("a time to live that is not a whole number of milliseconds from 100 to ten years is refused, not clamped", async ({
+    subject,
+    store,
+    key,
+  }) => {
+    for (const ttlMs of INVALID_TTLS) {
+      const error = await refusal(store.write({ kind: "leaseGrant", ttlMs }), "invalid_request");
+      deepEqual(error.details, { min, max });
+      for (const command of bindingWrites(key, { ttlMs })) await refusal(store.write(command), "invalid_request");
+    }
+    const granted = await store.write({ kind: "leaseGrant", ttlMs: min });
+    equal(granted.ttlMs, min);
+    await store.write({ kind: "leaseRevoke", leaseId: granted.leaseId });
+    await store.write({ kind: "set", key, value: bytes("value"), ttlMs: max });
+    const leaseId = (await leaseOf(subject, key)) ?? 0;
+    equal((await store.getLease({ leaseId })).lease?.ttlMs, max);
+    await store.write({ kind: "delete", key });
+  }),
+  test("a set with both a lease and a time to live is an invalid_request", async ({ store, key }) => {
+    const { leaseId } = await store.write({ kind: "leaseGrant", ttlMs: LONG_TTL_MS });
+    for (const command of bindingWrites(key, { leaseId, ttlMs: LONG_TTL_MS })) {
+      await refusal(store.write(command), "invalid_request");
+    }
+    equal((await store.get({ key })).entry, undefined);
+    await store.write({ kind: "leaseRevoke", leaseId });
+  }),
+  test("lists of leases and of their keys refuse an invalid limit or position", async ({ store }) => {
+    for (const limit of INVALID_LIMITS) {
+      await refusal(store.listLeases({ limit }), "invalid_request");
+      await refusal(store.getLease({ leaseId: 1, keysLimit: limit }), "invalid_request");
+    }
+    for (const after of [-1, 1.5, Number.NaN, limits.leaseIdMax + 1, Number.POSITIVE_INFINITY]) {
+      await refusal(store.listLeases({ after }), "invalid_request");
+    }
+    await store.listLeases({ after: 0, limit: limits.scanLimitMax });
+    await store.getLease({ leaseId: 1, keysLimit: limits.scanLimitMax });
+  }),
 ];
