@@ -38,12 +38,7 @@ interface FamilyRule {
 const MS_PER_SECOND = 1_000;
 
 const RULES: readonly FamilyRule[] = [
-  {
-    name: "aspen_node_up",
-    type: "gauge",
-    help: "1 if the node answered, 0 if not.",
-    samples: ({ metrics }) => plain(metrics === undefined ? 0 : 1),
-  },
+  gauge("aspen_node_up", "1 if the node answered, 0 if not.", ({ metrics }) => (metrics === undefined ? 0 : 1)),
   {
     name: "aspen_node_role",
     type: "gauge",
@@ -53,49 +48,40 @@ const RULES: readonly FamilyRule[] = [
         ? []
         : NODE_ROLES.map((role) => ({ labels: { role }, value: role === metrics.role ? 1 : 0 })),
   },
-  measure("aspen_raft_leader_id", "gauge", "Id of the leader that the node knows, or 0.", ({ leader }) => leader ?? 0),
-  measure("aspen_raft_term", "gauge", "Raft term of the node.", ({ term }) => term),
-  measure(
-    "aspen_raft_quorum_ack_age_seconds",
-    "gauge",
-    "Leader only: time since a quorum last answered.",
-    ({ quorumAckAgeMs }) => seconds(quorumAckAgeMs),
+  gauge(
+    "aspen_raft_leader_id",
+    "Id of the leader that the node knows, or 0.",
+    ({ metrics }) => metrics && (metrics.leader ?? 0),
   ),
-  measure(
+  gauge("aspen_raft_term", "Raft term of the node.", ({ metrics }) => metrics?.term),
+  gauge("aspen_raft_quorum_ack_age_seconds", "Leader only: time since a quorum last answered.", ({ metrics }) =>
+    seconds(metrics?.quorumAckAgeMs),
+  ),
+  gauge(
     "aspen_raft_proposals_in_flight",
-    "gauge",
     "Writes that wait to be committed.",
-    ({ proposalsInFlight }) => proposalsInFlight,
+    ({ metrics }) => metrics?.proposalsInFlight,
   ),
-  measure(
-    "aspen_raft_reads_waiting",
-    "gauge",
-    "Reads that wait for their read index.",
-    ({ readsWaiting }) => readsWaiting,
-  ),
-  measure(
+  gauge("aspen_raft_reads_waiting", "Reads that wait for their read index.", ({ metrics }) => metrics?.readsWaiting),
+  counter(
     "aspen_log_committed_entries_total",
-    "counter",
     "Entries committed since the cluster was initialized.",
-    ({ committedIndex }) => committedIndex,
+    ({ metrics }) => metrics?.committedIndex,
   ),
-  measure(
+  counter(
     "aspen_log_applied_entries_total",
-    "counter",
     "Entries that the node has applied.",
-    ({ appliedIndex }) => appliedIndex,
+    ({ metrics }) => metrics?.appliedIndex,
   ),
-  measure(
+  gauge(
     "aspen_log_last_index",
-    "gauge",
     "Index of the last entry in the node's log.",
-    ({ lastLogId }) => lastLogId.index,
+    ({ metrics }) => metrics?.lastLogId.index,
   ),
-  measure(
+  gauge(
     "aspen_log_purged_index",
-    "gauge",
     "Index of the last entry removed by compaction.",
-    ({ purgedLogId }) => purgedLogId.index,
+    ({ metrics }) => metrics?.purgedLogId.index,
   ),
   latency(
     "aspen_log_write_duration_seconds",
@@ -123,77 +109,62 @@ const RULES: readonly FamilyRule[] = [
         lastContactMs === undefined ? [] : [{ labels: { peer: String(nodeId) }, value: lastContactMs / MS_PER_SECOND }],
       ),
   },
-  {
-    name: "aspen_disk_available_bytes",
-    type: "gauge",
-    help: "Free disk space for the log and the state.",
-    samples: ({ observation }) =>
-      observation?.diskAvailableBytes === undefined ? [] : plain(observation.diskAvailableBytes),
-  },
-  blobMeasure(
+  gauge(
+    "aspen_disk_available_bytes",
+    "Free disk space for the log and the state.",
+    ({ observation }) => observation?.diskAvailableBytes,
+  ),
+  counter(
     "aspen_damaged_blobs_total",
     "Damaged blobs that the node has found since its start.",
-    ({ damagedBlobs }) => damagedBlobs,
+    ({ blobRepairs }) => blobRepairs?.damagedBlobs,
   ),
-  blobMeasure(
+  counter(
     "aspen_repaired_blobs_total",
     "Damaged blobs that are whole again.",
-    ({ repairedBlobs }) => repairedBlobs,
+    ({ blobRepairs }) => blobRepairs?.repairedBlobs,
   ),
-  {
-    name: "aspen_state_damaged",
-    type: "gauge",
-    help: "1 while the node's state is damaged or differs from the majority, 0 if not.",
-    samples: ({ damage, details }) => (details === undefined ? [] : plain(damage === undefined ? 0 : 1)),
-  },
-  detail(
+  gauge(
+    "aspen_state_damaged",
+    "1 while the node's state is damaged or differs from the majority, 0 if not.",
+    ({ damage, details }) => details && Number(damage !== undefined),
+  ),
+  gauge(
     "aspen_state_disputed",
-    "gauge",
     "1 while the node's state differs from another and no majority decides, 0 if not.",
-    ({ disputedWith }) => Math.min(1, disputedWith.length),
+    ({ details }) => details && Math.min(1, details.disputedWith.length),
   ),
-  detail(
+  counter(
     "aspen_state_comparisons_matched_total",
-    "counter",
     "Comparisons in which the node's state matched the majority.",
-    ({ matchedComparisons }) => matchedComparisons,
+    ({ details }) => details?.matchedComparisons,
   ),
-  detail(
+  counter(
     "aspen_state_comparisons_failed_total",
-    "counter",
     "Comparisons in which the node's state differed from the majority.",
-    ({ failedComparisons }) => failedComparisons,
+    ({ details }) => details?.failedComparisons,
   ),
-  detail(
+  counter(
     "aspen_state_repairs_total",
-    "counter",
     "Snapshots that replaced a damaged or differing state.",
-    ({ stateRepairs }) => stateRepairs,
+    ({ details }) => details?.stateRepairs,
   ),
-  detail(
-    "aspen_lost_values",
-    "gauge",
-    "Large values that keys name and no member has.",
-    ({ lostValues }) => lostValues,
-  ),
-  detail(
+  gauge("aspen_lost_values", "Large values that keys name and no member has.", ({ details }) => details?.lostValues),
+  gauge(
     "aspen_space_full",
-    "gauge",
     "1 while the node has reached its reserve or quota, 0 if not.",
-    ({ space }) => space && Number(space.status === "full"),
+    ({ details }) => details?.space && Number(details.space.status === "full"),
   ),
-  detail("aspen_space_room_bytes", "gauge", "Free disk space beyond the reserve.", ({ space }) => space?.roomBytes),
-  detail(
+  gauge("aspen_space_room_bytes", "Free disk space beyond the reserve.", ({ details }) => details?.space?.roomBytes),
+  gauge(
     "aspen_quota_bytes",
-    "gauge",
     "The quota of the node, if it has one.",
-    ({ space }) => space?.quota?.quotaBytes,
+    ({ details }) => details?.space?.quota?.quotaBytes,
   ),
-  detail(
+  gauge(
     "aspen_quota_used_bytes",
-    "gauge",
     "Data that counts towards the quota.",
-    ({ space }) => space?.quota?.usedBytes,
+    ({ details }) => details?.space?.quota?.usedBytes,
   ),
   peerMeasure("aspen_peer_answering", "1 if the peer answers the node, 0 if not.", ({ contact }) =>
     contact === "answering" ? 1 : 0,
@@ -220,41 +191,17 @@ export function nodeFamilies(readings: readonly NodeReading[]): readonly MetricF
   }));
 }
 
-function plain(value: number): readonly MetricSample[] {
-  return [{ labels: {}, value }];
-}
-
-/** A metric with one value for each node. */
-function measure(
-  name: string,
-  type: MetricType,
-  help: string,
-  value: (metrics: NodeMetrics) => number | undefined,
-): FamilyRule {
-  const samples = ({ metrics }: NodeReading): readonly MetricSample[] => {
-    const present = metrics === undefined ? undefined : value(metrics);
-    return present === undefined ? [] : plain(present);
+/** A metric with at most one value for each node. */
+function gauge(name: string, help: string, read: (reading: NodeReading) => number | undefined): FamilyRule {
+  const samples = (reading: NodeReading): readonly MetricSample[] => {
+    const value = read(reading);
+    return value === undefined ? [] : [{ labels: {}, value }];
   };
-  return { name, type, help, samples };
+  return { name, type: "gauge", help, samples };
 }
 
-function blobMeasure(name: string, help: string, value: (repairs: BlobRepairs) => number): FamilyRule {
-  const samples = ({ blobRepairs }: NodeReading): readonly MetricSample[] =>
-    blobRepairs === undefined ? [] : plain(value(blobRepairs));
-  return { name, type: "counter", help, samples };
-}
-
-function detail(
-  name: string,
-  type: MetricType,
-  help: string,
-  value: (details: StateDetails) => number | undefined,
-): FamilyRule {
-  const samples = ({ details }: NodeReading): readonly MetricSample[] => {
-    const present = details && value(details);
-    return present === undefined ? [] : plain(present);
-  };
-  return { name, type, help, samples };
+function counter(name: string, help: string, read: (reading: NodeReading) => number | undefined): FamilyRule {
+  return { ...gauge(name, help, read), type: "counter" };
 }
 
 /** A metric with one value for each peer, as the node observes it. */
