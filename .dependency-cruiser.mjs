@@ -10,13 +10,14 @@ const layers = {
   // Between the layers 0 and 1: the rows that everybody writes
   codec: ["api"],
   // Layer 1
+  "kv-rules": ["api"],
   protocol: ["api", "codec"],
   prometheus: ["api"],
   operator: ["api", "protocol"],
   // Layer 2: siblings meet in `cluster`, or in a test, never in each other
   raft: ["api", "codec"],
   "log-store": ["api", "codec"],
-  "state-machine": ["api", "codec", "protocol"],
+  "state-machine": ["api", "codec", "kv-rules", "protocol"],
   transport: ["api", "codec"],
   discovery: ["api", "codec"],
   blobs: ["api", "codec"],
@@ -92,9 +93,11 @@ const NATIVE_PACKAGE = "node_modules/(lmdb|better-sqlite3|libp2p|@libp2p/[^/]+|@
 const NETWORK_MODULE = "^(node:)?(child_process|cluster|dgram|dns|http|http2|https|net|tls|worker_threads)(/|$)";
 const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/(test|bench)/)";
 const CONFIG_FILES = "/tsup\\.config\\.ts$";
+/** Released entries of api that re-export kv-rules. Nothing else in api may import that package, or these files. */
+const OLD_ENTRIES_OF_API = "^packages/api/src/(rules|memory)/index\\.ts$";
 
 /** @param {string} folder */
-const sourcesOf = (folder) => ({ path: `^${folder}/`, pathNot: [TEST_FILES, CONFIG_FILES] });
+const sourcesOf = (folder) => ({ path: `^${folder}/`, pathNot: [TEST_FILES, CONFIG_FILES, OLD_ENTRIES_OF_API] });
 
 /**
  * @param {string} folder
@@ -145,6 +148,13 @@ export default {
     ...Object.entries(appLayers).map(([name, allowed]) => layerRule(`apps/${name}`, allowed)),
     unlistedRule,
     ...adapterRules,
+    {
+      name: "old-entries-of-api",
+      comment: "they only re-export what has moved to kv-rules",
+      severity: "error",
+      from: { path: OLD_ENTRIES_OF_API },
+      to: { pathNot: "^packages/(api|kv-rules)/" },
+    },
     {
       name: "codec-depends-on-nothing",
       comment: "the bytes on disk and wire must not change because some other library did",
@@ -249,7 +259,7 @@ export default {
       comment: "contracts and bytes do no I/O; protocol may hash and sign, and acceptance suites may assert",
       severity: "error",
       from: {
-        path: "^packages/(api|codec|protocol|linearizability)/src/",
+        path: "^packages/(api|codec|kv-rules|protocol|linearizability)/src/",
         pathNot: [TEST_FILES, "/src/testing/"],
       },
       to: { dependencyTypes: ["core"], pathNot: "^(node:)?crypto$" },
@@ -258,7 +268,7 @@ export default {
       name: "contracts-hash-nothing",
       comment: "of the contracts and bytes only protocol knows of keys and signatures",
       severity: "error",
-      from: { path: "^packages/(api|codec|linearizability)/src/", pathNot: [TEST_FILES, "/src/testing/"] },
+      from: { path: "^packages/(api|codec|kv-rules|linearizability)/src/", pathNot: [TEST_FILES, "/src/testing/"] },
       to: { path: "^(node:)?crypto$" },
     },
     {

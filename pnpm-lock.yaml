@@ -265,6 +265,9 @@ importers:
 
   packages/api:
     dependencies:
+      '@aspenjs/kv-rules':
+        specifier: workspace:^
+        version: link:../kv-rules
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
@@ -512,6 +515,12 @@ importers:
         specifier: 13.6.33
         version: 13.6.33
 
+  packages/kv-rules:
+    dependencies:
+      '@aspenjs/api':
+        specifier: workspace:^
+        version: link:../api
+
   packages/linearizability:
     devDependencies:
       '@aspenjs/api':
@@ -637,6 +646,9 @@ importers:
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/kv-rules':
+        specifier: workspace:^
+        version: link:../kv-rules
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol

@@ -18,7 +18,7 @@ function createWorkspace(): void {
     cpSync(join(ROOT_DIRECTORY, name), join(root, name));
   }
   write("package.json", JSON.stringify({ name: "gates", private: true, type: "module" }));
-  for (const name of ["api", "codec", "log-store", "raft"]) writePackage(name);
+  for (const name of ["api", "codec", "kv-rules", "log-store", "raft"]) writePackage(name);
   for (const name of ["lmdb", "fast-check"]) writeDriver(name);
   symlinkSync(join(ROOT_DIRECTORY, "node_modules/@types"), join(root, "node_modules/@types"));
 }
@@ -53,6 +53,8 @@ function writeDriver(name: string): void {
 const LAYER_BREACHES: readonly (readonly [rule: string, path: string, statement: string])[] = [
   ["layer-packages-raft", "raft/src/sibling.ts", 'import "@aspenjs/log-store";'],
   ["layer-packages-api", "api/src/upwards.ts", 'import type { noun as other } from "@aspenjs/codec";'],
+  ["layer-packages-api", "api/src/rules/other.ts", 'import "@aspenjs/kv-rules";'],
+  ["old-entries-of-api", "api/src/memory/index.ts", 'import "@aspenjs/codec";'],
   ["layer-unlisted", "mystery/src/noun.ts", 'import "@aspenjs/api";'],
   ["adapter-lmdb", "log-store/src/driver.ts", 'import "lmdb";'],
   ["entries-stay-light", "log-store/src/index.ts", 'import "./lmdb/store.ts";'],

@@ -48,7 +48,7 @@ export {
 } from "./documents/document-name.ts";
 export { limits } from "./limits.ts";
 
-export { assertKeyRange, type KeyRange } from "./entries/key-range.ts";
+export { assertKeyRange, prefixEnd, type KeyRange } from "./entries/key-range.ts";
 export type { KeyValueEntry, KeyValuePair, Revision } from "./entries/key-value-entry.ts";
 export { mapCommandValues, visitCommandValues, type ValueUse } from "./blobs/command-values.ts";
 export { decodeValueBlob, encodeValueBlob, VALUE_BLOB_START, withValueBlob } from "./blobs/blob-reference.ts";
@@ -146,6 +146,7 @@ export { assertSqlDeadline, assertSqlQuery, SqlResultBudget } from "./sql/sql-va
 
 export {
   membershipOf,
+  requireMember,
   requireVoter,
   withLearner,
   withoutNode,

@@ -1,6 +1,6 @@
 import { createVirtualClock } from "../src/deterministic/virtual-clock.ts";
 import type { KeyValueStore } from "../src/key-value-store.ts";
-import { createMemoryKeyValueStore } from "../src/memory/memory-key-value-store.ts";
+import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import type { KeyValueStoreSubject } from "../src/testing/key-value-store-subject.ts";
 
 /** A new store in memory with a virtual clock. `wrap` may put a faulty store in front of it. */

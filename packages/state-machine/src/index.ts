@@ -4,7 +4,8 @@
  * @packageDocumentation
  */
 export { actionDigest, decodeEntries } from "./decoded-entry.ts";
-export { applyWrite, collectScanPage, prefixEnd, scanBounds } from "@aspenjs/api/rules";
+export { applyWrite, collectScanPage, scanBounds } from "@aspenjs/kv-rules";
+export { prefixEnd } from "@aspenjs/api";
 export { canonicalChunks, readCanonicalState } from "./snapshots/canonical-state.ts";
 export { changeHistoryProblem, ChangeHistory, keptChanges } from "./history/change-history.ts";
 export { decodeChanges } from "./history/change-row.ts";
@@ -21,7 +22,7 @@ export { stateMachineLimits } from "./limits.ts";
 
 export type { CanonicalState } from "./snapshots/canonical-state.ts";
 export type { DecodedEntry, DecodedPayload, DecodeEntriesOutcome } from "./decoded-entry.ts";
-export type { KeyBounds, KeyValueTable } from "@aspenjs/api/rules";
+export type { KeyBounds, KeyValueTable } from "@aspenjs/kv-rules";
 export type { SavedSession, SessionResult } from "./sessions/session-row.ts";
 export type { SavedState } from "./replicated-state.ts";
 export type { SavedChanges } from "./history/change-row.ts";

@@ -1,5 +1,5 @@
 import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
-import { MemoryTable } from "@aspenjs/api/rules";
+import { MemoryTable } from "@aspenjs/kv-rules";
 import { describe, expect, test } from "vitest";
 import { ReplicatedState } from "./replicated-state.ts";
 import { boundSet, plainSet, prefixOf, rangeDeletion, transactionOf } from "./testing/commands.ts";

@@ -27,7 +27,7 @@ import {
   type ChangeContext,
   type KeyValueTable,
   type SavedLeases,
-} from "@aspenjs/api/rules";
+} from "@aspenjs/kv-rules";
 import type { LogCommand, SessionReference } from "@aspenjs/protocol";
 import type { DecodedEntry } from "./decoded-entry.ts";
 import { ChangeHistory } from "./history/change-history.ts";

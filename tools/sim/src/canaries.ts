@@ -13,7 +13,7 @@ export interface SimulationCanary extends Canary {
 const CORE = "packages/raft/src/core";
 const SHELL = "packages/raft/src/node";
 const MACHINE = "packages/state-machine/src";
-const RULES = "packages/api/src/rules";
+const RULES = "packages/kv-rules/src";
 
 export const CANARIES: readonly SimulationCanary[] = [
   {

@@ -1,9 +1,6 @@
 /**
- * The two user-facing contracts in one process, without I/O or dice, by a clock that is given: what programs test
- * themselves with.
+ * The earlier place of `@aspenjs/kv-rules/memory`.
  * @packageDocumentation
  */
-export { createMemoryClusterController } from "./memory-cluster-controller.ts";
-export { createMemoryKeyValueStore } from "./memory-key-value-store.ts";
-export type { MemoryClusterOptions } from "./memory-cluster-controller.ts";
-export type { MemoryKeyValueStoreOptions } from "./memory-key-value-store.ts";
+export { createMemoryClusterController, createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
+export type { MemoryClusterOptions, MemoryKeyValueStoreOptions } from "@aspenjs/kv-rules/memory";

@@ -4,7 +4,7 @@ import { everything, set } from "../../test/store-requests.ts";
 import { storeWithScan } from "../../test/store-with-scan.ts";
 import { AspenError } from "../errors/aspen-error.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
-import { createMemoryKeyValueStore } from "../memory/memory-key-value-store.ts";
+import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import type { ScanRequest } from "../reads/read.ts";
 import { createNamespace } from "./namespaces/namespace.ts";
 import { scanAll, scanPages } from "./scan-pages.ts";

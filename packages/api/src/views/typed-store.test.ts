@@ -5,7 +5,7 @@ import { treeSchema, type Tree } from "../../test/tree-schema.ts";
 import { AspenError } from "../errors/aspen-error.ts";
 import { AssertionFailure } from "../errors/assert.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
-import { createMemoryKeyValueStore } from "../memory/memory-key-value-store.ts";
+import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { json } from "./codecs/json-codec.ts";
 import { text } from "./codecs/text-codec.ts";
 import { createNamespace } from "./namespaces/namespace.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createMemoryKeyValueStore } from "../memory/memory-key-value-store.ts";
+import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { withStreams } from "./with-streams.ts";
 
 test("a store in memory takes and returns values piece by piece", async () => {

@@ -22,7 +22,7 @@ import {
   type Revision,
   type RevisionChanges,
 } from "@aspenjs/api";
-import type { ChangeRecorder } from "@aspenjs/api/rules";
+import type { ChangeRecorder } from "@aspenjs/kv-rules";
 import { changesByteLength, type SavedChanges } from "./change-row.ts";
 import { ChangeSegment, segmentBytesFor, type SegmentPart } from "./change-segment.ts";
 import { stateMachineLimits, type HistoryLimits } from "../limits.ts";

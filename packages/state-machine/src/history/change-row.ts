@@ -12,7 +12,7 @@ import {
   type KeyValueEntry,
   type Revision,
 } from "@aspenjs/api";
-import { changedKey } from "@aspenjs/api/rules";
+import { changedKey } from "@aspenjs/kv-rules";
 import { CellWriter, DecodeError, decodeRow, headLength, type RowReader } from "@aspenjs/codec";
 import { readKeyValueEntry } from "@aspenjs/protocol";
 import { stateMachineLimits } from "../limits.ts";

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import type { LogId, SnapshotMeta, StorageFault } from "@aspenjs/api";
-import { MemoryTable } from "@aspenjs/api/rules";
+import { MemoryTable } from "@aspenjs/kv-rules";
 import { canonicalChunks, readCanonicalState, type CanonicalState } from "../snapshots/canonical-state.ts";
 import type { StateLimits } from "../limits.ts";
 import { ReplicatedState } from "../replicated-state.ts";

@@ -19,7 +19,7 @@ import type {
   StoredLease,
   TakeSnapshotOutcome,
 } from "@aspenjs/api";
-import { scanTable } from "@aspenjs/api/rules";
+import { scanTable } from "@aspenjs/kv-rules";
 import { Blake3 } from "../snapshots/blake3.ts";
 import { decodeEntries } from "../decoded-entry.ts";
 import { isSameSnapshot } from "../snapshots/snapshot-meta.ts";

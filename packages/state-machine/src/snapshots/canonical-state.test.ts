@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import type { SavedLease } from "@aspenjs/api/rules";
+import type { SavedLease } from "@aspenjs/kv-rules";
 import { DecodeError, encodeRow } from "@aspenjs/codec";
 import { describe, expect, test } from "vitest";
 import { canonicalChunks, readCanonicalState, type CanonicalState } from "./canonical-state.ts";

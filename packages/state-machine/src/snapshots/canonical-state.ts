@@ -10,7 +10,7 @@
  *   5. `[4, membership, lastApplied term, lastApplied index, revision, logTimeMs, leasesExtendedAtMs]`
  */
 import { compareKeys, limits, type KeyValueEntry } from "@aspenjs/api";
-import type { SavedLease } from "@aspenjs/api/rules";
+import type { SavedLease } from "@aspenjs/kv-rules";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader, storedMembershipToRow } from "@aspenjs/codec";
 import { keyValueEntryRow, readKeyValueEntry } from "@aspenjs/protocol";
 import { changeHistoryProblem, keptChanges } from "../history/change-history.ts";

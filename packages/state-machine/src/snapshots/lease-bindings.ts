@@ -1,5 +1,5 @@
 import { limits, type KeyValueEntry, type LeaseId } from "@aspenjs/api";
-import type { SavedLease } from "@aspenjs/api/rules";
+import type { SavedLease } from "@aspenjs/kv-rules";
 
 /**
  * What contradicts AL3 and AL4 between the leases and keys of a stored state; `undefined` when nothing does. A damaged

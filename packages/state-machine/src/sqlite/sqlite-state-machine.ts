@@ -29,7 +29,7 @@ import {
   type StoredLease,
   type TakeSnapshotOutcome,
 } from "@aspenjs/api";
-import { scanTable } from "@aspenjs/api/rules";
+import { scanTable } from "@aspenjs/kv-rules";
 import { decodeEntries } from "../decoded-entry.ts";
 import { stateMachineLimits } from "../limits.ts";
 import { snapshotOrderProblem } from "../snapshots/snapshot-meta.ts";

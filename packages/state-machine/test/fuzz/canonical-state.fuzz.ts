@@ -1,5 +1,5 @@
 import { limits } from "@aspenjs/api";
-import { LeaseTable } from "@aspenjs/api/rules";
+import { LeaseTable } from "@aspenjs/kv-rules";
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { canonicalChunks, readCanonicalState, type CanonicalState } from "../../src/snapshots/canonical-state.ts";

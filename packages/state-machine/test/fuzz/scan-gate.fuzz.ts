@@ -3,13 +3,14 @@ import {
   compareKeys,
   encodeContinuation,
   limits,
+  prefixEnd,
   READ_CONSISTENCIES,
   scanQuery,
   type KeyRange,
   type ScanQuery,
   type ScanRequest,
 } from "@aspenjs/api";
-import { prefixEnd, scanBounds } from "@aspenjs/api/rules";
+import { scanBounds } from "@aspenjs/kv-rules";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
 
@@ -68,7 +69,7 @@ export const target = defineTarget<ScanQuery>({
     },
     {
       name: "the end of a prefix is a surrogate",
-      file: "packages/api/src/rules/keys/key-bounds.ts",
+      file: "packages/api/src/entries/key-range.ts",
       find: "const raised = last + 1 === SURROGATE_FIRST ? SURROGATE_LAST + 1 : last + 1;",
       replace: "const raised = last + 1;",
     },

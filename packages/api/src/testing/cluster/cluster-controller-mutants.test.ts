@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import type { ClusterController } from "../../cluster/cluster-controller.ts";
 import type { ClusterState } from "../../cluster/cluster-state.ts";
 import { type NodeRecord, compareNodeIds } from "../../membership/node-record.ts";
-import { createMemoryClusterController } from "../../memory/memory-cluster-controller.ts";
+import { createMemoryClusterController } from "@aspenjs/kv-rules/memory";
 import { failingCases } from "../acceptance-case.ts";
 import { clusterControllerCases } from "./cluster-controller-cases.ts";
 import type { ClusterControllerSubject } from "./cluster-controller-subject.ts";

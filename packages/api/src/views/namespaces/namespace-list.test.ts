@@ -3,7 +3,7 @@ import { collected } from "../../../test/collected.ts";
 import { set } from "../../../test/store-requests.ts";
 import { storeWithScan } from "../../../test/store-with-scan.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
-import { createMemoryKeyValueStore } from "../../memory/memory-key-value-store.ts";
+import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import type { ScanRequest } from "../../reads/read.ts";
 import { listNamespaces, type ListNamespacesRequest } from "./namespace-list.ts";
 import { createNamespace } from "./namespace.ts";

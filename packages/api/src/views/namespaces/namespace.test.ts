@@ -4,7 +4,7 @@ import { bytes, everything, set } from "../../../test/store-requests.ts";
 import type { KeyRange } from "../../entries/key-range.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { limits } from "../../limits.ts";
-import { createMemoryKeyValueStore } from "../../memory/memory-key-value-store.ts";
+import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { keyValueStoreCases } from "../../testing/key-value-store-cases.ts";
 import type { TransactionOperation } from "../../writes/transaction.ts";
 import { createNamespace } from "./namespace.ts";

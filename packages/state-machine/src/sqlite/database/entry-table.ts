@@ -1,5 +1,5 @@
 import type { KeyValueEntry, LeaseId, Revision } from "@aspenjs/api";
-import type { EntryOrder, KeyBounds } from "@aspenjs/api/rules";
+import type { EntryOrder, KeyBounds } from "@aspenjs/kv-rules";
 import type { Database, Statement } from "better-sqlite3";
 import { DamagedEntryError } from "../sqlite-fault.ts";
 import { CRC32_RANGE, entryChecksum, numbersChecksum, plainBytes } from "./checksums.ts";

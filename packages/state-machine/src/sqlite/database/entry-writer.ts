@@ -1,5 +1,5 @@
 import type { KeyValueEntry, Revision } from "@aspenjs/api";
-import type { KeyBounds } from "@aspenjs/api/rules";
+import type { KeyBounds } from "@aspenjs/kv-rules";
 import type { Database, Statement } from "better-sqlite3";
 import { entryChecksum } from "./checksums.ts";
 import { ABOVE_ALL_KEYS, blockRow, damagedIndex, hashOf, isWithin, KeyBlocks, type KeyBlock } from "./key-blocks.ts";

@@ -7,7 +7,7 @@
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
 import { compareKeys, type Revision } from "@aspenjs/api";
-import type { KeyBounds } from "@aspenjs/api/rules";
+import type { KeyBounds } from "@aspenjs/kv-rules";
 import type { Database, Statement } from "better-sqlite3";
 import { DamagedEntryError } from "../sqlite-fault.ts";
 import { plainBytes } from "./checksums.ts";

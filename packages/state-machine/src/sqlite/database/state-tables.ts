@@ -1,6 +1,6 @@
 import type { Buffer } from "node:buffer";
 import type { LeaseId, LogId, LogIndex, StoredMembership } from "@aspenjs/api";
-import type { SavedLease } from "@aspenjs/api/rules";
+import type { SavedLease } from "@aspenjs/kv-rules";
 import { decodeRow, encodeRow, storedMembershipToRow } from "@aspenjs/codec";
 import type { Database } from "better-sqlite3";
 import { stateMachineLimits } from "../../limits.ts";

@@ -1,6 +1,6 @@
 import { compareKeys, type KeyValueEntry } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/api/deterministic";
-import { MemoryTable, type KeyBounds, type KeyValueTable } from "@aspenjs/api/rules";
+import { MemoryTable, type KeyBounds, type KeyValueTable } from "@aspenjs/kv-rules";
 import { expect, test } from "vitest";
 import { Memtable, type TableBelow } from "./memtable.ts";
 

@@ -8,7 +8,7 @@
  * MM3  The entry below a row is never read: it may be damaged, and is about to be replaced.
  */
 import { assert, compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/api";
-import { SortedKeys, type EntryOrder, type KeyBounds, type KeyValueTable } from "@aspenjs/api/rules";
+import { SortedKeys, type EntryOrder, type KeyBounds, type KeyValueTable } from "@aspenjs/kv-rules";
 import type { EntryCache } from "./entry-cache.ts";
 import { EntryRecords, HAS_LEASE, IS_BELOW, IS_DELETED, LEASE_ID, recordBytes } from "./entry-records.ts";
 import { hashOf } from "./key-hash.ts";

@@ -1,6 +1,6 @@
 /** Finds the ranges of keys to which the WHERE clause of a query limits it. */
 import { compareKeys, type SqlParameter } from "@aspenjs/api";
-import type { KeyBounds } from "@aspenjs/api/rules";
+import type { KeyBounds } from "@aspenjs/kv-rules";
 import { clausesOf, tokensOf, type Token } from "./select-clauses.ts";
 
 const EVERY_KEY: readonly KeyBounds[] = [{ lower: "", upper: undefined }];

@@ -5,7 +5,7 @@
  * query verifies a bounded number of entries, with the code that other reads use.
  */
 import type { LogIndex, Revision, SqlCell, SqlReading } from "@aspenjs/api";
-import type { KeyBounds } from "@aspenjs/api/rules";
+import type { KeyBounds } from "@aspenjs/kv-rules";
 import type { ColumnDefinition, Database } from "better-sqlite3";
 import { contentCrc } from "../database/checksums.ts";
 import { EntryTable } from "../database/entry-table.ts";

@@ -8,7 +8,7 @@
  * reads the rows as they are stored.
  */
 import { Buffer } from "node:buffer";
-import { userKeyBounds, type KeyBounds } from "@aspenjs/api/rules";
+import { userKeyBounds, type KeyBounds } from "@aspenjs/kv-rules";
 
 export const VIEWED_TABLES: readonly string[] = ["entries", "leases", "applied"];
 

@@ -1,14 +1,4 @@
-import { unreachable } from "../../errors/assert.ts";
-import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
-import { limits } from "../../limits.ts";
-import type {
-  Compare,
-  CompareOperator,
-  NumberTarget,
-  OperationResult,
-  TransactionCommand,
-  TransactionOperation,
-} from "../../writes/transaction.ts";
+import { limits, unreachable, type Compare, type CompareOperator, type KeyValueEntry, type NumberTarget, type OperationResult, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import { scanTable } from "../keys/scan-page.ts";
 import type { ChangeContext, KeyChanges, Refused } from "./key-changes.ts";

@@ -1,9 +1,5 @@
 /** How leases are renewed, and how they end: by expiry or by revocation. */
-import { assert, unreachable } from "../../errors/assert.ts";
-import type { LeaseId } from "../../leases/lease.ts";
-import { limits } from "../../limits.ts";
-import type { LeaseAction } from "../../log/log-record.ts";
-import type { CommandResult } from "../../ports/key-value-state-machine.ts";
+import { assert, limits, unreachable, type CommandResult, type LeaseAction, type LeaseId } from "@aspenjs/api";
 import { KeyChanges, type ChangeContext } from "../commands/key-changes.ts";
 
 type LeasesTouched = Extract<CommandResult, { readonly kind: "leasesTouched" }>;

@@ -1,8 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { compareKeys } from "../../entries/key.ts";
-import type { ScanQuery } from "../../reads/read.ts";
-import { prefixEnd, scanBounds } from "./key-bounds.ts";
+import { compareKeys, type ScanQuery } from "@aspenjs/api";
+import { scanBounds } from "./key-bounds.ts";
 
 const nastyCharacter = fc.constantFrom(
   "\u0000",
@@ -18,36 +17,6 @@ const text = fc.oneof(
   fc.array(nastyCharacter, { maxLength: 4 }).map((characters) => characters.join("")),
   fc.string({ unit: "binary", maxLength: 6 }),
 );
-
-describe("prefixEnd", () => {
-  test.each([
-    ["a", "b"],
-    ["a\u007f", "a\u0080"],
-    ["a\ud7ff", "a\ue000"],
-    ["a\uFFFF", "a\u{10000}"],
-    ["a\u{10FFFF}", "b"],
-    ["a\u{10FFFF}\u{10FFFF}", "b"],
-    ["a\u0000", "a\u0001"],
-  ])("of %j is %j", (prefix, end) => {
-    expect(prefixEnd(prefix)).toBe(end);
-  });
-
-  test.each(["", "\u{10FFFF}", "\u{10FFFF}\u{10FFFF}"])("of %j is nothing", (prefix) => {
-    expect(prefixEnd(prefix)).toBeUndefined();
-  });
-
-  test("a text is between a prefix and its end exactly when it starts with the prefix", () => {
-    fc.assert(
-      fc.property(text, text, fc.boolean(), (prefix, other, isExtended) => {
-        const candidate = isExtended ? prefix + other : other;
-        const end = prefixEnd(prefix);
-        const isBetween = compareKeys(candidate, prefix) >= 0 && (end === undefined || compareKeys(candidate, end) < 0);
-        expect(isBetween).toBe(candidate.startsWith(prefix));
-      }),
-      { numRuns: 500 },
-    );
-  });
-});
 
 describe("scanBounds", () => {
   const query = (options: Partial<ScanQuery>): ScanQuery => ({

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { SeededRandom } from "../../deterministic/seeded-random.ts";
-import { compareKeys } from "../../entries/key.ts";
+import { compareKeys } from "@aspenjs/api";
+import { SeededRandom } from "@aspenjs/api/deterministic";
 import { SortedKeys } from "./sorted-keys.ts";
 
 describe("sorted keys", () => {

@@ -1,6 +1,4 @@
-import { assert } from "../../errors/assert.ts";
-import type { LeaseId } from "../../leases/lease.ts";
-import { limits } from "../../limits.ts";
+import { assert, limits, type LeaseId } from "@aspenjs/api";
 
 /**
  * The numbers of all leases, in one ascending array. A free number is found by binary search: a few large transactions

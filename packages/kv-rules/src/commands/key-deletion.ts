@@ -1,7 +1,4 @@
-import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
-import { compareKeys } from "../../entries/key.ts";
-import { limits } from "../../limits.ts";
-import type { KeyRange } from "../../entries/key-range.ts";
+import { compareKeys, limits, type KeyRange, type KeyValueEntry } from "@aspenjs/api";
 import { userKeyBounds } from "../keys/key-bounds.ts";
 import type { ChangeContext, KeyChanges, Refused } from "./key-changes.ts";
 

@@ -1,10 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { AspenError } from "../errors/aspen-error.ts";
-import type { KeyValueStore } from "../key-value-store.ts";
-import { limits } from "../limits.ts";
-import type { ReadConsistency, ReadFallback, ReadOptions, ScanRequest } from "../reads/read.ts";
-import { keyValueStoreCases } from "../testing/key-value-store-cases.ts";
-import { memorySubject } from "../../test/memory-subject.ts";
+import { AspenError, limits, type KeyValueStore, type ReadConsistency, type ReadFallback, type ReadOptions, type ScanRequest } from "@aspenjs/api";
+import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { keyValueStoreCases, type KeyValueStoreSubject } from "@aspenjs/api/testing";
 import { createMemoryKeyValueStore } from "./memory-key-value-store.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
@@ -15,6 +12,11 @@ async function codeOf(call: Promise<unknown>): Promise<string> {
     (reason: unknown) => reason,
   );
   return error instanceof AspenError ? error.code : String(error);
+}
+
+function memorySubject(): KeyValueStoreSubject {
+  const clock = createVirtualClock();
+  return { store: createMemoryKeyValueStore({ clock }), pass: (durationMs) => clock.advance(durationMs) };
 }
 
 describe("the acceptance suite", () => {

@@ -1,5 +1,4 @@
-import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
-import type { LeaseId } from "../../leases/lease.ts";
+import type { KeyValueEntry, LeaseId } from "@aspenjs/api";
 import type { KeyBounds } from "./key-bounds.ts";
 
 export interface EntryOrder {

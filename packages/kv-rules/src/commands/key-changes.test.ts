@@ -1,7 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
-import type { KeyChange } from "../../watches/watch.ts";
-import type { WriteCommand } from "../../writes/write-command.ts";
+import type { KeyChange, KeyValueEntry, WriteCommand } from "@aspenjs/api";
 import { MemoryTable } from "../keys/memory-table.ts";
 import { LeaseTable } from "../leases/lease-table.ts";
 import { netChanges, type KeyStep } from "./key-changes.ts";

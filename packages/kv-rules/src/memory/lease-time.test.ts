@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { createVirtualClock, type VirtualClock } from "../deterministic/virtual-clock.ts";
-import type { KeyValueStore } from "../key-value-store.ts";
+import type { KeyValueStore } from "@aspenjs/api";
+import { createVirtualClock, type VirtualClock } from "@aspenjs/api/deterministic";
 import { createMemoryKeyValueStore } from "./memory-key-value-store.ts";
 
 const set = (key: string) => ({ kind: "set", key, value: new Uint8Array() }) as const;

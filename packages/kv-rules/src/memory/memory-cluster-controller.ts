@@ -1,27 +1,5 @@
-import { assert } from "../errors/assert.ts";
-import { AspenError } from "../errors/aspen-error.ts";
-import type { CallOptions } from "../call-options.ts";
-import type {
-  AddLearnerOptions,
-  ChangeMembershipOptions,
-  ClusterController,
-  PromoteLearnerOptions,
-} from "../cluster/cluster-controller.ts";
-import type { ClusterState, LatencySummary, LeaderInfo, NodeMetrics, PeerMetrics } from "../cluster/cluster-state.ts";
-import { limits } from "../limits.ts";
-import { LOG_ID_ZERO, type LogId, type LogIndex, type Term } from "../log/log-id.ts";
-import { findNodeRecord, memberIds, membershipProblem, type Membership } from "../membership/membership.ts";
-import { type NodeRecord, type NodeId, assertNodeRecord } from "../membership/node-record.ts";
+import { AspenError, assert, assertNodeRecord, findNodeRecord, limits, LOG_ID_ZERO, memberIds, membershipOf, membershipProblem, requireMember, requireVoter, withLearner, withoutNode, withPromoted, withVoters, type AddLearnerOptions, type CallOptions, type ChangeMembershipOptions, type ClusterController, type ClusterState, type LatencySummary, type LeaderInfo, type LogId, type LogIndex, type Membership, type NodeId, type NodeMetrics, type NodeRecord, type PeerMetrics, type PromoteLearnerOptions, type Term } from "@aspenjs/api";
 import { assertStillWanted } from "./call-gate.ts";
-import {
-  membershipOf,
-  requireMember,
-  requireVoter,
-  withLearner,
-  withoutNode,
-  withPromoted,
-  withVoters,
-} from "../membership/membership-change.ts";
 
 export interface MemoryClusterOptions {
   readonly clusterId?: string;

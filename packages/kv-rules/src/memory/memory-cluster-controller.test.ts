@@ -1,9 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { ClusterController } from "../cluster/cluster-controller.ts";
-import { limits } from "../limits.ts";
-import type { NodeRecord } from "../membership/node-record.ts";
-import { clusterControllerCases } from "../testing/cluster/cluster-controller-cases.ts";
-import type { ClusterControllerSubject } from "../testing/cluster/cluster-controller-subject.ts";
+import { limits, type ClusterController, type NodeRecord } from "@aspenjs/api";
+import { clusterControllerCases, type ClusterControllerSubject } from "@aspenjs/api/testing";
 import { createMemoryClusterController, type MemoryClusterOptions } from "./memory-cluster-controller.ts";
 
 const node = (nodeId: number): NodeRecord => ({ nodeId, peerId: `peer-${nodeId}`, addresses: [`/memory/${nodeId}`] });

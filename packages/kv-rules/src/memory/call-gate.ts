@@ -1,5 +1,4 @@
-import { abandonedError } from "../errors/aspen-error.ts";
-import type { CallOptions } from "../call-options.ts";
+import { abandonedError, type CallOptions } from "@aspenjs/api";
 
 /**
  * A call in memory ends at once, so no deadline can pass; only a caller that gave up before it began is refused.

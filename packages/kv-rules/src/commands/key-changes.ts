@@ -1,11 +1,4 @@
-import { assert } from "../../errors/assert.ts";
-import type { KeyValueEntry, Revision } from "../../entries/key-value-entry.ts";
-import { compareKeys, utf8ByteLength } from "../../entries/key.ts";
-import type { LeaseBinding, LeaseId } from "../../leases/lease.ts";
-import { limits } from "../../limits.ts";
-import type { LogIndex } from "../../log/log-id.ts";
-import type { KeyChange } from "../../watches/watch.ts";
-import type { WriteRefusal } from "../../writes/write-refusal.ts";
+import { assert, compareKeys, limits, utf8ByteLength, type KeyChange, type KeyValueEntry, type LeaseBinding, type LeaseId, type LogIndex, type Revision, type WriteRefusal } from "@aspenjs/api";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import type { LeaseTable, SavedLease } from "../leases/lease-table.ts";
 

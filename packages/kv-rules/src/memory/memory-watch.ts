@@ -1,10 +1,6 @@
-import { abandonedError, AspenError } from "../errors/aspen-error.ts";
-import type { Revision } from "../entries/key-value-entry.ts";
-import type { CancelTimer, Clock } from "../ports/clock.ts";
-import { changedKey, type ChangeRecorder } from "../rules/commands/key-changes.ts";
-import { copyOf } from "../rules/keys/memory-table.ts";
-import { isWatched } from "../watches/watch-validation.ts";
-import type { KeyChange, RevisionChanges, Watch, WatchBatch, WatchRequest } from "../watches/watch.ts";
+import { abandonedError, AspenError, isWatched, type CancelTimer, type Clock, type KeyChange, type Revision, type RevisionChanges, type Watch, type WatchBatch, type WatchRequest } from "@aspenjs/api";
+import { changedKey, type ChangeRecorder } from "../commands/key-changes.ts";
+import { copyOf } from "../keys/memory-table.ts";
 
 /** The changes of every revision since the first one, and the watches that wait for the next. */
 export class MemoryHistory implements ChangeRecorder {

@@ -1,41 +1,10 @@
-import type { CallOptions } from "../call-options.ts";
-import { encodeContinuation } from "../reads/continuation.ts";
-import { assertUserKey } from "../entries/key.ts";
-import type { KeyValueStore } from "../key-value-store.ts";
-import { assertLeaseId } from "../leases/lease-validation.ts";
-import type { GetLeaseRequest, GetLeaseResult, ListLeasesRequest, ListLeasesResult } from "../reads/lease-read.ts";
-import type { LeaseId, LeaseStatus } from "../leases/lease.ts";
-import { limits } from "../limits.ts";
-import type { Clock } from "../ports/clock.ts";
-import type { StoredLease } from "../ports/key-value-state-machine.ts";
-import type {
-  GetMultiRequest,
-  GetMultiResult,
-  GetRequest,
-  GetResult,
-  ReadLabel,
-  ScanRequest,
-  ScanResult,
-} from "../reads/read.ts";
-import {
-  assertLeasePosition,
-  assertReadEntries,
-  assertReadKeys,
-  assertReadOptions,
-  assertScanLimit,
-  scanQuery,
-} from "../reads/read-validation.ts";
-import type { ChangeContext } from "../rules/commands/key-changes.ts";
-import { applyLeaseAction } from "../rules/leases/lease-actions.ts";
-import { applyWrite } from "../rules/commands/write-interpreter.ts";
-import { copyOf, MemoryTable } from "../rules/keys/memory-table.ts";
-import { scanTable } from "../rules/keys/scan-page.ts";
-import { LeaseTable } from "../rules/leases/lease-table.ts";
-import { assertWatchRequest } from "../watches/watch-validation.ts";
-import type { Watch, WatchRequest } from "../watches/watch.ts";
-import type { WriteCommand, WriteResultOf } from "../writes/write-command.ts";
-import { assertWriteCommand } from "../writes/write-validation.ts";
-import { writeRefusalError } from "../writes/write-refusal.ts";
+import { assertLeaseId, assertLeasePosition, assertReadEntries, assertReadKeys, assertReadOptions, assertScanLimit, assertUserKey, assertWatchRequest, assertWriteCommand, encodeContinuation, limits, scanQuery, writeRefusalError, type CallOptions, type Clock, type GetLeaseRequest, type GetLeaseResult, type GetMultiRequest, type GetMultiResult, type GetRequest, type GetResult, type KeyValueStore, type LeaseId, type LeaseStatus, type ListLeasesRequest, type ListLeasesResult, type ReadLabel, type ScanRequest, type ScanResult, type StoredLease, type Watch, type WatchRequest, type WriteCommand, type WriteResultOf } from "@aspenjs/api";
+import type { ChangeContext } from "../commands/key-changes.ts";
+import { applyLeaseAction } from "../leases/lease-actions.ts";
+import { applyWrite } from "../commands/write-interpreter.ts";
+import { copyOf, MemoryTable } from "../keys/memory-table.ts";
+import { scanTable } from "../keys/scan-page.ts";
+import { LeaseTable } from "../leases/lease-table.ts";
 import { assertStillWanted } from "./call-gate.ts";
 import { MemoryHistory, MemoryWatch } from "./memory-watch.ts";
 

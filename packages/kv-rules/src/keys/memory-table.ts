@@ -1,6 +1,4 @@
-import { compareKeys } from "../../entries/key.ts";
-import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
-import type { LeaseId } from "../../leases/lease.ts";
+import { compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/api";
 import type { KeyBounds } from "./key-bounds.ts";
 import type { EntryOrder, KeyValueTable } from "./key-value-table.ts";
 import { SortedKeys } from "./sorted-keys.ts";

@@ -10,11 +10,7 @@
  * AL3  Keys are bound to existing leases only: when a lease ends, its keys are deleted.
  * AL4  A key's own lease, made by the command that set the key, ends when the key is changed or deleted.
  */
-import { assert } from "../../errors/assert.ts";
-import type { LeaseId } from "../../leases/lease.ts";
-import { limits } from "../../limits.ts";
-import type { StoredLease } from "../../ports/key-value-state-machine.ts";
-import type { WriteRefusal } from "../../writes/write-refusal.ts";
+import { assert, limits, type LeaseId, type StoredLease, type WriteRefusal } from "@aspenjs/api";
 import { LeaseNumbers } from "./lease-numbers.ts";
 
 export interface SavedLease extends StoredLease {

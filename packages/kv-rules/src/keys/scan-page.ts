@@ -1,7 +1,4 @@
-import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
-import { utf8ByteLength } from "../../entries/key.ts";
-import { limits } from "../../limits.ts";
-import type { ScanPage, ScanQuery } from "../../reads/read.ts";
+import { limits, utf8ByteLength, type KeyValueEntry, type ScanPage, type ScanQuery } from "@aspenjs/api";
 import { scanBounds } from "./key-bounds.ts";
 import type { KeyValueTable } from "./key-value-table.ts";
 

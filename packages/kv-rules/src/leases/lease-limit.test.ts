@@ -1,8 +1,5 @@
 import { expect, test } from "vitest";
-import type { LeaseBinding } from "../../leases/lease.ts";
-import { limits } from "../../limits.ts";
-import type { TransactionOperation } from "../../writes/transaction.ts";
-import type { WriteCommand } from "../../writes/write-command.ts";
+import { limits, type LeaseBinding, type TransactionOperation, type WriteCommand } from "@aspenjs/api";
 import { applyWrite, type WriteOutcome } from "../commands/write-interpreter.ts";
 import { MemoryTable } from "../keys/memory-table.ts";
 import { LeaseTable } from "./lease-table.ts";

@@ -5,19 +5,7 @@
  * - Every result carries the store's revision after the command.
  * - A refused command has changed nothing.
  */
-import { unreachable } from "../../errors/assert.ts";
-import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
-import type { LeaseId } from "../../leases/lease.ts";
-import type {
-  CompareAndDeleteCommand,
-  CompareAndSwapCommand,
-  Expected,
-  LeaseGrantCommand,
-  SetCommand,
-  SetMultiCommand,
-  WriteCommand,
-  WriteResult,
-} from "../../writes/write-command.ts";
+import { unreachable, type CompareAndDeleteCommand, type CompareAndSwapCommand, type Expected, type KeyValueEntry, type LeaseGrantCommand, type LeaseId, type SetCommand, type SetMultiCommand, type WriteCommand, type WriteResult } from "@aspenjs/api";
 import { KeyChanges, type ChangeContext, type Refused } from "./key-changes.ts";
 import { deleteKeys, deleteRange, type DeleteOutcome } from "./key-deletion.ts";
 import { endLease } from "../leases/lease-actions.ts";
