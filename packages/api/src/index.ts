@@ -50,13 +50,15 @@ export { limits } from "./limits.ts";
 
 export { assertKeyRange, prefixEnd, type KeyRange } from "./entries/key-range.ts";
 export type { KeyValueEntry, KeyValuePair, Revision } from "./entries/key-value-entry.ts";
-export { mapCommandValues, visitCommandValues, type ValueUse } from "./blobs/command-values.ts";
 export { decodeValueBlob, encodeValueBlob, VALUE_BLOB_START, withValueBlob } from "./blobs/blob-reference.ts";
 export { blobReaderOf, withWholeValues, type ReadBlob } from "./blobs/whole-values.ts";
 export type { ValueBlob } from "./blobs/value-blob.ts";
 export { assertUserKey, compareKeys, SYSTEM_KEY_PREFIX, utf8ByteLength } from "./entries/key.ts";
 
-export { changesKeyTwice, transactionByteLength } from "./writes/transaction-validation.ts";
+export { addsData, assertWriteCommand, describeCommand, filterCommand, mapCommand } from "./writes/any-command.ts";
+export { mapCommandValues, mapResult, namesKeys, reachOfWrite, visitCommandValues } from "./writes/any-command.ts";
+export { changesKeyTwice, entryOf, isWrite, transactionByteLength, type ByTag } from "./writes/definitions.ts";
+export type { FieldMap, ValueUse } from "./writes/field-scope.ts";
 export {
   COMPARE_OPERATORS,
   NUMBER_TARGETS,
@@ -92,7 +94,6 @@ export type {
   WriteResultOf,
 } from "./writes/write-command.ts";
 export { WRITE_REFUSALS, writeRefusalError, type WriteRefusal } from "./writes/write-refusal.ts";
-export { assertWriteCommand } from "./writes/write-validation.ts";
 
 export { decodeContinuation, encodeContinuation, type Continuation } from "./reads/continuation.ts";
 export type { GetLeaseRequest, GetLeaseResult, ListLeasesRequest, ListLeasesResult } from "./reads/lease-read.ts";

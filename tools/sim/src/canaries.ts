@@ -272,32 +272,31 @@ export const CANARIES: readonly SimulationCanary[] = [
   {
     name: "swap-refuses-what-is-there",
     why: "a compare-and-swap fails although the key is as expected",
-    file: `${RULES}/commands/write-interpreter.ts`,
+    file: `${RULES}/commands/conditions.ts`,
     find: "return actual !== undefined && actual.modRevision === expected.modRevision;",
     replace: "return actual !== undefined && actual.modRevision === expected.modRevision && actual.version !== 2;",
   },
   {
     name: "transaction-reads-another-version",
     why: "a transaction returns a wrong version of a key",
-    file: `${RULES}/commands/transaction-interpreter.ts`,
-    find: '      return { kind: "run", result: { kind: "get", entry } };',
-    replace:
-      '      return { kind: "run", result: { kind: "get", entry: entry && { ...entry, version: entry.version + 1 } } };',
+    file: `${RULES}/commands/write-interpreter.ts`,
+    find: 'return { kind: "get", entry };',
+    replace: 'return { kind: "get", entry: entry && { ...entry, version: entry.version + 1 } };',
   },
   {
     name: "transaction-takes-any-compare",
     why: "a transaction with several compares succeeds although one is false",
-    file: `${RULES}/commands/transaction-interpreter.ts`,
+    file: `${RULES}/commands/write-interpreter.ts`,
     find: "const succeeded = allHold(compares, context);",
     replace: "const succeeded = compares.length !== 1 || allHold(compares, context);",
   },
   {
     name: "transaction-torn",
     why: "a transaction applies only the first of its changes",
-    file: `${RULES}/commands/transaction-interpreter.ts`,
-    find: "const outcome = changes.set(operation.key, operation.value, operation);",
+    file: `${RULES}/commands/write-interpreter.ts`,
+    find: "const outcome = changes.set(step.key, step.value, step);",
     replace:
-      "const outcome = changes.count > 0 ? { kind: 'set' as const, previous: undefined } : changes.set(operation.key, operation.value, operation);",
+      "const outcome = changes.count > 0 ? { kind: 'set' as const, previous: undefined } : changes.set(step.key, step.value, step);",
   },
   {
     name: "lease-ended-unseen",

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { refusalOf } from "../../test/refusal-of.ts";
 import { AssertionFailure } from "../errors/assert.ts";
 import { limits } from "../limits.ts";
-import { assertTransaction } from "./transaction-validation.ts";
+import { assertTransaction } from "./definitions.ts";
 import type { Compare, TransactionCommand, TransactionOperation } from "./transaction.ts";
 
 const value = new Uint8Array([1, 2, 3]);

@@ -3,7 +3,7 @@ import { codeOf } from "../../test/refusal-of.ts";
 import { AssertionFailure } from "../errors/assert.ts";
 import { limits } from "../limits.ts";
 import type { WriteCommand } from "./write-command.ts";
-import { assertWriteCommand } from "./write-validation.ts";
+import { assertWriteCommand } from "./any-command.ts";
 
 const value = new Uint8Array([1, 2, 3]);
 const largest = new Uint8Array(limits.valueBytesMax);

@@ -13,8 +13,10 @@ import {
   encodeValueBlob,
   limits,
   mapCommandValues,
+  mapResult,
   visitCommandValues,
   withValueBlob,
+  type FieldMap,
   type KeyChange,
   type KeyValueEntry,
   type ValueBlob,
@@ -117,27 +119,8 @@ export function changesWithValueBlobs(changes: readonly KeyChange[]): readonly K
   });
 }
 
+const WITH_VALUE_BLOBS: FieldMap = { entry: withValueBlob };
+
 export function resultWithValueBlobs(result: WriteResult): WriteResult {
-  switch (result.kind) {
-    case "set":
-      return result.previous === undefined ? result : { ...result, previous: withValueBlob(result.previous) };
-    case "delete":
-      return result.previous === undefined ? result : { ...result, previous: withValueBlobs(result.previous) };
-    case "compare":
-      if (result.outcome === "ok" || result.actual === undefined) return result;
-      return { ...result, actual: withValueBlob(result.actual) };
-    case "transaction":
-      return {
-        ...result,
-        results: result.results.map((part) => {
-          if (part.kind === "get") return { ...part, entry: part.entry && withValueBlob(part.entry) };
-          if (part.kind === "scan") return { ...part, entries: withValueBlobs(part.entries) };
-          if (part.previous === undefined) return part;
-          if (part.kind === "set") return { ...part, previous: withValueBlob(part.previous) };
-          return { ...part, previous: withValueBlobs(part.previous) };
-        }),
-      };
-    default:
-      return result;
-  }
+  return mapResult(result, WITH_VALUE_BLOBS);
 }

@@ -2,12 +2,13 @@
 import {
   AspenError,
   decodeValueBlob,
+  isWrite,
   type ErrorDetails,
   type KeyChange,
   type KeyValueEntry,
   type LogRecord,
 } from "@aspenjs/api";
-import { isWrite, writtenBlobs } from "./written-blobs.ts";
+import { writtenBlobs } from "./written-blobs.ts";
 
 export function hasBlob(change: KeyChange): boolean {
   return (

@@ -9,6 +9,7 @@
 import {
   AspenError,
   decodeValueBlob,
+  isWrite,
   VALUE_BLOB_START,
   visitCommandValues,
   type Clock,
@@ -21,7 +22,6 @@ import {
 } from "@aspenjs/api";
 import type { BlobHold, BlobStore } from "@aspenjs/blobs";
 import { decodeLogCommand, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol";
-import { isWrite } from "./written-blobs.ts";
 
 interface NamingKey {
   /** Whether the key names the children of the blob, too. */

@@ -1,4 +1,4 @@
-import { decodeValueBlob, visitCommandValues, type LogAction, type ValueBlob, type WriteCommand } from "@aspenjs/api";
+import { decodeValueBlob, visitCommandValues, type ValueBlob, type WriteCommand } from "@aspenjs/api";
 
 /** The blobs that a command writes references to; `undefined` for most commands. */
 export function writtenBlobs(command: WriteCommand): readonly ValueBlob[] | undefined {
@@ -8,9 +8,4 @@ export function writtenBlobs(command: WriteCommand): readonly ValueBlob[] | unde
     if (blob !== undefined) (blobs ??= []).push(blob);
   });
   return blobs;
-}
-
-/** Whether clients can send this action of the log. */
-export function isWrite(action: LogAction): action is WriteCommand {
-  return action.kind !== "openSession" && action.kind !== "closeSession" && !action.kind.endsWith("Leases");
 }

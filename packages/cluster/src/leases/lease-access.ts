@@ -13,6 +13,7 @@
 import {
   AspenError,
   limits,
+  mapCommand,
   SYSTEM_KEY_PREFIX,
   type CommandResult,
   type KeyValueStateMachine,
@@ -21,7 +22,6 @@ import {
   type LeaseKeys,
   type LeaseRevokeCommand,
   type StoredLease,
-  type TransactionOperation,
   type WriteCommand,
 } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
@@ -110,18 +110,12 @@ export class LeaseAccess {
   /** The command as the ticket may send it (KA2). @throws AspenError as `usable` */
   async usableCommand(command: WriteCommand): Promise<WriteCommand> {
     if (this.#keyPrefixes.length === 0) return command;
-    switch (command.kind) {
-      case "set":
-        return this.#usableBinding(command);
-      case "transaction":
-        return {
-          ...command,
-          success: await this.#usableOperations(command.success),
-          failure: await this.#usableOperations(command.failure),
-        };
-      default:
-        return command;
-    }
+    const named: LeaseId[] = [];
+    mapCommand(command, { lease: (leaseId) => void named.push(leaseId) });
+    if (named.length === 0) return command;
+    const usable = new Map<LeaseId, LeaseId>();
+    for (const leaseId of named) usable.set(leaseId, await this.usable(leaseId));
+    return mapCommand(command, { lease: (leaseId) => usable.get(leaseId) });
   }
 
   async #own(leaseId: LeaseId): Promise<void> {
@@ -150,19 +144,6 @@ export class LeaseAccess {
     const first = keysOf(machine, leaseId, FIRST_KEYS);
     if (first.keyCount === 0 || !first.keys.every(isReached)) return false;
     return first.keyCount <= FIRST_KEYS || keysOf(machine, leaseId, first.keyCount).keys.every(isReached);
-  }
-
-  async #usableBinding<Binding extends { readonly leaseId?: LeaseId }>(binding: Binding): Promise<Binding> {
-    const { leaseId } = binding;
-    return leaseId === undefined ? binding : { ...binding, leaseId: await this.usable(leaseId) };
-  }
-
-  async #usableOperations(operations: readonly TransactionOperation[]): Promise<readonly TransactionOperation[]> {
-    const checked: TransactionOperation[] = [];
-    for (const operation of operations) {
-      checked.push(operation.kind === "set" ? await this.#usableBinding(operation) : operation);
-    }
-    return checked;
   }
 }
 

@@ -6,6 +6,7 @@
  * FS5  A node takes no entries and no snapshot that do not fit its disk, whatever the sender knows. It falls behind instead.
  */
 import {
+  addsData,
   AspenError,
   type CancelTimer,
   type LogStore,
@@ -21,7 +22,7 @@ import { MemberSpace, type MemberReading, type MemberSpaceDeps } from "./member-
 import { OwnSpace, type OwnReading, type OwnSpaceDeps } from "./own-space.ts";
 import { costOfWrite, verdictOf, type Cost } from "./space-budget.ts";
 import { SpaceLedger } from "./space-ledger.ts";
-import { addsData, mebibytes, spaceRefusal } from "./space-refusal.ts";
+import { mebibytes, spaceRefusal } from "./space-refusal.ts";
 import { encodeSpaceReport } from "./space-report.ts";
 
 export interface SpaceGuardDeps

@@ -1,24 +1,5 @@
-import { AspenError, type NodeId, type NodeSpace, type WriteCommand } from "@aspenjs/api";
+import { AspenError, type NodeId, type NodeSpace } from "@aspenjs/api";
 import type { Verdict } from "./space-budget.ts";
-
-/** A transaction counts if either branch sets a key, because only the state machine knows which one runs. */
-export function addsData(command: WriteCommand): boolean {
-  switch (command.kind) {
-    case "set":
-    case "setMulti":
-    case "compareAndSwap":
-    case "leaseGrant":
-      return true;
-    case "transaction":
-      return [command.success, command.failure].some((branch) => branch.some(({ kind }) => kind === "set"));
-    case "delete":
-    case "deleteMulti":
-    case "deleteRange":
-    case "compareAndDelete":
-    case "leaseRevoke":
-      return false;
-  }
-}
 
 /** Clients repeat the call after `retry`, and give up at once after `refuse`. */
 export function spaceRefusal(

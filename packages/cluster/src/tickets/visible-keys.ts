@@ -3,7 +3,7 @@
  * bound of the result is a bound of a visible prefix, or a bound of the range that lies within one, so it reveals no
  * other key. A range that reaches several prefixes stays one range, with the keys between them.
  */
-import { compareKeys, limits, SYSTEM_KEY_PREFIX, type KeyRange } from "@aspenjs/api";
+import { compareKeys, limits, prefixEnd, SYSTEM_KEY_PREFIX, type KeyRange } from "@aspenjs/api";
 
 /** From `start` (included) to `end` (excluded), or to the last possible key. */
 interface Interval {
@@ -47,7 +47,7 @@ export class VisibleKeys {
     const { end } = last;
     if (!isBefore(start, end)) return undefined;
     if (start === whole.start && end === whole.end) return range;
-    if (end === endOfPrefix(start) && this.#prefixes.includes(start)) return { kind: "prefix", prefix: start };
+    if (end === prefixEnd(start) && this.#prefixes.includes(start)) return { kind: "prefix", prefix: start };
     return { kind: "range", start, end: end ?? AFTER_ALL };
   }
 }
@@ -57,19 +57,10 @@ function intervalOf(range: KeyRange): Interval {
 }
 
 function intervalOfPrefix(prefix: string): Interval {
-  return { start: prefix, end: endOfPrefix(prefix) };
+  return { start: prefix, end: prefixEnd(prefix) };
 }
 
-/** The least text greater than all that begin with the prefix; `undefined` if there is none. */
-export function endOfPrefix(prefix: string): string | undefined {
-  const codePoints = Array.from(prefix, (character) => character.codePointAt(0) ?? 0);
-  const position = codePoints.findLastIndex((codePoint) => codePoint < CODE_POINT_MAX);
-  const last = codePoints[position];
-  if (last === undefined) return undefined;
-  // Code points from U+D800 to U+DFFF are halves of surrogate pairs, and no characters.
-  const next = last === 0xd7ff ? 0xe000 : last + 1;
-  return String.fromCodePoint(...codePoints.slice(0, position), next);
-}
+export { prefixEnd as endOfPrefix };
 
 function intersection(left: Interval, right: Interval): readonly Interval[] {
   const start = compareKeys(left.start, right.start) < 0 ? right.start : left.start;

@@ -114,9 +114,9 @@ export const target = defineTarget<Scoped>({
     },
     {
       name: "one branch of a transaction is not looked at",
-      file: "packages/cluster/src/tickets/key-scope.ts",
-      find: "const operations = [...success, ...failure];",
-      replace: "const operations = [...success, ...failure.slice(0, 0)];",
+      file: "packages/api/src/writes/definitions.ts",
+      find: "failure: branchFields",
+      replace: "failure: (steps) => steps",
     },
   ],
 });

@@ -1,4 +1,16 @@
-import { assert, compareKeys, limits, utf8ByteLength, type KeyChange, type KeyValueEntry, type LeaseBinding, type LeaseId, type LogIndex, type Revision, type WriteRefusal } from "@aspenjs/api";
+import {
+  assert,
+  compareKeys,
+  limits,
+  utf8ByteLength,
+  type KeyChange,
+  type KeyValueEntry,
+  type LeaseBinding,
+  type LeaseId,
+  type LogIndex,
+  type Revision,
+  type WriteRefusal,
+} from "@aspenjs/api";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import type { LeaseTable, SavedLease } from "../leases/lease-table.ts";
 

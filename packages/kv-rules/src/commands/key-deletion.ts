@@ -1,10 +1,12 @@
-import { compareKeys, limits, type KeyRange, type KeyValueEntry } from "@aspenjs/api";
+import { compareKeys, limits, type DeleteRangeCommand, type KeyValueEntry } from "@aspenjs/api";
 import { userKeyBounds } from "../keys/key-bounds.ts";
 import type { ChangeContext, KeyChanges, Refused } from "./key-changes.ts";
 
 export type DeleteOutcome =
-  | { readonly kind: "deleted"; readonly deletedCount: number; readonly previous?: readonly KeyValueEntry[] }
+  | { readonly kind: "delete"; readonly deletedCount: number; readonly previous?: readonly KeyValueEntry[] }
   | Refused;
+
+export const RESULT_TOO_LARGE: Refused = { kind: "refused", reason: "resultTooLarge" };
 
 /** Previous entries are returned in key order. */
 export function deleteKeys(
@@ -19,24 +21,23 @@ export function deleteKeys(
     if (entry === undefined) continue;
     deletedCount += 1;
     if (isPreviousWanted !== true) continue;
-    if (!changes.addToResult(entry)) return { kind: "refused", reason: "resultTooLarge" };
+    if (!changes.addToResult(entry)) return RESULT_TOO_LARGE;
     previous.push(entry);
   }
-  if (isPreviousWanted !== true) return { kind: "deleted", deletedCount };
-  return { kind: "deleted", deletedCount, previous: previous.sort((left, right) => compareKeys(left.key, right.key)) };
+  if (isPreviousWanted !== true) return { kind: "delete", deletedCount };
+  return { kind: "delete", deletedCount, previous: previous.sort((left, right) => compareKeys(left.key, right.key)) };
 }
 
 export function deleteRange(
-  range: KeyRange,
-  isPreviousWanted: boolean | undefined,
-  { table }: ChangeContext,
+  { range, returnPrevious }: DeleteRangeCommand,
   changes: KeyChanges,
+  { table }: ChangeContext,
 ): DeleteOutcome {
   const bounds = userKeyBounds(range);
-  if (bounds === undefined) return deleteKeys([], isPreviousWanted, changes);
+  if (bounds === undefined) return deleteKeys([], returnPrevious, changes);
   const room = limits.changedKeysMax - changes.rangedKeyCount;
   const keys = Array.from(table.entriesIn(bounds, { reverse: false, keysOnly: true }, room + 1), ({ key }) => key);
   if (keys.length > room) return { kind: "refused", reason: "tooManyKeys" };
   changes.rangedKeyCount += keys.length;
-  return deleteKeys(keys, isPreviousWanted, changes);
+  return deleteKeys(keys, returnPrevious, changes);
 }

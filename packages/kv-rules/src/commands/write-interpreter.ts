@@ -1,26 +1,146 @@
 /**
- * What each write does to the keys.
+ * What each write and each step of a transaction does to the keys.
  *
  * - A command that changes at least one key takes the next revision; any other takes none.
  * - Every result carries the store's revision after the command.
  * - A refused command has changed nothing.
  */
-import { unreachable, type CompareAndDeleteCommand, type CompareAndSwapCommand, type Expected, type KeyValueEntry, type LeaseGrantCommand, type LeaseId, type SetCommand, type SetMultiCommand, type WriteCommand, type WriteResult } from "@aspenjs/api";
-import { KeyChanges, type ChangeContext, type Refused } from "./key-changes.ts";
-import { deleteKeys, deleteRange, type DeleteOutcome } from "./key-deletion.ts";
+import {
+  entryOf,
+  limits,
+  type ByTag,
+  type CompareAndDeleteCommand,
+  type CompareAndSwapCommand,
+  type CompareResult,
+  type DeleteResult,
+  type KeyValueEntry,
+  type OperationResult,
+  type SetCommand,
+  type TransactionOperation,
+  type WriteCommand,
+  type WriteResult,
+  type WriteResultOf,
+} from "@aspenjs/api";
+import { scanTable } from "../keys/scan-page.ts";
 import { endLease } from "../leases/lease-actions.ts";
-import { compareValues, runTransaction } from "./transaction-interpreter.ts";
+import { allHold, isExpected } from "./conditions.ts";
+import { KeyChanges, type ChangeContext, type Refused } from "./key-changes.ts";
+import { deleteKeys, deleteRange, RESULT_TOO_LARGE, type DeleteOutcome } from "./key-deletion.ts";
 
 export type WriteOutcome = { readonly kind: "written"; readonly result: WriteResult } | Refused;
 
+type Rule<Item, Result> = (item: Item, changes: KeyChanges, context: ChangeContext) => Result | Refused;
+
+export interface CommandRule<Command extends WriteCommand> {
+  /** Whether the command may be refused after it has changed keys, which then have to be restored. */
+  readonly isRefusedLate: (command: Command) => boolean;
+  readonly run: Rule<Command, WriteResultOf<Command>>;
+}
+
+type Commands = ByTag<WriteCommand, "kind">;
+type Steps = ByTag<TransactionOperation, "kind">;
+
+const COMMANDS: { readonly [Kind in keyof Commands]: CommandRule<Commands[Kind]> } = {
+  set: {
+    isRefusedLate: () => false,
+    run: (command, changes) => {
+      const outcome = changes.set(command.key, command.value, command);
+      if (outcome.kind === "refused") return outcome;
+      const { previous } = outcome;
+      const result = { kind: "set", revision: changes.revision } as const;
+      return command.returnPrevious !== true || previous === undefined ? result : { ...result, previous };
+    },
+  },
+  setMulti: {
+    isRefusedLate: () => false,
+    run: ({ pairs }, changes) => {
+      for (const { key, value } of pairs) {
+        const outcome = changes.set(key, value);
+        if (outcome.kind === "refused") return outcome;
+      }
+      return { kind: "setMulti", revision: changes.revision };
+    },
+  },
+  delete: {
+    isRefusedLate: () => false,
+    run: ({ key, returnPrevious }, changes) => withRevision(deleteKeys([key], returnPrevious, changes), changes),
+  },
+  deleteMulti: {
+    isRefusedLate: ({ returnPrevious }) => returnPrevious === true,
+    run: ({ keys, returnPrevious }, changes) => withRevision(deleteKeys(keys, returnPrevious, changes), changes),
+  },
+  deleteRange: {
+    isRefusedLate: ({ returnPrevious }) => returnPrevious === true,
+    run: (command, changes, context) => withRevision(deleteRange(command, changes, context), changes),
+  },
+  compareAndSwap: { isRefusedLate: () => false, run: runCompare },
+  compareAndDelete: { isRefusedLate: () => false, run: runCompare },
+  transaction: {
+    isRefusedLate: () => true,
+    run: ({ compares, success, failure }, changes, context) => {
+      const succeeded = allHold(compares, context);
+      const results: OperationResult[] = [];
+      for (const step of succeeded ? success : failure) {
+        const run = entryOf(STEPS, step.kind) as Rule<TransactionOperation, OperationResult>;
+        const result = run(step, changes, context);
+        if (result.kind === "refused") return result;
+        results.push(result);
+      }
+      return { kind: "transaction", revision: changes.revision, succeeded, results };
+    },
+  },
+  leaseGrant: {
+    isRefusedLate: () => false,
+    run: ({ leaseId, ttlMs }, _changes, { leases, revision, index: firstNumber, logTimeMs }) => {
+      const outcome = leases.grant({ leaseId, firstNumber, ttlMs, logTimeMs, isOwnedByKey: false });
+      return outcome.kind === "refused" ? outcome : { kind: "leaseGrant", revision, leaseId: outcome.leaseId, ttlMs };
+    },
+  },
+  leaseRevoke: {
+    isRefusedLate: () => false,
+    run: ({ leaseId }, changes, context) => {
+      const wasGranted = context.leases.find(leaseId) !== undefined;
+      const deletedCount = wasGranted ? endLease(leaseId, context, changes) : 0;
+      return { kind: "leaseRevoke", revision: changes.revision, wasGranted, deletedCount };
+    },
+  },
+};
+
+/** A step counts every entry that it returns with `addToResult`. */
+const STEPS: { readonly [Kind in keyof Steps]: Rule<Steps[Kind], OperationResult> } = {
+  get: ({ key }, changes, { table }) => {
+    const entry = table.get(key);
+    if (entry !== undefined && !changes.addToResult(entry)) return RESULT_TOO_LARGE;
+    return { kind: "get", entry };
+  },
+  set: (step, changes) => {
+    const outcome = changes.set(step.key, step.value, step);
+    if (outcome.kind === "refused") return outcome;
+    const { previous } = outcome;
+    if (step.returnPrevious !== true || previous === undefined) return { kind: "set" };
+    return changes.addToResult(previous) ? { kind: "set", previous } : RESULT_TOO_LARGE;
+  },
+  delete: ({ key, returnPrevious }, changes) => deleteKeys([key], returnPrevious, changes),
+  deleteRange,
+  scan: ({ range, limit = limits.scanLimitDefault, reverse = false, keysOnly = false }, changes, { table }) => {
+    const page = scanTable(table, { range, limit, reverse, keysOnly, after: undefined });
+    return page.entries.every((entry) => changes.addToResult(entry)) ? { kind: "scan", ...page } : RESULT_TOO_LARGE;
+  },
+};
+
+/** Applies a valid command to the table and the leases, and records its changes in the history. */
 export function applyWrite(command: WriteCommand, context: ChangeContext): WriteOutcome {
   const plain = command.kind === "set" ? applyPlainSet(command, context) : undefined;
   if (plain !== undefined) return plain;
-  const changes = new KeyChanges(context, isRefusedLate(command));
-  const outcome = runWrite(command, context, changes);
-  if (outcome.kind === "refused") changes.undo();
-  else changes.keep();
-  return outcome;
+  const rule = entryOf(COMMANDS, command.kind) as CommandRule<WriteCommand>;
+  const changes = new KeyChanges(context, rule.isRefusedLate(command));
+  const result = rule.run(command, changes, context);
+  if (result.kind === "refused") {
+    changes.undo();
+    return result;
+  }
+  changes.keep();
+  return { kind: "written", result };
 }
 
 /**
@@ -49,107 +169,25 @@ function applyPlainSet(command: SetCommand, context: ChangeContext): WriteOutcom
   return { kind: "written", result: { kind: "set", revision } };
 }
 
-/** Whether the command may be refused after it has changed keys. */
-function isRefusedLate(command: WriteCommand): boolean {
-  if (command.kind === "transaction") return true;
-  return (command.kind === "deleteMulti" || command.kind === "deleteRange") && command.returnPrevious === true;
-}
-
-function runWrite(command: WriteCommand, context: ChangeContext, changes: KeyChanges): WriteOutcome {
-  switch (command.kind) {
-    case "set":
-      return runSet(command, changes);
-    case "setMulti":
-      return runSetMulti(command, changes);
-    case "delete":
-      return deleteResult(deleteKeys([command.key], command.returnPrevious, changes), changes);
-    case "deleteMulti":
-      return deleteResult(deleteKeys(command.keys, command.returnPrevious, changes), changes);
-    case "deleteRange":
-      return deleteResult(deleteRange(command.range, command.returnPrevious, context, changes), changes);
-    case "compareAndSwap":
-    case "compareAndDelete":
-      return runCompare(command, context, changes);
-    case "transaction": {
-      const outcome = runTransaction(command, context, changes);
-      if (outcome.kind === "refused") return outcome;
-      const { succeeded, results } = outcome;
-      return { kind: "written", result: { kind: "transaction", revision: changes.revision, succeeded, results } };
-    }
-    case "leaseGrant":
-      return runLeaseGrant(command, context);
-    case "leaseRevoke":
-      return runLeaseRevoke(command.leaseId, context, changes);
-    default:
-      return unreachable(command);
-  }
-}
-
-function deleteResult(outcome: DeleteOutcome, changes: KeyChanges): WriteOutcome {
+function withRevision(outcome: DeleteOutcome, { revision }: KeyChanges): DeleteResult | Refused {
   if (outcome.kind === "refused") return outcome;
-  const { deletedCount, previous } = outcome;
-  const result = { kind: "delete", revision: changes.revision, deletedCount } as const;
-  return { kind: "written", result: previous === undefined ? result : { ...result, previous } };
-}
-
-function runSet(command: SetCommand, changes: KeyChanges): WriteOutcome {
-  const outcome = changes.set(command.key, command.value, command);
-  if (outcome.kind === "refused") return outcome;
-  const { previous } = outcome;
-  const result = { kind: "set", revision: changes.revision } as const;
-  if (command.returnPrevious !== true || previous === undefined) return { kind: "written", result };
-  return { kind: "written", result: { ...result, previous } };
-}
-
-function runSetMulti({ pairs }: SetMultiCommand, changes: KeyChanges): WriteOutcome {
-  for (const { key, value } of pairs) {
-    const outcome = changes.set(key, value);
-    if (outcome.kind === "refused") return outcome;
-  }
-  return { kind: "written", result: { kind: "setMulti", revision: changes.revision } };
+  const { kind, deletedCount, previous } = outcome;
+  return previous === undefined ? { kind, revision, deletedCount } : { kind, revision, deletedCount, previous };
 }
 
 function runCompare(
   command: CompareAndSwapCommand | CompareAndDeleteCommand,
-  context: ChangeContext,
   changes: KeyChanges,
-): WriteOutcome {
+  context: ChangeContext,
+): CompareResult | Refused {
   const actual = context.table.get(command.key);
   if (!isExpected(actual, command.expected, context)) {
-    const { revision } = context;
-    return { kind: "written", result: { kind: "compare", outcome: "conflict", revision, actual } };
+    return { kind: "compare", outcome: "conflict", revision: context.revision, actual };
   }
   if (command.kind === "compareAndDelete") changes.delete(command.key);
   else {
     const outcome = changes.set(command.key, command.value);
     if (outcome.kind === "refused") return outcome;
   }
-  return { kind: "written", result: { kind: "compare", outcome: "ok", revision: changes.revision } };
-}
-
-function isExpected(actual: KeyValueEntry | undefined, expected: Expected, context: ChangeContext): boolean {
-  switch (expected.kind) {
-    case "absent":
-      return actual === undefined;
-    case "value":
-      return actual !== undefined && compareValues(actual.value, expected.value, context) === 0;
-    case "modRevision":
-      return actual !== undefined && actual.modRevision === expected.modRevision;
-    default:
-      return unreachable(expected);
-  }
-}
-
-function runLeaseGrant({ leaseId, ttlMs }: LeaseGrantCommand, context: ChangeContext): WriteOutcome {
-  const { leases, revision, index: firstNumber, logTimeMs } = context;
-  const outcome = leases.grant({ leaseId, firstNumber, ttlMs, logTimeMs, isOwnedByKey: false });
-  if (outcome.kind === "refused") return outcome;
-  return { kind: "written", result: { kind: "leaseGrant", revision, leaseId: outcome.leaseId, ttlMs } };
-}
-
-function runLeaseRevoke(leaseId: LeaseId, context: ChangeContext, changes: KeyChanges): WriteOutcome {
-  const wasGranted = context.leases.find(leaseId) !== undefined;
-  const deletedCount = wasGranted ? endLease(leaseId, context, changes) : 0;
-  const { revision } = changes;
-  return { kind: "written", result: { kind: "leaseRevoke", revision, wasGranted, deletedCount } };
+  return { kind: "compare", outcome: "ok", revision: changes.revision };
 }

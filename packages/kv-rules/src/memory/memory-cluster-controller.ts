@@ -1,4 +1,36 @@
-import { AspenError, assert, assertNodeRecord, findNodeRecord, limits, LOG_ID_ZERO, memberIds, membershipOf, membershipProblem, requireMember, requireVoter, withLearner, withoutNode, withPromoted, withVoters, type AddLearnerOptions, type CallOptions, type ChangeMembershipOptions, type ClusterController, type ClusterState, type LatencySummary, type LeaderInfo, type LogId, type LogIndex, type Membership, type NodeId, type NodeMetrics, type NodeRecord, type PeerMetrics, type PromoteLearnerOptions, type Term } from "@aspenjs/api";
+import {
+  AspenError,
+  assert,
+  assertNodeRecord,
+  findNodeRecord,
+  limits,
+  LOG_ID_ZERO,
+  memberIds,
+  membershipOf,
+  membershipProblem,
+  requireMember,
+  requireVoter,
+  withLearner,
+  withoutNode,
+  withPromoted,
+  withVoters,
+  type AddLearnerOptions,
+  type CallOptions,
+  type ChangeMembershipOptions,
+  type ClusterController,
+  type ClusterState,
+  type LatencySummary,
+  type LeaderInfo,
+  type LogId,
+  type LogIndex,
+  type Membership,
+  type NodeId,
+  type NodeMetrics,
+  type NodeRecord,
+  type PeerMetrics,
+  type PromoteLearnerOptions,
+  type Term,
+} from "@aspenjs/api";
 import { assertStillWanted } from "./call-gate.ts";
 
 export interface MemoryClusterOptions {

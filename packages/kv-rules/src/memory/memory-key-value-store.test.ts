@@ -1,5 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { AspenError, limits, type KeyValueStore, type ReadConsistency, type ReadFallback, type ReadOptions, type ScanRequest } from "@aspenjs/api";
+import {
+  AspenError,
+  limits,
+  type KeyValueStore,
+  type ReadConsistency,
+  type ReadFallback,
+  type ReadOptions,
+  type ScanRequest,
+} from "@aspenjs/api";
 import { createVirtualClock } from "@aspenjs/api/deterministic";
 import { keyValueStoreCases, type KeyValueStoreSubject } from "@aspenjs/api/testing";
 import { createMemoryKeyValueStore } from "./memory-key-value-store.ts";

@@ -1,4 +1,16 @@
-import { abandonedError, AspenError, isWatched, type CancelTimer, type Clock, type KeyChange, type Revision, type RevisionChanges, type Watch, type WatchBatch, type WatchRequest } from "@aspenjs/api";
+import {
+  abandonedError,
+  AspenError,
+  isWatched,
+  type CancelTimer,
+  type Clock,
+  type KeyChange,
+  type Revision,
+  type RevisionChanges,
+  type Watch,
+  type WatchBatch,
+  type WatchRequest,
+} from "@aspenjs/api";
 import { changedKey, type ChangeRecorder } from "../commands/key-changes.ts";
 import { copyOf } from "../keys/memory-table.ts";
 

@@ -1,105 +1,179 @@
-/** The result of one write. Its entries are bounded together, in all its parts (PR1). */
-import { assert, limits, unreachable, type CompareResult, type WriteResult } from "@aspenjs/api";
+/** The result of each write and of each transaction step. The entries of a result are bounded together (PR1). */
+import {
+  assert,
+  limits,
+  mapResult,
+  type ByTag,
+  type CompareResult,
+  type KeyValueEntry,
+  type OperationResult,
+  type WriteResult,
+} from "@aspenjs/api";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
-import { entriesProblem, optionalEntryCell, readOptionalEntry } from "../fields/key-value-entry.ts";
+import {
+  entriesProblem,
+  keyValueEntryRow,
+  optionalEntryCell,
+  readEntries,
+  readOptionalEntry,
+} from "../fields/key-value-entry.ts";
 import { leaseIdCell, leaseTtlCell, readLeaseId, readLeaseTtl } from "../fields/lease.ts";
 import { integerCell } from "../fields/scalars.ts";
-import {
-  deletedCells,
-  entriesOfOperation,
-  operationResultRow,
-  readDeleted,
-  readOperationResult,
-} from "./operation-result.ts";
+import { kindOf, variantCodec } from "../fields/variant-codec.ts";
 
-const WRITE_RESULT_KIND_MAX = 7;
-const SET = 0;
-const SET_MULTI = 1;
-const DELETE = 2;
-const COMPARE_OK = 3;
-const COMPARE_CONFLICT = 4;
-const TRANSACTION = 5;
-const LEASE_GRANT = 6;
-const LEASE_REVOKE = 7;
+/** Each outcome of a compare has a code of its own. */
+type Results = Omit<ByTag<WriteResult, "kind">, "compare"> & ByTag<CompareResult, "outcome">;
+
+const resultCodec = variantCodec<Results>((result) => (result.kind === "compare" ? result.outcome : result.kind), {
+  set: {
+    code: 0,
+    row: (code, result) => [code, revisionCell(result), optionalEntryCell(result.previous)],
+    read: (row) => {
+      const revision = readRevision(row);
+      const previous = readOptionalEntry(row);
+      return previous === undefined ? { kind: "set", revision } : { kind: "set", revision, previous };
+    },
+  },
+  setMulti: {
+    code: 1,
+    row: (code, result) => [code, revisionCell(result)],
+    read: (row) => ({ kind: "setMulti", revision: readRevision(row) }),
+  },
+  delete: {
+    code: 2,
+    row: (code, result) => [code, revisionCell(result), ...deletedCells(result)],
+    read: (row) => ({ kind: "delete", revision: readRevision(row), ...readDeleted(row) }),
+  },
+  ok: {
+    code: 3,
+    row: (code, result) => [code, revisionCell(result)],
+    read: (row) => ({ kind: "compare", outcome: "ok", revision: readRevision(row) }),
+  },
+  conflict: {
+    code: 4,
+    row: (code, result) => [code, revisionCell(result), optionalEntryCell(result.actual)],
+    read: (row) => ({
+      kind: "compare",
+      outcome: "conflict",
+      revision: readRevision(row),
+      actual: readOptionalEntry(row),
+    }),
+  },
+  transaction: {
+    code: 5,
+    row: (code, result) => {
+      assert(result.results.length <= limits.transactionItemsMax, "every operation has one result");
+      return [code, revisionCell(result), result.succeeded, result.results.map((item) => stepResultCodec.row(item))];
+    },
+    read: (row) => ({
+      kind: "transaction",
+      revision: readRevision(row),
+      succeeded: row.boolean("succeeded"),
+      results: row.list("results", limits.transactionItemsMax, (items) => stepResultCodec.read(items.row("result"))),
+    }),
+  },
+  leaseGrant: {
+    code: 6,
+    row: (code, result) => [code, revisionCell(result), leaseIdCell(result.leaseId), leaseTtlCell(result.ttlMs)],
+    read: (row) => ({
+      kind: "leaseGrant",
+      revision: readRevision(row),
+      leaseId: readLeaseId(row),
+      ttlMs: readLeaseTtl(row),
+    }),
+  },
+  leaseRevoke: {
+    code: 7,
+    row: (code, result) => [code, revisionCell(result), result.wasGranted, countCell(result.deletedCount)],
+    read: (row) => ({
+      kind: "leaseRevoke",
+      revision: readRevision(row),
+      wasGranted: row.boolean("wasGranted"),
+      deletedCount: row.integer("deletedCount"),
+    }),
+  },
+});
+
+const stepResultCodec = variantCodec<ByTag<OperationResult, "kind">>(kindOf, {
+  get: {
+    code: 0,
+    row: (code, { entry }) => [code, optionalEntryCell(entry)],
+    read: (row) => ({ kind: "get", entry: readOptionalEntry(row) }),
+  },
+  set: {
+    code: 1,
+    row: (code, { previous }) => [code, optionalEntryCell(previous)],
+    read: (row) => {
+      const previous = readOptionalEntry(row);
+      return previous === undefined ? { kind: "set" } : { kind: "set", previous };
+    },
+  },
+  delete: {
+    code: 2,
+    row: (code, result) => [code, ...deletedCells(result)],
+    read: (row) => ({ kind: "delete", ...readDeleted(row) }),
+  },
+  scan: {
+    code: 3,
+    row: (code, { entries, count, isTruncated }) => [
+      code,
+      entries.map(keyValueEntryRow),
+      countCell(count),
+      isTruncated,
+    ],
+    read: (row) => ({
+      kind: "scan",
+      entries: readEntries(row, "entries", limits.resultEntriesMax),
+      count: row.integer("count"),
+      isTruncated: row.boolean("isTruncated"),
+    }),
+  },
+});
 
 export function writeResultRow(result: WriteResult): Row {
   const problem = resultProblem(result);
   assert(problem === undefined, problem ?? "");
-  const revision = integerCell("a revision", result.revision);
-  switch (result.kind) {
-    case "set":
-      return [SET, revision, optionalEntryCell(result.previous)];
-    case "setMulti":
-      return [SET_MULTI, revision];
-    case "delete":
-      return [DELETE, revision, ...deletedCells(result)];
-    case "compare":
-      return compareResultRow(result, revision);
-    case "transaction":
-      assert(result.results.length <= limits.transactionItemsMax, "every operation has one result");
-      return [TRANSACTION, revision, result.succeeded, result.results.map(operationResultRow)];
-    case "leaseGrant":
-      return [LEASE_GRANT, revision, leaseIdCell(result.leaseId), leaseTtlCell(result.ttlMs)];
-    case "leaseRevoke":
-      return [LEASE_REVOKE, revision, result.wasGranted, integerCell("a count of keys", result.deletedCount)];
-    default:
-      return unreachable(result);
-  }
-}
-
-function compareResultRow(result: CompareResult, revision: number): Row {
-  if (result.outcome === "ok") return [COMPARE_OK, revision];
-  return [COMPARE_CONFLICT, revision, optionalEntryCell(result.actual)];
+  return resultCodec.row(result);
 }
 
 /** Reads the row to its end. @throws DecodeError */
 export function readWriteResult(row: RowReader): WriteResult {
-  const kind = row.integer("kind", 0, WRITE_RESULT_KIND_MAX);
-  const revision = row.integer("revision");
-  const result = readWriteResultOfKind(kind, revision, row);
-  row.end();
+  const result = resultCodec.read(row);
   const problem = resultProblem(result);
   if (problem !== undefined) throw new DecodeError(problem);
   return result;
 }
 
-function readWriteResultOfKind(kind: number, revision: number, row: RowReader): WriteResult {
-  switch (kind) {
-    case SET: {
-      const previous = readOptionalEntry(row);
-      return previous === undefined ? { kind: "set", revision } : { kind: "set", revision, previous };
-    }
-    case SET_MULTI:
-      return { kind: "setMulti", revision };
-    case DELETE:
-      return { kind: "delete", revision, ...readDeleted(row) };
-    case COMPARE_OK:
-      return { kind: "compare", outcome: "ok", revision };
-    case COMPARE_CONFLICT:
-      return { kind: "compare", outcome: "conflict", revision, actual: readOptionalEntry(row) };
-    case TRANSACTION:
-      return {
-        kind: "transaction",
-        revision,
-        succeeded: row.boolean("succeeded"),
-        results: row.list("results", limits.transactionItemsMax, (items) => readOperationResult(items.row("result"))),
-      };
-    case LEASE_GRANT:
-      return { kind: "leaseGrant", revision, leaseId: readLeaseId(row), ttlMs: readLeaseTtl(row) };
-    default:
-      return {
-        kind: "leaseRevoke",
-        revision,
-        wasGranted: row.boolean("wasGranted"),
-        deletedCount: row.integer("deletedCount"),
-      };
-  }
+/** PR1 */
+function resultProblem(result: WriteResult): string | undefined {
+  // The most frequent result has at most one entry, which cannot exceed the bounds.
+  if (result.kind === "set") return undefined;
+  const entries: KeyValueEntry[] = [];
+  mapResult(result, { entry: (entry) => void entries.push(entry) });
+  return entriesProblem(entries, limits.resultEntriesMax, limits.resultBytesMax);
 }
 
-/** PR1. A single entry cannot exceed the bounds. */
-function resultProblem(result: WriteResult): string | undefined {
-  const { resultEntriesMax, resultBytesMax } = limits;
-  if (result.kind === "delete") return entriesProblem(result.previous ?? [], resultEntriesMax, resultBytesMax);
-  if (result.kind !== "transaction") return undefined;
-  return entriesProblem(result.results.flatMap(entriesOfOperation), resultEntriesMax, resultBytesMax);
+function revisionCell({ revision }: WriteResult): number {
+  return integerCell("a revision", revision);
+}
+
+function readRevision(row: RowReader): number {
+  return row.integer("revision");
+}
+
+function countCell(count: number): number {
+  return integerCell("a count of keys", count);
+}
+
+/** The result of a deletion, as a command or in a transaction. */
+type Deleted = Omit<ByTag<OperationResult, "kind">["delete"], "kind">;
+
+function deletedCells({ deletedCount, previous }: Deleted): Row {
+  return [countCell(deletedCount), previous?.map(keyValueEntryRow) ?? null];
+}
+
+function readDeleted(row: RowReader): Deleted {
+  const deletedCount = row.integer("deletedCount");
+  const previous = row.optional((cells) => readEntries(cells, "previous", limits.resultEntriesMax));
+  return previous === undefined ? { deletedCount } : { deletedCount, previous };
 }

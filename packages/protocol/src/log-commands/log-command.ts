@@ -8,7 +8,7 @@
  * action bytes (`logCommandActionBytes`), although their log times and acknowledgements differ. By them the state machine
  * tells a retried write from another write with the same number.
  */
-import { assert, type LeaseId, type LogAction } from "@aspenjs/api";
+import { assert, isWrite, type ByTag, type LeaseId, type LogAction, type WriteCommand } from "@aspenjs/api";
 import {
   CellWriter,
   DecodeError,
@@ -21,10 +21,11 @@ import {
 } from "@aspenjs/codec";
 import { leaseIdsCell, readLeaseIds } from "../fields/lease.ts";
 import { integerCell } from "../fields/scalars.ts";
+import { emptyVariant, kindOf, variantCodec } from "../fields/variant-codec.ts";
 import { LOG_COMMAND_BYTES_MAX, protocolLimits } from "../limits.ts";
 import { cellsOf, isInteger, readPlainSet } from "./plain-set.ts";
 import { readSessionReference, sessionReferenceRow, type SessionReference } from "./session-reference.ts";
-import { readWriteCommandOfKind, WRITE_KIND_MAX, WRITE_KIND_MIN, writeCommandRow } from "./write-command.ts";
+import { COMMANDS } from "./write-command.ts";
 
 /** A write may belong to a session; without one, a retry may take effect again. Other actions: see `SESSION_RULES`. */
 export interface LogCommand {
@@ -45,21 +46,29 @@ const SLAB_BYTES = 65_536;
 const slabs = new SlabAllocator(SLAB_BYTES);
 const writer = new CellWriter();
 
-/** Kinds from `WRITE_KIND_MIN` to `WRITE_KIND_MAX` are writes: see `write-command.ts`. */
-const ACTION_KIND_MAX = 14;
-const OPEN_SESSION = 0;
-const CLOSE_SESSION = 1;
-const RENEW_LEASES = 12;
-const EXPIRE_LEASES = 13;
-const EXTEND_LEASES = 14;
-assert(CLOSE_SESSION < WRITE_KIND_MIN && WRITE_KIND_MAX < RENEW_LEASES, "every action has a kind of its own");
+const actionCodec = variantCodec<ByTag<LogAction, "kind">>(kindOf, {
+  openSession: emptyVariant(0, { kind: "openSession" }),
+  closeSession: emptyVariant(1, { kind: "closeSession" }),
+  ...COMMANDS,
+  renewLeases: {
+    code: 12,
+    row: (code, { leaseIds }) => [code, leaseBatchCell(leaseIds)],
+    read: (row) => ({ kind: "renewLeases", leaseIds: readLeaseBatch(row) }),
+  },
+  expireLeases: {
+    code: 13,
+    row: (code, { leaseIds }) => [code, leaseBatchCell(leaseIds)],
+    read: (row) => ({ kind: "expireLeases", leaseIds: readLeaseBatch(row) }),
+  },
+  extendLeases: emptyVariant(14, { kind: "extendLeases" }),
+});
 
 const CBOR_NULL = 0xf6;
 /** A CBOR head contains integers below this. From here on, 1, 2, 4 or 8 bytes follow. */
 const CBOR_ONE_BYTE_FOLLOWS = 24;
 
-/** PC1. Kinds that are not listed may name a session. */
-const SESSION_RULES: { readonly [Kind in LogAction["kind"]]?: "none" | "one" } = {
+/** PC1. Any write may name a session, which makes it safe to retry. */
+const SESSION_RULES: Readonly<Record<Exclude<LogAction, WriteCommand>["kind"], "none" | "one">> = {
   openSession: "none",
   closeSession: "one",
   renewLeases: "none",
@@ -157,7 +166,9 @@ function skipInteger(bytes: Uint8Array, offset: number): number {
   return head < CBOR_ONE_BYTE_FOLLOWS ? offset + 1 : offset + 1 + 2 ** (head - CBOR_ONE_BYTE_FOLLOWS);
 }
 
-function sessionProblem(session: SessionReference | undefined, { kind }: LogAction): string | undefined {
+function sessionProblem(session: SessionReference | undefined, action: LogAction): string | undefined {
+  if (isWrite(action)) return undefined;
+  const { kind } = action;
   const rule = SESSION_RULES[kind];
   if (rule === "none" && session !== undefined) return `${kind} names no session`;
   if (rule === "one" && session === undefined) return `${kind} names a session`;
@@ -166,44 +177,12 @@ function sessionProblem(session: SessionReference | undefined, { kind }: LogActi
 
 /** @param transactionBytesMax bounds the keys, values and range bounds of a transaction */
 export function logActionRow(action: LogAction, transactionBytesMax?: number): Row {
-  switch (action.kind) {
-    case "openSession":
-      return [OPEN_SESSION];
-    case "closeSession":
-      return [CLOSE_SESSION];
-    case "renewLeases":
-      return [RENEW_LEASES, leaseBatchCell(action.leaseIds)];
-    case "expireLeases":
-      return [EXPIRE_LEASES, leaseBatchCell(action.leaseIds)];
-    case "extendLeases":
-      return [EXTEND_LEASES];
-    default:
-      return writeCommandRow(action, transactionBytesMax);
-  }
+  return actionCodec.row(action, transactionBytesMax);
 }
 
 /** Reads the row to its end. @throws DecodeError */
 export function readLogAction(row: RowReader, transactionBytesMax?: number): LogAction {
-  const kind = row.integer("kind", 0, ACTION_KIND_MAX);
-  if (kind >= WRITE_KIND_MIN && kind <= WRITE_KIND_MAX) return readWriteCommandOfKind(kind, row, transactionBytesMax);
-  const action = readActionOfKind(kind, row);
-  row.end();
-  return action;
-}
-
-function readActionOfKind(kind: number, row: RowReader): LogAction {
-  switch (kind) {
-    case OPEN_SESSION:
-      return { kind: "openSession" };
-    case CLOSE_SESSION:
-      return { kind: "closeSession" };
-    case RENEW_LEASES:
-      return { kind: "renewLeases", leaseIds: readLeaseBatch(row) };
-    case EXPIRE_LEASES:
-      return { kind: "expireLeases", leaseIds: readLeaseBatch(row) };
-    default:
-      return { kind: "extendLeases" };
-  }
+  return actionCodec.read(row, transactionBytesMax);
 }
 
 function leaseBatchCell(leaseIds: readonly LeaseId[]): Row {

@@ -10,7 +10,7 @@ import { DecodeError, decodeRow, encodeRow, type Cell, type Row } from "@aspenjs
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "../../test/values/bytes.ts";
 import { LOG_COMMAND_BYTES_MAX } from "../limits.ts";
-import { readTransaction, transactionCells } from "./transaction.ts";
+import { COMMANDS } from "./write-command.ts";
 
 const bytesOf = (...values: number[]): Uint8Array => new Uint8Array(values);
 const none = bytesOf();
@@ -20,12 +20,12 @@ function transactionOf(parts: Partial<TransactionCommand>): TransactionCommand {
 }
 
 function encode(transaction: TransactionCommand): Uint8Array {
-  return encodeRow(transactionCells(transaction));
+  return encodeRow(COMMANDS.transaction.row(COMMANDS.transaction.code, transaction).slice(1));
 }
 
 function decode(bytes: Uint8Array): TransactionCommand {
   const row = decodeRow(bytes, LOG_COMMAND_BYTES_MAX);
-  const transaction = readTransaction(row);
+  const transaction = COMMANDS.transaction.read(row);
   row.end();
   return transaction;
 }

@@ -1,155 +1,209 @@
 /**
- * One write as a row, for the replicated log and for messages that contain writes. Reader and writer keep the bounds of
- * `assertWriteCommand`, which checks writes before consensus. They accept system keys, which that check refuses (PC2).
+ * The row of each write and of each transaction step, for the replicated log and for messages that contain writes.
+ * Readers and writers keep the bounds of `assertWriteCommand`, which checks writes before consensus. They accept system
+ * keys, which that check refuses (PC2). Defaults are written out, so that replicas of every version apply the same
+ * operation (PC3).
  */
 import {
   assert,
+  changesKeyTwice,
   limits,
-  unreachable,
+  transactionByteLength,
   utf8ByteLength,
-  type Expected,
+  type ByTag,
+  type DeleteCommand,
+  type DeleteRangeCommand,
   type KeyValuePair,
+  type SetCommand,
+  type TransactionCommand,
+  type TransactionOperation,
   type WriteCommand,
 } from "@aspenjs/api";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
-import { leaseIdCell, leaseTtlCell, readLeaseId, readLeaseTtl } from "../fields/lease.ts";
-import { integerCell, keyCell, readKey, readValue, valueCell } from "../fields/scalars.ts";
+import { keyRangeRow, readKeyRange } from "../fields/key-range.ts";
 import {
-  deleteCells,
-  deleteRangeCells,
-  readDelete,
-  readDeleteRange,
-  readReturnPrevious,
-  readSet,
-  returnPreviousCell,
-  setCells,
-} from "./key-changes.ts";
-import { readTransaction, transactionCells } from "./transaction.ts";
+  leaseBindingCell,
+  leaseIdCell,
+  leaseTtlCell,
+  readLeaseBinding,
+  readLeaseId,
+  readLeaseTtl,
+} from "../fields/lease.ts";
+import { integerCell, keyCell, readKey, readValue, valueCell } from "../fields/scalars.ts";
+import { kindOf, variantCodec, type Variant, type Variants } from "../fields/variant-codec.ts";
+import { compareCodec, expectedCodec } from "./conditions.ts";
 
-/** Kinds outside of these bounds belong to other actions of the log: see `log-command.ts`. */
-export const WRITE_KIND_MIN = 2;
-export const WRITE_KIND_MAX = 11;
+// These three have the same cells as commands and as steps, behind different codes.
+const SET_CELLS: Omit<Variant<SetCommand>, "code"> = {
+  row: (code, set) => [
+    code,
+    keyCell(set.key),
+    valueCell(set.value),
+    set.returnPrevious ?? false,
+    leaseBindingCell(set),
+  ],
+  read: (row) => ({
+    kind: "set",
+    key: readKey(row),
+    value: readValue(row),
+    ...readReturnPrevious(row),
+    ...readLeaseBinding(row),
+  }),
+};
+const DELETE_CELLS: Omit<Variant<DeleteCommand>, "code"> = {
+  row: (code, { key, returnPrevious }) => [code, keyCell(key), returnPrevious ?? false],
+  read: (row) => ({ kind: "delete", key: readKey(row), ...readReturnPrevious(row) }),
+};
+const DELETE_RANGE_CELLS: Omit<Variant<DeleteRangeCommand>, "code"> = {
+  row: (code, { range, returnPrevious }) => [code, keyRangeRow(range), returnPrevious ?? false],
+  read: (row) => ({ kind: "deleteRange", range: readKeyRange(row.row("range")), ...readReturnPrevious(row) }),
+};
+
 export const SET = 2;
-const SET_MULTI = 3;
-const DELETE = 4;
-const DELETE_MULTI = 5;
-const COMPARE_AND_SWAP = 6;
-const COMPARE_AND_DELETE = 7;
-const DELETE_RANGE = 8;
-const TRANSACTION = 9;
-const LEASE_GRANT = 10;
-const LEASE_REVOKE = 11;
 
-const EXPECTED_KIND_MAX = 2;
-const ABSENT = 0;
-const VALUE = 1;
-const MOD_REVISION = 2;
+/** The codes 0, 1 and 12 to 14 belong to other actions of the log: see `log-command.ts`. */
+export const COMMANDS: Variants<ByTag<WriteCommand, "kind">> = {
+  set: { code: SET, ...SET_CELLS },
+  setMulti: {
+    code: 3,
+    row: (code, { pairs }) => {
+      assertNone(pairsProblem(pairs));
+      return [code, pairs.map((pair) => [keyCell(pair.key), valueCell(pair.value)])];
+    },
+    read: (row) => {
+      const pairs = row.list("pairs", limits.batchItemsMax, readPair);
+      refuse(pairsProblem(pairs));
+      return { kind: "setMulti", pairs };
+    },
+  },
+  delete: { code: 4, ...DELETE_CELLS },
+  deleteMulti: {
+    code: 5,
+    row: (code, { keys, returnPrevious }) => {
+      assertNone(batchProblem(keys, 0));
+      return [code, keys.map(keyCell), returnPrevious ?? false];
+    },
+    read: (row) => {
+      const keys = row.list("keys", limits.batchItemsMax, readKey);
+      refuse(batchProblem(keys, 0));
+      return { kind: "deleteMulti", keys, ...readReturnPrevious(row) };
+    },
+  },
+  compareAndSwap: {
+    code: 6,
+    row: (code, { key, expected, value }) => [code, keyCell(key), expectedCodec.row(expected), valueCell(value)],
+    read: (row) => ({
+      kind: "compareAndSwap",
+      key: readKey(row),
+      expected: expectedCodec.read(row.row("expected")),
+      value: readValue(row),
+    }),
+  },
+  compareAndDelete: {
+    code: 7,
+    row: (code, { key, expected }) => [code, keyCell(key), expectedCodec.row(expected)],
+    read: (row) => ({ kind: "compareAndDelete", key: readKey(row), expected: expectedCodec.read(row.row("expected")) }),
+  },
+  deleteRange: { code: 8, ...DELETE_RANGE_CELLS },
+  transaction: { code: 9, row: transactionRow, read: readTransaction },
+  leaseGrant: {
+    code: 10,
+    row: (code, { ttlMs, leaseId }) => [code, leaseTtlCell(ttlMs), leaseId === undefined ? null : leaseIdCell(leaseId)],
+    read: (row) => {
+      const ttlMs = readLeaseTtl(row);
+      const leaseId = row.optional(readLeaseId);
+      return leaseId === undefined ? { kind: "leaseGrant", ttlMs } : { kind: "leaseGrant", ttlMs, leaseId };
+    },
+  },
+  leaseRevoke: {
+    code: 11,
+    row: (code, { leaseId }) => [code, leaseIdCell(leaseId)],
+    read: (row) => ({ kind: "leaseRevoke", leaseId: readLeaseId(row) }),
+  },
+};
+
+const stepCodec = variantCodec<ByTag<TransactionOperation, "kind">>(kindOf, {
+  get: { code: 0, row: (code, { key }) => [code, keyCell(key)], read: (row) => ({ kind: "get", key: readKey(row) }) },
+  set: { code: 1, ...SET_CELLS },
+  delete: { code: 2, ...DELETE_CELLS },
+  deleteRange: { code: 3, ...DELETE_RANGE_CELLS },
+  scan: {
+    code: 4,
+    row: (code, { range, limit, reverse, keysOnly }) => {
+      const limitCell = integerCell("a scan limit", limit ?? limits.scanLimitDefault, 0, limits.scanLimitMax);
+      return [code, keyRangeRow(range), limitCell, reverse ?? false, keysOnly ?? false];
+    },
+    read: (row) => ({
+      kind: "scan",
+      range: readKeyRange(row.row("range")),
+      limit: row.integer("limit", 0, limits.scanLimitMax),
+      ...(row.boolean("reverse") ? { reverse: true } : {}),
+      ...(row.boolean("keysOnly") ? { keysOnly: true } : {}),
+    }),
+  },
+});
+
+const commandCodec = variantCodec(kindOf, COMMANDS);
 
 /** @param transactionBytesMax bounds the keys, values and range bounds of a transaction */
 export function writeCommandRow(command: WriteCommand, transactionBytesMax?: number): Row {
-  switch (command.kind) {
-    case "set":
-      return [SET, ...setCells(command)];
-    case "setMulti":
-      assertBatch(
-        command.pairs.map((pair) => pair.key),
-        command.pairs.reduce((sum, pair) => sum + pair.value.byteLength, 0),
-      );
-      return [SET_MULTI, command.pairs.map((pair) => [keyCell(pair.key), valueCell(pair.value)])];
-    case "delete":
-      return [DELETE, ...deleteCells(command)];
-    case "deleteMulti":
-      assertBatch(command.keys, 0);
-      return [DELETE_MULTI, command.keys.map(keyCell), returnPreviousCell(command)];
-    case "compareAndSwap":
-      return [COMPARE_AND_SWAP, keyCell(command.key), expectedRow(command.expected), valueCell(command.value)];
-    case "compareAndDelete":
-      return [COMPARE_AND_DELETE, keyCell(command.key), expectedRow(command.expected)];
-    case "deleteRange":
-      return [DELETE_RANGE, ...deleteRangeCells(command)];
-    case "transaction":
-      return [TRANSACTION, ...transactionCells(command, transactionBytesMax)];
-    case "leaseGrant":
-      return [
-        LEASE_GRANT,
-        leaseTtlCell(command.ttlMs),
-        command.leaseId === undefined ? null : leaseIdCell(command.leaseId),
-      ];
-    case "leaseRevoke":
-      return [LEASE_REVOKE, leaseIdCell(command.leaseId)];
-    default:
-      return unreachable(command);
-  }
+  return commandCodec.row(command, transactionBytesMax);
 }
 
 /** Reads the row to its end. @throws DecodeError */
 export function readWriteCommand(row: RowReader): WriteCommand {
-  return readWriteCommandOfKind(row.integer("kind", WRITE_KIND_MIN, WRITE_KIND_MAX), row);
+  return commandCodec.read(row);
 }
 
-/** Reads the cells behind the kind to the end of the row. @throws DecodeError */
-export function readWriteCommandOfKind(kind: number, row: RowReader, transactionBytesMax?: number): WriteCommand {
-  const command = readFields(kind, row, transactionBytesMax);
-  row.end();
-  return command;
+function transactionRow(code: number, transaction: TransactionCommand, bytesMax?: number): Row {
+  const { compares, success, failure } = transaction;
+  const stepRow = (step: TransactionOperation) => stepCodec.row(step);
+  const row = [code, compares.map((compare) => compareCodec.row(compare)), success.map(stepRow), failure.map(stepRow)];
+  assertNone(transactionProblem(transaction, bytesMax));
+  return row;
 }
 
-function readFields(kind: number, row: RowReader, transactionBytesMax: number | undefined): WriteCommand {
-  switch (kind) {
-    case SET:
-      return readSet(row);
-    case SET_MULTI:
-      return { kind: "setMulti", pairs: readPairs(row) };
-    case DELETE:
-      return readDelete(row);
-    case DELETE_MULTI: {
-      const keys = row.list("keys", limits.batchItemsMax, readKey);
-      checkBatch(keys, 0);
-      return { kind: "deleteMulti", keys, ...readReturnPrevious(row) };
-    }
-    case COMPARE_AND_SWAP: {
-      const key = readKey(row);
-      const expected = readExpected(row.row("expected"));
-      return { kind: "compareAndSwap", key, expected, value: readValue(row) };
-    }
-    case COMPARE_AND_DELETE:
-      return { kind: "compareAndDelete", key: readKey(row), expected: readExpected(row.row("expected")) };
-    case DELETE_RANGE:
-      return readDeleteRange(row);
-    case TRANSACTION:
-      return readTransaction(row, transactionBytesMax);
-    case LEASE_GRANT: {
-      const ttlMs = readLeaseTtl(row);
-      const leaseId = row.optional((cells) => readLeaseId(cells));
-      return leaseId === undefined ? { kind: "leaseGrant", ttlMs } : { kind: "leaseGrant", ttlMs, leaseId };
-    }
-    default:
-      return { kind: "leaseRevoke", leaseId: readLeaseId(row) };
-  }
+function readTransaction(row: RowReader, bytesMax?: number): TransactionCommand {
+  const readStep = (items: RowReader) => stepCodec.read(items.row("operation"));
+  const transaction: TransactionCommand = {
+    kind: "transaction",
+    compares: row.list("compares", limits.transactionItemsMax, (items) => compareCodec.read(items.row("compare"))),
+    success: row.list("success", limits.transactionItemsMax, readStep),
+    failure: row.list("failure", limits.transactionItemsMax, readStep),
+  };
+  refuse(transactionProblem(transaction, bytesMax));
+  return transaction;
 }
 
-function readPairs(row: RowReader): KeyValuePair[] {
-  const pairs = row.list("pairs", limits.batchItemsMax, (items) => {
-    const cells = items.row("pair");
-    const pair = { key: readKey(cells), value: readValue(cells) };
-    cells.end();
-    return pair;
-  });
-  checkBatch(
-    pairs.map((pair) => pair.key),
-    pairs.reduce((sum, pair) => sum + pair.value.byteLength, 0),
-  );
-  return pairs;
+function readPair(items: RowReader): KeyValuePair {
+  const cells = items.row("pair");
+  const pair = { key: readKey(cells), value: readValue(cells) };
+  cells.end();
+  return pair;
 }
 
-function checkBatch(keys: readonly string[], valueBytes: number): void {
-  const problem = batchProblem(keys, valueBytes);
-  if (problem !== undefined) throw new DecodeError(problem);
+function readReturnPrevious(row: RowReader): { readonly returnPrevious?: boolean } {
+  return row.boolean("returnPrevious") ? { returnPrevious: true } : {};
 }
 
-function assertBatch(keys: readonly string[], valueBytes: number): void {
-  const problem = batchProblem(keys, valueBytes);
-  assert(problem === undefined, problem ?? "");
+/** Checks the bounds of the transaction as a whole. `undefined` when they hold. */
+function transactionProblem(
+  transaction: TransactionCommand,
+  bytesMax: number = limits.commandBytesMax,
+): string | undefined {
+  const { compares, success, failure } = transaction;
+  const count = compares.length + success.length + failure.length;
+  if (count === 0) return "a transaction needs at least one compare or operation";
+  if (count > limits.transactionItemsMax) return `${count} items exceed ${limits.transactionItemsMax}`;
+  if (changesKeyTwice(success) || changesKeyTwice(failure)) return "a key must not be changed twice in one branch";
+  const bytes = transactionByteLength(transaction);
+  return bytes > bytesMax ? `command of ${bytes} bytes exceeds ${bytesMax}` : undefined;
+}
+
+function pairsProblem(pairs: readonly KeyValuePair[]): string | undefined {
+  const keys = pairs.map((pair) => pair.key);
+  const valueBytes = pairs.reduce((sum, pair) => sum + pair.value.byteLength, 0);
+  return batchProblem(keys, valueBytes);
 }
 
 function batchProblem(keys: readonly string[], valueBytes: number): string | undefined {
@@ -160,25 +214,10 @@ function batchProblem(keys: readonly string[], valueBytes: number): string | und
   return bytes > limits.commandBytesMax ? `command of ${bytes} bytes exceeds ${limits.commandBytesMax}` : undefined;
 }
 
-function expectedRow(expected: Expected): Row {
-  switch (expected.kind) {
-    case "absent":
-      return [ABSENT];
-    case "value":
-      return [VALUE, valueCell(expected.value)];
-    case "modRevision":
-      return [MOD_REVISION, integerCell("the revision of an entry", expected.modRevision, 1)];
-    default:
-      return unreachable(expected);
-  }
+function assertNone(problem: string | undefined): void {
+  assert(problem === undefined, problem ?? "");
 }
 
-/** Reads the row to its end. @throws DecodeError */
-function readExpected(row: RowReader): Expected {
-  const kind = row.integer("kind", 0, EXPECTED_KIND_MAX);
-  let expected: Expected = { kind: "absent" };
-  if (kind === VALUE) expected = { kind: "value", value: readValue(row) };
-  if (kind === MOD_REVISION) expected = { kind: "modRevision", modRevision: row.integer("modRevision", 1) };
-  row.end();
-  return expected;
+function refuse(problem: string | undefined): void {
+  if (problem !== undefined) throw new DecodeError(problem);
 }

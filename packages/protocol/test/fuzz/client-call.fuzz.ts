@@ -90,9 +90,9 @@ export const target = defineTarget<ClientCall>({
     },
     {
       name: "an action of the log as a write",
-      file: "packages/protocol/src/log-commands/write-command.ts",
-      find: 'row.integer("kind", WRITE_KIND_MIN, WRITE_KIND_MAX)',
-      replace: 'row.integer("kind", WRITE_KIND_MIN)',
+      file: "packages/protocol/src/fields/variant-codec.ts",
+      find: "byCode.get(code);",
+      replace: "byCode.get(code) ?? all.at(-1);",
     },
   ],
 });

@@ -10,10 +10,8 @@ export const target = defineTarget<CommandResult>({
   covers: [
     "decodeCommandResult",
     "readCommandResult",
-    "readDeleted",
     "readEntries",
     "readKeyValueEntry",
-    "readOperationResult",
     "readOptionalEntry",
     "readWriteResult",
   ],
@@ -63,15 +61,15 @@ export const target = defineTarget<CommandResult>({
     },
     {
       name: "cells behind the result of an operation",
-      file: "packages/protocol/src/command-results/operation-result.ts",
-      find: "  row.end();\n  return result;",
-      replace: "  return result;",
+      file: "packages/protocol/src/fields/variant-codec.ts",
+      find: "const value = variant.read(row, bytesMax);\n      row.end();",
+      replace: 'const value = variant.read(row, bytesMax);\n      if (!("scan" in variants)) row.end();',
     },
     {
       name: "cells behind the result of a write",
-      file: "packages/protocol/src/command-results/write-result.ts",
-      find: "  row.end();\n",
-      replace: "",
+      file: "packages/protocol/src/fields/variant-codec.ts",
+      find: "const value = variant.read(row, bytesMax);\n      row.end();",
+      replace: 'const value = variant.read(row, bytesMax);\n      if (!("conflict" in variants)) row.end();',
     },
   ],
 });

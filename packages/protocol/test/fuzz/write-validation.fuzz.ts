@@ -166,7 +166,7 @@ export const target = defineTarget<WriteCommand>({
     },
     {
       name: "revisions that no number holds pass validation",
-      file: "packages/api/src/writes/write-validation.ts",
+      file: "packages/api/src/writes/definitions.ts",
       find: "Number.isSafeInteger(expected.modRevision)",
       replace: "Number.isFinite(expected.modRevision)",
     },
@@ -184,13 +184,13 @@ export const target = defineTarget<WriteCommand>({
     },
     {
       name: "operators that do not exist pass validation",
-      file: "packages/api/src/writes/transaction-validation.ts",
-      find: "if (!COMPARE_OPERATORS.includes(compare.operator)) {",
-      replace: "if (compare.operator.length === 0) {",
+      file: "packages/api/src/writes/definitions.ts",
+      find: "if (!COMPARE_OPERATORS.includes(operator))",
+      replace: "if (operator.length === 0)",
     },
     {
       name: "keys that are changed twice pass validation",
-      file: "packages/api/src/writes/transaction-validation.ts",
+      file: "packages/api/src/writes/definitions.ts",
       find: "if (changesKeyTwice(branch)) throw",
       replace: "if (branch.length > 2 && changesKeyTwice(branch)) throw",
     },

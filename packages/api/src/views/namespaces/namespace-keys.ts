@@ -15,6 +15,7 @@ import { AspenError } from "../../errors/aspen-error.ts";
 import { assert } from "../../errors/assert.ts";
 import { limits } from "../../limits.ts";
 import type { KeyChange, WatchFilter } from "../../watches/watch.ts";
+import type { FieldMap } from "../../writes/field-scope.ts";
 
 /** The lowest key that does not start with U+0000. */
 const FIRST = "\u0001";
@@ -25,6 +26,12 @@ export class NamespaceKeys {
   readonly prefix: string;
   /** The range of all keys of the namespace in the store. */
   readonly everything: KeyRange;
+  /** Adds the prefix to the keys and ranges of a command, and checks these. The store checks the rest. */
+  readonly commandToStore: FieldMap = { key: (key) => this.toStore(key), range: (range) => this.rangeToStore(range) };
+  readonly resultFromStore: FieldMap = {
+    key: (key) => this.fromStore(key),
+    entry: (entry) => this.entryFromStore(entry),
+  };
   readonly #prefixBytes: number;
 
   constructor(prefix: string) {

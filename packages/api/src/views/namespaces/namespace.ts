@@ -15,9 +15,9 @@ import type {
 } from "../../reads/read.ts";
 import { assertWatchFilter } from "../../watches/watch-validation.ts";
 import type { Watch, WatchRequest } from "../../watches/watch.ts";
+import { mapCommand, mapResult } from "../../writes/any-command.ts";
 import type { WriteCommand, WriteResultOf } from "../../writes/write-command.ts";
 import { viewOfWatch } from "../watch-view.ts";
-import { commandToStore, resultFromStore } from "./namespace-command.ts";
 import { NamespaceKeys } from "./namespace-keys.ts";
 import { assertRoomBehind, namespacePrefix } from "./namespace-name.ts";
 
@@ -69,8 +69,8 @@ class KeyNamespace implements Namespace {
   }
 
   async write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
-    const result = await this.#store.write(commandToStore(this.#keys, command), options);
-    return resultFromStore(this.#keys, result) as WriteResultOf<Command>;
+    const result = await this.#store.write(mapCommand(command, this.#keys.commandToStore), options);
+    return mapResult(result, this.#keys.resultFromStore) as WriteResultOf<Command>;
   }
 
   async get(request: GetRequest, options?: CallOptions): Promise<GetResult> {

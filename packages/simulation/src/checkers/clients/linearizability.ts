@@ -1,6 +1,5 @@
 import {
   assert,
-  unreachable,
   type Compare,
   type Expected,
   type KeyValueEntry,
@@ -154,11 +153,9 @@ export class Linearizability {
           success: command.success.map(stepOf),
           failure: command.failure.map(stepOf),
         };
-      case "leaseGrant":
-      case "leaseRevoke":
-        throw new TypeError("leases are checked by lease-safety");
       default:
-        return unreachable(command);
+        // Leases are checked by lease-safety.
+        throw new TypeError(`the model has no ${command.kind}`);
     }
   }
 

@@ -10,9 +10,13 @@ import { printable, printableEntryValue, type Checked, type CheckedEntry } from 
 import { entryJson, entryLines } from "../../../output/entry-output.ts";
 import type { JsonValue, Report } from "../../../output/report.ts";
 
+/** The results of the operations that the text of a transaction can name. */
+const SHOWN_KINDS = ["get", "set", "delete", "scan"] as const;
+type ShownResult = Checked<Extract<OperationResult, { readonly kind: (typeof SHOWN_KINDS)[number] }>>;
+
 /** The result of an operation, with the options that affect its output. */
 interface OperationOutput {
-  readonly result: Checked<OperationResult>;
+  readonly result: ShownResult;
   readonly keysOnly: boolean;
   readonly countOnly: boolean;
 }
@@ -42,7 +46,12 @@ function operationOutputs(
 ): readonly OperationOutput[] {
   const operations = succeeded ? command.success : command.failure;
   assert(results.length === operations.length, "every operation of the executed branch has a result");
+  assert(results.every(isShown), "the results are those of the operations that were sent");
   return results.map((result, position) => ({ result, ...scanOptions(operations[position]) }));
+}
+
+function isShown(result: Checked<OperationResult>): result is ShownResult {
+  return SHOWN_KINDS.some((kind) => kind === result.kind);
 }
 
 function scanOptions(operation: TransactionOperation | undefined): Omit<OperationOutput, "result"> {

@@ -1,0 +1,104 @@
+/** What the layers above do with a command or result of any kind. All of it follows from `definitions.ts`. */
+import type { KeyRange } from "../entries/key-range.ts";
+import { assert } from "../errors/assert.ts";
+import { commandDefinition, commandFields, resultFields, type FieldText } from "./definitions.ts";
+import { HIDDEN, type FieldMap, type HidingMap, type ValueUse } from "./field-scope.ts";
+import type { WriteCommand, WriteResult } from "./write-command.ts";
+
+/**
+ * Checks a command before it is proposed to consensus: every replica applies what passes.
+ * @throws AspenError `invalid_request`, `key_too_large`, `value_too_large`, `batch_too_large`
+ */
+export function assertWriteCommand(command: WriteCommand): void {
+  commandDefinition(command).validate(command);
+}
+
+/** Whether the command may need more space. */
+export function addsData(command: WriteCommand): boolean {
+  return commandDefinition(command).addsData(command);
+}
+
+/** What the command does, on one line. */
+export function describeCommand(command: WriteCommand, text: FieldText): string {
+  return commandDefinition(command).describe(command, text);
+}
+
+/** The command with the fields that the map replaces; the same object if there are none. */
+export function mapCommand(command: WriteCommand, map: FieldMap): WriteCommand {
+  const mapped = commandFields(command, map, "");
+  assert(mapped !== HIDDEN, "only a filter hides fields");
+  return mapped;
+}
+
+/** As `mapCommand`, for a result. */
+export function mapResult(result: WriteResult, map: FieldMap): WriteResult {
+  const mapped = resultFields(result, map, "");
+  assert(mapped !== HIDDEN, "only a filter hides fields");
+  return mapped;
+}
+
+class WriteReach implements FieldMap {
+  readonly keys: string[] = [];
+  readonly ranges: KeyRange[] = [];
+
+  key(key: string): undefined {
+    this.keys.push(key);
+  }
+
+  range(range: KeyRange): undefined {
+    this.ranges.push(range);
+  }
+}
+
+/** The keys that a write reads or changes, in both branches of a transaction. */
+export function reachOfWrite(command: WriteCommand): Pick<WriteReach, "keys" | "ranges"> {
+  const reach = new WriteReach();
+  mapCommand(command, reach);
+  return reach;
+}
+
+/**
+ * The command without the items that name a hidden key or range, and with narrowed ranges.
+ * @returns the same object if all of it is visible; `undefined` if none of its keys and ranges is
+ */
+export function filterCommand(
+  command: WriteCommand,
+  isVisible: (key: string) => boolean,
+  narrow: (range: KeyRange) => KeyRange | undefined,
+): WriteCommand | undefined {
+  const filter: HidingMap = {
+    key: (key) => (isVisible(key) ? key : HIDDEN),
+    range: (range) => narrow(range) ?? HIDDEN,
+  };
+  const visible = commandFields(command, filter, "");
+  if (visible === HIDDEN) return undefined;
+  return visible === command || namesKeys(visible) ? visible : undefined;
+}
+
+/** Whether the command names any key or range. Those about leases do not. */
+export function namesKeys(command: WriteCommand): boolean {
+  const { keys, ranges } = reachOfWrite(command);
+  return keys.length + ranges.length > 0;
+}
+
+/** Calls `visit` with each value of the command. */
+export function visitCommandValues(
+  command: WriteCommand,
+  visit: (value: Uint8Array, use: ValueUse, key: string) => void,
+): void {
+  // Every write passes here, so nothing is allocated for the most frequent one.
+  if (command.kind === "set") visit(command.value, "stored", command.key);
+  else {
+    mapCommand(command, {
+      value: (value, use, key) => {
+        visit(value, use, key);
+        return value;
+      },
+    });
+  }
+}
+
+/** The command with other values. */
+export function mapCommandValues(command: WriteCommand, map: (value: Uint8Array) => Uint8Array): WriteCommand {
+  return mapCommand(command, { value: (value) => map(value) });
+}

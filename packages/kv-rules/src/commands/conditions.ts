@@ -1,0 +1,80 @@
+/** Whether the conditions of a command hold. */
+import {
+  unreachable,
+  type Compare,
+  type CompareOperator,
+  type Expected,
+  type KeyValueEntry,
+  type NumberTarget,
+} from "@aspenjs/api";
+import type { ChangeContext } from "./key-changes.ts";
+
+export function isExpected(actual: KeyValueEntry | undefined, expected: Expected, context: ChangeContext): boolean {
+  switch (expected.kind) {
+    case "absent":
+      return actual === undefined;
+    case "value":
+      return actual !== undefined && compareValues(actual.value, expected.value, context) === 0;
+    case "modRevision":
+      return actual !== undefined && actual.modRevision === expected.modRevision;
+    default:
+      return unreachable(expected);
+  }
+}
+
+/** Reads each key once: a thousand compares may name the same large value. */
+export function allHold(compares: readonly Compare[], context: ChangeContext): boolean {
+  const byKey = new Map<string, Compare[]>();
+  for (const compare of compares) {
+    const others = byKey.get(compare.key);
+    if (others === undefined) byKey.set(compare.key, [compare]);
+    else others.push(compare);
+  }
+  return [...byKey].every(([key, ofKey]) => {
+    const entry = context.table.get(key);
+    return ofKey.every((compare) => holds(compare, entry, context));
+  });
+}
+
+function holds(compare: Compare, entry: KeyValueEntry | undefined, context: ChangeContext): boolean {
+  if (compare.target !== "value") {
+    return isInOrder(compare.operator, numberOf(compare.target, entry) - compare.number);
+  }
+  return entry !== undefined && isInOrder(compare.operator, compareValues(entry.value, compare.value, context));
+}
+
+function numberOf(target: NumberTarget, entry: KeyValueEntry | undefined): number {
+  if (entry === undefined) return 0;
+  return target === "lease" ? (entry.leaseId ?? 0) : entry[target];
+}
+
+/** @param difference negative when the left side is the smaller one */
+function isInOrder(operator: CompareOperator, difference: number): boolean {
+  switch (operator) {
+    case "=":
+      return difference === 0;
+    case "!=":
+      return difference !== 0;
+    case "<":
+      return difference < 0;
+    case ">":
+      return difference > 0;
+    default:
+      return unreachable(operator);
+  }
+}
+
+/** @returns a negative number, zero or a positive number: the left value is smaller, equal or larger, by its bytes */
+function compareValues(
+  left: Uint8Array,
+  right: Uint8Array,
+  { compareBytes }: Pick<ChangeContext, "compareBytes">,
+): number {
+  if (compareBytes !== undefined) return compareBytes(left, right);
+  const length = Math.min(left.byteLength, right.byteLength);
+  for (let position = 0; position < length; position += 1) {
+    const difference = (left[position] ?? 0) - (right[position] ?? 0);
+    if (difference !== 0) return difference;
+  }
+  return left.byteLength - right.byteLength;
+}
