@@ -45,6 +45,28 @@ export function contentCrc(content: Uint8Array | string): number {
   return crc32(content);
 }
 
+/** The applied position and each lease are rows of numbers. Their checksum is that of these numbers as text. */
+export type AppliedRow = [
+  term: number,
+  index: number,
+  revision: number,
+  logTimeMs: number,
+  leasesExtendedAtMs: number,
+  crc: number,
+];
+export type LeaseRow = [leaseId: number, ttlMs: number, deadlineMs: number, isOwnedByKey: number, crc: number];
+
+export const APPLIED_COLUMNS = "log_term, log_index, revision, log_time_ms, leases_extended_at_ms, crc32";
+export const LEASE_COLUMNS = "lease_id, ttl_ms, deadline_ms, is_owned_by_key, crc32";
+
+export function withChecksum<Numbers extends number[]>(...numbers: Numbers): [...Numbers, number] {
+  return [...numbers, contentCrc(numbers.join(" "))];
+}
+
+export function matchesChecksum(row: AppliedRow | LeaseRow): boolean {
+  return withChecksum(...row.slice(0, -1)).at(-1) === row.at(-1);
+}
+
 /** The driver returns Buffers, and the machine plain arrays. A flipped bit can give a cell any other type. */
 export function plainBytes(cell: unknown): Uint8Array {
   if (!(cell instanceof Uint8Array)) throw new DamagedEntryError("a stored value has the wrong type");

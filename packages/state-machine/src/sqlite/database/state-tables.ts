@@ -11,23 +11,21 @@ import { decodeSession, encodeSession, type SavedSession } from "../../sessions/
 import { ChangeTable, loadChanges } from "./change-table.ts";
 import { leaseKeyCounts } from "./entry-table.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
-import { changesCrc, contentCrc, plainBytes } from "./checksums.ts";
+import {
+  APPLIED_COLUMNS,
+  changesCrc,
+  contentCrc,
+  LEASE_COLUMNS,
+  matchesChecksum,
+  plainBytes,
+  withChecksum,
+  type AppliedRow,
+  type LeaseRow,
+} from "./checksums.ts";
 import { formatOf } from "./state-schema.ts";
 import { ROW_SUM, statementRunner, type BoundStatement } from "./statements.ts";
 
-type AppliedRow = [
-  term: number,
-  index: number,
-  revision: number,
-  logTimeMs: number,
-  leasesExtendedAtMs: number,
-  crc: number,
-];
-type LeaseRow = [leaseId: number, ttlMs: number, deadlineMs: number, isOwnedByKey: number, crc: number];
 type ContentRow = [content: Buffer, crc: number];
-
-const APPLIED_COLUMNS = "log_term, log_index, revision, log_time_ms, leases_extended_at_ms, crc32";
-const LEASE_COLUMNS = "lease_id, ttl_ms, deadline_ms, is_owned_by_key, crc32";
 
 /**
  * The state without the entries: the applied position, which every flush updates, the membership, one row per session
@@ -134,13 +132,10 @@ export function loadState(database: Database, keyCounts = leaseKeyCounts(databas
   const applied = database.prepare<[], AppliedRow>(`SELECT ${APPLIED_COLUMNS} FROM applied`).raw().get();
   const membership = database.prepare<[], ContentRow>("SELECT content, crc32 FROM membership").raw().get();
   if (applied === undefined || membership === undefined) throw new CorruptStateError("the applied position is missing");
-  const [term, index, revision, logTimeMs, extendedAtMs, crc] = applied;
-  const lastApplied = { term, index };
-  if (appliedRow(lastApplied, revision, logTimeMs, extendedAtMs)[5] !== crc) {
-    throw new CorruptStateError("the applied position does not match its checksum");
-  }
+  if (!matchesChecksum(applied)) throw new CorruptStateError("the applied position does not match its checksum");
+  const [term, index, revision, logTimeMs, extendedAtMs] = applied;
   const saved = {
-    lastApplied,
+    lastApplied: { term, index },
     revision,
     logTimeMs,
     membership: decodeMembership(checkedContent("the membership", membership)),
@@ -156,10 +151,10 @@ export function loadState(database: Database, keyCounts = leaseKeyCounts(databas
 
 function loadLeases(database: Database, keyCounts: KeyCounts): SavedLease[] {
   const rows = database.prepare<[], LeaseRow>(`SELECT ${LEASE_COLUMNS} FROM leases ORDER BY lease_id`).raw().iterate();
-  const leases = Array.from(rows, ([leaseId, ttlMs, deadlineMs, isOwnedByKey, crc]) => {
-    const lease = { leaseId, ttlMs, deadlineMs, isOwnedByKey: isOwnedByKey === 1 };
-    if (leaseRow(lease)[4] !== crc) throw new CorruptStateError(`lease ${leaseId} does not match its checksum`);
-    return lease;
+  const leases = Array.from(rows, (row) => {
+    const [leaseId, ttlMs, deadlineMs, isOwnedByKey] = row;
+    if (!matchesChecksum(row)) throw new CorruptStateError(`lease ${leaseId} does not match its checksum`);
+    return { leaseId, ttlMs, deadlineMs, isOwnedByKey: isOwnedByKey === 1 };
   });
   const problem = leaseBindingProblem(leases, keyCounts);
   if (problem !== undefined) throw new CorruptStateError(problem);
@@ -167,8 +162,7 @@ function loadLeases(database: Database, keyCounts: KeyCounts): SavedLease[] {
 }
 
 function leaseRow({ leaseId, ttlMs, deadlineMs, isOwnedByKey }: SavedLease): LeaseRow {
-  const owned = isOwnedByKey ? 1 : 0;
-  return [leaseId, ttlMs, deadlineMs, owned, contentCrc(`${leaseId} ${ttlMs} ${deadlineMs} ${owned}`)];
+  return withChecksum(leaseId, ttlMs, deadlineMs, isOwnedByKey ? 1 : 0);
 }
 
 function loadSessions(database: Database): SavedSession[] {
@@ -184,14 +178,8 @@ function checkedContent(name: string, [content, crc]: ContentRow): Uint8Array {
   return plainBytes(content);
 }
 
-function appliedRow(
-  { term, index }: LogId,
-  revision: number,
-  logTimeMs: number,
-  leasesExtendedAtMs: number,
-): AppliedRow {
-  const numbers = [term, index, revision, logTimeMs, leasesExtendedAtMs] as const;
-  return [...numbers, contentCrc(numbers.join(" "))];
+function appliedRow({ term, index }: LogId, revision: number, logTimeMs: number, extendedAtMs: number): AppliedRow {
+  return withChecksum(term, index, revision, logTimeMs, extendedAtMs);
 }
 
 function encodeMembership(membership: StoredMembership): Uint8Array {

@@ -7,7 +7,13 @@
 import type { LogIndex, Revision, SqlCell, SqlReading } from "@aspenjs/api";
 import type { KeyBounds } from "@aspenjs/kv-rules";
 import type { ColumnDefinition, Database } from "better-sqlite3";
-import { contentCrc } from "../database/checksums.ts";
+import {
+  APPLIED_COLUMNS,
+  LEASE_COLUMNS,
+  matchesChecksum,
+  type AppliedRow,
+  type LeaseRow,
+} from "../database/checksums.ts";
 import { EntryTable } from "../database/entry-table.ts";
 import { ABOVE_ALL_KEYS, damagedIndex, isWithin } from "../database/key-blocks.ts";
 import { checkSchema, formatOf } from "../database/state-schema.ts";
@@ -25,11 +31,8 @@ const BY_KEY =
 const WITHOUT_TABLE = /^(?!SCAN |SEARCH )|^(?:SCAN|SEARCH) (?:kv|CONSTANT ROW)$/;
 const OF_LEASES = /^(?:SCAN|SEARCH) lease\b/;
 
-/** Each selects the text that `state-tables.ts` computes the checksum of, and that checksum. */
-const POSITION = `SELECT concat_ws(' ', log_term, log_index, revision, log_time_ms, leases_extended_at_ms), crc32,
-  log_index, revision FROM main.applied`;
-const LEASES = `SELECT concat_ws(' ', lease_id, ttl_ms, deadline_ms, is_owned_by_key), crc32
-  FROM main.leases LIMIT ${INPUT_ROWS_MAX}`;
+const POSITION = `SELECT ${APPLIED_COLUMNS} FROM main.applied`;
+const LEASES = `SELECT ${LEASE_COLUMNS} FROM main.leases LIMIT ${INPUT_ROWS_MAX}`;
 const KEY_COUNT = "SELECT count(*) FROM (SELECT 1 FROM main.entries WHERE key >= ? AND key < ? LIMIT ?)";
 
 type Query = Pick<SqlReading, "sql" | "parameters" | "keyPrefixes">;
@@ -52,11 +55,12 @@ export class QueryVerifier {
   }
 
   position(): { readonly appliedIndex: LogIndex; readonly revision: Revision } {
-    const row = this.#database.prepare<[], [string, number, LogIndex, Revision]>(POSITION).raw().get();
-    if (row === undefined || contentCrc(row[0]) !== row[1]) {
+    const row = this.#database.prepare<[], AppliedRow>(POSITION).raw().get();
+    if (row === undefined || !matchesChecksum(row)) {
       throw new CorruptStateError("the applied position does not match its checksum");
     }
-    return { appliedIndex: row[2], revision: row[3] };
+    const [, appliedIndex, revision] = row;
+    return { appliedIndex, revision };
   }
 
   /** Call it before the query runs. Returns whether it has verified everything that this plan can read. */
@@ -111,8 +115,8 @@ export class QueryVerifier {
   }
 
   #verifyLeases(): void {
-    for (const [text, crc] of this.#database.prepare<[], [string, number]>(LEASES).raw().iterate()) {
-      if (contentCrc(text) !== crc) throw new CorruptStateError("a lease does not match its checksum");
+    for (const row of this.#database.prepare<[], LeaseRow>(LEASES).raw().iterate()) {
+      if (!matchesChecksum(row)) throw new CorruptStateError("a lease does not match its checksum");
     }
   }
 }
