@@ -16,7 +16,7 @@ export {
   isSameSnapshot,
   snapshotOrderProblem,
 } from "./snapshots/snapshot-meta.ts";
-export { ReplicatedState, SAVED_STATE_EMPTY } from "./replicated-state.ts";
+export { ReplicaState, ReplicaState as ReplicatedState, SAVED_STATE_EMPTY } from "./replica-state.ts";
 export { SessionTable } from "./sessions/session-table.ts";
 export { stateMachineLimits } from "./limits.ts";
 
@@ -24,6 +24,6 @@ export type { CanonicalState } from "./snapshots/canonical-state.ts";
 export type { DecodedEntry, DecodedPayload, DecodeEntriesOutcome } from "./decoded-entry.ts";
 export type { KeyBounds, KeyValueTable } from "@aspenjs/kv-rules";
 export type { SavedSession, SessionResult } from "./sessions/session-row.ts";
-export type { SavedState } from "./replicated-state.ts";
+export type { SavedState } from "./replica-state.ts";
 export type { SavedChanges } from "./history/change-row.ts";
 export type { HistoryLimits, SessionLimits, StateLimits } from "./limits.ts";

@@ -166,7 +166,7 @@ export const CANARIES: readonly SimulationCanary[] = [
   {
     name: "state-depends-on-replica",
     why: "the effect of a command depends on when the replica was started",
-    file: `${MACHINE}/replicated-state.ts`,
+    file: `${MACHINE}/replica-state.ts`,
     find: "this.#revision = saved.revision;",
     replace: "this.#revision = saved.revision + (saved.sessions.length > 3 ? 1 : 0);",
   },
@@ -392,7 +392,7 @@ export const CANARIES: readonly SimulationCanary[] = [
   {
     name: "two-sessions-share-an-id",
     why: "two sessions that are opened in one write of the log get the same id",
-    file: `${MACHINE}/replicated-state.ts`,
+    file: `${MACHINE}/replica-state.ts`,
     find: "sessionId: index }",
     replace: "sessionId: this.sessions.has(index - 1) ? index - 1 : index }",
   },

@@ -3,13 +3,13 @@ import type { LogId, SnapshotMeta, StorageFault } from "@aspenjs/api";
 import { MemoryTable } from "@aspenjs/kv-rules";
 import { canonicalChunks, readCanonicalState, type CanonicalState } from "../snapshots/canonical-state.ts";
 import type { StateLimits } from "../limits.ts";
-import { ReplicatedState } from "../replicated-state.ts";
+import { ReplicaState } from "../replica-state.ts";
 import { stateChecksum, type RowDigests } from "../snapshots/state-checksum.ts";
 
 /** The state after the last `apply`, flushed or not. */
 export interface MemoryContents {
   readonly table: MemoryTable;
-  readonly state: ReplicatedState;
+  readonly state: ReplicaState;
 }
 
 export interface MemorySnapshot {
@@ -42,7 +42,7 @@ export class MemoryStateDisk {
   /** @param limits smaller ones for tests and simulations; all replicas must have the same ones */
   constructor(limits?: StateLimits) {
     this.#limits = limits;
-    this.#contents = { table: new MemoryTable(), state: new ReplicatedState(undefined, [], limits) };
+    this.#contents = { table: new MemoryTable(), state: new ReplicaState(undefined, [], limits) };
     this.#durable = heldIn(this.#contents);
   }
 
@@ -105,7 +105,7 @@ export class MemoryStateDisk {
   #contentsOf(bytes: Uint8Array): MemoryContents {
     const { entries, state } = readCanonicalState(bytes);
     const table = new MemoryTable(entries);
-    return { table, state: new ReplicatedState(state, table.leaseKeyCounts(), this.#limits) };
+    return { table, state: new ReplicaState(state, table.leaseKeyCounts(), this.#limits) };
   }
 }
 

@@ -18,7 +18,7 @@ import { decodeChanges, type SavedChanges } from "../history/change-row.ts";
 import { stateMachineLimits } from "../limits.ts";
 import { countLeaseKeys, leaseBindingProblem } from "./lease-bindings.ts";
 import { readMembership } from "./membership-row.ts";
-import type { SavedState } from "../replicated-state.ts";
+import type { SavedState } from "../replica-state.ts";
 import { decodeSession, encodeSession, type SavedSession } from "../sessions/session-row.ts";
 
 const ENTRY = 0;

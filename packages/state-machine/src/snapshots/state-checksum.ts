@@ -2,7 +2,7 @@ import type { KeyValueEntry } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
 import { Blake3, pieceHasher, toHex } from "./blake3.ts";
 import { canonicalRows } from "./canonical-state.ts";
-import type { SavedState } from "../replicated-state.ts";
+import type { SavedState } from "../replica-state.ts";
 
 /** Digests of rows, by the objects that the rows encode. Those objects must never change. */
 export type RowDigests = WeakMap<object, Uint8Array>;

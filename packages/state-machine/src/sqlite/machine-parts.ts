@@ -1,5 +1,5 @@
 import type { Logger, StorageFault } from "@aspenjs/api";
-import type { ReplicatedState } from "../replicated-state.ts";
+import type { ReplicaState } from "../replica-state.ts";
 import type { DamageRecord } from "./damage-record.ts";
 import type { FileLock } from "./file-lock.ts";
 import type { FlusherParts } from "./flushing/flusher.ts";
@@ -46,9 +46,9 @@ export const BUG: StorageFault = {
 };
 
 /** What callers see after the last batch. After a batch that failed, the state in memory may be ahead of it. */
-export type Committed = Pick<ReplicatedState, "lastApplied" | "membership" | "revision" | "logTimeMs"> &
-  Pick<ReplicatedState["history"], "firstRevision">;
+export type Committed = Pick<ReplicaState, "lastApplied" | "membership" | "revision" | "logTimeMs"> &
+  Pick<ReplicaState["history"], "firstRevision">;
 
-export function committedOf({ lastApplied, membership, revision, logTimeMs, history }: ReplicatedState): Committed {
+export function committedOf({ lastApplied, membership, revision, logTimeMs, history }: ReplicaState): Committed {
   return { lastApplied, membership, revision, logTimeMs, firstRevision: history.firstRevision };
 }

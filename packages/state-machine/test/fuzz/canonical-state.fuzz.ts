@@ -5,7 +5,7 @@ import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { canonicalChunks, readCanonicalState, type CanonicalState } from "../../src/snapshots/canonical-state.ts";
 import { ChangeHistory } from "../../src/history/change-history.ts";
 import { countLeaseKeys } from "../../src/snapshots/lease-bindings.ts";
-import { SAVED_STATE_EMPTY } from "../../src/replicated-state.ts";
+import { SAVED_STATE_EMPTY } from "../../src/replica-state.ts";
 import { membership, savedChanges, session } from "./saved-values.ts";
 
 const LENGTH_BYTES = 4;

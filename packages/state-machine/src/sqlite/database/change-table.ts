@@ -5,7 +5,7 @@ import { decodeChunk, encodeChunk } from "../../history/change-chunk.ts";
 import { changeHistoryProblem, keptChanges, type ChangeHistory } from "../../history/change-history.ts";
 import type { SavedChanges } from "../../history/change-row.ts";
 import type { SegmentPart } from "../../history/change-segment.ts";
-import type { SavedState } from "../../replicated-state.ts";
+import type { SavedState } from "../../replica-state.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 import { changesCrc, chunkCrc, plainBytes } from "./checksums.ts";
 import { formatOf, type StateFormat } from "./state-schema.ts";

@@ -6,7 +6,7 @@ import type { Database } from "better-sqlite3";
 import { stateMachineLimits } from "../../limits.ts";
 import { leaseBindingProblem } from "../../snapshots/lease-bindings.ts";
 import { readMembership } from "../../snapshots/membership-row.ts";
-import type { ReplicatedState, SavedState } from "../../replicated-state.ts";
+import type { ReplicaState, SavedState } from "../../replica-state.ts";
 import { decodeSession, encodeSession, type SavedSession } from "../../sessions/session-row.ts";
 import { ChangeTable, loadChanges } from "./change-table.ts";
 import { leaseKeyCounts } from "./entry-table.ts";
@@ -46,7 +46,7 @@ export class StateTables {
   }
 
   /** What has changed since the last call, as it is now, even if the state changes before the statements are read. */
-  take(state: ReplicatedState): Iterable<BoundStatement> {
+  take(state: ReplicaState): Iterable<BoundStatement> {
     const { leases, sessions, lastApplied, membership } = state;
     const applied = appliedRow(lastApplied, state.revision, state.logTimeMs, leases.extendedAtMs);
     const positions: BoundStatement[] = [["saveApplied", ...applied, this.#appliedIndex]];

@@ -3,7 +3,7 @@ import { assert, type CommandResult, type LogEntry, type LogId, type LogIndex, t
 import type { Database } from "better-sqlite3";
 import { decodeEntries, type DecodedEntry } from "../../decoded-entry.ts";
 import { stateMachineLimits } from "../../limits.ts";
-import { ReplicatedState, type SavedState } from "../../replicated-state.ts";
+import { ReplicaState, type SavedState } from "../../replica-state.ts";
 import { EntryTable, leaseKeyCounts } from "../database/entry-table.ts";
 import { emptyWal } from "../database/open-database.ts";
 import { formatOf, spaceOf, type FileSpace, type StateFormat } from "../database/state-schema.ts";
@@ -47,7 +47,7 @@ export class LiveState {
   readonly #cache: EntryCache;
   readonly #rowMemory = new RowMemoryPool();
   readonly #tables: StateTables;
-  #state: ReplicatedState;
+  #state: ReplicaState;
   #active: Memtable;
   /** The oldest first. */
   readonly #frozen: Frozen[] = [];
@@ -93,7 +93,7 @@ export class LiveState {
     }
   }
 
-  get state(): ReplicatedState {
+  get state(): ReplicaState {
     return this.#state;
   }
 
@@ -196,10 +196,10 @@ export class LiveState {
     this.#database.close();
   }
 
-  #load(): { readonly saved: SavedState; readonly state: ReplicatedState } {
+  #load(): { readonly saved: SavedState; readonly state: ReplicaState } {
     const keyCounts = leaseKeyCounts(this.#database);
     const saved = loadState(this.#database, keyCounts);
-    return { saved, state: new ReplicatedState(saved, keyCounts) };
+    return { saved, state: new ReplicaState(saved, keyCounts) };
   }
 
   #newMemtable(below: TableBelow): Memtable {

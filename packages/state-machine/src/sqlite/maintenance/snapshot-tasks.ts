@@ -9,7 +9,7 @@ import { DecodeError } from "@aspenjs/codec";
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../../history/change-row.ts";
 import { stateMachineLimits } from "../../limits.ts";
-import type { SavedState } from "../../replicated-state.ts";
+import type { SavedState } from "../../replica-state.ts";
 import { Blake3 } from "../../snapshots/blake3.ts";
 import { isSameSnapshot } from "../../snapshots/snapshot-meta.ts";
 import { EntryTable } from "../database/entry-table.ts";

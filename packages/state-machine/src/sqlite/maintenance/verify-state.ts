@@ -1,6 +1,6 @@
 import { SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/api";
 import type { Database } from "better-sqlite3";
-import type { SavedState } from "../../replicated-state.ts";
+import type { SavedState } from "../../replica-state.ts";
 import { stateChecksum } from "../../snapshots/state-checksum.ts";
 import { EntryTable, leaseKeyCounts } from "../database/entry-table.ts";
 import { damagedIndex } from "../database/key-blocks.ts";

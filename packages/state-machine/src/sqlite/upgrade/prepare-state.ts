@@ -3,7 +3,7 @@ import { basename, dirname } from "node:path";
 import { SILENT_LOGGER, type Logger, type LogStore } from "@aspenjs/api";
 import { syncDirectory } from "@aspenjs/api/fs";
 import { SqliteError, type Database } from "better-sqlite3";
-import { SAVED_STATE_EMPTY } from "../../replicated-state.ts";
+import { SAVED_STATE_EMPTY } from "../../replica-state.ts";
 import { createPrivateFile, emptyWal, openWriter } from "../database/open-database.ts";
 import { upgradeFormat } from "../database/state-format.ts";
 import { assertIntact, checkSchema, createSchema, formatOf, isSchemaMissing } from "../database/state-schema.ts";

@@ -1,13 +1,13 @@
 import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
 import { MemoryTable } from "@aspenjs/kv-rules";
 import { describe, expect, test } from "vitest";
-import { ReplicatedState } from "./replicated-state.ts";
+import { ReplicaState } from "./replica-state.ts";
 import { boundSet, plainSet, prefixOf, rangeDeletion, transactionOf } from "./testing/commands.ts";
 
 /** Applies transactions that change a key more than once. The gate refuses them; the state must stay correct anyway. */
 class Subject {
   readonly table = new MemoryTable();
-  readonly state = new ReplicatedState();
+  readonly state = new ReplicaState();
 
   run(...operations: readonly TransactionOperation[]): void {
     const command = { logTimeMs: 1_000, action: transactionOf(...operations) };

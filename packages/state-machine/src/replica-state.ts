@@ -61,7 +61,8 @@ export const SAVED_STATE_EMPTY: SavedState = {
 
 const compareBytes = (left: Uint8Array, right: Uint8Array): number => Buffer.compare(left, right);
 
-export class ReplicatedState {
+/** The state of one replica without its table of keys, and how a log entry changes both. */
+export class ReplicaState {
   readonly sessions: SessionTable;
   readonly leases: LeaseTable;
   readonly history: ChangeHistory;
