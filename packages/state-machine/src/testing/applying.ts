@@ -18,6 +18,12 @@ import type {
 import { LogScript } from "./log-script.ts";
 import type { StateMachineSubject } from "./state-machine-subject.ts";
 
+/** How most cases begin: a machine on an empty disk, and an empty log for it. */
+export async function openEmpty(subject: StateMachineSubject) {
+  const { machine } = await subject.openReplica();
+  return { machine, log: new LogScript() };
+}
+
 /** Applies the entries, and fails on a fault. */
 export async function applied(
   machine: KeyValueStateMachine,

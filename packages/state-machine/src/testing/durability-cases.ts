@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { AspenError } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
 import { stateMachineLimits } from "../limits.ts";
-import { applied, prefix, takenSnapshot } from "./applying.ts";
+import { applied, openEmpty, prefix, takenSnapshot } from "./applying.ts";
 import { boundSet, EXTEND, grantOf, plainSet, renewOf, revokeOf, timedSet } from "./commands.ts";
 import { bytesOf, LogScript, membershipOf } from "./log-script.ts";
 import type { StateMachineReplica, StateMachineSubject } from "./state-machine-subject.ts";
@@ -153,8 +153,7 @@ export const durabilityCases: readonly AcceptanceCase<StateMachineSubject>[] = [
         [grantOf(1), plainSet("k"), revokeOf(1)],
       ] as const;
       for (const actions of ends) {
-        const { machine } = await subject.openReplica();
-        const log = new LogScript();
+        const { machine, log } = await openEmpty(subject);
         for (const action of actions) {
           log.command(action);
           log.logTimeMs += 10;

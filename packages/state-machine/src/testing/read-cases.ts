@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { compareKeys, limits } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
-import { applied, prefix, range, scannedKeys } from "./applying.ts";
+import { applied, openEmpty, prefix, range, scannedKeys } from "./applying.ts";
 import { bytesOf, LogScript } from "./log-script.ts";
 import type { StateMachineReplica, StateMachineSubject } from "./state-machine-subject.ts";
 
@@ -177,8 +177,7 @@ export const readCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a page ends at 4 MiB, and the next one continues there",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const value = new Uint8Array(limits.valueBytesMax);
       for (const key of ["a", "b", "c", "d", "e"]) await applied(machine, [log.write({ kind: "set", key, value })]);
       const page = machine.scan(prefix(""));

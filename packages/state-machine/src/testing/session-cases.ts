@@ -3,7 +3,7 @@ import { limits, type CommandResult, type KeyValueStateMachine } from "@aspenjs/
 import type { AcceptanceCase } from "@aspenjs/api/testing";
 import type { LogAction, SessionReference } from "@aspenjs/protocol";
 import { stateMachineLimits } from "../limits.ts";
-import { applied, installFrom, resultOf, takenSnapshot } from "./applying.ts";
+import { applied, installFrom, openEmpty, resultOf, takenSnapshot } from "./applying.ts";
 import { bytesOf, LogScript } from "./log-script.ts";
 import type { StateMachineSubject } from "./state-machine-subject.ts";
 
@@ -31,8 +31,7 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "MS1: a retry returns the first result and changes nothing",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const id = await openSession(machine, log);
       const first = await resultOf(machine, log.command(setTo("one"), sequence(id, 1)));
       await applied(machine, [log.set("k", "between")]);
@@ -46,8 +45,7 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "MS1: a retry in the same batch and a retry after a conflict return the first result",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const id = await openSession(machine, log);
       const results = await applied(machine, [
         log.command(setTo("one"), sequence(id, 2)),
@@ -103,8 +101,7 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "MS1: retried writes with leases, ranges and transactions take effect once",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const id = await openSession(machine, log);
       const actions: readonly LogAction[] = [
         { kind: "leaseGrant", ttlMs: 1_000 },
@@ -133,8 +130,7 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "MS2: a sequence number is refused with any other command",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const id = await openSession(machine, log);
       await applied(machine, [log.command(setTo("one"), sequence(id, 1))]);
       const others: LogAction[] = [
@@ -152,8 +148,7 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "MS3: acknowledged sequence numbers are refused",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const id = await openSession(machine, log);
       for (const number of [1, 2, 3]) await applied(machine, [log.command(setTo("x"), sequence(id, number))]);
       await applied(machine, [log.command(setTo("x"), sequence(id, 4, 2))]);
@@ -172,8 +167,7 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "MS4: a sequence number too far ahead is refused, and may be retried",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const id = await openSession(machine, log);
       const { sessionWindowMax } = stateMachineLimits;
       const beyond = log.command(setTo("x"), sequence(id, sessionWindowMax + 1));
@@ -188,8 +182,7 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "MS4: a client with too many unacknowledged bytes is refused until it acknowledges some",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const id = await openSession(machine, log);
       const value = new Uint8Array(limits.valueBytesMax);
       const large = (number: number, acknowledgedThrough = 0) =>
@@ -204,8 +197,7 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a write in a closed or unknown session is refused",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       assert.deepEqual(await resultOf(machine, log.command(setTo("x"), sequence(7, 1))), EXPIRED);
       const id = await openSession(machine, log);
       const close = () => log.command({ kind: "closeSession" }, sequence(id, 1));
@@ -218,8 +210,7 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "MS5: a session that no command uses for its time of log time ends",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const { sessionIdleMsMax } = stateMachineLimits;
       const idle = await openSession(machine, log);
       const used = await openSession(machine, log);
@@ -235,8 +226,7 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "MS5: when there are too many sessions, the least recently used one ends, and of several the oldest",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const { sessionsMax } = stateMachineLimits;
       const opened = Array.from({ length: sessionsMax }, () => log.command({ kind: "openSession" }));
       for (let start = 0; start < sessionsMax; start += 1_000) {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { KeyChange, KeyValueEntry, KeyValueStateMachine, RevisionChanges } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
-import { applied, historyOf, resultOf } from "../applying.ts";
+import { applied, historyOf, openEmpty, resultOf } from "../applying.ts";
 import {
   boundSet,
   expireOf,
@@ -56,8 +56,7 @@ export const historyCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "MH2: the history has the changes of every command, with previous entries, in key order",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const value = bytesOf("new");
       await applied(machine, [...log.sets(["b", "c"]), log.write(grantOf(7)), log.write(boundSet("d", 7))]);
       const commands = [
@@ -101,8 +100,7 @@ export const historyCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "MH3: refused commands, retries, and commands that change nothing are not in the history",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const sessionId = log.nextIndex;
       const session = { sessionId, sequence: 1, acknowledgedThrough: 0 };
       await applied(machine, [log.command({ kind: "openSession" }), log.command(plainSet("k"), session)]);
@@ -132,8 +130,7 @@ export const historyCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a page of the history has as many whole revisions as fit into its bytes, at least one",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       for (let i = 0; i < 20; i += 1) log.write({ kind: "set", key: `k/${i}`, value: new Uint8Array(1_000) });
       await applied(machine, log.entries);
       const revisionsIn = (from: number, bytesMax: number): readonly number[] => {
@@ -149,8 +146,7 @@ export const historyCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "MH5: previous entries are not kept when they are too large together",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const half = new Uint8Array(524_288 - 1);
       for (const key of ["a", "b"]) await applied(machine, [log.write({ kind: "set", key, value: half })]);
       await applied(machine, [log.write({ kind: "deleteMulti", keys: ["a", "b"] })]);

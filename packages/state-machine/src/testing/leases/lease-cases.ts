@@ -1,7 +1,17 @@
 import assert from "node:assert/strict";
 import { compareKeys, limits } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
-import { applied, assertRefused, keysOf, leasesOf, prefix, resultOf, scannedKeys, written } from "../applying.ts";
+import {
+  applied,
+  assertRefused,
+  keysOf,
+  leasesOf,
+  openEmpty,
+  prefix,
+  resultOf,
+  scannedKeys,
+  written,
+} from "../applying.ts";
 import {
   boundSet,
   grantOf,
@@ -12,7 +22,7 @@ import {
   UNBINDING_WRITE_COUNT,
   unbindingWrites,
 } from "../commands.ts";
-import { bytesOf, LogScript } from "../log-script.ts";
+import { bytesOf } from "../log-script.ts";
 import { NASTY_KEYS } from "../read-cases.ts";
 import type { StateMachineSubject } from "../state-machine-subject.ts";
 
@@ -20,8 +30,7 @@ const grantCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a lease gets the number that its grant names, or the first free one from its log index on",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const unnamed = { kind: "leaseGrant", ttlMs: TTL_MS } as const;
       const expected = [
         [unnamed, 1],
@@ -44,8 +53,7 @@ const grantCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "the deadline of a lease is the log time of its grant plus its time to live",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       log.logTimeMs = 5_000;
       await applied(machine, [log.write(grantOf(7, limits.leaseTtlMsMin))]);
       // An older stamp does not set log time back.
@@ -60,8 +68,7 @@ const grantCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "leases are listed in the order of their numbers, after a given number, up to a limit",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(
         machine,
         [30, 10, limits.leaseIdMax, 20].map((leaseId) => log.write(grantOf(leaseId))),
@@ -78,8 +85,7 @@ const grantCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a grant of a taken number is refused, and succeeds after its lease has ended",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7)), log.write(boundSet("k", 7))]);
       log.logTimeMs += 500;
       await assertRefused(subject, machine, log, [[grantOf(7, 2 * TTL_MS), "leaseExists"]]);
@@ -92,8 +98,7 @@ const grantCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a lease that was never granted has no keys, cannot be revoked, and cannot be bound to",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7)), log.write(boundSet("k", 7))]);
       assert.equal(machine.lease(8), undefined);
       assert.deepEqual(machine.leaseKeys(8, 10), { keyCount: 0, keys: [] });
@@ -112,8 +117,7 @@ const bindingCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a set can bind its key to a lease, which counts its keys and lists them in key order",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7)), log.write(grantOf(8))]);
       const shuffled = NASTY_KEYS.toSorted((left, right) => left.length - right.length || (left < right ? 1 : -1));
       await applied(machine, [log.write(boundSet("of another", 8))]);
@@ -135,8 +139,7 @@ const bindingCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "every write to a key without a binding unbinds the key, and keeps the lease",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7)), log.write(boundSet("other", 7))]);
       const kept: string[] = [];
       for (let position = 0; position < UNBINDING_WRITE_COUNT; position += 1) {
@@ -158,8 +161,7 @@ const bindingCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a conflict leaves the key bound",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7)), log.write(boundSet("k", 7))]);
       const expected = { kind: "absent" } as const;
       await applied(machine, [
@@ -172,8 +174,7 @@ const bindingCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a key is bound only to the lease of its last set",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7)), log.write(grantOf(8))]);
       await applied(machine, [log.write(boundSet("k", 7)), log.write(boundSet("k", 7))]);
       assert.deepEqual(keysOf(machine, 7), ["k"]);
@@ -188,8 +189,7 @@ const bindingCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "returned entries name the lease that they were bound to",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7)), log.write(boundSet("k", 7))]);
       const actual = machine.get("k");
       assert.equal(actual?.leaseId, 7);
@@ -207,8 +207,7 @@ const revocationCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "revoking a lease deletes only its keys, at one revision, and a second revocation does nothing",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const bound = [boundSet("b", 7), boundSet("a", 7), boundSet("\u0000system", 7), boundSet("other", 8)];
       const commands = [grantOf(7), grantOf(8), ...bound, plainSet("free")];
       await applied(
@@ -226,8 +225,7 @@ const revocationCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "revoking a lease without keys takes no revision",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(plainSet("k")), log.write(grantOf(7))]);
       const result = await written(machine, log.write(revokeOf(7)));
       assert.deepEqual(result, { kind: "leaseRevoke", revision: 1, wasGranted: true, deletedCount: 0 });
@@ -237,8 +235,7 @@ const revocationCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "at most as many keys can be bound to one lease as one command may delete",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7))]);
       const keys = Array.from({ length: limits.changedKeysMax - 1 }, (_, i) => `n/${i}`);
       for (let from = 0; from < keys.length; from += limits.transactionItemsMax) {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { limits, type CommandResult, type LeaseId } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
-import { applied, keysOf, prefix, resultOf, scannedKeys, written } from "../applying.ts";
+import { applied, keysOf, openEmpty, prefix, resultOf, scannedKeys, written } from "../applying.ts";
 import {
   boundSet,
   expireOf,
@@ -14,7 +14,6 @@ import {
   transactionOf,
   TTL_MS,
 } from "../commands.ts";
-import { LogScript } from "../log-script.ts";
 import type { StateMachineSubject } from "../state-machine-subject.ts";
 
 function touched(revision: number, ...leaseIds: LeaseId[]): CommandResult {
@@ -25,8 +24,7 @@ const endCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a lease can expire from its deadline on, and its keys are deleted with it at one revision",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const commands = [grantOf(7), boundSet("b", 7), boundSet("a", 7), plainSet("free")];
       await applied(
         machine,
@@ -45,8 +43,7 @@ const endCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "log time decides whether a lease is due, not the stamp of the entry that ends it",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7))]);
       log.logTimeMs += TTL_MS;
       await applied(machine, [log.write(plainSet("k"))]);
@@ -57,8 +54,7 @@ const endCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a lease that is due stays usable until an entry ends it, and can be renewed",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7)), log.write(boundSet("a", 7)), log.write(timedSet("b"))]);
       log.logTimeMs += 10 * TTL_MS;
       await written(machine, log.write(boundSet("c", 7)));
@@ -72,8 +68,7 @@ const endCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "due leases are listed in the order of their numbers, up to a limit",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const ttls = [
         [30, TTL_MS],
         [10, TTL_MS + 1],
@@ -94,8 +89,7 @@ const endCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "only named leases expire, all at one revision, and leases without keys take none",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const commands = [1, 2, 3, 4, 5].map((leaseId) => log.write(grantOf(leaseId)));
       await applied(machine, [...commands, log.write(boundSet("a", 1)), log.write(boundSet("b", 2))]);
       await applied(machine, [log.write(boundSet("c", 3))]);
@@ -109,8 +103,7 @@ const endCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "leases that have too many keys together expire by several commands",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const counts = [6_000, 4_001, 5_999, 1];
       for (const [position, keyCount] of counts.entries()) {
         const leaseId = position + 1;
@@ -139,8 +132,7 @@ const renewalCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a renewal sets the deadlines of existing leases to its log time plus their times to live",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7)), log.write(grantOf(8, 2 * TTL_MS)), log.write(grantOf(9))]);
       const deadlineMs = log.logTimeMs + TTL_MS;
       log.logTimeMs += 600;
@@ -159,8 +151,7 @@ const renewalCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a lease that was renewed after the leader listed it as due does not expire",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7)), log.write(boundSet("k", 7)), log.write(grantOf(8))]);
       log.logTimeMs += TTL_MS;
       assert.deepEqual(machine.leasesDueBy(log.logTimeMs, 10), [7, 8]);
@@ -174,8 +165,7 @@ const renewalCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "an extension gives every lease its whole time to live again, even if it is due",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(1)), log.write(grantOf(2, 5 * TTL_MS)), log.write(timedSet("k"))]);
       log.logTimeMs += TTL_MS - 1;
       await applied(machine, [log.command(renewOf(1)), log.write(grantOf(4, limits.leaseTtlMsMax))]);
@@ -192,8 +182,7 @@ const renewalCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "an extension does not affect later leases and renewals",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(7)), log.command(EXTEND)]);
       log.logTimeMs += 300;
       await applied(machine, [log.command(renewOf(7)), log.write(grantOf(8))]);

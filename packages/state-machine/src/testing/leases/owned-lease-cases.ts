@@ -1,6 +1,16 @@
 import assert from "node:assert/strict";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
-import { applied, assertRefused, keysOf, leasesOf, prefix, resultOf, scannedKeys, written } from "../applying.ts";
+import {
+  applied,
+  assertRefused,
+  keysOf,
+  leasesOf,
+  openEmpty,
+  prefix,
+  resultOf,
+  scannedKeys,
+  written,
+} from "../applying.ts";
 import {
   boundSet,
   expireOf,
@@ -14,15 +24,13 @@ import {
   UNBINDING_WRITE_COUNT,
   unbindingWrites,
 } from "../commands.ts";
-import { LogScript } from "../log-script.ts";
 import type { StateMachineSubject } from "../state-machine-subject.ts";
 
 export const ownedLeaseCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a set with a time to live grants the key its own lease, with the first free number from its log index on",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(3)), log.write(timedSet("a")), log.write(timedSet("b", 2 * TTL_MS))]);
       assert.deepEqual([machine.get("a")?.leaseId, machine.get("b")?.leaseId], [2, 4]);
       const ofA = { leaseId: 2, ttlMs: TTL_MS, deadlineMs: log.logTimeMs + TTL_MS, keyCount: 1, keys: ["a"] };
@@ -34,8 +42,7 @@ export const ownedLeaseCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "each key that one transaction sets with a time to live gets another lease",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(3))]);
       const transaction = transactionOf(timedSet("a"), boundSet("b", 3), timedSet("c"), { kind: "get", key: "c" });
       const result = await written(machine, log.write(transaction));
@@ -55,8 +62,7 @@ export const ownedLeaseCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a key's own lease ends when the key is changed or deleted",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const kept: string[] = [];
       for (let position = 0; position < UNBINDING_WRITE_COUNT; position += 1) {
         const key = `k/${position}`;
@@ -78,8 +84,7 @@ export const ownedLeaseCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "when a key is bound again, its own lease ends, and a granted lease stays",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(grantOf(100)), log.write(timedSet("k"))]);
       assert.deepEqual(keysOf(machine, 2), ["k"]);
       await applied(machine, [log.write(timedSet("k", 2 * TTL_MS))]);
@@ -94,8 +99,7 @@ export const ownedLeaseCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "the new lease of a key can take the number of its old one",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       // Number 2 is taken, so the key set at index 2 gets lease 3. The set at index 3 asks for number 3 too.
       await applied(machine, [log.write(grantOf(2)), log.write(timedSet("k")), log.write(timedSet("k", 2 * TTL_MS))]);
       assert.deepEqual(
@@ -110,8 +114,7 @@ export const ownedLeaseCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a refused transaction restores a lease whose number another key had taken",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       // Number 2 is taken, so "a" gets lease 3. At index 3, "b" takes that number after "a" has released it.
       await applied(machine, [log.write(grantOf(2)), log.write(timedSet("a"))]);
       const passing = transactionOf(plainSet("a"), timedSet("b", 2 * TTL_MS), boundSet("c", 999));
@@ -122,8 +125,7 @@ export const ownedLeaseCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "no key can be bound to a key's own lease, not even that key",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(timedSet("k")), log.write(plainSet("other"))]);
       await assertRefused(subject, machine, log, [
         [boundSet("other", 1), "leaseNotFound"],
@@ -138,8 +140,7 @@ export const ownedLeaseCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a key's own lease is revoked, renewed and expired like any other, and its key is deleted",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(timedSet("a")), log.write(timedSet("b"))]);
       const result = await written(machine, log.write(revokeOf(1)));
       assert.deepEqual(result, { kind: "leaseRevoke", revision: 3, wasGranted: true, deletedCount: 1 });
@@ -157,8 +158,7 @@ export const ownedLeaseCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a refused transaction restores the leases of all keys with their deadlines",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [
         log.write(grantOf(100)),
         log.write(timedSet("a")),

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { compareKeys, limits, type KeyValueStateMachine } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
-import { applied, prefix, resultOf, scannedKeys, written } from "../applying.ts";
+import { applied, openEmpty, prefix, resultOf, scannedKeys, written } from "../applying.ts";
 import { plainSet, prefixOf, rangeDeletion, transactionOf } from "../commands.ts";
-import { bytesOf, LogScript } from "../log-script.ts";
+import { bytesOf, type LogScript } from "../log-script.ts";
 import { NASTY_KEYS } from "../read-cases.ts";
 import type { StateMachineSubject } from "../state-machine-subject.ts";
 
@@ -22,8 +22,7 @@ export const rangeDeletionCases: readonly AcceptanceCase<StateMachineSubject>[] 
   {
     name: "deleteRange deletes the keys that a scan of its range shows, at one revision, and returns them in key order",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const ranges = [
         prefixOf("a/"),
         prefixOf("a\u{10FFFF}"),
@@ -55,8 +54,7 @@ export const rangeDeletionCases: readonly AcceptanceCase<StateMachineSubject>[] 
   {
     name: "deleteRange of an empty range succeeds and takes no revision, and no range includes system keys",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, log.sets(["\u0000", "\u0000system", "b", "d"]));
       const ranges = [
         prefixOf("c"),
@@ -81,8 +79,7 @@ export const rangeDeletionCases: readonly AcceptanceCase<StateMachineSubject>[] 
   {
     name: "a command whose ranges have more keys than it may delete is refused and deletes none",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const { changedKeysMax } = limits;
       await fill(machine, log, "x/", changedKeysMax - 1);
       await fill(machine, log, "y/", 2);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { limits, type KeyValueStateMachine, type WriteCommand } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
-import { applied, assertRefused, resultOf, written } from "../applying.ts";
+import { applied, assertRefused, openEmpty, resultOf, written } from "../applying.ts";
 import { comparison, plainSet, prefixOf, rangeDeletion, timedSet, transactionOf } from "../commands.ts";
 import { bytesOf, LogScript } from "../log-script.ts";
 import type { StateMachineSubject } from "../state-machine-subject.ts";
@@ -27,8 +27,7 @@ const byteCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a deletion that would return more than 4 MiB of entries is refused, and succeeds without returning them",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await fillToTheByte(machine, log);
       await assertRefused(subject, machine, log, [
         [{ kind: "deleteMulti", keys: [TINY_KEY, ...FULL_KEYS], returnPrevious: true }, "resultTooLarge"],
@@ -46,8 +45,7 @@ const byteCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "the entries that all operations of a transaction return count together",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await fillToTheByte(machine, log);
       const scan = { kind: "scan", range: full } as const;
       const tinyScan = { kind: "scan", range: prefixOf(TINY_KEY), keysOnly: true } as const;
@@ -81,8 +79,7 @@ const byteCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a scan in a transaction returns at most 4 MiB, and is marked as truncated",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await fillToTheByte(machine, log);
       const result = await written(machine, log.write(transactionOf({ kind: "scan", range: prefixOf("") })));
       const [page] = result.kind === "transaction" ? result.results : [];

@@ -8,9 +8,9 @@ import {
   type TransactionCommand,
 } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
-import { applied, assertRefused, prefix, scannedKeys, written } from "../applying.ts";
+import { applied, assertRefused, openEmpty, prefix, scannedKeys, written } from "../applying.ts";
 import { boundSet, comparison, grantOf, plainSet, prefixOf, timedSet, transactionOf } from "../commands.ts";
-import { bytesOf, LogScript } from "../log-script.ts";
+import { bytesOf, type LogScript } from "../log-script.ts";
 import type { StateMachineSubject } from "../state-machine-subject.ts";
 
 async function ran(machine: KeyValueStateMachine, log: LogScript, transaction: TransactionCommand) {
@@ -37,8 +37,7 @@ const compareCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "values compare by their bytes, and no value compare holds for a missing key",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write({ kind: "set", key: "k", value: Uint8Array.of(0x62, 0x80) })]);
       const rows = [
         [[0x62, 0x80], "="],
@@ -61,8 +60,7 @@ const compareCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "numbers of an entry compare as numbers, and are 0 for a missing key or lease",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const commands = [grantOf(7), plainSet("other"), plainSet("k"), plainSet("other"), boundSet("k", 7)];
       await applied(
         machine,
@@ -85,8 +83,7 @@ const compareCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "the success branch runs when all compares hold or there are none, else the failure branch",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(plainSet("k"))]);
       const right: Compare = { key: "k", target: "version", operator: "=", number: 1 };
       const wrong: Compare = { key: "absent", target: "version", operator: ">", number: 0 };
@@ -113,8 +110,7 @@ const compareCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "compares see the state before the transaction",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const transaction: TransactionCommand = {
         kind: "transaction",
         compares: [{ key: "k", target: "version", operator: "=", number: 0 }],
@@ -135,8 +131,7 @@ const operationCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "operations run in order, each sees the changes of earlier ones, and all changes have one revision",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, log.sets(["a", "b", "r/1", "r/2"]));
       const [a, b, r1, r2] = ["a", "b", "r/1", "r/2"].map((key) => machine.get(key));
       assert.ok(a !== undefined && b !== undefined && r1 !== undefined && r2 !== undefined);
@@ -197,8 +192,7 @@ const operationCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a scan in a transaction respects limit, reverse and keysOnly, and shows no system keys",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, log.sets(["\u0000system", "a", "b", "c"]));
       const [a, b, c] = ["a", "b", "c"].map((key) => machine.get(key));
       const range = prefixOf("");
@@ -242,8 +236,7 @@ const operationCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a transaction that changes nothing takes no revision",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.write(plainSet("k"))]);
       const idle = transactionOf(
         { kind: "get", key: "k" },
@@ -258,8 +251,7 @@ const operationCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a transaction that is refused at its last operation changes no key, revision, version or lease",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [...log.sets(["a", "b", "r/1", "r/2"]), log.write(timedSet("t"))]);
       const changes = [
         plainSet("a"),

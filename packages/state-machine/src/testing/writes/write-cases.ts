@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { Expected, KeyValueEntry } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
-import { applied, prefix, written } from "../applying.ts";
-import { bytesOf, LogScript } from "../log-script.ts";
+import { applied, openEmpty, prefix, written } from "../applying.ts";
+import { bytesOf } from "../log-script.ts";
 import type { StateMachineSubject } from "../state-machine-subject.ts";
 
 function entryOf(key: string, value: string, revisions: readonly [create: number, mod: number, version: number]) {
@@ -30,8 +30,7 @@ export const writeCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "the version of a key starts at 1, grows with every set, and starts again after a deletion",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       assert.deepEqual(await written(machine, log.set("k", "one")), { kind: "set", revision: 1 });
       assert.deepEqual(machine.get("k"), entryOf("k", "one", [1, 1, 1]));
       await written(machine, log.set("k", "two"));
@@ -46,8 +45,7 @@ export const writeCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "several sets of one key in one batch each increase its version",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, [log.set("k", "1"), log.set("k", "2"), log.set("other", ""), log.set("k", "3")]);
       assert.deepEqual(machine.get("k"), entryOf("k", "3", [1, 4, 3]));
     },
@@ -55,8 +53,7 @@ export const writeCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a set returns the previous entry only with returnPrevious",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const set = (value: string) => log.write({ kind: "set", key: "k", value: bytesOf(value), returnPrevious: true });
       assert.deepEqual(await written(machine, set("one")), { kind: "set", revision: 1 });
       const previous = entryOf("k", "one", [1, 1, 1]);
@@ -66,8 +63,7 @@ export const writeCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a setMulti takes one revision for all its pairs",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await written(machine, log.set("b", "old"));
       const pairs = [
         { key: "b", value: bytesOf("new") },
@@ -84,8 +80,7 @@ export const writeCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "a delete is idempotent, and takes a revision only when the key existed",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const missing = { kind: "delete", revision: 0, deletedCount: 0 };
       assert.deepEqual(await written(machine, log.write({ kind: "delete", key: "k" })), missing);
       assert.deepEqual(await written(machine, log.write({ kind: "delete", key: "k", returnPrevious: true })), {
@@ -103,8 +98,7 @@ export const writeCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "deleteMulti counts the keys that existed and returns them in key order",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await applied(machine, log.sets(["\u{1F600}", "\uFFFD", "a"]));
       const keys = ["\u{1F600}", "missing", "a", "\uFFFD"];
       const result = await written(machine, log.write({ kind: "deleteMulti", keys, returnPrevious: true }));
@@ -121,8 +115,7 @@ export const writeCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "compareAndSwap checks absence, value or revision, and a conflict returns the current entry",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const compare = (value: string, expected: Expected) =>
         written(machine, log.write({ kind: "compareAndSwap", key: "k", expected, value: bytesOf(value) }));
       const ok = (revision: number) => ({ kind: "compare", outcome: "ok", revision });
@@ -149,8 +142,7 @@ export const writeCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "compareAndDelete deletes on a match, and takes no revision when the key does not exist",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       const compare = (expected: Expected) =>
         written(machine, log.write({ kind: "compareAndDelete", key: "k", expected }));
       assert.deepEqual(await compare({ kind: "absent" }), { kind: "compare", outcome: "ok", revision: 0 });
@@ -167,8 +159,7 @@ export const writeCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "log time is the largest stamp applied and never goes back",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       for (const [stamp, expected] of [
         [500, 500],
         [900, 900],
@@ -183,8 +174,7 @@ export const writeCases: readonly AcceptanceCase<StateMachineSubject>[] = [
   {
     name: "entries are returned as copies, so changing them does not change the state",
     async run(subject) {
-      const { machine } = await subject.openReplica();
-      const log = new LogScript();
+      const { machine, log } = await openEmpty(subject);
       await written(machine, log.set("k", "one"));
       machine.get("k")?.value.fill(0);
       machine.scan(prefix("")).entries[0]?.value.fill(0);
