@@ -1,4 +1,5 @@
 /** The measures of a command that follow from its scope. */
+import { firstWhere } from "@aspenjs/runtime";
 import type { KeyRange } from "../entries/key-range.ts";
 import { compareKeys, utf8ByteLength } from "../entries/key.ts";
 import type { Field, FieldMap } from "./field-scope.ts";
@@ -35,21 +36,9 @@ export function hasRepeatedChange<Item>(fields: Field<Item>, item: Item): boolea
  */
 function reaches(range: KeyRange, sorted: readonly string[]): boolean {
   const start = range.kind === "prefix" ? range.prefix : range.start;
-  const first = sorted[positionOf(start, sorted)];
+  const first = sorted[firstWhere(sorted, (key) => compareKeys(key, start) >= 0)];
   if (first === undefined) return false;
   return range.kind === "prefix" ? first.startsWith(range.prefix) : compareKeys(first, range.end) < 0;
-}
-
-/** The position of the first key at or behind this one. */
-function positionOf(key: string, sorted: readonly string[]): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (compareKeys(sorted[middle] ?? "", key) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 function rangeByteLength(range: KeyRange): number {
