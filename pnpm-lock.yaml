@@ -356,6 +356,9 @@ importers:
       '@aspenjs/raft':
         specifier: workspace:^
         version: link:../raft
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
       '@aspenjs/state-machine':
         specifier: workspace:^
         version: link:../state-machine

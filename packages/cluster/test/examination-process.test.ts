@@ -17,7 +17,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openBlobStore } from "@aspenjs/blobs/fs";
-import { examine, newVersion, type DirectoryExamination } from "@aspenjs/data-directory/fs";
+import { examine, currentVersion, type DirectoryExamination } from "@aspenjs/data-directory/fs";
 import { openDocument } from "@aspenjs/docs-crdt/sqlite";
 import { emptyHeader, encodeEntry, encodeHeader, loadChainHasher } from "@aspenjs/log-store";
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
@@ -336,7 +336,7 @@ describe("examining a data directory", () => {
     const segment = await readFile(join(cluster.directory(2), LOG));
     // SQLite keeps `user_version` at byte 60, and a segment its version at byte 8; the others begin with theirs.
     const formats = { state: state.readUInt32BE(60), segment: segment.readUInt32LE(8) };
-    expect({ version: newVersion(), ...formats }).toEqual({ version: 3, state: 6, segment: 1 });
+    expect({ version: currentVersion(), ...formats }).toEqual({ version: 3, state: 6, segment: 1 });
     expect([header[0], entry[0]]).toEqual([1, 1]);
   });
 

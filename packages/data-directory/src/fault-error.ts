@@ -1,4 +1,4 @@
-import { AspenError, type ErrorCode, type StorageFault } from "@aspenjs/api";
+import { AspenError, type ErrorCode, type StorageFault, type StorageOutcome } from "@aspenjs/api";
 
 const FAULT_CODES: Readonly<Record<StorageFault["code"], ErrorCode>> = {
   disk_full: "disk_full",
@@ -11,4 +11,9 @@ const FAULT_CODES: Readonly<Record<StorageFault["code"], ErrorCode>> = {
 /** The error that a failed disk operation of a node stands for. */
 export function faultError(fault: StorageFault): AspenError {
   return new AspenError(FAULT_CODES[fault.code], fault.message, { cause: fault.cause });
+}
+
+/** @throws AspenError if a write to the log has failed */
+export function assertDone(outcome: StorageOutcome): void {
+  if (outcome.kind === "fault") throw faultError(outcome.fault);
 }

@@ -1,5 +1,4 @@
-import { createReadStream } from "node:fs";
-import { decodeTextFile, systemErrorCode } from "@aspenjs/api/fs";
+import { decodeTextFile, readAtMost, systemErrorCode } from "@aspenjs/runtime/fs";
 import { limits } from "../limits.ts";
 import { SECTIONS, type Setting } from "../settings/setting.ts";
 import { keyOf, nameOfKey, PUBLIC_SETTING_NAMES, variableOf } from "../settings/setting-name.ts";
@@ -23,7 +22,10 @@ const ENTRIES_READ_MAX = 2 * (KEYS.length + SECTION_NAMES.length);
 
 /** Reads the configuration file. `source` is the flag or variable that names it. */
 export async function readConfigFile(path: string, source: string): Promise<ParsedSettings> {
-  const bytes = await readBounded(path);
+  const bytes = await readAtMost(path, limits.configFileBytesMax + 1).catch((error: unknown) => {
+    if (error instanceof Error && systemErrorCode(error) !== "") return error;
+    throw error;
+  });
   if (bytes instanceof Error) return invalidSettings(`${source}: cannot read the configuration file: ${bytes.message}`);
   if (bytes.byteLength > limits.configFileBytesMax) {
     return invalidSettings(`${path}: the configuration file is larger than ${limits.configFileBytesMax} bytes`);
@@ -32,18 +34,6 @@ export async function readConfigFile(path: string, source: string): Promise<Pars
   return text === undefined
     ? invalidSettings(`${path}: the configuration file is not valid UTF-8`)
     : parseConfigFile(path, text);
-}
-
-/** Reads at most one byte more than allowed. Also works for pipes, such as `<(…)` in a shell. */
-async function readBounded(path: string): Promise<Uint8Array | Error> {
-  try {
-    const chunks: Buffer[] = [];
-    for await (const chunk of createReadStream(path, { end: limits.configFileBytesMax })) chunks.push(chunk as Buffer);
-    return Buffer.concat(chunks);
-  } catch (error) {
-    if (error instanceof Error && systemErrorCode(error) !== "") return error;
-    throw error;
-  }
 }
 
 /** The path is used in error messages. */

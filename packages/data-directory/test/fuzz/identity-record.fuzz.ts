@@ -41,9 +41,9 @@ export const target = defineTarget<IdentityRecord>({
   canaries: [
     {
       name: "JSON that is not an object",
-      file: "packages/data-directory/src/fs/directory/identity-record.ts",
-      find: 'if (typeof value !== "object" || value === null) throw',
-      replace: 'if (typeof value !== "object") throw',
+      file: "packages/data-directory/src/fs/directory/directory-record.ts",
+      find: " && value !== null &&",
+      replace: " &&",
     },
     {
       name: "a node id that is none",

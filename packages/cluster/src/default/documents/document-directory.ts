@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile, makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/api/fs";
+import { ifPresent, makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/fs";
 import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
 import { openDocument, repairDocument, type RepairDocumentOptions } from "@aspenjs/docs-crdt/sqlite";
 import type { DocumentFiles } from "../../documents/document-files.ts";
@@ -33,7 +33,7 @@ export class DocumentDirectory implements DocumentFiles {
   }
 
   async readProgress(): Promise<Uint8Array | undefined> {
-    return await onDisk(() => readFile(this.#progressPath).catch(ignoreMissing));
+    return await onDisk(() => ifPresent(readFile(this.#progressPath)));
   }
 
   async writeProgress(bytes: Uint8Array): Promise<void> {
@@ -66,11 +66,6 @@ export class DocumentDirectory implements DocumentFiles {
   #pathOf(documentId: string): string {
     return join(this.#path, `${documentId}.sqlite`);
   }
-}
-
-function ignoreMissing(error: unknown): undefined {
-  if (isMissingFile(error)) return undefined;
-  throw error;
 }
 
 /** A fault of this disk does not end the node, which tries again later. */

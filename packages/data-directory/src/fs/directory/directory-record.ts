@@ -4,7 +4,9 @@
  * start without it. So no directory has an identity but no version.
  */
 import { AspenError } from "@aspenjs/api";
-import { assertChecksum, withChecksum } from "@aspenjs/api/fs";
+import { assertChecksum, withChecksum } from "@aspenjs/runtime/fs";
+import { dataPaths } from "../../data-paths.ts";
+import { readPrivateFile } from "./private-file.ts";
 
 /** Paths relative to the directory, with `/` between names. */
 export interface PendingChanges {
@@ -26,8 +28,15 @@ export function formatDirectoryRecord({ version, pending, fields }: DirectoryRec
   return `${JSON.stringify({ version, ...checked, ...(pending === undefined ? {} : { pending }) }, undefined, 2)}\n`;
 }
 
+/** @returns `undefined` if the directory has no identity @throws AspenError `corrupt`, `forbidden` */
+export async function readDirectoryRecord(directory: string): Promise<DirectoryRecord | undefined> {
+  const { identity } = dataPaths(directory);
+  const text = await readPrivateFile(identity);
+  return text === undefined ? undefined : parseDirectoryRecord(identity, text);
+}
+
 /** @throws AspenError `corrupt` */
-export function parseDirectoryRecord(path: string, text: string): DirectoryRecord {
+export function parseJsonRecord(path: string, text: string): Record<string, unknown> {
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -35,6 +44,12 @@ export function parseDirectoryRecord(path: string, text: string): DirectoryRecor
     throw new AspenError("corrupt", `${path} is not JSON`, { cause });
   }
   if (!isRecord(value)) throw new AspenError("corrupt", `${path} holds no record`);
+  return value;
+}
+
+/** @throws AspenError `corrupt` */
+export function parseDirectoryRecord(path: string, text: string): DirectoryRecord {
+  const value = parseJsonRecord(path, text);
   assertChecksum(path, value);
   const { version, pending, ...fields } = value;
   if (!Number.isSafeInteger(version) || Number(version) < 1) {

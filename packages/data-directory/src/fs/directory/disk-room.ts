@@ -1,7 +1,6 @@
-import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/api/fs";
+import { fileLength } from "@aspenjs/runtime/fs";
 import { availableBytes } from "./data-directory.ts";
 
 const MEGABYTE = 1_000_000;
@@ -23,12 +22,6 @@ export async function assertRoom(directory: string, work: string, stagedBytes: n
 /** Missing files count as empty. */
 export async function bytesOfFiles(folder: string, names: readonly string[]): Promise<number> {
   let total = 0;
-  for (const name of names) {
-    try {
-      total += (await stat(join(folder, name))).size;
-    } catch (error) {
-      if (!isMissingFile(error)) throw error;
-    }
-  }
+  for (const name of names) total += (await fileLength(join(folder, name))) ?? 0;
   return total;
 }

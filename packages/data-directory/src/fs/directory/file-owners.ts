@@ -5,7 +5,7 @@
 import type { Stats } from "node:fs";
 import { chmod, lchown, lstat, open, readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { isMissingFile, systemErrorCode } from "@aspenjs/api/fs";
+import { ifPresent, systemErrorCode } from "@aspenjs/runtime/fs";
 import { dataPaths } from "../../data-paths.ts";
 
 const ROOT_ID = 0;
@@ -64,11 +64,11 @@ export class FileOwners {
 
   async #walk(root: string, names: RegExp, visit: Visit): Promise<void> {
     const visitTree = async (path: string): Promise<void> => {
-      const stats = await lstat(join(root, path)).catch(undefinedIfMissing);
+      const stats = await ifPresent(lstat(join(root, path)));
       if (stats === undefined) return;
       if (!stats.isSymbolicLink()) await visit(path, stats);
       // A part may be a link to another disk. A link to another user's files must not make root give those away.
-      const target = stats.isSymbolicLink() ? await stat(join(root, path)).catch(undefinedIfMissing) : stats;
+      const target = stats.isSymbolicLink() ? await ifPresent(stat(join(root, path))) : stats;
       const isOwnLink = !path.includes("/") && target?.uid === this.owner.uid;
       if (target?.isDirectory() !== true || (stats.isSymbolicLink() && !isOwnLink)) return;
       for (const name of await namesIn(join(root, path))) await visitTree(`${path}/${name}`);
@@ -83,7 +83,7 @@ export class FileOwners {
  * or this program, as with the volume of a container; the commands then hand over their files as they finish them.
  */
 export async function asOwnerOfDataDirectory<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
-  const found = await stat(directory).catch(undefinedIfMissing);
+  const found = await ifPresent(stat(directory));
   if (process.geteuid?.() !== ROOT_ID || found?.isDirectory() !== true) return work();
   const owners = await FileOwners.note(directory);
   if (owners.owner.uid === ROOT_ID || owners.owner.uid !== found.uid) return work();
@@ -107,17 +107,17 @@ export async function asOwnerOfDataDirectory<Result>(directory: string, work: ()
 
 async function findOwner(directory: string): Promise<Owner> {
   const { identity, log, state } = dataPaths(directory);
-  const found = await Promise.all([identity, log, state].map((path) => stat(path).catch(undefinedIfMissing)));
+  const found = await Promise.all([identity, log, state].map((path) => ifPresent(stat(path))));
   const parts = found.filter((stats) => stats !== undefined);
   return parts.find(({ uid }) => uid !== ROOT_ID) ?? parts[0] ?? (await stat(directory));
 }
 
 async function changeOwner(path: string, { uid, gid }: Owner): Promise<void> {
   try {
-    await lchown(path, uid, gid);
+    await ifPresent(lchown(path, uid, gid));
   } catch (error) {
     // Only root can give files away. Other users could write the directory, so the node can use their files.
-    if (systemErrorCode(error) !== "EPERM" || process.geteuid?.() === ROOT_ID) undefinedIfMissing(error);
+    if (systemErrorCode(error) !== "EPERM" || process.geteuid?.() === ROOT_ID) throw error;
   }
 }
 
@@ -134,10 +134,5 @@ async function canRead(path: string): Promise<boolean> {
 
 /** A part on a disk of its own has a `lost+found`, which belongs to root. */
 async function namesIn(folder: string): Promise<readonly string[]> {
-  return ((await readdir(folder).catch(undefinedIfMissing)) ?? []).filter((name) => name !== "lost+found");
-}
-
-function undefinedIfMissing(error: unknown): undefined {
-  if (!isMissingFile(error)) throw error;
-  return undefined;
+  return ((await ifPresent(readdir(folder))) ?? []).filter((name) => name !== "lost+found");
 }

@@ -1,12 +1,12 @@
 import { assert, AspenError, utf8ByteLength, type NodeId, type Random } from "@aspenjs/api";
-import { replaceFile, systemErrorCode } from "@aspenjs/api/fs";
+import { isPresent, replaceFile, systemErrorCode } from "@aspenjs/runtime/fs";
 import { protocolLimits } from "@aspenjs/protocol";
 import { generateIdentity, readIdentity } from "@aspenjs/transport/libp2p";
 import { FOUNDING_LEARNED, type IdentityStore, type NodeIdentity } from "../../node-identity.ts";
 import { dataPaths } from "../../data-paths.ts";
-import { newVersion } from "../upgrade/directory-upgrade.ts";
+import { currentVersion } from "../upgrade/directory-upgrade.ts";
 import { formatIdentityRecord, parseIdentityRecord, type IdentityRecord } from "./identity-record.ts";
-import { isPresent, readPrivateFile } from "./private-file.ts";
+import { readPrivateFile } from "./private-file.ts";
 
 export interface IdentityFileOptions {
   /** The node's data directory, which belongs to this process. */
@@ -60,7 +60,7 @@ export class IdentityFile implements IdentityStore {
     await assertUnused(directory);
     const { privateKey } = await generateIdentity();
     const record: IdentityRecord = {
-      version: newVersion(),
+      version: currentVersion(),
       nodeId: String(nodeId ?? randomNodeId(random)),
       clusterId,
       storeId: Buffer.from(random.bytes(16)).toString("hex"),

@@ -1,6 +1,7 @@
 /** The content of `identity.json`. */
 import { AspenError, isNodeId } from "@aspenjs/api";
-import { assertChecksum, withChecksum } from "@aspenjs/api/fs";
+import { assertChecksum, withChecksum } from "@aspenjs/runtime/fs";
+import { parseJsonRecord } from "./directory-record.ts";
 
 export interface IdentityRecord {
   /** The version of the whole data directory, see `DirectoryRecord`. */
@@ -21,13 +22,7 @@ export function formatIdentityRecord(record: IdentityRecord): string {
 
 /** @throws AspenError `corrupt`, or `unsupported` for another version */
 export function parseIdentityRecord(path: string, text: string): IdentityRecord {
-  let value: Partial<IdentityRecord> | null;
-  try {
-    value = JSON.parse(text) as Partial<IdentityRecord> | null;
-  } catch (cause) {
-    throw new AspenError("corrupt", `${path} is not JSON`, { cause });
-  }
-  if (typeof value !== "object" || value === null) throw new AspenError("corrupt", `${path} holds no record`);
+  const value = parseJsonRecord(path, text);
   const { version, nodeId, clusterId, storeId, privateKey, founding, isLogExpected } = value;
   if (version !== 1 && version !== 2 && version !== 3) {
     throw new AspenError("unsupported", `${path} has a version that this release does not know`);

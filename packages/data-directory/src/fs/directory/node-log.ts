@@ -4,7 +4,7 @@
  */
 import { readdir } from "node:fs/promises";
 import { AspenError, type Logger, type LogStore, type StorageOutcome } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/api/fs";
+import { ifPresent } from "@aspenjs/runtime/fs";
 import { limits } from "@aspenjs/log-store";
 import {
   compactSegmentLog,
@@ -91,10 +91,5 @@ export function logCopyBytes(store: LogStore): number {
 
 /** The names of the files that hold the log or stand in its place, without those that only serve as locks. */
 export async function logFileNames(directory: string): Promise<readonly string[]> {
-  try {
-    return (await readdir(directory)).filter((name) => /\.(mdb|segment)$/.test(name));
-  } catch (error) {
-    if (isMissingFile(error)) return [];
-    throw error;
-  }
+  return ((await ifPresent(readdir(directory))) ?? []).filter((name) => /\.(mdb|segment)$/.test(name));
 }

@@ -1,7 +1,7 @@
-/** Files that only their owner may read. `replaceFile` and `createFile` of `@aspenjs/api/fs` write them. */
+/** Files that only their owner may read. `replaceFile` and `createFile` of `@aspenjs/runtime/fs` write them. */
 import { readFile, stat } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
-import { decodeTextFile, isMissingFile } from "@aspenjs/api/fs";
+import { decodeTextFile, ifPresent } from "@aspenjs/runtime/fs";
 
 /** The permission bits of everyone but the owner. */
 const OTHERS_MASK = 0o077;
@@ -16,28 +16,16 @@ export function isOpenToOthers(mode: number): boolean {
 
 /** @returns `undefined` if there is no such file @throws AspenError `forbidden`: others may read it; `invalid_request`: no text file */
 export async function readPrivateFile(path: string): Promise<string | undefined> {
-  try {
-    const stats = await stat(path);
-    if (stats.isDirectory()) throw new AspenError("invalid_request", `${path} is a directory`);
-    if (isOpenToOthers(stats.mode)) {
-      const remedy = `mount it with mode 0440, or make it private: chmod 600 ${path}`;
-      throw new AspenError("forbidden", `${path} can be read by others; ${remedy}`);
-    }
-    const text = decodeTextFile(await readFile(path));
-    if (text === undefined) throw new AspenError("invalid_request", `${path} is not a text file in UTF-8 or UTF-16`);
-    return text;
-  } catch (error) {
-    if (isMissingFile(error)) return undefined;
-    throw error;
+  const stats = await ifPresent(stat(path));
+  if (stats === undefined) return undefined;
+  if (stats.isDirectory()) throw new AspenError("invalid_request", `${path} is a directory`);
+  if (isOpenToOthers(stats.mode)) {
+    const remedy = `mount it with mode 0440, or make it private: chmod 600 ${path}`;
+    throw new AspenError("forbidden", `${path} can be read by others; ${remedy}`);
   }
-}
-
-export async function isPresent(path: string): Promise<boolean> {
-  try {
-    await stat(path);
-    return true;
-  } catch (error) {
-    if (isMissingFile(error)) return false;
-    throw error;
-  }
+  const bytes = await ifPresent(readFile(path));
+  if (bytes === undefined) return undefined;
+  const text = decodeTextFile(bytes);
+  if (text === undefined) throw new AspenError("invalid_request", `${path} is not a text file in UTF-8 or UTF-16`);
+  return text;
 }

@@ -1,11 +1,12 @@
 import { AspenError, type Logger } from "@aspenjs/api";
+import { isPresent } from "@aspenjs/runtime/fs";
 import type { FileLock } from "@aspenjs/state-machine/sqlite";
 import { dataPaths } from "../../data-paths.ts";
 import { lockDataDirectory } from "./data-directory.ts";
 import { discardStaged, upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { FileOwners } from "./file-owners.ts";
 import { parseIdentityRecord, type IdentityRecord } from "./identity-record.ts";
-import { isPresent, readPrivateFile } from "./private-file.ts";
+import { readPrivateFile } from "./private-file.ts";
 
 /** A data directory that an offline command has locked. Every such command ends with `close`, also when it fails. */
 export class StoppedDirectory {
@@ -24,12 +25,8 @@ export class StoppedDirectory {
     // The lock would create the directory.
     if (!(await isPresent(dataPaths(path).identity))) throw noNodeError(path);
     const directory = await StoppedDirectory.lock(path);
-    try {
-      await upgradeDirectory(path, logger);
-      return directory;
-    } catch (error) {
-      return directory.closeAfter(error);
-    }
+    await upgradeDirectory(path, logger).catch((error: unknown) => directory.closeAfter(error));
+    return directory;
   }
 
   /** Creates the directory if it is missing. @throws AspenError `conflict`: another process uses it */

@@ -9,7 +9,7 @@
  */
 import { access, constants } from "node:fs/promises";
 import type { LogId, LogIndex, Membership, NodeId, Revision, Term } from "@aspenjs/api";
-import { systemErrorCode } from "@aspenjs/api/fs";
+import { isPresent, systemErrorCode } from "@aspenjs/runtime/fs";
 import { examineBlobStore, type BlobStoreExamination } from "@aspenjs/blobs/fs";
 import type { LogExamination } from "@aspenjs/log-store/segments";
 import {
@@ -29,7 +29,6 @@ import { fitFindings } from "./fit-findings.ts";
 import { examineIdentity, type IdentityExamination } from "./identity-examination.ts";
 import { permissionFindings } from "./permission-findings.ts";
 import { examineNodeLog } from "../directory/node-log.ts";
-import { isPresent } from "../directory/private-file.ts";
 
 export interface ExaminationTask {
   readonly directory: string;

@@ -1,13 +1,12 @@
 import { readFile } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/api/fs";
+import { isMissingFile, isPresent } from "@aspenjs/runtime/fs";
 import { readIdentity } from "@aspenjs/transport/libp2p";
 import type { DataPaths } from "../../data-paths.ts";
 import { parseDirectoryRecord } from "../directory/directory-record.ts";
 import { currentVersion, isUpgradeNeeded } from "../upgrade/directory-upgrade.ts";
 import { unreadableFinding, type Finding } from "./finding.ts";
 import { parseIdentityRecord, type IdentityRecord } from "../directory/identity-record.ts";
-import { isPresent } from "../directory/private-file.ts";
 
 export interface IdentityExamination {
   /** `undefined` if this release cannot read it. */

@@ -8,15 +8,15 @@
  * KFN3  Until the identity is replaced, the data directory is unchanged. From then on the next start completes it.
  */
 import { readFile } from "node:fs/promises";
-import type { Logger, LogId, NodeId, Random, Revision, StorageOutcome } from "@aspenjs/api";
+import type { Logger, LogId, NodeId, Random, Revision } from "@aspenjs/api";
 import { SqliteStateBuilder, type FoundingState } from "@aspenjs/state-machine/sqlite";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { dataPaths } from "../../data-paths.ts";
 import { parseDirectoryRecord, type PendingChanges } from "../directory/directory-record.ts";
-import { commitStaged, makeStaging, newVersion } from "../upgrade/directory-upgrade.ts";
+import { commitStaged, makeStaging, currentVersion } from "../upgrade/directory-upgrade.ts";
 import { IdentityFile } from "../directory/identity-file.ts";
 import { logFileNames, openNodeLog } from "../directory/node-log.ts";
-import { faultError } from "../../fault-error.ts";
+import { assertDone } from "../../fault-error.ts";
 import { firstNumber } from "./first-number.ts";
 
 const WRONG_CLOCK =
@@ -89,7 +89,7 @@ export class FoundedNode {
     await this.#identity.recordLogMade();
     const { fields } = parseDirectoryRecord(staging.identity, await readFile(staging.identity, "utf8"));
     const { replaced, removed } = await choose(newLog);
-    await commitStaged(directory, newVersion(), { fields, replaced, removed });
+    await commitStaged(directory, currentVersion(), { fields, replaced, removed });
     return { nodeId, clusterId, revision };
   }
 }
@@ -101,7 +101,7 @@ export function randomId(random: Random): string {
 
 /** An empty log that continues after the state. */
 async function createLog(directory: string, storeId: string, lastApplied: LogId): Promise<void> {
-  const store = await openNodeLog({ directory, version: newVersion(), storeId });
+  const store = await openNodeLog({ directory, version: currentVersion(), storeId });
   try {
     const hardState = { term: lastApplied.term, vote: undefined };
     assertDone(await store.append({ hardState, entries: [] }));
@@ -109,8 +109,4 @@ async function createLog(directory: string, storeId: string, lastApplied: LogId)
   } finally {
     await store.close();
   }
-}
-
-function assertDone(outcome: StorageOutcome): void {
-  if (outcome.kind === "fault") throw faultError(outcome.fault);
 }

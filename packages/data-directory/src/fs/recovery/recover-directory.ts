@@ -18,7 +18,7 @@ import {
   type SnapshotReader,
   type ValueBlob,
 } from "@aspenjs/api";
-import { replaceFile } from "@aspenjs/api/fs";
+import { replaceFile } from "@aspenjs/runtime/fs";
 import { decodeBackupEntries, decodeNodeRegistry, NODE_REGISTRY_KEY } from "@aspenjs/protocol";
 import { openSqliteStateMachine, stateFileNames } from "@aspenjs/state-machine/sqlite";
 import { createSystemRandom } from "@aspenjs/runtime/system";

@@ -1,7 +1,7 @@
 import { rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, SILENT_LOGGER, type Logger, type NodeId, type ValueBlob } from "@aspenjs/api";
-import { createFile, makeDirectory, PRIVATE_FILE_MODE, syncDirectory, syncFile } from "@aspenjs/api/fs";
+import { createFile, isPresent, makeDirectory, PRIVATE_FILE_MODE, syncDirectory, syncFile } from "@aspenjs/runtime/fs";
 import type { BlobStore } from "@aspenjs/blobs";
 import { openBlobStore } from "@aspenjs/blobs/fs";
 import {
@@ -18,7 +18,6 @@ import { dataPaths, type DataPaths } from "../../data-paths.ts";
 import { upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { assertRoom } from "../directory/disk-room.ts";
 import { FileOwners } from "../directory/file-owners.ts";
-import { isPresent } from "../directory/private-file.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { FoundedNode, randomId, type Founded } from "./founded-node.ts";
 

@@ -1,5 +1,5 @@
 import { AspenError, type Random } from "@aspenjs/api";
-import { createFile } from "@aspenjs/api/fs";
+import { createFile } from "@aspenjs/runtime/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { readPrivateFile } from "../directory/private-file.ts";
 

@@ -1,9 +1,9 @@
 import { AspenError, type Logger, type Random } from "@aspenjs/api";
-import { replaceFile } from "@aspenjs/api/fs";
+import { isPresent, replaceFile } from "@aspenjs/runtime/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import type { HeldSecrets, SecretStore } from "../../secret-store.ts";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
-import { isPresent, readPrivateFile } from "../directory/private-file.ts";
+import { readPrivateFile } from "../directory/private-file.ts";
 import { readOrCreateSecretFile } from "./secret-file.ts";
 import { formatSecretRecord, parseSecretRecord } from "./secret-record.ts";
 

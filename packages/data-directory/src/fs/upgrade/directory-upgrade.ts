@@ -15,24 +15,23 @@ import { copyFile, mkdir, rename, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { assert, AspenError, type Logger } from "@aspenjs/api";
 import {
-  isMissingFile,
+  ifPresent,
   PRIVATE_DIRECTORY_MODE,
   replaceFile,
   syncDirectory,
   syncFile,
   systemErrorCode,
-} from "@aspenjs/api/fs";
+} from "@aspenjs/runtime/fs";
 import { dataPaths } from "../../data-paths.ts";
 import {
   formatDirectoryRecord,
   isPathWithin,
-  parseDirectoryRecord,
+  readDirectoryRecord,
   type DirectoryRecord,
   type PendingChanges,
 } from "../directory/directory-record.ts";
 import { FileOwners } from "../directory/file-owners.ts";
 import { LOG_IN_SEGMENTS } from "./log-upgrade.ts";
-import { readPrivateFile } from "../directory/private-file.ts";
 import type { UpgradeChanges, UpgradeStep } from "./upgrade-step.ts";
 
 const FIRST_VERSION = 1;
@@ -47,14 +46,9 @@ const CHECKED_STORES: UpgradeStep = {
 /** The first step makes version 2. Each change that an older release would misread needs a step. */
 const UPGRADE_STEPS: readonly UpgradeStep[] = [LOG_IN_SEGMENTS, CHECKED_STORES];
 
-/** The latest that this release knows. */
+/** The latest format version that this release knows. New data directories get it. */
 export function currentVersion(steps: readonly UpgradeStep[] = UPGRADE_STEPS): number {
   return FIRST_VERSION + steps.length;
-}
-
-/** The format version of new data directories. */
-export function newVersion(): number {
-  return currentVersion();
 }
 
 /** Whether this release must upgrade a directory of the version before it can read it. */
@@ -77,11 +71,10 @@ export async function upgradeDirectory(
   logger: Logger,
   steps: readonly UpgradeStep[] = UPGRADE_STEPS,
 ): Promise<void> {
-  const { identity, staging } = dataPaths(directory);
+  const { staging } = dataPaths(directory);
   for (;;) {
-    const text = await readPrivateFile(identity);
-    if (text === undefined) return removeLeftovers(staging, logger);
-    const record = parseDirectoryRecord(identity, text);
+    const record = await readDirectoryRecord(directory);
+    if (record === undefined) return removeLeftovers(staging, logger);
     const { version, pending } = record;
     if (version > currentVersion(steps)) throw laterVersionError(directory, version, currentVersion(steps));
     if (pending !== undefined) {
@@ -109,13 +102,9 @@ async function removeLeftovers(staging: string, logger: Logger): Promise<void> {
 
 /** Removes the staging directory, unless a commit still needs its files. */
 export async function discardStaged(directory: string): Promise<void> {
-  const { identity, staging } = dataPaths(directory);
-  const text = await readPrivateFile(identity);
-  if (text !== undefined) {
-    const { version, pending } = parseDirectoryRecord(identity, text);
-    if (pending !== undefined || version > currentVersion()) return;
-  }
-  await rm(staging, { recursive: true, force: true });
+  const record = await readDirectoryRecord(directory);
+  if (record !== undefined && (record.pending !== undefined || record.version > currentVersion())) return;
+  await rm(dataPaths(directory).staging, { recursive: true, force: true });
 }
 
 /** @returns the staging directory, which is empty */
@@ -184,7 +173,8 @@ async function putInPlace(directory: string, { replaced, removed }: PendingChang
   for (const path of replaced) {
     const target = join(directory, path);
     await mkdir(dirname(target), { recursive: true, mode: PRIVATE_DIRECTORY_MODE });
-    await move(directory, join(staging, path), target).catch(ignoreMissing);
+    // It is missing if it was moved before an interruption.
+    await ifPresent(move(directory, join(staging, path), target));
   }
   await syncFolders(directory, replaced);
 }
@@ -204,17 +194,12 @@ async function move(directory: string, staged: string, target: string): Promise<
   }
 }
 
-/** Syncs every folder between the root and one of the paths. */
+/** Syncs every folder between the root and one of the paths, unless it was removed. */
 async function syncFolders(root: string, paths: readonly string[]): Promise<void> {
   const folders = new Set([""]);
   for (const path of paths) {
     const names = path.split("/").slice(0, -1);
     for (let depth = 1; depth <= names.length; depth += 1) folders.add(names.slice(0, depth).join("/"));
   }
-  for (const folder of folders) await syncDirectory(join(root, folder)).catch(ignoreMissing);
-}
-
-/** A file or folder is missing if it was moved or removed before an interruption. */
-function ignoreMissing(error: unknown): void {
-  if (!isMissingFile(error)) throw error;
+  for (const folder of folders) await ifPresent(syncDirectory(join(root, folder)));
 }

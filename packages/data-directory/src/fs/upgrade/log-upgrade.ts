@@ -1,6 +1,6 @@
 /** From version 1 to 2: the log moves from LMDB to segment files, which need less time for a write. */
-import type { LogStore, StorageOutcome } from "@aspenjs/api";
-import { faultError } from "../../fault-error.ts";
+import type { LogStore } from "@aspenjs/api";
+import { assertDone, faultError } from "../../fault-error.ts";
 import { dataPaths } from "../../data-paths.ts";
 import { assertRoom } from "../directory/disk-room.ts";
 import { logCopyBytes, logFileNames, openNodeLog } from "../directory/node-log.ts";
@@ -53,8 +53,4 @@ async function copyLog(source: LogStore, target: LogStore): Promise<void> {
     next += read.entries.length;
   }
   assertDone(await target.append({ entries: [], committed }));
-}
-
-function assertDone(outcome: StorageOutcome): void {
-  if (outcome.kind === "fault") throw faultError(outcome.fault);
 }
