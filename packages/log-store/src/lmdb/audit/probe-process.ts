@@ -7,8 +7,9 @@ import { corruptFault, interruptedFault } from "../../store/storage-faults.ts";
 import { lmdbFault, namedDiskFull } from "../lmdb-fault.ts";
 import { DAMAGED_EXIT_CODE, WITHOUT_LMDB } from "./probe-protocol.ts";
 
-/** The probe is next to this module, in the sources and when built. It needs none of the parent's loader flags. */
+/** The probe is next to this module, in the sources and when built. It gets none of the parent's flags. */
 const PROBE_FILE = fileURLToPath(new URL(`./probe${extname(import.meta.url)}`, import.meta.url));
+const PROBE_FLAGS = PROBE_FILE.endsWith(".ts") ? ["--conditions=@aspenjs/source"] : [];
 const OUTPUT_BYTES_MAX = 4_096;
 const PROBE_MS_MIN = 30_000;
 /** A slower disk is treated as one that hangs. */
@@ -74,7 +75,7 @@ function endText({ exitCode, signal, output }: ProbeEnd): string {
 
 function runProbe(parameters: readonly string[], timeoutMs: number): Promise<ProbeEnd> {
   return new Promise((resolve) => {
-    const child = spawn(process.execPath, [PROBE_FILE, ...parameters], {
+    const child = spawn(process.execPath, [...PROBE_FLAGS, PROBE_FILE, ...parameters], {
       stdio: ["ignore", "ignore", "pipe"],
       timeout: timeoutMs,
       killSignal: "SIGKILL",
