@@ -75,7 +75,18 @@ const appLayers = {
     "transport",
     "apps/tui",
   ],
-  node: ["api", "cluster", "discovery", "log-store", "operator", "protocol", "raft", "state-machine", "transport"],
+  node: [
+    "api",
+    "cluster",
+    "data-directory",
+    "discovery",
+    "log-store",
+    "operator",
+    "protocol",
+    "raft",
+    "state-machine",
+    "transport",
+  ],
   tui: ["api", "client", "operator", "protocol", "transport"],
 };
 

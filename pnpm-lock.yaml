@@ -167,6 +167,9 @@ importers:
       '@aspenjs/cluster':
         specifier: workspace:^
         version: link:../../packages/cluster
+      '@aspenjs/data-directory':
+        specifier: workspace:^
+        version: link:../../packages/data-directory
       '@aspenjs/operator':
         specifier: workspace:^
         version: link:../../packages/operator

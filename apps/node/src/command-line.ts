@@ -160,7 +160,7 @@ function placeholderOf(setting: Setting): string {
 
 const COMPACT_NOTES = `
 The settings come from the same sources as those of the node. The command needs free space for a copy of the stored data.
-It can be interrupted at any time.
+It can be interrupted at any time. --upgrade moves the log of release 0.1.0 to segment files, unless log-store is lmdb.
 
 Examples:
   aspen-node compact --data-dir /var/lib/aspen`;

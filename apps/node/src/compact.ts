@@ -3,31 +3,21 @@ import {
   compactDataDirectory,
   type CompactedPart,
   type CompactionProgress,
-} from "@aspenjs/cluster/default";
-import type { Logger } from "@aspenjs/api";
-import { assertWritable } from "./data-access.ts";
+} from "@aspenjs/data-directory/fs";
 import { interruptionSignal } from "./interruption.ts";
-import type { NodeOptions } from "./node-options.ts";
+import type { OfflineCommand } from "./offline-command.ts";
 
 const MEGABYTE = 1_000_000;
 
-/**
- * Gives free disk space of a stopped node back.
- * @param write prints a line of the result
- * @throws AspenError if the directory cannot be used
- */
-export async function compact(
-  { dataDirectory, config }: Pick<NodeOptions, "dataDirectory" | "config">,
-  isUpgrading: boolean,
-  logger: Logger,
-  write: (line: string) => void,
-): Promise<void> {
-  await assertWritable(dataDirectory);
+/** Gives free disk space of a stopped node back. @throws AspenError if the directory cannot be used */
+export async function compact({ options, logger, write }: OfflineCommand, isUpgrading: boolean): Promise<void> {
+  const { dataDirectory, config, logStore } = options;
   const { state, log } = await asOwnerOfDataDirectory(dataDirectory, () =>
     compactDataDirectory({
       signal: interruptionSignal("no data was lost, and the node can be started"),
       directory: dataDirectory,
       config,
+      logStore,
       isUpgrading,
       logger,
       onProgress: (progress) => logger.log("info", "compacting", describe(progress)),

@@ -1,6 +1,13 @@
 import { AspenError, type NodeId } from "@aspenjs/api";
-import { driftBoundsProblem, resolveNodeConfig, type DriftBounds, type NodeConfig } from "@aspenjs/cluster";
+import {
+  driftBoundsProblem,
+  NODE_CONFIG_DEFAULTS,
+  resolveNodeConfig,
+  type DriftBounds,
+  type NodeConfig,
+} from "@aspenjs/cluster";
 import type { DiscoveryOptions } from "@aspenjs/cluster/default";
+import type { LogStoreKind } from "@aspenjs/data-directory";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { assertListenAddresses, peerIdOfAddress } from "@aspenjs/transport/libp2p";
 import type { Configuration } from "./configuration/configuration.ts";
@@ -21,6 +28,7 @@ export interface NodeOptions {
   /** Only used at the first start. */
   readonly clusterId: string | undefined;
   readonly nodeId: NodeId | undefined;
+  readonly logStore: LogStoreKind | undefined;
   readonly logLevel: LogLevel;
   readonly exitsWithParent: boolean;
   readonly readyFile: string | undefined;
@@ -58,6 +66,7 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
     joinTicketFile: values.joinTicketFile,
     clusterId: values.clusterId,
     nodeId: values.nodeId,
+    logStore: values.logStore,
     logLevel: values.logLevel,
     exitsWithParent: values.exitWithParent,
     readyFile: values.readyFile,
@@ -100,32 +109,11 @@ function bootstrapOf(values: SettingValues): NodeOptions["bootstrap"] {
 }
 
 function nodeConfigOf(values: SettingValues): NodeConfig {
-  return {
-    tickMs: values.tickMs,
-    heartbeatMs: values.heartbeatMs,
-    electionMsMin: values.electionMsMin,
-    electionMsMax: values.electionMsMax,
-    failoverMsMax: values.failoverMsMax,
-    leaseDriftMs: values.leaseDriftMs === "off" ? undefined : values.leaseDriftMs,
-    compactionEntries: values.compactionEntries,
-    compactionBytes: values.compactionBytes,
-    retainedEntriesMin: values.retainedEntriesMin,
-    retainedBytesMax: values.retainedBytesMax,
-    cacheBytesMax: values.cacheBytesMax,
-    messageEntriesMax: values.messageEntriesMax,
-    inflightMessagesMax: values.inflightMessagesMax,
-    proposalsMax: values.proposalsMax,
-    readsMax: values.readsMax,
-    membershipCooldownMs: values.membershipCooldownMs,
-    isPromotingLearners: values.promoteLearners,
-    watchQueueBytesMax: values.watchQueueBytesMax,
-    inlineValueBytesMax: values.inlineValueBytesMax,
-    valueBytesMax: values.valueBytesMax,
-    valueReplicas: values.valueReplicas,
-    blobGraceMs: values.blobGraceMs,
-    reserveBytes: values.reserveBytes,
-    quotaBytes: values.quotaBytes,
-  };
+  const leaseDriftMs = values.leaseDriftMs === "off" ? undefined : values.leaseDriftMs;
+  // This does not compile if a field has no setting of its name.
+  const all: NodeConfig = { ...values, leaseDriftMs, isPromotingLearners: values.promoteLearners };
+  const fields = Object.entries(all).filter(([name]) => name in NODE_CONFIG_DEFAULTS);
+  return { ...NODE_CONFIG_DEFAULTS, ...Object.fromEntries(fields) };
 }
 
 /** Adds the origin of the setting to an error of its check. */

@@ -10,6 +10,7 @@ import { readConfigFile } from "./configuration/config-file.ts";
 import { mergeSettings, type Configuration } from "./configuration/configuration.ts";
 import { FILE_VARIABLE, misspelledVariables, readEnvironment, SETTING_VARIABLES } from "./configuration/environment.ts";
 import { NO_SETTINGS } from "./configuration/parsed-settings.ts";
+import { assertWritable } from "./data-access.ts";
 import { errorMessage } from "./failures/error-message.ts";
 import { createLevelLogger, createPinoLogger } from "./log/logger.ts";
 import type { LogOutput } from "./log/log-output.ts";
@@ -161,9 +162,11 @@ async function perform(task: Task, errors: LogOutput): Promise<number> {
   if (command.kind === "run") return run(task, errors);
   const logger = createPinoLogger(options.logLevel, errors);
   const write = (line: string): void => void process.stdout.write(`${line}\n`);
-  if (command.kind === "compact") await compact(options, command.isUpgrading, logger, write);
-  else if (command.kind === "restore") await restore(command.file, options, logger, write);
-  else if (command.kind === "undoRecovery") await undo(options, logger, write);
-  else return (await recover(options, command.isConfirmed, logger, write)) ? 0 : EXIT_FAILED;
+  const offline = { options, logger, write };
+  await assertWritable(options.dataDirectory);
+  if (command.kind === "compact") await compact(offline, command.isUpgrading);
+  else if (command.kind === "restore") await restore(offline, command.file);
+  else if (command.kind === "undoRecovery") await undo(offline);
+  else return (await recover(offline, command.isConfirmed)) ? 0 : EXIT_FAILED;
   return 0;
 }

@@ -1,15 +1,14 @@
 import { createInterface } from "node:readline/promises";
-import { AspenError, type Logger } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
 import {
   asOwnerOfDataDirectory,
   prepareRecovery,
   undoRecovery,
   type PreparedRecovery,
   type RecoveryPreview,
-} from "@aspenjs/cluster/default";
-import { assertWritable } from "./data-access.ts";
+} from "@aspenjs/data-directory/fs";
 import { interruptionSignal } from "./interruption.ts";
-import type { NodeOptions } from "./node-options.ts";
+import type { OfflineCommand } from "./offline-command.ts";
 import { oldClusterText } from "./old-cluster-text.ts";
 
 const MINUTE_MS = 60_000;
@@ -19,21 +18,15 @@ export const IGNORED_CLUSTER_ID =
 
 /**
  * Says what may be lost, asks, and makes the node the first of a new cluster.
- * @param write prints a line
  * @returns whether it was done
  * @throws AspenError
  */
-export async function recover(
-  { dataDirectory, clusterId }: Pick<NodeOptions, "dataDirectory" | "clusterId">,
-  isConfirmed: boolean,
-  logger: Logger,
-  write: (line: string) => void,
-): Promise<boolean> {
-  await assertWritable(dataDirectory);
+export async function recover({ options, logger, write }: OfflineCommand, isConfirmed: boolean): Promise<boolean> {
+  const { dataDirectory, clusterId, logStore } = options;
   const signal = interruptionSignal("nothing was changed");
   logger.log("info", "reading the log and the state");
   const recovered = await asOwnerOfDataDirectory(dataDirectory, async () => {
-    const recovery = await prepareRecovery({ directory: dataDirectory, logger, signal });
+    const recovery = await prepareRecovery({ directory: dataDirectory, logStore, logger, signal });
     for (const line of previewLines(recovery.preview, Date.now())) write(line);
     const isWanted = !signal.aborted && (isConfirmed || (await isAgreed(signal).catch(discardFirst(recovery))));
     if (isWanted) return recovery.commit();
@@ -57,12 +50,7 @@ export async function recover(
 }
 
 /** Makes the node a member of its old cluster again. @throws AspenError */
-export async function undo(
-  { dataDirectory }: Pick<NodeOptions, "dataDirectory">,
-  logger: Logger,
-  write: (line: string) => void,
-): Promise<void> {
-  await assertWritable(dataDirectory);
+export async function undo({ options: { dataDirectory }, logger, write }: OfflineCommand): Promise<void> {
   const undone = await asOwnerOfDataDirectory(dataDirectory, () => undoRecovery({ directory: dataDirectory, logger }));
   write(`node ${undone.nodeId} belongs to the cluster ${undone.clusterId} again; start it as before`);
   write(`the log and state of the recovered cluster, with all that was written to it, are in ${undone.undoneFiles}`);

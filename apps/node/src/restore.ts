@@ -1,28 +1,17 @@
 import { open } from "node:fs/promises";
 import { AspenError, type Logger } from "@aspenjs/api";
 import { systemErrorCode } from "@aspenjs/api/fs";
-import { asOwnerOfDataDirectory, readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/cluster/default";
+import { asOwnerOfDataDirectory, readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/data-directory/fs";
+import type { OfflineCommand } from "./offline-command.ts";
 import { IGNORED_CLUSTER_ID } from "./recover.ts";
-import { assertWritable } from "./data-access.ts";
 import { interruptionSignal } from "./interruption.ts";
-import type { NodeOptions } from "./node-options.ts";
 
 const PROGRESS_MS = 2_000;
 const READ_BYTES = 1_048_576;
 
-/**
- * Restores a backup. Ctrl-C and errors leave nothing behind.
- * @param write prints a line of the result
- * @throws AspenError
- */
-export async function restore(
-  file: string,
-  options: NodeOptions,
-  logger: Logger,
-  write: (line: string) => void,
-): Promise<void> {
-  const { dataDirectory, secretFile, clusterId, nodeId } = options;
-  await assertWritable(dataDirectory);
+/** Restores a backup. Ctrl-C and errors leave nothing behind. @throws AspenError */
+export async function restore({ options, logger, write }: OfflineCommand, file: string): Promise<void> {
+  const { dataDirectory, secretFile, clusterId, nodeId, logStore } = options;
   const secret = options.secret ?? (secretFile === undefined ? undefined : await readSecretFile(secretFile));
   const source = interruptible(await openSource(file, logger), interruptionSignal("nothing was restored"));
   const restored = await asOwnerOfDataDirectory(dataDirectory, () =>
@@ -30,8 +19,9 @@ export async function restore(
       directory: dataDirectory,
       source,
       logger,
-      ...(secret === undefined ? {} : { secret }),
-      ...(nodeId === undefined ? {} : { nodeId }),
+      secret,
+      nodeId,
+      logStore,
       onBegun: ({ clusterId: oldId, createdMs, keyCount, blobCount }) =>
         logger.log("info", "restoring a backup", {
           cluster: oldId,

@@ -58,8 +58,9 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
     driftBounds: options.driftBounds,
     ...(options.isTracing ? { traceStep: await createStepTracer() } : {}),
     discovery: mayInitialize(options) ? withTicketPeers(ticket, options.discovery) : options.discovery,
-    ...(clusterId === undefined ? {} : { clusterId }),
-    ...(options.nodeId === undefined ? {} : { nodeId: options.nodeId }),
+    clusterId,
+    nodeId: options.nodeId,
+    logStore: options.logStore,
     onFailed: (failure) => {
       if (failure.kind === "storage") fault = faultError(failure.fault);
       failed.resolve("failed");

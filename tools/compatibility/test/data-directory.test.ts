@@ -42,18 +42,20 @@ afterEach(() => rmSync(directory, { recursive: true }));
 test.each([
   { release: "0.1.0", version: 1 },
   { release: "0.1.0", isUpgrading: true, version: 3 },
+  { release: "0.1.0", isUpgrading: true, logStore: "lmdb" as const, version: 3 },
   { release: "next", version: 2 },
 ])(
   "$release: a node starts on its data directory, has all of its data, and writes more (format $version)",
   async (row) => {
     execFileSync("tar", ["-xzf", archiveOf(row.release), "-C", directory]);
     const dataDirectory = join(directory, "node");
-    if (row.isUpgrading === true) await compactDataDirectory({ directory: dataDirectory, isUpgrading: true });
+    const { isUpgrading = false, logStore } = row;
+    if (isUpgrading) await compactDataDirectory({ directory: dataDirectory, isUpgrading, logStore });
     expect((await examineDataDirectory({ directory: dataDirectory })).version).toBe(row.version);
     expect((await examineDataDirectory({ directory: dataDirectory })).findings).toEqual([]);
     const random = createSystemRandom();
     const secret = await readOrCreateSecretFile(join(directory, "cluster.secret"), random);
-    const node = await openDefaultNode({ dataDirectory, secret, listen: ["/ip4/127.0.0.1/tcp/0"] });
+    const node = await openDefaultNode({ dataDirectory, secret, logStore, listen: ["/ip4/127.0.0.1/tcp/0"] });
     await node.start();
     expect(node.identity.nodeId).toBe(NODE_ID);
     const transport = await createLibp2pTransport({ listen: [], gate: { mayConnect: () => true, mayUse: () => true } });

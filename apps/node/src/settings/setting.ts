@@ -36,7 +36,7 @@ export interface SwitchSetting extends Described {
 export interface ChoiceSetting extends Described {
   readonly kind: "choice";
   readonly choices: readonly string[];
-  readonly default: string;
+  readonly default: string | undefined;
 }
 
 export interface PathSetting extends Described {

@@ -3,6 +3,7 @@
  * `--print-config` and the list in the README are derived from it.
  */
 import { DRIFT_BOUNDS_DEFAULT, NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster";
+import { LOG_STORE_KINDS } from "@aspenjs/data-directory";
 import { limits } from "../limits.ts";
 import type { Setting, ValueOf } from "./setting.ts";
 
@@ -139,6 +140,14 @@ export const SETTINGS = {
     unit: "messages",
     default: defaults.inflightMessagesMax,
     help: "maximum messages with entries in flight to one follower",
+  },
+  logStore: {
+    kind: "choice",
+    section: "storage",
+    choices: LOG_STORE_KINDS,
+    default: undefined,
+    unset: "that of the data directory, or segments for a new one",
+    help: "store of the Raft log, chosen when the data directory is created",
   },
   compactionEntries: {
     ...COUNT,

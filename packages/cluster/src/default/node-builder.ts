@@ -14,8 +14,9 @@ import {
   type Transport,
 } from "@aspenjs/api";
 import { openBlobStore } from "@aspenjs/blobs/fs";
-import { dataPaths, faultError } from "@aspenjs/data-directory";
+import { dataPaths, faultError, type LogStoreKind } from "@aspenjs/data-directory";
 import {
+  assertLogStore,
   availableBytes,
   IdentityFile,
   lockDataDirectory,
@@ -47,7 +48,7 @@ export interface DefaultNodeOptions {
    * The cluster that the node belongs to from its first start on, as join tickets and `aspen cluster status` name it.
    * If it is left out, it is derived from the secret, which is right until the cluster replaces its first secret.
    */
-  readonly clusterId?: string;
+  readonly clusterId?: string | undefined;
   /**
    * Multiaddrs such as `/ip4/0.0.0.0/tcp/7600`, `/ip4/0.0.0.0/tcp/7601/ws` for WebSockets, or
    * `/ip4/0.0.0.0/udp/7600/quic-v1`, through which only members with such an address of their own connect. Port 0 picks
@@ -61,7 +62,12 @@ export interface DefaultNodeOptions {
   /** Asks the router of this network, by UPnP, to forward the ports to this node. */
   readonly isPortMapped?: boolean;
   /** For the first start; a random one if left out. */
-  readonly nodeId?: NodeId;
+  readonly nodeId?: NodeId | undefined;
+  /**
+   * The store of the Raft log in a new data directory, "segments" by default. An existing directory keeps its store, and
+   * is refused if this names the other one. `withLogStore` overrides it.
+   */
+  readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
   readonly config?: Partial<NodeConfig>;
   /** Left out: the node knows only the member addresses that the cluster has recorded. */
@@ -146,7 +152,7 @@ export class NodeBuilder {
   /**
    * The node does not listen before its `start`.
    * @throws AspenError if the data directory cannot be used: `corrupt`, `disk_full`, `forbidden`, `conflict` (another
-   * process uses it), `unsupported` (a later release wrote it); `invalid_request`: it belongs to another node, or the
+   * process uses it), `unsupported` (a later release wrote it); `invalid_request`: it belongs to another node, has another log store, or the
    * options are inconsistent
    */
   async open(): Promise<AspenNode> {
@@ -167,8 +173,10 @@ export class NodeBuilder {
     const random = createSystemRandom();
     const lock = await lockDataDirectory(dataDirectory);
     closers.push(async () => lock.release());
+    const logStore = this.#openLogStore === undefined ? this.#options.logStore : undefined;
+    await assertLogStore(dataDirectory, logStore);
     await upgradeDirectory(dataDirectory, logger);
-    const identityStore = await IdentityFile.open({ directory: dataDirectory, clusterId, random, nodeId });
+    const identityStore = await IdentityFile.open({ directory: dataDirectory, clusterId, random, nodeId, logStore });
     const secrets = await SecretStoreFile.open({ directory: dataDirectory, secret, logger });
     const stores = await this.#openStores(identityStore, closers);
     const blobStore = await openBlobStore({
@@ -218,7 +226,12 @@ export class NodeBuilder {
     const { version, identity, isLogExpected } = identityStore;
     const log = { storeId: identity.storeId, mustExist: isLogExpected, logger: this.#logger.child({ part: "log" }) };
     const logStore = await (this.#openLogStore === undefined
-      ? openNodeLog({ ...log, version, compactionBytes, directory: dataPaths(dataDirectory).log })
+      ? openNodeLog({
+          ...log,
+          logStore: identityStore.logStore,
+          compactionBytes,
+          directory: dataPaths(dataDirectory).log,
+        })
       : this.#openLogStore({ ...log, dataDirectory }));
     closers.push(() => logStore.close());
     await identityStore.recordLogMade();

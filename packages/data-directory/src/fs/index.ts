@@ -37,4 +37,4 @@ export { IdentityFile } from "./directory/identity-file.ts";
 export { openNodeLog } from "./directory/node-log.ts";
 export { examine } from "./examination/examination.ts";
 export { SecretStoreFile } from "./secrets/secret-store-file.ts";
-export { currentVersion, upgradeDirectory } from "./upgrade/directory-upgrade.ts";
+export { assertLogStore, currentVersion, upgradeDirectory } from "./upgrade/directory-upgrade.ts";

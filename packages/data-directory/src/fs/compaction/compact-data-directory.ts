@@ -8,9 +8,11 @@ import { SILENT_LOGGER, STORAGE_DONE, type LogId, type Logger, type LogStore } f
 import { compactSqliteState, stateFileNames } from "@aspenjs/state-machine/sqlite";
 import { LOG_RETENTION_DEFAULTS, type LogRetention } from "../../limits.ts";
 import { dataPaths } from "../../data-paths.ts";
-import { completeUpgrade } from "../upgrade/directory-upgrade.ts";
+import type { LogStoreKind } from "../../log-store-kind.ts";
+import { logStoreOf } from "../directory/identity-record.ts";
+import { assertLogStore, completeUpgrade } from "../upgrade/directory-upgrade.ts";
 import { assertRoom, bytesOfFiles } from "../directory/disk-room.ts";
-import { compactNodeLog, LMDB_VERSION, logCopyBytes } from "../directory/node-log.ts";
+import { compactNodeLog, logCopyBytes } from "../directory/node-log.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { faultError } from "../../fault-error.ts";
 
@@ -18,8 +20,10 @@ export interface CompactDataDirectoryOptions {
   readonly directory: string;
   /** Decides which entries stay in the log, as on a running node. */
   readonly config?: Partial<LogRetention>;
-  /** Also moves a log in LMDB, as release 0.1.0 had it, to segment files. That release can then no longer use the directory. */
+  /** Also upgrades a directory of release 0.1.0, which can then no longer use it. Its log moves from LMDB to segments. */
   readonly isUpgrading?: boolean;
+  /** A directory with another log store is refused. With "lmdb", an upgrade leaves the log in LMDB. */
+  readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
   /** Ends the compaction before its next step, which then throws the reason. */
   readonly signal?: AbortSignal;
@@ -56,9 +60,13 @@ async function compact(stopped: StoppedDirectory, options: CompactDataDirectoryO
   const { directory, signal, logger = SILENT_LOGGER, onProgress = () => {} } = options;
   const paths = dataPaths(directory);
   await assertRoom(directory, "the compaction of the state", await usedStateBytes(paths.state));
-  if (options.isUpgrading === true) await completeUpgrade(directory, logger);
-  const { version, storeId, isLogExpected } = await stopped.readIdentity();
+  if (options.isUpgrading === true) await completeUpgrade(directory, logger, options.logStore);
+  await assertLogStore(directory, options.logStore);
+  const record = await stopped.readIdentity();
+  const { storeId, isLogExpected } = record;
+  const logStore = logStoreOf(record);
   signal?.throwIfAborted();
+  logger.log("info", "compacting the directory", { logStore });
   onProgress({ step: "state" });
   const state = await compactSqliteState(paths.state);
   if (state.kind === "fault") throw faultError(state.fault);
@@ -67,14 +75,14 @@ async function compact(stopped: StoppedDirectory, options: CompactDataDirectoryO
   signal?.throwIfAborted();
   const log = await compactNodeLog({
     directory: paths.log,
-    version,
+    logStore,
     storeId,
     logger,
     prepare: async (store) => {
       const through = purgeableEntry(store, state.lastApplied, { ...LOG_RETENTION_DEFAULTS, ...options.config });
       const outcome = through === undefined ? STORAGE_DONE : await store.purge(through);
       // Segment files are only removed, and need no room.
-      if (version === LMDB_VERSION) await assertRoom(directory, "the compaction of the log", logCopyBytes(store));
+      if (logStore === "lmdb") await assertRoom(directory, "the compaction of the log", logCopyBytes(store));
       return outcome;
     },
     onProgress: (entriesDone, entriesTotal) => onProgress({ step: "log", entriesDone, entriesTotal }),

@@ -2,10 +2,17 @@ import { assert, AspenError, utf8ByteLength, type NodeId, type Random } from "@a
 import { isPresent, replaceFile, systemErrorCode } from "@aspenjs/runtime/fs";
 import { protocolLimits } from "@aspenjs/protocol";
 import { generateIdentity, readIdentity } from "@aspenjs/transport/libp2p";
+import type { LogStoreKind } from "../../log-store-kind.ts";
 import { FOUNDING_LEARNED, type IdentityStore, type NodeIdentity } from "../../node-identity.ts";
 import { dataPaths } from "../../data-paths.ts";
 import { currentVersion } from "../upgrade/directory-upgrade.ts";
-import { formatIdentityRecord, parseIdentityRecord, type IdentityRecord } from "./identity-record.ts";
+import {
+  formatIdentityRecord,
+  logStoreField,
+  logStoreOf,
+  parseIdentityRecord,
+  type IdentityRecord,
+} from "./identity-record.ts";
 import { readPrivateFile } from "./private-file.ts";
 
 export interface IdentityFileOptions {
@@ -16,6 +23,8 @@ export interface IdentityFileOptions {
   readonly random: Random;
   /** For the first start; a random one if left out. Later it must be the same. */
   readonly nodeId: NodeId | undefined;
+  /** For the first start; `assertLogStore` checks it later. */
+  readonly logStore?: LogStoreKind | undefined;
 }
 
 /** Keeps a node's identity in `identity.json` of its data directory. */
@@ -67,6 +76,7 @@ export class IdentityFile implements IdentityStore {
       privateKey: Buffer.from(privateKey).toString("base64"),
       founding: null,
       isLogExpected: false,
+      logStore: logStoreField(options.logStore),
     };
     await replaceFile(path, formatIdentityRecord(record));
     return new IdentityFile(path, record);
@@ -75,6 +85,10 @@ export class IdentityFile implements IdentityStore {
   /** The format version of the data directory. */
   get version(): number {
     return this.#record.version;
+  }
+
+  get logStore(): LogStoreKind {
+    return logStoreOf(this.#record);
   }
 
   get founding(): string | undefined {

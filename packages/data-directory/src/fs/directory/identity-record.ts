@@ -1,6 +1,7 @@
 /** The content of `identity.json`. */
 import { AspenError, isNodeId } from "@aspenjs/api";
 import { assertChecksum, withChecksum } from "@aspenjs/runtime/fs";
+import { LOG_STORE_KINDS, type LogStoreKind } from "../../log-store-kind.ts";
 import { parseJsonRecord } from "./directory-record.ts";
 
 export interface IdentityRecord {
@@ -14,6 +15,27 @@ export interface IdentityRecord {
   readonly founding: string | null;
   /** The log was created once: if it is missing now, it was lost. */
   readonly isLogExpected: boolean;
+  /** Present if LMDB was chosen, which needs version 3. It is written before the log is created. */
+  readonly logStore?: "lmdb" | undefined;
+}
+
+/** The version that has its log in LMDB without saying so. */
+export const LMDB_VERSION = 1;
+
+export function logStoreOf({
+  version,
+  logStore,
+}: {
+  readonly version: number;
+  readonly logStore?: unknown;
+}): LogStoreKind {
+  return version === LMDB_VERSION || logStore === "lmdb" ? "lmdb" : "segments";
+}
+
+/** The field of a new identity for this choice. @throws AspenError `invalid_request` */
+export function logStoreField(logStore: LogStoreKind = "segments"): IdentityRecord["logStore"] {
+  if (LOG_STORE_KINDS.includes(logStore)) return logStore === "lmdb" ? logStore : undefined;
+  throw new AspenError("invalid_request", `the log store is ${LOG_STORE_KINDS.join(" or ")}, not "${logStore}"`);
 }
 
 export function formatIdentityRecord(record: IdentityRecord): string {
@@ -23,7 +45,7 @@ export function formatIdentityRecord(record: IdentityRecord): string {
 /** @throws AspenError `corrupt`, or `unsupported` for another version */
 export function parseIdentityRecord(path: string, text: string): IdentityRecord {
   const value = parseJsonRecord(path, text);
-  const { version, nodeId, clusterId, storeId, privateKey, founding, isLogExpected } = value;
+  const { version, nodeId, clusterId, storeId, privateKey, founding, isLogExpected, logStore } = value;
   if (version !== 1 && version !== 2 && version !== 3) {
     throw new AspenError("unsupported", `${path} has a version that this release does not know`);
   }
@@ -35,7 +57,8 @@ export function parseIdentityRecord(path: string, text: string): IdentityRecord 
     typeof storeId === "string" &&
     typeof privateKey === "string" &&
     (founding === null || typeof founding === "string") &&
+    (logStore === undefined || logStore === "lmdb") &&
     typeof isLogExpected === "boolean";
   if (!isWhole) throw new AspenError("corrupt", `${path} is damaged`);
-  return { version, nodeId, clusterId, storeId, privateKey, founding, isLogExpected };
+  return { version, nodeId, clusterId, storeId, privateKey, founding, isLogExpected, logStore };
 }

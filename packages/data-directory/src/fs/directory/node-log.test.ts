@@ -9,7 +9,7 @@ const ENTRY_BYTES = 600_000;
 test("the log of a node that compacts early takes little more than its live entries", async () => {
   const directory = await mkdtemp(join(tmpdir(), "aspen-node-log-"));
   onTestFinished(() => rm(directory, { recursive: true }));
-  const store = await openNodeLog({ directory, version: 2, storeId: "node", compactionBytes: 4 * 1_048_576 });
+  const store = await openNodeLog({ directory, logStore: "segments", storeId: "node", compactionBytes: 4 * 1_048_576 });
   for (let index = 1; index <= 8; index += 1) {
     const command = new Uint8Array(ENTRY_BYTES).fill(index);
     await store.append({ entries: [{ term: 1, index, payload: { kind: "command", command } }] });

@@ -1,7 +1,4 @@
-/**
- * The log of a data directory. Directories of version 1 have it in LMDB, later ones in segment files. LMDB's native code is
- * loaded for the former only.
- */
+/** The log of a data directory, in segment files or in LMDB. The native code of LMDB is loaded only for a log in it. */
 import { readdir } from "node:fs/promises";
 import { AspenError, type Logger, type LogStore, type StorageOutcome } from "@aspenjs/api";
 import { ifPresent } from "@aspenjs/runtime/fs";
@@ -15,19 +12,19 @@ import {
   type LogExamination,
 } from "@aspenjs/log-store/segments";
 import { faultError } from "../../fault-error.ts";
+import type { LogStoreKind } from "../../log-store-kind.ts";
 
-export const LMDB_VERSION = 1;
 /** A log that is compacted after so many bytes has about this many files. */
 const FILES_PER_COMPACTION = 4;
 const FILE_BYTES_MIN = 1_048_576;
 const ROW_OVERHEAD_BYTES = 64;
-const OLDER_IDENTITY = "the log has a later format than identity.json names: that file is an old copy";
+const OTHER_STORE =
+  "identity.json names a log in LMDB, but this one is in segment files: one of the two is an old copy";
 
 export interface NodeLogOptions {
   /** The directory of the log. */
   readonly directory: string;
-  /** The format version of the data directory. */
-  readonly version: number;
+  readonly logStore: LogStoreKind;
   readonly storeId: string;
   readonly mustExist?: boolean;
   readonly logger?: Logger;
@@ -40,19 +37,17 @@ export interface OpenNodeLogOptions extends NodeLogOptions {
 
 /** @throws AspenError */
 export async function openNodeLog(options: OpenNodeLogOptions): Promise<LogStore> {
-  const { version, compactionBytes = Infinity, ...others } = options;
+  const { logStore, compactionBytes = Infinity, ...others } = options;
   const fileBytes = Math.max(FILE_BYTES_MIN, Math.floor(compactionBytes / FILES_PER_COMPACTION));
   const segmentBytes = Math.min(limits.segmentBytes, fileBytes);
-  const outcome = await (version === LMDB_VERSION
-    ? openLmdbLog(others)
-    : openSegmentLogStore({ ...others, segmentBytes }));
+  const outcome = await (logStore === "lmdb" ? openLmdbLog(others) : openSegmentLogStore({ ...others, segmentBytes }));
   if (outcome.kind === "fault") throw faultError(outcome.fault);
   return outcome.store;
 }
 
-async function openLmdbLog(options: Omit<NodeLogOptions, "version">) {
+async function openLmdbLog(options: Omit<NodeLogOptions, "logStore">) {
   if (await hasSegmentLog(options.directory)) {
-    throw new AspenError("corrupt", `${options.directory}: ${OLDER_IDENTITY}; put the current one back`);
+    throw new AspenError("corrupt", `${options.directory}: ${OTHER_STORE}; put the current one back`);
   }
   const { openLmdbLogStore } = await import("@aspenjs/log-store/lmdb");
   return openLmdbLogStore(options);
@@ -64,8 +59,8 @@ export interface CompactNodeLogOptions extends NodeLogOptions {
 }
 
 /** @throws AspenError */
-export async function compactNodeLog({ version, ...options }: CompactNodeLogOptions) {
-  const outcome = await (version === LMDB_VERSION
+export async function compactNodeLog({ logStore, ...options }: CompactNodeLogOptions) {
+  const outcome = await (logStore === "lmdb"
     ? (await import("@aspenjs/log-store/lmdb")).compactLmdbLog(options)
     : compactSegmentLog(options));
   if (outcome.kind === "fault") throw faultError(outcome.fault);
@@ -73,12 +68,15 @@ export async function compactNodeLog({ version, ...options }: CompactNodeLogOpti
   return { bytesBefore, bytesAfter };
 }
 
-/** @param version `undefined` if it is not recorded: the files then decide */
-export async function examineNodeLog(version: number | undefined, options: ExamineLogOptions): Promise<LogExamination> {
+/** @param logStore `undefined` if it is not recorded: the files then decide */
+export async function examineNodeLog(
+  logStore: LogStoreKind | undefined,
+  options: ExamineLogOptions,
+): Promise<LogExamination> {
   // What cannot be listed is for the examination to report.
   const hasSegments = await hasSegmentLog(options.directory).catch(() => false);
-  if (version === LMDB_VERSION && hasSegments) return { kind: "damaged", problem: OLDER_IDENTITY };
-  if (hasSegments || (version ?? LMDB_VERSION) !== LMDB_VERSION) return examineSegmentLog(options);
+  if (logStore === "lmdb" && hasSegments) return { kind: "damaged", problem: OTHER_STORE };
+  if (hasSegments || logStore === "segments") return examineSegmentLog(options);
   return (await import("@aspenjs/log-store/lmdb")).examineLmdbLog(options);
 }
 

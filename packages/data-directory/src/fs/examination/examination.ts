@@ -22,6 +22,7 @@ import {
 import { limits } from "../../limits.ts";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
 import { availableBytes } from "../directory/data-directory.ts";
+import { logStoreOf } from "../directory/identity-record.ts";
 import { blobFindings } from "./blob-findings.ts";
 import { examineDocuments, type ExaminedDocuments } from "./examine-documents.ts";
 import type { Finding } from "./finding.ts";
@@ -160,7 +161,7 @@ async function examineParts(
   identity: IdentityExamination["record"],
   onProgress: (progress: ExaminationProgress) => void,
 ): Promise<Stores> {
-  const log = await examineNodeLog(identity?.version, {
+  const log = await examineNodeLog(identity && logStoreOf(identity), {
     directory: paths.log,
     onProgress: (entriesDone, entriesTotal) => onProgress({ step: "log", entriesDone, entriesTotal }),
   });

@@ -12,10 +12,11 @@ import type { Logger, LogId, NodeId, Random, Revision } from "@aspenjs/api";
 import { SqliteStateBuilder, type FoundingState } from "@aspenjs/state-machine/sqlite";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { dataPaths } from "../../data-paths.ts";
+import type { LogStoreKind } from "../../log-store-kind.ts";
 import { parseDirectoryRecord, type PendingChanges } from "../directory/directory-record.ts";
 import { commitStaged, makeStaging, currentVersion } from "../upgrade/directory-upgrade.ts";
 import { IdentityFile } from "../directory/identity-file.ts";
-import { logFileNames, openNodeLog } from "../directory/node-log.ts";
+import { logFileNames, openNodeLog, type NodeLogOptions } from "../directory/node-log.ts";
 import { assertDone } from "../../fault-error.ts";
 import { firstNumber } from "./first-number.ts";
 
@@ -29,6 +30,7 @@ export interface FoundedNodeOptions {
   readonly clusterId: string;
   /** A random one if left out. */
   readonly nodeId: NodeId | undefined;
+  readonly logStore?: LogStoreKind | undefined;
   readonly random: Random;
   readonly logger: Logger;
   /** Called when the staging directory is there, and has no identity yet. */
@@ -84,7 +86,7 @@ export class FoundedNode {
     const nodes = [{ nodeId, peerId, addresses: [] }];
     const membership = { voters: [nodeId], outgoingVoters: [], learners: [], nodes };
     await this.state.finish({ ...old, lastApplied, revision, membership });
-    await createLog(staging.log, storeId, lastApplied);
+    await createLog({ directory: staging.log, logStore: this.#identity.logStore, storeId }, lastApplied);
     const newLog = (await logFileNames(staging.log)).map((name) => `log/${name}`);
     await this.#identity.recordLogMade();
     const { fields } = parseDirectoryRecord(staging.identity, await readFile(staging.identity, "utf8"));
@@ -100,8 +102,8 @@ export function randomId(random: Random): string {
 }
 
 /** An empty log that continues after the state. */
-async function createLog(directory: string, storeId: string, lastApplied: LogId): Promise<void> {
-  const store = await openNodeLog({ directory, version: currentVersion(), storeId });
+async function createLog(options: NodeLogOptions, lastApplied: LogId): Promise<void> {
+  const store = await openNodeLog(options);
   try {
     const hardState = { term: lastApplied.term, vote: undefined };
     assertDone(await store.append({ hardState, entries: [] }));

@@ -23,9 +23,10 @@ import { decodeBackupEntries, decodeNodeRegistry, NODE_REGISTRY_KEY } from "@asp
 import { openSqliteStateMachine, stateFileNames } from "@aspenjs/state-machine/sqlite";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
-import { upgradeDirectory } from "../upgrade/directory-upgrade.ts";
+import type { LogStoreKind } from "../../log-store-kind.ts";
+import { currentVersion, upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { assertRoom, bytesOfFiles } from "../directory/disk-room.ts";
-import { formatIdentityRecord, type IdentityRecord } from "../directory/identity-record.ts";
+import { formatIdentityRecord, logStoreField, logStoreOf, type IdentityRecord } from "../directory/identity-record.ts";
 import { logFileNames, openNodeLog } from "../directory/node-log.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { faultError } from "../../fault-error.ts";
@@ -39,6 +40,8 @@ export interface PrepareRecoveryOptions {
   readonly directory: string;
   /** Ignored: the new cluster always gets a new id, which keeps the old members and tickets out. */
   readonly clusterId?: string;
+  /** The store of the new log. By default LMDB if that was chosen for the directory, and else segments. */
+  readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
   /** Ends the preparation, which then throws the reason. */
   readonly signal?: AbortSignal;
@@ -102,6 +105,8 @@ async function prepare(options: PrepareRecoveryOptions, stopped: StoppedDirector
   // Members of the old cluster that reach this node get a clear refusal, because they find the peer that they look for.
   const next = {
     ...record,
+    version: currentVersion(),
+    logStore: logStoreField(options.logStore ?? record.logStore),
     clusterId: randomId(random),
     storeId: randomId(random),
     founding: null,
@@ -185,8 +190,8 @@ async function snapshotOldState(
   record: IdentityRecord,
   signal?: AbortSignal,
 ): Promise<OldSnapshot> {
-  const { version, storeId } = record;
-  const log = await openNodeLog({ directory: copies.log, version, storeId, mustExist: true });
+  const { storeId } = record;
+  const log = await openNodeLog({ directory: copies.log, logStore: logStoreOf(record), storeId, mustExist: true });
   try {
     const state = await openSqliteStateMachine({ directory: copies.state, log });
     if (state.kind === "fault") throw faultError(state.fault);

@@ -15,6 +15,7 @@ import {
 } from "@aspenjs/protocol";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
+import type { LogStoreKind } from "../../log-store-kind.ts";
 import { upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { assertRoom } from "../directory/disk-room.ts";
 import { FileOwners } from "../directory/file-owners.ts";
@@ -29,10 +30,12 @@ export interface RestoreBackupOptions {
   /**
    * The secret of the new cluster. By default, a new one is generated and stored in `cluster.secret` in the directory.
    */
-  readonly secret?: ClusterSecret;
+  readonly secret?: ClusterSecret | undefined;
   /** Ignored: the new cluster always gets a new id, which keeps the old members and tickets out. */
   readonly clusterId?: string;
-  readonly nodeId?: NodeId;
+  readonly nodeId?: NodeId | undefined;
+  /** "segments" by default: a backup holds no log, and does not say which store its node had. */
+  readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
   readonly onBegun?: (head: BackupHead) => void;
 }
@@ -87,7 +90,7 @@ async function assertWithoutNode(directory: string): Promise<void> {
 }
 
 async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
-  const { directory, source, nodeId, logger = SILENT_LOGGER, onBegun } = options;
+  const { directory, source, nodeId, logStore, logger = SILENT_LOGGER, onBegun } = options;
   const random = createSystemRandom();
   const items = readBackup(source);
   const first = await items.next();
@@ -101,7 +104,7 @@ async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
   const secret = hasSecret ? undefined : ClusterSecret.generate(random);
   // The id that belongs to a given secret may be that of the old cluster, or of another one from the same backup.
   const clusterId = secret === undefined ? randomId(random) : clusterIdOf(secret);
-  const node = await FoundedNode.begin({ directory, clusterId, nodeId, random, logger });
+  const node = await FoundedNode.begin({ directory, clusterId, nodeId, logStore, random, logger });
   try {
     const { leases, digest } = await takeItems(items, node, dataPaths(staging));
     if (secret !== undefined) await placeSecret(directory, secret);

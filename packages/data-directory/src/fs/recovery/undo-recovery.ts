@@ -3,7 +3,7 @@ import { AspenError, SILENT_LOGGER, type Logger, type NodeId } from "@aspenjs/ap
 import { dataPaths } from "../../data-paths.ts";
 import { commitStaged, makeStaging, upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { assertRoom } from "../directory/disk-room.ts";
-import { parseIdentityRecord, type IdentityRecord } from "../directory/identity-record.ts";
+import { logStoreOf, parseIdentityRecord, type IdentityRecord } from "../directory/identity-record.ts";
 import { examineNodeLog } from "../directory/node-log.ts";
 import { readPrivateFile } from "../directory/private-file.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
@@ -62,7 +62,7 @@ async function keptIdentity(kept: string, current: IdentityRecord): Promise<Iden
       `${kept} is left from a recovery that did not finish: nothing to undo; delete it`,
     );
   }
-  const log = await examineNodeLog(record.version, { directory: paths.log });
+  const log = await examineNodeLog(logStoreOf(record), { directory: paths.log });
   if (log.kind === "intact" && log.storeId === record.storeId) return record;
   const problem = log.kind === "intact" ? "belongs to another identity" : `is ${log.kind}`;
   throw new AspenError("corrupt", `the recovery cannot be undone: the log in ${kept} ${problem}`);

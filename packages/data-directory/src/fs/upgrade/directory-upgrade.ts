@@ -23,6 +23,7 @@ import {
   systemErrorCode,
 } from "@aspenjs/runtime/fs";
 import { dataPaths } from "../../data-paths.ts";
+import type { LogStoreKind } from "../../log-store-kind.ts";
 import {
   formatDirectoryRecord,
   isPathWithin,
@@ -31,6 +32,7 @@ import {
   type PendingChanges,
 } from "../directory/directory-record.ts";
 import { FileOwners } from "../directory/file-owners.ts";
+import { LMDB_VERSION, logStoreOf } from "../directory/identity-record.ts";
 import { LOG_IN_SEGMENTS } from "./log-upgrade.ts";
 import type { UpgradeChanges, UpgradeStep } from "./upgrade-step.ts";
 
@@ -56,8 +58,35 @@ export function isUpgradeNeeded(version: number, steps: readonly UpgradeStep[] =
   return steps.slice(version - FIRST_VERSION).some((step) => step.isOptional !== true && step.isVersionOnly !== true);
 }
 
-/** Also takes the optional steps. Call it after `upgradeDirectory`. @throws AspenError */
-export async function completeUpgrade(directory: string, logger: Logger): Promise<void> {
+/**
+ * Call it before `upgradeDirectory`, so that a refused start changes nothing.
+ * @throws AspenError `invalid_request`: the directory has its log in another store
+ */
+export async function assertLogStore(directory: string, wanted: LogStoreKind | undefined): Promise<void> {
+  const record = wanted === undefined ? undefined : await readDirectoryRecord(directory);
+  if (record === undefined || record.version > currentVersion()) return;
+  const found = logStoreOf({ ...record.fields, version: record.version });
+  if (found === wanted) return;
+  const change =
+    record.version === LMDB_VERSION
+      ? 'run "aspen-node compact --upgrade" first, which moves the log to segments'
+      : "replace this node with one that has an empty directory, or restore a backup into one";
+  const problem = `${directory} has the log store ${found}, and the setting log-store is ${wanted}`;
+  throw new AspenError("invalid_request", `${problem}; remove the setting. To change the store, ${change}`);
+}
+
+/**
+ * Also takes the optional steps. Call it after `upgradeDirectory`.
+ * @param logStore "lmdb" leaves the log of version 1 where it is, and records that choice
+ * @throws AspenError
+ */
+export async function completeUpgrade(directory: string, logger: Logger, logStore?: LogStoreKind): Promise<void> {
+  const record = await readDirectoryRecord(directory);
+  if (record?.version === LMDB_VERSION && logStore === "lmdb") {
+    // Version 2 is skipped, because release 0.2.0 would look for segment files.
+    await makeStaging(directory);
+    await commitStaged(directory, 3, { fields: { ...record.fields, logStore }, replaced: [], removed: [] });
+  }
   const steps = UPGRADE_STEPS.map((step): UpgradeStep => ({ ...step, isOptional: false }));
   await upgradeDirectory(directory, logger, steps);
 }

@@ -17,10 +17,10 @@ export const LOG_IN_SEGMENTS: UpgradeStep = {
     const oldNames = await logFileNames(from);
     if (oldNames.length === 0) return { fields, replaced: [], removed: [] };
     const storeId = String(fields["storeId"]);
-    const source = await openNodeLog({ directory: from, version: 1, storeId, mustExist: true });
+    const source = await openNodeLog({ directory: from, logStore: "lmdb", storeId, mustExist: true });
     try {
       await assertRoom(directory, "the upgrade of the log", logCopyBytes(source));
-      const target = await openNodeLog({ directory: to, version: 2, storeId });
+      const target = await openNodeLog({ directory: to, logStore: "segments", storeId });
       try {
         await copyLog(source, target);
       } finally {

@@ -1,0 +1,10 @@
+import type { Logger } from "@aspenjs/api";
+import type { NodeOptions } from "./node-options.ts";
+
+/** What the commands get that work on the data directory of a stopped node. */
+export interface OfflineCommand {
+  readonly options: NodeOptions;
+  readonly logger: Logger;
+  /** Prints a line of the result. */
+  readonly write: (line: string) => void;
+}
