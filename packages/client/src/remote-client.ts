@@ -88,42 +88,42 @@ export class RemoteClient implements AspenClient {
   }
 
   async issueTicket(options: IssueTicketOptions & CallOptions): Promise<string> {
-    return this.#driver.call("issueTicket", issueTicketRequest(options), options);
+    return this.#driver.call(issueTicketRequest(options), options);
   }
 
   async revokeTicket(ticket: string, options?: CallOptions): Promise<number> {
-    const revokedCount = await this.#driver.call("revokeTicket", revokeTicketRequest(ticket), options);
+    const revokedCount = await this.#driver.call(revokeTicketRequest(ticket), options);
     const key = shareKeyOf(ticket);
     if (key !== undefined) await this.store.write({ kind: "delete", key }, options);
     return revokedCount;
   }
 
   async rotateSecret(step: RotateSecretOptions, options?: CallOptions): Promise<SecretRotationStatus> {
-    return this.#driver.call("rotateSecret", rotateSecretRequest(step), options);
+    return this.#driver.call(rotateSecretRequest(step), options);
   }
 
   async joinTicket(options?: CallOptions): Promise<string> {
-    return this.#driver.call("joinTicket", { kind: "joinTicket" }, options);
+    return this.#driver.call({ kind: "joinTicket" }, options);
   }
 
   async observe(options?: CallOptions): Promise<NodeObservation> {
-    return this.#driver.call("observe", { kind: "observe" }, options);
+    return this.#driver.call({ kind: "observe" }, options);
   }
 
   async listNodes(options?: CallOptions): Promise<readonly RegisteredNode[]> {
-    return this.#driver.call("listNodes", { kind: "listNodes" }, options);
+    return this.#driver.call({ kind: "listNodes" }, options);
   }
 
   async activity(options?: CallOptions): Promise<NodeActivity> {
-    return this.#driver.call("activity", { kind: "activity" }, options);
+    return this.#driver.call({ kind: "activity" }, options);
   }
 
   async checkState(options?: CallOptions & { readonly withDetails?: boolean }): Promise<StateCheck> {
-    const check = await this.#driver.call("checkState", { kind: "checkState" }, options);
+    const check = await this.#driver.call({ kind: "checkState" }, options);
     if (options?.withDetails !== true) return check;
     try {
       const request = { kind: "checkStateDetails" } as const;
-      const { nodeId, ...details } = await this.#driver.call("checkStateDetails", request, options);
+      const { nodeId, ...details } = await this.#driver.call(request, options);
       if (nodeId === check.nodeId) return { ...check, details };
     } catch (error) {
       // The node has an earlier release.

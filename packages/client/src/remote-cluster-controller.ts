@@ -56,41 +56,33 @@ export class RemoteClusterController implements ClusterController {
 
   async transferLeadership(nodeId?: NodeId, options?: CallOptions): Promise<NodeId> {
     if (nodeId !== undefined) assertNodeId(nodeId);
-    const leader = await this.#driver.call(
-      "transferLeadership",
-      { kind: "transferLeadership", nodeId },
-      options,
-      "once",
-    );
+    const leader = await this.#driver.call({ kind: "transferLeadership", nodeId }, options);
     this.#driver.learnLeader(leader);
     return leader;
   }
 
   async currentState(options?: CallOptions): Promise<ClusterState> {
-    const state = await this.#driver.call("currentState", { kind: "currentState" }, options);
+    const state = await this.#driver.call({ kind: "currentState" }, options);
     this.#driver.learnState(state);
     return state;
   }
 
   async getMetrics(options?: CallOptions): Promise<NodeMetrics> {
-    return this.#driver.call("getMetrics", { kind: "getMetrics" }, options);
+    return this.#driver.call({ kind: "getMetrics" }, options);
   }
 
   async triggerSnapshot(options?: CallOptions): Promise<LogId> {
-    return this.#driver.call("triggerSnapshot", { kind: "triggerSnapshot" }, options, "once");
+    return this.#driver.call({ kind: "triggerSnapshot" }, options);
   }
 
   async getLeader(options?: CallOptions): Promise<LeaderInfo | undefined> {
-    const leader = await this.#driver.call("getLeader", { kind: "getLeader" }, options);
+    const leader = await this.#driver.call({ kind: "getLeader" }, options);
     this.#driver.learnLeader(leader?.nodeId);
     return leader;
   }
 
-  async #change<Change extends ClusterChange>(
-    request: Change,
-    options: CallOptions | undefined,
-  ): Promise<ClusterState> {
-    const state = await this.#driver.call(request.kind, request, options, "once");
+  async #change(request: ClusterChange, options: CallOptions | undefined): Promise<ClusterState> {
+    const state = await this.#driver.call(request, options);
     this.#driver.learnState(state);
     return state;
   }

@@ -34,14 +34,14 @@ import {
   type WriteCommand,
   type WriteResultOf,
 } from "@aspenjs/api";
-import type { AnswerOfKind, RequestByKind } from "@aspenjs/protocol";
+import type { AnswerOf } from "@aspenjs/protocol";
 import { resultWithValueBlobs, withoutLargeValues, withValueBlobs } from "./blobs/large-values.ts";
 import { readBlob, resolveRange } from "./blobs/read-blob.ts";
 import type { ValueReferences } from "./blobs/value-references.ts";
 import type { ValueStreams } from "./blobs/value-streams.ts";
 import { writeBlob } from "./blobs/write-blob.ts";
 import type { CallDriver } from "./calls/call-driver.ts";
-import { readWithFallback, type ReadKind } from "./calls/local-fallback.ts";
+import { readWithFallback, type ReadRequest } from "./calls/local-fallback.ts";
 import {
   getKeyRequest,
   getLeaseStatusRequest,
@@ -110,7 +110,7 @@ export class RemoteKeyValueStore implements LargeValueStore {
     const read = (): Promise<GetResult> =>
       request.fallback === undefined
         ? this.#reads.get(getKeyRequest(request), options)
-        : this.#read("get", request, getKeyRequest(request), options);
+        : this.#read(request, getKeyRequest(request), options);
     const result = await read();
     const entry = result.entry && withValueBlob(result.entry);
     if (entry?.blob === undefined) return result;
@@ -125,7 +125,7 @@ export class RemoteKeyValueStore implements LargeValueStore {
     { start, end, ...request }: GetStreamRequest,
     options?: TransferOptions,
   ): Promise<ValueStream | undefined> {
-    const { entry: stored, ...label } = await this.#read("get", request, getKeyRequest(request), options);
+    const { entry: stored, ...label } = await this.#read(request, getKeyRequest(request), options);
     if (stored === undefined) return undefined;
     const entry = withValueBlob(stored);
     const byteLength = entry.blob?.byteLength ?? entry.value.byteLength;
@@ -142,7 +142,7 @@ export class RemoteKeyValueStore implements LargeValueStore {
 
   async getMulti(request: GetMultiRequest, options?: CallOptions): Promise<GetMultiResult> {
     const read = async (): Promise<GetMultiResult> => {
-      const result = await this.#read("getMulti", request, getMultiKeysRequest(request), options);
+      const result = await this.#read(request, getMultiKeysRequest(request), options);
       return { ...result, entries: result.entries.map((entry) => entry && withValueBlob(entry)) };
     };
     const wholeValues = async (result: GetMultiResult): Promise<GetMultiResult> => {
@@ -153,21 +153,21 @@ export class RemoteKeyValueStore implements LargeValueStore {
   }
 
   async scan(request: ScanRequest, options?: CallOptions): Promise<ScanResult> {
-    const result = await this.#read("scan", request, scanKeysRequest(request), options);
+    const result = await this.#read(request, scanKeysRequest(request), options);
     return { ...result, entries: withValueBlobs(result.entries) };
   }
 
   async keepLeaseAlive(leaseId: LeaseId, options?: CallOptions): Promise<LeaseStatus> {
     assertLeaseId(leaseId);
-    return this.#driver.call("keepLeaseAlive", { kind: "keepLeaseAlive", leaseId }, options);
+    return this.#driver.call({ kind: "keepLeaseAlive", leaseId }, options);
   }
 
   async getLease(request: GetLeaseRequest, options?: CallOptions): Promise<GetLeaseResult> {
-    return this.#read("getLease", request, getLeaseStatusRequest(request), options);
+    return this.#read(request, getLeaseStatusRequest(request), options);
   }
 
   async listLeases(request: ListLeasesRequest = {}, options?: CallOptions): Promise<ListLeasesResult> {
-    return this.#read("listLeases", request, listLeaseStatusesRequest(request), options);
+    return this.#read(request, listLeaseStatusesRequest(request), options);
   }
 
   watch(request: WatchRequest, options?: CallOptions): Promise<Watch> {
@@ -190,16 +190,15 @@ export class RemoteKeyValueStore implements LargeValueStore {
     return value;
   }
 
-  #read<Kind extends ReadKind>(
-    kind: Kind,
+  #read<Request extends ReadRequest>(
     { fallback }: ReadOptions,
-    request: RequestByKind[Kind],
+    request: Request,
     options: CallOptions | undefined,
-  ): Promise<AnswerOfKind<Kind>> {
+  ): Promise<AnswerOf<Request>> {
     if (fallback === undefined || request.consistency === "stale") {
-      return this.#driver.call(kind, request, options);
+      return this.#driver.call(request, options);
     }
-    return readWithFallback(this.#driver, kind, request, options);
+    return readWithFallback(this.#driver, request, options);
   }
 }
 

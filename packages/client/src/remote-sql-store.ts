@@ -12,6 +12,6 @@ export class RemoteSqlStore implements SqlStore {
   /** A slow query is not sent to a second node: that node would do the same expensive work again. */
   async query(request: SqlQueryRequest, options: CallOptions = {}): Promise<SqlQueryResult> {
     const deadlineMs = options.deadlineMs ?? limits.sqlDeadlineMsDefault;
-    return this.#driver.call("query", sqlQueryRequest(request, deadlineMs), { ...options, deadlineMs }, "once");
+    return this.#driver.call(sqlQueryRequest(request, deadlineMs), { ...options, deadlineMs });
   }
 }

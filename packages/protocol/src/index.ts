@@ -21,15 +21,16 @@ export {
 export { decodeBackupHead, encodeBackupHead } from "./backup/backup-head.ts";
 export { BackupParts, BackupWriter } from "./backup/backup-parts.ts";
 export { decodeBackupOmissions, encodeBackupOmissions, type BackupOmissions } from "./backup/backup-omissions.ts";
-export { decodeBackupStreamEvent, encodeBackupBytes, BACKUP_WORKING } from "./backup/backup-stream.ts";
+export { decodeBackupStreamEvent, encodeBackupBytes, BACKUP_STREAM, BACKUP_WORKING } from "./backup/backup-stream.ts";
 export { readBackup } from "./backup/read-backup.ts";
-export { LARGE_VALUES } from "./blobs/blob-request.ts";
+export { LARGE_VALUES } from "./blobs/blob-operations.ts";
 export {
   decodeLargeValueMembers,
   encodeLargeValueMembers,
   LARGE_VALUE_MEMBERS_KEY,
 } from "./blobs/large-value-members.ts";
 export {
+  BLOB_STREAMS,
   decodeBlobStreamEvent,
   decodeBlobStreamRequest,
   encodeBlobStreamEvent,
@@ -65,12 +66,13 @@ export {
   encodeClusterMessageAnswer,
 } from "./nodes/cluster-message.ts";
 export { decodeNodeRegistry, encodeNodeRegistry, NODE_REGISTRY_KEY } from "./nodes/node-registry.ts";
+export { documentOperationOf, operationOf, REQUEST_KINDS } from "./operations/operation-table.ts";
 export { PROTOCOL_IDS } from "./protocol-ids.ts";
 export { decodeClientAnswer, encodeClientAnswer } from "./requests/client-answer.ts";
 export { decodeClientCall, encodeClientCall } from "./requests/client-request.ts";
 export { leaderHintOf, notLeaderError } from "./requests/leader-hint.ts";
 export { deniesMembership, notMemberError, removedNodeError } from "./requests/removed-node.ts";
-export { REQUEST_KINDS } from "./requests/request-kind.ts";
+export { WITNESSED_READS } from "./requests/read-operations.ts";
 export { clusterIdOf } from "./secrets/cluster-id.ts";
 export { ClusterSecret } from "./secrets/cluster-secret.ts";
 export {
@@ -85,6 +87,7 @@ export {
   decodeLogStreamRequest,
   encodeLogStreamEvent,
   encodeLogStreamRequest,
+  LOG_STREAM,
 } from "./streams/log-stream.ts";
 export {
   decodeWatchStreamEvent,
@@ -94,6 +97,7 @@ export {
   keyChangeBytes,
   keyChangeRow,
   readKeyChange,
+  WATCH_STREAM,
 } from "./streams/watch-stream.ts";
 export {
   allows,
@@ -115,30 +119,8 @@ export type { BackupPart } from "./backup/backup-parts.ts";
 export type { BackupItem } from "./backup/read-backup.ts";
 export type { AdmissionRole, AdmissionTranscript } from "./admission/admission-proof.ts";
 export type { AdmissionAnswer, AdmissionRequest, AdmittedNode } from "./admission/admission-message.ts";
-export type {
-  BlobPage,
-  BlobStatusRequest,
-  CollectBlobsRequest,
-  VerifyBlobsRequest,
-  DeleteBlobRequest,
-  ExchangeFeaturesRequest,
-  FeaturesAnswer,
-  ListBlobsRequest,
-} from "./blobs/blob-request.ts";
 export type { BlobStreamEvent, BlobStreamRequest, ReadBlobStream, WriteBlobStream } from "./blobs/blob-stream.ts";
 export type { CatalogedDocument, DocumentCatalog } from "./documents/document-catalog.ts";
-export type { DocumentNews, DocumentPage } from "./documents/document-answer.ts";
-export type {
-  ChangeDocumentRequest,
-  CreateDocumentRequest,
-  DocumentPosition,
-  DocumentRequest,
-  DocumentRequestByKind,
-  FollowDocumentRequest,
-  ScanDocumentRequest,
-  ShareDocumentRequest,
-  WriteDocumentRequest,
-} from "./documents/document-request.ts";
 export type { LogCommand } from "./log-commands/log-command.ts";
 export type { LeaseAction, LogAction } from "@aspenjs/api";
 export type { SessionReference } from "./log-commands/session-reference.ts";
@@ -150,61 +132,76 @@ export type {
   HoldSecretsAnswer,
   HoldSecretsMessage,
   JoinAsLearnerMessage,
-  KeepBlobMessage,
   NodeDescription,
-  PrepareInitAnswer,
   PrepareInitMessage,
   ReportMessage,
   TryAddressesMessage,
 } from "./nodes/cluster-message.ts";
 export type { NodeRegistry } from "./nodes/node-registry.ts";
 export type { ProtocolId } from "./protocol-ids.ts";
-export type { AnswerOf, AnswerOfKind, HelloAnswer } from "./requests/client-answer.ts";
+export type { DocumentPosition } from "./documents/document-fields.ts";
+export type { KeepBlobMessage, PrepareInitAnswer } from "./nodes/peer-exchanges.ts";
+export type { KeyScope, Permission, Repeatability, Routing } from "./operations/operation.ts";
 export type {
-  ClientCall,
+  AnswerOf,
+  AnswerOfKind,
   ClientRequest,
+  OperationGroup,
+  RequestByKind,
+  RequestKind,
+  RequestKindOf,
+} from "./operations/operation-table.ts";
+export type {
+  ActivityRequest,
+  AddLearnerRequest,
+  BlobPage,
+  BlobStatusRequest,
+  ChangeDocumentRequest,
+  ChangeMembershipRequest,
+  CheckStateRequest,
   CloseSessionRequest,
+  ClusterRequest,
+  CollectBlobsRequest,
+  CreateDocumentRequest,
+  CurrentStateRequest,
+  DeleteBlobRequest,
+  DocumentNews,
+  DocumentPage,
+  DocumentRequest,
+  DocumentRequestByKind,
+  ExchangeFeaturesRequest,
+  FeaturesAnswer,
+  FollowDocumentRequest,
+  GetLeaderRequest,
+  GetLeaseStatusRequest,
+  GetMetricsRequest,
+  GetMultiKeysRequest,
+  HelloAnswer,
   HelloRequest,
+  InitRequest,
   IssueTicketRequest,
   JoinTicketRequest,
   KeepLeaseAliveRequest,
-  ActivityRequest,
-  CheckStateRequest,
+  ListBlobsRequest,
+  ListLeaseStatusesRequest,
   ListNodesRequest,
   ObserveRequest,
   OpenSessionRequest,
-  RequestByKind,
-  RevokeTicketRequest,
-  WriteRequest,
-} from "./requests/client-request.ts";
-export type {
-  AddLearnerRequest,
-  ChangeMembershipRequest,
-  ClusterRequest,
-  CurrentStateRequest,
-  GetLeaderRequest,
-  GetMetricsRequest,
-  InitRequest,
   PromoteLearnerRequest,
   RemoveNodeRequest,
+  RevokeTicketRequest,
+  ScanDocumentRequest,
+  ScanKeysRequest,
+  ShareDocumentRequest,
+  SqlQueryCallRequest,
   TransferLeadershipRequest,
   TriggerSnapshotRequest,
-} from "./requests/cluster-request.ts";
-export type {
-  GetKeyRequest,
-  GetLeaseStatusRequest,
-  GetMultiKeysRequest,
-  ListLeaseStatusesRequest,
-  ScanKeysRequest,
-  SqlQueryCallRequest,
-} from "./requests/read-request.ts";
-export {
-  WITNESSED_READS,
-  type GetWitnessedAnswer,
-  type GetWitnessedRequest,
-  type TermAnswer,
-} from "./requests/witnessed-read.ts";
-export type { RequestKind } from "./requests/request-kind.ts";
+  VerifyBlobsRequest,
+  WriteDocumentRequest,
+} from "./operations/request-types.ts";
+export type { ClientCall } from "./requests/client-request.ts";
+export type { GetKeyRequest, GetWitnessedAnswer, GetWitnessedRequest, TermAnswer } from "./requests/read-operations.ts";
+export type { WriteRequest } from "./requests/write-operations.ts";
 export type {
   OpenRotation,
   RotateSecretRequest,
@@ -250,7 +247,7 @@ export {
   encodeWatchStreamEvent as encodeWatchTell,
   encodeWatchStreamRequest as encodeWatchAsk,
 } from "./streams/watch-stream.ts";
-export type { ClusterRequest as ClusterCall } from "./requests/cluster-request.ts";
+export type { ClusterRequest as ClusterCall } from "./operations/request-types.ts";
 export type {
   LogRecordEvent as LogTold,
   LogStreamEvent as LogTell,

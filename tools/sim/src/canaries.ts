@@ -180,7 +180,7 @@ export const CANARIES: readonly SimulationCanary[] = [
   {
     name: "stale-read-labelled-linearizable",
     why: "a stale answer is labelled as linearizable",
-    file: "packages/cluster/src/clients/request-router.ts",
+    file: "packages/cluster/src/clients/read-handlers.ts",
     find: "return { consistency, appliedIndex:",
     replace: 'return { consistency: "linearizable", appliedIndex:',
   },
@@ -336,7 +336,7 @@ export const CANARIES: readonly SimulationCanary[] = [
   {
     name: "query-of-an-earlier-moment",
     why: "an SQL query may see an older state than acknowledged writes",
-    file: "packages/cluster/src/clients/request-router.ts",
+    file: "packages/cluster/src/clients/read-handlers.ts",
     find: "const appliedIndexMin = machine.appliedState.lastApplied.index;",
     replace: "const appliedIndexMin = 0;",
   },
@@ -357,7 +357,7 @@ export const CANARIES: readonly SimulationCanary[] = [
   {
     name: "watch-begins-behind-the-cluster",
     why: "a new watch may start before revisions that were acknowledged",
-    file: "packages/cluster/src/node/assemble-node.ts",
+    file: "packages/cluster/src/node/serve-clients.ts",
     find: 'freshRevision: async () => (await state.freshen("linearizable")).revision,',
     replace: 'freshRevision: async () => (await state.freshen("stale")).revision,',
   },

@@ -105,17 +105,17 @@ export class RemoteBlobs implements BlobClient {
       after: after === undefined ? undefined : parseBlobHash(after),
       limit: pageLimit(limit),
     } as const;
-    const { blobs, isTruncated } = await this.#driver.call("listBlobs", request, options);
+    const { blobs, isTruncated } = await this.#driver.call(request, options);
     return { items: blobs, isTruncated };
   }
 
   async status(hash: string, options?: CallOptions): Promise<StoredBlobStatus | undefined> {
-    return this.#driver.call("blobStatus", { kind: "blobStatus", hash: parseBlobHash(hash) }, options);
+    return this.#driver.call({ kind: "blobStatus", hash: parseBlobHash(hash) }, options);
   }
 
   async delete(hash: string, options?: CallOptions): Promise<void> {
     const request = { kind: "deleteBlob", hash: parseBlobHash(hash) } as const;
-    if ((await this.#driver.call("deleteBlob", request, options)) > 0) return;
+    if ((await this.#driver.call(request, options)) > 0) return;
     throw new AspenError("not_found", `no node has blob ${request.hash}`);
   }
 
@@ -123,15 +123,15 @@ export class RemoteBlobs implements BlobClient {
     { isDryRun = false }: { readonly isDryRun?: boolean } = {},
     options?: CallOptions,
   ): Promise<readonly BlobCollection[]> {
-    return this.#driver.call("collectBlobs", { kind: "collectBlobs", isDryRun }, options);
+    return this.#driver.call({ kind: "collectBlobs", isDryRun }, options);
   }
 
   async startVerification(options?: CallOptions): Promise<readonly MemberBlobVerification[]> {
-    return this.#driver.call("verifyBlobs", { kind: "verifyBlobs", isStarting: true }, options);
+    return this.#driver.call({ kind: "verifyBlobs", isStarting: true }, options);
   }
 
   async verification(options?: CallOptions): Promise<readonly MemberBlobVerification[]> {
-    return this.#driver.call("verifyBlobs", { kind: "verifyBlobs", isStarting: false }, options);
+    return this.#driver.call({ kind: "verifyBlobs", isStarting: false }, options);
   }
 
   async ticket(hash: string, { ttlMs, ...options }: CallOptions & { readonly ttlMs?: number } = {}): Promise<string> {
@@ -144,7 +144,7 @@ export class RemoteBlobs implements BlobClient {
       ...(ttlMs === undefined ? {} : { ttlMs }),
     });
     // In this order, a ticket that is refused leaves no key, and the key does not end before the ticket.
-    const ticket = await this.#driver.call("issueTicket", request, options);
+    const ticket = await this.#driver.call(request, options);
     await this.#references.set({ key, ...(ttlMs === undefined ? {} : { ttlMs }) }, blob, options);
     return ticket;
   }

@@ -33,7 +33,7 @@ export class ValueReferences {
   }
 
   async get(key: string, options: CallOptions | undefined): Promise<KeyValueEntry | undefined> {
-    const { entry } = await this.#driver.call("get", getKeyRequest({ key }), options);
+    const { entry } = await this.#driver.call(getKeyRequest({ key }), options);
     return entry && withValueBlob(entry);
   }
 }

@@ -9,12 +9,12 @@
 import {
   abandonedError,
   AspenError,
+  assert,
   DeadlineTimer,
   NumberMap,
   type CallOptions,
   type Clock,
   type ClusterState,
-  type ErrorCode,
   type Logger,
   type NodeId,
   type PeerId,
@@ -25,10 +25,14 @@ import {
   decodeClientAnswer,
   encodeClientCall,
   leaderHintOf,
+  operationOf,
   PROTOCOL_IDS,
+  type AnswerOf,
   type AnswerOfKind,
-  type RequestByKind,
+  type ClientRequest,
+  type Repeatability,
   type RequestKind,
+  type Routing,
 } from "@aspenjs/protocol";
 import type { ClientTransport } from "../client-transport.ts";
 import type { Candidates, Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
@@ -37,7 +41,7 @@ import { limits } from "../limits.ts";
 import { CallSlots, type Slot } from "./call-slots.ts";
 import { LargeRequests } from "./large-requests.ts";
 import { deadlineOf, PendingCall, type SharedCall } from "./pending-call.ts";
-import type { AttemptFailure, EndpointStatus, Repeatability } from "./retry-policy.ts";
+import type { AttemptFailure, EndpointStatus } from "./retry-policy.ts";
 
 export interface CallDriverOptions {
   readonly transport: ClientTransport;
@@ -65,17 +69,6 @@ type AttemptOutcome<Answer> =
 
 const NONE_TRIED: ReadonlySet<string> = new Set();
 
-/** Requests that every node answers from its own copy of the state. */
-const READS: ReadonlySet<RequestKind> = new Set(["get", "getMulti", "scan", "getLease", "listLeases", "listNodes"]);
-
-/** Requests about the entries of a document, which every node answers from its own copy. A change may be repeated. */
-const ABOUT_ENTRIES: ReadonlySet<RequestKind> = new Set([
-  "readDocument",
-  "scanDocument",
-  "writeDocument",
-  "followDocument",
-]);
-
 export class CallDriver {
   readonly #options: CallDriverOptions;
   readonly #slots = new CallSlots(limits.callsInFlightMax, limits.callsQueuedMax);
@@ -100,13 +93,9 @@ export class CallDriver {
   }
 
   /** Sends one request and resolves with its answer: all that most calls consist of. */
-  call<Kind extends RequestKind>(
-    kind: Kind,
-    request: RequestByKind[Kind],
-    options: CallOptions | undefined,
-    repeatability: Repeatability = "repeatable",
-  ): Promise<AnswerOfKind<Kind>> {
-    return this.run({ ...options, repeatability }, (call) => this.request(call, kind, () => request));
+  call<Request extends ClientRequest>(request: Request, options: CallOptions | undefined): Promise<AnswerOf<Request>> {
+    const repeatability = operationOf(request.kind).retry;
+    return this.run({ ...options, repeatability }, (call) => this.request(call, request.kind, () => request));
   }
 
   /** Runs the body as one call. The call ends with the body's result, unless it has ended before. */
@@ -149,21 +138,23 @@ export class CallDriver {
   }
 
   /** Sends the request, to one node after another, until a node has answered it. */
-  async request<Kind extends RequestKind>(
+  async request<Request extends ClientRequest>(
     call: PendingCall,
-    kind: Kind,
-    request: () => RequestByKind[Kind],
-  ): Promise<AnswerOfKind<Kind>> {
-    let endpoint = this.#chooseFirst(call, kind);
+    kind: Request["kind"],
+    request: () => Request,
+  ): Promise<AnswerOf<Request>> {
+    const { retry, routing } = operationOf(kind);
+    assert(call.policy.repeatability === retry, "a call is repeated as the definition of its operation says");
+    let endpoint = this.#chooseFirst(call, routing);
     for (;;) {
-      const outcome = await this.#attempt(call, endpoint, kind, request);
+      const outcome = await this.#attempt(call, endpoint, kind, routing, request);
       call.assertPending();
       if (outcome.kind === "answer") return outcome.answer;
       if (outcome.kind === "mustWait") {
         call.blockedBy = sharedCallOf(this.#largeRequests.running);
         await this.#largeRequests.wait(call, outcome.requestBytes);
         // There may be another leader by now.
-        endpoint = this.#chooseFirst(call, kind);
+        endpoint = this.#chooseFirst(call, routing);
       } else {
         endpoint = await this.#nextEndpoint(call, endpoint, outcome);
       }
@@ -224,7 +215,8 @@ export class CallDriver {
     call: PendingCall,
     endpoint: Endpoint,
     kind: Kind,
-    request: () => RequestByKind[Kind],
+    routing: Routing,
+    request: () => ClientRequest,
   ): Promise<AttemptOutcome<AnswerOfKind<Kind>>> {
     const connection = this.#options.connections.find(endpoint) ?? (await this.#connection(call, endpoint));
     if (connection.kind !== "open") return connection;
@@ -253,13 +245,13 @@ export class CallDriver {
       }
       call.policy.onAnswered();
       connections.noteAnswer(connection);
-      if (ABOUT_ENTRIES.has(kind)) this.#options.endpoints.noteDocumentNode(connection.nodeId);
+      if (routing.prefers === "documentNode") this.#options.endpoints.noteDocumentNode(connection.nodeId);
       return { kind: "answer", answer: readAnswer(kind, bytes) };
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       this.#noteResponse(connection, endpoint, error, sentMs);
       await this.#learnFrom(call, connection, error);
-      return { kind: "failed", error, mayAskAnother: isFaultOfOneNode(kind, error.code) };
+      return { kind: "failed", error, mayAskAnother: routing.failsOverOn.includes(error.code) };
     } finally {
       this.#countBytes(connection.peerId, -body.byteLength);
     }
@@ -354,11 +346,11 @@ export class CallDriver {
     };
   }
 
-  #chooseFirst(call: PendingCall, kind: RequestKind): Endpoint {
+  #chooseFirst(call: PendingCall, { prefers }: Routing): Endpoint {
     const { endpoints, clock } = this.#options;
     const { tried } = call.policy;
-    if (READS.has(kind)) return endpoints.nearest(tried, clock.nowMs()) ?? this.#choose(call);
-    if (ABOUT_ENTRIES.has(kind)) return endpoints.documentNode(tried, clock.nowMs()) ?? this.#choose(call);
+    if (prefers === "nearest") return endpoints.nearest(tried, clock.nowMs()) ?? this.#choose(call);
+    if (prefers === "documentNode") return endpoints.documentNode(tried, clock.nowMs()) ?? this.#choose(call);
     return this.#choose(call);
   }
 
@@ -388,16 +380,6 @@ function fail(call: PendingCall, error: unknown, reject: (reason: unknown) => vo
   }
   reject(error);
   call.fail(new AspenError("internal", "the client failed", { cause: error }));
-}
-
-/**
- * Whether another node may have whole what this one cannot read, or room for a change of a document. An SQL query that
- * failed otherwise is not repeated.
- */
-function isFaultOfOneNode(kind: RequestKind, code: ErrorCode): boolean {
-  if (ABOUT_ENTRIES.has(kind)) return code === "corrupt" || code === "internal" || code === "disk_full";
-  if (code === "corrupt") return READS.has(kind) || kind === "query";
-  return code === "internal" && READS.has(kind);
 }
 
 /** @throws AspenError `internal` */

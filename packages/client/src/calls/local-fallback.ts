@@ -7,35 +7,34 @@
  * CF3  The second half may use a node that did not respond in the first half, because a stale read needs no leader.
  * CF4  Both halves are one call, with one slot, one deadline and one signal.
  */
-import { AspenError, type CallOptions, type ErrorCode } from "@aspenjs/api";
-import type { AnswerOfKind, RequestByKind } from "@aspenjs/protocol";
+import { AspenError, type CallOptions, type ErrorCode, type ReadConsistency } from "@aspenjs/api";
+import type { AnswerOf, ClientRequest } from "@aspenjs/protocol";
 import type { CallDriver } from "./call-driver.ts";
 
-export type ReadKind = "get" | "getMulti" | "scan" | "getLease" | "listLeases";
+export type ReadRequest = Extract<ClientRequest, { readonly consistency: ReadConsistency }>;
 
 /** How a read ends when no leader could serve it. */
 const WITHOUT_LEADER: ReadonlySet<ErrorCode> = new Set(["unavailable", "timeout", "not_leader"]);
 
-export function readWithFallback<Kind extends ReadKind>(
+export function readWithFallback<Request extends ReadRequest>(
   driver: CallDriver,
-  kind: Kind,
-  request: RequestByKind[Kind],
+  request: Request,
   options: CallOptions | undefined,
-): Promise<AnswerOfKind<Kind>> {
+): Promise<AnswerOf<Request>> {
   return driver.run({ ...options, repeatability: "repeatable", candidates: "all" }, async (call) => {
     const { signal } = call;
     const deadlineMs = Math.ceil(call.remainingMs() / 2);
     const firstHalf = { deadlineMs, repeatability: "repeatable", isInternal: true } as const;
     try {
       return await driver.run(signal === undefined ? firstHalf : { ...firstHalf, signal }, (part) =>
-        driver.request(part, kind, () => request),
+        driver.request(part, request.kind, () => request),
       );
     } catch (error) {
       // An abort of the caller and the end of the client end both halves.
       call.assertPending();
       if (!(error instanceof AspenError) || !WITHOUT_LEADER.has(error.code)) throw error;
     }
-    const answer = await driver.request(call, kind, () => ({ ...request, consistency: "stale" }));
+    const answer = await driver.request(call, request.kind, () => ({ ...request, consistency: "stale" }));
     return { ...answer, consistency: "stale" };
   });
 }

@@ -12,9 +12,10 @@ import {
   type Clock,
   type ErrorCode,
 } from "@aspenjs/api";
+import type { Repeatability } from "@aspenjs/protocol";
 import type { Candidates } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";
-import { RetryPolicy, type Repeatability } from "./retry-policy.ts";
+import { RetryPolicy } from "./retry-policy.ts";
 
 /** Errors that mean that the cluster has no leader at the moment. */
 const LEADERLESS: ReadonlySet<ErrorCode> = new Set(["unavailable", "not_leader", "shutting_down"]);

@@ -1,15 +1,9 @@
 import { AspenError, type ErrorCode } from "@aspenjs/api";
-import { notLeaderError, removedNodeError, ticketError } from "@aspenjs/protocol";
+import { notLeaderError, removedNodeError, ticketError, type Repeatability } from "@aspenjs/protocol";
 import { describe, expect, test } from "vitest";
 import type { Endpoint } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";
-import {
-  RetryPolicy,
-  type AttemptFailure,
-  type Repeatability,
-  type RetryDecision,
-  type EndpointStatus,
-} from "./retry-policy.ts";
+import { RetryPolicy, type AttemptFailure, type RetryDecision, type EndpointStatus } from "./retry-policy.ts";
 
 const nodes = [1, 2, 3].map((nodeId): Endpoint => {
   return { key: `node ${nodeId}`, node: { nodeId, peerId: `p${nodeId}` }, addresses: [] };

@@ -15,12 +15,9 @@
  * CR7  A call gives up when a node of a round refused the ticket and no other accepted it.
  */
 import { AspenError, isRetryable, type ErrorCode, type NodeId, type Random } from "@aspenjs/api";
-import { deniesMembership, isOfOtherCluster, leaderHintOf } from "@aspenjs/protocol";
+import { deniesMembership, isOfOtherCluster, leaderHintOf, type Repeatability } from "@aspenjs/protocol";
 import type { Endpoint } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";
-
-/** `repeatable`: reads, and writes that a session protects. `once`: repeating the request could change more. */
-export type Repeatability = "repeatable" | "once";
 
 export type AttemptFailure =
   /** There is no connection. Nothing was sent. */

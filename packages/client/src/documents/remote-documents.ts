@@ -39,7 +39,7 @@ export class RemoteDocuments implements DocumentClient {
   }
 
   async list(options?: CallOptions): Promise<readonly DocumentStatus[]> {
-    const documents = await this.#driver.call("listDocuments", { kind: "listDocuments" }, options);
+    const documents = await this.#driver.call({ kind: "listDocuments" }, options);
     if (documents.length === 0) return documents;
     const heldBack = await heldBackByName(this.#driver, options);
     return documents.map((document) => ({ ...document, ...heldBack.get(document.name) }));
@@ -50,14 +50,13 @@ export class RemoteDocuments implements DocumentClient {
     const { ticket, deadlineMs: _deadline, signal: _signal, ...settings } = options;
     if (ticket !== undefined) assertTicketLength(ticket);
     assertSettings(settings);
-    // If the answer is lost, a second try would find the name taken.
-    return this.#driver.call("createDocument", { kind: "createDocument", name, ticket, settings }, options, "once");
+    return this.#driver.call({ kind: "createDocument", name, ticket, settings }, options);
   }
 
   async change(name: string, settings: DocumentSettingsChange, options?: CallOptions): Promise<DocumentStatus> {
     assertDocumentName(name);
     assertSettings(settings);
-    return this.#driver.call("changeDocument", { kind: "changeDocument", name, settings }, options);
+    return this.#driver.call({ kind: "changeDocument", name, settings }, options);
   }
 
   async revokeTicket(name: string, ticket: string, options?: CallOptions): Promise<void> {
@@ -65,7 +64,7 @@ export class RemoteDocuments implements DocumentClient {
     assertTicketLength(ticket);
     const request = { kind: "revokeDocumentTicket", name, ticket: ticket.trim() } as const;
     try {
-      await this.#driver.call("revokeDocumentTicket", request, options);
+      await this.#driver.call(request, options);
     } catch (error) {
       if (!AspenError.isCode(error, "invalid_request") || !error.message.includes("not a request of this protocol")) {
         throw error;
@@ -78,12 +77,12 @@ export class RemoteDocuments implements DocumentClient {
 
   async remove(name: string, options?: CallOptions): Promise<void> {
     assertDocumentName(name);
-    await this.#driver.call("removeDocument", { kind: "removeDocument", name }, options, "once");
+    await this.#driver.call({ kind: "removeDocument", name }, options);
   }
 
   async originOf(key: string, options?: CallOptions): Promise<KeyOrigin | undefined> {
     assertUserKey(key);
-    return this.#driver.call("keyOrigin", { kind: "keyOrigin", key }, options);
+    return this.#driver.call({ kind: "keyOrigin", key }, options);
   }
 }
 
@@ -98,7 +97,7 @@ class RemoteDocument implements ClusterDocument {
 
   async get(key: string, options?: CallOptions): Promise<DocumentValue | undefined> {
     assertUserKey(key);
-    return this.#driver.call("readDocument", { kind: "readDocument", name: this.name, key }, options);
+    return this.#driver.call({ kind: "readDocument", name: this.name, key }, options);
   }
 
   async put(key: string, value: string | Uint8Array, options?: CallOptions): Promise<void> {
@@ -112,7 +111,7 @@ class RemoteDocument implements ClusterDocument {
 
   async write(changes: readonly DocumentWrite[], options?: CallOptions): Promise<void> {
     assertChanges(changes);
-    await this.#driver.call("writeDocument", { kind: "writeDocument", name: this.name, changes }, options);
+    await this.#driver.call({ kind: "writeDocument", name: this.name, changes }, options);
   }
 
   async list(
@@ -126,7 +125,7 @@ class RemoteDocument implements ClusterDocument {
       throw new AspenError("invalid_request", message);
     }
     const request = { kind: "scanDocument", name: this.name, prefix, after, limit } as const;
-    return this.#driver.call("scanDocument", request, options);
+    return this.#driver.call(request, options);
   }
 
   async *changes(options: CallOptions = {}): AsyncGenerator<DocumentChange, void> {
@@ -137,7 +136,7 @@ class RemoteDocument implements ClusterDocument {
     for (;;) {
       if (signal?.aborted === true) throw abandonedError(signal);
       const request = { kind: "followDocument", name: this.name, after, waitMs } as const;
-      const { changes, position } = await this.#driver.call("followDocument", request, call);
+      const { changes, position } = await this.#driver.call(request, call);
       yield* changes;
       after = position;
     }
@@ -153,12 +152,12 @@ class RemoteDocument implements ClusterDocument {
       throw new AspenError("invalid_request", `the lifetime of a ticket is 1 to ${ticketTtlMsMax} ms`);
     }
     const request = { kind: "shareDocument", name: this.name, grants, ttlMs } as const;
-    return this.#driver.call("shareDocument", request, options);
+    return this.#driver.call(request, options);
   }
 
   async synchronize(options?: CallOptions): Promise<DocumentSynchronization> {
     const request = { kind: "synchronizeDocument", name: this.name } as const;
-    const peers = await this.#driver.call("synchronizeDocument", request, options);
+    const peers = await this.#driver.call(request, options);
     return { ...peers, ...(await heldBackByName(this.#driver, options)).get(this.name) };
   }
 }
@@ -168,7 +167,7 @@ async function heldBackByName(
   options: CallOptions | undefined,
 ): Promise<ReadonlyMap<string, { readonly heldBack: readonly string[] }>> {
   try {
-    const documents = await driver.call("listHeldBack", { kind: "listHeldBack" }, options);
+    const documents = await driver.call({ kind: "listHeldBack" }, options);
     return new Map(documents.map(({ name, reasons }) => [name, { heldBack: reasons }]));
   } catch (error) {
     // The node has an earlier release.

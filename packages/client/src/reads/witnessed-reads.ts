@@ -45,7 +45,7 @@ export class WitnessedReads {
   get(request: GetKeyRequest, options: CallOptions | undefined): Promise<GetResult> {
     const { driver, isEnabled } = this.#parts;
     if (!driver.isSequential || !isEnabled || request.consistency !== "linearizable") {
-      return driver.call("get", request, options);
+      return driver.call(request, options);
     }
     return driver.run({ ...options, repeatability: "repeatable" }, (call) => {
       const quorum = this.#quorum;

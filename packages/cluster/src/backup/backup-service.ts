@@ -1,11 +1,13 @@
-import { AspenError, type Clock, type Logger, type PeerId, type Transport, type TransportStream } from "@aspenjs/api";
+import { AspenError, type Clock, type Logger, type Transport, type TransportStream } from "@aspenjs/api";
 import {
+  BACKUP_STREAM,
   BACKUP_WORKING,
   encodeBackupBytes,
   encodeBackupOmissions,
   PROTOCOL_IDS,
   type BackupOmissions,
 } from "@aspenjs/protocol";
+import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
 import { backupBytes, type BackupSourceDeps } from "./backup-source.ts";
 
@@ -13,8 +15,7 @@ export interface BackupServiceDeps extends Omit<BackupSourceDeps, "wallMs" | "is
   readonly transport: Pick<Transport, "handle">;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** @throws AspenError if the client may not have all keys */
-  readonly authorize: (peerId: PeerId) => void;
+  readonly access: ClientAccess;
 }
 
 /** The flags in the header of the stream. SPEC.md of `@aspenjs/protocol`, section 11. */
@@ -22,14 +23,15 @@ const SKIP_LOST_VALUES = 1;
 /** Clients of earlier releases fail on a chunk that they do not know. */
 const REPORT_OMISSIONS = 2;
 const LOGGED_KEYS_MAX = 5;
+const NOT_ALL_KEYS = "a backup holds all keys, and this ticket is for some; use one without prefixes";
 
 /** Serves backups over `/aspen/backup/1`. */
 export function serveBackups(deps: BackupServiceDeps): void {
-  const { transport, clock, logger, authorize } = deps;
+  const { transport, clock, logger, access } = deps;
   let backupCount = 0;
   transport.handle(PROTOCOL_IDS.backup, {
     onStream: async (stream) => {
-      authorize(stream.peerId);
+      access.authorizeStream(BACKUP_STREAM, stream.peerId, undefined, NOT_ALL_KEYS);
       if (backupCount >= limits.backupsMax) {
         throw new AspenError(
           "resource_exhausted",
@@ -73,7 +75,7 @@ export function serveBackups(deps: BackupServiceDeps): void {
 async function send(
   stream: TransportStream,
   source: AsyncGenerator<Uint8Array, void>,
-  { clock, authorize }: BackupServiceDeps,
+  { clock, access }: BackupServiceDeps,
 ): Promise<void> {
   try {
     for (let next = source.next(); ;) {
@@ -81,7 +83,7 @@ async function send(
       const cancelTimer = clock.setTimer(limits.streamProgressMs, () => pause.resolve(undefined));
       const result = await Promise.race([next, pause.promise]).finally(cancelTimer);
       // The ticket may have expired or been revoked.
-      authorize(stream.peerId);
+      access.authorizeStream(BACKUP_STREAM, stream.peerId, undefined, NOT_ALL_KEYS);
       if (result === undefined) {
         await stream.write(BACKUP_WORKING);
         continue;

@@ -1,6 +1,5 @@
 import {
   AspenError,
-  unreachable,
   type BlobCollection,
   type BlobCopy,
   type BlobRepairs,
@@ -18,18 +17,10 @@ import {
 } from "@aspenjs/api";
 import { BlobExchange, type BlobHold, type BlobStore } from "@aspenjs/blobs";
 import type { ContentProviders } from "@aspenjs/discovery";
-import {
-  LARGE_VALUES,
-  notLeaderError,
-  type BlobPage,
-  type BlobStatusRequest,
-  type CollectBlobsRequest,
-  type DeleteBlobRequest,
-  type ListBlobsRequest,
-  type VerifyBlobsRequest,
-} from "@aspenjs/protocol";
+import { LARGE_VALUES, notLeaderError, type BlobPage, type ListBlobsRequest } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { BackgroundFaults } from "../background-faults.ts";
+import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
@@ -69,21 +60,6 @@ export interface LargeValuesDeps {
   /** Where other nodes say which blobs they have. */
   readonly content: ContentProviders | undefined;
 }
-
-export type BlobRequest =
-  | BlobStatusRequest
-  | CollectBlobsRequest
-  | DeleteBlobRequest
-  | ListBlobsRequest
-  | VerifyBlobsRequest;
-
-type BlobAnswer =
-  | BlobPage
-  | StoredBlobStatus
-  | number
-  | readonly BlobCollection[]
-  | readonly MemberBlobVerification[]
-  | undefined;
 
 /** Everything that a node does for values that lie outside of the replicated state. */
 export class LargeValues {
@@ -147,11 +123,11 @@ export class LargeValues {
   }
 
   /** Serves content to clients. */
-  serve(transport: Pick<Transport, "handle">, authorize: ValueServiceAuthorize): void {
+  serve(transport: Pick<Transport, "handle">, access: ClientAccess): void {
     this.#service = new ValueService({
       ...this.#deps,
       transport,
-      authorize,
+      access,
       copies: this.#copies,
       underWay: this.#underWay,
       gate: this.#gate,
@@ -255,23 +231,6 @@ export class LargeValues {
     return true;
   }
 
-  async answer(request: BlobRequest, ticket: BlobClientTicket): Promise<BlobAnswer> {
-    switch (request.kind) {
-      case "listBlobs":
-        return this.#list(request, ticket);
-      case "blobStatus":
-        return this.#status(request.hash, ticket);
-      case "deleteBlob":
-        return this.#delete(request.hash);
-      case "collectBlobs":
-        return this.#collect(request.isDryRun);
-      case "verifyBlobs":
-        return this.#verify(request.isStarting);
-      default:
-        return unreachable(request);
-    }
-  }
-
   #mayRead(hash: string, { id, keyPrefixes }: BlobClientTicket): boolean {
     if (keyPrefixes.length === 0 || this.#underWay.isAddedBy(hash, id)) return true;
     const { references } = this.#deps;
@@ -295,7 +254,7 @@ export class LargeValues {
     return false;
   }
 
-  #list({ after = "", limit }: ListBlobsRequest, ticket: BlobClientTicket): BlobPage {
+  list({ after = "", limit }: ListBlobsRequest, ticket: BlobClientTicket): BlobPage {
     const { store, references } = this.#deps;
     const known = new Map<string, ValueBlob>();
     for (const blob of references.blobs) if (blob.hash > after) known.set(blob.hash, blob);
@@ -310,7 +269,7 @@ export class LargeValues {
     return { blobs, isTruncated: sorted.length > limit || stored.length === limit };
   }
 
-  async #status(hash: string, ticket: BlobClientTicket): Promise<StoredBlobStatus | undefined> {
+  async status(hash: string, ticket: BlobClientTicket): Promise<StoredBlobStatus | undefined> {
     const { references, store } = this.#deps;
     if (!(await this.#mayReadContent(hash, ticket))) return undefined;
     let byteLength = references.find(hash)?.byteLength;
@@ -328,7 +287,7 @@ export class LargeValues {
       : { hash, byteLength, keyCount: references.keysOf(hash).length, copies };
   }
 
-  async #delete(hash: string): Promise<number> {
+  async delete(hash: string): Promise<number> {
     const { leader, nodeId, references, peers } = this.#deps;
     // The leader knows the writes that are about to name it.
     if (leader() !== nodeId) throw notLeaderError(leader());
@@ -342,7 +301,7 @@ export class LargeValues {
     return deleted.filter(Boolean).length;
   }
 
-  async #collect(isDryRun: boolean): Promise<readonly BlobCollection[]> {
+  async collect(isDryRun: boolean): Promise<readonly BlobCollection[]> {
     const { nodeId, peers } = this.#deps;
     const collections = await this.#onMembers(async (member) => {
       if (member === undefined) return [{ nodeId, ...(await this.collectHere(isDryRun)) }];
@@ -352,7 +311,7 @@ export class LargeValues {
     return collections.flat();
   }
 
-  #verify(isStarting: boolean): Promise<readonly MemberBlobVerification[]> {
+  verify(isStarting: boolean): Promise<readonly MemberBlobVerification[]> {
     const { nodeId, peers } = this.#deps;
     return this.#onMembers(async (member) => {
       if (member === undefined) return { nodeId, verification: this.verifyHere(isStarting) };
@@ -367,8 +326,6 @@ export class LargeValues {
     return Promise.all(directory.members.map((member) => run(member.nodeId === nodeId ? undefined : member)));
   }
 }
-
-type ValueServiceAuthorize = ConstructorParameters<typeof ValueService>[0]["authorize"];
 
 /** A member that is away removes the blob with its garbage. */
 function ignoreAbsence(error: unknown): false {

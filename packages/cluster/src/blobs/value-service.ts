@@ -25,6 +25,7 @@ import {
 } from "@aspenjs/blobs";
 import { DecodeError } from "@aspenjs/codec";
 import {
+  BLOB_STREAMS,
   decodeBlobStreamRequest,
   encodeBlobStreamEvent,
   markSliceEvent,
@@ -34,6 +35,7 @@ import {
   type ReadBlobStream,
   type WriteBlobStream,
 } from "@aspenjs/protocol";
+import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import type { BlobCopies } from "./blob-copies.ts";
@@ -52,8 +54,7 @@ export interface ValueServiceDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly bytesMax: number;
-  /** @throws AspenError if the client has no ticket for this */
-  readonly authorize: (peerId: PeerId, access: "read" | "write") => BlobClientTicket;
+  readonly access: ClientAccess;
   readonly mayRead: (hash: string, ticket: BlobClientTicket) => Promise<boolean>;
   /** Requests a repair of the damage in these bytes of a blob. */
   readonly verify: (hash: string, range: RequestedRange) => Promise<void>;
@@ -86,7 +87,7 @@ export class ValueService {
 
   async #serve(stream: TransportStream): Promise<void> {
     const request = decodeOrRefuse(stream.header);
-    const ticket = this.#deps.authorize(stream.peerId, request.kind);
+    const ticket = this.#deps.access.authorizeStream(BLOB_STREAMS[request.kind], stream.peerId, request);
     const { peerId } = stream;
     const streams = this.#streamsOfPeers.get(peerId) ?? 0;
     if (streams >= limits.valueStreamsPerClientMax || this.#streamCount >= limits.valueStreamsMax) {

@@ -9,11 +9,11 @@ import type {
   ShareDocumentRequest,
 } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
-import { assertMayTransfer, isTransferred } from "../tickets/key-scope.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
 import { assertEndsInTime } from "../tickets/ticket-lineage.ts";
 import { endOfGrants } from "./document-tickets.ts";
 import type { NodeDocuments } from "./node-documents.ts";
+import { assertMayTransfer, isTransferred } from "./transfer-scope.ts";
 
 export interface DocumentAccessDeps {
   readonly documents: NodeDocuments;

@@ -26,7 +26,7 @@ import {
 } from "@aspenjs/protocol";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
 import { SystemValue } from "../replication/system-value.ts";
-import { isTransferred } from "../tickets/key-scope.ts";
+import { isTransferred } from "./transfer-scope.ts";
 
 type AddedDocument = Omit<CatalogedDocument, keyof DocumentSettings>;
 

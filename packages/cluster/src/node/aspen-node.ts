@@ -15,7 +15,8 @@ import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { TicketAccess } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
 import { startServices, stopServices } from "../service.ts";
-import { isInitialized, recordOf, type AssembledNode } from "./assemble-node.ts";
+import type { AssembledNode } from "./assemble-node.ts";
+import { isInitialized, recordOf } from "./node-foundation.ts";
 
 export interface IssueTicketOptions {
   readonly access: TicketAccess;

@@ -9,7 +9,8 @@ import { LogClock } from "../replication/log-clock.ts";
 import { ReplicatedState } from "../replication/replicated-state.ts";
 import { tracedLogStore, tracedProposer, tracedStateMachine } from "../replication/trace-step.ts";
 import { SpaceGuard } from "../space/space-guard.ts";
-import { assembleNode, type NodeFoundation } from "./assemble-node.ts";
+import { assembleNode } from "./assemble-node.ts";
+import type { NodeFoundation } from "./node-foundation.ts";
 import { AspenNode } from "./aspen-node.ts";
 import type { AspenNodeParts } from "./node-parts.ts";
 

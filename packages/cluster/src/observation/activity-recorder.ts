@@ -1,6 +1,6 @@
 /** Counts what a node does for its clients, and remembers the latest changes of leader. For operators. */
 import type { Clock, NodeActivity, NodeId, Term } from "@aspenjs/api";
-import { protocolLimits, type ClientRequest } from "@aspenjs/protocol";
+import { operationOf, protocolLimits, type RequestKind } from "@aspenjs/protocol";
 import { LatencyRecorder } from "@aspenjs/raft";
 import { limits } from "../limits.ts";
 
@@ -18,17 +18,6 @@ interface NotedLeader {
   readonly atMs: number;
 }
 
-const WRITES: ReadonlySet<ClientRequest["kind"]> = new Set(["write", "keepLeaseAlive"]);
-const READS: ReadonlySet<ClientRequest["kind"]> = new Set([
-  "get",
-  "getWitnessed",
-  "getMulti",
-  "scan",
-  "getLease",
-  "listLeases",
-  "query",
-]);
-
 export class ActivityRecorder {
   readonly #deps: ActivityRecorderDeps;
   readonly #startedAtMs: number;
@@ -42,9 +31,10 @@ export class ActivityRecorder {
     this.#startedAtMs = deps.clock.nowMs();
   }
 
-  noteAnswer(kind: ClientRequest["kind"], durationMs: number): void {
-    if (WRITES.has(kind)) this.#writes.record(durationMs);
-    else if (READS.has(kind)) this.#reads.record(durationMs);
+  noteAnswer(kind: RequestKind, durationMs: number): void {
+    const { countsAs } = operationOf(kind).routing;
+    if (countsAs === "writes") this.#writes.record(durationMs);
+    else if (countsAs === "reads") this.#reads.record(durationMs);
   }
 
   /** Called whenever the node's role, term or leader changes. */

@@ -2,7 +2,7 @@ import { AspenError, compareKeys, type KeyRange, type WriteCommand } from "@aspe
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
-import type { ClientRequest } from "@aspenjs/protocol";
+import { operationOf, type ClientRequest } from "@aspenjs/protocol";
 import { assertInScope } from "../../src/tickets/key-scope.ts";
 
 interface Scoped {
@@ -86,7 +86,7 @@ export const target = defineTarget<Scoped>({
     const source = new ByteSource(bytes);
     const prefixes = [source.text().toWellFormed(), ...source.list((items) => items.text().toWellFormed())];
     const request = requestOf(source);
-    assertInScope(prefixes, request);
+    assertInScope(prefixes, operationOf(request.kind).scope(request));
     return { prefixes, request, probes: source.list((items) => items.text().toWellFormed()) };
   }, AspenError),
   check: ({ prefixes, request, probes }) => {

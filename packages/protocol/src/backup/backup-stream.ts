@@ -1,5 +1,9 @@
 /** The chunks of a node on a stream of `/aspen/backup/1`. SPEC.md, section 11. */
 import { DecodeError } from "@aspenjs/codec";
+import type { Permission } from "../operations/operation.ts";
+
+/** A backup holds all keys. */
+export const BACKUP_STREAM: Permission<undefined> = { access: "admin", scope: () => "allKeys" };
 
 const WORKING = 0;
 const BYTES = 1;

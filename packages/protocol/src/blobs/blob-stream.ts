@@ -6,6 +6,7 @@ import { assert, limits, type ValueBlob } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { integerCell } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
+import type { Permission } from "../operations/operation.ts";
 import { blobCells, readBlob } from "./blob-cells.ts";
 
 /** The client reads some groups of a blob: see the SPEC.md of `@aspenjs/blobs`. */
@@ -28,6 +29,12 @@ export interface WriteBlobStream {
 }
 
 export type BlobStreamRequest = ReadBlobStream | WriteBlobStream;
+
+/** A hash does not tell which keys name the blob, so the node looks them up. */
+export const BLOB_STREAMS: Readonly<Record<BlobStreamRequest["kind"], Permission<BlobStreamRequest>>> = {
+  read: { access: "read", scope: () => "filteredByHandler" },
+  write: { access: "write", scope: () => "filteredByHandler" },
+};
 
 export type BlobStreamEvent =
   /** The node is working for the client, and has nothing else to send. */

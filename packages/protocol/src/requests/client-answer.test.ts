@@ -27,9 +27,9 @@ import {
   registeredNodes,
   scanResult,
 } from "../../test/values/message-values.ts";
-import { decodeClientAnswer, encodeClientAnswer, type AnswerOfKind } from "./client-answer.ts";
+import { decodeClientAnswer, encodeClientAnswer } from "./client-answer.ts";
 import { STATE_CHECK, STATE_DETAILS } from "../../test/state-check-samples.ts";
-import { REQUEST_KINDS, type RequestKind } from "./request-kind.ts";
+import { REQUEST_KINDS, type AnswerOfKind, type RequestKind } from "../operations/operation-table.ts";
 
 const documentId = "ab".repeat(32);
 const documentStatus: DocumentStatus = {

@@ -5,8 +5,8 @@ import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "../../test/values/bytes.ts";
 import { clientRequest } from "../../test/values/message-values.ts";
 import { protocolLimits } from "../limits.ts";
-import { decodeClientCall, encodeClientCall, type ClientCall, type ClientRequest } from "./client-request.ts";
-import { REQUEST_KINDS } from "./request-kind.ts";
+import { REQUEST_KINDS, type ClientRequest } from "../operations/operation-table.ts";
+import { decodeClientCall, encodeClientCall, type ClientCall } from "./client-request.ts";
 
 const node: NodeRecord = { nodeId: 3, peerId: "p3", addresses: ["/a"] };
 const hash = "05".repeat(32);

@@ -2,10 +2,10 @@
 import type { CommandResult } from "@aspenjs/api";
 import { CellParser, CellWriter, headLength, SlabAllocator } from "@aspenjs/codec";
 import { integerCell } from "../fields/scalars.ts";
-import { REQUEST_KINDS } from "./request-kind.ts";
+import { operationOf } from "../operations/operation-table.ts";
 
 /** `[version, kind, [written, [set, revision, null]]]`, up to the revision. */
-const BEFORE_REVISION = new Uint8Array([0x83, 1, REQUEST_KINDS.indexOf("write"), 0x82, 0, 0x83, 0]);
+const BEFORE_REVISION = new Uint8Array([0x83, 1, operationOf("write").tag, 0x82, 0, 0x83, 0]);
 
 const CBOR_NULL = 0xf6;
 /** Cells that begin with a smaller byte are integers from 0 on. */

@@ -2,12 +2,14 @@
 import {
   assert,
   limits,
+  READ_CONSISTENCIES,
   utf8ByteLength,
   type GetLeaseResult,
   type GetMultiResult,
   type GetResult,
   type KeyValueEntry,
   type ListLeasesResult,
+  type ReadConsistency,
   type ReadLabel,
   type ScanResult,
   type SqlQueryResult,
@@ -21,37 +23,32 @@ import {
   readOptionalEntry,
 } from "../fields/key-value-entry.ts";
 import { leaseStatusRow, readLeaseStatus } from "../fields/lease.ts";
-import type { MessageCodec } from "../fields/message-codec.ts";
-import { integerCell, keyCell, readKey } from "../fields/scalars.ts";
+import { enumCell, integerCell, keyCell, readEnum, readKey } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
-import { consistencyCell, readConsistency, type ReadRequestByKind } from "./read-request.ts";
+import type { Field } from "../operations/field.ts";
 import { readSqlTable, sqlTableCells } from "./sql-values.ts";
 
-export interface ReadAnswerByKind {
-  readonly get: GetResult;
-  readonly getMulti: GetMultiResult;
-  readonly scan: ScanResult;
-  readonly getLease: GetLeaseResult;
-  readonly listLeases: ListLeasesResult;
-  readonly query: SqlQueryResult;
+export const GET_ANSWER: Field<GetResult> = {
+  cells: (result) => [...labelCells(result), optionalEntryCell(result.entry)],
+  read: (row) => ({ ...readLabel(row), entry: readOptionalEntry(row) }),
+};
+export const GET_MULTI_ANSWER: Field<GetMultiResult> = { cells: getMultiCells, read: readGetMulti };
+export const SCAN_ANSWER: Field<ScanResult> = { cells: scanCells, read: readScan };
+export const LEASE_ANSWER: Field<GetLeaseResult> = { cells: leaseCells, read: readLease };
+export const LEASE_LIST_ANSWER: Field<ListLeasesResult> = { cells: leaseListCells, read: readLeaseList };
+export const QUERY_ANSWER: Field<SqlQueryResult> = {
+  cells: (result) => [...labelCells(result), ...sqlTableCells(result)],
+  read: (row) => ({ ...readLabel(row), ...readSqlTable(row) }),
+};
+
+export function consistencyCell(consistency: ReadConsistency): number {
+  return enumCell(READ_CONSISTENCIES, consistency);
 }
 
-export const READ_ANSWER_CODECS: {
-  readonly [Kind in keyof ReadRequestByKind]: MessageCodec<ReadAnswerByKind[Kind]>;
-} = {
-  get: {
-    cells: (result) => [...labelCells(result), optionalEntryCell(result.entry)],
-    read: (row) => ({ ...readLabel(row), entry: readOptionalEntry(row) }),
-  },
-  getMulti: { cells: getMultiCells, read: readGetMulti },
-  scan: { cells: scanCells, read: readScan },
-  getLease: { cells: leaseCells, read: readLease },
-  listLeases: { cells: leaseListCells, read: readLeaseList },
-  query: {
-    cells: (result) => [...labelCells(result), ...sqlTableCells(result)],
-    read: (row) => ({ ...readLabel(row), ...readSqlTable(row) }),
-  },
-};
+/** @throws DecodeError */
+export function readConsistency(row: RowReader): ReadConsistency {
+  return readEnum(row, "consistency", READ_CONSISTENCIES);
+}
 
 function labelCells(label: ReadLabel): Row {
   return [

@@ -4,10 +4,6 @@ import type { Row, RowReader } from "@aspenjs/codec";
 import type { MessageCodec } from "../fields/message-codec.ts";
 import { keyCell, readKey } from "../fields/scalars.ts";
 
-export interface CheckStateDetailsRequest {
-  readonly kind: "checkStateDetails";
-}
-
 export type StateDetailsAnswer = StateDetails & { readonly nodeId: NodeId };
 
 const LOST_KEYS_MAX = 100;

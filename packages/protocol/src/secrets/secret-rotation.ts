@@ -10,10 +10,10 @@
  */
 import { assert, limits, SYSTEM_KEY_PREFIX, type NodeId } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
-import type { MessageCodec } from "../fields/message-codec.ts";
 import { readNodeIds } from "../fields/node-identity.ts";
 import { enumCell, isStrictlyAscending, readEnum } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
+import type { Message } from "../operations/field.ts";
 import { decodeHex, encodeHex } from "../text/hex.ts";
 
 export type SecretRotation = SettledSecret | OpenRotation;
@@ -74,7 +74,8 @@ export function decodeSecretRotation(bytes: Uint8Array): SecretRotation {
   return rotation;
 }
 
-export const ROTATE_SECRET_CODEC: MessageCodec<RotateSecretRequest> = {
+export const ROTATE_SECRET: Message<RotateSecretRequest> = {
+  kind: "rotateSecret",
   cells: ({ step, secretName }) => [
     enumCell(ROTATION_STEPS, step),
     secretName === undefined ? null : secretNameCell(secretName),

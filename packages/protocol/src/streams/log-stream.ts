@@ -18,6 +18,7 @@ import { errorMessageCell, integerCell, readErrorMessage } from "../fields/scala
 import { protocolLimits } from "../limits.ts";
 import { logActionRow, readLogAction } from "../log-commands/log-command.ts";
 import { readLegalMembership } from "../nodes/cluster-state.ts";
+import { scopeOfPrefixes, type Permission } from "../operations/operation.ts";
 
 export interface LogStreamRequest {
   /** `undefined` for entries that are committed after the stream was opened. */
@@ -25,6 +26,12 @@ export interface LogStreamRequest {
   /** Empty for every key that the ticket allows. */
   readonly keyPrefixes: readonly string[];
 }
+
+/** Checked with the key prefixes of the request. Without any, the node takes those of the ticket. */
+export const LOG_STREAM: Permission<readonly string[]> = {
+  access: "read",
+  scope: (keyPrefixes) => (keyPrefixes.length === 0 ? "filteredByHandler" : scopeOfPrefixes(keyPrefixes)),
+};
 
 export interface LogOpened {
   readonly kind: "opened";

@@ -21,6 +21,16 @@ import {
 } from "../fields/key-value-entry.ts";
 import { errorMessageCell, integerCell, keyCell, readErrorMessage, readKey } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
+import { scopeOfKeys, type Permission } from "../operations/operation.ts";
+
+/** Checked with the filter of each watch that opens, and without one for the stream itself. */
+export const WATCH_STREAM: Permission<WatchFilter | undefined> = {
+  access: "read",
+  scope: (filter) => {
+    if (filter === undefined) return "noKeys";
+    return filter.kind === "key" ? scopeOfKeys([filter.key]) : { keys: [], ranges: [filter] };
+  },
+};
 
 export interface OpenWatch {
   readonly kind: "open";

@@ -193,10 +193,10 @@ export const target = defineTarget<Answered>({
       replace: "  return observation;",
     },
     {
-      name: "cells behind a value of a document",
-      file: "packages/protocol/src/documents/document-answer.ts",
-      find: "  } as const;\n  row.end();\n",
-      replace: "  } as const;\n",
+      name: "cells behind a nested record",
+      file: "packages/protocol/src/operations/field.ts",
+      find: "    row.end();\n",
+      replace: "",
     },
     {
       name: "cells behind metrics",

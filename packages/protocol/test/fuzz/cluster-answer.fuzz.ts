@@ -21,7 +21,7 @@ function encode({ kind, answer }: Answered): Uint8Array {
 export const target = defineTarget<Answered>({
   name: "protocol/cluster-answer",
   decodes: "answers to messages between admitted nodes, by the kind of the message",
-  covers: ["decodeClusterMessageAnswer", "readCollection", "readPeerId", "readVerification"],
+  covers: ["decodeClusterMessageAnswer", "readPeerId"],
   frameBytesMax: protocolLimits.clusterMessageBytesMax,
   seeds: () =>
     bytesOfHex(

@@ -60,7 +60,7 @@ export const target = defineTarget<ClusterMessage>({
     },
     {
       name: "a secret that is too short",
-      file: "packages/protocol/src/nodes/cluster-message.ts",
+      file: "packages/protocol/src/nodes/peer-exchanges.ts",
       find: "if (bytes.byteLength < protocolLimits.secretBytesMin)",
       replace: "if (bytes.byteLength < 1)",
     },

@@ -1,0 +1,131 @@
+import {
+  AspenError,
+  assertLeaseId,
+  assertLeasePosition,
+  assertReadEntries,
+  assertReadKeys,
+  assertScanLimit,
+  assertSqlDeadline,
+  assertSqlQuery,
+  assertUserKey,
+  encodeContinuation,
+  limits,
+  scanQuery,
+  utf8ByteLength,
+  type Clock,
+  type KeyValueStateMachine,
+  type ReadConsistency,
+  type ReadLabel,
+  type ScanResult,
+  type SqlQueryResult,
+} from "@aspenjs/api";
+import type { ScanKeysRequest, SqlQueryCallRequest, TermAnswer } from "@aspenjs/protocol";
+import { termToWitness, type RaftView } from "@aspenjs/raft";
+import { LeaseAccess } from "../leases/lease-access.ts";
+import type { LeaseKeeper } from "../leases/lease-keeper.ts";
+import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { Handlers, RequestContext } from "./request-handlers.ts";
+
+export interface ReadHandlerDeps {
+  readonly raft: { readonly view: RaftView };
+  readonly state: ReplicatedState;
+  readonly leases: LeaseKeeper;
+  readonly clock: Pick<Clock, "nowMs">;
+}
+
+/** Reads go to the state machine, once it is as fresh as the client asks for. */
+export function readHandlers(deps: ReadHandlerDeps): Handlers<"reads"> {
+  const { raft, state, leases } = deps;
+  return {
+    async get({ key, consistency }) {
+      assertUserKey(key);
+      const machine = await state.freshen(consistency);
+      return { ...labelOf(machine, consistency), entry: machine.get(key) };
+    },
+    // The answer has a term if the client must confirm it by the witnesses.
+    async getWitnessed({ key, witnesses }) {
+      assertUserKey(key);
+      const { machine } = state;
+      const term = termToWitness(raft.view, machine.appliedState.lastApplied.index, witnesses);
+      if (term === undefined) await state.freshen("linearizable");
+      return { term, ...labelOf(machine, "linearizable"), entry: machine.get(key) };
+    },
+    getTerm: () => termOf(raft.view),
+    async getMulti({ keys, consistency }) {
+      assertReadKeys(keys);
+      const machine = await state.freshen(consistency);
+      const entries = keys.map((key) => machine.get(key));
+      assertReadEntries(entries);
+      return { ...labelOf(machine, consistency), entries };
+    },
+    scan: (request) => scanKeys(state, request),
+    async getLease({ leaseId, keysLimit, consistency }, { ticket }) {
+      assertLeaseId(leaseId);
+      assertScanLimit(keysLimit);
+      const machine = await state.freshen(consistency);
+      const access = new LeaseAccess(state, ticket.keyPrefixes);
+      const { lease: stored, keyCount, keys } = access.view(machine, leaseId, keysLimit);
+      const lease = stored === undefined ? undefined : leases.statusOf(stored);
+      return { ...labelOf(machine, consistency), lease, keyCount, keys: keysOfOnePage(keys) };
+    },
+    async listLeases({ after, limit, consistency }) {
+      assertLeasePosition(after);
+      assertScanLimit(limit);
+      const machine = await state.freshen(consistency);
+      const found = machine.leases(after, limit + 1);
+      const page = found.slice(0, limit).map((lease) => leases.statusOf(lease));
+      return { ...labelOf(machine, consistency), leases: page, isTruncated: found.length > limit };
+    },
+    query: (request, context) => runQuery(deps, request, context),
+  };
+}
+
+async function scanKeys(state: ReplicatedState, { continuation, ...scan }: ScanKeysRequest): Promise<ScanResult> {
+  const { consistency } = scan;
+  const query = scanQuery(continuation === undefined ? scan : { ...scan, continuation });
+  const machine = await state.freshen(consistency);
+  const page = machine.scan(query);
+  const result = { ...labelOf(machine, consistency), ...page };
+  const last = page.entries.at(-1);
+  if (!page.isTruncated || last === undefined) return result;
+  return { ...result, continuation: encodeContinuation({ after: last.key, reverse: query.reverse }) };
+}
+
+/** Another process runs the query, on a snapshot that is at least as new as what a read would see here now. */
+async function runQuery(
+  { state, clock }: ReadHandlerDeps,
+  request: SqlQueryCallRequest,
+  context: RequestContext,
+): Promise<SqlQueryResult> {
+  const { sql, parameters, consistency } = request;
+  const { deadlineMs, ticket, incoming } = context;
+  const { keyPrefixes } = ticket;
+  assertSqlQuery(sql, parameters);
+  assertSqlDeadline(deadlineMs);
+  const reader = state.machine.sql;
+  if (reader === undefined) throw new AspenError("unsupported", "the state machine of this node has no SQL");
+  const endMs = clock.nowMs() + deadlineMs;
+  const machine = await state.freshen(consistency);
+  const appliedIndexMin = machine.appliedState.lastApplied.index;
+  const remainingMs = Math.max(1, endMs - clock.nowMs());
+  const reading = { sql, parameters, keyPrefixes, appliedIndexMin, deadlineMs: remainingMs, signal: incoming.signal };
+  return { consistency, ...(await reader.read(reading)) };
+}
+
+function labelOf(machine: KeyValueStateMachine, consistency: ReadConsistency): ReadLabel {
+  return { consistency, appliedIndex: machine.appliedState.lastApplied.index, revision: machine.revision };
+}
+
+function termOf({ hardState, leader }: RaftView): TermAnswer {
+  return { term: hardState.term, leader };
+}
+
+/** The first keys, as many as fit in an answer. */
+function keysOfOnePage(keys: readonly string[]): readonly string[] {
+  let size = 0;
+  const end = keys.findIndex((key) => {
+    size += utf8ByteLength(key);
+    return size > limits.scanPageBytesMax;
+  });
+  return end < 0 ? keys : keys.slice(0, end);
+}

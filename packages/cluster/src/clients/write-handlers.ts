@@ -1,0 +1,70 @@
+import { AspenError, assertLeaseId, assertWriteCommand, type CommandResult } from "@aspenjs/api";
+import type { WriteRequest } from "@aspenjs/protocol";
+import type { LargeValues } from "../blobs/large-values.ts";
+import { writtenBlobs } from "../blobs/written-blobs.ts";
+import { LeaseAccess } from "../leases/lease-access.ts";
+import type { LeaseKeeper } from "../leases/lease-keeper.ts";
+import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { SessionNumbers } from "../sessions/session-numbers.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
+import type { Handlers, RequestContext } from "./request-handlers.ts";
+
+export interface WriteHandlerDeps {
+  readonly state: ReplicatedState;
+  readonly space?: Pick<SpaceGuard, "admitWrite">;
+  readonly leases: LeaseKeeper;
+  readonly sessions: SessionNumbers;
+  /** Without it the node refuses large values. */
+  readonly largeValues: Pick<LargeValues, "write"> | undefined;
+}
+
+/** Writes go through consensus. Their arguments are validated here, so every replica applies what passes. */
+export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
+  const { state, space, leases, sessions, largeValues } = deps;
+  return {
+    // Small writes lose no turn of the event loop here.
+    write(request, context) {
+      assertWriteCommand(request.command);
+      space?.admitWrite(request.command, context.incoming.body.byteLength);
+      const blobs = writtenBlobs(request.command);
+      if (blobs === undefined) return propose(deps, request, context);
+      if (context.ticket.knowsLargeValues !== true || largeValues === undefined) {
+        throw new AspenError("invalid_request", "a value of this form is a reference to a blob. Use a newer client");
+      }
+      return largeValues.write(blobs, context.ticket, () => propose(deps, request, context));
+    },
+    async openSession(_request, { ticket }) {
+      const result = await state.propose({ kind: "openSession" });
+      if (result.kind === "sessionOpened") return sessions.numberFor(result.sessionId, ticket.keyPrefixes);
+      throw new AspenError("internal", `opening a session ended as ${result.kind}`);
+    },
+    async closeSession({ session }, { ticket }) {
+      return state.propose({ kind: "closeSession" }, await sessions.resolve(session, ticket.keyPrefixes));
+    },
+    async keepLeaseAlive({ leaseId }, { ticket }) {
+      assertLeaseId(leaseId);
+      return leases.keepAlive(await new LeaseAccess(state, ticket.keyPrefixes).usable(leaseId));
+    },
+  };
+}
+
+function propose(deps: WriteHandlerDeps, request: WriteRequest, context: RequestContext): Promise<CommandResult> {
+  const { keyPrefixes } = context.ticket;
+  // Most writes: nothing to check, and no turn of the event loop to lose.
+  if (keyPrefixes.length === 0 && request.command.kind !== "leaseRevoke") {
+    return deps.state.proposeRequest(context.incoming.body);
+  }
+  return proposeChecked(deps, request, keyPrefixes);
+}
+
+async function proposeChecked(
+  { state, sessions }: WriteHandlerDeps,
+  { command, session: given }: WriteRequest,
+  keyPrefixes: readonly string[],
+): Promise<CommandResult> {
+  const session = given && (await sessions.resolve(given, keyPrefixes));
+  const access = new LeaseAccess(state, keyPrefixes);
+  if (command.kind === "leaseGrant") return access.grant(command, session);
+  if (command.kind === "leaseRevoke") return access.revoke(command, session);
+  return state.propose(await access.usableCommand(command), session);
+}

@@ -1,0 +1,243 @@
+/** Answers the requests of clients about documents. The ticket was checked for the keys that each of them names. */
+import {
+  AspenError,
+  documentScopeKey,
+  limits as apiLimits,
+  type Clock,
+  type DocumentStatus,
+  type DocumentSynchronization,
+  type DocumentValue,
+  type KeyOrigin,
+  type Transport,
+} from "@aspenjs/api";
+import { visibleChanges, visibleValue, type SharedDocument } from "@aspenjs/docs-crdt";
+import {
+  keyOriginKey,
+  protocolLimits,
+  type AnswerOfKind,
+  type DocumentNews,
+  type DocumentPage,
+  type DocumentRequest,
+  type FollowDocumentRequest,
+  type ScanDocumentRequest,
+} from "@aspenjs/protocol";
+import type { PeerDirectory } from "../admission/peer-directory.ts";
+import type { Handlers, RequestContext } from "../clients/request-handlers.ts";
+import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
+import type { ShownTicket } from "../tickets/ticket-checker.ts";
+import { addDocument, changeDocument, shareDocument } from "./document-access.ts";
+import { heldBackOf } from "./held-back.ts";
+import type { NodeDocuments } from "./node-documents.ts";
+import { isContentAwaited } from "./proven-content.ts";
+import { assertInTransferScope, assertMayTransfer, isTransferred } from "./transfer-scope.ts";
+import { documentOfOrigin } from "./transfers/document-of-origin.ts";
+import type { TransferredDocument as OpenDocument } from "./transfers/key-comparison.ts";
+
+export interface DocumentHandlerDeps {
+  readonly documents: NodeDocuments;
+  readonly state: ReplicatedState;
+  readonly space?: SpaceGuard;
+  readonly transport: Pick<Transport, "localPeerId">;
+  readonly directory: Pick<PeerDirectory, "members">;
+  readonly clock: Clock;
+}
+
+/** More than fits is left for the next page. */
+const PAGE_BYTES_MAX = 1_048_576;
+/** About what the files of an empty document take. */
+const NEW_DOCUMENT_BYTES = 32_768;
+const NEWS_BOUNDS = { countMax: protocolLimits.documentChangesMax, byteLengthMax: PAGE_BYTES_MAX };
+
+/** @param available without it the node refuses these requests */
+export function documentHandlers(available: DocumentHandlerDeps | undefined): Handlers<"documents"> {
+  const deps = (): DocumentHandlerDeps => {
+    if (available === undefined) throw new AspenError("unsupported", "this node has no documents");
+    return available;
+  };
+  const find = async (request: DocumentRequest & { readonly name: string }, { ticket }: RequestContext) => {
+    const open = await deps().documents.find(request.name);
+    assertInTransferScope(ticket, request, open.row);
+    return open;
+  };
+  return {
+    async listDocuments(_request, { ticket }) {
+      const { documents } = deps();
+      documents.catalog.refresh();
+      await documents.assertListable((name) => isVisible(name, ticket));
+      return documents.open.filter(({ row }) => isVisible(row.name, ticket)).map((open) => statusOf(deps(), open));
+    },
+    listHeldBack: (_request, { ticket }) => listHeldBack(deps(), ticket),
+    async createDocument(request, context) {
+      await deps().space?.content.admitDocumentWrite(NEW_DOCUMENT_BYTES, false);
+      await addDocument(deps(), request, context.ticket);
+      return statusOf(deps(), await find(request, context));
+    },
+    async changeDocument(request, context) {
+      await changeDocument(deps(), request, context.ticket);
+      return statusOf(deps(), await find(request, context));
+    },
+    async removeDocument({ name }, { ticket }) {
+      const { documents } = deps();
+      const removed = await documents.catalog.remove(name, (row) => {
+        if (isTransferred(row)) assertMayTransfer(ticket);
+      });
+      await documents.review();
+      await documents.tickets.forget(removed.documentId);
+    },
+    async shareDocument(request, context) {
+      const { document } = await find(request, context);
+      return shareDocument(deps(), document, request, context.ticket);
+    },
+    async revokeDocumentTicket(request, context) {
+      const { document } = await find(request, context);
+      await document.revokeTicket(request.ticket);
+      await deps().documents.spread(document);
+    },
+    readDocument: async (request, context) => readValue((await find(request, context)).document, request.key),
+    scanDocument: async (request, context) => scan((await find(request, context)).document, request),
+    async writeDocument(request, context) {
+      const { document } = await find(request, context);
+      await document.write(request.changes);
+    },
+    async followDocument(request, context) {
+      const { document } = await find(request, context);
+      const news = await follow(deps(), document, request, context.incoming.signal);
+      // The document may have become an export while the request waited.
+      if (context.ticket.keyPrefixes.length > 0) await find(request, context);
+      return news;
+    },
+    synchronizeDocument: async (request, context) => synchronize(deps(), await find(request, context)),
+    keyOrigin: ({ key }) => originOf(deps(), key),
+  };
+}
+
+async function follow(
+  { transport, clock }: DocumentHandlerDeps,
+  document: SharedDocument,
+  { after, waitMs }: FollowDocumentRequest,
+  signal: AbortSignal,
+): Promise<DocumentNews> {
+  const { replica } = document;
+  const peerId = transport.localPeerId;
+  if (after === undefined) return { changes: [], position: { peerId, position: replica.durablePosition } };
+  // Positions of another copy mean nothing here.
+  const isOwn = after.peerId === peerId && after.position <= replica.durablePosition;
+  const start = isOwn ? after.position : 0;
+  const { next } = replica.news;
+  const news = visibleChanges(document, start, NEWS_BOUNDS);
+  if (news.position > start) return { changes: news.changes, position: { peerId, position: news.position } };
+  await waitAtMost(next, waitMs, clock, signal);
+  const later = visibleChanges(document, start, NEWS_BOUNDS);
+  return { changes: later.changes, position: { peerId, position: later.position } };
+}
+
+async function synchronize(
+  { documents }: DocumentHandlerDeps,
+  { row, document }: OpenDocument,
+): Promise<DocumentSynchronization> {
+  const { sync, peers, transfers, tickets } = documents;
+  const end = tickets.endOf(document);
+  if (end !== undefined) throw new AspenError("forbidden", `"${row.name}" is no longer synchronized: ${end}`);
+  if (transfers.statusOf(row) !== undefined) transfers.compareAll();
+  const asked = sync.statusOf(document).filter(({ peerId }) => peers.mayAsk(peerId, row.documentId));
+  const outcomes = await Promise.allSettled(asked.map(({ peerId }) => sync.synchronize(document, peerId)));
+  const reports = outcomes.filter((outcome) => outcome.status === "fulfilled");
+  const equalPeers = reports.filter(({ value }) => value.heldBack === undefined).length;
+  return { equalPeers, failedPeers: outcomes.length - reports.length };
+}
+
+function listHeldBack({ documents }: DocumentHandlerDeps, ticket: ShownTicket): AnswerOfKind<"listHeldBack"> {
+  const { open, sync } = documents;
+  return open
+    .filter(({ row }) => isVisible(row.name, ticket))
+    .map(({ row, document }) => ({
+      name: row.name,
+      reasons: heldBackOf(sync, document, ticket.keyPrefixes.length === 0),
+    }))
+    .filter(({ reasons }) => reasons.length > 0);
+}
+
+function statusOf({ documents }: DocumentHandlerDeps, { row, document }: OpenDocument): DocumentStatus {
+  const { peers, transfers } = documents;
+  const { name, documentId, exportedPrefixes, imported } = row;
+  return {
+    name,
+    documentId,
+    isOwned: document.isOwner,
+    entryCount: document.entryCount,
+    fingerprint: document.fingerprint,
+    peerCount: peers.outsidersOf(documentId).length,
+    exportedPrefixes,
+    imported,
+    transfer: transfers.statusOf(row),
+  };
+}
+
+async function originOf({ documents, state }: DocumentHandlerDeps, key: string): Promise<KeyOrigin | undefined> {
+  const machine = await state.freshen("linearizable");
+  const [entry, origin] = [machine.get(key), machine.get(keyOriginKey(key))];
+  if (entry === undefined || origin === undefined) return undefined;
+  documents.catalog.refresh();
+  const documentId = documentOfOrigin(origin);
+  const document = documents.catalog.documents.find((row) => row.documentId === documentId)?.name;
+  return { document, documentId, isCurrent: origin.modRevision === entry.modRevision };
+}
+
+/** Whether the ticket reaches any key of the document. */
+function isVisible(name: string, { keyPrefixes }: ShownTicket): boolean {
+  const scope = documentScopeKey(name);
+  return keyPrefixes.length === 0 || keyPrefixes.some((prefix) => prefix.startsWith(scope) || scope.startsWith(prefix));
+}
+
+async function readValue(document: SharedDocument, key: string): Promise<DocumentValue | undefined> {
+  const entry = document.get(key);
+  if (entry === undefined) return undefined;
+  const value = visibleValue(entry);
+  if (value.byteLength > apiLimits.valueBytesMax) {
+    throw new AspenError("value_too_large", `the value has ${value.byteLength} bytes; read it from a copy of your own`);
+  }
+  return { ...value, value: value.value ?? (await readContent(document, key)) };
+}
+
+/** The key exists, so content that the blob store lacks must not reach the client as `not_found`. */
+async function readContent(document: SharedDocument, key: string): Promise<Uint8Array | undefined> {
+  const remedy = "the node fetches it from a peer that has it. Try again, or ask another node";
+  // (KTK4) The store may hold a blob with this hash for a key, or for another document.
+  if (isContentAwaited(document, key)) {
+    throw new AspenError("unavailable", `this node is waiting for the content of the value; ${remedy}`);
+  }
+  try {
+    return await document.read(key);
+  } catch (cause) {
+    if (!AspenError.isCode(cause, "not_found")) throw cause;
+    throw new AspenError("corrupt", `the value is damaged on this node; ${remedy}`, { cause });
+  }
+}
+
+function scan(document: SharedDocument, { prefix, after, limit }: ScanDocumentRequest): DocumentPage {
+  const entries = document.list({ prefix, limit, ...(after === undefined ? {} : { after }) });
+  const values: DocumentValue[] = [];
+  let byteLength = 0;
+  for (const entry of entries) {
+    const value = visibleValue(entry);
+    byteLength += (value.value?.byteLength ?? 0) + value.key.length;
+    if (byteLength > PAGE_BYTES_MAX && values.length > 0) return { values, isTruncated: true };
+    values.push(value);
+  }
+  return { values, isTruncated: entries.length === limit };
+}
+
+/** Resolves when something has happened, the time is over, or the client no longer waits. */
+async function waitAtMost(next: Promise<void>, waitMs: number, clock: Clock, signal: AbortSignal): Promise<void> {
+  const over = Promise.withResolvers<void>();
+  const cancel = clock.setTimer(waitMs, over.resolve);
+  const end = (): void => over.resolve();
+  signal.addEventListener("abort", end, { once: true });
+  try {
+    await Promise.race([next, over.promise]);
+  } finally {
+    cancel();
+    signal.removeEventListener("abort", end);
+  }
+}

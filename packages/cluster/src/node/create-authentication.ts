@@ -1,0 +1,81 @@
+import { limitedLogger, type LogFields, type Logger } from "@aspenjs/api";
+import { AdmissionService } from "../admission/admission-service.ts";
+import { PeerConnections } from "../admission/peer-connections.ts";
+import { UnauthenticatedPeers } from "../admission/unauthenticated-peers.ts";
+import { limits } from "../limits.ts";
+import { PeerClient } from "../peers/peer-client.ts";
+import { Keyring } from "../secrets/keyring.ts";
+import { RevokedTickets } from "../tickets/revoked-tickets.ts";
+import { TicketChecker } from "../tickets/ticket-checker.ts";
+import { isInitialized, type NodeFoundation } from "./node-foundation.ts";
+
+export type Authentication = ReturnType<typeof createAuthentication>;
+
+/** Checks peers by the cluster secret, and clients by their tickets. */
+export function createAuthentication(foundation: NodeFoundation) {
+  const { transport, directory, state, knownPeers, relayIds = [], clock, random, identityStore } = foundation;
+  const { identity } = identityStore;
+  const peerLogger = createPeerLogger(foundation);
+  const keyring = new Keyring({ store: foundation.secrets, state });
+  const revoked = new RevokedTickets(state, clock);
+  const unauthenticated = new UnauthenticatedPeers({
+    clock,
+    logger: peerLogger,
+    disconnect: (peerId) => void transport.disconnect(peerId),
+  });
+  const admission = new AdmissionService({
+    transport,
+    directory,
+    identity,
+    keyring,
+    random,
+    logger: peerLogger.child({ part: "admission" }),
+    onAdmitted: (peerId) => unauthenticated.remove(peerId),
+    onMutuallyAdmitted: (peerId) => knownPeers?.greet(peerId),
+    learning: {
+      store: identityStore,
+      isEmpty: () => !isInitialized(foundation),
+      onLearned: (clusterId) => knownPeers?.changeCluster(clusterId),
+    },
+  });
+  const tickets = new TicketChecker({
+    get clusterId() {
+      return identity.clusterId;
+    },
+    keyring,
+    revoked,
+    // A member shows a ticket for the program that runs it, and stays connected without one.
+    transport: {
+      disconnect: async (peerId) => {
+        if (!directory.isMember(peerId)) await transport.disconnect(peerId);
+      },
+    },
+    clock,
+    logger: peerLogger.child({ part: "client" }),
+  });
+  const connections = new PeerConnections({
+    transport,
+    directory,
+    admission,
+    unauthenticated,
+    relayIds,
+    clock,
+    logger: foundation.logger,
+    onDisconnected: (peerId) => tickets.forget(peerId),
+  });
+  const peers = new PeerClient({
+    transport,
+    admission,
+    get clusterId() {
+      return identity.clusterId;
+    },
+  });
+  return { peerLogger, keyring, revoked, unauthenticated, admission, tickets, connections, peers };
+}
+
+/** For lines that unauthenticated peers can cause: they must not flood the log. */
+function createPeerLogger({ logger, clock }: NodeFoundation): Logger {
+  const linesPerSecondMax = limits.unauthenticatedLinesPerSecondMax;
+  const kindOf = (message: string, { reason }: LogFields): string => `${message} ${String(reason)}`;
+  return limitedLogger({ logger, clock, linesPerSecondMax, kindOf });
+}

@@ -1,0 +1,37 @@
+import type { CommandResult, NodeRecord } from "@aspenjs/api";
+import type { RaftNode } from "@aspenjs/raft";
+import type { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
+import type { StateComparison } from "../comparison/state-comparison.ts";
+import type { NodeConfig } from "../node-config.ts";
+import type { KnownPeers } from "../peers/known-peers.ts";
+import type { LogClock } from "../replication/log-clock.ts";
+import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
+import type { AspenNodeParts } from "./node-parts.ts";
+
+/** What the services of a node are created from. */
+export interface NodeFoundation extends AspenNodeParts {
+  readonly config: NodeConfig;
+  readonly raft: RaftNode<CommandResult>;
+  readonly logClock: LogClock;
+  readonly space: SpaceGuard;
+  readonly comparison?: StateComparison;
+  readonly state: ReplicatedState;
+  readonly blobs: ReferencedBlobs | undefined;
+  readonly knownPeers: KnownPeers | undefined;
+  /** Has the transport connect to all members, at their latest addresses. */
+  readonly dialMembers: () => void;
+}
+
+export function isInitialized({ raft }: Pick<NodeFoundation, "raft">): boolean {
+  return raft.view.last.index > 0;
+}
+
+/** This node, as other nodes name it in `init` and `addLearner`. */
+export function recordOf({
+  identityStore,
+  transport,
+}: Pick<NodeFoundation, "identityStore" | "transport">): NodeRecord {
+  const { nodeId, peerId } = identityStore.identity;
+  return { nodeId, peerId, addresses: transport.addresses };
+}

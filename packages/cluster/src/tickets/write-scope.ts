@@ -1,1 +1,0 @@
-export { reachOfWrite } from "@aspenjs/api";

@@ -1,0 +1,94 @@
+/** Operations on the blobs of large values. `blob-stream.ts` has the streams that move their content. */
+import {
+  BLOB_STATES,
+  limits,
+  type BlobCollection,
+  type MemberBlobVerification,
+  type StoredBlob,
+  type StoredBlobStatus,
+} from "@aspenjs/api";
+import { protocolLimits } from "../limits.ts";
+import {
+  BOOLEAN,
+  cell,
+  COUNT,
+  enumeration,
+  fields,
+  ID,
+  integer,
+  list,
+  message,
+  optional,
+  record,
+  type Field,
+} from "../operations/field.ts";
+import { operation, ROUTING } from "../operations/operation.ts";
+import { blobHashCell, readBlobHash } from "./blob-cells.ts";
+
+/** The feature of clients and nodes that know references to blobs in place of large values. */
+export const LARGE_VALUES = "largeValues";
+
+const { listedBlobsMax } = protocolLimits;
+
+export const BLOB_HASH = cell(blobHashCell, readBlobHash);
+export const COLLECTION = { removedBlobs: COUNT, removedBytes: COUNT, keptBlobs: COUNT };
+export const VERIFICATION = { isRunning: BOOLEAN, verifiedBytes: COUNT, totalBytes: COUNT, damagedBlobs: COUNT };
+
+const BLOB = { hash: BLOB_HASH, byteLength: integer(0, limits.blobBytesMax), keyCount: COUNT };
+const STATE = enumeration(BLOB_STATES);
+const STORED_BLOB: Field<StoredBlob> = record({ ...BLOB, state: STATE });
+const STATUS: Field<StoredBlobStatus> = record({
+  ...BLOB,
+  copies: list(limits.peersMax, record({ nodeId: ID, state: optional(STATE) })),
+});
+const MEMBER_COLLECTION: Field<BlobCollection> = record({ nodeId: ID, ...COLLECTION });
+const MEMBER_VERIFICATION: Field<MemberBlobVerification> = record({
+  nodeId: ID,
+  verification: optional(record(VERIFICATION)),
+});
+
+const LOOKUP = {
+  access: "read",
+  scope: () => "filteredByHandler" as const,
+  routing: ROUTING.state,
+  retry: "repeatable",
+} as const;
+const MAINTENANCE = {
+  access: "admin",
+  scope: () => "allKeys" as const,
+  routing: ROUTING.state,
+  retry: "repeatable",
+} as const;
+
+export const BLOB_OPERATIONS = [
+  // Blobs come in the order of their hashes. `after` is the last hash of the page before.
+  operation({
+    request: message("listBlobs", { after: optional(BLOB_HASH), limit: integer(1, listedBlobsMax) }),
+    answer: fields({ blobs: list(listedBlobsMax, STORED_BLOB), isTruncated: BOOLEAN }),
+    tag: 30,
+    ...LOOKUP,
+  }),
+  // The answer is `undefined` if no member has the blob and no key names it.
+  operation({ request: message("blobStatus", { hash: BLOB_HASH }), answer: optional(STATUS), tag: 31, ...LOOKUP }),
+  // Removes a blob that no key names from all members. The answer is the number of members that had it.
+  operation({
+    request: message("deleteBlob", { hash: BLOB_HASH }),
+    answer: integer(0, limits.peersMax),
+    tag: 32,
+    ...MAINTENANCE,
+  }),
+  // Removes what no key names and what is older than its grace period, from each member that answers.
+  operation({
+    request: message("collectBlobs", { isDryRun: BOOLEAN }),
+    answer: list(limits.peersMax, MEMBER_COLLECTION),
+    tag: 33,
+    ...MAINTENANCE,
+  }),
+  // Asks each member how far it is with comparing its blobs with their hashes. With `isStarting` they begin to.
+  operation({
+    request: message("verifyBlobs", { isStarting: BOOLEAN }),
+    answer: list(limits.peersMax, MEMBER_VERIFICATION),
+    tag: 45,
+    ...MAINTENANCE,
+  }),
+];

@@ -1,0 +1,90 @@
+/** Operations with which a client learns about the node that it is connected to. */
+import { limits, type StateCheck } from "@aspenjs/api";
+import { errorMessageCell, readErrorMessage } from "../fields/scalars.ts";
+import { protocolLimits } from "../limits.ts";
+import {
+  cell,
+  fields,
+  ID,
+  integer,
+  message,
+  nested,
+  NUMBER,
+  optional,
+  plain,
+  type Field,
+} from "../operations/field.ts";
+import { operation, ROUTING } from "../operations/operation.ts";
+import { STATE_DETAILS_CODEC } from "../requests/state-details.ts";
+import { nodeActivityRow, readNodeActivity } from "./node-activity.ts";
+import { CLUSTER_ID, FEATURES, NODE_RECORDS } from "./node-fields.ts";
+import { nodeObservationRow, readNodeObservation } from "./node-observation.ts";
+import { readRegisteredNodes, registeredNodesCell } from "./node-registry.ts";
+
+const STATE_CHECK: Field<StateCheck> = fields({
+  nodeId: ID,
+  damage: optional(cell(errorMessageCell, readErrorMessage)),
+  damagedBlobs: NUMBER,
+  repairedBlobs: NUMBER,
+});
+
+const ABOUT_NODE = {
+  access: "read",
+  scope: () => "noKeys" as const,
+  routing: ROUTING.anyNode,
+  retry: "repeatable",
+} as const;
+
+export const NODE_OPERATIONS = [
+  // The first request on every connection. It has the binary form of the ticket that all later ones are checked against.
+  operation({
+    request: message("hello", { ticket: plain((row, name) => row.bytes(name, protocolLimits.ticketBytesMax)) }),
+    answer: fields({
+      /** `undefined` until the node belongs to a cluster. */
+      clusterId: optional(CLUSTER_ID),
+      nodeId: ID,
+      leader: optional(ID),
+      /** All members that the node knows. Empty before `init`. */
+      nodes: NODE_RECORDS,
+    }),
+    tag: 0,
+    ...ABOUT_NODE,
+    routing: ROUTING.member,
+  }),
+  // Sent once on a connection, after the hello. Values that are larger than `inlineValueBytesMax` go into blobs.
+  operation({
+    request: message("exchangeFeatures", { features: FEATURES }),
+    answer: fields({ features: FEATURES, inlineValueBytesMax: integer(0, limits.valueBytesMax) }),
+    tag: 29,
+    ...ABOUT_NODE,
+  }),
+  operation({
+    request: message("observe"),
+    answer: nested(nodeObservationRow, readNodeObservation),
+    tag: 24,
+    ...ABOUT_NODE,
+  }),
+  // The registry of nodes, as the answering node has applied it.
+  operation({
+    request: message("listNodes"),
+    answer: cell(registeredNodesCell, readRegisteredNodes),
+    tag: 26,
+    ...ABOUT_NODE,
+    routing: { ...ROUTING.read, needs: "nothing", countsAs: undefined },
+  }),
+  operation({
+    request: message("activity"),
+    answer: nested(nodeActivityRow, readNodeActivity),
+    tag: 27,
+    ...ABOUT_NODE,
+  }),
+  // Whether the node has found its copy of the state damaged.
+  operation({ request: message("checkState"), answer: STATE_CHECK, tag: 28, ...ABOUT_NODE }),
+  operation({
+    request: message("checkStateDetails"),
+    answer: STATE_DETAILS_CODEC,
+    tag: 48,
+    ...ABOUT_NODE,
+    scope: () => "filteredByHandler",
+  }),
+];

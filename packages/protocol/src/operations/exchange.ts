@@ -1,0 +1,56 @@
+/** A protocol of requests and answers is a list of definitions. Its types and its lookup tables follow from the list. */
+import { assert } from "@aspenjs/api";
+import type { AnyField, Field, Message, ValueOf } from "./field.ts";
+
+/** One kind of request with its answer. */
+export interface Exchange<Request extends { readonly kind: string }, Answer, Tag extends number = number> {
+  readonly request: Message<Request>;
+  readonly answer: Field<Answer>;
+  /** The kind on the wire. A new kind takes the next free number, and no tag ever changes. */
+  readonly tag: Tag;
+}
+
+interface AnyExchange {
+  readonly request: AnyField & { readonly kind: string };
+  readonly answer: AnyField;
+  readonly tag: number;
+}
+
+export type RequestsByKind<Definitions extends readonly AnyExchange[]> = {
+  readonly [Definition in Definitions[number] as Definition["request"]["kind"]]: ValueOf<Definition["request"]>;
+};
+
+export type AnswersByKind<Definitions extends readonly AnyExchange[]> = {
+  readonly [Definition in Definitions[number] as Definition["request"]["kind"]]: ValueOf<Definition["answer"]>;
+};
+
+/** The kinds as a tuple, in the order of their tags. */
+type KindsByTag<Definition extends AnyExchange, Found extends string[] = []> = Found["length"] extends Definition["tag"]
+  ? KindsByTag<Definition, [...Found, Extract<Definition, { readonly tag: Found["length"] }>["request"]["kind"]]>
+  : Readonly<Found>;
+
+export interface ExchangeTable<Definition extends AnyExchange> {
+  /** The position of a kind is its tag. */
+  readonly kinds: KindsByTag<Definition>;
+  /** Asserts that the kind is defined. */
+  readonly find: (kind: string) => Definition;
+}
+
+export function exchangeTable<Definition extends AnyExchange>(
+  definitions: readonly Definition[],
+): ExchangeTable<Definition> {
+  const sorted = definitions.toSorted((left, right) => left.tag - right.tag);
+  const byKind = new Map(sorted.map((definition) => [definition.request.kind, definition]));
+  assert(byKind.size === sorted.length, "each kind has one definition");
+  for (const [position, { tag, request }] of sorted.entries()) {
+    assert(tag === position, `${request.kind} has the tag ${tag}, and the next free one is ${position}`);
+  }
+  return {
+    kinds: [...byKind.keys()] as unknown as KindsByTag<Definition>,
+    find: (kind) => {
+      const definition = byKind.get(kind);
+      assert(definition !== undefined, "a kind of message has a definition");
+      return definition;
+    },
+  };
+}

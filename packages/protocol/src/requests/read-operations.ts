@@ -1,0 +1,220 @@
+/** Operations that read keys, leases and query results, with the consistency that the client asks for. */
+import {
+  assert,
+  limits,
+  type GetResult,
+  type NodeId,
+  type PeerId,
+  type ReadConsistency,
+  type SqlCell,
+  type Term,
+} from "@aspenjs/api";
+import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
+import { keyRangeRow, readKeyRange } from "../fields/key-range.ts";
+import { leaseIdCell, readLeaseId } from "../fields/lease.ts";
+import { readPeerId } from "../fields/node-identity.ts";
+import { integerCell, keyCell, readKey } from "../fields/scalars.ts";
+import { protocolLimits } from "../limits.ts";
+import {
+  BOOLEAN,
+  cell,
+  integer,
+  list,
+  message,
+  nested,
+  optional,
+  text,
+  type Field,
+  type Message,
+} from "../operations/field.ts";
+import { operation, ROUTING, scopeOfKeys } from "../operations/operation.ts";
+import {
+  consistencyCell,
+  GET_ANSWER,
+  GET_MULTI_ANSWER,
+  LEASE_ANSWER,
+  LEASE_LIST_ANSWER,
+  QUERY_ANSWER,
+  readConsistency,
+  SCAN_ANSWER,
+} from "./read-answer.ts";
+import { readSqlCell, sqlCell } from "./sql-values.ts";
+
+/** The feature of nodes that answer `getWitnessed` and `getTerm`. */
+export const WITNESSED_READS = "witnessedReads";
+
+export interface GetKeyRequest {
+  readonly kind: "get";
+  readonly key: string;
+  readonly consistency: ReadConsistency;
+}
+
+export interface GetWitnessedRequest {
+  readonly kind: "getWitnessed";
+  readonly key: string;
+  /** The peers that the client asks for their term. */
+  readonly witnesses: readonly PeerId[];
+}
+
+export interface GetWitnessedAnswer extends GetResult {
+  /** The term that the witnesses must confirm. `undefined` when the node has confirmed the read with a quorum itself. */
+  readonly term: Term | undefined;
+}
+
+export interface TermAnswer {
+  readonly term: Term;
+  /** The leader of this term, if the node knows it. */
+  readonly leader: NodeId | undefined;
+}
+
+// Reads of one key are frequent. Their codecs are written out, which saves the arrays that `fields` allocates.
+const GET: Message<GetKeyRequest> = {
+  kind: "get",
+  cells: ({ key, consistency }) => [key, consistencyCell(consistency)],
+  read: (row) => ({ kind: "get", key: row.text("key", limits.keyBytesMax), consistency: readConsistency(row) }),
+};
+
+const GET_WITNESSED: Message<GetWitnessedRequest> = {
+  kind: "getWitnessed",
+  cells: ({ key, witnesses }) => {
+    assert(witnesses.length <= limits.peersMax, "the witnesses of a read fit their bound");
+    return [key, witnesses];
+  },
+  read: (row) => ({
+    kind: "getWitnessed",
+    key: row.text("key", limits.keyBytesMax),
+    witnesses: row.list("witnesses", limits.peersMax, readPeerId),
+  }),
+};
+
+const WITNESSED_ANSWER: Field<GetWitnessedAnswer> = {
+  cells: (answer) => [
+    answer.term === undefined ? null : integerCell("a term", answer.term),
+    ...GET_ANSWER.cells(answer),
+  ],
+  read: (row, name) => ({ term: row.optional((cells) => cells.integer("term")), ...GET_ANSWER.read(row, name) }),
+};
+
+const TERM_ANSWER: Field<TermAnswer> = {
+  cells: ({ term, leader }) => [integerCell("a term", term), leader ?? null],
+  read: (row) => ({ term: row.integer("term"), leader: row.optional((cells) => cells.integer("leader", 1)) }),
+};
+
+const CONSISTENCY = cell(consistencyCell, readConsistency);
+const LIMIT = cell(limitCell, readLimit);
+const PARAMETER = cell<SqlCell>(sqlCell, (row) => readSqlCell(row, limits.sqlParameterBytesMax));
+
+export const READ_OPERATIONS = [
+  operation({
+    request: GET,
+    answer: GET_ANSWER,
+    tag: 4,
+    access: "read",
+    scope: ({ key }) => scopeOfKeys([key]),
+    routing: ROUTING.read,
+    retry: "repeatable",
+  }),
+  // A linearizable read in one round trip. The client asks the leader for the entry, and other voters (the witnesses) for
+  // their term at the same time ("Reads with witnesses" in SPEC.md).
+  operation({
+    request: GET_WITNESSED,
+    answer: WITNESSED_ANSWER,
+    tag: 46,
+    access: "read",
+    scope: ({ key }) => scopeOfKeys([key]),
+    routing: { ...ROUTING.read, prefers: "leader", failsOverOn: [] },
+    retry: "repeatable",
+  }),
+  operation({
+    request: message("getTerm"),
+    answer: TERM_ANSWER,
+    tag: 47,
+    access: "read",
+    scope: () => "noKeys",
+    routing: ROUTING.member,
+    retry: "repeatable",
+  }),
+  // Reads at least one key, and all at one revision. The answer has an entry for each key, in their order.
+  operation({
+    request: message("getMulti", { keys: cell(keysCell, readKeys), consistency: CONSISTENCY }),
+    answer: GET_MULTI_ANSWER,
+    tag: 18,
+    access: "read",
+    scope: ({ keys }) => scopeOfKeys(keys),
+    routing: ROUTING.read,
+    retry: "repeatable",
+  }),
+  operation({
+    request: message("scan", {
+      range: nested(keyRangeRow, readKeyRange),
+      limit: LIMIT,
+      reverse: BOOLEAN,
+      keysOnly: BOOLEAN,
+      consistency: CONSISTENCY,
+      continuation: optional(text(protocolLimits.continuationBytesMax)),
+    }),
+    answer: SCAN_ANSWER,
+    tag: 5,
+    access: "read",
+    scope: ({ range }) => ({ keys: [], ranges: [range] }),
+    routing: ROUTING.read,
+    retry: "repeatable",
+  }),
+  // The answer names at most `keysLimit` of the keys that are bound to the lease.
+  operation({
+    request: message("getLease", {
+      leaseId: cell(leaseIdCell, readLeaseId),
+      keysLimit: LIMIT,
+      consistency: CONSISTENCY,
+    }),
+    answer: LEASE_ANSWER,
+    tag: 20,
+    access: "read",
+    scope: () => "filteredByHandler",
+    routing: ROUTING.read,
+    retry: "repeatable",
+  }),
+  // Lists the leases with higher ids than `after`, which is 0 for all. An id does not tell for which keys a lease is.
+  operation({
+    request: message("listLeases", { after: integer(0, limits.leaseIdMax), limit: LIMIT, consistency: CONSISTENCY }),
+    answer: LEASE_LIST_ANSWER,
+    tag: 21,
+    access: "read",
+    scope: () => "allKeys",
+    routing: ROUTING.read,
+    retry: "repeatable",
+  }),
+  // One SQL statement that reads, with one parameter for each `?`. It is repeated only if a node's state is damaged.
+  operation({
+    request: message("query", {
+      sql: text(limits.sqlTextBytesMax),
+      parameters: list(limits.sqlParametersMax, PARAMETER),
+      consistency: CONSISTENCY,
+    }),
+    answer: QUERY_ANSWER,
+    tag: 22,
+    access: "read",
+    scope: () => "filteredByHandler",
+    routing: { ...ROUTING.read, prefers: "leader", failsOverOn: ["corrupt"] },
+    retry: "once",
+  }),
+];
+
+function limitCell(limit: number): number {
+  return integerCell("a limit", limit, 0, limits.scanLimitMax);
+}
+
+function readLimit(row: RowReader, name: string): number {
+  return row.integer(name, 0, limits.scanLimitMax);
+}
+
+function keysCell(keys: readonly string[]): Row {
+  assert(keys.length >= 1 && keys.length <= limits.batchItemsMax, "a read of many keys fits its bounds");
+  return keys.map(keyCell);
+}
+
+function readKeys(row: RowReader): string[] {
+  const keys = row.list("keys", limits.batchItemsMax, readKey);
+  if (keys.length === 0) throw new DecodeError("a read of many keys names at least one");
+  return keys;
+}
