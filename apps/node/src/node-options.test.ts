@@ -52,13 +52,13 @@ test("discovery makes a new node join a cluster; founding-nodes lets it initiali
 });
 
 test("dht-peers and dht-gossip require an address in dht", () => {
-  const table = '[discovery]\ndht = ["/ip4/0.0.0.0/tcp/7601"]\n';
+  const section = '[discovery]\ndht = ["/ip4/0.0.0.0/tcp/7601"]\n';
   const peers = 'dht-peers = ["/ip4/10.0.0.7/tcp/7601"]';
-  const { discovery, bootstrap } = optionsOf({}, table + peers);
-  const hashTable = { listen: ["/ip4/0.0.0.0/tcp/7601"], entrances: [], isGossipUsed: false };
-  expect(discovery.hashTable).toEqual({ ...hashTable, entrances: ["/ip4/10.0.0.7/tcp/7601"] });
+  const { discovery, bootstrap } = optionsOf({}, section + peers);
+  const dht = { listen: ["/ip4/0.0.0.0/tcp/7601"], entrances: [], isGossipUsed: false };
+  expect(discovery.dht).toEqual({ ...dht, entrances: ["/ip4/10.0.0.7/tcp/7601"] });
   expect(bootstrap).toEqual({ foundingNodeCount: undefined });
-  expect(optionsOf({}, `${table}dht-gossip = true`).discovery.hashTable).toEqual({ ...hashTable, isGossipUsed: true });
+  expect(optionsOf({}, `${section}dht-gossip = true`).discovery.dht).toEqual({ ...dht, isGossipUsed: true });
   expect(() => optionsOf({}, `[discovery]\n${peers}`)).toThrow("aspen.toml:2:1: dht-peers requires an address in dht");
   expect(() => optionsOf({}, "[discovery]\ndht-gossip = true")).toThrow("dht-gossip requires an address in dht");
 });

@@ -53,7 +53,7 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
     for (const address of values[name] ?? []) withOrigin(configuration, name, () => peerIdOfAddress(address));
   }
   assertOneSecret(configuration);
-  assertHashTableAddress(configuration);
+  assertDhtAddress(configuration);
   assertConsistent(configuration);
   return {
     dataDirectory: values.dataDir,
@@ -94,7 +94,7 @@ function discoveryOf(values: SettingValues): DiscoveryOptions {
     ...(dnsNames === undefined ? {} : { dnsNames }),
     ...(dnsServices === undefined ? {} : { dnsServices }),
     ...(dnsServers === undefined ? {} : { dnsServers }),
-    ...(dht === undefined ? {} : { hashTable: { listen: dht, entrances: dhtPeers, isGossipUsed: dhtGossip } }),
+    ...(dht === undefined ? {} : { dht: { listen: dht, entrances: dhtPeers, isGossipUsed: dhtGossip } }),
   };
 }
 
@@ -133,7 +133,7 @@ function assertOneSecret({ values, origins }: Configuration): void {
 }
 
 /** A node that uses the DHT must also serve it, because other nodes may know no other address. */
-function assertHashTableAddress({ values, origins }: Configuration): void {
+function assertDhtAddress({ values, origins }: Configuration): void {
   if (values.dht !== undefined) return;
   const refuse = (name: "dhtPeers" | "dhtGossip", flag: string): never => {
     throw new AspenError("invalid_request", `${originText(origins[name])}: ${flag} requires an address in dht`);

@@ -97,28 +97,29 @@ test("empty nodes with the secret join a restored cluster, and found no other", 
   expect((await start("added", { clusterId: OLD_ID })).identity.clusterId).toBe(first.identity.clusterId);
 });
 
-test("DT6: empty nodes that use only the hash table join a restored cluster, and found no other", async () => {
+test("DT6: empty nodes that use only the DHT join a restored cluster, and found no other", async () => {
   const [ofFirst, ofNear] = [await freeAddress(), await freeAddress()];
-  const first = await restored("table", backup, { hashTable: { listen: [ofFirst] } });
+  // The option has this name in release 0.2.0.
+  const first = await restored("dht", backup, { hashTable: { listen: [ofFirst] } });
   const near = await start("near", {
     nodeId: 12,
-    discovery: { hashTable: { listen: [ofNear], entrances: [ofFirst] } },
+    discovery: { dht: { listen: [ofNear], entrances: [ofFirst] } },
   });
   // This one would be the founder, and knows only the other empty node.
-  const hashTable = { listen: ["/ip4/127.0.0.1/tcp/0"], entrances: [ofNear] };
-  const far = await start("far", { nodeId: 11, discovery: { hashTable } });
+  const dht = { listen: ["/ip4/127.0.0.1/tcp/0"], entrances: [ofNear] };
+  const far = await start("far", { nodeId: 11, discovery: { dht } });
   for (const node of [near, far]) node.bootstrap({ foundingNodeCount: 2 });
   await vi.waitUntil(() => near.isInitialized && far.isInitialized, PATIENCE);
   for (const node of [near, far]) expect(node.identity.clusterId).toBe(first.identity.clusterId);
 });
 
-test("DT6: a node that has seen the hash table of a restored cluster founds none, and says what to do", async () => {
+test("DT6: a node that has seen the DHT of a restored cluster founds none, and says what to do", async () => {
   const entrance = await freeAddress();
-  const first = await restored("seen", backup, { hashTable: { listen: [entrance] } });
+  const first = await restored("seen", backup, { dht: { listen: [entrance] } });
   const lines: string[] = [];
   const logger: Logger = { log: (...line) => void lines.push(JSON.stringify(line)), child: () => logger };
-  const hashTable = { listen: ["/ip4/127.0.0.1/tcp/0"], entrances: [entrance] };
-  const empty = await start("seeing", { clusterId: "pinned", logger, discovery: { hashTable } });
+  const dht = { listen: ["/ip4/127.0.0.1/tcp/0"], entrances: [entrance] };
+  const empty = await start("seeing", { clusterId: "pinned", logger, discovery: { dht } });
   empty.bootstrap({ foundingNodeCount: 1 });
   const hasWaited = (reason: RegExp) => empty.isInitialized || lines.some((line) => reason.test(line));
   await vi.waitUntil(() => hasWaited(/waiting for a cluster.*another cluster/), PATIENCE);

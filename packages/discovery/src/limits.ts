@@ -4,8 +4,7 @@ const SECOND_MS = 1_000;
 const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 
-/** The limits of this package. A message beyond one of them is refused with a reason. */
-export const limits = {
+const current = {
   /** Addresses in one hint, in one announcement, and of one peer in the book. */
   addressesMax: apiLimits.nodeAddressesMax,
   /** One address. With `dnsaddr=` and its peer id it fits one string of a DNS record. */
@@ -59,26 +58,41 @@ export const limits = {
   /** For how long the peer at an address without a peer id is remembered. */
   dnsIdentityMs: 10 * MINUTE_MS,
   /** Time between two searches of the DHT: at first, while there is no other node, and later. */
-  tablePeriodMsMin: SECOND_MS,
-  tableLonelyPeriodMs: 4 * SECOND_MS,
-  tablePeriodMs: 15 * SECOND_MS,
+  dhtPeriodMsMin: SECOND_MS,
+  dhtLonelyPeriodMs: 4 * SECOND_MS,
+  dhtPeriodMs: 15 * SECOND_MS,
   /** One step of a search: a connection, a query, or a record. */
-  tableLookupMs: 5 * SECOND_MS,
+  dhtLookupMs: 5 * SECOND_MS,
   /** How many peers store a record. In a larger cluster, a step does not take more time. */
-  tableReplicas: 8,
+  dhtReplicas: 8,
   /** Peers that one query contacts at a time. */
-  tableQueriesMax: 3,
-  tableConnectionsMax: 128,
+  dhtQueriesMax: 3,
+  dhtConnectionsMax: 128,
   /** Connections of the DHT that have not yet proven to have the network key. */
-  tableHandshakesMax: 32,
+  dhtHandshakesMax: 32,
   /** Announcements that wait for a slow node of the DHT. Further ones are dropped. */
   gossipBufferBytesMax: 262_144,
   /** How often `@libp2p/mdns` asks for other peers. */
   libp2pMdnsPeriodMs: 10 * SECOND_MS,
   /** Stored records of other nodes and known addresses of DHT nodes, together. */
-  tableEntriesMax: 16_384,
+  dhtEntriesMax: 16_384,
   /** Peers that a search for some content returns. */
   contentProvidersMax: 16,
+} as const;
+
+/** The limits of this package. A message beyond one of them is refused with a reason. */
+export const limits = {
+  ...current,
+  // The names of the DHT's limits up to release 0.2.0.
+  tablePeriodMsMin: current.dhtPeriodMsMin,
+  tableLonelyPeriodMs: current.dhtLonelyPeriodMs,
+  tablePeriodMs: current.dhtPeriodMs,
+  tableLookupMs: current.dhtLookupMs,
+  tableReplicas: current.dhtReplicas,
+  tableQueriesMax: current.dhtQueriesMax,
+  tableConnectionsMax: current.dhtConnectionsMax,
+  tableHandshakesMax: current.dhtHandshakesMax,
+  tableEntriesMax: current.dhtEntriesMax,
 } as const;
 
 /** Version, key, sequence, expiry and signature with their CBOR heads. */
@@ -112,6 +126,6 @@ assert(
   "two lost advertisements in a row do no harm",
 );
 assert(
-  limits.tableHandshakesMax + limits.desiredPeersMax <= limits.tableConnectionsMax,
+  limits.dhtHandshakesMax + limits.desiredPeersMax <= limits.dhtConnectionsMax,
   "connections without the network key leave room for all members",
 );

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { AnnouncementBook, type Reception } from "../src/announcements/announcement-book.ts";
 import { signAnnouncement } from "../src/announcements/announcement.ts";
 import { SigningKey } from "../src/announcements/signing-key.ts";
-import { HashTableNode } from "../src/libp2p/hash-table-node.ts";
+import { DhtNode } from "../src/libp2p/dht-node.ts";
 import { elapsed } from "../src/testing/discovery-harness.ts";
 import { createFastClock } from "./fast-clock.ts";
 
@@ -23,7 +23,7 @@ async function startNode(entrance?: string) {
     return reception;
   };
   const listen = ["/ip4/127.0.0.1/tcp/0"];
-  const node = await HashTableNode.start({ privateKey, clusterId, networkKey, listen, onGossip });
+  const node = await DhtNode.start({ privateKey, clusterId, networkKey, listen, onGossip });
   onTestFinished(() => node.stop());
   if (entrance !== undefined) await node.connect(entrance, AbortSignal.timeout(10_000));
   const signed = (cluster = clusterId, port = 1): Uint8Array =>

@@ -81,18 +81,18 @@ describe.skipIf(problem !== undefined)("hosts that know only the secret", { time
 });
 
 describe.skipIf(problem !== undefined)("hosts that know one other", { timeout: 300_000 }, () => {
-  test("find all through the hash table, which each entered through one other host, and found a cluster of five", async () => {
+  test("find all through the DHT, which each entered through one other host, and found a cluster of five", async () => {
     const made = await createHosts();
-    const table = (nodeId: NodeId): string => `/ip4/${made.network.host(nodeId)}/tcp/7601`;
+    const dht = (nodeId: NodeId): string => `/ip4/${made.network.host(nodeId)}/tcp/7601`;
     const start = (nodeId: NodeId) => {
-      const entrance = nodeId === 1 ? [] : ["--dht-peers", table(nodeId - 1)];
+      const entrance = nodeId === 1 ? [] : ["--dht-peers", dht(nodeId - 1)];
       const flags = ["--dht", "/ip4/0.0.0.0/tcp/7601", ...entrance, "--founding-nodes", "5"];
       return made.start(nodeId, { flags, listen: EVERYWHERE });
     };
     await Promise.all(FIVE.map(start));
     const client = await made.connect(1, TOGETHER_MS_MAX);
     const votersMs = await made.formed(client, { voters: FIVE }, TOGETHER_MS_MAX);
-    console.log(`gathering by a hash table: cluster after ${votersMs} ms`);
+    console.log(`gathering by a DHT: cluster after ${votersMs} ms`);
   });
 });
 

@@ -21,15 +21,17 @@ export interface DiscoveryOptions {
   /** Addresses of DNS servers; those of the system if left out. */
   readonly dnsServers?: readonly string[];
   /** The DHT of this cluster. */
-  readonly hashTable?: HashTableOptions;
+  readonly dht?: DhtOptions;
+  /** @deprecated Use `dht`. */
+  readonly hashTable?: DhtOptions;
 }
 
-export interface HashTableOptions {
-  /** Where this node serves the table, on an endpoint of its own. */
+export interface DhtOptions {
+  /** Where this node serves the DHT, on an endpoint of its own. */
   readonly listen: readonly string[];
   /** Where other nodes serve it, with or without peer ids. One that answers is enough. The first node needs none. */
   readonly entrances?: readonly string[];
-  /** Sends new addresses to all nodes of the table at once. For more nodes than each can be connected to. */
+  /** Sends new addresses to all nodes of the DHT at once. For more nodes than each can be connected to. */
   readonly isGossipUsed?: boolean;
 }
 
@@ -62,8 +64,9 @@ export async function openDiscovery(options: DiscoveryOptions, context: Discover
   const gossip = new GossipDiscovery(signing);
   const sources: PeerDiscovery[] = [gossip, ...askedSources(options, context, book)];
   if (options.isMdnsUsed === true) sources.push(new MdnsDiscovery({ ...context, peerId }), ...mdnsForNewNodes(context));
-  const table = options.hashTable && (await hashTableSource(options.hashTable, context, book));
-  if (table !== undefined) sources.push(table);
+  const dhtOptions = options.dht ?? options.hashTable;
+  const dht = dhtOptions && (await dhtSource(dhtOptions, context, book));
+  if (dht !== undefined) sources.push(dht);
   const changeCluster = (clusterId: string): void => {
     signing.clusterId = clusterId;
     book.announcements.changeCluster(clusterId);
@@ -72,7 +75,7 @@ export async function openDiscovery(options: DiscoveryOptions, context: Discover
     gossip.setOwnAddresses(transport.addresses);
   };
   const greet = (hearer: PeerId): void => gossip.greet(hearer);
-  return { book, sources, content: table, table, greet, changeCluster, close: () => file.close() };
+  return { book, sources, content: dht, dht, greet, changeCluster, close: () => file.close() };
 }
 
 /** New nodes search under the id that they derive from the secret, so members with another id answer there too. */
@@ -109,15 +112,15 @@ function askedSources(options: DiscoveryOptions, context: DiscoveryContext, book
 }
 
 /** Imported only when it is used: libp2p's DHT is as large as the rest of libp2p. */
-async function hashTableSource(
-  { entrances = [], ...options }: HashTableOptions,
+async function dhtSource(
+  { entrances = [], ...options }: DhtOptions,
   context: DiscoveryContext,
   book: PeerBook,
-): Promise<PeerDiscovery & ContentProviders & NonNullable<NodeDiscovery["table"]>> {
-  const { HashTableDiscovery } = await import("@aspenjs/discovery/libp2p");
+): Promise<PeerDiscovery & ContentProviders & NonNullable<NodeDiscovery["dht"]>> {
+  const { DhtDiscovery } = await import("@aspenjs/discovery/libp2p");
   const networkKey = context.secret.hashTableKey();
   const isWithoutCluster = (): boolean => context.directory.members.length === 0;
-  return new HashTableDiscovery({
+  return new DhtDiscovery({
     ...context,
     book: book.announcements,
     networkKey,

@@ -27,7 +27,7 @@ export interface NodeDiscovery {
   /** Signs and checks announcements for another cluster from now on. */
   readonly changeCluster?: (clusterId: string) => void;
   /** What the DHT has found out about other clusters with the same secret. */
-  readonly table?: { readonly hasTriedEntrances: boolean; readonly otherClusterId: string | undefined } | undefined;
+  readonly dht?: { readonly hasTriedEntrances: boolean; readonly otherClusterId: string | undefined } | undefined;
   /** Resolves when the book is stored. */
   readonly close: () => Promise<unknown>;
 }
@@ -68,18 +68,18 @@ export class KnownPeers {
 
   /** Describes a cluster that has this node's secret and another id, such as a restored one. */
   get otherCluster(): string | undefined {
-    const clusterId = this.#deps.table?.otherClusterId;
+    const clusterId = this.#deps.dht?.otherClusterId;
     if (clusterId === undefined) return undefined;
     return (
-      `this node has seen the hash table of the cluster ${JSON.stringify(clusterId)}, which has the same secret, and founds no other. ` +
+      `this node has seen the DHT of the cluster ${JSON.stringify(clusterId)}, which has the same secret, and founds no other. ` +
       'If it does not join by itself, start it with a ticket of "aspen cluster ticket --join". A separate cluster needs its own secret'
     );
   }
 
   /** Why this node must not found a cluster now. */
   get foundingObstacle(): string | undefined {
-    const isSearching = this.#deps.table?.hasTriedEntrances === false;
-    return this.otherCluster ?? (isSearching ? "the peers of the hash table have not all been tried yet" : undefined);
+    const isSearching = this.#deps.dht?.hasTriedEntrances === false;
+    return this.otherCluster ?? (isSearching ? "the peers of the DHT have not all been tried yet" : undefined);
   }
 
   /** Call it when the transport listens. */

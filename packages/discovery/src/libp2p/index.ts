@@ -2,7 +2,12 @@
  * Peers from a distributed hash table (DHT) that only the nodes of the cluster join.
  * @packageDocumentation
  */
-export { HashTableDiscovery } from "./hash-table-discovery.ts";
+export { DhtDiscovery } from "./dht-discovery.ts";
 
-export type { HashTableDiscoveryOptions } from "./hash-table-discovery.ts";
-export type { HashTableNodeOptions } from "./hash-table-node.ts";
+export type { DhtDiscoveryOptions } from "./dht-discovery.ts";
+export type { DhtNodeOptions } from "./dht-node.ts";
+
+/** @deprecated Use the names that begin with `Dht`. */
+export { DhtDiscovery as HashTableDiscovery } from "./dht-discovery.ts";
+export type { DhtDiscoveryOptions as HashTableDiscoveryOptions } from "./dht-discovery.ts";
+export type { DhtNodeOptions as HashTableNodeOptions } from "./dht-node.ts";

@@ -6,12 +6,12 @@ import type { KadDHT } from "@libp2p/kad-dht";
 import type { PeerId } from "@aspenjs/api";
 
 export async function nearbyPeers(
-  table: KadDHT,
+  dht: KadDHT,
   target: Uint8Array,
   signal: AbortSignal,
 ): Promise<ReadonlySet<PeerId>> {
   const peerIds = new Set<PeerId>();
-  for await (const event of table.getClosestPeers(target, { signal })) {
+  for await (const event of dht.getClosestPeers(target, { signal })) {
     if (event.name !== "PEER_RESPONSE") continue;
     for (const peerId of [event.from, ...event.closer.map(({ id }) => id)]) peerIds.add(peerId.toString());
   }

@@ -28,7 +28,7 @@ export function confirmOwnAddresses(logger: Logger) {
         known = list().map((one) => (one.type === "transport" ? { ...one, verified: true } : one));
         isHidden = false;
       } catch (error) {
-        if (!isHidden) logger.log("warn", "the hash table cannot list the network interfaces", { error });
+        if (!isHidden) logger.log("warn", "the DHT cannot list the network interfaces", { error });
         isHidden = true;
       }
       return known;

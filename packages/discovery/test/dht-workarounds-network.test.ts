@@ -33,7 +33,7 @@ function createNode() {
     services: {
       identify: identify(),
       ping: ping(),
-      table: kadDHT({
+      dht: kadDHT({
         clientMode: false,
         peerInfoMapper: passthroughMapper,
         allowQueryWithZeroPeers: true,
@@ -58,8 +58,8 @@ beforeAll(async () => {
   [reader, near, far] = nodes as [Node, Node, Node];
   // The first query waits until the node has searched for itself, which would otherwise connect it to more nodes later.
   for (const node of nodes) await canQuery(node, node);
-  await connectTables(near, far);
-  await connectTables(reader, near);
+  await connectDhts(near, far);
+  await connectDhts(reader, near);
 });
 
 afterAll(async () => {
@@ -67,7 +67,7 @@ afterAll(async () => {
 });
 
 /** Connects two nodes, and waits until each has the other one in its routing table. */
-async function connectTables(left: Node, right: Node): Promise<void> {
+async function connectDhts(left: Node, right: Node): Promise<void> {
   await left.dial(right.getMultiaddrs());
   for (const [from, to] of [
     [left, right],
@@ -81,7 +81,7 @@ async function connectTables(left: Node, right: Node): Promise<void> {
 }
 
 async function canQuery(from: Node, to: Node): Promise<boolean> {
-  for await (const event of from.services.table.getClosestPeers(to.peerId.toMultihash().bytes)) {
+  for await (const event of from.services.dht.getClosestPeers(to.peerId.toMultihash().bytes)) {
     if (event.name === "PEER_RESPONSE" && event.from.equals(to.peerId)) return true;
   }
   return false;
@@ -89,7 +89,7 @@ async function canQuery(from: Node, to: Node): Promise<boolean> {
 
 test("bounded-datastore: libp2p's datastore has no limit", async () => {
   const store = new MemoryDatastore();
-  const keys = Array.from({ length: limits.tableEntriesMax + 1 }, (_, index) => new Key(`/${index}`));
+  const keys = Array.from({ length: limits.dhtEntriesMax + 1 }, (_, index) => new Key(`/${index}`));
   for (const key of keys) await store.put(key, VALUE);
   expect(keys.filter((key) => store.has(key) === true)).toHaveLength(keys.length);
 });
@@ -98,7 +98,7 @@ test("nearby-peers: `getClosestPeers` leaves out peers that are farther away tha
   const named = new Set<string>();
   const returned = new Set<string>();
   // `near` is at distance 0 from this target, so every other peer is farther away.
-  for await (const event of reader.services.table.getClosestPeers(near.peerId.toMultihash().bytes)) {
+  for await (const event of reader.services.dht.getClosestPeers(near.peerId.toMultihash().bytes)) {
     if (event.name === "PEER_RESPONSE") for (const { id } of event.closer) named.add(id.toString());
     if (event.name === "FINAL_PEER") returned.add(event.peer.id.toString());
   }
@@ -107,9 +107,9 @@ test("nearby-peers: `getClosestPeers` leaves out peers that are farther away tha
 });
 
 test("first-record: `get` returns a value only after all answers", async () => {
-  for (const node of [near, far]) for await (const _ of node.services.table.put(KEY, VALUE));
+  for (const node of [near, far]) for await (const _ of node.services.dht.put(KEY, VALUE));
   const events: string[] = [];
-  for await (const event of reader.services.table.get(KEY)) {
+  for await (const event of reader.services.dht.get(KEY)) {
     if (event.name === "VALUE") events.push("value");
     if (event.name === "PEER_RESPONSE" && event.record !== undefined) events.push("record");
   }

@@ -24,7 +24,7 @@ import { firstRecord } from "./workarounds/first-record.ts";
 import { nearbyPeers } from "./workarounds/nearby-peers.ts";
 import { confirmOwnAddresses } from "./workarounds/own-addresses.ts";
 
-export interface HashTableNodeOptions {
+export interface DhtNodeOptions {
   /** The node's Ed25519 key in libp2p's protobuf form. The transport uses the same key and peer id. */
   readonly privateKey: Uint8Array;
   readonly clusterId: string;
@@ -36,25 +36,25 @@ export interface HashTableNodeOptions {
   readonly onGossip?: (announcement: Uint8Array) => Reception;
 }
 
-/** A peer that has the network key, and serves the table of another cluster id. */
-export interface OtherTablePeer {
+/** A peer that has the network key, and serves the DHT of another cluster id. */
+export interface OtherDhtPeer {
   readonly clusterId: string;
   readonly peerId: PeerId;
   readonly address: string;
 }
 
-const TABLE_PROTOCOL = /^\/aspen\/(.+)\/kad\/1\.0\.0$/;
+const DHT_PROTOCOL = /^\/aspen\/(.+)\/kad\/1\.0\.0$/;
 const OTHER_PEERS_MAX = 3;
 
-type HashTableServices = { readonly table: KadDHT; readonly gossip?: GossipSub };
+type DhtServices = { readonly dht: KadDHT; readonly gossip?: GossipSub };
 
-export class HashTableNode {
-  readonly #node: Libp2p<HashTableServices>;
+export class DhtNode {
+  readonly #node: Libp2p<DhtServices>;
   readonly #gossip: AnnouncementGossip | undefined;
   readonly #bootstrapConnections: BootstrapConnections;
-  #otherPeers: readonly OtherTablePeer[] = [];
+  #otherPeers: readonly OtherDhtPeer[] = [];
 
-  private constructor(node: Libp2p<HashTableServices>, { clusterId, onGossip }: HashTableNodeOptions) {
+  private constructor(node: Libp2p<DhtServices>, { clusterId, onGossip }: DhtNodeOptions) {
     this.#node = node;
     const { gossip } = node.services;
     if (gossip !== undefined && onGossip !== undefined) {
@@ -62,7 +62,7 @@ export class HashTableNode {
     }
     this.#bootstrapConnections = new BootstrapConnections(node);
     node.addEventListener("peer:identify", ({ detail: { protocols, listenAddrs, connection } }) => {
-      const [otherId] = protocols.flatMap((protocol) => TABLE_PROTOCOL.exec(protocol)?.[1] ?? []);
+      const [otherId] = protocols.flatMap((protocol) => DHT_PROTOCOL.exec(protocol)?.[1] ?? []);
       const address = connection.direction === "outbound" ? connection.remoteAddr : listenAddrs[0];
       if (otherId === undefined || otherId === clusterId || address === undefined) return;
       const peer = { clusterId: otherId, peerId: connection.remotePeer.toString(), address: address.toString() };
@@ -72,7 +72,7 @@ export class HashTableNode {
   }
 
   /** The latest ones first. They stay listed after they have disconnected. */
-  get otherPeers(): readonly OtherTablePeer[] {
+  get otherPeers(): readonly OtherDhtPeer[] {
     return this.#otherPeers;
   }
 
@@ -81,10 +81,10 @@ export class HashTableNode {
    * @throws Error when it cannot listen
    */
   static async start(
-    options: HashTableNodeOptions,
-    handshakeTimeoutMs: number = limits.tableLookupMs,
-  ): Promise<HashTableNode> {
-    return new HashTableNode(await createNode(options, handshakeTimeoutMs), options);
+    options: DhtNodeOptions,
+    handshakeTimeoutMs: number = limits.dhtLookupMs,
+  ): Promise<DhtNode> {
+    return new DhtNode(await createNode(options, handshakeTimeoutMs), options);
   }
 
   get addresses(): readonly string[] {
@@ -98,13 +98,13 @@ export class HashTableNode {
   }
 
   async peersNear(target: Uint8Array, signal: AbortSignal): Promise<readonly PeerId[]> {
-    return [...(await nearbyPeers(this.#node.services.table, target, signal))].slice(0, limits.peersMax);
+    return [...(await nearbyPeers(this.#node.services.dht, target, signal))].slice(0, limits.peersMax);
   }
 
   /** Stores the announcement at the closest peers. @returns whether one of them has it */
   async publish(peerId: PeerId, announcement: Uint8Array, signal: AbortSignal): Promise<boolean> {
     let isStored = false;
-    for await (const event of this.#node.services.table.put(recordKeyOf(peerId), announcement, { signal })) {
+    for await (const event of this.#node.services.dht.put(recordKeyOf(peerId), announcement, { signal })) {
       isStored ||= event.name === "PEER_RESPONSE" && event.messageName === "PUT_VALUE";
     }
     return isStored;
@@ -117,24 +117,24 @@ export class HashTableNode {
 
   /** The announcement of a peer, which may be outdated. `undefined` when no node has one. */
   announcementOf(peerId: PeerId, signal: AbortSignal): Promise<Uint8Array | undefined> {
-    return firstRecord(this.#node.services.table, recordKeyOf(peerId), signal);
+    return firstRecord(this.#node.services.dht, recordKeyOf(peerId), signal);
   }
 
   /** Stores at the closest peers that this node has some content. @returns whether one of them has it */
   async provide(cid: string, signal: AbortSignal): Promise<boolean> {
     let isNoted = false;
-    for await (const event of this.#node.services.table.provide(contentKeyOf(cid), { signal })) {
+    for await (const event of this.#node.services.dht.provide(contentKeyOf(cid), { signal })) {
       isNoted ||= event.name === "PEER_RESPONSE" && event.messageName === "ADD_PROVIDER";
     }
     return isNoted;
   }
 
   async withdraw(cid: string, signal: AbortSignal): Promise<void> {
-    await this.#node.services.table.cancelReprovide(contentKeyOf(cid), { signal });
+    await this.#node.services.dht.cancelReprovide(contentKeyOf(cid), { signal });
   }
 
   async *providersOf(cid: string, signal: AbortSignal): AsyncGenerator<PeerId, undefined> {
-    for await (const event of this.#node.services.table.findProviders(contentKeyOf(cid), { signal })) {
+    for await (const event of this.#node.services.dht.findProviders(contentKeyOf(cid), { signal })) {
       if (event.name === "PROVIDER") for (const { id } of event.providers) yield id.toString();
     }
   }
@@ -144,7 +144,7 @@ export class HashTableNode {
   }
 }
 
-function createNode(options: HashTableNodeOptions, handshakeTimeoutMs: number): Promise<Libp2p<HashTableServices>> {
+function createNode(options: DhtNodeOptions, handshakeTimeoutMs: number): Promise<Libp2p<DhtServices>> {
   const { privateKey, clusterId, networkKey, listen, logger = SILENT_LOGGER, onGossip } = options;
   return createLibp2p({
     privateKey: privateKeyFromProtobuf(privateKey),
@@ -154,28 +154,28 @@ function createNode(options: HashTableNodeOptions, handshakeTimeoutMs: number): 
     connectionEncrypters: [noise()],
     streamMuxers: [yamux()],
     connectionManager: {
-      maxConnections: limits.tableConnectionsMax,
-      maxIncomingPendingConnections: limits.tableHandshakesMax,
+      maxConnections: limits.dhtConnectionsMax,
+      maxIncomingPendingConnections: limits.dhtHandshakesMax,
       // All nodes of a cluster may have one IP address, as in a test or behind a router.
-      inboundConnectionThreshold: limits.tableHandshakesMax,
+      inboundConnectionThreshold: limits.dhtHandshakesMax,
       inboundUpgradeTimeout: handshakeTimeoutMs,
-      dialTimeout: limits.tableLookupMs,
+      dialTimeout: limits.dhtLookupMs,
     },
-    datastore: new BoundedDatastore(limits.tableEntriesMax),
+    datastore: new BoundedDatastore(limits.dhtEntriesMax),
     services: {
       ownAddresses: confirmOwnAddresses(logger),
       identify: identify(),
       ping: ping(),
       ...(onGossip === undefined ? {} : { gossip: announcementGossip(clusterId) }),
-      table: kadDHT({
+      dht: kadDHT({
         protocol: `/aspen/${clusterId}/kad/1.0.0`,
         // The defaults are for the public internet: such a node stores nothing, and ignores peers with private
         // addresses.
         clientMode: false,
         peerInfoMapper: passthroughMapper,
         allowQueryWithZeroPeers: true,
-        alpha: limits.tableQueriesMax,
-        kBucketSize: limits.tableReplicas,
+        alpha: limits.dhtQueriesMax,
+        kBucketSize: limits.dhtReplicas,
         validators: { [RECORD_NAMESPACE]: (key, value) => assertRecord(key, value, clusterId) },
         selectors: { [RECORD_NAMESPACE]: (_key, values) => newestRecord(values) },
       }),

@@ -1,21 +1,21 @@
-/** Reads the addresses of a peer that has the network key, and serves the table of another cluster id (SPEC.md, DT6). */
+/** Reads the addresses of a peer that has the network key, and serves the DHT of another cluster id (SPEC.md, DT6). */
 import { generateKeyPair, privateKeyToProtobuf } from "@libp2p/crypto/keys";
 import type { Clock } from "@aspenjs/api";
 import { decodeAnnouncement, type Announcement } from "../announcements/announcement.ts";
-import { HashTableNode, type OtherTablePeer } from "./hash-table-node.ts";
+import { DhtNode, type OtherDhtPeer } from "./dht-node.ts";
 
 /** A new connection takes a moment to enter the routing table. */
 const RETRY_MS = 100;
 
 /** Rejects if the peer has not sent its announcement when the signal aborts. */
-export async function readOtherTable(
-  { clusterId, peerId, address }: OtherTablePeer,
+export async function readOtherDht(
+  { clusterId, peerId, address }: OtherDhtPeer,
   { networkKey, clock }: { readonly networkKey: Uint8Array; readonly clock: Clock },
   signal: AbortSignal,
 ): Promise<Announcement> {
   // The peer is already connected to this node's own key.
   const privateKey = privateKeyToProtobuf(await generateKeyPair("Ed25519"));
-  const visitor = await HashTableNode.start({ privateKey, clusterId, networkKey, listen: [] });
+  const visitor = await DhtNode.start({ privateKey, clusterId, networkKey, listen: [] });
   try {
     await visitor.connect(address, signal);
     for (;;) {

@@ -8,8 +8,8 @@ import { beforeAll, describe, expect, test, type TestContext } from "vitest";
 import { AnnouncementBook } from "../src/announcements/announcement-book.ts";
 import { signAnnouncement } from "../src/announcements/announcement.ts";
 import { SigningKey } from "../src/announcements/signing-key.ts";
-import { HashTableDiscovery } from "../src/libp2p/hash-table-discovery.ts";
-import { HashTableNode } from "../src/libp2p/hash-table-node.ts";
+import { DhtDiscovery } from "../src/libp2p/dht-discovery.ts";
+import { DhtNode } from "../src/libp2p/dht-node.ts";
 import { limits } from "../src/limits.ts";
 import { discoveryCases } from "../src/testing/discovery-cases.ts";
 import { elapsed, eventually, FoundPeers } from "../src/testing/discovery-harness.ts";
@@ -36,7 +36,7 @@ const idOf = (index: number): PeerId => peerIds[index] ?? "";
 const addressesOf = (index: number): readonly string[] => [`/ip4/10.0.0.${index}/tcp/7600`];
 
 /** Nodes and discoveries of one test, which are stopped at its end. The tests run at the same time. */
-class HashTableNetwork {
+class DhtNetwork {
   readonly #running: { stop(): Promise<void> }[] = [];
 
   constructor({ onTestFinished }: TestContext) {
@@ -52,7 +52,7 @@ class HashTableNetwork {
     newClusterId?: string,
   ) {
     const clusterId = newClusterId ?? CLUSTER;
-    const discovery = new HashTableDiscovery({
+    const discovery = new DhtDiscovery({
       privateKey: keyOf(index),
       clusterId,
       isWithoutCluster: () => newClusterId !== undefined,
@@ -76,9 +76,9 @@ class HashTableNetwork {
     return { discovery, found };
   }
 
-  async startNode(index: number, handshakeTimeoutMs?: number): Promise<HashTableNode> {
+  async startNode(index: number, handshakeTimeoutMs?: number): Promise<DhtNode> {
     const options = { privateKey: keyOf(index), clusterId: CLUSTER, networkKey: NETWORK_KEY, listen: LOOPBACK };
-    const node = await HashTableNode.start(options, handshakeTimeoutMs);
+    const node = await DhtNode.start(options, handshakeTimeoutMs);
     this.#running.push(node);
     return node;
   }
@@ -97,10 +97,10 @@ async function retried(attempt: () => Promise<boolean>): Promise<void> {
   throw new Error("no attempt succeeded");
 }
 
-describe.concurrent("the hash table", { timeout: 120_000 }, () => {
+describe.concurrent("the DHT", { timeout: 120_000 }, () => {
   for (const { name, run } of discoveryCases) {
     test(name, async (context) => {
-      const network = new HashTableNetwork(context);
+      const network = new DhtNetwork(context);
       const hub = network.createDiscovery(0, []);
       await hub.start(() => {});
       const harness = advertisingHarness(clock, (peerId) =>
@@ -111,7 +111,7 @@ describe.concurrent("the hash table", { timeout: 120_000 }, () => {
   }
 
   test("a node without the network key finds no member, and no member finds it (DT1)", async (context) => {
-    const network = new HashTableNetwork(context);
+    const network = new DhtNetwork(context);
     const hub = await network.startDiscovery(0);
     const { entrances } = hub.discovery;
     const outsider = await network.startDiscovery(1, entrances, randomBytes(32));
@@ -124,7 +124,7 @@ describe.concurrent("the hash table", { timeout: 120_000 }, () => {
   });
 
   test("a node without a cluster finds a peer that has the network key and another cluster id (DT6)", async (context) => {
-    const network = new HashTableNetwork(context);
+    const network = new DhtNetwork(context);
     const member = await network.startDiscovery(0);
     const empty = network.createDiscovery(1, member.discovery.entrances, NETWORK_KEY, "other");
     const found = new FoundPeers();
@@ -137,7 +137,7 @@ describe.concurrent("the hash table", { timeout: 120_000 }, () => {
   });
 
   test("finds the nodes that have some content, with their addresses", async (context) => {
-    const network = new HashTableNetwork(context);
+    const network = new DhtNetwork(context);
     const hub = await network.startDiscovery(0);
     const { entrances } = hub.discovery;
     const provider = await network.startDiscovery(1, entrances);
@@ -155,7 +155,7 @@ describe.concurrent("the hash table", { timeout: 120_000 }, () => {
   });
 
   test("a node has no content for others before they can find its addresses", async (context) => {
-    const network = new HashTableNetwork(context);
+    const network = new DhtNetwork(context);
     const hub = await network.startDiscovery(0);
     // The node publishes its addresses after it has waited for this server, which answers nothing.
     const silent = createServer(() => {}).listen(0, "127.0.0.1");
@@ -168,19 +168,19 @@ describe.concurrent("the hash table", { timeout: 120_000 }, () => {
   });
 
   test("connections without the network key are closed, and members can connect meanwhile (DT1)", async (context) => {
-    const network = new HashTableNetwork(context);
+    const network = new DhtNetwork(context);
     const hub = await network.startNode(0, 2_000);
     const [address = ""] = hub.addresses;
     const port = Number(/\/tcp\/(\d+)/.exec(address)?.[1]);
     const open = new Set<number>();
-    const sockets = Array.from({ length: 2 * limits.tableHandshakesMax }, (_, position) =>
+    const sockets = Array.from({ length: 2 * limits.dhtHandshakesMax }, (_, position) =>
       connect(port, "127.0.0.1")
         .on("connect", () => open.add(position))
         .on("close", () => open.delete(position))
         .on("error", () => {}),
     );
     // The other half sends nothing.
-    for (const socket of sockets.slice(limits.tableHandshakesMax)) socket.write(randomBytes(256));
+    for (const socket of sockets.slice(limits.dhtHandshakesMax)) socket.write(randomBytes(256));
     await eventually(clock, "they are connected", () => open.size > 0);
     const member = await network.startNode(1);
     await retried(() =>
@@ -194,7 +194,7 @@ describe.concurrent("the hash table", { timeout: 120_000 }, () => {
   });
 
   test("stores only announcements that the peer of their key has signed for this cluster (DT2)", async (context) => {
-    const network = new HashTableNetwork(context);
+    const network = new DhtNetwork(context);
     const [keeper, writer, reader] = [
       await network.startNode(0),
       await network.startNode(1),

@@ -22,17 +22,17 @@ import { SigningKey } from "../announcements/signing-key.ts";
 import type { ContentProviders } from "../content-providers.ts";
 import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";
-import { HashTableNode, type HashTableNodeOptions } from "./hash-table-node.ts";
-import { readOtherTable } from "./other-table.ts";
+import { DhtNode, type DhtNodeOptions } from "./dht-node.ts";
+import { readOtherDht } from "./other-dht.ts";
 
-export interface HashTableDiscoveryOptions extends Omit<HashTableNodeOptions, "onGossip"> {
+export interface DhtDiscoveryOptions extends Omit<DhtNodeOptions, "onGossip"> {
   /**
    * Bootstrap addresses: where other nodes listen for the DHT, with or without a peer id. One that answers is
    * enough.
    */
   readonly entrances: readonly string[];
   /**
-   * Sends new addresses to all nodes at once, by gossipsub, instead of waiting until they search the table. Nodes that do
+   * Sends new addresses to all nodes at once, by gossipsub, instead of waiting until they search the DHT. Nodes that do
    * not use it find them as before.
    */
   readonly isGossipUsed?: boolean;
@@ -47,7 +47,7 @@ export interface HashTableDiscoveryOptions extends Omit<HashTableNodeOptions, "o
 
 interface Running {
   readonly kind: "running";
-  readonly node: HashTableNode;
+  readonly node: DhtNode;
   readonly onFound: (peer: FoundPeer) => void;
   readonly stopping: AbortController;
   /** Another node has an announcement of this one. */
@@ -57,15 +57,15 @@ interface Running {
 
 const TARGET_BYTES = 32;
 
-export class HashTableDiscovery implements PeerDiscovery, ContentProviders {
-  readonly #options: HashTableDiscoveryOptions;
+export class DhtDiscovery implements PeerDiscovery, ContentProviders {
+  readonly #options: DhtDiscoveryOptions;
   readonly #key: SigningKey;
   #addresses: readonly string[] = [];
   #hasTriedEntrances = false;
   #state: Running | { readonly kind: "idle" | "stopped" } = { kind: "idle" };
 
   /** @throws AspenError `invalid_request`, naming a malformed address; `corrupt` for the private key */
-  constructor(options: HashTableDiscoveryOptions) {
+  constructor(options: DhtDiscoveryOptions) {
     for (const address of [...options.listen, ...options.entrances]) assertAddress(address);
     this.#options = options;
     this.#key = SigningKey.fromIdentity(options.privateKey);
@@ -76,12 +76,12 @@ export class HashTableDiscovery implements PeerDiscovery, ContentProviders {
     return this.#state.kind === "running" ? this.#state.node.addresses : [];
   }
 
-  /** Whether each bootstrap address was dialled once, or the table has failed to start. */
+  /** Whether each bootstrap address was dialled once, or the DHT has failed to start. */
   get hasTriedEntrances(): boolean {
     return this.#hasTriedEntrances;
   }
 
-  /** The cluster id of a peer that has the network key, and serves another table. */
+  /** The cluster id of a peer that has the network key, and serves another DHT. */
   get otherClusterId(): string | undefined {
     return this.#state.kind === "running" ? this.#state.node.otherPeers[0]?.clusterId : undefined;
   }
@@ -103,7 +103,7 @@ export class HashTableDiscovery implements PeerDiscovery, ContentProviders {
       cancelTimer: () => {},
     };
     this.#state = running;
-    void this.#round(running, limits.tablePeriodMsMin);
+    void this.#round(running, limits.dhtPeriodMsMin);
   }
 
   setOwnAddresses(addresses: readonly string[]): void {
@@ -168,25 +168,25 @@ export class HashTableDiscovery implements PeerDiscovery, ContentProviders {
     // Each round searches another part of the key space. In a small network each part has all nodes.
     const target = random.bytes(TARGET_BYTES);
     const near = await this.#attempt(running, "search", (signal) => running.node.peersNear(target, signal));
-    const isQuickRound = pauseMs === limits.tablePeriodMsMin;
+    const isQuickRound = pauseMs === limits.dhtPeriodMsMin;
     const others = (near ?? []).filter((peerId) => peerId !== this.#key.peerId);
     let isNews = false;
     for (const peerId of others) {
       if (isQuickRound && this.#hasAnnouncement(peerId)) continue;
       if (await this.#read(running, peerId)) isNews = true;
     }
-    await this.#readOtherTables(running);
+    await this.#readOtherDhts(running);
     if (this.#state !== running) return;
-    const pauseMsMax = others.length === 0 ? limits.tableLonelyPeriodMs : limits.tablePeriodMs;
-    const nextPauseMs = isNews ? limits.tablePeriodMsMin : Math.min(2 * pauseMs, pauseMsMax);
+    const pauseMsMax = others.length === 0 ? limits.dhtLonelyPeriodMs : limits.dhtPeriodMs;
+    const nextPauseMs = isNews ? limits.dhtPeriodMsMin : Math.min(2 * pauseMs, pauseMsMax);
     running.cancelTimer = this.#options.clock.setTimer(pauseMs, () => void this.#round(running, nextPauseMs));
   }
 
-  async #readOtherTables(running: Running): Promise<void> {
+  async #readOtherDhts(running: Running): Promise<void> {
     for (const peer of running.node.otherPeers) {
       if (this.#options.isWithoutCluster?.() !== true) return;
-      const read = await this.#attempt(running, "read another table", (signal) =>
-        readOtherTable(peer, this.#options, signal),
+      const read = await this.#attempt(running, "read another DHT", (signal) =>
+        readOtherDht(peer, this.#options, signal),
       );
       if (read !== undefined && this.#state === running) running.onFound(this.#found(read));
     }
@@ -247,19 +247,19 @@ export class HashTableDiscovery implements PeerDiscovery, ContentProviders {
   ): Promise<Result | undefined> {
     if (stopping.signal.aborted) return undefined;
     try {
-      return await step(AbortSignal.any([stopping.signal, AbortSignal.timeout(limits.tableLookupMs)]));
+      return await step(AbortSignal.any([stopping.signal, AbortSignal.timeout(limits.dhtLookupMs)]));
     } catch (error) {
-      this.#options.logger.log("debug", "a step in the hash table failed", { step: what, error });
+      this.#options.logger.log("debug", "a step in the DHT failed", { step: what, error });
       return undefined;
     }
   }
 }
 
-async function startNode(options: HashTableNodeOptions): Promise<HashTableNode> {
+async function startNode(options: DhtNodeOptions): Promise<DhtNode> {
   try {
-    return await HashTableNode.start(options);
+    return await DhtNode.start(options);
   } catch (cause) {
-    throw new AspenError("unavailable", "the hash table cannot listen", { cause });
+    throw new AspenError("unavailable", "the DHT cannot listen", { cause });
   }
 }
 
@@ -267,6 +267,6 @@ function assertAddress(address: string): void {
   try {
     multiaddr(address);
   } catch (cause) {
-    throw new AspenError("invalid_request", `"${address}" is not a multiaddr for the hash table`, { cause });
+    throw new AspenError("invalid_request", `"${address}" is not a multiaddr for the DHT`, { cause });
   }
 }
