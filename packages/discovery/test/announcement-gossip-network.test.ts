@@ -1,10 +1,10 @@
 /** Gossip in the DHT's network, on real sockets of the loopback interface. */
 import { randomBytes } from "node:crypto";
+import { SigningKey } from "@aspenjs/codec";
 import { generateIdentity } from "@aspenjs/transport/libp2p";
 import { expect, onTestFinished, test } from "vitest";
 import { AnnouncementBook, type Reception } from "../src/announcements/announcement-book.ts";
 import { signAnnouncement } from "../src/announcements/announcement.ts";
-import { SigningKey } from "../src/announcements/signing-key.ts";
 import { DhtNode } from "../src/libp2p/dht-node.ts";
 import { elapsed } from "../src/testing/discovery-harness.ts";
 import { createFastClock } from "./fast-clock.ts";

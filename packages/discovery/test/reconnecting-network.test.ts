@@ -3,6 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SILENT_LOGGER, type FoundPeer, type PeerDiscovery, type PeerId, type Transport } from "@aspenjs/api";
+import { SigningKey } from "@aspenjs/codec";
 import {
   createLibp2pTransport,
   createSystemClock,
@@ -12,7 +13,6 @@ import {
 } from "@aspenjs/transport/libp2p";
 import { afterEach, beforeEach, describe, test } from "vitest";
 import { GossipDiscovery } from "../src/announcements/gossip-discovery.ts";
-import { SigningKey } from "../src/announcements/signing-key.ts";
 import { PeerBookFile } from "../src/fs/peer-book-file.ts";
 import { MdnsDiscovery } from "../src/mdns/mdns-discovery.ts";
 import { eventually } from "../src/testing/discovery-harness.ts";

@@ -1,9 +1,9 @@
+import { SigningKey } from "@aspenjs/codec";
 import { describe, expect, test } from "vitest";
 import { entryProblem } from "../src/entries/entry-check.ts";
 import { decodeEntry, encodeEntry, signEntry, type Entry } from "../src/entries/entry.ts";
 import { issueGrant } from "../src/grants/grant.ts";
 import { SignatureChecker } from "../src/keys/signature-checker.ts";
-import { createSigningKey } from "../src/keys/signing-key.ts";
 import { limits } from "../src/limits.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import { documentKey, sampleEntry, sampleGrant } from "./sample-documents.ts";
@@ -18,12 +18,12 @@ describe("DE2: an entry has the signatures of its author and, on the grant, of t
     const { entry, bytes } = sampleEntry(put);
     expect(problemOf(entry)).toBeUndefined();
     expect(Buffer.compare(encodeEntry(decodeEntry(bytes).entry), bytes)).toBe(0);
-    expect(problemOf(entry, createSigningKey().id)).toBe("forged");
+    expect(problemOf(entry, SigningKey.generate().id)).toBe("forged");
   });
 
   test("no part of it can be changed", () => {
     const { entry } = sampleEntry(put);
-    const other = createSigningKey();
+    const other = SigningKey.generate();
     const forgeries: readonly Entry[] = [
       { ...entry, key: "other" },
       { ...entry, timeUs: 2_000 },
@@ -52,7 +52,7 @@ describe("DG1: a grant allows what it says", () => {
   });
 
   test("only the document revokes", () => {
-    const revocation = { key: createSigningKey().id, grant: undefined };
+    const revocation = { key: SigningKey.generate().id, grant: undefined };
     expect(problemOf(sampleEntry({ kind: "revoke", keepUntilUs: 0 }, revocation).entry)).toBe("notGranted");
   });
 });

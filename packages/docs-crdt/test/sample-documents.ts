@@ -1,5 +1,5 @@
+import { SigningKey } from "@aspenjs/codec";
 import { issueGrant } from "../src/grants/grant.ts";
-import { SigningKey } from "../src/keys/signing-key.ts";
 import { signEntry, toSigned, type EntryBody, type EntryContent, type SignedEntry } from "../src/entries/entry.ts";
 import type { EntrySet } from "../src/document/entry-set.ts";
 

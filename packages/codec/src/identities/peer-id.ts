@@ -1,6 +1,6 @@
 import { assert, type PeerId } from "@aspenjs/api";
 
-const PUBLIC_KEY_BYTES = 32;
+export const PUBLIC_KEY_BYTES = 32;
 
 /** A peer id is an identity multihash of 36 bytes, whose content is the protobuf form of the public key. */
 const PEER_ID_HEAD = "002408011220";

@@ -1,10 +1,10 @@
 import { createVirtualClock } from "@aspenjs/api/deterministic";
+import type { SigningKey } from "@aspenjs/codec";
 import { describe, expect, test } from "vitest";
 import { sampleKey } from "../../test/sample-keys.ts";
 import { limits } from "../limits.ts";
 import { AnnouncementBook, type Reception } from "./announcement-book.ts";
 import { decodeAnnouncement, encodeAnnouncement, signAnnouncement } from "./announcement.ts";
-import type { SigningKey } from "./signing-key.ts";
 
 const CLUSTER = "c1";
 const HOUR_MS = 3_600_000;

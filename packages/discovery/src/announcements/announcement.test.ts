@@ -1,4 +1,4 @@
-import { DecodeError, encodeRow } from "@aspenjs/codec";
+import { DecodeError, encodeRow, SigningKey } from "@aspenjs/codec";
 import { generateIdentity } from "@aspenjs/transport/libp2p";
 import { describe, expect, test } from "vitest";
 import { limits } from "../limits.ts";
@@ -9,7 +9,6 @@ import {
   isAuthentic,
   signAnnouncement,
 } from "./announcement.ts";
-import { SigningKey } from "./signing-key.ts";
 
 const CLUSTER = "c1";
 const identity = await generateIdentity();

@@ -6,10 +6,18 @@
  * The signature covers everything before it, the name of this format and the cluster id (SPEC.md, DA1 to DA3).
  */
 import type { PeerId } from "@aspenjs/api";
-import { DecodeError, decodeRow, encodeRow, peerIdOfPublicKey } from "@aspenjs/codec";
+import {
+  DecodeError,
+  decodeRow,
+  encodeRow,
+  peerIdOfPublicKey,
+  PUBLIC_KEY_BYTES,
+  SIGNATURE_BYTES,
+  verifierOf,
+  type SigningKey,
+} from "@aspenjs/codec";
 import { limits } from "../limits.ts";
 import { isAddress } from "../peer-address.ts";
-import { isSignedBy, PUBLIC_KEY_BYTES, SIGNATURE_BYTES, type SigningKey } from "./signing-key.ts";
 
 const VERSION = 1;
 const PURPOSE = "aspen/announcement";
@@ -65,7 +73,7 @@ export function decodeAnnouncement(bytes: Uint8Array): Announcement {
 /** Whether the author has signed exactly this, for this cluster (DA1). */
 export function isAuthentic(announcement: Announcement, clusterId: string): boolean {
   const { publicKey, signature } = announcement;
-  return isSignedBy(publicKey, signedBytes(announcement, publicKey, clusterId), signature);
+  return verifierOf(publicKey)(signedBytes(announcement, publicKey, clusterId), signature);
 }
 
 /** The author that these bytes name, without decoding the rest. `undefined` for bytes that are not an announcement. */

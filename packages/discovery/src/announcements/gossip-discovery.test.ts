@@ -1,6 +1,7 @@
 /** Gossip between nodes over the in-memory transport, which sends the same frames as the real one. */
 import { SILENT_LOGGER, type PeerId, type Transport } from "@aspenjs/api";
 import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/api/deterministic";
+import type { SigningKey } from "@aspenjs/codec";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { describe, expect, test } from "vitest";
 import { advertisingHarness } from "../../test/advertising-harness.ts";
@@ -11,7 +12,6 @@ import { FoundPeers, type DiscoveryHarness } from "../testing/discovery-harness.
 import { AnnouncementBook } from "./announcement-book.ts";
 import { signAnnouncement } from "./announcement.ts";
 import { ANNOUNCEMENT_PROTOCOL, GossipDiscovery } from "./gossip-discovery.ts";
-import type { SigningKey } from "./signing-key.ts";
 
 const CLUSTER = "c1";
 const PROMPT = { deadlineMs: 5_000 };

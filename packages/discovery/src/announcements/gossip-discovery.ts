@@ -15,12 +15,12 @@ import {
   type Random,
   type Transport,
 } from "@aspenjs/api";
+import type { SigningKey } from "@aspenjs/codec";
 import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";
 import type { AnnouncementBook, RefusalReason } from "./announcement-book.ts";
 import type { Announcement } from "./announcement.ts";
 import { announceSelf } from "./own-announcement.ts";
-import type { SigningKey } from "./signing-key.ts";
 
 export const ANNOUNCEMENT_PROTOCOL = "/aspen/announcement/1";
 

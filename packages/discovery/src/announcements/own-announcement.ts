@@ -1,8 +1,8 @@
 import type { Clock } from "@aspenjs/api";
+import type { SigningKey } from "@aspenjs/codec";
 import { limits } from "../limits.ts";
 import type { AnnouncementBook } from "./announcement-book.ts";
 import { encodeAnnouncement, signAnnouncement } from "./announcement.ts";
-import type { SigningKey } from "./signing-key.ts";
 
 export interface OwnAnnouncementContext {
   readonly book: AnnouncementBook;

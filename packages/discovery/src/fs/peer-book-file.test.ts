@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Logger } from "@aspenjs/api";
 import { createVirtualClock } from "@aspenjs/api/deterministic";
+import type { SigningKey } from "@aspenjs/codec";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { sampleKey } from "../../test/sample-keys.ts";
 import { signAnnouncement } from "../announcements/announcement.ts";
-import type { SigningKey } from "../announcements/signing-key.ts";
 import { limits } from "../limits.ts";
 import { PeerBookFile } from "./peer-book-file.ts";
 

@@ -12,8 +12,7 @@ import {
   type StorageOutcome,
 } from "@aspenjs/api";
 import { isMissingFile, replaceFile, systemErrorCode } from "@aspenjs/api/fs";
-import { DecodeError } from "@aspenjs/codec";
-import type { SigningKey } from "../announcements/signing-key.ts";
+import { DecodeError, type SigningKey } from "@aspenjs/codec";
 import { limits } from "../limits.ts";
 import { decodePeerBook, encodePeerBook } from "../peer-book/peer-book-record.ts";
 import { PeerBook, type PeerBookContents } from "../peer-book/peer-book.ts";

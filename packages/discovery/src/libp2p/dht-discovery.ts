@@ -14,11 +14,11 @@ import {
   type PeerId,
   type Random,
 } from "@aspenjs/api";
+import { SigningKey } from "@aspenjs/codec";
 import { multiaddr } from "@multiformats/multiaddr";
 import type { AnnouncementBook, Reception } from "../announcements/announcement-book.ts";
 import type { Announcement } from "../announcements/announcement.ts";
 import { ownAnnouncement } from "../announcements/own-announcement.ts";
-import { SigningKey } from "../announcements/signing-key.ts";
 import type { ContentProviders } from "../content-providers.ts";
 import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";

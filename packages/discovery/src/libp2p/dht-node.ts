@@ -80,10 +80,7 @@ export class DhtNode {
    * @param handshakeTimeoutMs for incoming connections
    * @throws Error when it cannot listen
    */
-  static async start(
-    options: DhtNodeOptions,
-    handshakeTimeoutMs: number = limits.dhtLookupMs,
-  ): Promise<DhtNode> {
+  static async start(options: DhtNodeOptions, handshakeTimeoutMs: number = limits.dhtLookupMs): Promise<DhtNode> {
     return new DhtNode(await createNode(options, handshakeTimeoutMs), options);
   }
 

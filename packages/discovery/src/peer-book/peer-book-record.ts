@@ -4,8 +4,16 @@
  *     [version, announcements, [[peerId, addresses], …], signature]
  */
 import type { PeerId } from "@aspenjs/api";
-import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
-import { isSignedBy, SIGNATURE_BYTES, type SigningKey } from "../announcements/signing-key.ts";
+import {
+  DecodeError,
+  decodeRow,
+  encodeRow,
+  SIGNATURE_BYTES,
+  verifierOf,
+  type Row,
+  type RowReader,
+  type SigningKey,
+} from "@aspenjs/codec";
 import { limits } from "../limits.ts";
 import { isAddress, isPeerId } from "../peer-address.ts";
 import type { PeerBookContents } from "./peer-book.ts";
@@ -31,7 +39,7 @@ export function decodePeerBook(bytes: Uint8Array, key: Pick<SigningKey, "publicK
   const signature = row.fixedBytes("signature", SIGNATURE_BYTES);
   row.end();
   const statement = encodeRow([PURPOSE, VERSION, ...cellsOf(contents)]);
-  if (!isSignedBy(key.publicKey, statement, signature)) throw new DecodeError("peer book: not signed by this node");
+  if (!verifierOf(key.publicKey)(statement, signature)) throw new DecodeError("peer book: not signed by this node");
   return contents;
 }
 

@@ -1,8 +1,7 @@
 import { AspenError, type PeerAddress, type Random } from "@aspenjs/api";
-import { decodeRow, DecodeError, encodeRow } from "@aspenjs/codec";
+import { DecodeError, decodeRow, encodeRow, SigningKey } from "@aspenjs/codec";
 import { grantCell, issueGrant, readGrant, type Grant } from "../grants/grant.ts";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
-import { createSigningKey, SigningKey } from "../keys/signing-key.ts";
 import { limits } from "../limits.ts";
 import { decodeDocumentTicket, peersCell, readPeers } from "../tickets/document-ticket.ts";
 
@@ -19,8 +18,8 @@ const VERSION = 1;
 const ROW_BYTES_MAX = limits.ticketBytesMax;
 
 export function newMembership(random?: Pick<Random, "bytes">): Membership {
-  const owner = createSigningKey(random);
-  const author = createSigningKey(random);
+  const owner = SigningKey.generate(random);
+  const author = SigningKey.generate(random);
   const terms = { access: "write", author: author.id, prefix: "", expiresAtMs: undefined } as const;
   return { document: owner.id, owner, author, grants: [issueGrant(owner, terms)] };
 }

@@ -1,10 +1,10 @@
 import { AspenError, type PeerAddress } from "@aspenjs/api";
+import { SigningKey } from "@aspenjs/codec";
 import { US_PER_MS, type EntryRefusal } from "../entries/entry-check.ts";
 import { assertKey, signEntry, type Entry, type EntryContent, type SignedEntry } from "../entries/entry.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
 import { assertGrantPrefix, issueGrant, type Grant, type GrantAccess } from "../grants/grant.ts";
 import { assertKeyId, keyText, type KeyId } from "../keys/key-id.ts";
-import { createSigningKey, type SigningKey } from "../keys/signing-key.ts";
 import { limits } from "../limits.ts";
 import type { DocumentRoom } from "../ports/document-room.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
@@ -213,7 +213,7 @@ export class SharedDocument {
       const message = `a ticket has at most ${limits.grantsMax} grants and ${limits.ticketPeersMax} peers`;
       throw new AspenError("invalid_request", message);
     }
-    const author = createSigningKey(this.#random);
+    const author = SigningKey.generate(this.#random);
     const issued = grants.map(({ access, prefix = "", expiresAtMs }): Grant => {
       assertGrantPrefix(prefix);
       assertTime("expiresAtMs", expiresAtMs);

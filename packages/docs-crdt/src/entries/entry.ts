@@ -1,10 +1,18 @@
 /** Signed entries and their bytes. Keeps the invariants DE1 and DE2 of SPEC.md. */
 import { hash } from "node:crypto";
 import { AspenError, utf8ByteLength } from "@aspenjs/api";
-import { decodeRow, DecodeError, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
-import { grantCell, readGrant, SIGNATURE_BYTES, type Grant } from "../grants/grant.ts";
+import {
+  DecodeError,
+  decodeRow,
+  encodeRow,
+  SIGNATURE_BYTES,
+  type Cell,
+  type Row,
+  type RowReader,
+  type SigningKey,
+} from "@aspenjs/codec";
+import { grantCell, readGrant, type Grant } from "../grants/grant.ts";
 import { isKeyId, KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
-import type { SigningKey } from "../keys/signing-key.ts";
 import { limits } from "../limits.ts";
 
 export type EntryContent =

@@ -1,9 +1,8 @@
 /** Permissions of authors, which the document signs. Keeps the invariants DG1 and DG2 of SPEC.md. */
 import { AspenError, utf8ByteLength } from "@aspenjs/api";
-import type { Cell, Row, RowReader } from "@aspenjs/codec";
+import { SIGNATURE_BYTES, type Cell, type Row, type RowReader, type SigningKey } from "@aspenjs/codec";
 import { keyBytes, type KeyId } from "../keys/key-id.ts";
 import type { SignatureChecker } from "../keys/signature-checker.ts";
-import type { SigningKey } from "../keys/signing-key.ts";
 import { limits } from "../limits.ts";
 
 export const GRANT_ACCESSES = ["read", "write"] as const;
@@ -19,8 +18,6 @@ export interface Grant {
   readonly expiresAtMs: number | undefined;
   readonly signature: Uint8Array;
 }
-
-export const SIGNATURE_BYTES = 64;
 
 /** @throws AspenError `invalid_request` */
 export function assertGrantPrefix(prefix: string): void {

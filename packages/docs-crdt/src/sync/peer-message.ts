@@ -1,5 +1,5 @@
-import { decodeRow, encodeRow } from "@aspenjs/codec";
-import { grantCell, readGrant, SIGNATURE_BYTES } from "../grants/grant.ts";
+import { decodeRow, encodeRow, SIGNATURE_BYTES } from "@aspenjs/codec";
+import { grantCell, readGrant } from "../grants/grant.ts";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 import { MESSAGE_CELLS_MAX, messageCells, readMessage, type SyncMessage } from "../reconciliation/message.ts";

@@ -1,9 +1,8 @@
 /** What a ticket grants, as text: DG3 of SPEC.md. */
 import { AspenError, limits as apiLimits, type PeerAddress } from "@aspenjs/api";
-import { decodeRow, DecodeError, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
+import { DecodeError, decodeRow, encodeRow, SigningKey, type Cell, type Row, type RowReader } from "@aspenjs/codec";
 import { grantCell, readGrant, type Grant } from "../grants/grant.ts";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
-import { SigningKey } from "../keys/signing-key.ts";
 import { limits } from "../limits.ts";
 
 /** Makes its holder an author of a document. Keep it secret: it contains the private key of that author. */

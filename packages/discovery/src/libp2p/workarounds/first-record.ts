@@ -6,11 +6,7 @@
 import type { KadDHT } from "@libp2p/kad-dht";
 
 /** `undefined` when no peer has a record. */
-export async function firstRecord(
-  dht: KadDHT,
-  key: Uint8Array,
-  signal: AbortSignal,
-): Promise<Uint8Array | undefined> {
+export async function firstRecord(dht: KadDHT, key: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined> {
   for await (const event of dht.get(key, { signal })) {
     if (event.name === "VALUE") return event.value;
     if (event.name === "PEER_RESPONSE" && event.record !== undefined) return event.record.value;

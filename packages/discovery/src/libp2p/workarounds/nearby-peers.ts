@@ -5,11 +5,7 @@
 import type { KadDHT } from "@libp2p/kad-dht";
 import type { PeerId } from "@aspenjs/api";
 
-export async function nearbyPeers(
-  dht: KadDHT,
-  target: Uint8Array,
-  signal: AbortSignal,
-): Promise<ReadonlySet<PeerId>> {
+export async function nearbyPeers(dht: KadDHT, target: Uint8Array, signal: AbortSignal): Promise<ReadonlySet<PeerId>> {
   const peerIds = new Set<PeerId>();
   for await (const event of dht.getClosestPeers(target, { signal })) {
     if (event.name !== "PEER_RESPONSE") continue;
