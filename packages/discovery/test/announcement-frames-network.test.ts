@@ -6,11 +6,11 @@ import { noise } from "@libp2p/noise";
 import { tcp } from "@libp2p/tcp";
 import { yamux } from "@libp2p/yamux";
 import { createLibp2p } from "libp2p";
-import { onTestFinished, test, vi } from "vitest";
+import { onTestFinished, test } from "vitest";
 import { announcementGossip } from "../src/libp2p/announcement-gossip.ts";
+import { until } from "./until.ts";
 
 const TOPIC = "/aspen/c1/announcements/1";
-const WAIT = { timeout: 30_000, interval: 20 };
 const COUNT = 8;
 
 const released = gossipsub({
@@ -43,6 +43,6 @@ test.each([
   const gossip = sender.services.gossip as unknown as { sendRpc(peer: string, rpc: object): boolean };
   const messages = Array.from({ length: COUNT }, () => ({ topic: TOPIC, data: randomBytes(3_200) }));
   // What gossipsub does when it is asked. It refuses until it has a stream to the peer.
-  await vi.waitUntil(() => gossip.sendRpc(receiver.peerId.toString(), { subscriptions: [], messages }), WAIT);
-  await vi.waitUntil(() => heard === COUNT, WAIT);
+  await until(() => gossip.sendRpc(receiver.peerId.toString(), { subscriptions: [], messages }));
+  await until(() => heard === COUNT);
 });

@@ -12,9 +12,10 @@ import { DhtDiscovery } from "../src/libp2p/dht-discovery.ts";
 import { DhtNode } from "../src/libp2p/dht-node.ts";
 import { limits } from "../src/limits.ts";
 import { discoveryCases } from "../src/testing/discovery-cases.ts";
-import { elapsed, eventually, FoundPeers } from "../src/testing/discovery-harness.ts";
+import { eventually, FoundPeers } from "../src/testing/discovery-harness.ts";
 import { advertisingHarness } from "./advertising-harness.ts";
 import { createFastClock } from "./fast-clock.ts";
+import { succeeds, until } from "./until.ts";
 
 const CLUSTER = "c1";
 const NETWORK_KEY = randomBytes(32);
@@ -89,14 +90,6 @@ const CID = "bafkr4ifpcne3t5pzugtkaqcn5i3nzskjtpfslsnnyejlpte2spfoihzsmi";
 
 const soon = (): AbortSignal => AbortSignal.timeout(10_000);
 
-async function retried(attempt: () => Promise<boolean>): Promise<void> {
-  for (let attempts = 0; attempts < 200; attempts += 1) {
-    if (await attempt()) return;
-    await elapsed(clock, 500);
-  }
-  throw new Error("no attempt succeeded");
-}
-
 describe.concurrent("the DHT", { timeout: 120_000 }, () => {
   for (const { name, run } of discoveryCases) {
     test(name, async (context) => {
@@ -142,8 +135,8 @@ describe.concurrent("the DHT", { timeout: 120_000 }, () => {
     const { entrances } = hub.discovery;
     const provider = await network.startDiscovery(1, entrances);
     const seeker = await network.startDiscovery(2, entrances);
-    await retried(() => provider.discovery.provide(CID));
-    await retried(async () => {
+    await until(() => provider.discovery.provide(CID));
+    await until(async () => {
       for await (const found of seeker.discovery.findProviders(CID)) {
         // Reading the addresses may fail on a busy machine.
         if (found.addresses.length === 0) return false;
@@ -163,7 +156,7 @@ describe.concurrent("the DHT", { timeout: 120_000 }, () => {
     context.onTestFinished(() => void silent.close());
     const { port } = silent.address() as AddressInfo;
     const provider = await network.startDiscovery(1, [...hub.discovery.entrances, `/ip4/127.0.0.1/tcp/${port}`]);
-    await retried(() => provider.discovery.provide(CID));
+    await until(() => provider.discovery.provide(CID));
     for await (const { addresses } of hub.discovery.findProviders(CID)) expect(addresses).toEqual(addressesOf(1));
   });
 
@@ -183,12 +176,7 @@ describe.concurrent("the DHT", { timeout: 120_000 }, () => {
     for (const socket of sockets.slice(limits.dhtHandshakesMax)) socket.write(randomBytes(256));
     await eventually(clock, "they are connected", () => open.size > 0);
     const member = await network.startNode(1);
-    await retried(() =>
-      member.connect(address, soon()).then(
-        () => true,
-        () => false,
-      ),
-    );
+    await until(() => succeeds(member.connect(address, soon())));
     await eventually(clock, "they are closed", () => open.size === 0);
     for (const socket of sockets) socket.destroy();
   });
@@ -200,7 +188,7 @@ describe.concurrent("the DHT", { timeout: 120_000 }, () => {
       await network.startNode(1),
       await network.startNode(3),
     ];
-    for (const node of [writer, reader]) await node.connect(keeper.addresses[0] ?? "", soon());
+    for (const node of [writer, reader]) await until(() => succeeds(node.connect(keeper.addresses[0] ?? "", soon())));
     const key = SigningKey.fromIdentity(keyOf(2));
     const statement = (host: number) => ({
       sequence: clock.wallMs(),
@@ -209,7 +197,7 @@ describe.concurrent("the DHT", { timeout: 120_000 }, () => {
     });
     const announcement = signAnnouncement(statement(2), key, CLUSTER);
     // New nodes need a moment until they are in each other's routing table.
-    await retried(async () => {
+    await until(async () => {
       await writer.publish(idOf(2), announcement, soon());
       return (await reader.announcementOf(idOf(2), soon())) !== undefined;
     });

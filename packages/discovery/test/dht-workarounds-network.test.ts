@@ -3,8 +3,9 @@
  * changed: the workaround of that name in `src/libp2p/workarounds` can perhaps be removed. Where no other suite tests the
  * effect of a workaround, a second test does.
  */
-import { setTimeout } from "node:timers/promises";
+import { randomBytes } from "node:crypto";
 import { identify } from "@libp2p/identify";
+import type { Connection } from "@libp2p/interface";
 import { kadDHT, passthroughMapper } from "@libp2p/kad-dht";
 import { noise } from "@libp2p/noise";
 import { ping } from "@libp2p/ping";
@@ -12,13 +13,16 @@ import { tcp } from "@libp2p/tcp";
 import { yamux } from "@libp2p/yamux";
 import { multiaddr } from "@multiformats/multiaddr";
 import { SILENT_LOGGER } from "@aspenjs/api";
+import { generateIdentity } from "@aspenjs/transport/libp2p";
 import { MemoryDatastore } from "datastore-core";
 import { Key } from "interface-datastore";
-import { createLibp2p } from "libp2p";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { createLibp2p, type ServiceFactoryMap } from "libp2p";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { DhtNode } from "../src/libp2p/dht-node.ts";
 import { BootstrapConnections } from "../src/libp2p/workarounds/bootstrap-connections.ts";
 import { confirmOwnAddresses } from "../src/libp2p/workarounds/own-addresses.ts";
 import { limits } from "../src/limits.ts";
+import { succeeds, until } from "./until.ts";
 
 const NAMESPACE = "test";
 const KEY = new TextEncoder().encode(`/${NAMESPACE}/key`);
@@ -69,15 +73,8 @@ afterAll(async () => {
 /** Connects two nodes, and waits until each has the other one in its routing table. */
 async function connectDhts(left: Node, right: Node): Promise<void> {
   await left.dial(right.getMultiaddrs());
-  for (const [from, to] of [
-    [left, right],
-    [right, left],
-  ] as const) {
-    for (let attempts = 0; !(await canQuery(from, to)); attempts += 1) {
-      if (attempts === 500) throw new Error("a node does not appear in the routing table");
-      await setTimeout(20);
-    }
-  }
+  await until(() => canQuery(left, right));
+  await until(() => canQuery(right, left));
 }
 
 async function canQuery(from: Node, to: Node): Promise<boolean> {
@@ -140,6 +137,47 @@ test("bootstrap-connections: the workaround dials again only after the connectio
   await reader.hangUp(near.peerId);
   await connections.ensure(address, signal);
   expect(openedCount).toBe(1);
+});
+
+/** Makes the monitors of the nodes that `connect` starts check its connection while a ping is under way. */
+async function statusAfterTwoPings(connect: () => Promise<Connection>): Promise<string> {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const connection = await connect();
+  // The DHT's own ping may still be under way.
+  await until(() => succeeds(connection.newStream("/ipfs/ping/1.0.0")));
+  vi.advanceTimersByTime(10_000);
+  vi.useRealTimers();
+  await until(() => connection.status !== "open" || connection.rtt !== undefined);
+  return connection.status;
+}
+
+test("connection-monitor: libp2p closes a connection whose peer is being pinged", async () => {
+  const status = await statusAfterTwoPings(async () => {
+    const node = await createNode();
+    onTestFinished(() => node.stop());
+    return node.dial(far.getMultiaddrs());
+  });
+  expect(status).toBe("aborted");
+});
+
+test("connection-monitor: a node of the DHT keeps that connection", async () => {
+  const status = await statusAfterTwoPings(async () => {
+    const opened = Promise.withResolvers<Connection>();
+    const services: ServiceFactoryMap = {
+      observer: ({ events }) => {
+        events.addEventListener("connection:open", ({ detail }) => opened.resolve(detail));
+        return {};
+      },
+    };
+    const options = { clusterId: "c1", networkKey: randomBytes(32), listen: ["/ip4/127.0.0.1/tcp/0"] };
+    const peer = await DhtNode.start({ ...options, ...(await generateIdentity()) });
+    const node = await DhtNode.start({ ...options, ...(await generateIdentity()), services });
+    onTestFinished(() => Promise.all([node.stop(), peer.stop()]).then(() => {}));
+    await until(() => succeeds(node.connect(peer.addresses[0] ?? "", AbortSignal.timeout(10_000))));
+    return opened.promise;
+  });
+  expect(status).toBe("open");
 });
 
 /** What a node that listens on one address tells others, as if that were a public address. Nothing dials it. */

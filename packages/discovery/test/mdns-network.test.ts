@@ -74,29 +74,18 @@ describe("multicast DNS", () => {
     );
   });
 
-  test("answers a query right after another answer, long before the next advertisement", async () => {
-    await startDiscovery("first", { clock: fastClock });
-    const startMs = fastClock.nowMs();
-    const rounds = 4;
-    for (let round = 0; round < rounds; round += 1) {
+  test("answers a query right after another answer, without a periodic advertisement", async () => {
+    await startDiscovery("first", { clock: withTimersBelow(limits.interfacePeriodMs / 2) });
+    for (let round = 0; round < 4; round += 1) {
       const found = await startDiscovery(`late${round}`);
-      await eventually(clock, "it is found", () => found.has("first", ADDRESS));
+      await eventually(fastClock, "it is found", () => found.has("first", ADDRESS));
     }
-    // Without an answer, each round would wait for the next advertisement.
-    const advertisementPeriodMs = limits.interfacePeriodMs * limits.looksPerAdvertisement;
-    expect(fastClock.nowMs() - startMs).toBeLessThan((rounds / 2) * advertisementPeriodMs);
   });
 
   test("advertises at once when it starts", async () => {
     const found = await startDiscovery("first");
-    const startMs = clock.nowMs();
-    const rounds = 4;
-    for (let round = 0; round < rounds; round += 1) {
-      await startDiscovery(`late${round}`);
-      await eventually(clock, "it is found", () => found.has(`late${round}`, ADDRESS));
-    }
-    // Otherwise each node would be found only after its first check of the interfaces.
-    expect(clock.nowMs() - startMs).toBeLessThan((rounds / 2) * limits.interfacePeriodMs);
+    await startDiscovery("late", { clock: withTimersBelow(0) });
+    await eventually(fastClock, "it is found", () => found.has("late", ADDRESS));
   });
 
   test("rejects with `unavailable` when another process uses the port exclusively, and leaves nothing open", async () => {
@@ -202,6 +191,12 @@ describe("multicast DNS", () => {
     expect(foundCount).toBeLessThanOrEqual(limits.multicastBurstMax + laterMax + 1);
   });
 });
+
+/** A clock whose other timers never fire. */
+function withTimersBelow(boundMs: number): Clock {
+  const setTimer: Clock["setTimer"] = (delayMs, callback) => (delayMs < boundMs ? fastClock.setTimer(delayMs, callback) : () => {});
+  return { ...fastClock, setTimer };
+}
 
 /** Replaces what the system tells about its network interfaces. */
 function setInterfaces(list: typeof os.networkInterfaces): void {

@@ -10,8 +10,8 @@ import { yamux } from "@libp2p/yamux";
 import { createLibp2p } from "libp2p";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { documentGossipsub } from "../src/libp2p/document-gossip.ts";
+import { WAIT } from "./gossiping-peer.ts";
 
-const WAIT = { timeout: 30_000, interval: 20 };
 const TOPICS = Array.from({ length: 1_000 }, (_, number) => `/aspen/documents/${String(number).padStart(52, "0")}/1`);
 const LAST_TOPIC = TOPICS.at(-1) ?? "";
 

@@ -1,12 +1,10 @@
-import { expect, test } from "vitest";
+import { test } from "vitest";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
-import { createGossipingPeer, pause } from "./gossiping-peer.ts";
+import { connect, createGossipingPeer, until } from "./gossiping-peer.ts";
 
 /** So many that gossipsub, by its defaults, leaves a part of them out. */
 const PEERS = 40;
 const CHANGES = 5;
-/** Most peers hear of a change with the next heartbeats of gossipsub, a second apart. */
-const PAUSES_MAX = 500;
 
 test("DY5: changes reach 40 peers behind one address, which are connected to one of them", async () => {
   const document = createMemoryDocument();
@@ -14,13 +12,12 @@ test("DY5: changes reach 40 peers behind one address, which are connected to one
   const { node: hub } = await createGossipingPeer("hub", document);
   for (const [number, copy] of copies.entries()) {
     const { node } = await createGossipingPeer(`peer ${number}`, copy);
-    await node.dial(hub.getMultiaddrs());
+    await connect(node, hub);
   }
   for (let change = 0; change < CHANGES; change += 1) {
     const key = `key/${change}`;
     await copies[change]?.put(key, "value");
-    const lacking = (): number => copies.filter((copy) => copy.get(key) === undefined).length;
-    for (let pauses = 0; lacking() > 0 && pauses < PAUSES_MAX; pauses += 1) await pause();
-    expect(lacking(), key).toBe(0);
+    // Most peers hear of a change with the next heartbeats of gossipsub, a second apart.
+    await until(() => copies.every((copy) => copy.get(key) !== undefined));
   }
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
-import { createGossipingPeer, pause } from "./gossiping-peer.ts";
+import { connect, createGossipingPeer, until } from "./gossiping-peer.ts";
 
 test("DY5: gossipsub carries changes to peers that are not connected to their author", async () => {
   const document = createMemoryDocument();
@@ -11,14 +11,14 @@ test("DY5: gossipsub carries changes to peers that are not connected to their au
   const { node: hub } = await createGossipingPeer("hub", middle);
   for (const [name, copy] of [["first", document] as const, ["last", last] as const]) {
     const { node } = await createGossipingPeer(name, copy);
-    await node.dial(hub.getMultiaddrs());
+    await connect(node, hub);
   }
+  // The hub passes a change on to its mesh. A peer that enters the mesh a moment later would never get it.
+  const gossip = hub.services.gossip as typeof hub.services.gossip & { getMeshPeers(topic: string): string[] };
+  await until(() => gossip.getTopics().every((topic) => gossip.getMeshPeers(topic).length === 2));
   const arrived = last.changes().next();
-  // No change arrives until the peers know of each other.
-  for (let number = 0; last.list().length === 0 && number < 500; number += 1) {
-    await document.put(`key/${number}`, "value");
-    await pause();
-  }
+  await document.put("key", "value");
+  await until(() => last.get("key") !== undefined);
   expect((await arrived).value?.entry.author).toBe(document.author);
 });
 

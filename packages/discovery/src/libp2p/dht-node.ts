@@ -11,7 +11,7 @@ import { ping } from "@libp2p/ping";
 import { preSharedKey } from "@libp2p/pnet";
 import { tcp } from "@libp2p/tcp";
 import { yamux } from "@libp2p/yamux";
-import { createLibp2p, type Libp2p } from "libp2p";
+import { createLibp2p, type Libp2p, type ServiceFactoryMap } from "libp2p";
 import { SILENT_LOGGER, type Logger, type PeerId } from "@aspenjs/api";
 import type { Reception } from "../announcements/announcement-book.ts";
 import { limits } from "../limits.ts";
@@ -19,6 +19,7 @@ import { announcementGossip, AnnouncementGossip } from "./announcement-gossip.ts
 import { assertRecord, newestRecord, RECORD_NAMESPACE, recordKeyOf } from "./announcement-record.ts";
 import { BootstrapConnections } from "./workarounds/bootstrap-connections.ts";
 import { BoundedDatastore } from "./workarounds/bounded-datastore.ts";
+import { CONNECTION_MONITOR } from "./workarounds/connection-monitor.ts";
 import { contentKeyOf } from "./workarounds/content-key.ts";
 import { firstRecord } from "./workarounds/first-record.ts";
 import { nearbyPeers } from "./workarounds/nearby-peers.ts";
@@ -32,6 +33,8 @@ export interface DhtNodeOptions {
   readonly networkKey: Uint8Array;
   readonly listen: readonly string[];
   readonly logger?: Logger;
+  /** Further services of libp2p, which use the connections of the DHT. */
+  readonly services?: ServiceFactoryMap;
   /** Takes the announcements that other nodes gossip. Without it, this node takes no part in that. */
   readonly onGossip?: (announcement: Uint8Array) => Reception;
 }
@@ -158,8 +161,10 @@ function createNode(options: DhtNodeOptions, handshakeTimeoutMs: number): Promis
       inboundUpgradeTimeout: handshakeTimeoutMs,
       dialTimeout: limits.dhtLookupMs,
     },
+    connectionMonitor: CONNECTION_MONITOR,
     datastore: new BoundedDatastore(limits.dhtEntriesMax),
     services: {
+      ...options.services,
       ownAddresses: confirmOwnAddresses(logger),
       identify: identify(),
       ping: ping(),

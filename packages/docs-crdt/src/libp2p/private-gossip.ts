@@ -1,0 +1,53 @@
+/** Keeps the invariant DY7 of SPEC.md. */
+import { hash } from "node:crypto";
+import type { GossipSub, GossipSubComponents } from "@libp2p/gossipsub";
+import type { PeerId } from "@aspenjs/api";
+import type { KeyId } from "../keys/key-id.ts";
+import type { EntryGossip, GossipListener } from "../ports/entry-gossip.ts";
+import { createGossipsub, DocumentGossip } from "./document-gossip.ts";
+
+/** With a protocol of its own, it can run next to another gossipsub in one node. */
+const PROTOCOL = "/aspen/document-gossip/1";
+/**
+ * Gossipsub sends no message to a peer below -50, and none of their ids. It reads the subscriptions of a peer above -80,
+ * which has to be so because a peer sends them once and may be admitted later.
+ */
+const OUTSIDER_SCORE = -60;
+
+/** All peers see the topics, and so they do not name the documents. */
+const hidden = (document: KeyId): string => hash("sha256", document);
+
+/** Gossip among some peers of a libp2p network. The others get no changes, and their messages are ignored. */
+export class PrivateDocumentGossip implements EntryGossip {
+  readonly #mayTakePart: (peerId: PeerId) => boolean;
+  #running: DocumentGossip | undefined;
+
+  /** @param mayTakePart whether a peer may read all documents. A change of the answer takes effect within seconds. */
+  constructor(mayTakePart: (peerId: PeerId) => boolean) {
+    this.#mayTakePart = mayTakePart;
+  }
+
+  /** The service of libp2p. Documents that are added while its node does not run do without gossip. */
+  readonly service = (components: GossipSubComponents): GossipSub => {
+    const appSpecificScore = (peerId: PeerId): number => (this.#mayTakePart(peerId) ? 0 : OUTSIDER_SCORE);
+    const service = createGossipsub(components, { appSpecificScore, appSpecificWeight: 1, behaviourPenaltyWeight: 0 });
+    return Object.assign(service, {
+      protocols: [PROTOCOL],
+      afterStart: () => void (this.#running = new DocumentGossip(service)),
+      beforeStop: () => void (this.#running = undefined),
+    });
+  };
+
+  join(document: KeyId, onMessage: GossipListener): () => void {
+    const listener: GossipListener = (message, from = "") => (this.#mayTakePart(from) ? onMessage(message, from) : "known");
+    return this.#running?.join(hidden(document), listener) ?? (() => {});
+  }
+
+  publish(document: KeyId, message: Uint8Array): void {
+    this.#running?.publish(hidden(document), message);
+  }
+
+  peersOf(document: KeyId): readonly PeerId[] {
+    return this.#running?.peersOf(hidden(document)).filter(this.#mayTakePart) ?? [];
+  }
+}
