@@ -368,6 +368,9 @@ importers:
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../transport
+      '@libp2p/gossipsub':
+        specifier: 17.1.1
+        version: 17.1.1
       '@noble/ciphers':
         specifier: 2.4.0
         version: 2.4.0
@@ -790,6 +793,9 @@ importers:
       '@aspenjs/discovery':
         specifier: workspace:^
         version: link:../../packages/discovery
+      '@aspenjs/docs-crdt':
+        specifier: workspace:^
+        version: link:../../packages/docs-crdt
       '@aspenjs/log-store':
         specifier: workspace:^
         version: link:../../packages/log-store

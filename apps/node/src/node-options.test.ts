@@ -40,7 +40,7 @@ test("by default a node listens on the loopback interface", () => {
     isTracing: false,
     config: NODE_CONFIG_DEFAULTS,
     driftBounds: { warnMs: 100, alertMs: 500 },
-    discovery: { isMdnsUsed: false },
+    discovery: { isMdnsUsed: false, isLibp2pMdnsUsed: false },
     bootstrap: undefined,
   });
 });
@@ -48,19 +48,23 @@ test("by default a node listens on the loopback interface", () => {
 test("discovery makes a new node join a cluster; founding-nodes lets it initialize one", () => {
   const bootstrapOf = (file: string) => optionsOf({}, file).bootstrap;
   expect(bootstrapOf("[discovery]\nmdns = true")).toEqual({ foundingNodeCount: undefined });
+  expect(bootstrapOf("[discovery]\nlibp2p-mdns = true")).toEqual({ foundingNodeCount: undefined });
   expect(bootstrapOf("[discovery]\nfounding-nodes = 3")).toEqual({ foundingNodeCount: 3 });
 });
 
-test("dht-peers and dht-gossip require an address in dht", () => {
+test("dht-peers, dht-gossip and document-gossip require an address in dht", () => {
   const section = '[discovery]\ndht = ["/ip4/0.0.0.0/tcp/7601"]\n';
   const peers = 'dht-peers = ["/ip4/10.0.0.7/tcp/7601"]';
   const { discovery, bootstrap } = optionsOf({}, section + peers);
-  const dht = { listen: ["/ip4/0.0.0.0/tcp/7601"], entrances: [], isGossipUsed: false };
+  const dht = { listen: ["/ip4/0.0.0.0/tcp/7601"], entrances: [], isGossipUsed: false, isDocumentGossipUsed: false };
   expect(discovery.dht).toEqual({ ...dht, entrances: ["/ip4/10.0.0.7/tcp/7601"] });
   expect(bootstrap).toEqual({ foundingNodeCount: undefined });
   expect(optionsOf({}, `${section}dht-gossip = true`).discovery.dht).toEqual({ ...dht, isGossipUsed: true });
   expect(() => optionsOf({}, `[discovery]\n${peers}`)).toThrow("aspen.toml:2:1: dht-peers requires an address in dht");
   expect(() => optionsOf({}, "[discovery]\ndht-gossip = true")).toThrow("dht-gossip requires an address in dht");
+  const documents = "[network]\ndocument-gossip = true";
+  expect(optionsOf({}, section + documents).discovery.dht).toEqual({ ...dht, isDocumentGossipUsed: true });
+  expect(() => optionsOf({}, documents)).toThrow("aspen.toml:2:1: document-gossip requires an address in dht");
 });
 
 test("every field of the node configuration has a setting", () => {

@@ -87,14 +87,16 @@ function listenAddressOf(text: string): string {
 }
 
 function discoveryOf(values: SettingValues): DiscoveryOptions {
-  const { mdns, peers, dnsNames, dnsServices, dnsServers, dht, dhtPeers = [], dhtGossip } = values;
+  const { mdns, peers, dnsNames, dnsServices, dnsServers, dht, dhtPeers = [] } = values;
+  const gossip = { isGossipUsed: values.dhtGossip, isDocumentGossipUsed: values.documentGossip };
   return {
     isMdnsUsed: mdns,
+    isLibp2pMdnsUsed: values.libp2pMdns,
     ...(peers === undefined ? {} : { peers }),
     ...(dnsNames === undefined ? {} : { dnsNames }),
     ...(dnsServices === undefined ? {} : { dnsServices }),
     ...(dnsServers === undefined ? {} : { dnsServers }),
-    ...(dht === undefined ? {} : { dht: { listen: dht, entrances: dhtPeers, isGossipUsed: dhtGossip } }),
+    ...(dht === undefined ? {} : { dht: { listen: dht, entrances: dhtPeers, ...gossip } }),
   };
 }
 
@@ -103,8 +105,8 @@ function driftBoundsOf({ clockDriftWarnMs, clockDriftAlertMs }: SettingValues): 
 }
 
 function bootstrapOf(values: SettingValues): NodeOptions["bootstrap"] {
-  const { mdns, peers, dnsNames, dnsServices, dht, foundingNodes } = values;
-  const isSearching = mdns || [peers, dnsNames, dnsServices, dht].some((source) => source !== undefined);
+  const { mdns, libp2pMdns, peers, dnsNames, dnsServices, dht, foundingNodes } = values;
+  const isSearching = mdns || libp2pMdns || [peers, dnsNames, dnsServices, dht].some((source) => source !== undefined);
   return isSearching || foundingNodes !== undefined ? { foundingNodeCount: foundingNodes } : undefined;
 }
 
@@ -135,11 +137,10 @@ function assertOneSecret({ values, origins }: Configuration): void {
 /** A node that uses the DHT must also serve it, because other nodes may know no other address. */
 function assertDhtAddress({ values, origins }: Configuration): void {
   if (values.dht !== undefined) return;
-  const refuse = (name: "dhtPeers" | "dhtGossip", flag: string): never => {
-    throw new AspenError("invalid_request", `${originText(origins[name])}: ${flag} requires an address in dht`);
-  };
-  if (values.dhtPeers !== undefined) refuse("dhtPeers", "dht-peers");
-  if (values.dhtGossip) refuse("dhtGossip", "dht-gossip");
+  for (const name of ["dhtPeers", "dhtGossip", "documentGossip"] as const) {
+    if (values[name] === undefined || values[name] === false) continue;
+    throw new AspenError("invalid_request", `${originText(origins[name])}: ${keyOf(name)} requires an address in dht`);
+  }
 }
 
 /** Checks settings that depend on each other. The error lists the ones that were set. */

@@ -194,7 +194,8 @@ describe("multicast DNS", () => {
 
 /** A clock whose other timers never fire. */
 function withTimersBelow(boundMs: number): Clock {
-  const setTimer: Clock["setTimer"] = (delayMs, callback) => (delayMs < boundMs ? fastClock.setTimer(delayMs, callback) : () => {});
+  const setTimer: Clock["setTimer"] = (delayMs, callback) =>
+    delayMs < boundMs ? fastClock.setTimer(delayMs, callback) : () => {};
   return { ...fastClock, setTimer };
 }
 

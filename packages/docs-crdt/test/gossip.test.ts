@@ -1,9 +1,10 @@
+import { AspenError } from "@aspenjs/api";
 import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { expect, test } from "vitest";
 import type { SharedDocument } from "../src/document/shared-document.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
-import type { EntryGossip, GossipVerdict } from "../src/ports/entry-gossip.ts";
+import type { EntryGossip, GossipListener, GossipVerdict } from "../src/ports/entry-gossip.ts";
 import { encodeMessage } from "../src/reconciliation/message.ts";
 import { DocumentSync } from "../src/sync/document-sync.ts";
 import { sampleEntry } from "./sample-documents.ts";
@@ -14,7 +15,7 @@ const network = createMemoryNetwork({ clock, random: new SeededRandom(1) });
 
 /** Delivers every message to all, except to a peer that is deaf. */
 class Gossip {
-  readonly listeners = new Map<string, (message: Uint8Array) => GossipVerdict>();
+  readonly listeners = new Map<string, GossipListener>();
   readonly verdicts: GossipVerdict[] = [];
   messageCount = 0;
   deaf = "";
@@ -29,7 +30,7 @@ class Gossip {
         this.messageCount += 1;
         clock.setTimer(1, () => {
           for (const [other, onMessage] of this.listeners) {
-            if (other !== name && other !== this.deaf) this.verdicts.push(onMessage(message));
+            if (other !== name && other !== this.deaf) this.verdicts.push(onMessage(message, name));
           }
         });
       },
@@ -85,4 +86,25 @@ test("DY5: a change goes to many peers in one message, and to those that missed 
   expect([receive?.(forged), receive?.(new Uint8Array(9)), receive?.(new Uint8Array(100_000))]).toEqual(
     Array.from({ length: 3 }, () => "invalid"),
   );
+});
+
+test("DY5: a copy without room takes no change by gossip", async () => {
+  const gossip = new Gossip();
+  const asked: string[] = [];
+  const admitEntries = (_byteLength: number, peer: string): void => {
+    asked.push(peer);
+    throw new AspenError("resource_exhausted", "no room");
+  };
+  const owner = createMemoryDocument();
+  const full = createMemoryDocument({
+    ticket: owner.createTicket(),
+    room: { admitEntries, admitWrite: async () => {} },
+  });
+  for (const [name, copy] of Object.entries({ owner, full })) {
+    const transport = network.createTransport(name, { gate: { mayConnect: () => true, mayUse: () => true } });
+    new DocumentSync({ transport, clock, random: new SeededRandom(1) }).add(copy, { gossip: gossip.of(name) });
+  }
+  await owner.put("key", "1");
+  await clock.advance(20);
+  expect([asked, gossip.verdicts, full.list()]).toEqual([["owner"], ["known"], []]);
 });

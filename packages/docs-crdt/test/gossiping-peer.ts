@@ -37,7 +37,7 @@ export async function createGossipingPeer(name: string, document: SharedDocument
 }
 
 /** Lets time pass for documents, and for libp2p, which has real clocks, until the condition holds. */
-export async function until(isTrue: () => boolean): Promise<void> {
+export async function until(isTrue: () => boolean | Promise<boolean>): Promise<void> {
   await vi.waitUntil(() => clock.advance(1_000).then(isTrue), WAIT);
 }
 

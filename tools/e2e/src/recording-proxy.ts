@@ -67,7 +67,7 @@ export class RecordingProxy {
   }
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = createServer().listen(0, HOST);
   await once(server, "listening");
   const port = portOf(server);

@@ -248,6 +248,12 @@ export const SETTINGS = {
     default: false,
     help: "find nodes on the local network by multicast DNS",
   },
+  libp2pMdns: {
+    kind: "switch",
+    section: "discovery",
+    default: false,
+    help: "find nodes by the multicast DNS of libp2p (_p2p._udp.local), where other libp2p programs find this node too",
+  },
   peers: {
     kind: "addresses",
     section: "discovery",
@@ -333,6 +339,12 @@ export const SETTINGS = {
     section: "network",
     default: false,
     help: "ask the router to forward the ports, and announce the public address",
+  },
+  documentGossip: {
+    kind: "switch",
+    section: "network",
+    default: false,
+    help: "send small changes of documents to members by gossipsub, over the connections of the DHT; requires dht",
   },
   proposalsMax: {
     ...COUNT,

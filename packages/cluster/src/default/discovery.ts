@@ -3,6 +3,7 @@ import { dataPaths } from "@aspenjs/data-directory";
 import { GossipDiscovery, SigningKey, StaticDiscovery, type ContentProviders, type PeerBook } from "@aspenjs/discovery";
 import { DnsDiscovery } from "@aspenjs/discovery/dns";
 import { PeerBookFile } from "@aspenjs/discovery/fs";
+import type { DhtNodeOptions } from "@aspenjs/discovery/libp2p";
 import { MdnsDiscovery } from "@aspenjs/discovery/mdns";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
@@ -13,6 +14,8 @@ import type { NodeDiscovery } from "../peers/known-peers.ts";
 export interface DiscoveryOptions {
   /** Finds nodes on the same network by multicast DNS. */
   readonly isMdnsUsed?: boolean;
+  /** Does so in the way of other programs of libp2p, which then find this node too. */
+  readonly isLibp2pMdnsUsed?: boolean;
   /** Multiaddrs that end with `/p2p/` and the peer id. */
   readonly peers?: readonly string[];
   /** Names with `dnsaddr` text records, and names of SRV records. */
@@ -22,7 +25,7 @@ export interface DiscoveryOptions {
   readonly dnsServers?: readonly string[];
   /** The DHT of this cluster. */
   readonly dht?: DhtOptions;
-  /** @deprecated Use `dht`. */
+  /** The earlier name of `dht`. */
   readonly hashTable?: DhtOptions;
 }
 
@@ -33,6 +36,8 @@ export interface DhtOptions {
   readonly entrances?: readonly string[];
   /** Sends new addresses to all nodes of the DHT at once. For more nodes than each can be connected to. */
   readonly isGossipUsed?: boolean;
+  /** Members send each other small changes of documents by gossipsub, over the connections of the DHT. */
+  readonly isDocumentGossipUsed?: boolean;
 }
 
 export interface DiscoveryContext {
@@ -64,8 +69,15 @@ export async function openDiscovery(options: DiscoveryOptions, context: Discover
   const gossip = new GossipDiscovery(signing);
   const sources: PeerDiscovery[] = [gossip, ...askedSources(options, context, book)];
   if (options.isMdnsUsed === true) sources.push(new MdnsDiscovery({ ...context, peerId }), ...mdnsForNewNodes(context));
+  if (options.isLibp2pMdnsUsed === true) {
+    const { Libp2pMdnsDiscovery } = await import("@aspenjs/discovery/libp2p-mdns");
+    sources.push(new Libp2pMdnsDiscovery({ ...context, peerId }));
+    context.logger.log("info", "using the multicast DNS of libp2p");
+  }
   const dhtOptions = options.dht ?? options.hashTable;
-  const dht = dhtOptions && (await dhtSource(dhtOptions, context, book));
+  const documentGossip = dhtOptions?.isDocumentGossipUsed === true ? await gossipOfMembers(context) : undefined;
+  const services = documentGossip === undefined ? {} : { documents: documentGossip.service };
+  const dht = dhtOptions && (await dhtSource({ ...dhtOptions, services }, context, book));
   if (dht !== undefined) sources.push(dht);
   const changeCluster = (clusterId: string): void => {
     signing.clusterId = clusterId;
@@ -75,7 +87,7 @@ export async function openDiscovery(options: DiscoveryOptions, context: Discover
     gossip.setOwnAddresses(transport.addresses);
   };
   const greet = (hearer: PeerId): void => gossip.greet(hearer);
-  return { book, sources, content: dht, dht, greet, changeCluster, close: () => file.close() };
+  return { book, sources, content: dht, dht, documentGossip, greet, changeCluster, close: () => file.close() };
 }
 
 /** New nodes search under the id that they derive from the secret, so members with another id answer there too. */
@@ -111,9 +123,16 @@ function askedSources(options: DiscoveryOptions, context: DiscoveryContext, book
   return sources;
 }
 
+/** The key of the DHT is not enough: a removed node has it too, and it outlasts a replaced secret until a restart. */
+async function gossipOfMembers({ directory, logger }: DiscoveryContext) {
+  const { PrivateDocumentGossip } = await import("@aspenjs/docs-crdt/gossipsub");
+  logger.log("info", "using gossip for changes of documents");
+  return new PrivateDocumentGossip((peerId) => directory.isMember(peerId));
+}
+
 /** Imported only when it is used: libp2p's DHT is as large as the rest of libp2p. */
 async function dhtSource(
-  { entrances = [], ...options }: DhtOptions,
+  { entrances = [], ...options }: DhtOptions & Pick<DhtNodeOptions, "services">,
   context: DiscoveryContext,
   book: PeerBook,
 ): Promise<PeerDiscovery & ContentProviders & NonNullable<NodeDiscovery["dht"]>> {

@@ -16,6 +16,7 @@ import type { BackgroundFaults } from "../background-faults.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
 import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
+import type { NodeDiscovery } from "../peers/known-peers.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { ReplicatedState } from "../replication/replicated-state.ts";
 import { documentRoom, exchangeWithinRoom } from "../space/document-space.ts";
@@ -34,6 +35,7 @@ import { KeyTransfers } from "./transfers/key-transfers.ts";
 export interface NodeDocumentsDeps extends Pick<DocumentTicketsDeps, "revoked" | "isLeading"> {
   readonly files: DocumentFiles;
   readonly space?: SpaceGuard;
+  readonly discovery?: Pick<NodeDiscovery, "documentGossip"> | undefined;
   /** Without it, values have up to 4 KiB. */
   readonly blobStore: BlobStore | undefined;
   readonly config: Pick<NodeConfig, "blobGraceMs" | "inlineValueBytesMax" | "valueBytesMax">;
@@ -340,7 +342,7 @@ export class NodeDocuments {
       const document = await files.open(documentId, { keys, wallMs: () => clock.wallMs(), ...values });
       this.#open.set(documentId, document);
       this.#keys.set(document, keys);
-      this.sync.add(document);
+      this.sync.add(document, { gossip: this.#deps.discovery?.documentGossip });
       this.#problems.delete(documentId);
       this.#covered.delete(documentId);
     } catch (error) {

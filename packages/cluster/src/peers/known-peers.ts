@@ -12,6 +12,7 @@ import {
   type Transport,
 } from "@aspenjs/api";
 import type { ContentProviders, PeerBook } from "@aspenjs/discovery";
+import type { EntryGossip } from "@aspenjs/docs-crdt";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import { settled } from "../service.ts";
@@ -22,6 +23,8 @@ export interface NodeDiscovery {
   readonly sources: readonly PeerDiscovery[];
   /** Where other nodes say which content they have. */
   readonly content?: ContentProviders | undefined;
+  /** Carries changes of documents to members, once the sources have started. */
+  readonly documentGossip?: EntryGossip | undefined;
   /** Sends a connected peer the addresses of others, if it may know them. */
   readonly greet: (peerId: PeerId) => void;
   /** Signs and checks announcements for another cluster from now on. */

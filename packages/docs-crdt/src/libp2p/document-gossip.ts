@@ -5,12 +5,13 @@ import {
   TopicValidatorResult,
   type GossipSub,
   type GossipSubComponents,
+  type GossipsubOpts,
 } from "@libp2p/gossipsub";
 import type { PeerId } from "@aspenjs/api";
 import { boundGossipFrames } from "@aspenjs/codec";
 import type { KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
-import type { EntryGossip, GossipVerdict } from "../ports/entry-gossip.ts";
+import type { EntryGossip, GossipListener, GossipVerdict } from "../ports/entry-gossip.ts";
 
 const BUFFER_BYTES_MAX = 1_048_576;
 /** Release 0.2.0 stops listening to a peer that sends a larger frame. */
@@ -30,6 +31,13 @@ const topicOf = (document: KeyId): string => `/aspen/documents/${document}/1`;
 
 /** Gossipsub as a service of libp2p, with bounds that suit documents. */
 export function documentGossipsub(): (components: GossipSubComponents) => GossipSub {
+  return (components) => createGossipsub(components, {});
+}
+
+export function createGossipsub(
+  components: GossipSubComponents,
+  scores: Partial<GossipsubOpts["scoreParams"]>,
+): GossipSub {
   const create = gossipsub({
     fallbackToFloodsub: false,
     // Entries are signed. So equal messages of two peers are one message.
@@ -40,11 +48,11 @@ export function documentGossipsub(): (components: GossipSubComponents) => Gossip
     // By default, the subscriptions of a peer to more than about 950 documents are ignored.
     maxTopicBytesPerPeer: limits.documentsMax * TOPIC_COST_BYTES_MAX,
     // By default, peers behind one IP address do not hear from each other when there are more than ten of them.
-    scoreParams: { IPColocationFactorWeight: 0 },
+    scoreParams: { IPColocationFactorWeight: 0, ...scores },
     // By default, a change is announced to a quarter of the peers at a time, and only three times: some never hear of it.
     gossipFactor: 1,
   });
-  return (components) => boundGossipFrames(create(components), SENT_FRAME_BYTES_MAX);
+  return boundGossipFrames(create(components), SENT_FRAME_BYTES_MAX);
 }
 
 export class DocumentGossip implements EntryGossip {
@@ -55,9 +63,12 @@ export class DocumentGossip implements EntryGossip {
     this.#service = service;
   }
 
-  join(document: KeyId, onMessage: (message: Uint8Array) => GossipVerdict): () => void {
+  join(document: KeyId, onMessage: GossipListener): () => void {
     const topic = topicOf(document);
-    this.#service.topicValidators.set(topic, (_peer, { data }) => RESULTS[onMessage(Uint8Array.from(data))]);
+    this.#service.topicValidators.set(
+      topic,
+      (peer, { data }) => RESULTS[onMessage(Uint8Array.from(data), String(peer))],
+    );
     this.#service.subscribe(topic);
     return () => {
       // A service that has stopped has left all topics, and throws.

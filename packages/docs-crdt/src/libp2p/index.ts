@@ -3,3 +3,4 @@
  * @packageDocumentation
  */
 export { DocumentGossip, documentGossipsub } from "./document-gossip.ts";
+export { PrivateDocumentGossip } from "./private-gossip.ts";

@@ -39,7 +39,8 @@ export class PrivateDocumentGossip implements EntryGossip {
   };
 
   join(document: KeyId, onMessage: GossipListener): () => void {
-    const listener: GossipListener = (message, from = "") => (this.#mayTakePart(from) ? onMessage(message, from) : "known");
+    const listener: GossipListener = (message, from = "") =>
+      this.#mayTakePart(from) ? onMessage(message, from) : "known";
     return this.#running?.join(hidden(document), listener) ?? (() => {});
   }
 

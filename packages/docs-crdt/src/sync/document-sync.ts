@@ -44,7 +44,7 @@ export interface DocumentSyncDeps {
 
 export interface SharingOptions {
   /** Takes small changes to many peers. All peers that take part in it can read them, without a ticket too. */
-  readonly gossip?: EntryGossip;
+  readonly gossip?: EntryGossip | undefined;
 }
 
 export class DocumentSync {

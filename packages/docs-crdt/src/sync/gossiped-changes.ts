@@ -1,6 +1,7 @@
 /** The changes of one document that travel by gossip. Keeps the invariant DY5 of SPEC.md. */
 import { AspenError, type Clock, type Logger, type PeerId } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import { acceptWithinRoom } from "../document/room.ts";
 import { isInScope } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { entryProblem } from "../entries/entry-check.ts";
@@ -32,7 +33,7 @@ export class GossipedChanges {
     this.#deps = deps;
     const { gossip, document } = deps;
     this.#position = document.replica.set.lastPosition;
-    this.#leave = gossip.join(document.id, (message) => this.#receive(message));
+    this.#leave = gossip.join(document.id, (message, from = "") => this.#receive(message, from));
   }
 
   /** @returns the peers that need not be told of these changes in another way */
@@ -70,29 +71,30 @@ export class GossipedChanges {
     return new Set(peers);
   }
 
-  #receive(message: Uint8Array): GossipVerdict {
+  #receive(message: Uint8Array, from: PeerId): GossipVerdict {
     if (message.byteLength > limits.gossipMessageBytesMax) return "invalid";
     if (!this.#mayReceive()) return "known";
     try {
-      return this.#accept(decodeMessage(message).entries.map(decodeEntry));
+      return this.#accept(decodeMessage(message).entries.map(decodeEntry), from);
     } catch (error) {
       if (error instanceof DecodeError) return "invalid";
-      this.#warn(error);
+      // Comparing copies reports a lack of room.
+      if (!AspenError.isCode(error, "resource_exhausted")) this.#warn(error);
       return "known";
     }
   }
 
-  #accept(entries: readonly SignedEntry[]): GossipVerdict {
-    const { replica } = this.#deps.document;
+  #accept(entries: readonly SignedEntry[], from: PeerId): GossipVerdict {
+    const { replica, room } = this.#deps.document;
     const { set, checker, prefixes, membership } = replica;
     const isForged = ({ entry }: SignedEntry): boolean =>
       entryProblem(checker, membership.document, entry) === "forged";
-    const covered = entries.filter(({ entry }) => isInScope(prefixes, entry));
+    const covered = entries.filter(({ entry }) => isInScope(prefixes, entry)).map(({ bytes }) => bytes);
     // This copy does not have the other keys, but the peers behind it may.
     const others = entries.filter(({ entry }) => !isInScope(prefixes, entry));
     const { lastPosition } = set;
     const forgedCount = replica.incoming.refusals.forged ?? 0;
-    replica.accept(covered.map(({ bytes }) => bytes));
+    acceptWithinRoom(replica, covered, (byteLength) => room?.admitEntries(byteLength, from));
     for (let position = lastPosition + 1; position <= set.lastPosition; position += 1) this.#received.add(position);
     void this.#flush();
     if ((replica.incoming.refusals.forged ?? 0) > forgedCount || others.some(isForged)) return "invalid";

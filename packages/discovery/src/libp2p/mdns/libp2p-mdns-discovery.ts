@@ -1,11 +1,10 @@
 /**
- * `@libp2p/mdns` as a source: finds programs of libp2p that use it, and is found by them. Its limits are in README.md;
- * nodes of Aspen use `MdnsDiscovery`.
+ * `@libp2p/mdns` as a source: finds programs of libp2p that use it, and is found by them. Its limits are in README.md.
  */
 import { start, stop, type Logger as Libp2pLogger, type PeerDiscovery as Libp2pSource } from "@libp2p/interface";
 import { mdns, type MulticastDNSComponents } from "@libp2p/mdns";
 import { multiaddr, type Multiaddr } from "@multiformats/multiaddr";
-import type { Clock, FoundPeer, Logger, PeerDiscovery, PeerId } from "@aspenjs/api";
+import { limitedLogger, type Clock, type FoundPeer, type Logger, type PeerDiscovery, type PeerId } from "@aspenjs/api";
 import { limits } from "../../limits.ts";
 import { formatPeerAddress, isAddress, ownAddresses } from "../../peer-address.ts";
 import { RateLimit } from "../../rate-limit.ts";
@@ -31,22 +30,34 @@ export class Libp2pMdnsDiscovery implements PeerDiscovery {
 
   constructor(options: Libp2pMdnsOptions) {
     this.#options = options;
-    const { clock, logger, serviceName, port, periodMs = limits.libp2pMdnsPeriodMs } = options;
+    const { clock, serviceName = "_p2p._udp.local", port = 5_353, periodMs = limits.libp2pMdnsPeriodMs } = options;
     this.#received = new RateLimit(clock, limits.multicastBurstMax, limits.multicastPeriodMs);
+    // It reports every malformed message on the network as an error.
+    const logger = limitedLogger({ ...options, linesPerSecondMax: 1 });
     const addressManager = { getAddresses: () => [...this.#addresses] };
     const components = { addressManager, logger: { forComponent: () => libp2pLogger(logger) } };
-    const names = {
-      ...(serviceName === undefined ? {} : { serviceTag: serviceName }),
-      ...(port === undefined ? {} : { port }),
-    };
     // It uses nothing else of the address manager.
-    this.#source = mdns({ interval: periodMs, ...names })(components as unknown as MulticastDNSComponents);
+    this.#source = mdns({ interval: periodMs, serviceTag: serviceName, port })(
+      components as unknown as MulticastDNSComponents,
+    );
     this.#source.addEventListener("peer", ({ detail }) => this.#report(detail.id.toString(), detail.multiaddrs));
   }
 
   async start(onFound: (peer: FoundPeer) => void): Promise<void> {
     this.#onFound = onFound;
     await start(this.#source);
+    // `multicast-dns` lists the network interfaces in a timer, where a failure would end the process.
+    const { mdns: socket } = this.#source as Libp2pSource & {
+      mdns: { update(): void; emit(...event: unknown[]): void };
+    };
+    const update = socket.update.bind(socket);
+    socket.update = () => {
+      try {
+        update();
+      } catch (error) {
+        socket.emit("warning", error);
+      }
+    };
   }
 
   /** Other programs learn of new addresses when they ask the next time. */
