@@ -1,5 +1,5 @@
+import { assert, AssertionFailure, unreachable } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
-import { assert, AssertionFailure, unreachable } from "./errors/assert.ts";
 import { limits } from "./limits.ts";
 import { compareLogIds, isSameLogId, LOG_ID_ZERO } from "./log/log-id.ts";
 import { compareNodeIds, isNodeId } from "./membership/node-record.ts";

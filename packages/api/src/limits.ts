@@ -1,4 +1,4 @@
-import { assert } from "./errors/assert.ts";
+import { assert } from "@aspenjs/runtime";
 
 /** The limits of the public interface. A call that exceeds one fails with a typed error; no value is clamped. */
 export const limits = {

@@ -1,4 +1,4 @@
-import { createVirtualClock } from "../src/deterministic/virtual-clock.ts";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import type { KeyValueStore } from "../src/key-value-store.ts";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import type { KeyValueStoreSubject } from "../src/testing/key-value-store-subject.ts";

@@ -1,6 +1,5 @@
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
-import { AspenError } from "../src/errors/aspen-error.ts";
-import type { ErrorCode } from "../src/errors/error-code.ts";
 import type { KeyValueStore } from "../src/key-value-store.ts";
 import { failingCases } from "../src/testing/acceptance-case.ts";
 import { keyValueStoreCases } from "../src/testing/key-value-store-cases.ts";

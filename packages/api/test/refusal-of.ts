@@ -1,5 +1,4 @@
-import { AspenError } from "../src/errors/aspen-error.ts";
-import type { ErrorCode } from "../src/errors/error-code.ts";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 
 /** The `AspenError` that the call throws; `undefined` when it succeeds. Rethrows any other error. */
 export function refusalOf(call: () => unknown): AspenError | undefined {

@@ -1,6 +1,6 @@
+import { AspenError } from "@aspenjs/runtime";
 import type { CallOptions } from "../call-options.ts";
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
-import { AspenError } from "../errors/aspen-error.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
 import { limits } from "../limits.ts";
 import type { LargeValueStore } from "./large-value-store.ts";

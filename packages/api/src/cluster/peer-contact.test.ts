@@ -1,5 +1,5 @@
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
-import { AspenError } from "../errors/aspen-error.ts";
 import { contactOfFailure } from "./peer-contact.ts";
 
 function systemError(code: string): Error {

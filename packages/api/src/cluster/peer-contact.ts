@@ -1,4 +1,4 @@
-import { AspenError } from "../errors/aspen-error.ts";
+import { AspenError } from "@aspenjs/runtime";
 
 /**
  * The result of contacting a peer:

@@ -1,4 +1,4 @@
-import { AspenError } from "../errors/aspen-error.ts";
+import { AspenError } from "@aspenjs/runtime";
 import { utf8ByteLength } from "../entries/key.ts";
 
 export const DOCUMENT_NAME_BYTES_MAX = 128;

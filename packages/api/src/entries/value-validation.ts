@@ -1,4 +1,4 @@
-import { AspenError } from "../errors/aspen-error.ts";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import type { KeyValuePair } from "./key-value-entry.ts";
 import { assertUserKey } from "./key.ts";

@@ -1,5 +1,5 @@
+import { AspenError } from "@aspenjs/runtime";
 import { utf8ByteLength } from "../entries/key.ts";
-import { AspenError } from "../errors/aspen-error.ts";
 import { limits } from "../limits.ts";
 import { assertProgressEvery } from "../watches/watch-validation.ts";
 import type { LogSubscriptionRequest } from "./log-subscription.ts";

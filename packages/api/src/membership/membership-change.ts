@@ -1,4 +1,4 @@
-import { AspenError } from "../errors/aspen-error.ts";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 import { findNodeRecord, isMember, isVoter, memberIds, type Membership } from "./membership.ts";
 import { type NodeRecord, compareNodeIds, type NodeId } from "./node-record.ts";

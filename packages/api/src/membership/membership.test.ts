@@ -1,5 +1,5 @@
+import { AssertionFailure } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
-import { AssertionFailure } from "../errors/assert.ts";
 import {
   assertMembership,
   findNodeRecord,

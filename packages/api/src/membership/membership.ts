@@ -1,4 +1,4 @@
-import { assert } from "../errors/assert.ts";
+import { assert } from "@aspenjs/runtime";
 import { compareNodeIds, isNodeId, type NodeId, type NodeRecord } from "./node-record.ts";
 
 /**

@@ -1,5 +1,5 @@
+import { AspenError } from "@aspenjs/runtime";
 import { utf8ByteLength } from "../entries/key.ts";
-import { AspenError } from "../errors/aspen-error.ts";
 import { limits } from "../limits.ts";
 
 /** An integer from 1 to 2^53 - 1 that identifies a node permanently. Printed in decimal digits. */

@@ -1,8 +1,8 @@
+import { AspenError } from "@aspenjs/runtime";
 import { assertKeyRange, isKeyInRange } from "../entries/key-range.ts";
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
 import { assertUserKey, utf8ByteLength } from "../entries/key.ts";
 import { assertItemCount } from "../entries/value-validation.ts";
-import { AspenError } from "../errors/aspen-error.ts";
 import type { LeaseId } from "../leases/lease.ts";
 import { limits } from "../limits.ts";
 import { decodeContinuation } from "./continuation.ts";

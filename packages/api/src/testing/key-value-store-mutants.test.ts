@@ -2,10 +2,10 @@
  * Tests the acceptance suite itself. Each mutant is a store with one realistic fault, and the named case must fail on
  * it. The store without a fault must pass all cases.
  */
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { mutantSubject, testMutants, type StoreMutant } from "../../test/mutant-store.ts";
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
-import { AspenError } from "../errors/aspen-error.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
 import { limits } from "../limits.ts";
 import type { ScanResult } from "../reads/read.ts";

@@ -1,7 +1,6 @@
 import { fail, ok } from "node:assert/strict";
 import { inspect } from "node:util";
-import { AspenError } from "../errors/aspen-error.ts";
-import type { ErrorCode } from "../errors/error-code.ts";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 
 /** Keeps the message short when the result holds megabytes. */
 const SHOWN_RESULT = { maxArrayLength: 10, maxStringLength: 200 };

@@ -1,8 +1,8 @@
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { collected } from "../../test/collected.ts";
 import { everything, set } from "../../test/store-requests.ts";
 import { storeWithScan } from "../../test/store-with-scan.ts";
-import { AspenError } from "../errors/aspen-error.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import type { ScanRequest } from "../reads/read.ts";

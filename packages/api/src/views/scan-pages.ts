@@ -1,7 +1,6 @@
+import { abandonedError, AspenError, assert } from "@aspenjs/runtime";
 import type { CallOptions } from "../call-options.ts";
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
-import { abandonedError, AspenError } from "../errors/aspen-error.ts";
-import { assert } from "../errors/assert.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
 import { limits } from "../limits.ts";
 import { assertScanLimit } from "../reads/read-validation.ts";

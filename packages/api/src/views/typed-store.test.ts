@@ -1,9 +1,8 @@
+import { AspenError, AssertionFailure } from "@aspenjs/runtime";
 import { describe, expect, expectTypeOf, test } from "vitest";
 import { collected } from "../../test/collected.ts";
 import { bytes as toBytes, everything, set } from "../../test/store-requests.ts";
 import { treeSchema, type Tree } from "../../test/tree-schema.ts";
-import { AspenError } from "../errors/aspen-error.ts";
-import { AssertionFailure } from "../errors/assert.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { json } from "./codecs/json-codec.ts";

@@ -9,12 +9,10 @@
  * AV4  A watch ends at a revision with an unreadable value. The error's details name the revision.
  * AV5  Large values are read whole, up to `largeValuesBytesMax` in a call or a revision.
  */
+import { AspenError, assert, AssertionFailure, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
 import { blobReaderOf, withWholeValues } from "../blobs/whole-values.ts";
 import type { CallOptions } from "../call-options.ts";
 import type { KeyValueEntry, Revision } from "../entries/key-value-entry.ts";
-import { AspenError, type ErrorDetails } from "../errors/aspen-error.ts";
-import { assert, AssertionFailure } from "../errors/assert.ts";
-import type { ErrorCode } from "../errors/error-code.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
 import type { LeaseBinding } from "../leases/lease.ts";
 import type { GetMultiRequest, GetMultiResult, GetRequest, GetResult, ScanRequest, ScanResult } from "../reads/read.ts";

@@ -1,4 +1,4 @@
-import { concatBytes } from "@aspenjs/runtime";
+import { AspenError, concatBytes } from "@aspenjs/runtime";
 import type {
   GetStreamRequest,
   LargeValueStore,
@@ -9,7 +9,6 @@ import type {
   ValueStream,
 } from "../blobs/large-value-store.ts";
 import { blobReaderOf } from "../blobs/whole-values.ts";
-import { AspenError } from "../errors/aspen-error.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
 
 const NO_BYTES = new Uint8Array();

@@ -1,6 +1,6 @@
+import { AspenError } from "@aspenjs/runtime";
 import { assertKeyRange, isKeyInRange } from "../entries/key-range.ts";
 import { assertUserKey } from "../entries/key.ts";
-import { AspenError } from "../errors/aspen-error.ts";
 import { limits } from "../limits.ts";
 import type { WatchFilter, WatchRequest } from "./watch.ts";
 

@@ -1,6 +1,6 @@
+import { AssertionFailure } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { codeOf } from "../../test/refusal-of.ts";
-import { AssertionFailure } from "../errors/assert.ts";
 import { addsData, assertWriteCommand, filterCommand, mapCommand, mapResult, reachOfWrite } from "./any-command.ts";
 import type { TransactionOperation } from "./transaction.ts";
 import type { WriteCommand, WriteResult } from "./write-command.ts";

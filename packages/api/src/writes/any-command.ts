@@ -1,6 +1,6 @@
 /** What the layers above do with a command or result of any kind. All of it follows from `definitions.ts`. */
+import { assert } from "@aspenjs/runtime";
 import type { KeyRange } from "../entries/key-range.ts";
-import { assert } from "../errors/assert.ts";
 import { commandDefinition, commandFields, resultFields, type FieldText } from "./definitions.ts";
 import { HIDDEN, type FieldMap, type HidingMap, type ValueUse } from "./field-scope.ts";
 import type { WriteCommand, WriteResult } from "./write-command.ts";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
+import { AssertionFailure } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { refusalOf } from "../../test/refusal-of.ts";
-import { AssertionFailure } from "../errors/assert.ts";
 import { limits } from "../limits.ts";
 import { assertTransaction } from "./definitions.ts";
 import type { Compare, TransactionCommand, TransactionOperation } from "./transaction.ts";

@@ -1,5 +1,5 @@
+import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
-import { AspenError } from "../errors/aspen-error.ts";
 import { WRITE_REFUSALS, writeRefusalError, type WriteRefusal } from "./write-refusal.ts";
 
 test.each<[WriteRefusal, string, boolean]>([

@@ -1,5 +1,4 @@
-import { AspenError } from "../errors/aspen-error.ts";
-import type { ErrorCode } from "../errors/error-code.ts";
+import { AspenError, type ErrorCode } from "@aspenjs/runtime";
 
 /**
  * Why the state machine refused a valid command. Only the state machine can decide this, since it depends on the state.

@@ -1,6 +1,6 @@
+import { AssertionFailure } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { codeOf } from "../../test/refusal-of.ts";
-import { AssertionFailure } from "../errors/assert.ts";
 import { limits } from "../limits.ts";
 import type { WriteCommand } from "./write-command.ts";
 import { assertWriteCommand } from "./any-command.ts";

@@ -1,7 +1,7 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
 import fc from "fast-check";
-import { AspenError } from "../../src/errors/aspen-error.ts";
+import { AspenError } from "@aspenjs/runtime";
 import { decodeContinuation, encodeContinuation, type Continuation } from "../../src/reads/continuation.ts";
 
 export const target = defineTarget<Continuation>({

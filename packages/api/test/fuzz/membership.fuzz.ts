@@ -1,6 +1,6 @@
 import { defineTarget } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
-import { AspenError } from "../../src/errors/aspen-error.ts";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../src/limits.ts";
 import { findNodeRecord, memberIds, membershipProblem, type Membership } from "../../src/membership/membership.ts";
 import { type NodeRecord, assertNodeRecord } from "../../src/membership/node-record.ts";

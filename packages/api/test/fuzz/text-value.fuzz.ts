@@ -1,5 +1,5 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
-import { AspenError } from "../../src/errors/aspen-error.ts";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../src/limits.ts";
 import { decodeText, encodeText } from "../../src/views/codecs/text-codec.ts";
 

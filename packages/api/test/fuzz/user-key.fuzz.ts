@@ -1,7 +1,7 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
+import { AspenError } from "@aspenjs/runtime";
 import { assertUserKey, compareKeys, utf8ByteLength } from "../../src/entries/key.ts";
-import { AspenError } from "../../src/errors/aspen-error.ts";
 import { limits } from "../../src/limits.ts";
 
 export const target = defineTarget<string>({

@@ -1,7 +1,7 @@
 import { ok } from "node:assert/strict";
+import { AspenError } from "@aspenjs/runtime";
 import type { ClusterController, PromoteLearnerOptions } from "../../cluster/cluster-controller.ts";
 import type { ClusterState } from "../../cluster/cluster-state.ts";
-import { AspenError } from "../../errors/aspen-error.ts";
 import { isMember, type Membership } from "../../membership/membership.ts";
 import type { NodeRecord, NodeId } from "../../membership/node-record.ts";
 

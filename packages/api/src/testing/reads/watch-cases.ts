@@ -1,5 +1,5 @@
 import { deepEqual, equal, ok, rejects } from "node:assert/strict";
-import { AspenError } from "../../errors/aspen-error.ts";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../../limits.ts";
 import type { KeyChange, Watch, WatchBatch, WatchFilter } from "../../watches/watch.ts";
 import { bytes, setAll, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";

@@ -1,9 +1,9 @@
 /** Stores with faults in range deletions and in getMulti. The named case of the acceptance suite must fail on each. */
+import { AspenError } from "@aspenjs/runtime";
 import { describe } from "vitest";
 import { testMutants, type StoreMutant } from "../../../test/mutant-store.ts";
 import type { KeyRange } from "../../entries/key-range.ts";
 import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
-import { AspenError } from "../../errors/aspen-error.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { limits } from "../../limits.ts";
 import type { WriteCommand, WriteResult } from "../../writes/write-command.ts";

@@ -1,8 +1,8 @@
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, expectTypeOf, test } from "vitest";
 import { refusalOf } from "../../../test/refusal-of.ts";
 import { bytes as toBytes } from "../../../test/store-requests.ts";
 import { treeSchema, type Tree } from "../../../test/tree-schema.ts";
-import { AspenError } from "../../errors/aspen-error.ts";
 import { bytes, type Codec } from "./codec.ts";
 import { json, type JsonValue } from "./json-codec.ts";
 import type { StandardSchema } from "./standard-schema.ts";

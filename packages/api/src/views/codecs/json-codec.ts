@@ -1,5 +1,4 @@
-import { AspenError, type ErrorDetails } from "../../errors/aspen-error.ts";
-import type { ErrorCode } from "../../errors/error-code.ts";
+import { AspenError, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
 import type { Codec } from "./codec.ts";
 import type { StandardIssue, StandardSchema, StandardSchemaOutput } from "./standard-schema.ts";
 import { decodeText, encodeText } from "./text-codec.ts";

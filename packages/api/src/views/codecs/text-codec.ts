@@ -1,4 +1,4 @@
-import { AspenError } from "../../errors/aspen-error.ts";
+import { AspenError } from "@aspenjs/runtime";
 import type { Codec } from "./codec.ts";
 
 const textEncoder = new TextEncoder();

@@ -1,5 +1,5 @@
+import { AspenError } from "@aspenjs/runtime";
 import { utf8ByteLength } from "../../entries/key.ts";
-import { AspenError } from "../../errors/aspen-error.ts";
 import { limits } from "../../limits.ts";
 
 /** Ends the prefix of every namespace, so that `a` does not include `ab`. Also separates the parts of a path. */

@@ -1,6 +1,5 @@
-import { statfs } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile, makeDirectory } from "@aspenjs/api/fs";
+import { availableBytes as freeBytes, ifPresent, makeDirectory } from "@aspenjs/runtime/fs";
 import { FileLock } from "@aspenjs/state-machine/sqlite";
 import { dataPaths } from "../../data-paths.ts";
 import { limits } from "../../limits.ts";
@@ -20,20 +19,6 @@ export async function lockDataDirectory(directory: string): Promise<FileLock> {
 /** The free disk space for a user that is not root. Parts of the directory may be on disks of their own: the fullest counts. */
 export async function availableBytes(directory: string): Promise<number> {
   const { log, state, blobs, documents } = dataPaths(directory);
-  const parts = await Promise.all([log, state, blobs, documents].map(freeBytesIfPresent));
+  const parts = await Promise.all([log, state, blobs, documents].map((part) => ifPresent(freeBytes(part))));
   return Math.min(await freeBytes(directory), ...parts.filter((bytes) => bytes !== undefined));
-}
-
-async function freeBytesIfPresent(directory: string): Promise<number | undefined> {
-  try {
-    return await freeBytes(directory);
-  } catch (error) {
-    if (isMissingFile(error)) return undefined;
-    throw error;
-  }
-}
-
-async function freeBytes(directory: string): Promise<number> {
-  const { bavail, bsize } = await statfs(directory);
-  return bavail * bsize;
 }
