@@ -19,8 +19,7 @@ export const BUNDLE_OPTIONS = {
   platform: "node",
   target: "node22.18",
   conditions: [SOURCE_CONDITION],
-  // Ink loads the tools for developers only if they are installed.
-  external: [...INSTALLED_PACKAGES, "react-devtools-core"],
+  external: INSTALLED_PACKAGES,
   // Fault points are for simulations.
   define: { "globalThis.aspenFaultPoint": "undefined" },
   // Names stay as they are, so that stacks can be read.

@@ -5,8 +5,8 @@ import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { INSTALLED_PACKAGES } from "./bundle-options.ts";
 
 const OWN_PLACE = /\b(__dirname|__filename|import\.meta\.(url|dirname|filename))\b/;
-/** Commander names its place in comments, Ink reads files only for developers, and Yoga has its WebAssembly inline. */
-const SELF_CONTAINED = /node_modules\/(commander|ink|yoga-layout)\/(?!node_modules)/;
+/** Commander names its place in comments. */
+const SELF_CONTAINED = /node_modules\/commander\/(?!node_modules)/;
 
 /** What would fail only when an installed program reaches it, in words. */
 export function bundleProblems({ outputs }: Metafile, dependencies: readonly string[]): string[] {

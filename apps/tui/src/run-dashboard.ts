@@ -17,7 +17,7 @@ import { leadershipOf } from "./state/cluster-view.ts";
 import { initialModel } from "./state/dashboard-model.ts";
 import { appearanceOf } from "./terminal/appearance.ts";
 import { editContent } from "./terminal/editor.ts";
-import { openTerminal, type TerminalHandle } from "./terminal/open-terminal.ts";
+import { openTerminal } from "./terminal/open-terminal.ts";
 
 export interface DashboardOptions {
   /** The text of a client ticket. Without a ticket, the usual places are searched. */
@@ -36,19 +36,12 @@ export async function runDashboard({ ticket, ticketFile, isAscii = false }: Dash
   await find();
   const clock = createSystemClock();
   const quitting = Promise.withResolvers<void>();
-  const opened = Promise.withResolvers<TerminalHandle>();
-  const lend = async (use: () => Promise<void>): Promise<void> => (await opened.promise).lend(use);
+
   const host: Host = {
     clock,
     workingDirectory,
     upDirectory: await findUpDirectory(workingDirectory, ticketFile),
-    edit: async (content, fileName) => {
-      let edited = content;
-      await lend(async () => {
-        edited = await editContent({ variables, content, fileName });
-      });
-      return edited;
-    },
+    edit: (content, fileName) => terminal.lend(() => editContent({ variables, content, fileName })),
     createFile: (path, content) => createPrivateFile(resolve(workingDirectory, path), content),
   };
   const link = new ClusterLink({
@@ -65,19 +58,16 @@ export async function runDashboard({ ticket, ticketFile, isAscii = false }: Dash
     cluster: link,
     host,
     onQuit: quitting.resolve,
-    onRedraw: () => void lend(async () => {}),
+    onRedraw: () => terminal.redraw(),
   });
-  const terminal = openTerminal(
-    {
-      subscribe: dashboard.subscribe,
-      frame: dashboard.frame,
-      onPress: (press) => dashboard.dispatch({ kind: "pressed", press }),
-      onPaste: (text) => dashboard.dispatch({ kind: "pasted", text }),
-      onResize: (width, height) => dashboard.dispatch({ kind: "resized", columns: width, rows: height }),
-    },
-    quitting.resolve,
-  );
-  opened.resolve(terminal);
+  const terminal = openTerminal({
+    subscribe: dashboard.subscribe,
+    frame: dashboard.frame,
+    onPress: (press) => dashboard.dispatch({ kind: "pressed", press }),
+    onPaste: (text) => dashboard.dispatch({ kind: "pasted", text }),
+    onResize: (width, height) => dashboard.dispatch({ kind: "resized", columns: width, rows: height }),
+    onEnd: quitting.resolve,
+  });
   // The report of a bug must not be lost with the screen.
   process.once("uncaughtException", quitting.reject);
   link.start();
@@ -86,7 +76,7 @@ export async function runDashboard({ ticket, ticketFile, isAscii = false }: Dash
     await quitting.promise;
   } finally {
     dashboard.stop();
-    await terminal.close();
+    terminal.close();
   }
   await link.stop();
 }

@@ -13,7 +13,7 @@ const MEMORY_FLAGS = ["--optimize-for-size", "--max-lazy", "--no-opt", "--no-mag
 export async function startDashboard(options: DashboardOptions): Promise<void> {
   assertTerminal();
   for (const flag of MEMORY_FLAGS) setFlagsFromString(flag);
-  const { runDashboard } = await withProductionModules(() => import("./run-dashboard.ts"));
+  const { runDashboard } = await import("./run-dashboard.ts");
   await runDashboard(options);
 }
 
@@ -23,16 +23,4 @@ function assertTerminal(): void {
     throw new UsageError('the dashboard needs a terminal; for scripts there is "aspen cluster status -o json"');
   }
   if (env["TERM"] === "dumb") throw new UsageError("this terminal cannot move its cursor (TERM=dumb)");
-}
-
-/** React is much slower unless this variable is set while it is loaded. Programs that are started later do not get it. */
-async function withProductionModules<Modules>(load: () => Promise<Modules>): Promise<Modules> {
-  const { NODE_ENV: before } = process.env;
-  process.env["NODE_ENV"] = "production";
-  try {
-    return await load();
-  } finally {
-    if (before === undefined) delete process.env["NODE_ENV"];
-    else process.env["NODE_ENV"] = before;
-  }
 }

@@ -1,0 +1,73 @@
+/** Divides what a terminal sends into keys and pasted text. */
+import type { KeyPress } from "../state/key-press.ts";
+
+interface InputListener {
+  readonly onPress: (press: KeyPress) => void;
+  readonly onPaste: (text: string) => void;
+}
+
+/**
+ * Pasted text, the sequence of a key, or one character. There are no bindings with Alt, for which the terminal sends
+ * Escape and then the key.
+ */
+const NEXT = /^(?:\u001b\[200~(?<pasted>.*?)\u001b\[201~|\u001b(?:\[\[?|O)(?<number>\d*)[\d;]*(?<last>[$@-~])|.)/su;
+const OPEN_PASTE = /^\u001b\[200~(?!.*\u001b\[201~)/s;
+const OPEN_SEQUENCE = /^\u001b(?:(?:\[\[?|O)[\d;]*)?$/;
+/** If nothing follows within this time, the user has pressed Escape. */
+const SEQUENCE_MS = 20;
+
+/** By the last letter of a sequence, or by its number. Terminals differ in what they send for Home and End. */
+const SEQUENCES: Readonly<Record<string, KeyPress>> = {
+  ...{ A: "up", B: "down", C: "right", D: "left", H: "home", F: "end", Z: "shift-tab" },
+  ...{ 1: "home", 3: "delete", 4: "end", 5: "pageup", 6: "pagedown", 7: "home", 8: "end" },
+};
+const CONTROLS: Readonly<Record<string, KeyPress>> = {
+  "\r": "enter",
+  "\n": "enter",
+  "\t": "tab",
+  "\u0008": "backspace",
+  "\u007f": "backspace",
+  "\u001b": "esc",
+};
+
+export class InputReader {
+  readonly #listener: InputListener;
+  #unread = "";
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(listener: InputListener) {
+    this.#listener = listener;
+  }
+
+  /** What is typed quickly arrives together, and a sequence may arrive in parts. */
+  read(text: string): void {
+    clearTimeout(this.#timer);
+    this.#unread += text;
+    while (this.#unread !== "" && !OPEN_PASTE.test(this.#unread)) {
+      if (OPEN_SEQUENCE.test(this.#unread)) {
+        this.#timer = setTimeout(() => this.#takeRest(), SEQUENCE_MS).unref();
+        return;
+      }
+      this.#takeNext();
+    }
+  }
+
+  #takeRest(): void {
+    while (this.#unread !== "") this.#takeNext();
+  }
+
+  #takeNext(): void {
+    const { 0: text = "", groups: { pasted, number = "", last } = {} } = NEXT.exec(this.#unread) ?? {};
+    this.#unread = this.#unread.slice(text.length);
+    if (pasted !== undefined) return this.#listener.onPaste(pasted);
+    // The Linux console sends F1 to F5 as "[[A" to "[[E".
+    if (text.includes("[[")) return;
+    const press = last === undefined ? pressOf(text) : SEQUENCES["~$^".includes(last) ? number : last];
+    if (press !== undefined) this.#listener.onPress(press);
+  }
+}
+
+function pressOf(character: string): KeyPress {
+  const code = character.codePointAt(0) ?? 0;
+  return CONTROLS[character] ?? (code < 0x20 ? `ctrl-${String.fromCharCode(code + 0x60)}` : character);
+}
