@@ -2,6 +2,8 @@
 import { decodeBase64, decodeText } from "@aspenjs/operator";
 import { NOT_UTF8 } from "../record-line.ts";
 
+export const NOT_JSON = "the object is not valid JSON; check its quotes, commas and backslashes";
+
 export type Fields = Readonly<Record<string, unknown>>;
 
 export function fieldsOf(object: Uint8Array, reviver?: (name: string, value: unknown) => unknown): Fields | string {
@@ -11,7 +13,7 @@ export function fieldsOf(object: Uint8Array, reviver?: (name: string, value: unk
     return JSON.parse(text, reviver) as Fields;
   } catch (error) {
     if (error instanceof RangeError) return "the object is nested too deeply";
-    if (error instanceof SyntaxError) return "the object is not valid JSON; check its quotes, commas and backslashes";
+    if (error instanceof SyntaxError) return NOT_JSON;
     throw error;
   }
 }

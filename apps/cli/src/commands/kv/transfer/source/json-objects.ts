@@ -2,8 +2,10 @@
  * Finds the objects that are records in a JSON text of any size and layout: on lines of their own, over several lines, in
  * an array, or in an array inside an object.
  */
+import { Tokenizer, TokenizerError, TokenType, type ParsedTokenInfo } from "@streamparser/json";
 import type { RecordOutcome } from "../record-line.ts";
-import { badOutcome, type ImportRecord, type RecordPlace } from "./import-record.ts";
+import { badOutcome, type ImportRecord } from "./import-record.ts";
+import { NOT_JSON } from "./json-fields.ts";
 
 /** The brackets around the records: none, those of a list, or those of the list `kvs` inside an object. */
 export type Enclosure = "" | "[" | "{[";
@@ -25,187 +27,141 @@ interface ObjectOptions {
 
 /** The fields around the records are a few numbers. */
 const ENVELOPE_BYTES_MAX = 65_536;
-const [TAB, LINE_FEED, RETURN, SPACE] = [0x09, 0x0a, 0x0d, 0x20];
-const [QUOTE, BACKSLASH, COMMA] = [0x22, 0x5c, 0x2c];
-const [OPEN_OBJECT, CLOSE_OBJECT, OPEN_LIST, CLOSE_LIST] = [0x7b, 0x7d, 0x5b, 0x5d];
+const [TAB, LINE_FEED, RETURN, SPACE, UNDERSCORE, DELETE] = [0x09, 0x0a, 0x0d, 0x20, 0x5f, 0x7f];
+const CUT = "the file is incomplete: it ends inside a JSON object or list";
 
 export async function* jsonObjectRecords(
   chunks: AsyncIterable<Uint8Array>,
-  { enclosure, objectBytesMax, reader }: ObjectOptions,
+  options: ObjectOptions,
 ): AsyncGenerator<ImportRecord, void, void> {
-  const scanner = new ObjectScanner(enclosure);
-  let pieces: Uint8Array[] = [];
-  let pieceBytes = 0;
-  let offset = 0;
+  const finder = new ObjectFinder(options);
   for await (const chunk of chunks) {
-    let next = scanner.next(chunk, 0);
-    for (; next.kind === "object" || next.kind === "envelope"; next = scanner.next(chunk, next.end)) {
-      const place = { line: scanner.objectLine, lastLine: scanner.line, endOffset: offset + next.end };
-      if (next.kind === "envelope") {
-        yield* recordsAt({ ...place, line: scanner.line }, reader.envelope?.(next.text) ?? []);
-        continue;
-      }
-      const tail = chunk.subarray(next.start, next.end);
-      const object = pieces.length === 0 ? tail : Buffer.concat([...pieces, tail]);
-      [pieces, pieceBytes] = [[], 0];
-      yield* recordsAt(place, reader.object(object));
-    }
-    const place = { line: scanner.line, lastLine: scanner.line, byteLength: 0, endOffset: offset };
-    if (next.kind === "stray") {
-      yield { ...place, outcome: badOutcome(strayText(chunk.subarray(next.start, next.start + 20))) };
-      return;
-    }
-    if (next.start !== undefined) {
-      pieces.push(chunk.subarray(next.start));
-      pieceBytes += chunk.byteLength - next.start;
-    }
-    if (pieceBytes > objectBytesMax) {
-      const reason = `the object that starts here has no end within ${objectBytesMax} bytes`;
-      yield { ...place, line: scanner.objectLine, outcome: badOutcome(reason) };
-      return;
-    }
-    offset += chunk.byteLength;
+    const canContinue = finder.read(chunk);
+    yield* finder.records.splice(0);
+    if (!canContinue) return;
   }
-  const cut = badOutcome("the file is incomplete: it ends inside a JSON object or list");
-  const place = { line: scanner.line, lastLine: scanner.line, endOffset: offset };
-  yield* recordsAt(place, scanner.isOpen ? [cut] : (reader.end?.() ?? []));
+  finder.end();
+  yield* finder.records;
 }
 
-function recordsAt(
-  place: Omit<RecordPlace, "byteLength">,
-  outcomes: readonly RecordOutcome[],
-): readonly ImportRecord[] {
-  return outcomes.map((outcome) => {
-    const byteLength =
-      outcome.kind === "pair" ? Buffer.byteLength(outcome.pair.key) + outcome.pair.value.byteLength : 0;
-    return { ...place, byteLength, outcome };
-  });
-}
-
-function strayText(bytes: Uint8Array): string {
-  const text =
-    Buffer.from(bytes)
-      .toString()
-      .split(/[\r\n]/)[0] ?? "";
-  return `expected a JSON object, not ${JSON.stringify(text)}`;
-}
-
-type Found =
-  /** The object ends in this chunk. It may have started in an earlier one; then `start` is 0. */
-  | { readonly kind: "object"; readonly start: number; readonly end: number }
-  /** The object around a list of records ends in this chunk. */
-  | { readonly kind: "envelope"; readonly text: Uint8Array; readonly end: number }
-  /** Text between the records. */
-  | { readonly kind: "stray"; readonly start: number }
-  /** The chunk is read. `start` is that of an object which has not ended. */
-  | { readonly kind: "end"; readonly start: number | undefined };
-
-/** Follows brackets and strings only. Whether an object is valid JSON is for its parser to say. */
-class ObjectScanner {
-  readonly #enclosure: Enclosure;
+/** The tokens only say where objects start and end. The reader gets their bytes, so no number is rounded. */
+class ObjectFinder {
+  readonly records: ImportRecord[] = [];
+  readonly #options: ObjectOptions;
+  readonly #tokenizer = new Tokenizer();
+  #place: "outside" | "envelope" | "list" | "record" = "outside";
+  /** The open brackets of the record or envelope. */
+  #depth = 0;
+  #lastString: unknown;
   #line = 1;
   #objectLine = 1;
-  #depth = 0;
-  /** The depth at which the object opened, or something inside the enclosure that has no records. */
-  #objectDepth: number | undefined;
-  #skippedDepth: number | undefined;
-  #isInString = false;
-  #isEscaped = false;
-  #isAfterReturn = false;
-  /** The object around the records so far, without them. */
-  #envelope: number[] = [];
+  #lastByte = 0;
+  /** The bytes from `#cutOffset` on. */
+  #uncut: Uint8Array[] = [];
+  #cutOffset = 0;
+  /** The envelope up to the start of its list. */
+  readonly #envelope: Uint8Array[] = [];
 
-  constructor(enclosure: Enclosure) {
-    this.#enclosure = enclosure;
+  constructor(options: ObjectOptions) {
+    this.#options = options;
+    this.#tokenizer.onToken = (token) => (this.#isInObject ? this.#takeInObject(token) : this.#takeBetween(token));
   }
 
-  get line(): number {
-    return this.#line;
+  /** @returns false if nothing behind the chunk can be read */
+  read(chunk: Uint8Array): boolean {
+    this.#uncut.push(chunk);
+    try {
+      this.#tokenize(chunk);
+    } catch (error) {
+      if (!(error instanceof TokenizerError)) throw error;
+      if (this.#isInObject) this.#add([badOutcome(NOT_JSON)], this.#objectLine);
+      else this.#add([this.#stray()]);
+      return false;
+    }
+    const max = this.#place === "envelope" ? ENVELOPE_BYTES_MAX : this.#options.objectBytesMax;
+    if ([...this.#envelope, ...this.#uncut].reduce((sum, piece) => sum + piece.byteLength, 0) <= max) return true;
+    this.#add([badOutcome(`the object that starts here has no end within ${max} bytes`)], this.#objectLine);
+    return false;
   }
 
-  /** Where the last object started. */
-  get objectLine(): number {
-    return this.#objectLine;
+  end(): void {
+    if (this.#place !== "outside") this.#add([badOutcome(CUT)]);
+    else if (Buffer.concat(this.#uncut).toString().trim() !== "") this.#add([this.#stray()]);
+    else this.#add(this.#options.reader.end?.() ?? []);
   }
 
-  get isOpen(): boolean {
-    return this.#depth > 0 || this.#isInString;
+  get #isInObject(): boolean {
+    return this.#place === "record" || this.#place === "envelope";
   }
 
-  next(chunk: Uint8Array, from: number): Found {
-    let start = this.#objectDepth === undefined ? undefined : 0;
-    for (let at = from; at < chunk.length; at += 1) {
+  /** Passes one line at a time, in printable ASCII. What is wrong with other bytes in a string is for the reader to say. */
+  #tokenize(chunk: Uint8Array): void {
+    const ascii = new Uint8Array(chunk);
+    let start = 0;
+    for (let at = 0; at < chunk.length; at += 1) {
       const byte = chunk[at] ?? 0;
-      if (byte === LINE_FEED || byte === RETURN) {
-        if (byte === RETURN || !this.#isAfterReturn) this.#line += 1;
-        this.#isAfterReturn = byte === RETURN;
-        continue;
-      }
-      this.#isAfterReturn = false;
-      if (this.#isOfEnvelope(byte) && this.#envelope.push(byte) > ENVELOPE_BYTES_MAX) {
-        return { kind: "stray", start: at };
-      }
-      if (this.#isInString) {
-        if (this.#isEscaped) this.#isEscaped = false;
-        else if (byte === BACKSLASH) this.#isEscaped = true;
-        else if (byte === QUOTE) this.#isInString = false;
-        continue;
-      }
-      if (byte === SPACE || byte === TAB || byte === COMMA) continue;
-      if (byte === OPEN_OBJECT || byte === OPEN_LIST) {
-        const opened = this.#open(byte);
-        if (opened === "stray") return { kind: "stray", start: at };
-        if (opened === "record") start = at;
-        this.#depth += 1;
-      } else if (byte === CLOSE_OBJECT || byte === CLOSE_LIST) {
-        if (this.#depth === 0) return { kind: "stray", start: at };
-        this.#depth -= 1;
-        if (this.#depth === this.#skippedDepth) this.#skippedDepth = undefined;
-        if (this.#depth === 0 && this.#enclosure === "{[") {
-          return { kind: "envelope", text: Uint8Array.from(this.#envelope.splice(0)), end: at + 1 };
-        }
-        if (this.#depth === this.#objectDepth) {
-          this.#objectDepth = undefined;
-          return { kind: "object", start: start ?? 0, end: at + 1 };
-        }
-      } else {
-        if (this.#isBetweenRecords) return { kind: "stray", start: at };
-        this.#isInString = byte === QUOTE;
-      }
+      if (byte >= SPACE && byte <= DELETE) continue;
+      const isLineEnd = byte === LINE_FEED || byte === RETURN;
+      ascii[at] = isLineEnd || byte === TAB ? SPACE : UNDERSCORE;
+      if (!isLineEnd) continue;
+      this.#tokenizer.write(ascii.subarray(start, at + 1));
+      start = at + 1;
+      if (byte === RETURN || (chunk[at - 1] ?? this.#lastByte) !== RETURN) this.#line += 1;
     }
-    return { kind: "end", start };
+    this.#tokenizer.write(ascii.subarray(start));
+    this.#lastByte = chunk.at(-1) ?? this.#lastByte;
   }
 
-  /** Whether only records and commas may follow here. Outside the list, an enclosing object may hold anything. */
-  get #isBetweenRecords(): boolean {
-    if (this.#objectDepth !== undefined || this.#skippedDepth !== undefined) return false;
-    return this.#depth === 0 || this.#depth === this.#enclosure.length;
-  }
-
-  #isOfEnvelope(byte: number): boolean {
-    if (this.#objectDepth !== undefined || this.#enclosure !== "{[") return false;
-    if (this.#depth === 0) return byte === OPEN_OBJECT;
-    return !this.#isBetweenRecords || byte === CLOSE_LIST;
-  }
-
-  /** After the bracket of a list. */
-  get #isListOfRecords(): boolean {
-    return /"kvs"\s*:\s*\[$/.test(Buffer.from(this.#envelope.slice(-64)).toString("latin1"));
-  }
-
-  #open(byte: number): "record" | "stray" | "other" {
-    if (this.#objectDepth !== undefined || this.#skippedDepth !== undefined) return "other";
-    if (this.#depth === this.#enclosure.length) {
-      if (byte !== OPEN_OBJECT) return "stray";
-      this.#objectDepth = this.#depth;
+  #takeBetween({ token, offset }: ParsedTokenInfo): void {
+    const { enclosure } = this.#options;
+    const isInList = this.#place === "list";
+    if (token === TokenType.LEFT_BRACE && (isInList || enclosure !== "[")) {
+      this.#place = isInList || enclosure === "" ? "record" : "envelope";
       this.#objectLine = this.#line;
-      return "record";
+    } else if (token === TokenType.LEFT_BRACKET && !isInList && enclosure === "[") this.#place = "list";
+    else if (token === TokenType.RIGHT_BRACKET && isInList) this.#place = enclosure === "[" ? "outside" : "envelope";
+    else if (token !== TokenType.COMMA) throw new TokenizerError("not an object");
+    this.#depth = 1;
+    this.#cut(this.#isInObject ? offset : offset + 1);
+  }
+
+  #takeInObject({ token, value, offset }: ParsedTokenInfo): void {
+    const { enclosure, reader } = this.#options;
+    if (token === TokenType.STRING) this.#lastString = value;
+    if (token === TokenType.LEFT_BRACE || token === TokenType.LEFT_BRACKET) this.#depth += 1;
+    if (token === TokenType.RIGHT_BRACE || token === TokenType.RIGHT_BRACKET) this.#depth -= 1;
+    if (this.#place === "record") {
+      if (this.#depth > 0) return;
+      this.#place = enclosure === "" ? "outside" : "list";
+      this.#add(reader.object(this.#cut(offset + 1)), this.#objectLine);
+    } else if (this.#depth === 0) {
+      this.#place = "outside";
+      const envelope = Buffer.concat([...this.#envelope.splice(0), this.#cut(offset + 1)]);
+      this.#add(reader.envelope?.(envelope) ?? []);
+    } else if (this.#depth === 2 && token === TokenType.LEFT_BRACKET && this.#lastString === "kvs") {
+      this.#place = "list";
+      this.#envelope.push(new Uint8Array(this.#cut(offset + 1)));
     }
-    if (byte === this.#enclosure.charCodeAt(this.#depth) && (this.#depth === 0 || this.#isListOfRecords)) {
-      return "other";
+  }
+
+  /** Takes the bytes up to this offset. */
+  #cut(offset: number): Uint8Array {
+    const bytes = (this.#uncut.length === 1 ? this.#uncut[0] : undefined) ?? Buffer.concat(this.#uncut);
+    const byteLength = offset - this.#cutOffset;
+    [this.#uncut, this.#cutOffset] = [[bytes.subarray(byteLength)], offset];
+    return bytes.subarray(0, byteLength);
+  }
+
+  #add(outcomes: readonly RecordOutcome[], line = this.#line): void {
+    for (const outcome of outcomes) {
+      const byteLength =
+        outcome.kind === "pair" ? Buffer.byteLength(outcome.pair.key) + outcome.pair.value.byteLength : 0;
+      this.records.push({ line, lastLine: this.#line, endOffset: this.#cutOffset, byteLength, outcome });
     }
-    if (this.#depth === 0) return "stray";
-    this.#skippedDepth = this.#depth;
-    return "other";
+  }
+
+  #stray(): RecordOutcome {
+    const [text] = /\S[^\r\n]{0,19}/u.exec(Buffer.concat(this.#uncut).toString()) ?? [""];
+    return badOutcome(`expected a JSON object, not ${JSON.stringify(text)}`);
   }
 }
