@@ -1,91 +1,78 @@
 import { deepEqual, equal } from "node:assert/strict";
-import type { AcceptanceCase } from "@aspenjs/api/testing";
 import { GROUP_BYTES } from "../blake3/blake3.ts";
 import { addCollection } from "../collections/collections.ts";
 import type { BlobStore } from "../store/blob-store.ts";
-import type { BlobStoreSubject } from "./blob-store-subject.ts";
+import { test } from "./blob-store-subject.ts";
 import { refusal } from "./refusal.ts";
 import { sampleContent } from "./sample-content.ts";
 
 const hashesOf = (store: BlobStore): readonly string[] => store.list().map(({ hash }) => hash);
 
-export const protectionCases: readonly AcceptanceCase<BlobStoreSubject>[] = [
-  {
-    name: "tags are set, listed by prefix, renamed and deleted",
-    async run(subject) {
-      const store = await subject.open();
-      const { hash } = await store.add(sampleContent(9), { tag: "b/2" });
-      const reference = { hash, format: "raw" } as const;
-      await store.tags.set("a", reference);
-      await store.tags.set("b/1", reference);
-      deepEqual(
-        store.tags.list({ prefix: "b/" }).map(({ name }) => name),
-        ["b/1", "b/2"],
-      );
-      deepEqual(store.tags.list({ after: "a", limit: 1 }), [{ name: "b/1", reference }]);
-      await store.tags.rename("a", "c");
-      deepEqual([store.tags.get("a"), store.tags.get("c")], [undefined, reference]);
-      await refusal(store.tags.rename("c", "b/1"), "conflict");
-      await store.tags.delete("c");
-      await refusal(store.tags.delete("c"), "not_found");
-      await refusal(store.tags.set("", reference), "invalid_request");
-      await refusal(store.tags.set("d", { hash: "0".repeat(64), format: "raw" }), "not_found");
-    },
-  },
-  {
-    name: "WG1, WG2, WS2: tags, holds, references and sequences protect; everything else is removed",
-    async run(subject) {
-      const referenced = new Set<string>();
-      const references = (): { hash: string; format: "raw" }[] =>
-        [...referenced].map((hash) => ({ hash, format: "raw" }));
-      const store = await subject.open({ graceMs: 0, references });
-      const add = async (seed: number, options = {}): Promise<string> =>
-        (await store.add(sampleContent(2 * GROUP_BYTES, seed), options)).hash;
-      const hold = store.hold();
-      const [tagged, held, named, child, lost] = [
-        await add(1, { tag: "kept" }),
-        await add(2, { hold }),
-        await add(3),
-        await add(4),
-        await add(5),
-      ];
-      referenced.add(named);
-      const collection = await addCollection(store, [{ name: "child", hash: child }], { tag: "collection" });
-      const planned = await store.collectGarbage({ isDryRun: true });
-      deepEqual([planned.removedBlobs, hashesOf(store).includes(lost)], [1, true]);
-      const report = await store.collectGarbage();
-      deepEqual(report, { removedBlobs: 1, removedBytes: 2 * GROUP_BYTES, keptBlobs: 6 });
-      for (const hash of [tagged, held, named, child, collection.hash]) await store.read(hash);
-      await refusal(store.read(lost), "not_found");
-      hold.release();
-      referenced.clear();
-      await store.tags.delete("collection");
-      await store.collectGarbage();
-      deepEqual(hashesOf(store), [tagged]);
-    },
-  },
-  {
-    name: "a protected blob cannot be deleted, any other can at once",
-    async run(subject) {
-      const store = await subject.open({ graceMs: 1_000_000 });
-      const { hash } = await store.add(sampleContent(3 * GROUP_BYTES), { tag: "kept" });
-      await refusal(store.delete(hash), "conflict");
-      await store.tags.delete("kept");
-      await store.delete(hash);
-      equal(store.status(hash).kind, "absent");
-    },
-  },
-  {
-    name: "a blob can be read to its end after it was deleted",
-    async run(subject) {
-      const store = await subject.open();
-      const bytes = sampleContent(40 * GROUP_BYTES);
-      const { hash } = await store.add(bytes);
-      const stream = store.stream(hash);
-      let readBytes = (await stream.next()).value?.byteLength ?? 0;
-      await store.delete(hash);
-      for await (const piece of stream) readBytes += piece.byteLength;
-      equal(readBytes, bytes.byteLength);
-    },
-  },
+export const protectionCases = [
+  test("tags are set, listed by prefix, renamed and deleted", async (subject) => {
+    const store = await subject.open();
+    const { hash } = await store.add(sampleContent(9), { tag: "b/2" });
+    const reference = { hash, format: "raw" } as const;
+    await store.tags.set("a", reference);
+    await store.tags.set("b/1", reference);
+    deepEqual(
+      store.tags.list({ prefix: "b/" }).map(({ name }) => name),
+      ["b/1", "b/2"],
+    );
+    deepEqual(store.tags.list({ after: "a", limit: 1 }), [{ name: "b/1", reference }]);
+    await store.tags.rename("a", "c");
+    deepEqual([store.tags.get("a"), store.tags.get("c")], [undefined, reference]);
+    await refusal(store.tags.rename("c", "b/1"), "conflict");
+    await store.tags.delete("c");
+    await refusal(store.tags.delete("c"), "not_found");
+    await refusal(store.tags.set("", reference), "invalid_request");
+    await refusal(store.tags.set("d", { hash: "0".repeat(64), format: "raw" }), "not_found");
+  }),
+  test("WG1, WG2, WS2: tags, holds, references and sequences protect; everything else is removed", async (subject) => {
+    const referenced = new Set<string>();
+    const references = (): { hash: string; format: "raw" }[] =>
+      [...referenced].map((hash) => ({ hash, format: "raw" }));
+    const store = await subject.open({ graceMs: 0, references });
+    const add = async (seed: number, options = {}): Promise<string> =>
+      (await store.add(sampleContent(2 * GROUP_BYTES, seed), options)).hash;
+    const hold = store.hold();
+    const [tagged, held, named, child, lost] = [
+      await add(1, { tag: "kept" }),
+      await add(2, { hold }),
+      await add(3),
+      await add(4),
+      await add(5),
+    ];
+    referenced.add(named);
+    const collection = await addCollection(store, [{ name: "child", hash: child }], { tag: "collection" });
+    const planned = await store.collectGarbage({ isDryRun: true });
+    deepEqual([planned.removedBlobs, hashesOf(store).includes(lost)], [1, true]);
+    const report = await store.collectGarbage();
+    deepEqual(report, { removedBlobs: 1, removedBytes: 2 * GROUP_BYTES, keptBlobs: 6 });
+    for (const hash of [tagged, held, named, child, collection.hash]) await store.read(hash);
+    await refusal(store.read(lost), "not_found");
+    hold.release();
+    referenced.clear();
+    await store.tags.delete("collection");
+    await store.collectGarbage();
+    deepEqual(hashesOf(store), [tagged]);
+  }),
+  test("a protected blob cannot be deleted, any other can at once", async (subject) => {
+    const store = await subject.open({ graceMs: 1_000_000 });
+    const { hash } = await store.add(sampleContent(3 * GROUP_BYTES), { tag: "kept" });
+    await refusal(store.delete(hash), "conflict");
+    await store.tags.delete("kept");
+    await store.delete(hash);
+    equal(store.status(hash).kind, "absent");
+  }),
+  test("a blob can be read to its end after it was deleted", async (subject) => {
+    const store = await subject.open();
+    const bytes = sampleContent(40 * GROUP_BYTES);
+    const { hash } = await store.add(bytes);
+    const stream = store.stream(hash);
+    let readBytes = (await stream.next()).value?.byteLength ?? 0;
+    await store.delete(hash);
+    for await (const piece of stream) readBytes += piece.byteLength;
+    equal(readBytes, bytes.byteLength);
+  }),
 ];

@@ -1,4 +1,5 @@
 import type { LogStore } from "@aspenjs/api";
+import type { AcceptanceCase } from "@aspenjs/api/testing";
 
 /** An implementation, as the acceptance suite uses it. */
 export interface LogStoreSubject {
@@ -6,4 +7,12 @@ export interface LogStoreSubject {
   open(): Promise<LogStore>;
   /** Closes the store that was opened last, and opens its disk again. */
   reopen(): Promise<LogStore>;
+}
+
+/** A case that starts with an empty store. */
+export function test(
+  name: string,
+  run: (store: LogStore, reopen: () => Promise<LogStore>) => Promise<void>,
+): AcceptanceCase<LogStoreSubject> {
+  return { name, run: async (subject) => run(await subject.open(), () => subject.reopen()) };
 }
