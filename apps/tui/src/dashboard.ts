@@ -216,7 +216,7 @@ export class Dashboard {
 
   #resources(signal: AbortSignal): Resources {
     const { cluster, host } = this.#deps;
-    return { cluster, host, signal };
+    return { cluster, host, signal, options: { deadlineMs: limits.callDeadlineMs, signal } };
   }
 
   #showProblem(problem: Error): void {

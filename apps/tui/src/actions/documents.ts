@@ -1,11 +1,8 @@
 /** Creates, shares and removes documents, and controls imports of keys. */
 import { DOCUMENT_ACCESSES, type DocumentStatus } from "@aspenjs/api";
 import { parseDuration, printable, UsageError } from "@aspenjs/operator";
-import { limits } from "../limits.ts";
 import type { Dialog } from "../state/dialog.ts";
 import { codeLines } from "../view/qr-code.ts";
-
-const deadlineMs = limits.callDeadlineMs;
 
 export function createDocumentDialog(): Dialog {
   return {
@@ -19,16 +16,15 @@ export function createDocumentDialog(): Dialog {
       const what = ticket.trim() === "" ? "a new document" : "a copy of the document of the ticket";
       return { lines: [`Every node gets ${what}, under the name ${printable(name)}.`] };
     },
-    act: async ({ name = "", ticket = "" }, { cluster, signal }) => {
+    act: async ({ name = "", ticket = "" }, { cluster, options }) => {
       const given = ticket.replaceAll(/\s/g, "");
-      const options = { deadlineMs, signal, ...(given === "" ? {} : { ticket: given }) };
-      await cluster.client.documents.create(name, options);
+      await cluster.client.documents.create(name, given === "" ? options : { ...options, ticket: given });
       return { kind: "done", text: `${printable(name)} is created` };
     },
   };
 }
 
-export function shareDocumentDialog(name: string): Dialog {
+export function shareDocumentDialog({ name }: DocumentStatus): Dialog {
   return {
     title: "Share a document",
     fields: [
@@ -46,10 +42,10 @@ export function shareDocumentDialog(name: string): Dialog {
         ],
       };
     },
-    act: async (values, { cluster, signal }) => {
+    act: async (values, { cluster, options }) => {
       const { grant, ttlMs } = requestOf(values);
-      const options = { grants: [grant], deadlineMs, signal, ...(ttlMs === undefined ? {} : { ttlMs }) };
-      const ticket = await cluster.client.documents.open(name).createTicket(options);
+      const request = { ...options, grants: [grant], ...(ttlMs === undefined ? {} : { ttlMs }) };
+      const ticket = await cluster.client.documents.open(name).createTicket(request);
       const notes = ["Keep it secret. On another machine: aspen doc join notes.aspendoc TICKET"];
       return {
         kind: "page",
@@ -68,7 +64,7 @@ function requestOf({ access = "", prefix = "", ttl = "" }: Readonly<Record<strin
   };
 }
 
-export function removeDocumentDialog(name: string): Dialog {
+export function removeDocumentDialog({ name }: DocumentStatus): Dialog {
   return {
     title: "Remove a document",
     review: () => ({
@@ -78,8 +74,8 @@ export function removeDocumentDialog(name: string): Dialog {
       ],
       proof: name,
     }),
-    act: async (_values, { cluster, signal }) => {
-      await cluster.client.documents.remove(name, { deadlineMs, signal });
+    act: async (_values, { cluster, options }) => {
+      await cluster.client.documents.remove(name, options);
       return { kind: "done", text: `${printable(name)} is removed` };
     },
   };
@@ -97,8 +93,8 @@ export function toggleImportDialog({ name, imported }: DocumentStatus): Dialog {
         ],
       };
     },
-    act: async (_values, { cluster, signal }) => {
-      await cluster.client.documents.change(name, { isEnabled }, { deadlineMs, signal });
+    act: async (_values, { cluster, options }) => {
+      await cluster.client.documents.change(name, { isEnabled }, options);
       return { kind: "done", text: `the import from ${printable(name)} is ${isEnabled ? "enabled" : "disabled"}` };
     },
   };

@@ -1,7 +1,14 @@
 /** Changes of keys. None of them overwrites a change that the user has not seen. */
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { AspenError, type KeyRange, type LeaseBinding, type Revision, type TransactionCommand } from "@aspenjs/api";
+import {
+  AspenError,
+  type CallOptions,
+  type KeyRange,
+  type LeaseBinding,
+  type Revision,
+  type TransactionCommand,
+} from "@aspenjs/api";
 import {
   decodeText,
   encodeText,
@@ -14,8 +21,6 @@ import {
 import type { Resources, ClusterClient } from "../cluster/resources.ts";
 import { limits } from "../limits.ts";
 import type { ActionContext, Dialog } from "../state/dialog.ts";
-
-const deadlineMs = limits.callDeadlineMs;
 
 export function createKeyDialog(folder: string): Dialog {
   const ttlOf = (text = ""): number | undefined => (text.trim() === "" ? undefined : parseDuration(text.trim()));
@@ -31,11 +36,11 @@ export function createKeyDialog(folder: string): Dialog {
       const time = ttlOf(ttl) === undefined ? "" : `, for ${ttl}`;
       return { lines: [`Creates ${key} with ${encodeText(value).byteLength} bytes${time}, unless it exists.`] };
     },
-    act: async ({ key = "", value = "", ttl }, { cluster, signal }) => {
+    act: async ({ key = "", value = "", ttl }, { cluster, options }) => {
       const ttlMs = ttlOf(ttl);
       const binding = ttlMs === undefined ? {} : { ttlMs };
       const change = { key, value: encodeText(value), binding, expected: 0 };
-      if (await setIfUnchanged(cluster.client, change, signal)) return { kind: "done", text: `${key} is created` };
+      if (await setIfUnchanged(cluster.client, change, options)) return { kind: "done", text: `${key} is created` };
       throw new AspenError("conflict", `${key} exists already; press e to edit it`);
     },
   };
@@ -45,12 +50,9 @@ export function deleteKeyDialog(key: string, modRevision: Revision): Dialog {
   return {
     title: "Delete a key",
     review: () => ({ lines: [`Deletes ${key} if it is still as you see it, at revision ${modRevision}.`] }),
-    act: async (_values, { cluster, signal }) => {
+    act: async (_values, { cluster, options }) => {
       const expected = { kind: "modRevision", modRevision } as const;
-      const result = await cluster.client.store.write(
-        { kind: "compareAndDelete", key, expected },
-        { deadlineMs, signal },
-      );
+      const result = await cluster.client.store.write({ kind: "compareAndDelete", key, expected }, options);
       if (result.outcome === "ok") return { kind: "done", text: `${key} is deleted` };
       if (result.actual === undefined) return { kind: "done", text: `${key} was deleted before` };
       throw new AspenError("conflict", `${key} has changed meanwhile, and was not deleted; look at it again`);
@@ -61,8 +63,8 @@ export function deleteKeyDialog(key: string, modRevision: Revision): Dialog {
 /** Shows how many keys there are, and deletes them all. */
 export function deleteFolderDialog(prefix: string): Dialog {
   const range: KeyRange = { kind: "prefix", prefix };
-  const count = async ({ cluster, signal }: Resources): Promise<number> => {
-    const page = await cluster.client.store.scan({ range, limit: 0 }, { deadlineMs, signal });
+  const count = async ({ cluster, options }: Resources): Promise<number> => {
+    const page = await cluster.client.store.scan({ range, limit: 0 }, options);
     return page.count;
   };
   return {
@@ -83,22 +85,22 @@ export function deleteFolderDialog(prefix: string): Dialog {
     },
     act: async (_values, context) => {
       if ((await count(context)) > limits.deleteAtOnceKeys) return deleteInParts(range, context);
-      const { cluster, signal } = context;
-      const { deletedCount } = await cluster.client.store.write({ kind: "deleteRange", range }, { deadlineMs, signal });
+      const { cluster, options } = context;
+      const { deletedCount } = await cluster.client.store.write({ kind: "deleteRange", range }, options);
       return deletedText(deletedCount);
     },
   };
 }
 
-async function deleteInParts(range: KeyRange, { cluster, signal, report }: ActionContext) {
+async function deleteInParts(range: KeyRange, { cluster, options, report }: ActionContext) {
   const { store } = cluster.client;
   let deleted = 0;
   for (;;) {
-    const page = await store.scan({ range, limit: limits.deletePartKeys, keysOnly: true }, { deadlineMs, signal });
+    const page = await store.scan({ range, limit: limits.deletePartKeys, keysOnly: true }, options);
     const [first, last] = [page.entries[0], page.entries.at(-1)];
     if (first === undefined || last === undefined) return deletedText(deleted);
     const part = { kind: "range", start: first.key, end: `${last.key}\u0000` } as const;
-    const result = await store.write({ kind: "deleteRange", range: part }, { deadlineMs, signal });
+    const result = await store.write({ kind: "deleteRange", range: part }, options);
     deleted += result.deletedCount;
     report(`${formatCount(deleted)} keys are deleted`);
   }
@@ -114,9 +116,9 @@ export type EditOutcome =
   | { readonly kind: "conflict"; readonly dialog: Dialog };
 
 /** Opens the value in the user's editor, and saves it if the key has not changed meanwhile. */
-export async function editKey(key: string, { cluster, host, signal }: Resources): Promise<EditOutcome> {
+export async function editKey(key: string, { cluster, host, options }: Resources): Promise<EditOutcome> {
   const { store } = cluster.client;
-  const [entry] = (await store.getMulti({ keys: [key], omitLargeValues: true }, { deadlineMs, signal })).entries;
+  const [entry] = (await store.getMulti({ keys: [key], omitLargeValues: true }, options)).entries;
   if (entry === undefined) return { kind: "gone" };
   if (entry.blob !== undefined && entry.blob.byteLength > limits.editedFileBytesMax) {
     const size = formatBytes(entry.blob.byteLength);
@@ -125,10 +127,10 @@ export async function editKey(key: string, { cluster, host, signal }: Resources)
       `the value has ${size}; "aspen kv get KEY --file FILE" writes it to a file`,
     );
   }
-  const before = entry.blob === undefined ? entry.value : await store.readBlob(entry.blob, { deadlineMs, signal });
+  const before = entry.blob === undefined ? entry.value : await store.readBlob(entry.blob, options);
   const value = withoutAddedLineEnd(before, await host.edit(before, key));
   if (Buffer.from(value).equals(before)) return { kind: "unchanged" };
-  if (await setKeepingLease(cluster.client, { entry, value }, signal)) return { kind: "saved" };
+  if (await setKeepingLease(cluster.client, { entry, value }, options)) return { kind: "saved" };
   const path = await host.createFile(join(tmpdir(), `aspen-edit-${host.clock.wallMs()}`), value);
   return { kind: "conflict", dialog: overwriteDialog(key, value, path) };
 }
@@ -137,10 +139,8 @@ function overwriteDialog(key: string, value: Uint8Array, path: string): Dialog {
   let present: CheckedEntry | undefined;
   return {
     title: "The key has changed while you edited it",
-    review: async (_values, { cluster, signal }) => {
-      [present] = (
-        await cluster.client.store.getMulti({ keys: [key], omitLargeValues: true }, { deadlineMs, signal })
-      ).entries;
+    review: async (_values, { cluster, options }) => {
+      [present] = (await cluster.client.store.getMulti({ keys: [key], omitLargeValues: true }, options)).entries;
       const state = present === undefined ? "was deleted" : `is at revision ${present.modRevision} now`;
       return {
         lines: [
@@ -149,11 +149,11 @@ function overwriteDialog(key: string, value: Uint8Array, path: string): Dialog {
         ],
       };
     },
-    act: async (_values, { cluster, signal }) => {
+    act: async (_values, { cluster, options }) => {
       const isSet =
         present === undefined
-          ? await setIfUnchanged(cluster.client, { key, value, binding: {}, expected: 0 }, signal)
-          : await setKeepingLease(cluster.client, { entry: present, value }, signal);
+          ? await setIfUnchanged(cluster.client, { key, value, binding: {}, expected: 0 }, options)
+          : await setKeepingLease(cluster.client, { entry: present, value }, options);
       if (isSet) return { kind: "done", text: `${key} has your value now` };
       throw new AspenError("conflict", `${key} has changed once more; your text is in ${path}`);
     },
@@ -176,20 +176,20 @@ interface EditedEntry {
 async function setKeepingLease(
   client: ClusterClient,
   { entry, value }: EditedEntry,
-  signal: AbortSignal,
+  options: CallOptions,
 ): Promise<boolean> {
   const { key, leaseId, modRevision: expected } = entry;
-  if (leaseId === undefined) return setIfUnchanged(client, { key, value, binding: {}, expected }, signal);
+  if (leaseId === undefined) return setIfUnchanged(client, { key, value, binding: {}, expected }, options);
   try {
-    return await setIfUnchanged(client, { key, value, binding: { leaseId }, expected }, signal);
+    return await setIfUnchanged(client, { key, value, binding: { leaseId }, expected }, options);
   } catch (error) {
     if (!AspenError.isCode(error, "not_found")) throw error;
   }
   // The lease belongs to the key alone: the new value gets one for the rest of its time.
-  const { lease } = await client.store.getLease({ leaseId }, { deadlineMs, signal });
+  const { lease } = await client.store.getLease({ leaseId }, options);
   if (lease === undefined) return false;
   const ttlMs = Math.max(limits.leaseRestMsMin, Math.floor(lease.remainingMs));
-  return setIfUnchanged(client, { key, value, binding: { ttlMs }, expected }, signal);
+  return setIfUnchanged(client, { key, value, binding: { ttlMs }, expected }, options);
 }
 
 interface ConditionalSet {
@@ -203,7 +203,7 @@ interface ConditionalSet {
 async function setIfUnchanged(
   client: ClusterClient,
   { key, value, binding, expected }: ConditionalSet,
-  signal: AbortSignal,
+  options: CallOptions,
 ): Promise<boolean> {
   const command: TransactionCommand = {
     kind: "transaction",
@@ -211,6 +211,6 @@ async function setIfUnchanged(
     success: [{ kind: "set", key, value, ...binding }],
     failure: [],
   };
-  const { succeeded } = await client.store.write(command, { deadlineMs, signal });
+  const { succeeded } = await client.store.write(command, options);
   return succeeded;
 }

@@ -1,26 +1,20 @@
 /** Ends, renews and grants leases. */
 import type { LeaseId } from "@aspenjs/api";
 import { formatCount, formatDuration, parseDuration } from "@aspenjs/operator";
-import { limits } from "../limits.ts";
 import type { Dialog } from "../state/dialog.ts";
-
-const deadlineMs = limits.callDeadlineMs;
 
 export function revokeLeaseDialog(leaseId: LeaseId): Dialog {
   return {
     title: `Revoke lease ${leaseId}`,
-    review: async (_values, { cluster, signal }) => {
-      const { keyCount, keys } = await cluster.client.store.getLease({ leaseId, keysLimit: 5 }, { deadlineMs, signal });
+    review: async (_values, { cluster, options }) => {
+      const { keyCount, keys } = await cluster.client.store.getLease({ leaseId, keysLimit: 5 }, options);
       if (keyCount === 0) return { lines: [`Ends lease ${leaseId}. It has no keys.`] };
       const others = keyCount > keys.length ? `, and ${formatCount(keyCount - keys.length)} more` : "";
       const counted = keyCount === 1 ? "its key" : `its ${formatCount(keyCount)} keys`;
       return { lines: [`Ends lease ${leaseId} and deletes ${counted}: ${keys.join(", ")}${others}`] };
     },
-    act: async (_values, { cluster, signal }) => {
-      const { deletedCount } = await cluster.client.store.write(
-        { kind: "leaseRevoke", leaseId },
-        { deadlineMs, signal },
-      );
+    act: async (_values, { cluster, options }) => {
+      const { deletedCount } = await cluster.client.store.write({ kind: "leaseRevoke", leaseId }, options);
       return { kind: "done", text: `lease ${leaseId} has ended; ${formatCount(deletedCount)} keys were deleted` };
     },
   };
@@ -33,9 +27,9 @@ export function grantLeaseDialog(): Dialog {
       { name: "ttl", label: "Lifetime", initial: "10m", hint: "such as 30s, 10m or 24h; a keep-alive starts it again" },
     ],
     review: ({ ttl = "" }) => ({ lines: [`Grants a lease of ${formatDuration(parseDuration(ttl.trim()))}.`] }),
-    act: async ({ ttl = "" }, { cluster, signal }) => {
+    act: async ({ ttl = "" }, { cluster, options }) => {
       const ttlMs = parseDuration(ttl.trim());
-      const { leaseId } = await cluster.client.store.write({ kind: "leaseGrant", ttlMs }, { deadlineMs, signal });
+      const { leaseId } = await cluster.client.store.write({ kind: "leaseGrant", ttlMs }, options);
       return { kind: "done", text: `lease ${leaseId} is granted` };
     },
   };

@@ -5,18 +5,16 @@
 import { AspenError } from "@aspenjs/api";
 import { sleep } from "@aspenjs/runtime";
 import type { ActionContext, Dialog } from "../state/dialog.ts";
-import { limits } from "../limits.ts";
 import { ticketCodeLines } from "../view/qr-code.ts";
 
-const deadlineMs = limits.callDeadlineMs;
 const POLL_MS = 500;
 const KEPT = 'Tickets of documents do not depend on the secret, and stay valid: "aspen doc revoke" ends them.';
 
 export function rotateSecretDialog(): Dialog {
   return {
     title: "Rotate the cluster secret",
-    review: async (_values, { cluster, signal }) => {
-      const { rotation } = await cluster.client.rotateSecret({ step: "look" }, { deadlineMs, signal });
+    review: async (_values, { cluster, options }) => {
+      const { rotation } = await cluster.client.rotateSecret({ step: "look" }, options);
       if (rotation.phase === "shared") {
         return {
           lines: [
@@ -36,8 +34,7 @@ export function rotateSecretDialog(): Dialog {
     },
     act: async (_values, context) => {
       const { client } = context.cluster;
-      const options = { deadlineMs, signal: context.signal };
-      const { rotation } = await client.rotateSecret({ step: "look" }, options);
+      const { rotation } = await client.rotateSecret({ step: "look" }, context.options);
       if (rotation.phase === "shared") return retire(context, rotation.current);
       await share(context, rotation.current);
       return {
@@ -49,12 +46,9 @@ export function rotateSecretDialog(): Dialog {
 }
 
 /** Repeated until every member has the new secret: the leader that made it may fail before others have it. */
-async function share({ cluster, host, signal, report }: ActionContext, secretName: string): Promise<void> {
+async function share({ cluster, host, signal, options, report }: ActionContext, secretName: string): Promise<void> {
   while (!signal.aborted) {
-    const { rotation, missing } = await cluster.client.rotateSecret(
-      { step: "begin", secretName },
-      { deadlineMs, signal },
-    );
+    const { rotation, missing } = await cluster.client.rotateSecret({ step: "begin", secretName }, options);
     if (rotation.phase !== "offered") return;
     report(`waiting for ${missing.length === 1 ? "node" : "nodes"} ${missing.join(", ")} to store the new secret`);
     await sleep(host.clock, POLL_MS, signal);
@@ -63,13 +57,13 @@ async function share({ cluster, host, signal, report }: ActionContext, secretNam
 }
 
 /** The old secret can be retired only with a ticket that was made with the new one. */
-async function retire({ cluster, host, signal, report }: ActionContext, secretName: string) {
-  const ticket = await cluster.client.issueTicket({ access: "admin", deadlineMs, signal });
+async function retire({ cluster, host, signal, options, report }: ActionContext, secretName: string) {
+  const ticket = await cluster.client.issueTicket({ access: "admin", ...options });
   const before = cluster.client;
   cluster.useTicket(ticket);
   report("connecting with a new ticket");
   while (!signal.aborted && !isReplaced(cluster, before)) await sleep(host.clock, POLL_MS / 10, signal);
-  await cluster.client.rotateSecret({ step: "finish", secretName }, { deadlineMs, signal });
+  await cluster.client.rotateSecret({ step: "finish", secretName }, options);
   const notes = [
     "The old secret and its client, blob and join tickets are retired. This is a new admin ticket; keep it secret.",
     KEPT,

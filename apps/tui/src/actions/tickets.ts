@@ -2,10 +2,7 @@
 import { parseDuration, UsageError } from "@aspenjs/operator";
 import { TICKET_ACCESSES, type TicketAccess } from "@aspenjs/protocol";
 import type { Dialog } from "../state/dialog.ts";
-import { limits } from "../limits.ts";
 import { ticketCodeLines } from "../view/qr-code.ts";
-
-const deadlineMs = limits.callDeadlineMs;
 
 interface TicketRequest {
   readonly access: TicketAccess | "join";
@@ -38,19 +35,13 @@ export function issueTicketDialog(): Dialog {
         lines: [`The holder of the ticket gets ${access} access to ${keys}. ${time}`, "It is shown on this screen."],
       };
     },
-    act: async (values, { cluster, signal }) => {
+    act: async (values, { cluster, options }) => {
       const { access, keyPrefixes, ttlMs } = requestOf(values);
       const { client } = cluster;
       const ticket =
         access === "join"
-          ? await client.joinTicket({ deadlineMs, signal })
-          : await client.issueTicket({
-              access,
-              keyPrefixes,
-              ...(ttlMs === undefined ? {} : { ttlMs }),
-              deadlineMs,
-              signal,
-            });
+          ? await client.joinTicket(options)
+          : await client.issueTicket({ access, keyPrefixes, ...(ttlMs === undefined ? {} : { ttlMs }), ...options });
       const notes = [access === "join" ? "Keep it secret: it contains the cluster secret." : "Keep it secret."];
       return {
         kind: "page",
@@ -73,8 +64,8 @@ export function revokeTicketDialog(): Dialog {
         ],
       };
     },
-    act: async ({ ticket = "" }, { cluster, signal }) => {
-      await cluster.client.revokeTicket(ticket.replaceAll(/\s/g, ""), { deadlineMs, signal });
+    act: async ({ ticket = "" }, { cluster, options }) => {
+      await cluster.client.revokeTicket(ticket.replaceAll(/\s/g, ""), options);
       return { kind: "done", text: "the ticket is revoked" };
     },
   };

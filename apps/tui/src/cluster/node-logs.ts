@@ -65,22 +65,18 @@ async function nodeIdsIn(directory: string): Promise<readonly number[]> {
 async function readNodeLog(directory: string, nodeId: number, offset: number | undefined) {
   const nothing = { nodeId, events: [], offset: offset ?? 0 };
   try {
-    const file = await open(join(directory, String(nodeId), "node.log"), "r");
-    try {
-      const { size } = await file.stat();
-      // A file that is shorter than before is a new one.
-      const isContinued = offset !== undefined && offset <= size;
-      const from = Math.max(isContinued ? offset : 0, size - limits.eventTailBytes);
-      const { buffer, bytesRead } = await file.read(Buffer.alloc(size - from), 0, size - from, from);
-      const text = buffer.subarray(0, bytesRead);
-      const end = text.lastIndexOf("\n") + 1;
-      const lines = text.subarray(0, end).toString().split("\n").slice(0, -1);
-      // Unless the reading continues, the first line may lack its start.
-      const whole = from === 0 || (isContinued && from === offset) ? lines : lines.slice(1);
-      return { nodeId, events: whole.map((line) => eventOf(nodeId, line)), offset: from + end };
-    } finally {
-      await file.close();
-    }
+    await using file = await open(join(directory, String(nodeId), "node.log"), "r");
+    const { size } = await file.stat();
+    // A file that is shorter than before is a new one.
+    const isContinued = offset !== undefined && offset <= size;
+    const from = Math.max(isContinued ? offset : 0, size - limits.eventTailBytes);
+    const { buffer, bytesRead } = await file.read(Buffer.alloc(size - from), 0, size - from, from);
+    const text = buffer.subarray(0, bytesRead);
+    const end = text.lastIndexOf("\n") + 1;
+    const lines = text.subarray(0, end).toString().split("\n").slice(0, -1);
+    // Unless the reading continues, the first line may lack its start.
+    const whole = from === 0 || (isContinued && from === offset) ? lines : lines.slice(1);
+    return { nodeId, events: whole.map((line) => eventOf(nodeId, line)), offset: from + end };
   } catch (error) {
     if (systemErrorCode(error) === "") throw error;
     return nothing;

@@ -1,5 +1,5 @@
 /** What effects and actions may use: the cluster, and the machine of the user. */
-import type { Clock, NodeId } from "@aspenjs/api";
+import type { CallOptions, Clock, NodeId } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
 import type { CheckedStore } from "@aspenjs/operator";
 
@@ -34,4 +34,6 @@ export interface Resources {
   readonly cluster: ClusterAccess;
   readonly host: Host;
   readonly signal: AbortSignal;
+  /** For an ordinary call: its deadline, and the signal. */
+  readonly options: CallOptions;
 }

@@ -4,12 +4,23 @@ import { formatBytes } from "@aspenjs/operator";
 import { collectBlobsDialog, deleteBlobDialog, deleteTagDialog, tagBlobDialog } from "../actions/blobs.ts";
 import { readBlobPage, type BlobRow } from "../cluster/blob-page.ts";
 import { limits } from "../limits.ts";
-import { LIST_START, moveInList, selectRow, type ListPosition } from "../state/list-position.ts";
-import { emptyList, missingPage, rowAt, withPage, type ListPage, type PagedList } from "../state/paged-list.ts";
-import { besideLines, toned, type Line, type Part, type Tone } from "../view/line.ts";
+import type { Dialog } from "../state/dialog.ts";
+import { LIST_START, moveInList, MOVES, selectRow, type ListPosition } from "../state/list-position.ts";
+import {
+  emptyList,
+  missingPage,
+  rowAt,
+  selectedIn,
+  selectedPage,
+  shownRows,
+  withPage,
+  type ListPage,
+  type PagedList,
+} from "../state/paged-list.ts";
+import { besideLines, SEPARATOR_WIDTH, toned, type Line, type Part, type Tone } from "../view/line.ts";
 import { shortBytes, shortCount } from "../view/short-text.ts";
 import { tableLines, type TableColumn } from "../view/table.ts";
-import { callEffect, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
+import { action, callEffect, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
 
 type Statuses = ReadonlyMap<string, StoredBlobStatus>;
 
@@ -29,7 +40,6 @@ const COLUMNS: readonly TableColumn[] = [
 ];
 const HASH_DIGITS_SHOWN = 12;
 const LIST_SHARE = 0.6;
-const SEPARATOR_WIDTH = 3;
 const COPY_TONES = { complete: "good", partial: "warning", absent: "faint" } as const satisfies Record<string, Tone>;
 
 export const blobsScreen: Screen<BlobsState> = {
@@ -39,59 +49,54 @@ export const blobsScreen: Screen<BlobsState> = {
   initial: { list: emptyList(limits.blobPageRows), position: LIST_START, statuses: new Map() },
   bindings: [
     {
-      keys: ["up", "down", "k", "j", "pageup", "pagedown", "home", "end", "g", "G"],
+      keys: MOVES,
       does: "select a blob",
       run: (state, context, press) => {
         const position = moveInList(state.position, press, { count: state.list.count, rows: listRowsOf(context) });
         return settle(position === undefined ? state : { ...state, position }, context);
       },
     },
-    {
-      keys: ["t"],
-      does: "give the blob a tag, which keeps it",
-      hint: "tag",
-      isWrite: true,
-      run: (state) => withSelected(state, ({ hash }) => tagBlobDialog(hash)),
-    },
-    {
-      keys: ["u"],
-      does: "delete a tag of the blob",
-      hint: "untag",
-      isWrite: true,
-      run: (state) => withSelected(state, ({ tags }) => deleteTagDialog(tags[0] ?? "")),
-    },
-    {
-      keys: ["x", "delete"],
-      does: "delete the blob, if no tag and no key names it",
-      hint: "delete",
-      isWrite: true,
-      run: (state) => withSelected(state, ({ hash }) => deleteBlobDialog(hash)),
-    },
-    {
-      keys: ["c"],
-      does: "collect garbage: remove all blobs that no tag and no key names",
-      hint: "collect garbage",
-      isWrite: true,
-      run: (state) => ({ state, dialog: collectBlobsDialog() }),
-    },
+    action(
+      ["t"],
+      "give the blob a tag, which keeps it",
+      "tag",
+      forSelected(({ hash }) => tagBlobDialog(hash)),
+    ),
+    action(
+      ["u"],
+      "delete a tag of the blob",
+      "untag",
+      forSelected(({ tags }) => deleteTagDialog(tags[0] ?? "")),
+    ),
+    action(
+      ["x", "delete"],
+      "delete the blob, if no tag and no key names it",
+      "delete",
+      forSelected(({ hash }) => deleteBlobDialog(hash)),
+    ),
+    action(
+      ["c"],
+      "collect garbage: remove all blobs that no tag and no key names",
+      "collect garbage",
+      collectBlobsDialog,
+    ),
   ],
   opened: (state, _context, target) => {
     const start = target === undefined ? undefined : hashBefore(target);
-    if (start === undefined) return { state, effects: [readPageEffect(state, pageOf(state))] };
+    if (start === undefined) return { state, effects: [readPageEffect(state, selectedPage(state))] };
     // The list starts at this blob.
     const next = { ...state, list: emptyList<BlobRow>(limits.blobPageRows, start), position: LIST_START };
     return { state: next, effects: [readPageEffect(next, 0)] };
   },
-  ticked: (state) => ({ state, effects: [readPageEffect(state, pageOf(state))] }),
+  ticked: (state) => ({ state, effects: [readPageEffect(state, selectedPage(state))] }),
   lines: blobLines,
 };
 
-function withSelected(
-  state: BlobsState,
-  dialogOf: (blob: BlobRow) => NonNullable<Step<BlobsState>["dialog"]>,
-): Step<BlobsState> {
-  const blob = rowAt(state.list, state.position.selected);
-  return blob === undefined ? { state } : { state, dialog: dialogOf(blob) };
+function forSelected(dialogOf: (blob: BlobRow) => Dialog) {
+  return (state: BlobsState) => {
+    const blob = selectedIn(state);
+    return blob && dialogOf(blob);
+  };
 }
 
 /** @returns `undefined` if the text is not a hash */
@@ -105,18 +110,9 @@ function listRowsOf({ rows }: ScreenContext): number {
   return Math.max(1, rows - 1);
 }
 
-function pageOf({ list, position }: BlobsState): number {
-  return Math.floor(position.selected / list.pageRows);
-}
-
-function shownRows({ list, position }: BlobsState, context: ScreenContext): readonly (BlobRow | undefined)[] {
-  const count = Math.max(0, Math.min(list.count - position.top, listRowsOf(context)));
-  return Array.from({ length: count }, (_, at) => rowAt(list, position.top + at));
-}
-
 function settle(state: BlobsState, context: ScreenContext): Step<BlobsState> {
   const page = missingPage(state.list, state.position.top, listRowsOf(context));
-  const hashes = shownRows(state, context).flatMap((row) => row?.hash ?? []);
+  const hashes = shownRows(state, listRowsOf(context)).flatMap((row) => row?.hash ?? []);
   const unknown = hashes.filter((hash) => !state.statuses.has(hash));
   return {
     state,
@@ -132,8 +128,7 @@ function readPageEffect({ list, position }: BlobsState, page: number): Effect<Bl
   const selected = rowAt(list, position.selected)?.hash;
   return callEffect(
     "page",
-    async ({ cluster, signal }) => {
-      const options = { deadlineMs: limits.callDeadlineMs, signal };
+    async ({ cluster, options }) => {
       const [read, status] = await Promise.all([
         readBlobPage(cluster.client, request, options),
         selected === undefined ? undefined : cluster.client.blobs.status(selected, options),
@@ -154,10 +149,7 @@ function readPageEffect({ list, position }: BlobsState, page: number): Effect<Bl
 function readStatusesEffect(shown: readonly string[], unknown: readonly string[]): Effect<BlobsState> {
   return callEffect(
     "copies",
-    ({ cluster, signal }) => {
-      const options = { deadlineMs: limits.callDeadlineMs, signal };
-      return Promise.all(unknown.map((hash) => cluster.client.blobs.status(hash, options)));
-    },
+    ({ cluster, options }) => Promise.all(unknown.map((hash) => cluster.client.blobs.status(hash, options))),
     (state, read: readonly (StoredBlobStatus | undefined)[]) => {
       const known = shown.flatMap((hash) => state.statuses.get(hash) ?? []);
       const found = read.filter((status) => status !== undefined);
@@ -172,7 +164,7 @@ function blobLines(state: BlobsState, context: ScreenContext): readonly Line[] {
   if (list.count === 0) {
     return [[toned("faint", list.isComplete ? 'no blobs; "aspen blob add FILE" stores one' : "reading")]];
   }
-  const cells = shownRows(state, context).map((row) => (row === undefined ? [] : blobCells(row, statuses)));
+  const cells = shownRows(state, listRowsOf(context)).map((row) => (row === undefined ? [] : blobCells(row, statuses)));
   const leftWidth = Math.floor(columns * LIST_SHARE);
   const view = { columns: leftWidth, appearance, selected: position.selected - position.top };
   const selected = rowAt(list, position.selected);

@@ -1,6 +1,6 @@
 /** The nodes at a glance, what is wrong with them and how to fix it, and the last elections. */
 import type { NodeActivity } from "@aspenjs/api";
-import { formatDuration, healthText } from "@aspenjs/operator";
+import { formatDuration, healthText, type Member } from "@aspenjs/operator";
 import {
   addLearnerDialog,
   initDialog,
@@ -26,7 +26,7 @@ import { LIST_START, moveInList, selectRow, type ListPosition } from "../state/l
 import { toned, wrapText, type Line, type Part, type Tone } from "../view/line.ts";
 import { shortAddress, shortAge, shortBytes } from "../view/short-text.ts";
 import { tableLines, type TableColumn } from "../view/table.ts";
-import type { KeyBinding, Screen, ScreenContext, Step } from "./screen.ts";
+import { action, type Screen, type ScreenContext } from "./screen.ts";
 
 export interface ClusterScreenState {
   readonly list: ListPosition;
@@ -67,43 +67,23 @@ export const clusterScreen: Screen<ClusterScreenState> = {
       keys: ["enter"],
       does: "show the log of the node",
       hint: "log",
-      run: withNode((state, { member }) => ({ state, open: { screen: "events", target: `node:${member.nodeId}` } })),
+      run: (state, { cluster }) => {
+        const member = selectedMember(state, cluster);
+        return member === undefined
+          ? { state }
+          : { state, open: { screen: "events", target: `node:${member.nodeId}` } };
+      },
     },
-    action(
-      ["t"],
-      "transfer leadership to the node",
-      "lead",
-      withNode(dialogFor(({ member }) => transferDialog(member))),
-    ),
-    action(["a"], "add a learner", "add", (state) => ({ state, dialog: addLearnerDialog() })),
-    action(
-      ["p"],
-      "promote the learner to a voter",
-      "promote",
-      withNode(dialogFor(({ member }, { cluster }) => promoteDialog(member, cluster))),
-    ),
-    action(
-      ["x"],
-      "remove the node from the cluster",
-      "remove",
-      withNode(dialogFor(({ member }, { cluster }) => removeDialog(member, cluster))),
-    ),
-    action(
-      ["r"],
-      "replace the node with another one",
-      "replace",
-      withNode(dialogFor(({ member }, { cluster }) => replaceDialog(member, cluster))),
-    ),
-    action(
-      ["s"],
-      "take a snapshot on the node",
-      "snapshot",
-      withNode(dialogFor(({ member }) => snapshotDialog(member))),
-    ),
-    action(["T"], "issue a ticket", "ticket", (state) => ({ state, dialog: issueTicketDialog() })),
-    action(["V"], "revoke a ticket", undefined, (state) => ({ state, dialog: revokeTicketDialog() })),
-    action(["S"], "rotate the cluster secret", undefined, (state) => ({ state, dialog: rotateSecretDialog() })),
-    action(["i"], "create a cluster of new nodes", undefined, (state) => ({ state, dialog: initDialog() })),
+    action(["t"], "transfer leadership to the node", "lead", forSelected(transferDialog)),
+    action(["a"], "add a learner", "add", addLearnerDialog),
+    action(["p"], "promote the learner to a voter", "promote", forSelected(promoteDialog)),
+    action(["x"], "remove the node from the cluster", "remove", forSelected(removeDialog)),
+    action(["r"], "replace the node with another one", "replace", forSelected(replaceDialog)),
+    action(["s"], "take a snapshot on the node", "snapshot", forSelected(snapshotDialog)),
+    action(["T"], "issue a ticket", "ticket", issueTicketDialog),
+    action(["V"], "revoke a ticket", undefined, revokeTicketDialog),
+    action(["S"], "rotate the cluster secret", undefined, rotateSecretDialog),
+    action(["i"], "create a cluster of new nodes", undefined, initDialog),
   ],
   lines: (state, context) => {
     const { cluster, columns, appearance } = context;
@@ -116,38 +96,21 @@ export const clusterScreen: Screen<ClusterScreenState> = {
   },
 };
 
-type Run = KeyBinding<ClusterScreenState>["run"];
-
 /** A large cluster leaves room for what is wrong with it. */
 function nodeRowsOf({ rows }: ScreenContext): number {
   return Math.max(3, Math.floor(rows * 0.6));
 }
 
-function action(
-  keys: readonly string[],
-  does: string,
-  hint: string | undefined,
-  run: Run,
-): KeyBinding<ClusterScreenState> {
-  return { keys, does, isWrite: true, run, ...(hint === undefined ? {} : { hint }) };
+/** `undefined` while no member is known. */
+function selectedMember({ list }: ClusterScreenState, { nodes }: ClusterView): Member | undefined {
+  return nodes[Math.min(list.selected, nodes.length - 1)]?.member;
 }
 
-/** Does nothing while no member is known. */
-function withNode(
-  run: (state: ClusterScreenState, node: NodeView, context: ScreenContext) => Step<ClusterScreenState>,
-): Run {
-  return (state, context) => {
-    const { nodes } = context.cluster;
-    const node = nodes[Math.min(state.list.selected, nodes.length - 1)];
-    return node === undefined ? { state } : run(state, node, context);
+function forSelected(dialogOf: (member: Member, cluster: ClusterView) => Dialog) {
+  return (state: ClusterScreenState, { cluster }: ScreenContext) => {
+    const member = selectedMember(state, cluster);
+    return member && dialogOf(member, cluster);
   };
-}
-
-function dialogFor(dialogOf: (node: NodeView, context: ScreenContext) => Dialog) {
-  return (state: ClusterScreenState, node: NodeView, context: ScreenContext): Step<ClusterScreenState> => ({
-    state,
-    dialog: dialogOf(node, context),
-  });
 }
 
 function unconnectedLines({ connection, ticketSource }: ClusterView, columns: number): readonly Line[] {

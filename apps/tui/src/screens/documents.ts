@@ -8,11 +8,12 @@ import {
   toggleImportDialog,
 } from "../actions/documents.ts";
 import { limits } from "../limits.ts";
-import { LIST_START, moveInList, selectRow, type ListPosition } from "../state/list-position.ts";
-import { besideLines, toned, type Line, type Part } from "../view/line.ts";
+import type { Dialog } from "../state/dialog.ts";
+import { LIST_START, moveInList, MOVES, selectRow, type ListPosition } from "../state/list-position.ts";
+import { besideLines, SEPARATOR_WIDTH, toned, type Line, type Part } from "../view/line.ts";
 import { shortCount } from "../view/short-text.ts";
 import { tableLines, type TableColumn } from "../view/table.ts";
-import { callEffect, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
+import { action, callEffect, type Effect, type Screen, type ScreenContext } from "./screen.ts";
 
 export interface DocumentsState {
   /** `undefined` until they were read. */
@@ -29,7 +30,6 @@ const COLUMNS: readonly TableColumn[] = [
   { heading: "KEYS", widthMin: 4, dropOrder: 1 },
 ];
 const LIST_SHARE = 0.5;
-const SEPARATOR_WIDTH = 3;
 
 export const documentsScreen: Screen<DocumentsState> = {
   name: "documents",
@@ -38,7 +38,7 @@ export const documentsScreen: Screen<DocumentsState> = {
   initial: { documents: undefined, position: LIST_START, values: { name: "", first: [] } },
   bindings: [
     {
-      keys: ["up", "down", "k", "j", "pageup", "pagedown", "home", "end", "g", "G"],
+      keys: MOVES,
       does: "select a document",
       run: (state, context, press) => {
         const extent = { count: state.documents?.length ?? 0, rows: listRowsOf(context) };
@@ -46,34 +46,10 @@ export const documentsScreen: Screen<DocumentsState> = {
         return { state: next, effects: [readEffect(next)] };
       },
     },
-    {
-      keys: ["n"],
-      does: "create a document, or join one by its ticket",
-      hint: "new",
-      isWrite: true,
-      run: (state) => ({ state, dialog: createDocumentDialog() }),
-    },
-    {
-      keys: ["t"],
-      does: "issue a ticket for the document",
-      hint: "share",
-      isWrite: true,
-      run: (state) => withSelected(state, ({ name }) => shareDocumentDialog(name)),
-    },
-    {
-      keys: ["e"],
-      does: "stop or continue the import of keys from the document",
-      hint: "import",
-      isWrite: true,
-      run: (state) => withSelected(state, toggleImportDialog),
-    },
-    {
-      keys: ["x", "delete"],
-      does: "remove the document from all nodes",
-      hint: "remove",
-      isWrite: true,
-      run: (state) => withSelected(state, ({ name }) => removeDocumentDialog(name)),
-    },
+    action(["n"], "create a document, or join one by its ticket", "new", createDocumentDialog),
+    action(["t"], "issue a ticket for the document", "share", forSelected(shareDocumentDialog)),
+    action(["e"], "stop or continue the import of keys from the document", "import", forSelected(toggleImportDialog)),
+    action(["x", "delete"], "remove the document from all nodes", "remove", forSelected(removeDocumentDialog)),
   ],
   opened: (state, _context, target) => ({ state, effects: [readEffect(state, target)] }),
   ticked: (state) => ({ state, effects: [readEffect(state)] }),
@@ -84,12 +60,11 @@ function selectedOf({ documents = [], position }: DocumentsState): DocumentStatu
   return documents[position.selected];
 }
 
-function withSelected(
-  state: DocumentsState,
-  dialogOf: (document: DocumentStatus) => NonNullable<Step<DocumentsState>["dialog"]>,
-): Step<DocumentsState> {
-  const document = selectedOf(state);
-  return document === undefined ? { state } : { state, dialog: dialogOf(document) };
+function forSelected(dialogOf: (document: DocumentStatus) => Dialog) {
+  return (state: DocumentsState) => {
+    const document = selectedOf(state);
+    return document && dialogOf(document);
+  };
 }
 
 function listRowsOf({ rows }: ScreenContext): number {
@@ -99,8 +74,7 @@ function listRowsOf({ rows }: ScreenContext): number {
 function readEffect(state: DocumentsState, target = selectedOf(state)?.name): Effect<DocumentsState> {
   return callEffect(
     "documents",
-    async ({ cluster, signal }) => {
-      const options = { deadlineMs: limits.callDeadlineMs, signal };
+    async ({ cluster, options }) => {
       const documents = await cluster.client.documents.list(options);
       const name = (documents.find((document) => document.name === target) ?? documents[0])?.name;
       if (name === undefined) return { documents, name: "", first: [] };

@@ -1,7 +1,8 @@
 /** Keys as a tree, with their values: search, edit, follow. */
 import { createKeyDialog, deleteFolderDialog, deleteKeyDialog, editKey, type EditOutcome } from "../actions/keys.ts";
 import { parentOf } from "../cluster/key-level.ts";
-import { LIST_START, moveInList } from "../state/list-position.ts";
+import type { Dialog } from "../state/dialog.ts";
+import { LIST_START, moveInList, MOVES } from "../state/list-position.ts";
 import { rowAt } from "../state/paged-list.ts";
 import { editField, EMPTY_FIELD, pasteText, type TextField } from "../state/text-field.ts";
 import { VALUE_FORMS } from "../view/value-lines.ts";
@@ -21,9 +22,7 @@ import {
   type KeysState,
 } from "./keys/keys-state.ts";
 import { keysLines, valueRowsOf } from "./keys/keys-view.ts";
-import { callEffect, type Notice, type Screen, type ScreenContext, type Step } from "./screen.ts";
-
-const MOVES = ["up", "down", "k", "j", "pageup", "pagedown", "home", "end", "g", "G"];
+import { action, callEffect, type Notice, type Screen, type ScreenContext, type Step } from "./screen.ts";
 
 export const keysScreen: Screen<KeysState> = {
   name: "keys",
@@ -58,20 +57,8 @@ export const keysScreen: Screen<KeysState> = {
     { keys: ["f"], does: "follow changes of the key or folder", hint: "follow", run: follow },
     { keys: ["F"], does: "follow changes of everything in this folder", run: followFolder },
     { keys: ["e"], does: "edit the value in your editor ($EDITOR)", hint: "edit", isWrite: true, run: edit },
-    {
-      keys: ["n"],
-      does: "create a key",
-      hint: "new",
-      isWrite: true,
-      run: (state) => ({ state, dialog: createKeyDialog(state.folder) }),
-    },
-    {
-      keys: ["d", "D", "delete"],
-      does: "delete the key, or all keys of the folder",
-      hint: "delete",
-      isWrite: true,
-      run: remove,
-    },
+    action(["n"], "create a key", "new", ({ folder }) => createKeyDialog(folder)),
+    action(["d", "D", "delete"], "delete the key, or all keys of the folder", "delete", deleteDialog),
     { keys: ["L"], does: "go to the lease of the key", run: openLease },
   ],
   opened: (state, context, target) => {
@@ -204,13 +191,10 @@ function edit(state: KeysState): Step<KeysState> {
   return { state, effects: [editing] };
 }
 
-function remove(state: KeysState): Step<KeysState> {
+function deleteDialog(state: KeysState): Dialog | undefined {
   const row = selectedRow(state);
-  if (row === undefined) return { state };
-  return {
-    state,
-    dialog: row.kind === "folder" ? deleteFolderDialog(row.key) : deleteKeyDialog(row.key, row.modRevision),
-  };
+  if (row === undefined) return undefined;
+  return row.kind === "folder" ? deleteFolderDialog(row.key) : deleteKeyDialog(row.key, row.modRevision);
 }
 
 function openLease(state: KeysState): Step<KeysState> {

@@ -4,11 +4,20 @@ import { formatDuration } from "@aspenjs/operator";
 import { grantLeaseDialog, revokeLeaseDialog } from "../actions/leases.ts";
 import { readLeasePage, type LeaseRow } from "../cluster/lease-page.ts";
 import { limits } from "../limits.ts";
-import { LIST_START, moveInList, selectRow, type ListPosition } from "../state/list-position.ts";
-import { emptyList, missingPage, rowAt, withPage, type ListPage, type PagedList } from "../state/paged-list.ts";
+import { LIST_START, moveInList, MOVES, selectRow, type ListPosition } from "../state/list-position.ts";
+import {
+  emptyList,
+  missingPage,
+  selectedIn,
+  selectedPage,
+  shownRows,
+  withPage,
+  type ListPage,
+  type PagedList,
+} from "../state/paged-list.ts";
 import { besideLines, toned, type Line, type Part } from "../view/line.ts";
 import { tableLines, type TableColumn } from "../view/table.ts";
-import { callEffect, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
+import { action, callEffect, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
 
 export interface LeasesState {
   readonly list: PagedList<LeaseRow & { readonly readAtMs: number }>;
@@ -36,7 +45,7 @@ export const leasesScreen: Screen<LeasesState> = {
   initial: { list: emptyList(limits.leasePageRows), position: LIST_START, keys: undefined },
   bindings: [
     {
-      keys: ["up", "down", "k", "j", "pageup", "pagedown", "home", "end", "g", "G"],
+      keys: MOVES,
       does: "select a lease",
       run: (state, context, press) => {
         const position = moveInList(state.position, press, { count: state.list.count, rows: listRowsOf(context) });
@@ -51,23 +60,11 @@ export const leasesScreen: Screen<LeasesState> = {
       isWrite: true,
       run: keepAlive,
     },
-    {
-      keys: ["x", "delete"],
-      does: "revoke the lease, which deletes its keys",
-      hint: "revoke",
-      isWrite: true,
-      run: (state) => {
-        const lease = selectedLease(state);
-        return lease === undefined ? { state } : { state, dialog: revokeLeaseDialog(lease.leaseId) };
-      },
-    },
-    {
-      keys: ["n"],
-      does: "grant a lease",
-      hint: "new",
-      isWrite: true,
-      run: (state) => ({ state, dialog: grantLeaseDialog() }),
-    },
+    action(["x", "delete"], "revoke the lease, which deletes its keys", "revoke", (state) => {
+      const lease = selectedIn(state);
+      return lease && revokeLeaseDialog(lease.leaseId);
+    }),
+    action(["n"], "grant a lease", "new", grantLeaseDialog),
   ],
   opened: (state, _context, target) => {
     const leaseId = Number(target);
@@ -77,7 +74,7 @@ export const leasesScreen: Screen<LeasesState> = {
     const next: LeasesState = { ...state, list, position: LIST_START };
     return { state: next, effects: [readPageEffect(next, 0)] };
   },
-  ticked: (state) => ({ state, effects: [readPageEffect(state, pageOf(state))] }),
+  ticked: (state) => ({ state, effects: [readPageEffect(state, selectedPage(state))] }),
   lines: leaseLines,
 };
 
@@ -85,17 +82,9 @@ function listRowsOf({ rows }: ScreenContext): number {
   return Math.max(1, rows - FRAME_ROWS);
 }
 
-function selectedLease({ list, position }: LeasesState): LeaseRow | undefined {
-  return rowAt(list, position.selected);
-}
-
-function pageOf({ list, position }: LeasesState): number {
-  return Math.floor(position.selected / list.pageRows);
-}
-
 function settle(state: LeasesState, context: ScreenContext): Step<LeasesState> {
   const page = missingPage(state.list, state.position.top, listRowsOf(context));
-  const lease = selectedLease(state);
+  const lease = selectedIn(state);
   const isNew =
     lease !== undefined && (state.keys?.leaseId !== lease.leaseId || state.keys.keyCount !== lease.keyCount);
   return {
@@ -111,7 +100,7 @@ function readPageEffect({ list }: LeasesState, page: number): Effect<LeasesState
   const request = { start: list.starts[page] ?? "", rows: list.pageRows };
   return callEffect(
     "page",
-    ({ cluster, signal }) => readLeasePage(cluster.client, request, { deadlineMs: limits.callDeadlineMs, signal }),
+    ({ cluster, options }) => readLeasePage(cluster.client, request, options),
     (state, read: ListPage<LeaseRow>, context) => {
       const rows = read.rows.map((lease) => ({ ...lease, readAtMs: context.nowMs }));
       const updated = withPage(state.list, page, { rows, next: read.next });
@@ -127,9 +116,9 @@ function readPageEffect({ list }: LeasesState, page: number): Effect<LeasesState
 function readKeysEffect(leaseId: LeaseId): Effect<LeasesState> {
   return callEffect(
     "keys",
-    ({ cluster, signal }) => {
+    ({ cluster, options }) => {
       const request = { leaseId, keysLimit: limits.leaseKeysShown, fallback: "local" } as const;
-      return cluster.client.store.getLease(request, { deadlineMs: limits.callDeadlineMs, signal });
+      return cluster.client.store.getLease(request, options);
     },
     (state, { keyCount, keys: names }) => ({ state: { ...state, keys: { leaseId, keyCount, names } } }),
   );
@@ -142,17 +131,16 @@ function openKeys(state: LeasesState): Step<LeasesState> {
 }
 
 function keepAlive(state: LeasesState): Step<LeasesState> {
-  const lease = selectedLease(state);
+  const lease = selectedIn(state);
   if (lease === undefined) return { state };
   const { leaseId } = lease;
   const renewal = callEffect<LeasesState, unknown>(
     "keep alive",
-    ({ cluster, signal }) =>
-      cluster.client.store.keepLeaseAlive(leaseId, { deadlineMs: limits.callDeadlineMs, signal }),
+    ({ cluster, options }) => cluster.client.store.keepLeaseAlive(leaseId, options),
     (present) => ({
       state: present,
       notice: { text: `lease ${leaseId} starts again`, tone: "good" },
-      effects: [readPageEffect(present, pageOf(present))],
+      effects: [readPageEffect(present, selectedPage(present))],
     }),
   );
   return { state, effects: [renewal] };
@@ -166,11 +154,7 @@ function leaseLines(state: LeasesState, context: ScreenContext): readonly Line[]
     const text = list.isComplete ? "no leases; press w, then n to grant one" : "reading";
     return [watches, [toned("faint", text)]];
   }
-  const shown: (readonly Part[])[] = [];
-  for (let at = position.top; at < Math.min(list.count, position.top + listRowsOf(context)); at += 1) {
-    const lease = rowAt(list, at);
-    shown.push(lease === undefined ? [] : leaseCells(lease, nowMs));
-  }
+  const shown = shownRows(state, listRowsOf(context)).map((lease) => (lease ? leaseCells(lease, nowMs) : []));
   const leftWidth = Math.min(LIST_WIDTH_MAX, Math.floor(columns * 0.6));
   const view = { columns: leftWidth, appearance, selected: position.selected - position.top };
   const right: Line[] = [[toned("strong", "KEYS OF THE LEASE")], ...(keys?.names ?? []).map((name): Line => [name])];

@@ -57,10 +57,9 @@ function rowsOf({ rows }: ScreenContext): number {
 function followEffect(): Effect<LogState> {
   return {
     slot: "log",
-    run: async ({ cluster, host, signal, apply }) => {
+    run: async ({ cluster, host, signal, options, apply }) => {
       let committed = 0;
       while (!signal.aborted) {
-        const options = { deadlineMs: limits.callDeadlineMs, signal };
         const { committedIndex } = await cluster.client.cluster.getMetrics(options);
         if (committedIndex > committed) {
           committed = committedIndex;
@@ -84,12 +83,7 @@ function openIndex(state: LogState, index: LogIndex): Step<LogState> {
   const from = Math.max(1, selected - Math.floor(limits.logPageEntries / 2));
   const reading = callEffect<LogState, LogPage>(
     "log",
-    ({ cluster, signal }) =>
-      readLogPage(
-        cluster.client,
-        { from, count: limits.logPageEntries },
-        { deadlineMs: limits.callDeadlineMs, signal },
-      ),
+    ({ cluster, options }) => readLogPage(cluster.client, { from, count: limits.logPageEntries }, options),
     (present, page) => {
       const first = page.records[0]?.index ?? selected;
       const notice =

@@ -38,7 +38,7 @@ export interface Step<State> {
   readonly effects?: readonly Effect<State>[];
   readonly notice?: Notice;
   readonly open?: Destination;
-  readonly dialog?: Dialog;
+  readonly dialog?: Dialog | undefined;
 }
 
 /** The signal is aborted when the screen starts another effect with the same slot, or is left. */
@@ -61,7 +61,7 @@ export interface KeyBinding<State> {
   /** Needs writes to be allowed. */
   readonly isWrite?: boolean;
   /** Shown in the last line, where the room is scarce. */
-  readonly hint?: string;
+  readonly hint?: string | undefined;
   run(state: State, context: ScreenContext, press: KeyPress): Step<State>;
 }
 
@@ -99,4 +99,14 @@ export function callEffect<State, Result>(
       context.apply((state, screen) => update(state, result, screen));
     },
   };
+}
+
+/** A key that opens a dialog, if writes are allowed and there is something to act on. */
+export function action<State>(
+  keys: readonly KeyPress[],
+  does: string,
+  hint: string | undefined,
+  dialogOf: (state: State, context: ScreenContext) => Dialog | undefined,
+): KeyBinding<State> {
+  return { keys, does, hint, isWrite: true, run: (state, context) => ({ state, dialog: dialogOf(state, context) }) };
 }

@@ -15,6 +15,8 @@ export interface ListExtent {
 
 export const LIST_START: ListPosition = { selected: 0, top: 0 };
 
+export const MOVES: readonly KeyPress[] = ["up", "down", "k", "j", "pageup", "pagedown", "home", "end", "g", "G"];
+
 /** Returns `undefined` for keys that do not move in a list. */
 export function moveInList(position: ListPosition, press: KeyPress, extent: ListExtent): ListPosition | undefined {
   const { selected } = position;

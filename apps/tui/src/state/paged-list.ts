@@ -1,3 +1,5 @@
+import type { ListPosition } from "./list-position.ts";
+
 /**
  * A list that is read page by page, of any length. Only the pages around the last one that was read are kept; of the
  * others, it remembers where they start.
@@ -57,4 +59,23 @@ export function missingPage<Row>(list: PagedList<Row>, top: number, rows: number
   const last = Math.floor((top + rows) / list.pageRows);
   for (let page = first; page <= last && page < list.starts.length; page += 1) if (!list.pages.has(page)) return page;
   return undefined;
+}
+
+/** A list as a screen has it. */
+interface ShownList<Row> {
+  readonly list: PagedList<Row>;
+  readonly position: ListPosition;
+}
+
+export function selectedIn<Row>({ list, position }: ShownList<Row>): Row | undefined {
+  return rowAt(list, position.selected);
+}
+
+export function selectedPage({ list, position }: ShownList<unknown>): number {
+  return Math.floor(position.selected / list.pageRows);
+}
+
+/** `undefined` for rows whose page is not read yet. */
+export function shownRows<Row>({ list, position }: ShownList<Row>, rows: number): readonly (Row | undefined)[] {
+  return Array.from({ length: Math.min(list.count - position.top, rows) }, (_, at) => rowAt(list, position.top + at));
 }

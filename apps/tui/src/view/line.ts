@@ -118,6 +118,9 @@ export interface BesideOptions {
   readonly appearance: Appearance;
 }
 
+/** Between the blocks of `besideLines`. */
+export const SEPARATOR_WIDTH = 3;
+
 /** Puts two blocks of lines side by side. */
 export function besideLines(
   left: readonly Line[],

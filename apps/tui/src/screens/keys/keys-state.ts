@@ -6,7 +6,7 @@ import { parentOf, readLevel, startBefore, type KeyRow, type LevelPage } from ".
 import { searchAnywhere, searchByPrefix } from "../../cluster/key-search.ts";
 import { limits } from "../../limits.ts";
 import { LIST_START, selectRow, type ListPosition } from "../../state/list-position.ts";
-import { emptyList, missingPage, rowAt, withPage, type PagedList } from "../../state/paged-list.ts";
+import { emptyList, missingPage, rowAt, selectedPage, withPage, type PagedList } from "../../state/paged-list.ts";
 import type { TextField } from "../../state/text-field.ts";
 import type { ValueForm } from "../../view/value-lines.ts";
 import { callEffect, type Effect, type ScreenContext, type Step } from "../screen.ts";
@@ -129,9 +129,8 @@ export function openFolder(state: KeysState, folder: string, selected?: string):
 function readAroundEffect(folder: string, selected: string): Effect<KeysState> {
   return callEffect(
     "page",
-    async ({ cluster, signal }) => {
+    async ({ cluster, options }) => {
       const { store } = cluster.client;
-      const options = { deadlineMs: limits.callDeadlineMs, signal };
       const start = await startBefore(store, { folder, key: selected }, options);
       return { start, result: await readLevel(store, { folder, start, rows: limits.levelPageRows }, options) };
     },
@@ -149,14 +148,14 @@ export function hasEarlierRows({ list, search }: KeysState): boolean {
 }
 
 export function reloadPage(state: KeysState): Effect<KeysState> {
-  return readPageEffect(state, Math.floor(state.position.selected / state.list.pageRows));
+  return readPageEffect(state, selectedPage(state));
 }
 
 function readPageEffect({ folder, list }: KeysState, page: number): Effect<KeysState> {
   const request = { folder, start: list.starts[page] ?? "", rows: list.pageRows };
   return callEffect(
     "page",
-    ({ cluster, signal }) => readLevel(cluster.client.store, request, { deadlineMs: limits.callDeadlineMs, signal }),
+    ({ cluster, options }) => readLevel(cluster.client.store, request, options),
     (state, result, context) =>
       state.folder === folder ? takePage(state, { page, result, selected: undefined }, context) : { state },
   );
@@ -180,12 +179,11 @@ function takePage(state: KeysState, { page, result, selected }: PageArrival, con
 function readValueEffect(key: string): Effect<KeysState> {
   return callEffect(
     "value",
-    async ({ cluster, host, signal }): Promise<Omit<ReadValue, "atMs"> | undefined> => {
+    async ({ cluster, host, signal, options }): Promise<Omit<ReadValue, "atMs"> | undefined> => {
       // The user may be on the way to another key.
       await sleep(host.clock, limits.previewDelayMs, signal);
       if (signal.aborted) return undefined;
       const { store } = cluster.client;
-      const options = { deadlineMs: limits.callDeadlineMs, signal };
       // Unlike `get`, this does not read the content of a large value.
       const [entry] = (await store.getMulti({ keys: [key], omitLargeValues: true, fallback: "local" }, options))
         .entries;
@@ -203,10 +201,9 @@ function readValueEffect(key: string): Effect<KeysState> {
 export function searchEffect({ folder }: KeysState, text: string): Effect<KeysState> {
   return {
     slot: "search",
-    run: async ({ cluster, host, signal, apply }) => {
+    run: async ({ cluster, host, signal, options, apply }) => {
       await sleep(host.clock, limits.searchDelayMs, signal);
       if (signal.aborted) return;
-      const options = { deadlineMs: limits.callDeadlineMs, signal };
       const first = await searchByPrefix(cluster.client, { folder, text }, options);
       apply((state, context) => takeResults(state, first, false, context));
       const others = await searchAnywhere(cluster.client, { folder, text }, options);
@@ -240,7 +237,7 @@ export function followEffect({ key, isFolder }: Pick<FollowState, "key" | "isFol
   const filter = isFolder ? ({ kind: "prefix", prefix: key } as const) : ({ kind: "key", key } as const);
   return {
     slot: "follow",
-    run: async ({ cluster, host, signal, apply }) => {
+    run: async ({ cluster, host, signal, options, apply }) => {
       let waiting: FollowedChange[] = [];
       const show = (): void => {
         const arrived = waiting;
@@ -252,7 +249,7 @@ export function followEffect({ key, isFolder }: Pick<FollowState, "key" | "isFol
           state: state.follow === undefined ? state : { ...state, follow: { ...state.follow, ...change } },
         }));
       try {
-        await using watch = await cluster.client.store.watch({ filter }, { deadlineMs: limits.callDeadlineMs, signal });
+        await using watch = await cluster.client.store.watch({ filter }, options);
         update({ isOpen: true });
         for await (const { revision, changes } of watch) {
           if (waiting.length === 0) host.clock.setTimer(limits.frameMs, show);

@@ -3,14 +3,13 @@ import { formatDuration, printableEntryValue } from "@aspenjs/operator";
 import { limits } from "../../limits.ts";
 import { rowAt } from "../../state/paged-list.ts";
 import { fieldLine } from "../../state/text-field.ts";
-import { besideLines, selectedLine, toned, type Line, type Part } from "../../view/line.ts";
+import { besideLines, selectedLine, SEPARATOR_WIDTH, toned, type Line, type Part } from "../../view/line.ts";
 import { shortAge, shortBytes } from "../../view/short-text.ts";
 import { valueLines } from "../../view/value-lines.ts";
 import type { ScreenContext } from "../screen.ts";
 import { listRowsOf, selectedRow, type FollowState, type KeysState, type ReadValue } from "./keys-state.ts";
 
 const LIST_SHARE = 0.45;
-const SEPARATOR_WIDTH = 3;
 
 export function keysLines(state: KeysState, context: ScreenContext): readonly Line[] {
   const { columns, appearance } = context;
