@@ -7,11 +7,12 @@
  * CF3  The second half may use a node that did not respond in the first half, because a stale read needs no leader.
  * CF4  Both halves are one call, with one slot, one deadline and one signal.
  */
-import { AspenError, type CallOptions, type ErrorCode, type ReadConsistency } from "@aspenjs/api";
-import type { AnswerOf, ClientRequest } from "@aspenjs/protocol";
+import { AspenError, type CallOptions, type ErrorCode } from "@aspenjs/api";
+import type { AnswerOf, RequestByKind } from "@aspenjs/protocol";
 import type { CallDriver } from "./call-driver.ts";
 
-export type ReadRequest = Extract<ClientRequest, { readonly consistency: ReadConsistency }>;
+/** The reads of a store that take the option `fallback`. */
+export type ReadRequest = RequestByKind["get" | "getMulti" | "scan" | "getLease" | "listLeases"];
 
 /** How a read ends when no leader could serve it. */
 const WITHOUT_LEADER: ReadonlySet<ErrorCode> = new Set(["unavailable", "timeout", "not_leader"]);
