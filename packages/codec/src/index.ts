@@ -24,3 +24,4 @@ export {
 export { RowReader } from "./rows/row-reader.ts";
 export { decodeRow, encodeRow, encodeRowPieces, rowByteLength, writeRow } from "./rows/row.ts";
 export { SlabAllocator } from "./rows/slab-allocator.ts";
+export { mustDecode, tryDecode } from "./rows/try-decode.ts";

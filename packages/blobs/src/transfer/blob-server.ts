@@ -1,5 +1,5 @@
 import { AspenError, type PeerId, type TransportStream } from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec";
 import { GROUP_BYTES, PAIR_BYTES } from "../blake3/blake3.ts";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
@@ -127,12 +127,7 @@ function refusalFor(error: unknown): AspenError {
 }
 
 function decodeRequest(bytes: Uint8Array): SliceRequest {
-  try {
-    return decodeSliceRequest(bytes);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    throw new AspenError("invalid_request", `the request is malformed: ${error.message}`);
-  }
+  return mustDecode(decodeSliceRequest, bytes, "invalid_request", (why) => `the request is malformed: ${why}`);
 }
 
 /** Two answers are under way at a time, so at most two blobs are open. Most requests name the same one. */

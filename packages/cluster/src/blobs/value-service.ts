@@ -23,7 +23,7 @@ import {
   type BlobStore,
   type RequestedRange,
 } from "@aspenjs/blobs";
-import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec";
 import {
   BLOB_STREAMS,
   decodeBlobStreamRequest,
@@ -237,10 +237,10 @@ class WorkingSigns {
 }
 
 function decodeOrRefuse(header: Uint8Array): BlobStreamRequest {
-  try {
-    return decodeBlobStreamRequest(header);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    throw new AspenError("invalid_request", `not a header of this protocol: ${error.message}`, { cause: error });
-  }
+  return mustDecode(
+    decodeBlobStreamRequest,
+    header,
+    "invalid_request",
+    (why) => `not a header of this protocol: ${why}`,
+  );
 }

@@ -15,7 +15,7 @@ import {
   type DocumentSettings,
   type DocumentSettingsChange,
 } from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec";
 import {
   decodeDocumentCatalog,
   DOCUMENT_CATALOG_KEY,
@@ -171,14 +171,12 @@ function changedSettings(settings: DocumentSettings, change: DocumentSettingsCha
 }
 
 function decodeOrRefuse(bytes: Uint8Array): Catalog {
-  try {
-    return decodeDocumentCatalog(bytes);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    throw new AspenError("unsupported", "a newer release wrote the list of documents. Upgrade this node", {
-      cause: error,
-    });
-  }
+  return mustDecode(
+    decodeDocumentCatalog,
+    bytes,
+    "unsupported",
+    "a newer release wrote the list of documents. Upgrade this node",
+  );
 }
 
 function encodeWithinLimit(catalog: Catalog): Uint8Array {

@@ -6,13 +6,12 @@ import {
   type Logger,
   type Transport,
 } from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import {
   decodeClusterMessage,
   encodeClusterMessageAnswer,
   PROTOCOL_IDS,
-  type ClusterMessage,
   type JoinAsLearnerMessage,
   type PrepareInitAnswer,
   type PrepareInitMessage,
@@ -60,7 +59,7 @@ class PeerService {
 
   async answer({ peerId, body }: IncomingRequest): Promise<Uint8Array> {
     const { identity, transport, clock, rotator, registry, isInitialized } = this.#deps;
-    const message = decodeOrRefuse(body);
+    const message = mustDecode(decodeClusterMessage, body, "invalid_request", "not a message of this protocol");
     switch (message.kind) {
       case "prepareInit":
         return encodeClusterMessageAnswer("prepareInit", await this.#prepareMember(message));
@@ -151,14 +150,5 @@ class PeerService {
     const refusal = await founding.agree(membership);
     if (refusal !== undefined) return { kind: "refused", code: "already_initialized", reason: refusal };
     return { kind: "accepted" };
-  }
-}
-
-function decodeOrRefuse(body: Uint8Array): ClusterMessage {
-  try {
-    return decodeClusterMessage(body);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    throw new AspenError("invalid_request", "not a message of this protocol", { cause: error });
   }
 }

@@ -7,7 +7,7 @@
  * DF1 to DF4, DR1 to DR3).
  */
 import type { Clock, PeerId } from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec";
 import { limits } from "../limits.ts";
 import { PeerTable } from "../peer-table.ts";
 import { RateLimit } from "../rate-limit.ts";
@@ -86,7 +86,7 @@ export class AnnouncementBook {
     const known = this.#entries.get(author);
     if (known !== undefined && Buffer.compare(known.bytes, bytes) === 0) return { kind: "known" };
     if (known?.rate.isExhausted === true || !this.#rate.tryTake()) return refused("flooded");
-    const announcement = readAnnouncement(bytes);
+    const announcement = tryDecode(decodeAnnouncement, bytes);
     if (announcement === undefined) return refused("malformed");
     const reason = this.#refusalOf(announcement, known?.announcement);
     if (reason !== undefined) return refused(reason);
@@ -105,7 +105,8 @@ export class AnnouncementBook {
    * and its addresses are better than none.
    */
   restore(bytes: Uint8Array): boolean {
-    const announcement = bytes.byteLength > limits.announcementBytesMax ? undefined : readAnnouncement(bytes);
+    const announcement =
+      bytes.byteLength > limits.announcementBytesMax ? undefined : tryDecode(decodeAnnouncement, bytes);
     if (announcement === undefined) return false;
     const known = this.#entries.get(announcement.peerId);
     if (known !== undefined && known.announcement.sequence >= announcement.sequence) return false;
@@ -146,15 +147,6 @@ export class AnnouncementBook {
     rate.tryTake();
     this.#entries.set(announcement.peerId, { bytes, announcement, rate });
     return true;
-  }
-}
-
-function readAnnouncement(bytes: Uint8Array): Announcement | undefined {
-  try {
-    return decodeAnnouncement(bytes);
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined;
-    throw error;
   }
 }
 

@@ -1,5 +1,5 @@
 /** Decides about entries that others send: DE2, DE6 and DG2 of SPEC.md. */
-import { DecodeError } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec";
 import type { EntryRefusal } from "../entries/entry-check.ts";
 import { decodeEntry, hashEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
 import { shortName } from "../entries/entry-head.ts";
@@ -55,7 +55,7 @@ export class Incoming {
 
   /** Within a transaction. @returns whether the set has changed */
   admit(bytes: Uint8Array): boolean {
-    const signed = decoded(bytes);
+    const signed = tryDecode(decodeEntry, bytes);
     if (signed === undefined) return this.#refuse("malformed", hashEntry(bytes));
     const { set, clock, problemOf } = this.#deps;
     const { entry, hash } = signed;
@@ -96,14 +96,5 @@ export class Incoming {
     if (this.#refused.size >= REMEMBERED_MAX) this.#refused.clear();
     this.#refused.set(shortName(hash), reason);
     return false;
-  }
-}
-
-function decoded(bytes: Uint8Array): SignedEntry | undefined {
-  try {
-    return decodeEntry(bytes);
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined;
-    throw error;
   }
 }

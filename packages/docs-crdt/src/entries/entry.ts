@@ -5,6 +5,7 @@ import {
   DecodeError,
   decodeRow,
   encodeRow,
+  mustDecode,
   SIGNATURE_BYTES,
   type Cell,
   type Row,
@@ -109,12 +110,7 @@ export function decodeEntry(bytes: Uint8Array): SignedEntry {
 
 /** For entries that the store of this copy holds. @throws AspenError `corrupt` */
 export function storedEntry(bytes: Uint8Array): SignedEntry {
-  try {
-    return decodeEntry(bytes);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    throw new AspenError("corrupt", `the document holds a damaged entry: ${error.message}`, { cause: error });
-  }
+  return mustDecode(decodeEntry, bytes, "corrupt", (why) => `the document holds a damaged entry: ${why}`);
 }
 
 function readContent(row: RowReader, kind: EntryKind): EntryContent {

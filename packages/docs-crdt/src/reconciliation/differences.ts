@@ -1,11 +1,11 @@
 /** What still differs after a reconciliation, because one side holds it back. Keeps the invariant DX7 of SPEC.md. */
-import { DecodeError } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec";
 import { changesText, datedCount, waitingHereText, waitingThereText } from "../document/held-back.ts";
 import type { Replica } from "../document/replica.ts";
 import type { EntryRefusal } from "../entries/entry-check.ts";
 import { shortName, type EntryHead } from "../entries/entry-head.ts";
 import { entryId } from "../entries/entry-id.ts";
-import { decodeEntry, hashEntry, type Entry } from "../entries/entry.ts";
+import { decodeEntry, hashEntry } from "../entries/entry.ts";
 
 const REFUSAL_TEXTS: Readonly<Record<EntryRefusal, string>> = {
   malformed: "unreadable",
@@ -56,7 +56,7 @@ export class Differences {
     const { set, clock, membership } = replica;
     const name = shortName(hashEntry(bytes));
     this.noteNamed(replica, name);
-    const entry = this.#refused.has(name) ? undefined : entryOf(bytes);
+    const entry = this.#refused.has(name) ? undefined : tryDecode(decodeEntry, bytes)?.entry;
     if (entry === undefined) return;
     const head = set.headOf(entryId(entry));
     if (head !== undefined && shortName(head.hash) === name) return;
@@ -88,14 +88,5 @@ export class Differences {
         ([reason, { length }]) => `this copy refuses ${changesText(length)} of the peer: ${REFUSAL_TEXTS[reason]}`,
       ),
     ];
-  }
-}
-
-function entryOf(bytes: Uint8Array): Entry | undefined {
-  try {
-    return decodeEntry(bytes).entry;
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined;
-    throw error;
   }
 }

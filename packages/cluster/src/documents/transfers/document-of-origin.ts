@@ -1,5 +1,5 @@
-import { AspenError, type KeyValueEntry } from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
+import type { KeyValueEntry } from "@aspenjs/api";
+import { mustDecode } from "@aspenjs/codec";
 import { decodeKeyOrigin } from "@aspenjs/protocol";
 
 /**
@@ -7,10 +7,5 @@ import { decodeKeyOrigin } from "@aspenjs/protocol";
  * @throws AspenError `unsupported` if a newer release wrote the entry
  */
 export function documentOfOrigin({ value }: Pick<KeyValueEntry, "value">): string {
-  try {
-    return decodeKeyOrigin(value);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    throw new AspenError("unsupported", "a newer release has imported this key. Upgrade this node", { cause: error });
-  }
+  return mustDecode(decodeKeyOrigin, value, "unsupported", "a newer release has imported this key. Upgrade this node");
 }

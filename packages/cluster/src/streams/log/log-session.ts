@@ -10,7 +10,7 @@
  * KG3  The client's ticket is checked again before each page.
  */
 import { AspenError, type Clock, type Logger, type LogIndex, type LogRecord, type TransportStream } from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec";
 import { decodeLogAsk, encodeLogTell, type LogAsk, type LogTell } from "@aspenjs/protocol";
 import { largeValueError, writesBlob } from "../../blobs/old-clients.ts";
 import { limits } from "../../limits.ts";
@@ -163,10 +163,5 @@ export class LogSession {
 }
 
 function decodeOrRefuse(header: Uint8Array): LogAsk {
-  try {
-    return decodeLogAsk(header);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    throw new AspenError("invalid_request", `not a request of this protocol: ${error.message}`, { cause: error });
-  }
+  return mustDecode(decodeLogAsk, header, "invalid_request", (why) => `not a request of this protocol: ${why}`);
 }

@@ -2,7 +2,7 @@
 import { Buffer } from "node:buffer";
 import { readFile } from "node:fs/promises";
 import type { SnapshotMeta } from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec";
 import { fileLength } from "@aspenjs/runtime/fs";
 import { decodeSnapshotMeta, encodeSnapshotMeta } from "../../snapshots/snapshot-meta.ts";
 import { contentCrc, plainBytes } from "../database/checksums.ts";
@@ -24,10 +24,5 @@ export async function readSnapshotMeta(path: string): Promise<SnapshotMeta | und
   if (bytes.byteLength <= CRC_BYTES) return undefined;
   const row = plainBytes(bytes.subarray(CRC_BYTES));
   if (contentCrc(row) !== bytes.readUInt32BE(0)) return undefined;
-  try {
-    return decodeSnapshotMeta(row);
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined;
-    throw error;
-  }
+  return tryDecode(decodeSnapshotMeta, row);
 }

@@ -1,0 +1,27 @@
+import { AspenError, type ErrorCode } from "@aspenjs/api";
+import { DecodeError } from "../cbor/cell.ts";
+
+/** `undefined` for bytes that the decoder refuses. */
+export function tryDecode<Value>(decode: (bytes: Uint8Array) => Value, bytes: Uint8Array): Value | undefined {
+  try {
+    return decode(bytes);
+  } catch (error) {
+    if (error instanceof DecodeError) return undefined;
+    throw error;
+  }
+}
+
+/** @throws AspenError with this code and message for bytes that the decoder refuses */
+export function mustDecode<Value>(
+  decode: (bytes: Uint8Array) => Value,
+  bytes: Uint8Array,
+  code: ErrorCode,
+  message: string | ((reason: string) => string),
+): Value {
+  try {
+    return decode(bytes);
+  } catch (cause) {
+    if (!(cause instanceof DecodeError)) throw cause;
+    throw new AspenError(code, typeof message === "string" ? message : message(cause.message), { cause });
+  }
+}
