@@ -409,6 +409,9 @@ importers:
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
       '@libp2p/crypto':
         specifier: 5.1.23
         version: 5.1.23

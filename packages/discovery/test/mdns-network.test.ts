@@ -4,13 +4,14 @@ import { once } from "node:events";
 import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
 import { SILENT_LOGGER, type Clock, type FoundPeer, type PeerId } from "@aspenjs/api";
+import { sleep } from "@aspenjs/runtime";
 import { createSystemClock, createSystemRandom } from "@aspenjs/transport/libp2p";
 import { afterEach, describe, expect, test } from "vitest";
 import { limits } from "../src/limits.ts";
 import { MdnsDiscovery } from "../src/mdns/mdns-discovery.ts";
 import { encodeAdvertisement, encodeQuery, serviceNameOf } from "../src/mdns/mdns-message.ts";
 import { discoveryCases } from "../src/testing/discovery-cases.ts";
-import { elapsed, eventually, FoundPeers } from "../src/testing/discovery-harness.ts";
+import { eventually, FoundPeers } from "../src/testing/discovery-harness.ts";
 import { advertisingHarness } from "./advertising-harness.ts";
 import { createFastClock } from "./fast-clock.ts";
 
@@ -113,7 +114,7 @@ describe("multicast DNS", () => {
     for (let sent = 0; sent < 3_000; sent += 1) await send(encodeQuery(service));
     while (found.length === 0) {
       await send(whole);
-      await elapsed(clock, 10);
+      await sleep(clock, 10);
     }
     close();
     expect(found[0]).toMatchObject({ peerId: "P", addresses: ["/ip4/10.0.0.1/tcp/1"], source: "mdns" });
@@ -134,7 +135,7 @@ describe("multicast DNS", () => {
       const outside = createDiscovery("outside");
       await outside.start((peer) => found.push(peer));
       for (let sent = 0; sent < 20; sent += 1) await send(message);
-      await elapsed(clock, 50);
+      await sleep(clock, 50);
       expect(found).toEqual([]);
       await outside.stop();
       setInterfaces(withCidr("127.0.0.1/8"));
@@ -154,7 +155,7 @@ describe("multicast DNS", () => {
         throw new Error("uv_interface_addresses returned EMFILE");
       });
       const found = await startDiscovery("first", { clock: fastClock });
-      await elapsed(fastClock, 3 * limits.interfacePeriodMs);
+      await sleep(fastClock, 3 * limits.interfacePeriodMs);
       setInterfaces(networkInterfaces);
       await startDiscovery("second", { clock: fastClock });
       await eventually(fastClock, "it finds the peer", () => found.has("second", ADDRESS));
@@ -179,11 +180,11 @@ describe("multicast DNS", () => {
     for (let sent = 0; sent < 5 * limits.multicastBurstMax; sent += 1) {
       await advertise(`P${sent}`);
       // Lets the receiver run, or the system would drop what its buffer has no room for.
-      if (sent % 64 === 0) await elapsed(clock, 1);
+      if (sent % 64 === 0) await sleep(clock, 1);
     }
     while (!isLastFound) {
       await advertise("last");
-      await elapsed(clock, 10);
+      await sleep(clock, 10);
     }
     close();
     expect(foundCount).toBeGreaterThan(0);

@@ -2,7 +2,6 @@
  * A peer book that is saved to a file. A damaged, foreign or unreadable file is logged and the book starts empty,
  * because the node can find its peers again (SPEC.md, DB4).
  */
-import { open, type FileHandle } from "node:fs/promises";
 import {
   STORAGE_DONE,
   type CancelTimer,
@@ -11,7 +10,7 @@ import {
   type StorageFault,
   type StorageOutcome,
 } from "@aspenjs/api";
-import { isMissingFile, replaceFile, systemErrorCode } from "@aspenjs/api/fs";
+import { isMissingFile, readAtMost, replaceFile, systemErrorCode } from "@aspenjs/runtime/fs";
 import { DecodeError, type SigningKey } from "@aspenjs/codec";
 import { limits } from "../limits.ts";
 import { decodePeerBook, encodePeerBook } from "../peer-book/peer-book-record.ts";
@@ -107,28 +106,10 @@ type ReadOutcome =
 
 async function readBook({ path, key }: PeerBookFileOptions): Promise<ReadOutcome> {
   try {
+    // One byte beyond the limit is enough for the decoder to refuse a file that is too long.
     return { kind: "book", contents: decodePeerBook(await readAtMost(path, limits.bookBytesMax + 1), key) };
   } catch (cause) {
     return isMissingFile(cause) ? { kind: "missing" } : { kind: "fault", fault: faultOf(cause) };
-  }
-}
-
-/**
- * Reads the beginning of a file. One byte beyond the limit is enough for the decoder to refuse a file that is too long.
- */
-async function readAtMost(path: string, bytesMax: number): Promise<Uint8Array> {
-  const file: FileHandle = await open(path, "r");
-  try {
-    const bytes = new Uint8Array(Math.min((await file.stat()).size, bytesMax));
-    let byteLength = 0;
-    while (byteLength < bytes.byteLength) {
-      const { bytesRead } = await file.read(bytes, byteLength);
-      if (bytesRead === 0) break;
-      byteLength += bytesRead;
-    }
-    return bytes.subarray(0, byteLength);
-  } finally {
-    await file.close();
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Clock, FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/api";
+import { sleep } from "@aspenjs/runtime";
 
 /** The peer ids of the acceptance cases. Sources that check signatures need ids of real keys. */
 export interface PeerTrio {
@@ -36,14 +37,8 @@ export async function eventually(clock: Clock, what: string, isTrue: () => boole
   const untilMs = clock.nowMs() + TIMEOUT_MS;
   while (!isTrue()) {
     if (clock.nowMs() > untilMs) throw new Error(`${what}: not within ${TIMEOUT_MS} ms`);
-    await elapsed(clock, POLL_MS);
+    await sleep(clock, POLL_MS);
   }
-}
-
-export function elapsed(clock: Clock, ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    clock.setTimer(ms, resolve);
-  });
 }
 
 /** Records everything that a source reports. */
