@@ -1,10 +1,6 @@
-import { limits, type NodeRecord } from "@aspenjs/api";
-import { readNodeRecord, type RowReader } from "@aspenjs/codec";
+import { limits } from "@aspenjs/api";
+import type { RowReader } from "@aspenjs/codec";
 import { protocolLimits } from "../limits.ts";
-
-export function readNodeRecords(row: RowReader, name: string): NodeRecord[] {
-  return row.list(name, limits.peersMax, (items) => readNodeRecord(items.row("node")));
-}
 
 export function readNodeIds(row: RowReader, name: string): number[] {
   return row.list(name, limits.peersMax, (items) => items.integer("nodeId", 1));

@@ -15,7 +15,6 @@ export const target = defineTarget<ClientCall>({
     "readKeyRange",
     "readLeaseId",
     "readNodeIds",
-    "readNodeRecords",
     "readPriority",
     "readSessionReference",
     "readSqlCell",
