@@ -1,4 +1,7 @@
-/** What the layers above do with a command or result of any kind. All of it follows from `definitions.ts`. */
+/**
+ * What the layers above do with a command or result of any kind. All of it follows from `definitions.ts`. Every put
+ * passes here several times, so a `set` takes shortcuts that have the same outcome.
+ */
 import { assert } from "@aspenjs/runtime";
 import type { KeyRange } from "../entries/key-range.ts";
 import { commandDefinition, commandFields, resultFields, type FieldText } from "./definitions.ts";
@@ -32,6 +35,7 @@ export function mapCommand(command: WriteCommand, map: FieldMap): WriteCommand {
 
 /** As `mapCommand`, for a result. */
 export function mapResult(result: WriteResult, map: FieldMap): WriteResult {
+  if (result.kind === "set" && result.previous === undefined) return result;
   const mapped = resultFields(result, map, "");
   assert(mapped !== HIDDEN, "only a filter hides fields");
   return mapped;
@@ -52,6 +56,7 @@ class WriteReach implements FieldMap {
 
 /** The keys that a write reads or changes, in both branches of a transaction. */
 export function reachOfWrite(command: WriteCommand): Pick<WriteReach, "keys" | "ranges"> {
+  if (command.kind === "set") return { keys: [command.key], ranges: [] };
   const reach = new WriteReach();
   mapCommand(command, reach);
   return reach;
@@ -86,16 +91,18 @@ export function visitCommandValues(
   command: WriteCommand,
   visit: (value: Uint8Array, use: ValueUse, key: string) => void,
 ): void {
-  // Every write passes here, so nothing is allocated for the most frequent one.
   if (command.kind === "set") visit(command.value, "stored", command.key);
-  else {
-    mapCommand(command, {
-      value: (value, use, key) => {
-        visit(value, use, key);
-        return value;
-      },
-    });
-  }
+  else mapCommand(command, valueVisitor(visit));
+}
+
+/** A function of its own, because a closure in the caller would allocate on every call. */
+function valueVisitor(visit: (value: Uint8Array, use: ValueUse, key: string) => void): FieldMap {
+  return {
+    value: (value, use, key) => {
+      visit(value, use, key);
+      return value;
+    },
+  };
 }
 
 /** The command with other values. */

@@ -227,7 +227,8 @@ export function isWrite(action: LogAction): action is WriteCommand {
 }
 
 export function commandDefinition(command: WriteCommand): Definition<WriteCommand> {
-  return entryOf(COMMANDS, command.kind) as Definition<WriteCommand>;
+  // The most frequent command needs no lookup.
+  return (command.kind === "set" ? SET : entryOf(COMMANDS, command.kind)) as Definition<WriteCommand>;
 }
 
 function stepDefinition(step: TransactionOperation): Definition<TransactionOperation> {
