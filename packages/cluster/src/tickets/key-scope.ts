@@ -1,6 +1,5 @@
-import { AspenError, type KeyRange } from "@aspenjs/api";
+import { AspenError, prefixEnd, type KeyRange } from "@aspenjs/api";
 import type { KeyScope } from "@aspenjs/protocol";
-import { endOfPrefix } from "./visible-keys.ts";
 
 /** @param keyPrefixes of the client's ticket; none: all keys @throws AspenError `forbidden` */
 export function assertInScope(keyPrefixes: readonly string[], scope: KeyScope, reason?: string): void {
@@ -22,5 +21,5 @@ export function assertInScope(keyPrefixes: readonly string[], scope: KeyScope, r
 function isRangeWithin(range: KeyRange, prefix: string): boolean {
   if (range.kind === "prefix") return range.prefix.startsWith(prefix);
   const { start, end } = range;
-  return start.startsWith(prefix) && (end.startsWith(prefix) || end === endOfPrefix(prefix));
+  return start.startsWith(prefix) && (end.startsWith(prefix) || end === prefixEnd(prefix));
 }

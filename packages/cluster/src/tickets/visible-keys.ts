@@ -60,8 +60,6 @@ function intervalOfPrefix(prefix: string): Interval {
   return { start: prefix, end: prefixEnd(prefix) };
 }
 
-export { prefixEnd as endOfPrefix };
-
 function intersection(left: Interval, right: Interval): readonly Interval[] {
   const start = compareKeys(left.start, right.start) < 0 ? right.start : left.start;
   const end = left.end === undefined || isBefore(right.end ?? left.end, left.end) ? right.end : left.end;

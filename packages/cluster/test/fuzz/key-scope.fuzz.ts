@@ -103,7 +103,7 @@ export const target = defineTarget<Scoped>({
     {
       name: "the end of a range is not looked at",
       file: "packages/cluster/src/tickets/key-scope.ts",
-      find: "return start.startsWith(prefix) && (end.startsWith(prefix) || end === endOfPrefix(prefix));",
+      find: "return start.startsWith(prefix) && (end.startsWith(prefix) || end === prefixEnd(prefix));",
       replace: "return start.startsWith(prefix);",
     },
     {
