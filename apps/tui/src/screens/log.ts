@@ -1,5 +1,5 @@
 /** The replicated log as it grows, and what each command does. */
-import type { LogAction, LogIndex, LogRecord } from "@aspenjs/api";
+import { isWrite, reachOfWrite, type LogAction, type LogIndex, type LogRecord } from "@aspenjs/api";
 import { logEntryText } from "@aspenjs/operator";
 import { sleep } from "@aspenjs/runtime";
 import { readLogPage, type LogPage } from "../cluster/log-page.ts";
@@ -128,23 +128,10 @@ function follow(state: LogState): Step<LogState> {
 
 /** The first key that the command names. */
 function keyOf(action: LogAction): string | undefined {
-  switch (action.kind) {
-    case "set":
-    case "delete":
-    case "compareAndSwap":
-    case "compareAndDelete":
-      return action.key;
-    case "setMulti":
-      return action.pairs[0]?.key;
-    case "deleteMulti":
-      return action.keys[0];
-    case "transaction": {
-      const operation = action.success.find((candidate) => "key" in candidate);
-      return operation !== undefined && "key" in operation ? operation.key : action.compares[0]?.key;
-    }
-    default:
-      return undefined;
-  }
+  if (!isWrite(action)) return undefined;
+  const step = action.kind === "transaction" ? action.success.find((candidate) => "key" in candidate) : undefined;
+  if (step !== undefined) return step.key;
+  return reachOfWrite(action.kind === "transaction" ? { ...action, failure: [] } : action).keys[0];
 }
 
 function logLines(state: LogState, context: ScreenContext): readonly Line[] {

@@ -24,7 +24,8 @@ function entriesOf(result: OperationResult | undefined): (KeyValueEntry | undefi
   if (result === undefined) return [];
   if (result.kind === "get") return [result.entry];
   if (result.kind === "set") return [result.previous];
-  return [...(result.kind === "scan" ? result.entries : (result.previous ?? []))];
+  if (result.kind === "scan") return [...result.entries];
+  return "previous" in result ? [...(result.previous ?? [])] : [];
 }
 
 export const operationCases: readonly KeyValueStoreCase[] = [
