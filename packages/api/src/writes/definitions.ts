@@ -3,11 +3,10 @@
  * compile, and one that is unknown at run time is refused. The bytes of each are in a table of `@aspenjs/protocol`, and
  * its effect is in one of `@aspenjs/kv-rules`.
  */
+import { AspenError, unreachable } from "@aspenjs/runtime";
 import { assertKeyRange, type KeyRange } from "../entries/key-range.ts";
 import { assertUserKey } from "../entries/key.ts";
 import { assertCommandBytes, assertItemCount, assertPair, assertValue } from "../entries/value-validation.ts";
-import { AspenError } from "../errors/aspen-error.ts";
-import { unreachable } from "../errors/assert.ts";
 import { assertLeaseBinding, assertLeaseId, assertLeaseTtl } from "../leases/lease-validation.ts";
 import { limits } from "../limits.ts";
 import type { LogAction } from "../log/log-record.ts";
