@@ -14,7 +14,7 @@ const RECORD: DirectoryRecord = {
 };
 
 export const target = defineTarget<DirectoryRecord>({
-  name: "cluster/directory-record",
+  name: "data-directory/directory-record",
   decodes: "which version a data directory has, and which files its upgrade has still to put in place",
   covers: ["parseDirectoryRecord"],
   frameBytesMax: 65_536,

@@ -18,7 +18,7 @@ const RECORD: IdentityRecord = {
 };
 
 export const target = defineTarget<IdentityRecord>({
-  name: "cluster/identity-record",
+  name: "data-directory/identity-record",
   decodes: "the file in which a node keeps who it is",
   covers: ["parseIdentityRecord"],
   frameBytesMax: 65_536,

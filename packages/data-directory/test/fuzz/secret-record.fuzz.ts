@@ -8,7 +8,7 @@ import type { HeldSecrets } from "../../src/secret-store.ts";
 const secret = ClusterSecret.fromBytes(new Uint8Array(32).fill(7));
 
 export const target = defineTarget<HeldSecrets>({
-  name: "cluster/secret-record",
+  name: "data-directory/secret-record",
   decodes: "the file in which a node keeps the secrets of its cluster",
   covers: ["parseSecretRecord"],
   frameBytesMax: 65_536,
