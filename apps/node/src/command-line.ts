@@ -28,7 +28,7 @@ export interface CommandLine {
   readonly configFile: string | undefined;
   /** What to print instead of starting the node. */
   readonly print: PrintFormat | "schema" | undefined;
-  /** Whose file to print instead. */
+  /** The supervisor whose service file to print instead of starting the node. */
   readonly supervisor: Supervisor | undefined;
 }
 
@@ -44,7 +44,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
   const program = createProgram();
   let command: NodeCommand = { kind: "run" };
   program.action(() => {});
-  // Its options are those of the program, which commander also accepts behind the command.
+  // Its options are those of the program, which commander also accepts after the command.
   program
     .command("compact")
     .description("give free space in the data directory of a stopped node back to the file system")
@@ -57,7 +57,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
   program
     .command("restore")
     .description("make the first node of a new cluster from a backup")
-    .argument("<file>", "what aspen cluster backup has written; - is standard input")
+    .argument("<file>", "a file from aspen cluster backup; - is standard input")
     .usage("<file> --data-dir <path>")
     .addHelpText("after", RESTORE_NOTES)
     .action((file: string) => {

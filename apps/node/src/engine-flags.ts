@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 
 /**
- * A garbage collection that shares its work with other threads ends with the last of them. On one or two CPUs that
+ * A parallel garbage collection has to wait for the slowest of its threads. On one or two CPUs that
  * takes longer than doing all of it on the event loop.
  */
 const FEW_PROCESSORS = 2;
@@ -10,13 +10,13 @@ const ONE_THREAD_FLAGS = ["--no-parallel-scavenge", "--no-parallel-compaction", 
 
 const FLAGS = [
   /**
-   * V8 creates an object among the old ones when most earlier ones from the same line of code have stayed for a while.
+   * V8 allocates an object in the old generation when most earlier ones from the same line of code have lived long.
    * Requests under way look like that, and then keep their memory until the next full collection, of which there are
    * twice as many.
    */
   "--no-allocation-site-pretenuring",
   /**
-   * Commands stay for seconds, until the state file has them, so they become garbage among the old objects. V8 would
+   * Commands stay for seconds, until the state file has them, so they become garbage in the old generation. V8 would
    * collect it when the heap has doubled or more, and the buffers of this garbage take several times as much as its
    * objects.
    */

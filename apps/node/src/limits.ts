@@ -5,17 +5,17 @@ export const limits = {
   configFileBytesMax: 64 * 1_024,
   /** A larger value does not fit in an entry of the log. */
   inlineValueBytesMax: 1_048_576,
-  /** For every setting that is a duration. */
+  /** The maximum of every setting that is a duration. */
   durationMsMax: 24 * 60 * 60 * 1_000,
   /** Errors that are listed; the others are counted. */
   errorsShownMax: 20,
   /** Log lines that wait for a slow reader. */
   logWaitingBytesMax: 1_024 * 1_024,
-  /** Between attempts to write the log after a failure. */
+  /** The delay between attempts to write the log after a failure. */
   logRetryMs: 250,
   /** Time for the last log lines to reach a slow reader, before the process exits. */
   logFlushMsMax: 500,
-  /** Between two checks for the ready-file. */
+  /** The interval of the readiness checks that renew the ready-file. */
   readyCheckEveryMs: 1_000,
   /** A node that needs longer for a read is not ready. */
   readyReadMsMax: 5_000,

@@ -13,7 +13,7 @@ export const memorySettings = {
      */
     `${YOUNG_GENERATION_FLAG}=16`,
     /**
-     * What a busy node needs for long takes 30 MiB. V8 would look through it again after each 5 MiB of later garbage, two
+     * The long-lived objects of a busy node take 30 MiB. V8 would scan them again after each 5 MiB of later garbage, two
      * to four times a second, which took 7 % of the CPU time of a write.
      */
     "--initial-old-space-size=64",
@@ -49,7 +49,7 @@ export function limitMemory(): void {
 export function shrinkYoungGeneration(): void {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;
-  // With other flags than before, V8 would not use the code that it has cached.
+  // With changed flags, V8 would not use the code that it has cached.
   setFlagsFromString("--no-expose-gc");
   collect();
 }

@@ -6,7 +6,7 @@ const STEP = { name: "write", attributes: { "command.size": 10 } } as const;
 
 afterEach(() => trace.disable());
 
-test("a write is a span, also if it fails", async () => {
+test("a write is a span, even if it fails", async () => {
   const span = { end: vi.fn<() => void>(), setStatus: vi.fn<(status: object) => void>() };
   const names: string[] = [];
   const startActiveSpan = (name: string, _options: object, run: (active: Span) => unknown): unknown => {

@@ -22,7 +22,7 @@ export interface AspenClient extends AsyncDisposable {
   readonly store: LargeValueStore;
   /** Content under its hash, which large values consist of. */
   readonly blobs: BlobClient;
-  /** Documents that are changed offline too, and shared with others that are no members. */
+  /** Documents that are changed offline too, and shared with others that are not members. */
   readonly documents: DocumentClient;
   /** SQL queries over the same keys and their leases. */
   readonly sql: SqlStore;

@@ -24,7 +24,7 @@ export interface ConnectClientOptions {
   readonly logger?: Logger;
   /** The only address to use. The node there answers reads itself, and hints about a leader elsewhere are not followed. */
   readonly endpoint?: string;
-  /** The address of a node that answers reads and serves watches as long as it can, also while another one leads. */
+  /** The address of a node that answers reads and serves watches as long as it can, even while another one leads. */
   readonly nearest?: string;
   /** For connecting, and for every call that has no deadline of its own. Default 10,000. */
   readonly deadlineMs?: number;
@@ -36,7 +36,7 @@ export interface ConnectClientOptions {
 
 /**
  * Resolves when a node has accepted the ticket.
- * @throws AspenError `invalid_request` or `unsupported` if the text is no client ticket, `unauthorized` if every node
+ * @throws AspenError `invalid_request` or `unsupported` if the text is not a client ticket, `unauthorized` if every node
  * refuses it, and `timeout` or `unavailable` if no node answers or none can serve the client
  */
 export async function connectClient(options: ConnectClientOptions): Promise<AspenClient> {
@@ -57,7 +57,7 @@ export async function connectClient(options: ConnectClientOptions): Promise<Aspe
 
 /**
  * A client that connects when it is first used. Its calls fail as `connectClient` does.
- * @throws AspenError `invalid_request` or `unsupported` if the text is no client ticket
+ * @throws AspenError `invalid_request` or `unsupported` if the text is not a client ticket
  */
 export function createClient(options: ConnectClientOptions): AspenClient {
   return assembleClient(options).client;

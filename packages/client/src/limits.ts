@@ -47,16 +47,16 @@ export const limits = {
   refreshTimeoutMs: 1_000,
   /** The durations of reads with and without witnesses are compared in groups of this size. */
   witnessGroupReads: 32,
-  /** After so many groups with witnesses, one group of ordinary reads is measured again. */
+  /** After this many groups with witnesses, one group of ordinary reads is measured again. */
   witnessGroupsMax: 256,
   /** Groups of ordinary reads before witnesses are tried again. Doubles up to this with every failure in a row. */
   witnessPauseGroupsMax: 1_024,
-  /** A read waits for its witnesses so many times as long as an ordinary read takes, and at least the minimum. */
+  /** A read waits for its witnesses this many times as long as an ordinary read takes, and at least the minimum. */
   witnessPatienceShare: 4,
   witnessPatienceMsMin: 20,
   /** For opening a stream of watches or of the log on a node. */
   streamOpenMs: 2_000,
-  /** A node that has served a stream for so long has a leader. Nodes without one end streams sooner. */
+  /** A node that has served a stream for this long has a leader. Nodes without one end streams sooner. */
   streamProvenMs: 10_000,
   /** A node sends an event on each stream about once a second. After this time without one it is unresponsive. */
   streamSilenceMs: 4_000,

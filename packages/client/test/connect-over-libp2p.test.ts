@@ -15,7 +15,7 @@ const ticket = encodeClientTicket(
   ClusterSecret.fromBytes(new Uint8Array(32)).ticketKey(),
 );
 
-test("refuses what is no client ticket, and a variable that is not set", async () => {
+test("refuses what is not a client ticket, and a variable that is not set", async () => {
   await expect(connect("no ticket")).rejects.toMatchObject({ code: "invalid_request" });
   const message = expect.stringContaining("there is no ticket") as string;
   for (const text of [undefined, "\n"]) {

@@ -17,7 +17,7 @@ hasher.update(VALUE);
 const { hash: hashBytes, outboard } = hasher.finish();
 const BLOB: ValueBlob = { hash: Buffer.from(hashBytes).toString("hex"), byteLength: VALUE.byteLength };
 
-/** What a node does after so many chunks of a value. */
+/** What a node does after this many chunks of a value. */
 type Fault = (stream: TransportStream) => Promise<void>;
 
 /** Nodes that send the value, each with its fault in the order in which they are asked. The last one has none. */

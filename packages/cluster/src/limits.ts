@@ -97,7 +97,7 @@ const bounds = {
   valueStreamsMax: 256,
   /** A client that sends nothing of its content for this long is given up. */
   valueSilenceMs: 300_000,
-  /** An upload whose client was lost waits for it for so long. */
+  /** An upload whose client was lost waits for it for this long. */
   uploadResumeMs: 60_000,
   /** Default of the largest value: 1 TiB. */
   valueBytesMax: 2 ** 40,
@@ -121,7 +121,7 @@ const bounds = {
   /** How often a node compares all its blobs with their hashes, and how fast. */
   blobScrubMs: 7 * 86_400_000,
   blobScrubBytesPerSecond: 8 * 1_048_576,
-  /** Likewise when a client has asked for it, and waits. */
+  /** The speed of that comparison when a client has asked for it, and waits. */
   blobVerifyBytesPerSecond: 128 * 1_048_576,
   /** Blobs of which members have received wrong content, and that are not compared yet. */
   blobDoubtsMax: 10_000,

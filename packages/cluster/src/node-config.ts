@@ -17,7 +17,7 @@ export interface NodeConfig extends LogRetention {
   readonly failoverMsMax: number;
   /** Subtracted from every leader lease, for clocks that run at different rates; `undefined` disables leader leases. */
   readonly leaseDriftMs: number | undefined;
-  /** The log is compacted when it can lose so many entries. */
+  /** The log is compacted when it can drop this many entries. */
   readonly compactionEntries: number;
   /** Memory for entries of the state. `undefined`: an eighth of what the process may use. */
   readonly cacheBytesMax: number | undefined;
@@ -117,5 +117,5 @@ function blobProblem(config: NodeConfig): string | undefined {
   if (!Number.isInteger(valueReplicas) || valueReplicas < 1 || valueReplicas > apiLimits.peersMax) {
     return `a large value is on 1 to ${apiLimits.peersMax} nodes`;
   }
-  return blobGraceMs >= 0 ? undefined : "the content of a large value cannot stay for less than no time";
+  return blobGraceMs >= 0 ? undefined : "the grace period of large values must not be negative";
 }

@@ -25,7 +25,7 @@ async function memoryNode() {
   return { cluster, client, store: cluster.blobStoreOf(1) };
 }
 
-test("KBF1: a node whose blob catalog is damaged while it runs says so, and goes on", async () => {
+test("KBF1: a node whose blob catalog is damaged while it runs says so, and continues", async () => {
   const cluster = await DiskCluster.form(1);
   onTestFinished(() => cluster.dispose());
   const client = await cluster.connect();
@@ -82,7 +82,7 @@ test("KBF1: a disk fault in the repair of a large value is listed until the valu
   expect(cluster.blobStoreOf(3).list()).toMatchObject([{ isComplete: true }]);
 });
 
-test("KBF1: a disk fault in an export is shown with the document, and the export goes on afterwards", async () => {
+test("KBF1: a disk fault in an export is shown with the document, and the export continues afterwards", async () => {
   const { cluster, client, store } = await memoryNode();
   const failing = vi.spyOn(store.catalog, "find").mockImplementation(failDisk);
   await client.documents.create("shared", { exportedPrefixes: ["film"] });

@@ -132,7 +132,7 @@ describe("a restored cluster", () => {
       expect(Buffer.compare((await notes.get("long"))?.value ?? Buffer.of(), LONG)).toBe(0);
       await notes.put("title", "Forests");
       expect(await restored.documents.originOf("imported/a")).toMatchObject({ document: "theirs", isCurrent: true });
-      // The import and the export go on.
+      // The import and the export continue.
       await restored.documents.open("theirs").put("imported/b", "2");
       await restored.store.write({ kind: "delete", key: "key/29" });
       await cluster.eventually(async () => {

@@ -70,7 +70,7 @@ async function startLaptop(ticket: string, aheadMs = () => 0) {
   return { transport, sync, document };
 }
 
-test("a laptop that is no member shares a part of a document, and gets nothing else", async () => {
+test("a laptop that is not a member shares a part of a document, and gets nothing else", async () => {
   cluster = new MemoryCluster();
   await cluster.form(1, 2, 3);
   const { documents, store } = await cluster.connect();

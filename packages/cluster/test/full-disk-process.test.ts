@@ -117,7 +117,7 @@ test.for([
   expect((await fill((key) => put(client, key), 120)).error).toBeUndefined();
   const follower = await disks.start(3, config);
   const readLast = () => follower.store.get({ key: "logs/120", consistency: "stale" });
-  // An unprotected node would go on until it fails. This one stops taking bytes.
+  // An unprotected node would continue until it fails. This one stops taking bytes.
   await vi.waitFor(
     async () => {
       const before = await disks.availableBytes(3);
@@ -172,7 +172,7 @@ test("documents stop at the quota, and take writes after a deletion", SLOW, asyn
   await vi.waitFor(() => write("again"), WAIT);
 });
 
-test("a peer that is no member cannot pass the quota by content, imports or entries", SLOW, async () => {
+test("a peer that is not a member cannot pass the quota by content, imports or entries", SLOW, async () => {
   await using disks = await SmallDisks.create();
   const client = await disks.form(1, { quotaBytes: 4 * MIB });
   await client.documents.create("notes", { priority: 1, isEnabled: true });

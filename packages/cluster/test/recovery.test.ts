@@ -129,7 +129,7 @@ test("one node of three becomes the only voter of a new cluster, and does not mi
   const state = await node.controller.currentState();
   expect(state.membership).toMatchObject({ voters: [2], learners: [] });
 
-  // The operator was wrong: the others go on as the old cluster.
+  // The operator was wrong: the others continue as the old cluster.
   await others[0].store.write({ kind: "set", key: "old", value: new Uint8Array() });
   expect((await others[1].store.get({ key: "new" })).entry).toBeUndefined();
   expect((await node.store.get({ key: "old" })).entry).toBeUndefined();

@@ -28,7 +28,7 @@ async function expectStored(bytes: Uint8Array): Promise<void> {
   expect(Buffer.compare(entry?.value ?? new Uint8Array(), bytes)).toBe(0);
 }
 
-test("KM1: an upload goes on where the node is after lost connections", async () => {
+test("KM1: an upload continues where the node is after lost connections", async () => {
   // The first bytes are no longer kept when the last connection is lost.
   const bytes = new SeededRandom(1).bytes(19 * MIB);
   const moved: number[] = [];

@@ -7,9 +7,9 @@ export interface DataPaths {
   readonly lock: string;
   readonly log: string;
   readonly state: string;
-  /** The content of large values. Missing until a release starts that stores them. */
+  /** The content of large values. Missing in directories of releases without large values. */
   readonly blobs: string;
-  /** Copies of documents, a file each. Missing until a release starts that has them. */
+  /** Copies of documents, a file each. Missing in directories of releases without documents. */
   readonly documents: string;
   /** The node's secrets and the names of retired ones. Missing while the cluster has its first secret. */
   readonly secrets: string;

@@ -8,7 +8,7 @@ export const limits = {
 
 /** Which entries stay in the log when it is compacted. */
 export interface LogRetention {
-  /** The log of a running node is compacted when it can lose so many bytes. */
+  /** The log of a running node is compacted when it can drop this many bytes. */
   readonly compactionBytes: number;
   /** Entries that stay in the log for followers that are behind, and fewer of them if they are larger than the bytes. */
   readonly retainedEntriesMin: number;

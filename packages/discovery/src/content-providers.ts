@@ -8,6 +8,6 @@ export interface ContentProviders {
    */
   provide(cid: string): Promise<boolean>;
   withdraw(cid: string): Promise<void>;
-  /** Peers that have said so, which may have changed. Without addresses, only their connection is of use. */
+  /** Peers that have said so, which may have changed. Without addresses, only an open connection reaches them. */
   findProviders(cid: string): AsyncIterable<PeerAddress>;
 }

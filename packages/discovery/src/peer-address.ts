@@ -1,5 +1,5 @@
 /**
- * Addresses as text in multiaddr form: parts behind slashes, of which the last may name the peer, as in
+ * Addresses as text in multiaddr form: parts separated by slashes, of which the last may name the peer, as in
  * `/ip4/10.0.0.7/tcp/7600/p2p/12D3…`. This package checks their form only; the transport knows what the parts mean.
  */
 import { AspenError, type PeerId } from "@aspenjs/api";

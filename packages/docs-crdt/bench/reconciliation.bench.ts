@@ -126,7 +126,7 @@ function figuresOf(system: string, entryCount: number): Promise<Outcome> {
   });
 }
 
-/** 0 where the system does not tell. */
+/** 0 where the system does not report it. */
 async function memoryMibOf(processId: number | undefined): Promise<number> {
   const status = await readFile(`/proc/${processId}/status`, "utf8").catch(() => "");
   return Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? 0) / KIB;

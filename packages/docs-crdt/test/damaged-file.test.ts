@@ -106,7 +106,7 @@ test("DS4: a damaged value is refused, and an examination finds it", async () =>
   await document.close();
 });
 
-test("DS4: damage in the WAL is not taken for its end, and zeros after its end are no damage", async () => {
+test("DS4: damage in the WAL is not taken for its end, and zeros after its end are not damage", async () => {
   await writeKilled();
   await flipIn(`${path}-wal`, PRICE);
   for (const _ of [1, 2]) await expect(openDocument({ path })).rejects.toMatchObject(CORRUPT);

@@ -25,7 +25,7 @@ test("DM1: what copies write offline is merged, and is there after a restart", a
   const arrived = changed(second.text);
   await synchronize(document, other);
   await arrived;
-  // Both go on without each other.
+  // Both continue without each other.
   first.text.insert(6, "grow");
   second.text.insert(0, "All ");
   await Promise.all([first.provider.flush(), second.provider.flush()]);
@@ -53,7 +53,7 @@ test("DM1: typed text takes little space, and a pasted one of any size fits", as
   expect((await open(document)).text.toJSON() === text.toJSON()).toBe(true);
 });
 
-test("a Yjs document that has content already brings it along, and goes on after it was released", async () => {
+test("a Yjs document that has content already brings it along, and continues after it was released", async () => {
   const document = createMemoryDocument();
   const before = await open(document);
   before.text.insert(0, "stored ");
@@ -115,7 +115,7 @@ function copyOf(doc: Doc): Doc {
   return copy;
 }
 
-test("DM3: a Yjs document from a cache adds only what is not stored, also if that is a deletion", async () => {
+test("DM3: a Yjs document from a cache adds only what is not stored, even if that is a deletion", async () => {
   const document = createMemoryDocument();
   const { doc, text, provider } = await open(document);
   text.insert(0, "All old trees");
@@ -147,7 +147,7 @@ test("DM2: a stored update that Yjs refuses does not keep a cached document from
   expect((await open(document)).doc.getText("title").toJSON()).toBe("Trees");
 });
 
-test("DM4: documents whose keys begin alike keep their own text, also while they are open", async () => {
+test("DM4: documents whose keys begin alike keep their own text, even while they are open", async () => {
   const document = createMemoryDocument();
   const doc = new Doc();
   const keys = ["page/oak", "page/7", "page/7/00000000", `page/${doc.clientID}`, `page/${doc.clientID}/oak`, "page/"];

@@ -17,7 +17,7 @@ export const limits = {
   /** Rows in one transaction when the file is rewritten. */
   copiedRowsMax: 16_384,
   copiedBytesMax: 16 * 1_048_576,
-  /** A file with at least so many free bytes, and more free than used, is rewritten when it is opened. */
+  /** A file with at least this many free bytes, and more free than used, is rewritten when it is opened. */
   freeBytesMin: 64 * 1_048_576,
   /** The size at which the next segment begins. */
   segmentBytes: 16 * 1_048_576,

@@ -148,7 +148,7 @@ export const protocolLimits = {
   blobRequestBytesMax: KIB,
   uploadIdBytes: 16,
   backupHeadBytesMax: KIB,
-  /** A part of a backup with entries ends with the entry that reaches this length, or after so many entries. */
+  /** A part of a backup with entries ends with the entry that reaches this length, or after this many entries. */
   backupPartBytes: 512 * KIB,
   backupPartEntriesMax: BACKUP_PART_ENTRIES_MAX,
   backupPartCellsMax: BACKUP_PART_ENTRIES_MAX * ENTRY_CELLS + ANSWER_CELLS,

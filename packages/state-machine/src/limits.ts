@@ -29,7 +29,7 @@ export const stateMachineLimits = {
   sessionRowBytesMax: 16 * 1_048_576,
   /** Results may have many tiny entries, so a session may have as many cells as its bytes can hold. */
   sessionRowCellsMax: 4 * 16 * 1_048_576,
-  /** The history keeps at most so many revisions, bytes, and milliseconds of log time. */
+  /** The history keeps at most this many revisions, bytes, and milliseconds of log time. */
   historyRevisionsMax: 65_536,
   historyBytesMax: 32 * 1_048_576,
   historyAgeMsMax: 3_600_000,
@@ -51,7 +51,7 @@ export const stateMachineLimits = {
   snapshotReadBytesMax: 16 * 1_048_576,
   /** Free disk space that taking a snapshot leaves for the log. */
   snapshotReserveBytes: 16 * 1_048_576,
-  /** A flush of the state starts after so many entries, bytes of log, bytes in memory, or milliseconds. */
+  /** A flush of the state starts after this many entries, bytes of log, bytes in memory, or milliseconds. */
   flushAfterEntries: 400_000,
   flushAfterLogBytes: 256 * 1_048_576,
   flushAfterBytes: 32 * 1_048_576,
@@ -59,7 +59,7 @@ export const stateMachineLimits = {
   /** With a large cache, the memtable may take this share of it instead, up to the bound below. */
   flushCacheShare: 1 / 8,
   flushAfterBytesMax: 192 * 1_048_576,
-  /** A flush that writes so much of the file again is postponed, until at most so many entries come in `flushAfterMs`. */
+  /** A flush that writes this much of the file again is postponed, until at most this many entries come in `flushAfterMs`. */
   expensiveFlushBytesMin: 128 * 1_048_576,
   quietEntriesMax: 1_000,
   /** With more changed keys, closing leaves them to the log. Supervisors kill a process that takes 10 s to stop. */
@@ -71,7 +71,7 @@ export const stateMachineLimits = {
   cacheBytesMin: 16 * 1_048_576,
   /** Length of the WAL after which a checkpoint starts. */
   checkpointAfterBytes: 32 * 1_048_576,
-  /** A state file with at least so many free bytes, and more free than used, is rewritten when it is opened. */
+  /** A state file with at least this many free bytes, and more free than used, is rewritten when it is opened. */
   freeBytesMin: 64 * 1_048_576,
   /** Used bytes up to which that happens at a start, which waits for it. */
   compactedAtStartBytesMax: 1_073_741_824,

@@ -46,7 +46,7 @@ describe("MH2: a key that one command changes several times", () => {
     ]);
   });
 
-  test("is no change when the command creates and deletes it, although the revision grows", () => {
+  test("is not a change when the command creates and deletes it, although the revision grows", () => {
     const subject = new Subject();
     subject.run(plainSet("k"), { kind: "delete", key: "k" });
     expect([subject.state.revision, subject.state.history.firstRevision]).toEqual([1, 1]);

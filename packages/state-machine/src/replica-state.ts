@@ -185,7 +185,7 @@ export class ReplicaState {
 
   #moveTo(revision: Revision): void {
     assert(revision >= this.#revision, "MA3: the revision never goes back");
-    assert(revision - this.#revision <= 1, "MA3: one entry raises the revision by at most one");
+    assert(revision - this.#revision <= 1, "MA3: one entry increases the revision by at most one");
     assert(this.history.lastRevision === revision, "MH1: every revision is recorded in the history");
     this.#revision = revision;
   }

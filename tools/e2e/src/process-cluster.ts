@@ -68,7 +68,7 @@ export class ProcessCluster {
     return this.#secret;
   }
 
-  /** Set it after a restore or a recovery, which give the cluster an id that its secret does not tell. */
+  /** Set it after a restore or a recovery, which give the cluster an id that is not derived from its secret. */
   restoredClusterId: string | undefined;
 
   get clusterId(): string {

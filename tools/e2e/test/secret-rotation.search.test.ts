@@ -149,6 +149,6 @@ test("`--finish-after` does all of it, and gives clients that time to replace th
   cluster = formed;
   const oldTicket = formed.ticket();
   const { output, errors } = await aspen(oldTicket, "cluster", "rotate-secret", "--finish-after", "2s", "-o", "raw");
-  expect(errors).toContain("Both secrets are good for 2.0 s.");
+  expect(errors).toContain("Both secrets are valid for 2.0 s.");
   await expectRetired(formed, oldTicket, output.trim());
 }, 120_000);

@@ -5,7 +5,7 @@ import { limits } from "../limits.ts";
 import type { Dialog } from "../state/dialog.ts";
 
 const deadlineMs = limits.callDeadlineMs;
-const UNNAMED = "A blob that no tag and no key names is removed after some minutes.";
+const UNNAMED = "A blob that no tag and no key names is removed after a few minutes.";
 
 /** The digits that the list shows. */
 function shortHash(hash: string): string {

@@ -21,7 +21,7 @@ export type ValueSource = Uint8Array | AsyncIterable<Uint8Array> | Iterable<Uint
 export interface PutStreamRequest extends LeaseBinding {
   readonly key: string;
   readonly source: ValueSource;
-  /** If it is known: a node without room for so much refuses the call at once. */
+  /** If it is known: a node without room for this much refuses the call at once. */
   readonly byteLength?: number;
 }
 
@@ -36,7 +36,7 @@ export interface GetStreamRequest extends GetRequest {
   readonly end?: number;
 }
 
-/** A value that is read piece by piece. It stays the value of this revision, also when the key changes meanwhile. */
+/** A value that is read piece by piece. It stays the value of this revision, even when the key changes meanwhile. */
 export interface ValueStream extends ReadLabel, AsyncIterable<Uint8Array> {
   /** With an empty `value`. */
   readonly entry: KeyValueEntry;

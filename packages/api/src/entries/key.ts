@@ -64,7 +64,7 @@ export function compareKeys(left: string, right: string): number {
   return left.length - right.length;
 }
 
-/** Moves surrogates behind all other units, where their code points belong. */
+/** Moves surrogates after all other units, where their code points belong. */
 function codePointRank(unit: number): number {
   if (unit >= 0xe000) return unit - 0x800;
   if (unit >= 0xd800) return unit + 0x2000;

@@ -25,7 +25,7 @@ export interface LogBatch {
 }
 
 /**
- * Reports committed entries in order, each once, from `fromIndex` on, also when it moves to another node. Ends when it
+ * Reports committed entries in order, each once, from `fromIndex` on, even when it moves to another node. Ends when it
  * is closed. Rejects with `lagged` (details: `lastIndex`) when the reader fell behind the entries that the nodes still
  * have, with `timeout` when its signal was aborted, with `shutting_down` when its client is closed. Has one reader at a
  * time.

@@ -39,7 +39,7 @@ export interface SnapshotContents {
 /** Reads the entries of a snapshot. Must be closed. Rejects with `AspenError` if the disk fails or the content is damaged. */
 export interface SnapshotReader {
   readonly contents: SnapshotContents;
-  /** The entries behind a key, as one part of a backup (SPEC.md of `@aspenjs/protocol`). `undefined`: there are none. */
+  /** The entries after a key, as one part of a backup (SPEC.md of `@aspenjs/protocol`). `undefined`: there are none. */
   entriesAfter(key: string): Promise<{ readonly part: Uint8Array; readonly lastKey: string } | undefined>;
   close(): Promise<void>;
 }

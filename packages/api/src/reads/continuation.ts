@@ -1,7 +1,7 @@
 import { assertUserKey } from "../entries/key.ts";
 import { AspenError } from "../errors/aspen-error.ts";
 
-/** The position at which a truncated scan continues: behind `after`, in the scan's direction. */
+/** The position at which a truncated scan continues: after `after`, in the scan's direction. */
 export interface Continuation {
   readonly after: string;
   readonly reverse: boolean;

@@ -66,7 +66,7 @@ export interface ScanQuery {
   readonly limit: number;
   readonly reverse: boolean;
   readonly keysOnly: boolean;
-  /** The scan continues behind this key in its direction. The key itself is excluded and need not exist any more. */
+  /** The scan continues after this key in its direction. The key itself is excluded and need not exist any more. */
   readonly after: string | undefined;
 }
 

@@ -40,7 +40,7 @@ export interface WatchRequest {
 export type WatchBatch = RevisionChanges;
 
 /**
- * Reports whole revisions in order, each once, from `fromRevision` on, also when it moves to another node. Ends when it
+ * Reports whole revisions in order, each once, from `fromRevision` on, even when it moves to another node. Ends when it
  * is closed. Rejects with `lagged` (details: `lastRevision`) when the reader fell behind the history that the cluster
  * keeps, with `timeout` when its signal was aborted, with `shutting_down` when its client is closed. Has one reader at
  * a time.

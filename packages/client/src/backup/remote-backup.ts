@@ -20,7 +20,7 @@ export interface BackupOptions extends TransferOptions {
   readonly skipLostValues?: boolean;
   /**
    * Called at the end of a backup that lacks the content of some keys of documents, because no reachable member has it.
-   * This is no error: a peer that is offline may have the content.
+   * This is not an error: a peer that is offline may have the content.
    */
   readonly onOmitted?: (omissions: BackupOmissions) => void;
 }

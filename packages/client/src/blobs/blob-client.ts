@@ -12,7 +12,7 @@ import type {
 export interface AddBlobOptions extends TransferOptions {
   /** Names the blob, which then stays until the tag is deleted. */
   readonly tag?: string;
-  /** If it is known: a node without room for so much refuses the call at once. */
+  /** If it is known: a node without room for this much refuses the call at once. */
   readonly byteLength?: number;
   /**
    * The source is a directory: the line of `encodeDirectoryIndex` of `@aspenjs/blobs`, then the content of its files. They
@@ -62,7 +62,7 @@ export interface BlobTags {
 
 /**
  * Content of any size under its BLAKE3 hash, on the nodes of the cluster. Large values are such blobs. A blob stays while a
- * key names it, and some minutes longer.
+ * key names it, and a few minutes longer.
  */
 export interface BlobClient {
   readonly tags: BlobTags;
@@ -89,7 +89,7 @@ export interface BlobClient {
    */
   delete(hash: string, options?: CallOptions): Promise<void>;
   /**
-   * Has every member remove the blobs that no key has named for a while, which they do by themselves too. Needs a ticket with
+   * Makes all members remove the blobs that no key has named for a while, as they do by themselves too. Needs a ticket with
    * access `admin`.
    */
   collect(request?: { readonly isDryRun?: boolean }, options?: CallOptions): Promise<readonly BlobCollection[]>;

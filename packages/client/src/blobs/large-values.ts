@@ -3,7 +3,7 @@
  *
  * Invariants
  * CZ1  Values that must be stored are durable on enough members before the command is sent.
- * CZ2  A value that reads as a reference is stored as a blob, also a small one, so that no value is taken for another.
+ * CZ2  A value that looks like a reference is stored as a blob, even a small one, so that it is never taken for one.
  * CZ3  Equal values have equal references. So comparisons by `=` need only the hash of a large value, which is not sent.
  */
 import {

@@ -10,7 +10,7 @@ let blake3: Blake3 | undefined;
 
 /**
  * Reads a blob piece by piece. Each piece is compared with the hash before it is returned. When a node fails, another one
- * continues behind the last piece.
+ * continues after the last piece.
  */
 export async function* readBlob(
   streams: ValueStreams,

@@ -6,9 +6,9 @@
  * CV2  A node that is silent for `streamSilenceMs` is given up earlier, and another one continues.
  * CV3  When attempts have failed one after the other for the deadline, the last failure is that of the call. Content that is
  *      read is never read again, so it ends such a series.
- * CV4  Each node is tried once before one is tried again, and then after a wait. An upload first goes on at the node that has
+ * CV4  Each node is tried once before one is tried again, and then after a wait. An upload first continues at the node that has
  *      a part of it.
- * CV5  A transfer that has ended holds no timer, also if the program never reads on.
+ * CV5  A transfer that has ended holds no timer, even if the program never reads on.
  */
 import { abandonedError, AspenError, type ErrorCode, type TransferOptions, type TransportStream } from "@aspenjs/api";
 import {

@@ -71,7 +71,7 @@ class Upload {
     this.#attempts = 0;
     transfer.restart(position);
     const stored = storedBlob(transfer);
-    // A refusal of the node ends the sending at once, also while the source has nothing.
+    // A refusal of the node ends the sending at once, even while the source has nothing.
     stored.catch((error: unknown) => transfer.interrupt(error));
     for (let piece = await this.#read(position); piece !== undefined; piece = await this.#read(position)) {
       this.#update(position, piece);

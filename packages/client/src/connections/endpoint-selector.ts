@@ -108,7 +108,7 @@ export class EndpointSelector {
     this.forgetLeader(nodeId);
   }
 
-  /** No node answered at the endpoint, or another node than expected. */
+  /** No node answered at the endpoint, or not the expected one. */
   markUnreachable(endpoint: Endpoint, nowMs: number): void {
     const failureCount = (this.#coolDowns.get(endpoint.key)?.failureCount ?? 0) + 1;
     const delayMs = Math.min(limits.coolDownMsMax, limits.coolDownMsMin * 2 ** Math.min(failureCount - 1, 16));

@@ -51,11 +51,11 @@ export interface ClusterDocument {
   /** The current values in the order of their keys. */
   list(request?: DocumentListRequest, options?: CallOptions): Promise<DocumentList>;
   /**
-   * The changes from now on, as they come to the answering node. When another node has to go on, it repeats the newest
+   * The changes from now on, as they come to the answering node. When another node has to continue, it repeats the newest
    * change of each key. The deadline is for the time in which no node answers.
    */
   changes(options?: CallOptions): AsyncGenerator<DocumentChange, void>;
-  /** A ticket with which others get a copy, also those that are no members. Needs a ticket with access `admin`. */
+  /** A ticket with which others get a copy, also those that are not members. Needs a ticket with access `admin`. */
   createTicket(options?: ShareOptions): Promise<string>;
   /** Compares the copies of all connected peers now, and exported or imported keys with those of the cluster. */
   synchronize(options?: CallOptions): Promise<DocumentSynchronization>;

@@ -89,7 +89,7 @@ export class ReconnectingStream {
 
   /**
    * The node serves the stream, so earlier failures no longer count. The nodes that had them are still tried last for a while:
-   * one without a leader opens streams too, and ends them after some seconds.
+   * one without a leader opens streams too, and ends them after a few seconds.
    */
   noteServed(): void {
     if (this.#options.clock.nowMs() - this.#openedMs >= limits.streamProvenMs) this.#tried.clear();

@@ -92,7 +92,7 @@ describe("RemoteWatch", () => {
     watch.onProgress(9);
     expect(watch.nextRevision).toBe(10);
     watch.onDetached();
-    // Another node, which has not read yet that the watch is to go on there.
+    // Another node, which has not read yet that the watch is to continue there.
     watch.onProgress(20);
     expect(watch.nextRevision).toBe(10);
     watch.onOpened(10);

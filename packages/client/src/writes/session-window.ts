@@ -32,7 +32,7 @@ export class SessionWindow {
     return number;
   }
 
-  /** May be repeated. */
+  /** Settling a number again has no effect. */
   settle(number: number): void {
     assert(number >= 1, "numbers start at 1");
     assert(number < this.#next, "a number is taken before it is settled");

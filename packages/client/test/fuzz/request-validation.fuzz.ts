@@ -91,7 +91,7 @@ export const target = defineTarget<ClientRequest>({
   },
   canaries: [
     {
-      name: "a lease id that is no integer",
+      name: "a lease id that is not an integer",
       file: "packages/api/src/leases/lease-validation.ts",
       find: "Number.isSafeInteger(leaseId) && leaseId >= 1",
       replace: "leaseId >= 1",
@@ -109,7 +109,7 @@ export const target = defineTarget<ClientRequest>({
       replace: "if (bound === 'none') {",
     },
     {
-      name: "a limit that is no integer",
+      name: "a limit that is not an integer",
       file: "packages/api/src/reads/read-validation.ts",
       find: "Number.isSafeInteger(limit) && limit >= 0",
       replace: "limit >= 0",

@@ -54,7 +54,7 @@ interface Challenge {
  * or the secret is retired. While the secret is being replaced, either of the two is good. The messages are defined in
  * `protocol`, and so is what keeps a proof from being used twice.
  *
- * A restored or recovered cluster, and one that has replaced its secret, has an id that the secret does not tell. So an
+ * A restored or recovered cluster, and one that has replaced its secret, has an id not derived from the secret. So an
  * empty node whose id is only derived from its secret takes the id of the first peer that proves the secret and names
  * another one. It stores the id before it admits that peer, and drops the peers that it has admitted before.
  */

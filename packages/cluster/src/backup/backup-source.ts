@@ -3,7 +3,7 @@
  *
  * Invariants
  * KK1  A backup has everything that was acknowledged before it was asked for, and is the state as of one log entry.
- * KK2  The blobs that its entries name stay on this node until the backup has ended, also if no key names them any more.
+ * KK2  The blobs that its entries name stay on this node until the backup has ended, even if no key names them any more.
  * KK3  Memory holds two parts at most, however large the state is.
  * KK4  Every document that an entry lists is there, with all that this node and the members it can reach have of it.
  *      Keys of documents whose content is left out are reported.

@@ -12,7 +12,6 @@ import {
 } from "@aspenjs/protocol";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 
-/** The documents of this node. */
 export type CopiedDocuments = Pick<NodeDocuments, "gather" | "createTemporaryDirectory">;
 
 interface MissingKey {
@@ -119,7 +118,7 @@ class NamedValues {
 }
 
 async function documentsIn(snapshot: SnapshotReader): Promise<readonly CatalogedDocument[]> {
-  // The list is the first entry behind its own key without the last letter.
+  // The list is the first entry after its own key without the last letter.
   const page = await snapshot.entriesAfter(DOCUMENT_CATALOG_KEY.slice(0, -1));
   const [entry] = page === undefined ? [] : decodeBackupEntries(page.part);
   return entry?.key === DOCUMENT_CATALOG_KEY ? decodeDocumentCatalog(entry.value).documents : [];

@@ -1,5 +1,5 @@
 /**
- * Brings blobs to the members that are to have them.
+ * Copies blobs to the members that must store them.
  *
  * Invariants
  * KZ1  A write of a blob is proposed when the content is durable on as many members as the settings say. By default these are
@@ -39,7 +39,7 @@ export interface BlobCopiesDeps {
   readonly peers: Pick<PeerClient, "keepBlob">;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** A member keeps a blob for so long after the last key has stopped naming it. */
+  /** A member keeps a blob for this long after the last key has stopped naming it. */
   readonly graceMs: number;
   /** `undefined`: the default of KZ1. */
   readonly replicas: number | undefined;
@@ -47,7 +47,7 @@ export interface BlobCopiesDeps {
   readonly isLost: (nodeId: NodeId) => boolean;
   /** More peers that may have a blob, if the node knows where to ask. */
   readonly findProviders?: ((hash: string) => AsyncIterable<PeerAddress>) | undefined;
-  /** Free space for content; `undefined` if the system does not tell. */
+  /** Free space for content; `undefined` if the system does not report it. */
   readonly availableBytes: () => Promise<number | undefined>;
 }
 
@@ -113,12 +113,12 @@ export class BlobCopies {
     this.#confirmed.set(blob.hash, { atMs: clock.nowMs(), members });
   }
 
-  /** No member has collected a blob by then that it had. */
+  /** Within this time, no member can have garbage-collected a blob that it has confirmed. */
   get #confirmedMs(): number {
     return Math.min(limits.blobConfirmedMs, this.#deps.graceMs / 2);
   }
 
-  /** The copies may be gone. */
+  /** Forgets that the blob was confirmed, because its copies may be gone. */
   forget(hash: string): void {
     this.#confirmed.delete(hash);
   }
@@ -130,7 +130,7 @@ export class BlobCopies {
     if (format === undefined) return true;
     const children = await store.childrenOf(hash).catch(async (error: unknown) => {
       if (!AspenError.isCode(error, "corrupt")) throw error;
-      // What is damaged of it is missing then.
+      // Verification marks the damaged parts as missing.
       await store.verify(hash);
       return undefined;
     });
@@ -161,7 +161,7 @@ export class BlobCopies {
     let checkedBytes = 0;
     const onProgress = ({ presentBytes }: FetchProgress): void => {
       claim?.advance(presentBytes).catch((error: unknown) => room.abort(error));
-      // The sizes of the files of a directory are known one after the other.
+      // The size of a directory is learned file by file, so free space is checked repeatedly.
       if (presentBytes - checkedBytes < limits.blobReserveBytes / 4) return;
       checkedBytes = presentBytes;
       this.assertRoom(0).catch((error: unknown) => room.abort(error));
@@ -255,7 +255,7 @@ class CopyCount {
   }
 
   noteFailure(failure: AspenError): void {
-    // What a full disk needs is more telling than that another node is away.
+    // A full disk is a more useful error than an absent node.
     if (this.#failure === undefined || isLackOfSpace(failure)) this.#failure = failure;
   }
 

@@ -87,12 +87,12 @@ export class BlobKeeper {
     copies.forget(hash);
     const blob = references.find(hash);
     const hasSequences = references.blobs.some(({ format }) => format === "sequence");
-    // Without a key it is garbage soon, unless it belongs to a sequence.
+    // A blob that no key names will soon be collected, unless it belongs to a sequence.
     if (blob === undefined && references.isScanned && !hasSequences) return;
     logger.log("warn", "a large value was damaged on the disk, and is fetched again", { hash, damagedBytes });
     if (!this.#damaged.has(hash)) this.#damagedCount += 1;
     this.#damaged.add(hash);
-    // The next look at all references finds it otherwise.
+    // Start a review of all references, which finds the blob if it is still needed.
     if (blob === undefined) this.#reviewAtMs = 0;
     else this.#missing.set(hash, blob);
   }
@@ -138,7 +138,7 @@ export class BlobKeeper {
       await references.scan();
       this.#reviewAtMs = nowMs;
     }
-    // Without a member, others are to have its blobs.
+    // When a member is lost, others must take over its blobs.
     const isReview = nowMs >= this.#reviewAtMs || copies.homesKey !== this.#homesKey;
     if (isReview) {
       this.#reviewAtMs = nowMs + limits.blobReviewMs;
@@ -152,7 +152,7 @@ export class BlobKeeper {
     if (isReview) faults.clear(REVIEW);
   }
 
-  /** Some at a time: what is named next may be more urgent. */
+  /** Repairs a few blobs at a time, because newly referenced ones may be more urgent. */
   async #repair(): Promise<void> {
     const { references, lost, logger, faults } = this.#deps;
     const batch = [...this.#missing.values()].slice(0, limits.blobRepairsMax);
@@ -165,7 +165,7 @@ export class BlobKeeper {
           await lost.fetch(blob, { signal: this.#stopping.signal });
           this.#noteMended();
         } catch (error) {
-          // Health reports lost values by themselves, with their keys.
+          // The health check reports lost values separately, with their keys.
           if (isLostError(error)) logger.log("debug", "fetching a lost blob will be retried", { hash: blob.hash });
           else if (faults.note(REPAIR, error)) this.#unstored.add(blob.hash);
           if (!this.#stopping.signal.aborted) this.#missing.set(blob.hash, blob);

@@ -60,7 +60,7 @@ export class ProvidedBlobs {
     const room = Math.min(limits.provisionsPerRound, limits.providedBlobsMax - this.#provided.size);
     const page = room === 0 ? [] : store.list({ limit: 100, ...(this.#after === "" ? {} : { after: this.#after }) });
     const added = page.filter(({ hash, isComplete }) => isComplete && !this.#provided.has(hash)).slice(0, room);
-    // A full round goes on behind its last blob, and the search begins again behind the last one of all.
+    // A full round continues behind its last blob, and the search begins again after the last one of all.
     this.#after = (added.length === room ? added : page).at(-1)?.hash ?? "";
     for (const { hash } of added) {
       if (this.#isStopped) return;

@@ -1,5 +1,5 @@
 /**
- * Content that clients send. A client that has lost its connection goes on where this node is.
+ * Content that clients send. A client that has lost its connection continues where this node is.
  *
  * Invariants
  * KM1  An upload reads from one stream at a time, in order: what a lost stream has brought is counted before the next one

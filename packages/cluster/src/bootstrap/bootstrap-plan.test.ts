@@ -11,7 +11,7 @@ const recordOf = (nodeId: number): NodeRecord => ({
 const newNode = (nodeId: number): NodeDescription => ({ ...recordOf(nodeId), clusterId: "c", isInitialized: false });
 const member = (nodeId: number): NodeDescription => ({ ...newNode(nodeId), isInitialized: true });
 
-test("KB1: a node that can reach a member joins, also when enough new nodes are there", () => {
+test("KB1: a node that can reach a member joins, even when enough new nodes are there", () => {
   const plan = planBootstrap({ self: recordOf(1), others: [newNode(2), member(3)], foundingNodeCount: 3 });
   expect(plan).toEqual({ kind: "join", addresses: ["/ip4/10.0.0.3/tcp/7600"] });
 });

@@ -9,7 +9,7 @@ export type Verdict =
   | { readonly kind: "differs"; readonly sources: readonly NodeId[] }
   /** This member already knew of its damage, and may take a snapshot from these. */
   | { readonly kind: "repairable"; readonly sources: readonly NodeId[] }
-  /** These members have another checksum than this one, and no checksum has a majority. */
+  /** These members have a checksum that differs from this one's, and no checksum has a majority. */
   | { readonly kind: "disputed"; readonly others: readonly NodeId[] }
   | { readonly kind: "unknown" };
 

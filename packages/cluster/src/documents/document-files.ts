@@ -9,11 +9,11 @@ export interface DocumentFiles {
     documentId: string,
     options: DocumentOptions & { readonly keys: Uint8Array; readonly fetch: (copy: SharedDocument) => Promise<void> },
   ): Promise<void>;
-  /** Resolves when nothing is left of the copy, also if there was none. */
+  /** Resolves when nothing is left of the copy, even if there was none. */
   remove(documentId: string): Promise<void>;
   /** The bytes that `writeProgress` was given last, or `undefined`. They may be lost. */
   readProgress(): Promise<Uint8Array | undefined>;
   writeProgress(bytes: Uint8Array): Promise<void>;
-  /** An empty directory that only this user can read. The caller removes it, and else the next start does. */
+  /** An empty directory that only this user can read. The caller removes it, or else the next start does. */
   createTemporaryDirectory(): Promise<string>;
 }

@@ -2,7 +2,7 @@
  * The peers that a node shares documents with: members, and others that hold a ticket.
  *
  * Invariants
- * DP1  A node asks a member about documents after the member has told that it knows them. Others are asked about a document
+ * DP1  A node asks a member about documents after the member has announced that it knows them. Others are asked about a document
  *      after they have proved that they may read it, or when its ticket names them.
  */
 import {

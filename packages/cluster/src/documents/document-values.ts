@@ -38,7 +38,7 @@ export class DocumentValues implements ValueStore {
     return this.#store.read(hash);
   }
 
-  /** Call it regularly. Values that peers have sent are protected from the next renewal on, before they are garbage. */
+  /** Call it regularly. Values that peers have sent are protected from the next renewal on, before they can be collected. */
   review(isDue = this.#clock.nowMs() - this.#renewedMs >= this.#renewalMs, isEveryCopyOpen = true): void {
     if (!isDue) return;
     this.#renewedMs = this.#clock.nowMs();

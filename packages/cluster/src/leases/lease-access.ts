@@ -5,7 +5,7 @@
  * Invariants
  * KA1  A ticket may use the leases that were created with it, or with another ticket whose keys it reaches as well; and
  *      those that have keys, all of which it reaches.
- * KA2  To a ticket that may not use a lease, the lease does not exist. The node goes on with the number of no lease, so that
+ * KA2  To a ticket that may not use a lease, the lease does not exist. The node substitutes an id that no lease has, so that
  *      the outcome is the same in every case, also in a branch of a transaction that is not taken.
  * KA3  The owner of a lease is an entry of the replicated state, under a system key that is bound to the lease. It ends with
  *      the lease, and clients neither see nor count it.

@@ -47,7 +47,7 @@ export interface LocalControllerDeps {
 
 /**
  * Changes and describes the cluster from one of its nodes. Only the leader can change the membership; other nodes
- * refuse with `not_leader` and name it. Consensus makes each change safe. This class checks before whether the nodes
+ * refuse with `not_leader` and name it. Consensus makes each change safe. This class first checks whether the nodes
  * that a change names can be reached, belong to this cluster, and have caught up.
  */
 export class LocalController implements ClusterController {

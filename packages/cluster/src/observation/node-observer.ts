@@ -3,7 +3,7 @@
  * from its own; and the free disk space.
  *
  * Invariants
- * KO1  The node does nothing by what it observes. Operators can ask for it, and clocks that drift are logged.
+ * KO1  The node never acts on its observations. Operators can ask for them, and clocks that drift are logged.
  * KO2  Each member is contacted once at a time, for a limited time. A member that is not connected is dialled rarely.
  *
  * A node in a simulation has no observer: the observer sends messages of its own.
@@ -32,7 +32,7 @@ import { ReachabilityChecker } from "./reachability-checker.ts";
 /** What a node on a real machine is given for its observations. */
 export interface ObservationParts {
   readonly driftBounds: DriftBounds;
-  /** Free space for log and state; `undefined` if the system does not tell. */
+  /** Free space for log and state; `undefined` if the system does not report it. */
   readonly diskAvailableBytes: () => Promise<number | undefined>;
   /** Memory that the process uses. Default: unknown. */
   readonly memoryBytes?: () => number | undefined;
@@ -54,7 +54,7 @@ interface ObservedPeer {
   estimate: ClockEstimate | undefined;
   standing: ClockStanding;
   isBeingContacted: boolean;
-  /** A member that is not connected is not dialled before. */
+  /** A member that is not connected is not dialled before this time. */
   dialAgainAtMs: number;
 }
 

@@ -79,7 +79,7 @@ export class PeerClient {
     return this.#request(peerId, { kind: "describe" });
   }
 
-  /** Has a connected member store secrets. @returns whether it holds them now @throws AspenError */
+  /** Sends secrets for a connected member to store. @returns whether it holds them now @throws AspenError */
   async sendSecrets({ peerId }: NodeRecord, secrets: readonly ClusterSecret[]): Promise<boolean> {
     const { isHolding } = await this.#request(peerId, { kind: "holdSecrets", secrets });
     return isHolding;
@@ -149,7 +149,7 @@ export class PeerClient {
     throw new AspenError("unavailable", "no member could add this node", { cause: failure });
   }
 
-  /** Clients see `unauthorized` as a fault of their own ticket, and this one is the other node's. */
+  /** Replaces `unauthorized`: clients would blame their own ticket, but the other node is at fault. */
   async #admit({ nodeId, peerId }: NodeRecord): Promise<AdmittedNode> {
     try {
       return await this.#deps.admission.admit(peerId);

@@ -32,7 +32,7 @@ test("another node with the same id inherits nothing", () => {
   expect(listedNodes({ term: 3, nodes: [before] }, view.membership, true)).toEqual(nodes);
 });
 
-test("a later time alone is no change; another term, status or address is", () => {
+test("a later time alone is not a change; another term, status or address is", () => {
   const first = nextRegistry(undefined, view);
   const moved = { addresses: ["/b"], software: { release: "1.0.0", dataVersion: 1 }, isStopping: false };
   expect(isSameExceptLastSeen(first, nextRegistry(first, { ...view, wallMs: 99_000 }))).toBe(true);

@@ -157,7 +157,7 @@ export class RegistryKeeper {
     return inOrder([...nodes.filter((node) => node !== own), removed]);
   }
 
-  /** Takes the report of a member. @throws AspenError `not_leader`, `forbidden`: it is no member; `unsupported` */
+  /** Takes the report of a member. @throws AspenError `not_leader`, `forbidden`: it is not a member; `unsupported` */
   receive(peerId: PeerId, report: NodeReport): void {
     const { software, directory, consensus } = this.#deps;
     if (software === undefined) throw new AspenError("unsupported", "this node keeps no node registry");

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { LogClock } from "./log-clock.ts";
 
 describe("log time", () => {
-  test("goes on from what was applied at the election", async () => {
+  test("continues from what was applied at the election", async () => {
     const clock = createVirtualClock();
     const logClock = new LogClock(clock, { logTimeMs: 700 });
     await clock.advance(5_000);
@@ -12,7 +12,7 @@ describe("log time", () => {
     expect(logClock.nowMs()).toBe(730);
   });
 
-  test("never stays behind what is applied later, and goes on from there", async () => {
+  test("never stays behind what is applied later, and continues from there", async () => {
     const clock = createVirtualClock();
     const applied = { logTimeMs: 0 };
     const logClock = new LogClock(clock, applied);

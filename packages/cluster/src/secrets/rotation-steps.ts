@@ -9,7 +9,7 @@ export function withOffer(present: SecretRotation, next: string): OpenRotation {
   return { phase: "offered", current, retired, next, holders: [] };
 }
 
-/** Records which members hold both secrets. When all do, the next secret is shared, also if more nodes join later. */
+/** Records which members hold both secrets. When all do, the next secret is shared, even if more nodes join later. */
 export function withHolders(
   present: OpenRotation,
   holding: readonly NodeId[],

@@ -189,7 +189,7 @@ describe("replacing the cluster secret", () => {
     await transport.stop();
   });
 
-  test("KS3: a secret that no quorum holds is never used, also if an administrator insists", async () => {
+  test("KS3: a secret that no quorum holds is never used, even if an administrator insists", async () => {
     await cluster.form(1, 2);
     const admin = await cluster.connect();
     await admin.rotateSecret({ step: "begin", secretName });

@@ -25,7 +25,7 @@ import { SystemValue } from "../replication/system-value.ts";
 
 export interface SessionNumbersDeps {
   readonly state: ReplicatedState;
-  /** What each of the other members understands. @throws AspenError if one of them does not tell */
+  /** What each of the other members understands. @throws AspenError if one of them does not say */
   readonly listFeatures: () => Promise<readonly (readonly string[])[]>;
   readonly clock: Pick<Clock, "nowMs">;
   readonly random: Random;

@@ -19,7 +19,7 @@ export interface ContentSpaceDeps {
 
 /** Room for one transfer. Dispose of it when the transfer has ended. */
 export interface SpaceClaim extends Disposable {
-  /** The transfer has so many bytes in all now. @throws AspenError `resource_exhausted` */
+  /** The transfer has this many bytes in all now. @throws AspenError `resource_exhausted` */
   advance(totalBytes: number): Promise<void>;
 }
 

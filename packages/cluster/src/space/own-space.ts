@@ -31,7 +31,7 @@ export interface OwnReading extends SpaceReport {
   readonly mark: LedgerMark;
 }
 
-/** Keep-alives and sessions go on at all times, and must not keep a node from settling. */
+/** Keep-alives and sessions continue at all times, and must not keep a node from settling. */
 const SETTLED_BYTES_MAX = 65_536;
 /** The log removes its files shortly after a purge. */
 const PURGE_MS = 50;

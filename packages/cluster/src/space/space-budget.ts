@@ -68,7 +68,7 @@ export interface Budget extends Omit<NodeSpace, "status" | "limit"> {
   readonly spareBytes: number;
 }
 
-/** Bytes that something takes of the disk, and of the quota. */
+/** The bytes that a write takes from the disk, and from the quota. */
 export interface Cost {
   readonly diskBytes: number;
   readonly dataBytes: number;
@@ -101,7 +101,7 @@ export function budgetOf(measurement: Measurement, settings: SpaceSettings): Bud
     baseBytes,
     reserveBytes,
     roomBytes: disk.availableBytes - owedBytes - reserveBytes + borrowedBytes,
-    // No reserve lies behind this limit, so it allows for an estimate that is too low.
+    // There is no reserve beyond this limit, so it allows for an estimate that is too low.
     spareBytes: disk.availableBytes - owedBytes - pendingBytes - floorBytes,
     quota: quotaBytes === undefined ? undefined : { quotaBytes, usedBytes: dataBytes },
   };

@@ -40,7 +40,7 @@ interface Consensus {
 }
 
 const PERIOD_MS = 1_000;
-/** Disks are also measured after so many bytes and after a refusal, but not more often than this. */
+/** Disks are also measured after this many bytes and after a refusal, but not more often than this. */
 const REFRESH_BYTES = 4 * 1_048_576;
 const REFRESH_MS_MIN = 25;
 /** The frame of an entry in the log, and of its row in the state. */

@@ -71,7 +71,7 @@ describe("a ticket for a namespace", () => {
       await expect(store.scan({ range: everything })).rejects.toMatchObject(FORBIDDEN);
       await expect(store.write({ kind: "deleteRange", range: everything })).rejects.toMatchObject(FORBIDDEN);
     }
-    // Keys are no paths: this one is in the namespace.
+    // Keys are not paths: this one is in the namespace.
     const store = client.namespace("tickets/a");
     await store.write(set("../b/1"));
     expect((await admin.store.get({ key: "tickets/b/1" })).entry?.version).toBe(1);

@@ -3,8 +3,8 @@
  * regularly while it is connected.
  *
  * Invariants
- * KV1  A ticket is good while it has not expired, is not revoked, and the secret that signed it is valid.
- * KV2  When a ticket is good no more, the connections that showed it end, and with them their streams.
+ * KV1  A ticket is valid while it has not expired, is not revoked, and the secret that signed it is valid.
+ * KV2  When a ticket is no longer valid, the connections that showed it end, and with them their streams.
  */
 import { AspenError, type CancelTimer, type Clock, type Logger, type PeerId, type Transport } from "@aspenjs/api";
 import {
@@ -32,7 +32,7 @@ export interface TicketCheckerDeps {
 export interface ShownTicket extends ClientTicket {
   /** The secret that signed it. */
   readonly secretName: string;
-  /** The client has told that it can read references to blobs. */
+  /** The client has announced that it can read references to blobs. */
   readonly knowsLargeValues?: boolean;
 }
 

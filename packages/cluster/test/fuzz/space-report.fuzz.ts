@@ -32,7 +32,7 @@ export const target = defineTarget<SpaceReport>({
   encode: { form: "normal", write: encodeSpaceReport },
   canaries: [
     {
-      name: "cells behind the quota",
+      name: "cells after the quota",
       file: "packages/cluster/src/space/space-report.ts",
       find: "  row.end();\n",
       replace: "",

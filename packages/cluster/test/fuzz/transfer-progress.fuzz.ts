@@ -26,7 +26,7 @@ export const target = defineTarget<TransferProgress>({
   repair: (given) => new Uint8Array(Buffer.concat([hash("sha256", given.subarray(32), "buffer"), given.subarray(32)])),
   canaries: [
     {
-      name: "cells behind the positions",
+      name: "cells after the positions",
       file: "packages/cluster/src/documents/transfers/transfer-progress.ts",
       find: "    row.end();\n    return",
       replace: "    return",

@@ -33,7 +33,7 @@ export class ListedChanges implements ChangeSource {
     this.all.push({ revision, changes: keys.map((key) => ({ kind: "delete", key })) });
   }
 
-  /** Keeps the changes of so many revisions. */
+  /** Keeps the changes of this many revisions. */
   prune(keptCount: number): void {
     this.firstRevision = Math.max(this.firstRevision, this.revision - keptCount + 1);
   }
@@ -44,7 +44,7 @@ export class ListedChanges implements ChangeSource {
   }
 }
 
-/** Accepts so many revisions, then none until it has room again. */
+/** Accepts this many revisions, then none until it has room again. */
 export class Listener {
   readonly watcher: Watcher;
   readonly filter: WatchFilter;

@@ -11,7 +11,7 @@ const BEHIND_HASHES = Buffer.alloc(HASH_BYTES + 1, 0xff);
 export class BlobReferences {
   /** The hash, by the id of the entry. */
   readonly #hashes: Table;
-  /** Ids, each behind its hash. */
+  /** Ids, each after its hash. */
   readonly #ids: Table;
   /** The positions of entries without their content, in the order in which they came. */
   readonly #missing: Table;
@@ -56,7 +56,7 @@ export class BlobReferences {
     else this.#missing.delete(numberBytes(position));
   }
 
-  /** The position of the first entry behind this one whose content is missing. */
+  /** The position of the first entry after this one whose content is missing. */
   missingAfter(position: number): number | undefined {
     if (this.#missingCount === 0) return undefined;
     const [row] = this.#missing.rows({ from: numberBytes(position + 1), before: LAST });

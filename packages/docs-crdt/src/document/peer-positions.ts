@@ -6,7 +6,7 @@ import { numberAt, numberBytes, Table } from "../rows/table.ts";
 
 export class PeerPositions {
   readonly #rows: Table;
-  /** The one that was noted last is the last. */
+  /** Ordered by the time of the last update, the oldest first. */
   readonly #positions: Map<string, number>;
   readonly #unsaved = new Set<string>();
 
@@ -39,7 +39,7 @@ export class PeerPositions {
     this.#unsaved.add(oldest);
   }
 
-  /** Within a transaction. What is lost costs a longer comparison, so it waits for the next change. */
+  /** Call it in a transaction. It can wait for the next change: a lost position only costs a longer comparison. */
   save(): void {
     for (const peer of this.#unsaved) {
       const position = this.#positions.get(peer);

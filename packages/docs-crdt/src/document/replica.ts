@@ -28,7 +28,7 @@ export interface ReplicaOptions {
   readonly keys?: Uint8Array;
   /** Milliseconds since 1970. Without it, entries are ordered by counting alone, which suits tests. */
   readonly wallMs?: () => number;
-  /** Makes the keys of new documents and tickets, which then are no secrets. For simulations. */
+  /** Makes the keys of new documents and tickets, which are then predictable. For simulations. */
   readonly random?: Pick<Random, "bytes">;
 }
 
@@ -49,14 +49,14 @@ export class Replica {
   readonly membership: Membership;
   /** Peers that have the document, as the latest ticket names them. */
   readonly peers: readonly PeerAddress[];
-  /** What this copy consists of. */
+  /** The key prefixes that this copy holds. */
   readonly prefixes: readonly string[];
   readonly set: EntrySet;
   readonly clock: HybridClock;
   readonly incoming: Incoming;
   readonly peerPositions: PeerPositions;
   readonly news = new News();
-  /** Content of entries that were there before it. */
+  /** Signals that the content of an existing entry has arrived. */
   readonly arrivals = new News();
   readonly checker = new SignatureChecker();
   readonly #store: SortedStore;
@@ -180,7 +180,7 @@ export class Replica {
     try {
       this.#store.transaction(() => this.peerPositions.save());
     } catch (error) {
-      // The next comparison takes longer, and closing has to succeed.
+      // Closing must succeed. The only cost of this failure is a longer comparison next time.
       this.#fail(error);
     }
   }

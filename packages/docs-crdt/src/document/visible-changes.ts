@@ -23,7 +23,7 @@ export function visibleValue({ key, author, timeUs, content }: Entry): DocumentV
   return { ...head, byteLength: content.kind === "blob" ? content.byteLength : 0, value: undefined };
 }
 
-/** The durable changes behind a position, without those that a newer one of another author hides. */
+/** The durable changes after a position, without those that a newer one of another author hides. */
 export function visibleChanges(
   { replica: { set, durablePosition } }: SharedDocument,
   after: number,

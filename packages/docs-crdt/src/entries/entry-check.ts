@@ -8,7 +8,7 @@ export const US_PER_MS = 1_000;
 
 /** Why an entry is refused. Replicas count each. */
 export type EntryRefusal =
-  /** These bytes are no entry. */
+  /** These bytes are not an entry. */
   | "malformed"
   /** The signature of the author or of the grant is wrong, or belongs to another document. */
   | "forged"

@@ -1,7 +1,7 @@
 /**
  * The place of an entry in the order of a document: key, 0, kind of place, author. Everything with a common prefix is one
  * range. The entries of an author for one key share a place, and the newest has it. A U+0000 in a key becomes 0, 255, which
- * sorts behind the kinds of places and before all other text.
+ * sorts after the kinds of places and before all other text.
  */
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { LAST } from "../rows/byte-order.ts";

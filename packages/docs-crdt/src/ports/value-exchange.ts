@@ -10,7 +10,7 @@ export interface ValueFetchOptions {
   readonly signal: AbortSignal;
 }
 
-/** Fetches values that lie in a blob store from peers. `BlobExchange` of `@aspenjs/blobs` is one. */
+/** Fetches large values from peers. `BlobExchange` of `@aspenjs/blobs` implements it. */
 export interface ValueExchange {
   /** Resolves when the value is durable in the store of this node. */
   fetch(hash: string, options: ValueFetchOptions): Promise<{ readonly byteLength: number }>;

@@ -24,7 +24,7 @@ const SPANS_MAX = 64;
  * afterwards.
  */
 export class OtherCopy {
-  /** The own copy. It is replaced when its file was closed and opened again. */
+  /** The local copy. It is replaced when its file was closed and opened again. */
   replica: Replica;
   readonly #name: string;
   readonly #room: DocumentRoom | undefined;

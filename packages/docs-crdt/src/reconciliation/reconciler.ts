@@ -158,7 +158,7 @@ export class Reconciler {
     this.#sendAll(range, this.#replica.set.headsIn(range), () => true, reply);
   }
 
-  /** Sends entries until the message is full. The rest of the range is compared anew. */
+  /** Sends entries until the message is full. The rest of the range is compared again. */
   #sendAll(range: IdRange, heads: Iterable<FoundHead>, isSent: (found: FoundHead) => boolean, reply: Reply): void {
     for (const found of heads) {
       if (!isSent(found) || this.#differences?.noteLacked(found.head) === true) continue;

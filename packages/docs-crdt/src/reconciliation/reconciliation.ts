@@ -23,7 +23,7 @@ export interface ReconciliationReport {
 /** Sends a message to the other copy and returns its answer. */
 export type Exchange = (message: SyncMessage) => Promise<SyncMessage>;
 
-/** Runs work that needs the own copy open. */
+/** Runs work that needs the local copy open. */
 export type Borrow = <Result>(work: () => Promise<Result>) => Promise<Result>;
 
 interface ReconcileOptions {

@@ -53,7 +53,7 @@ async function examineCopy(path: string, documentId: KeyId): Promise<DocumentExa
   }
   const store = await SqliteStore.open(path);
   try {
-    // A node that was killed while it created the file goes on there.
+    // A node that was killed while it created the file continues there.
     if (store.range({ ...ALL_IDS, limit: 1 }).length === 0) return { kind: "intact", entryCount: 0 };
     await store.verify();
     const document = new SharedDocument(store);

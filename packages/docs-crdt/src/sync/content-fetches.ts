@@ -20,7 +20,7 @@ export class ContentFetches {
   readonly #deps: ContentFetchesDeps;
   readonly #running = new Set<number>();
   readonly #closing = new AbortController();
-  /** Entries behind this position were not asked for yet. */
+  /** Entries after this position were not asked for yet. */
   #newest = 0;
   /** Where the next attempts for the others continue, and how many there are before a pause. */
   #again = 0;

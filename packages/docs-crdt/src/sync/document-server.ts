@@ -75,7 +75,7 @@ export class DocumentServer {
   }
 }
 
-/** Errors of the own copy may name files of this machine. */
+/** Errors of the local copy may name files of this machine. */
 export function refusalFor(error: unknown): unknown {
   if (!(error instanceof AspenError) || REFUSALS.has(error.code)) return error;
   return new AspenError("unavailable", "the peer cannot use its copy of the document", { cause: error });

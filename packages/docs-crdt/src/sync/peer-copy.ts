@@ -23,7 +23,7 @@ export class PeerCopy {
   readonly peerId: PeerId;
   #document: SharedDocument;
   readonly #deps: PeerCopyDeps;
-  /** What the peer has of the own copy. */
+  /** What the peer has of the local copy. */
   readonly other: OtherCopy;
   #proof: PeerProof | undefined;
   #equalAtMs: number | undefined;
@@ -153,7 +153,7 @@ export class PeerCopy {
   }
 }
 
-/** The peer shares other keys than was assumed. */
+/** The peer shares different keys than was assumed. */
 class OtherPrefixes extends Error {}
 
 function decodedAnswer(bytes: Uint8Array): ReturnType<typeof decodePeerMessage> {

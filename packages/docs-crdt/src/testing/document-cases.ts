@@ -78,7 +78,7 @@ export const documentCases: readonly AcceptanceCase<DocumentStoreSubject>[] = [
     },
   },
   {
-    name: "DS2: a copy that was opened again goes on as the same author, with the same entries",
+    name: "DS2: a copy that was opened again continues as the same author, with the same entries",
     async run(subject) {
       let nowMs = 0;
       const wallMs = (): number => (nowMs += 1);
@@ -129,7 +129,7 @@ export const documentCases: readonly AcceptanceCase<DocumentStoreSubject>[] = [
     },
   },
   {
-    name: "DE6: an entry that is dated far ahead waits, also while the copy is closed",
+    name: "DE6: an entry that is dated far ahead waits, even while the copy is closed",
     async run(subject) {
       let nowMs = 1_000 * MINUTE_MS;
       const document = await open(subject, "waiting", { wallMs: () => nowMs });

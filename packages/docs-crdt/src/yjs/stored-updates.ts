@@ -2,12 +2,12 @@ import { DecodeError } from "@aspenjs/codec";
 import type { Entry } from "../entries/entry.ts";
 import { decodeSegment } from "./update-segment.ts";
 
-/** Puts updates together that take several entries, in any order of arrival. */
+/** Reassembles updates that span several entries, which may arrive in any order. */
 export class StoredUpdates {
-  /** The parts that are there, by the key of the first one. */
+  /** The parts received so far, by the key of the first one. */
   readonly #parts = new Map<string, Map<number, Uint8Array>>();
 
-  /** @returns the update that is complete with this entry. Entries that hold none are ignored */
+  /** @returns the update that this entry completes. Entries without an update are ignored */
   add({ key, content }: Entry): Uint8Array | undefined {
     if (content.kind !== "put") return undefined;
     const place = /^(.*\/)(\d+)$/s.exec(key);

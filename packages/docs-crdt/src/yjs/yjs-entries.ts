@@ -15,7 +15,7 @@ function nameOf(key: string): string | undefined {
 export class YjsEntries {
   readonly #document: SharedDocument;
   readonly #name: string;
-  /** The own name, and those of the documents below it to which its edits refer. */
+  /** The name of this document, and of the nested documents to which its edits refer. */
   readonly #included: Set<string>;
   readonly #stored = new StoredUpdates();
   /** For each Yjs client, the documents below and the clock up to which they have its edits. Read when first needed. */
@@ -41,7 +41,7 @@ export class YjsEntries {
     return next;
   }
 
-  /** @returns the update of the document that is complete with this entry */
+  /** @returns the update of the document that this entry completes */
   add(entry: Entry): Uint8Array | undefined {
     const name = nameOf(entry.key);
     if (name === undefined) return undefined;

@@ -113,7 +113,7 @@ export class YjsProvider {
     }
   }
 
-  /** Not the own edits, and nothing that was deleted. */
+  /** Excludes the edits of this session, and deleted entries. */
   #isShown({ key, author, timeUs }: Entry): boolean {
     const parent = key.slice(0, key.lastIndexOf("/"));
     if (!key.startsWith(this.#prefix) || parent === `${this.#prefix}${this.#doc.clientID}`) return false;

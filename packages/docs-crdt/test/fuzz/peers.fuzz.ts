@@ -13,7 +13,7 @@ export const target = defineTarget<readonly PeerAddress[]>({
   encode: { form: "canonical", write: encodePeers },
   canaries: [
     {
-      name: "cells behind the peers",
+      name: "cells after the peers",
       file: "packages/docs-crdt/src/document/membership.ts",
       find: "    const peers = readPeers(row);\n    row.end();\n",
       replace: "    const peers = readPeers(row);\n",

@@ -16,7 +16,7 @@ export const target = defineTarget<UpdateSegment>({
   },
   canaries: [
     {
-      name: "a part behind the last one",
+      name: "a part after the last one",
       file: "packages/docs-crdt/src/yjs/update-segment.ts",
       find: 'row.integer("partCount", part + 1, partCount)',
       replace: 'row.integer("partCount", 0, partCount)',

@@ -3,14 +3,14 @@ import type { KeyBounds } from "./key-bounds.ts";
 
 /** A block that grows beyond this is cut in two. Small enough to sort fast, large enough to keep the blocks few. */
 const BLOCK_KEYS_MAX = 512;
-/** Up to so many added keys are inserted one by one. Sorting compares all keys of the block. */
+/** Up to this many added keys are inserted one by one. Sorting compares all keys of the block. */
 const INSERTED_KEYS_MAX = 32;
 
 interface Block {
   /** Its keys are not below this one, and below that of the next block. The first block has no lower bound. */
   readonly start: string;
   readonly keys: string[];
-  /** The keys behind these are in the order in which they were added. */
+  /** The keys after these are in the order in which they were added. */
   sortedCount: number;
 }
 

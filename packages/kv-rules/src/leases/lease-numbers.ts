@@ -34,7 +34,7 @@ export class LeaseNumbers {
     return this.#numbers;
   }
 
-  /** The lowest free number from `first` on. After the largest number, the search goes on at 1. */
+  /** The lowest free number from `first` on. After the largest number, the search continues at 1. */
   firstFree(first: LeaseId): LeaseId {
     const start = this.#positionOf(first);
     // Without a gap, each number is as far from the first one as their positions are.

@@ -14,7 +14,7 @@ import { assert, limits, type LeaseId, type StoredLease, type WriteRefusal } fro
 import { LeaseNumbers } from "./lease-numbers.ts";
 
 export interface SavedLease extends StoredLease {
-  /** It is the own lease of one key (AL4). */
+  /** The lease belongs to one key alone (AL4). */
   readonly isOwnedByKey: boolean;
 }
 

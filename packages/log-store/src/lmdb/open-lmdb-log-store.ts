@@ -105,7 +105,7 @@ interface OpenedFile {
   readonly rewriting: RewritingOptions;
 }
 
-/** 0 when the system does not tell. */
+/** 0 when the system does not report it. */
 async function fileLength({ directory }: RewritingOptions): Promise<number> {
   const found = await stat(join(directory, DATABASE_FILE)).catch(() => undefined);
   return found?.size ?? 0;

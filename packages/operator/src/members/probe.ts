@@ -18,7 +18,7 @@ export type Probe =
       readonly observation: NodeObservation | undefined;
       /** Damage that the node has found in its state. */
       readonly damage: string | undefined;
-      /** `undefined` for nodes of a release that does not tell. */
+      /** `undefined` for nodes of a release that does not report it. */
       readonly blobRepairs?: BlobRepairs | undefined;
       readonly details?: StateDetails | undefined;
       /** Documents for which the copying of keys is stalled. Only the leader knows them. */

@@ -108,7 +108,7 @@ describe("a backup", () => {
     await expect(read(mixed)).rejects.toThrow("parts before it are missing");
   });
 
-  test("of a later format is `unsupported`, and other files are no backups", async () => {
+  test("of a later format is `unsupported`, and other files are not backups", async () => {
     await expect(read(bytesOf("aspen-backup 2\nwhat this release cannot know"))).rejects.toMatchObject({
       code: "unsupported",
       message: expect.stringContaining("format 2"),

@@ -30,7 +30,7 @@ type Counts = { -readonly [Name in keyof BackupContents]: number };
 
 /**
  * Reads a backup and checks all that it says of itself.
- * @throws AspenError `corrupt`; `unsupported`: a later release wrote it; `invalid_request`: it is no backup
+ * @throws AspenError `corrupt`; `unsupported`: a later release wrote it; `invalid_request`: it is not a backup
  */
 export async function* readBackup(source: AsyncIterable<Uint8Array>): AsyncGenerator<BackupItem, void> {
   const parts = new BackupParts();

@@ -1,9 +1,9 @@
 import type { Row, RowReader } from "@aspenjs/codec";
 
-/** Writes and reads the fields of one kind of message. They stand behind the cells that all kinds have in common. */
+/** Writes and reads the fields of one kind of message. They stand after the cells that all kinds have in common. */
 export interface MessageCodec<Message> {
   readonly cells: (message: Message) => Row;
-  /** Stops behind the last field; the caller checks that the row ends there. @throws DecodeError */
+  /** Stops after the last field; the caller checks that the row ends there. @throws DecodeError */
   readonly read: (row: RowReader) => Message;
 }
 

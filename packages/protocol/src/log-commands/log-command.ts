@@ -104,7 +104,7 @@ function boundedCells(cells: Uint8Array): Uint8Array {
   return cells;
 }
 
-/** Copies the cells behind the version and the log time. */
+/** Copies the cells after the version and the log time. */
 export function stampLogCommand(cells: Uint8Array, logTimeMs: number): Uint8Array {
   const stampBytes = LIST_HEAD_BYTES + headLength(FORMAT_VERSION) + headLength(integerCell("a log time", logTimeMs));
   const bytes = slabs.take(stampBytes + cells.byteLength);

@@ -60,7 +60,7 @@ export function encodePlainSet(
   return bytes;
 }
 
-/** @returns a reader of the cells behind the head; `undefined` unless the bytes are a list of so many cells */
+/** @returns a reader of the cells after the head; `undefined` unless the bytes are a list of this many cells */
 export function cellsOf(
   bytes: Uint8Array,
   cellCount: number,
@@ -74,7 +74,7 @@ export function cellsOf(
 /**
  * Reads to the end of the bytes.
  * @returns `undefined` for everything else. The row decoder, which also says what is wrong, reads it from its start
- * @throws DecodeError on bytes that are no row
+ * @throws DecodeError on bytes that are not a row
  */
 export function readPlainSet(cells: CellParser): PlainSet | undefined {
   const session = readSession(cells);

@@ -9,12 +9,12 @@ export function removedNodeError(): AspenError {
   });
 }
 
-/** The error with which a leader refuses the report of a node that is no member of its cluster. */
+/** The error with which a leader refuses the report of a node that is not a member of its cluster. */
 export function notMemberError(): AspenError {
   return new AspenError("forbidden", "only members are in the node registry", { details: NOT_A_MEMBER });
 }
 
-/** Whether the error says that a node is no member of its cluster. Releases before this detail do not say so. */
+/** Whether the error says that a node is not a member of its cluster. Releases before this detail do not say so. */
 export function deniesMembership(error: AspenError): boolean {
   return error.details["isMember"] === false;
 }

@@ -20,7 +20,7 @@ export const target = defineTarget<AdmissionAnswer>({
   encode: { form: "canonical", write: encodeAdmissionAnswer },
   canaries: [
     {
-      name: "cells behind an answer",
+      name: "cells after an answer",
       file: "packages/protocol/src/admission/admission-message.ts",
       find: "  row.end();\n  return answer;",
       replace: "  return answer;",

@@ -20,7 +20,7 @@ export const target = defineTarget<{ readonly bytes: Uint8Array | undefined }>({
   },
   canaries: [
     {
-      name: "bytes behind the sign of life",
+      name: "bytes after the sign of life",
       file: "packages/protocol/src/backup/backup-stream.ts",
       find: "chunk[0] === WORKING && chunk.byteLength === 1",
       replace: "chunk[0] === WORKING",

@@ -20,7 +20,7 @@ import { keyId } from "../values/document-values.ts";
 import { keyValueEntry } from "../values/command-values.ts";
 import { valueBlob } from "../values/message-values.ts";
 
-/** The content of a part, behind a byte that stands for its kind. */
+/** The content of a part, after a byte that stands for its kind. */
 type Part =
   | { readonly kind: "head"; readonly value: BackupHead }
   | { readonly kind: "entries"; readonly value: readonly KeyValueEntry[] }
@@ -68,13 +68,13 @@ export const target = defineTarget<Part>({
   encode: { form: "canonical", write: encode },
   canaries: [
     {
-      name: "cells behind a lease",
+      name: "cells after a lease",
       file: "packages/protocol/src/backup/backup-contents.ts",
       find: "    cells.end();\n",
       replace: "",
     },
     {
-      name: "cells behind the head",
+      name: "cells after the head",
       file: "packages/protocol/src/backup/backup-head.ts",
       find: "  row.end();\n",
       replace: "",

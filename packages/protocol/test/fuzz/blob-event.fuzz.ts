@@ -32,7 +32,7 @@ export const target = defineTarget<BlobStreamEvent>({
   encode: { form: "canonical", write: encode },
   canaries: [
     {
-      name: "cells behind a blob that was stored",
+      name: "cells after a blob that was stored",
       file: "packages/protocol/src/blobs/blob-stream.ts",
       find: "  row.end();\n  return event;",
       replace: "  return event;",

@@ -29,7 +29,7 @@ export const target = defineTarget<ClusterSecret>({
       replace: "if (bytes.byteLength > max) {",
     },
     {
-      name: "text that is no secret is an empty one",
+      name: "text that is not a secret is an empty one",
       file: "packages/protocol/src/secrets/cluster-secret.ts",
       find: 'if (bytes === undefined) throw new AspenError("invalid_request", "a cluster secret is written in hex or base32");',
       replace: 'if (bytes === undefined) throw new TypeError("no secret");',

@@ -42,7 +42,7 @@ export const target = defineTarget<CommandResult>({
   encode: { form: "canonical", write: encodeCommandResult },
   canaries: [
     {
-      name: "cells behind an entry",
+      name: "cells after an entry",
       file: "packages/protocol/src/fields/key-value-entry.ts",
       find: "  row.end();\n  return leaseId",
       replace: "  return leaseId",
@@ -60,13 +60,13 @@ export const target = defineTarget<CommandResult>({
       replace: "row.integer(name, 0)",
     },
     {
-      name: "cells behind the result of an operation",
+      name: "cells after the result of an operation",
       file: "packages/protocol/src/fields/variant-codec.ts",
       find: "const value = variant.read(row, bytesMax);\n      row.end();",
       replace: 'const value = variant.read(row, bytesMax);\n      if (!("scan" in variants)) row.end();',
     },
     {
-      name: "cells behind the result of a write",
+      name: "cells after the result of a write",
       file: "packages/protocol/src/fields/variant-codec.ts",
       find: "const value = variant.read(row, bytesMax);\n      row.end();",
       replace: 'const value = variant.read(row, bytesMax);\n      if (!("conflict" in variants)) row.end();',

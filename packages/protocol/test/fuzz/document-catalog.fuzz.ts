@@ -36,7 +36,7 @@ export const target = defineTarget<DocumentCatalog>({
       replace: "",
     },
     {
-      name: "cells behind an import",
+      name: "cells after an import",
       file: "packages/protocol/src/documents/document-cells.ts",
       find: "  row.end();\n  return imported;",
       replace: "  return imported;",

@@ -21,7 +21,7 @@ export const target = defineTarget<readonly DocumentIssuer[]>({
   encode: { form: "canonical", write: encodeDocumentIssuers },
   canaries: [
     {
-      name: "cells behind the issuers",
+      name: "cells after the issuers",
       file: "packages/protocol/src/tickets/document-issuers.ts",
       find: "  row.end();\n",
       replace: "",

@@ -15,7 +15,7 @@ export const target = defineTarget<string>({
   encode: { form: "canonical", write: encodeKeyOrigin },
   canaries: [
     {
-      name: "cells behind an origin",
+      name: "cells after an origin",
       file: "packages/protocol/src/documents/key-origin.ts",
       find: "  row.end();\n",
       replace: "",

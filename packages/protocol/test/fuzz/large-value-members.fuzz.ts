@@ -14,7 +14,7 @@ export const target = defineTarget<readonly string[]>({
   encode: { form: "canonical", write: encodeLargeValueMembers },
   canaries: [
     {
-      name: "cells behind the members",
+      name: "cells after the members",
       file: "packages/protocol/src/blobs/large-value-members.ts",
       find: "    row.end();\n",
       replace: "",

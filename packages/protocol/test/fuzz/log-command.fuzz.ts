@@ -105,7 +105,7 @@ export const target = defineTarget<LogCommand>({
       replace: "",
     },
     {
-      name: "cells behind the expected value",
+      name: "cells after the expected value",
       file: "packages/protocol/src/fields/variant-codec.ts",
       find: "const value = variant.read(row, bytesMax);\n      row.end();",
       replace: 'const value = variant.read(row, bytesMax);\n      if (!("absent" in variants)) row.end();',
@@ -123,13 +123,13 @@ export const target = defineTarget<LogCommand>({
       replace: 'COMPARE_OPERATORS[row.integer("operator")] ?? "="',
     },
     {
-      name: "cells behind a compare",
+      name: "cells after a compare",
       file: "packages/protocol/src/fields/variant-codec.ts",
       find: "const value = variant.read(row, bytesMax);\n      row.end();",
       replace: 'const value = variant.read(row, bytesMax);\n      if (!("version" in variants)) row.end();',
     },
     {
-      name: "cells behind an operation",
+      name: "cells after an operation",
       file: "packages/protocol/src/fields/variant-codec.ts",
       find: "const value = variant.read(row, bytesMax);\n      row.end();",
       replace: 'const value = variant.read(row, bytesMax);\n      if (!("scan" in variants)) row.end();',

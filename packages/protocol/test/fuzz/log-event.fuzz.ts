@@ -24,19 +24,19 @@ export const target = defineTarget<LogStreamEvent>({
   encode: { form: "canonical", write: encodeLogStreamEvent },
   canaries: [
     {
-      name: "cells behind an event",
+      name: "cells after an event",
       file: "packages/protocol/src/streams/log-stream.ts",
       find: "  row.end();\n  return event;",
       replace: "  return event;",
     },
     {
-      name: "cells behind a record",
+      name: "cells after a record",
       file: "packages/protocol/src/streams/log-stream.ts",
       find: "  cells.end();\n  return record;",
       replace: "  return record;",
     },
     {
-      name: "cells behind the number of a write",
+      name: "cells after the number of a write",
       file: "packages/protocol/src/streams/log-stream.ts",
       find: "  cells.end();\n  return write;",
       replace: "  return write;",

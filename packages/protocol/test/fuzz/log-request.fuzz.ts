@@ -25,7 +25,7 @@ export const target = defineTarget<LogStreamRequest>({
       replace: 'cells.integer("fromIndex", 0)',
     },
     {
-      name: "cells behind a request",
+      name: "cells after a request",
       file: "packages/protocol/src/streams/log-stream.ts",
       find: "  row.end();\n  return { fromIndex, keyPrefixes };",
       replace: "  return { fromIndex, keyPrefixes };",

@@ -39,7 +39,7 @@ export const target = defineTarget<NodeRegistry>({
       replace: "if (nodes.length < 0) throw",
     },
     {
-      name: "cells behind a node",
+      name: "cells after a node",
       file: "packages/protocol/src/nodes/node-registry.ts",
       find: "  row.end();\n  return node;",
       replace: "  return node;",

@@ -27,7 +27,7 @@ export const target = defineTarget<SecretRotation>({
       replace: "if (nodeIds.length < 0) throw",
     },
     {
-      name: "cells behind a settled secret",
+      name: "cells after a settled secret",
       file: "packages/protocol/src/secrets/secret-rotation.ts",
       find: "  row.end();\n  return rotation;",
       replace: "  return rotation;",

@@ -16,7 +16,7 @@ export const target = defineTarget<Uint8Array>({
   encode: { form: "canonical", write: encodeSessionKey },
   canaries: [
     {
-      name: "cells behind the key",
+      name: "cells after the key",
       file: "packages/protocol/src/tickets/session-key.ts",
       find: "  row.end();\n  return key;",
       replace: "  return key;",

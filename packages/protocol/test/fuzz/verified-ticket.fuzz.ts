@@ -57,7 +57,7 @@ export const target = defineTarget<ClientTicket>({
   repair: signedAgain,
   canaries: [
     {
-      name: "bytes behind the ticket",
+      name: "bytes after the ticket",
       file: "packages/protocol/src/tickets/ticket-text.ts",
       find: 'if (outcome.kind === "accepted" && row.remaining > 0) return { kind: "refused", reason: "trailingBytes" };',
       replace: "",

@@ -37,13 +37,13 @@ export const target = defineTarget<WatchStreamEvent>({
       replace: "",
     },
     {
-      name: "cells behind an event",
+      name: "cells after an event",
       file: "packages/protocol/src/streams/watch-stream.ts",
       find: "  row.end();\n  return event;",
       replace: "  return event;",
     },
     {
-      name: "cells behind a change",
+      name: "cells after a change",
       file: "packages/protocol/src/streams/watch-stream.ts",
       find: "  const previous = readOptionalEntry(row);\n  row.end();\n",
       replace: "  const previous = readOptionalEntry(row);\n",

@@ -25,7 +25,7 @@ export const target = defineTarget<WatchStreamRequest>({
       replace: 'row.integer("kind", OPEN)',
     },
     {
-      name: "cells behind a request",
+      name: "cells after a request",
       file: "packages/protocol/src/streams/watch-stream.ts",
       find: "  row.end();\n  return request;",
       replace: "  return request;",

@@ -230,7 +230,7 @@ export class RaftNode<Result> {
   }
 
   /**
-   * Resolves with the new leader, which may be another node than the target.
+   * Resolves with the new leader, which may not be the target.
    * @throws AspenError `unavailable` when the target did not take over, `invalid_request`, `not_leader`
    */
   async transferLeadership(target: NodeId | undefined): Promise<NodeId> {

@@ -10,7 +10,7 @@ const REPLACEMENT = "\ufffd";
 
 /**
  * Returns the first argument that Node.js has changed. `commandLine` returns the arguments as they were given, or
- * `undefined` where the system does not tell.
+ * `undefined` where the system does not report it.
  */
 export function findChangedArgument(
   words: readonly string[],

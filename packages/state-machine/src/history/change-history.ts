@@ -8,7 +8,7 @@
  * MH1  Every revision is recorded, in order. The newest one is always kept, and so is every one between it and the
  *      oldest one kept.
  * MH2  The changes of a revision are the difference that it made: each key once, in key order, with its entries before
- *      and after. A key that one command creates and deletes is no change, although the command takes a revision.
+ *      and after. A key that one command creates and deletes is not a change, although the command takes a revision.
  * MH3  A refused command leaves no trace.
  * MH4  Beyond `historyRevisionsMax` revisions, `historyBytesMax` or `historyAgeMsMax` of log time the oldest revisions
  *      are dropped.

@@ -17,7 +17,7 @@ export interface SegmentPart {
 }
 
 /**
- * The changes of consecutive revisions, encoded one behind the other. A full history has tens of thousands of
+ * The changes of consecutive revisions, encoded one after the other. A full history has tens of thousands of
  * revisions: as objects, they would cost the garbage collector more than their encoding.
  */
 export class ChangeSegment {

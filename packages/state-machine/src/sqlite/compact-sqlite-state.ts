@@ -25,7 +25,7 @@ export type CompactSqliteStateOutcome =
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
 /**
- * Gives the free space of a state back that no machine has open, and removes a snapshot that is older than the state. A kill at
+ * Reclaims the free space of a state that no machine has open, and removes a snapshot that is older than the state. A kill at
  * any instant loses nothing. Blocks the thread while the file is copied.
  */
 export async function compactSqliteState(directory: string): Promise<CompactSqliteStateOutcome> {

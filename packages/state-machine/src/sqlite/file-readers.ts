@@ -43,7 +43,7 @@ export class FileReaders {
     const readAfter = async (work: Promise<unknown>, activity: string): Promise<SqlReadResult> => {
       const late = Promise.withResolvers<never>();
       const timer = setTimeout(() => late.reject(lateError(activity, reading)), endMs - performance.now());
-      // After the deadline the work goes on, for the next query.
+      // After the deadline the work continues, for the next query.
       await Promise.race([work, late.promise]).finally(() => clearTimeout(timer));
       const deadlineMs = endMs - performance.now();
       if (deadlineMs <= 0) throw lateError(activity, reading);

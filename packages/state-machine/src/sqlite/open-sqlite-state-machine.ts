@@ -59,7 +59,7 @@ export interface SqliteStateMachineOptions {
   /** Most processes that answer queries in SQL: 1 to 10, default 4. With `inline` there are none, and no SQL. */
   readonly sqlProcessesMax?: number;
   /**
-   * So many of them are created now and start when they are needed. Later, creating a process would hold up one that has
+   * This many of them are created now and start when they are needed. Later, creating a process would hold up one that has
    * gigabytes of memory. Default 0.
    */
   readonly sqlProcessesPrepared?: number;

@@ -13,10 +13,10 @@ import { STATE_FILE } from "./state-directory.ts";
 
 /** What the state of a new cluster has besides its entries. */
 export interface FoundingState {
-  /** The log of the new cluster continues behind it. */
+  /** The log of the new cluster continues after this entry. */
   readonly lastApplied: LogId;
   readonly membership: Membership;
-  /** At least that of every entry. */
+  /** No entry has a higher revision. */
   readonly revision: Revision;
   readonly logTimeMs: number;
   readonly leases: readonly { readonly leaseId: LeaseId; readonly ttlMs: number; readonly isOwnedByKey: boolean }[];
@@ -75,7 +75,7 @@ export class SqliteStateBuilder {
     });
   }
 
-  /** Without `finish`. The caller removes the directory. */
+  /** Abandons the build instead of finishing it. The caller removes the directory. */
   discard(): void {
     this.#database.close();
   }

@@ -457,7 +457,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     return { kind: "fault", fault: this.#phase.kind === "faulted" ? this.#phase.fault : CLOSED };
   }
 
-  /** MQ3. An error that is no fault of the disk is a bug: it stops the machine too, and is thrown again. */
+  /** MQ3. An error that is not a fault of the disk is a bug: it stops the machine too, and is thrown again. */
   #fail(error: unknown): Faulted {
     this.#endWith(BUG);
     const fault = storageFaultOf(error);

@@ -76,7 +76,7 @@ export const target = defineTarget<CanonicalState>({
   },
   canaries: [
     {
-      name: "bytes behind the end",
+      name: "bytes after the end",
       file: "packages/state-machine/src/snapshots/canonical-state.ts",
       find: 'if (offset !== bytes.byteLength) throw new DecodeError("the state is followed by more bytes");',
       replace: "",

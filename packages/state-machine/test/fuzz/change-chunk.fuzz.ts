@@ -30,7 +30,7 @@ export const target = defineTarget<readonly SavedChanges[]>({
   },
   canaries: [
     {
-      name: "cells behind a revision",
+      name: "cells after a revision",
       file: "packages/state-machine/src/history/change-chunk.ts",
       find: "    cells.end();\n",
       replace: "",

@@ -49,7 +49,7 @@ export const target = defineTarget<readonly KeyChange[]>({
       replace: "",
     },
     {
-      name: "cells behind a change",
+      name: "cells after a change",
       file: "packages/state-machine/src/history/change-row.ts",
       find: 'readKeyValueEntry(cells.row("previous")));\n  row.end();',
       replace: 'readKeyValueEntry(cells.row("previous")));',

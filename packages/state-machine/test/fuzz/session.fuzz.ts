@@ -40,7 +40,7 @@ export const target = defineTarget<SavedSession>({
   },
   canaries: [
     {
-      name: "cells behind a result",
+      name: "cells after a result",
       file: "packages/state-machine/src/sessions/session-row.ts",
       find: "  row.end();\n  return encodeSessionResult(sequence, digest, result);",
       replace: "  return encodeSessionResult(sequence, digest, result);",

@@ -25,7 +25,7 @@ export const target = defineTarget<SnapshotMeta>({
   encode: { form: "canonical", write: encodeSnapshotMeta },
   canaries: [
     {
-      name: "cells behind the digest",
+      name: "cells after the digest",
       file: "packages/state-machine/src/snapshots/snapshot-meta.ts",
       find: "  row.end();\n",
       replace: "",

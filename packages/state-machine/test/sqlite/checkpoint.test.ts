@@ -33,7 +33,7 @@ class ObservedMaintenance implements Maintenance {
 
 const aTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test("MQ6: entries are applied during a checkpoint, and stored behind it at the start of the file", async () => {
+test("MQ6: entries are applied during a checkpoint, and stored after it at the start of the file", async () => {
   const directory = await newDirectory();
   const log = new LogScript();
   const steps: string[] = [];

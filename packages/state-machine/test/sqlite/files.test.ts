@@ -242,7 +242,7 @@ describe("the files of the SQLite state machine", () => {
     await earlier.dispose();
   });
 
-  test("a path that is no directory gives a fault", async () => {
+  test("a path that is not a directory gives a fault", async () => {
     const { replica } = await openFilled(subject);
     const outcome = await openSqliteStateMachine({ directory: statePath(replica) });
     expect(outcome).toMatchObject({ kind: "fault", fault: { code: "io_failed" } });

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { openSqliteStateMachine } from "../../src/sqlite/index.ts";
 import { LogScript } from "../../src/testing/log-script.ts";
 
-test("a snapshot without room on the disk is refused, and the machine goes on", async (context) => {
+test("a snapshot without room on the disk is refused, and the machine continues", async (context) => {
   const disk = await mkdtemp(join(tmpdir(), "aspen-room-"));
   const isMounted = spawnSync("mount", ["-t", "tmpfs", "-o", "size=16m", "none", disk]).status === 0;
   try {

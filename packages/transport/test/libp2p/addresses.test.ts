@@ -108,7 +108,7 @@ describe("own addresses", () => {
 });
 
 describe("an endpoint with several addresses", () => {
-  test.skipIf(!hasIp6)("is reachable on IPv6 beside the same port on IPv4", async () => {
+  test.skipIf(!hasIp6)("is reachable on IPv6 alongside the same port on IPv4", async () => {
     const overIp4 = await start(TCP);
     const port = overIp4.addresses[0]?.split("/")[4];
     const overIp6 = await start(`/ip6/::1/tcp/${port}`);

@@ -37,7 +37,7 @@ export async function runMeasured(
   return { output, seconds: (performance.now() - startMs) / 1_000, peakBytes };
 }
 
-/** 0 where the system does not tell. */
+/** 0 where the system does not report it. */
 export async function peakOf(pid: number | undefined): Promise<number> {
   const status = await readFile(`/proc/${pid}/status`, "utf8").catch(() => "");
   return Number(/VmHWM:\s+(\d+) kB/.exec(status)?.[1] ?? 0) * 1_024;

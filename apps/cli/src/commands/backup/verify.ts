@@ -18,7 +18,7 @@ export function backupVerifyCommand(): AspenCommand {
   return new AspenCommand("verify")
     .summary("check a backup and print what it holds")
     .description("Reads a whole backup, compares all its checksums, and prints what it holds. Needs no cluster.")
-    .argument("<file>", "what aspen cluster backup has written; - is standard input", argParser(parsePath))
+    .argument("<file>", "a file from aspen cluster backup; - is standard input", argParser(parsePath))
     .examples("aspen backup verify aspen.backup", "gunzip < aspen.backup.gz | aspen backup verify -")
     .run(async (invocation, file: string) => {
       const backup = await verify(invocation, file);

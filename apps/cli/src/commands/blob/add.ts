@@ -30,7 +30,7 @@ export function blobAddCommand(): AspenCommand {
     .summary("store files and directories")
     .description(
       "Stores each file or directory as a blob, and prints its hash. Returns when enough members have it on disk. A blob\n" +
-        "that no tag and no key names is removed after some minutes.",
+        "that no tag and no key names is removed after a few minutes.",
     )
     .argument("<path...>", "files and directories; - is standard input", repeatableArgParser(parsePath))
     .option("--tag <name>", "name the blob, which keeps it", argParser(parseTagArgument))
@@ -78,7 +78,7 @@ async function add(
     if (!signal.aborted) throw error;
   } finally {
     interruption.end();
-    // After an error, the hashes of the others are still of use.
+    // After an error, the hashes of the others are still useful.
     if (added.length > 0) await invocation.print(addReport(added, tag));
     for (const { name, omitted } of sources.slice(0, added.length)) {
       for (const line of omittedLines(name, omitted)) invocation.hint(line);
@@ -93,7 +93,7 @@ async function add(
   if (tag === undefined && first !== undefined) {
     const subject = added.length === 1 ? "it is" : "they are";
     invocation.hint(
-      `without a tag ${subject} removed after some minutes; keep one with: aspen blob tag NAME ${first.hash}`,
+      `without a tag ${subject} removed after a few minutes; keep one with: aspen blob tag NAME ${first.hash}`,
     );
   }
   return EXIT_CODES.ok;
@@ -156,5 +156,5 @@ function omittedLines(name: string, omitted: readonly OmittedFile[]): readonly s
 function specialFilesText(name: string, omitted: readonly string[]): string {
   const shown = omitted.slice(0, OMITTED_SHOWN_MAX).map((path) => printable(commandWord(path)));
   const more = omitted.length > shown.length ? ` and ${formatCount(omitted.length - shown.length)} more` : "";
-  return `left out of ${printable(name)}, because they are no regular files: ${shown.join(", ")}${more}`;
+  return `left out of ${printable(name)}, because they are not regular files: ${shown.join(", ")}${more}`;
 }

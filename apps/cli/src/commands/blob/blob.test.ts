@@ -169,7 +169,7 @@ describe("a directory", () => {
     await symlink("/etc/hostname", join(directory, "shop/link"));
     const run = await host.run("blob", "add", "shop", "--tag", "shop");
     expect(run).toMatchObject({ exitCode: 0 });
-    expect(run.errors).toBe("left out of shop, because they are no regular files: link\n");
+    expect(run.errors).toBe("left out of shop, because they are not regular files: link\n");
     const copied = await host.run("blob", "get", "shop", "copy", "-o", "json");
     expect(JSON.parse(copied.output)).toMatchObject({ file: "copy", fileCount: 4 });
     const names = await readdir(join(directory, "copy"), { recursive: true });

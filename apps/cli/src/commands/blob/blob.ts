@@ -14,7 +14,7 @@ export function blobCommand(): AspenCommand {
     .summary("store files and directories of any size")
     .description(
       "Stores files and directories of any size under the BLAKE3 hash of their content. A blob stays while a tag or a key\n" +
-        "names it, and some minutes longer.",
+        "names it, and a few minutes longer.",
     )
     .examples(
       "aspen blob add film.mkv --tag films/1",

@@ -22,7 +22,7 @@ export function blobListCommand(): AspenCommand {
     .option("--limit <n>", "maximum number of blobs", countParser(1), limits.blobPageItems)
     .addOption(new Option("--all", "no maximum").conflicts("limit"))
     .notes(`
-KEYS counts the keys that name a blob: tags, tickets and large values. A blob without any is removed after some minutes,
+KEYS counts the keys that name a blob: tags, tickets and large values. A blob without any is removed after a few minutes,
 unless it belongs to a directory.
 `)
     .examples("aspen blob ls", ["aspen blob ls --all -o raw", "only the hashes"])
@@ -69,7 +69,7 @@ async function tagsByHash({ tags }: BlobClient): Promise<TagsByHash> {
     const { items } = await readList<BlobTag>(readPage, ({ name }) => name, Number.POSITIVE_INFINITY);
     for (const { name, hash } of items) byHash.set(hash, [...(byHash.get(hash) ?? []), name]);
   } catch (error) {
-    // The ticket may be for other keys than tags.
+    // The ticket may not cover the keys of tags.
     if (!AspenError.isCode(error, "forbidden")) throw error;
   }
   return byHash;

@@ -32,7 +32,7 @@ export function blobCollectCommand(): AspenCommand {
   return new AspenCommand("gc")
     .summary("remove all blobs that nothing names")
     .description(
-      "Has every member remove the blobs that no tag and no key has named for some minutes. Members do so by themselves\n" +
+      "Removes from every member the blobs that no tag or key has named for a few minutes. Members do so by themselves\n" +
         "too. Needs an admin ticket.",
     )
     .option("--dry-run", "only print what would be removed")

@@ -7,7 +7,7 @@ import { parseHashArgument, parseTagArgument } from "./blob-arguments.ts";
 export function blobTagCommand(): AspenCommand {
   return new AspenCommand("tag")
     .summary("name a blob, which keeps it")
-    .description("Names a blob. A tag of this name moves to it. A blob stays as long as it has a tag.")
+    .description("Names a blob. An existing tag of this name is moved. A blob stays as long as it has a tag.")
     .argument("<name>", "the name of the tag", argParser(parseTagArgument))
     .argument("<hash>", "the hash of the blob", argParser(parseHashArgument))
     .examples(["aspen blob tag films/1 HASH", 'with a hash from "aspen blob ls"'])
@@ -24,7 +24,7 @@ export function blobTagCommand(): AspenCommand {
 export function blobUntagCommand(): AspenCommand {
   return new AspenCommand("untag")
     .summary("delete a tag")
-    .description("Deletes a tag. A blob that no other tag and no key names is removed after some minutes.")
+    .description("Deletes a tag. A blob that no other tag and no key names is removed after a few minutes.")
     .argument("<name>", "the name of the tag", argParser(parseTagArgument))
     .examples("aspen blob untag films/1")
     .run(async (invocation, name: string) => {

@@ -15,7 +15,7 @@ export function blobVerifyCommand(): AspenCommand {
   return new AspenCommand("verify")
     .summary("compare all blobs with their hashes")
     .description(
-      "Has every member compare its blobs with their hashes now, as it does once a week by itself, and waits for the result.\n" +
+      "Makes every member compare its blobs with their hashes now, as it does once a week, and waits for the result.\n" +
         "A member fetches what is damaged from the others. Exits with 1 if a blob was damaged, and with 4 if a member does not\n" +
         "answer. Needs an admin ticket.",
     )
@@ -42,7 +42,7 @@ async function verify(invocation: Invocation): Promise<ExitCode> {
       status.end();
     }
     if (interruption.signal.aborted) {
-      invocation.hint("aspen: interrupted: the members continue; the same command shows how far they are");
+      invocation.hint("aspen: interrupted: the members continue; the same command shows their progress");
       return EXIT_CODES.failed;
     }
     await invocation.print(verificationReport(members));

@@ -12,7 +12,7 @@ export function docExportCommand(): AspenCommand {
     )
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
     .argument("[prefix...]", "the prefixes")
-    .option("--stop", "export no keys any more")
+    .option("--stop", "stop exporting keys")
     .examples("aspen doc export shared app/ config/", ["aspen doc export shared --stop", "the document stays"])
     .run(
       async (

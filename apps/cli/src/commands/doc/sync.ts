@@ -27,7 +27,7 @@ export function docSyncCommand(): AspenCommand {
         "exported and imported keys again.",
     )
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
-    .option("--watch", "keep a copy in a file equal until Ctrl-C; other commands can use it meanwhile")
+    .option("--watch", "keep a file copy synchronized until Ctrl-C; other commands can use it meanwhile")
     .option(
       "--listen <address>",
       "like --watch, and let other copies connect at this host:port; new tickets of the copy name it",
@@ -58,7 +58,7 @@ async function synchronize(
       return report(invocation, await withDocument(invocation, document, (opened) => opened.synchronize()));
     }
     throw new UsageError(
-      "the nodes of the cluster keep their documents equal anyway; --watch, --listen and --peer are for a copy in a file",
+      "the nodes of the cluster synchronize their documents anyway; --watch, --listen and --peer are for a copy in a file",
     );
   }
   const copy = await openCopy(invocation, document);

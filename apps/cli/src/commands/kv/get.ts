@@ -56,7 +56,7 @@ export function kvGetCommand(): AspenCommand {
     .option("--revision <n>", "get one key as it was at this revision, if the cluster still keeps it", countParser(1))
     .addOption(new Option("--rev <n>", "the same").argParser(countParser(1)).hideHelp())
     .addOption(
-      new Option("--compatible <release>", "print one key with -o jsonl as this release did").choices(EARLIER_RELEASES),
+      new Option("--compatible <release>", "print one key with -o jsonl as that release did").choices(EARLIER_RELEASES),
     )
     .addOption(consistencyOption())
     .addOption(fallbackOption())
@@ -160,7 +160,7 @@ function getToFile(
   );
 }
 
-/** Prints the keys that exist, also when others are missing. */
+/** Prints the keys that exist, even when others are missing. */
 async function getSeveral(
   invocation: Invocation,
   store: CheckedStore,

@@ -112,7 +112,7 @@ function isRange({ prefix, start, end, all = false }: WatchOptions): boolean {
 
 interface WatchHandling {
   readonly countMax: number | undefined;
-  /** @returns whether to go on */
+  /** @returns whether to continue */
   readonly handle: (batch: Checked<WatchBatch>, signal: AbortSignal) => Promise<boolean>;
 }
 

@@ -26,7 +26,7 @@ export function peerClusterAddCommand(): AspenCommand {
   return addFilterOptions(new AspenCommand("add"))
     .summary("import the keys that another cluster shares")
     .description(
-      "Takes over keys from the document of another cluster. Updates and deletions follow. Keys that were set in this cluster\n" +
+      "Imports keys from the document of another cluster. Updates and deletions follow. Keys that were set in this cluster\n" +
         "are never changed. If the peer cluster exists, it gets the new ticket, and keeps the settings that are not given.\n" +
         "Needs an admin ticket.",
     )

@@ -9,7 +9,7 @@ import { findPeerCluster } from "./peer-cluster-argument.ts";
 export function peerClusterListCommand(): AspenCommand {
   return new AspenCommand("ls")
     .summary("list the peer clusters")
-    .description("Lists the clusters whose keys this one imports, the first provider of a key first.")
+    .description("Lists the clusters whose keys this one imports, in the order of their priority.")
     .examples("aspen peer-cluster ls")
     .run(async (invocation) => {
       const documents = await invocation.withClient((client) => client.documents.list());
@@ -20,9 +20,9 @@ export function peerClusterListCommand(): AspenCommand {
 
 export function peerClusterStatusCommand(): AspenCommand {
   return new AspenCommand("status")
-    .summary("show how far an import is, or where a key comes from")
+    .summary("show the progress of an import, or where a key comes from")
     .description(
-      "Shows how far the import from a peer cluster is. With --key, shows which peer cluster provides a key.",
+      "Shows the progress of the import from a peer cluster. With --key, shows which peer cluster provides a key.",
     )
     .argument("[name]", "the name of the peer cluster here")
     .option("--key <key>", "a key of this cluster")

@@ -10,7 +10,7 @@ export function tuiCommand(): AspenCommand {
     .summary("open the terminal dashboard")
     .description(
       "Shows the whole cluster live: nodes, charts, keys, SQL, leases, the log, and the logs of local nodes. It changes\n" +
-        "nothing before you press w. Press ? in it for its keys.",
+        "nothing before you press w. Press ? for its shortcuts.",
     )
     .option("--ascii", "use ASCII characters only (default in a locale without UTF-8)")
     .examples(["aspen tui", 'in the directory of "aspen up", or with a ticket'])

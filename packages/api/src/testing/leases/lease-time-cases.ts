@@ -66,7 +66,7 @@ const endCases: readonly KeyValueStoreCase[] = [
     await eventually(subject, "the lease has ended", hasEnded);
     equal((await store.get({ key: "acceptance/revision" })).revision, revision);
   }),
-  test("a key with a time to live is deleted after it, and its lease ends, also when a transaction set the key", async ({
+  test("a key with a time to live is deleted after it, and its lease ends, even when a transaction set the key", async ({
     subject,
     store,
     prefix,

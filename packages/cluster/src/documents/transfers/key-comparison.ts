@@ -9,7 +9,7 @@ export interface TransferredDocument {
 
 export type SkippedKeys = Pick<KeyTransfer, "localKeys" | "outrankedKeys" | "unfitKeys">;
 
-/** One direction in which keys are copied. It looks at both sides and decides anew, so it may be asked at any time. */
+/** One direction in which keys are copied. Each call compares both sides again, so it is safe at any time. */
 export interface KeyComparison {
   readonly documents: readonly TransferredDocument[];
   /** The prefixes below which both sides are compared. */

@@ -12,7 +12,7 @@ export class KeyCount {
   readonly #kept = new Set<number>();
   #step = 1;
 
-  /** @param keptMax beyond them, every second one is kept, then every fourth, and so on */
+  /** @param keptMax beyond this many keys, every second one is kept, then every fourth, and so on */
   constructor(keptMax = KEPT_MAX) {
     this.#keptMax = keptMax;
   }

@@ -1,5 +1,5 @@
 /**
- * Takes over keys from the documents of other clusters.
+ * Imports keys from the documents of other clusters.
  *
  * Invariants
  * DK3  A key that was set in this cluster is never changed. Each write names the revisions that it replaces.

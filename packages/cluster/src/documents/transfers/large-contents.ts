@@ -11,7 +11,7 @@ export interface LargeContentsDeps {
 }
 
 const RUNNING_MAX = 4;
-/** The import is no client: it reads what the document names. */
+/** An import has no client ticket: it may read every blob that the document names. */
 const ALL_KEYS = { id: "", keyPrefixes: [] };
 
 /** Moves the content of large values, which may take hours. Other keys do not wait for it. */

@@ -143,7 +143,7 @@ describe("a log stream", () => {
   });
 });
 
-/** A subscription to so many entries with the largest values, from which nothing is read. */
+/** A subscription to this many entries with the largest values, from which nothing is read. */
 async function stalled(count: number) {
   const log = await new ServedLog().start(2);
   const value = new Uint8Array(limits.valueBytesMax);

@@ -6,7 +6,7 @@ import { WatchHub } from "./watch-hub.ts";
 const KEY_A = { kind: "key", key: "a" } as const;
 const ALL_KEYS = { kind: "prefix", prefix: "" } as const;
 
-/** A history of so many changes of the key `a`. */
+/** A history of this many changes of the key `a`. */
 function historyOf(revisionCount: number): ListedChanges {
   const source = new ListedChanges();
   for (let count = 0; count < revisionCount; count += 1) source.append("a");

@@ -52,7 +52,6 @@ export class AppliedHistory implements ClusterObserver {
   readonly name = "applied-history";
   readonly #entries: AppliedEntry[] = [];
   readonly #versions = new Map<string, Version[]>();
-  /** By revision. */
   readonly #changes = new Map<Revision, KeyVersion[]>();
   #present: ReadonlySet<string> = new Set();
 

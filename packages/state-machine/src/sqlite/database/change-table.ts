@@ -17,7 +17,7 @@ type ChunkRow = [lastRevision: number, crc: number, content: Buffer];
 const CHUNK_COLUMNS = "last_revision, crc32, content";
 
 /**
- * Rows of dropped revisions are deleted when so many have gathered: a deletion in every flush would double the
+ * Rows of dropped revisions are deleted when this many have gathered: a deletion in every flush would double the
  * pages that a small flush writes. Loading a state skips such rows.
  */
 const STALE_REVISIONS_MAX = 256;
@@ -51,7 +51,7 @@ export class ChangeTable {
     return this.#statements(added, this.#takeStale(history, isPassed));
   }
 
-  /** The revision below which rows are to be deleted, if it must be or so many have gathered. */
+  /** The revision below which rows are to be deleted, if it must be or this many have gathered. */
   #takeStale({ firstRevision, byteLength }: ChangeHistory, isNeeded: boolean): Revision | undefined {
     const isDue =
       isNeeded ||

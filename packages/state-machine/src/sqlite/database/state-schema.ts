@@ -98,7 +98,7 @@ export function changeSchema(database: Database, format: StateFormat): void {
   database.pragma(`user_version = ${format}`);
 }
 
-/** @throws CorruptStateError when the file is no state file of a known format, or its schema was changed */
+/** @throws CorruptStateError when the file is not a state file of a known format, or its schema was changed */
 export function checkSchema(database: Database): void {
   if (readNumber(database, "application_id") !== APPLICATION_ID) throw new CorruptStateError("not an Aspen state file");
   const expected = SCHEMA.trim()

@@ -42,7 +42,7 @@ export function snapshotContents(path: string): SnapshotContents {
   });
 }
 
-/** The entries behind a key: as many as one part of a backup holds. `undefined` if there are none. */
+/** The entries after a key: as many as one part of a backup holds. `undefined` if there are none. */
 export function entryPageAfter(path: string, key: string): EntryPage | undefined {
   return withDatabase(openFinished(path), (database) => {
     // The smallest key above another one has one more U+0000. The empty text is below all keys.

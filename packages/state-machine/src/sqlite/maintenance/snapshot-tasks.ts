@@ -82,7 +82,7 @@ export async function verifySnapshot(
   try {
     return { problem: await contentProblem(path, meta) };
   } catch (error) {
-    // The bytes match the digest, so the sender made them this way: this is no fault of the local disk.
+    // The bytes match the digest, so the sender made them this way: this is not a fault of the local disk.
     const isContent = error instanceof CorruptStateError || error instanceof DecodeError || isUnreadable(error);
     if (isContent) return { problem: `it cannot be decoded: ${error.message}` };
     throw error;

@@ -28,7 +28,7 @@ export function storeMemtable(database: Database, pieces: readonly RowPiece[]): 
     for (const key of keys) yield records.view(rows.get(key) as number, key);
   };
   const [addedKeys, deletedKeys] = [[...added.keys()].sort(), [...deleted.keys()].sort()];
-  // First, so that new entries take the pages that become free.
+  // Deletions come first, so that new entries reuse the freed pages.
   const remove = database.prepare<[string]>("DELETE FROM entries WHERE key = ?");
   for (const key of deletedKeys) if (remove.run(key).changes !== 1) throw damagedIndex();
   const update = database.prepare<Cell[]>(

@@ -8,7 +8,7 @@ import { loadState } from "../database/state-tables.ts";
 import { FaultError } from "../sqlite-fault.ts";
 import { yieldToEventLoop } from "./thread-priority.ts";
 
-/** Beyond so many rows the thread lowers its priority. A small state is done soon, and a query may wait for it. */
+/** Beyond this many rows the thread lowers its priority. A small state is done soon, and a query may wait for it. */
 const URGENT_ROWS_MAX = 20_000;
 
 export interface VerifiedState {

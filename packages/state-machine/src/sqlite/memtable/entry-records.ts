@@ -21,7 +21,7 @@ const RECORD_HEAD_BYTES = 56;
 /** The record can be found. Others are not used any more. */
 export const IS_LINKED = 1;
 export const HAS_LEASE = 2;
-/** The key has other characters than those of ASCII, and is in UTF-16. */
+/** The key has characters outside ASCII, and is in UTF-16. */
 const IS_WIDE = 4;
 /** In a memtable: the table below has the key. */
 export const IS_BELOW = 8;

@@ -92,7 +92,7 @@ export class HashIndex {
   #slot = -1;
   #isInOld = false;
 
-  /** @param expectedCount so many records need no other table */
+  /** @param expectedCount this many records need no other table */
   constructor(expectedCount = 0) {
     this.#table = new SlotTable(slotsFor(expectedCount));
   }

@@ -76,7 +76,7 @@ function summarizes(term: readonly string[], known: readonly string[]): boolean 
     if (text === "*" && position === 0) return false;
     if (isCall && UNORDERED_AGGREGATES.has(text)) {
       const end = endOfCall(term, position + 1);
-      // With several arguments, min and max are no aggregates.
+      // With several arguments, min and max are not aggregates.
       if (listOf(term.slice(position + 2, end).map((part) => ({ text: part }))).length > 1) return false;
       position = end;
     } else if (/^\.?[a-z_]/.test(text) && !isCall && !known.includes(text) && !CONNECTIVES.has(text)) return false;

@@ -27,7 +27,7 @@ export class SqlProcessHandle {
     let hasStarted = false;
     this.#process.on("message", (message: SqlProcessMessage) => {
       if (message.kind !== "started") return onOutcome(message);
-      // Not before: on a busy machine the first query would wait for seconds until the process has started.
+      // Only now: at a low priority, the process could take seconds to start on a busy machine.
       this.#lowerPriority();
       hasStarted = true;
       onStarted();

@@ -1,4 +1,4 @@
-/** Which files are in the folder of snapshots, and which of them are of use. Only reads. */
+/** Which files are in the folder of snapshots, and which of them are still needed. Changes nothing. */
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { SnapshotMeta } from "@aspenjs/api";
@@ -20,7 +20,7 @@ export interface SnapshotInventory {
   readonly incoming: SnapshotMeta | undefined;
   /** Files of finished snapshots that are damaged. */
   readonly damagedPaths: readonly string[];
-  /** Files without use: left by a crash, or replaced by a newer snapshot. */
+  /** Files that are not needed: left by a crash, or replaced by a newer snapshot. */
   readonly leftoverPaths: readonly string[];
 }
 

@@ -32,7 +32,7 @@ export interface ImportPlan {
   readonly flushes: readonly FlushSummary[];
 }
 
-/** Only reads. */
+/** Changes no file. */
 export function planImport(database: Database): ImportPlan {
   const sql = "SELECT log_term, log_index, revision, (SELECT log_index FROM merging) FROM applied";
   const row = database.prepare<[], [number, number, number, number | null]>(sql).raw().get();

@@ -29,7 +29,7 @@ const NEXT_STEPS = `The cluster accepts both secrets now. Replace the client, bl
   aspen cluster rotate-secret --finish   retires the old secret; run it with the new admin ticket
 ${NOT_ENDED}`;
 
-const RETIRED = `The old secret is retired, and the client, blob and join tickets made with it.\n${NOT_ENDED}`;
+const RETIRED = `The old secret is retired, along with its client, blob and join tickets.\n${NOT_ENDED}`;
 
 export function clusterRotateSecretCommand(): AspenCommand {
   return new AspenCommand("rotate-secret")
@@ -113,7 +113,7 @@ async function rotateInOneRun(invocation: Invocation, clientsMs: number): Promis
   invocation.host.terminal.output.makePrivate?.();
   await invocation.print(issuedReport(ticket));
   invocation.hint(
-    `Both secrets are good for ${formatDuration(clientsMs)}. ` +
+    `Both secrets are valid for ${formatDuration(clientsMs)}. ` +
       'Replace the client, blob and join tickets within this time; issue new ones with "aspen cluster ticket".',
   );
   if (!(await waitForClients(invocation, clientsMs))) return EXIT_CODES.unavailable;

@@ -36,7 +36,7 @@ export function kvImportCommand(): AspenCommand {
       countParser(0, HEADER_LINE_MAX),
     )
     .option("--allow-partial", "accept a dump of etcd that lacks keys or values")
-    .option("--expect-keys <n>", "refuse a file with another number of keys, such as one that was cut", countParser(0))
+    .option("--expect-keys <n>", "refuse a file with another key count, such as a truncated one", countParser(0))
     .addOption(
       new Option("--other-types <how>", "store the sets, lists and hashes of Redis as JSON, or skip them").choices(
         OTHER_TYPES,
