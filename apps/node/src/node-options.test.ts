@@ -132,7 +132,7 @@ test("an error for inconsistent settings lists the ones involved, with their ori
   expect(() => optionsOf(variables, "[raft]\nelection-ms-min = 700\ninflight-messages-max = 5")).toThrow(
     new AspenError(
       "invalid_request",
-      "the configuration does not go together: two heartbeats fit into the shortest election timeout " +
+      "the configuration is inconsistent: two heartbeats fit into the shortest election timeout " +
         "(heartbeat 400 ms, election timeout 700 to 1500 ms)\n" +
         "  heartbeat-ms = 400 (ASPEN_HEARTBEAT_MS)\n" +
         "  election-ms-min = 700 (aspen.toml:2:1)",

@@ -47,7 +47,7 @@ function resultLines({ head, nodeId, clusterId, revision, digest }: RestoredNode
   ];
 }
 
-/** Ctrl-C ends the restore, also while it waits for a pipe, and what it has written is removed. */
+/** Ctrl-C ends the restore, even while it waits for a pipe, and what it has written is removed. */
 async function* interruptible(
   source: AsyncIterable<Uint8Array>,
   signal: AbortSignal,

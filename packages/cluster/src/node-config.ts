@@ -86,7 +86,7 @@ export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>
   const problem = raftOptionsProblem(raftOptions(nodeId, config)) ?? watchProblem(config) ?? blobProblem(config);
   if (problem === undefined) return config;
   const timing = `heartbeat ${config.heartbeatMs} ms, election timeout ${config.electionMsMin} to ${config.electionMsMax} ms`;
-  throw new AspenError("invalid_request", `the configuration does not go together: ${problem} (${timing})`);
+  throw new AspenError("invalid_request", `the configuration is inconsistent: ${problem} (${timing})`);
 }
 
 export function raftOptions(nodeId: NodeId, config: NodeConfig): RaftNodeOptions {

@@ -148,7 +148,7 @@ describe("multicast DNS", () => {
     }
   });
 
-  test("starts and goes on while the interfaces cannot be listed, and then finds peers", async () => {
+  test("starts and continues while the interfaces cannot be listed, and then finds peers", async () => {
     const { networkInterfaces } = os;
     try {
       setInterfaces(() => {

@@ -21,7 +21,7 @@ export interface Downloaded {
 
 export interface DownloadTarget {
   readonly file: string;
-  /** A value is written as it is, also if it is a directory that a program has stored under its key. */
+  /** A value is written as it is, even if it is a directory that a program has stored under its key. */
   readonly mayBeDirectory: boolean;
 }
 
@@ -100,7 +100,7 @@ async function run(invocation: Invocation, download: Download, signal: AbortSign
   }
 }
 
-/** @returns `undefined` for content that is no directory, all of which is in the reader again */
+/** @returns `undefined` for content that is not a directory, all of which is in the reader again */
 export async function readDirectoryIndex(
   reader: PieceReader,
   byteLength: number,

@@ -22,7 +22,7 @@ import { WitnessTrial } from "./witness-trial.ts";
 
 export interface WitnessedReadsParts extends Omit<CallDriverOptions, "deadlineMsDefault"> {
   readonly driver: CallDriver;
-  /** Not when the program has chosen the node that answers its reads. */
+  /** False when the program has chosen the node that answers its reads. */
   readonly isEnabled: boolean;
 }
 

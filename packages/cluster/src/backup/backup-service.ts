@@ -71,7 +71,7 @@ export function serveBackups(deps: BackupServiceDeps): void {
   });
 }
 
-/** The client hears from this node at least every `streamProgressMs`, also while the next bytes are being read. */
+/** The client hears from this node at least every `streamProgressMs`, even while the next bytes are being read. */
 async function send(
   stream: TransportStream,
   source: AsyncGenerator<Uint8Array, void>,

@@ -55,7 +55,7 @@ export interface LargeValuesDeps {
   readonly leader: () => NodeId | undefined;
   readonly isLost: (nodeId: NodeId) => boolean;
   readonly availableBytes: () => Promise<number | undefined>;
-  /** Whether a peer that is no node may read this blob, because a document that it shares names it. */
+  /** Whether a peer that is not a node may read this blob, because a document that it shares names it. */
   readonly isShared: (peerId: PeerId, hash: string) => boolean;
   /** Where other nodes say which blobs they have. */
   readonly content: ContentProviders | undefined;

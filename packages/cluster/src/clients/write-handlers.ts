@@ -22,7 +22,7 @@ export interface WriteHandlerDeps {
 export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
   const { state, space, leases, sessions, largeValues } = deps;
   return {
-    // Small writes lose no turn of the event loop here.
+    // Small writes pass through without waiting for a turn of the event loop.
     write(request, context) {
       assertWriteCommand(request.command);
       space?.admitWrite(request.command, context.incoming.body.byteLength);
@@ -50,7 +50,7 @@ export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
 
 function propose(deps: WriteHandlerDeps, request: WriteRequest, context: RequestContext): Promise<CommandResult> {
   const { keyPrefixes } = context.ticket;
-  // Most writes: nothing to check, and no turn of the event loop to lose.
+  // Most writes: there is nothing to check, so they wait for no turn of the event loop.
   if (keyPrefixes.length === 0 && request.command.kind !== "leaseRevoke") {
     return deps.state.proposeRequest(context.incoming.body);
   }

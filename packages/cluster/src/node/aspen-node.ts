@@ -20,13 +20,13 @@ import { isInitialized, recordOf } from "./node-foundation.ts";
 
 export interface IssueTicketOptions {
   readonly access: TicketAccess;
-  /** Left out: all keys. */
+  /** Default: all keys. */
   readonly keyPrefixes?: readonly string[];
   readonly ttlMs?: number;
 }
 
 export interface BootstrapOptions {
-  /** Left out: the node founds no cluster. */
+  /** Without it, the node only joins an existing cluster. */
   readonly foundingNodeCount?: number | undefined;
 }
 
@@ -78,7 +78,7 @@ export class AspenNode {
 
   /**
    * Writes a copy of each document, as of one moment, to `DIRECTORY/ID.sqlite`. The directory must exist. The keys of the
-   * documents are in the replicated state too, so a node that has it can go on with these files.
+   * documents are in the replicated state too, so a node that has it can continue with these files.
    */
   async copyDocuments(directory: string): Promise<void> {
     await this.#node.documents?.copyTo(directory);
@@ -114,7 +114,7 @@ export class AspenNode {
 
   /**
    * Joins the cluster of the first member that discovery finds, unless this node belongs to one already. With
-   * `foundingNodeCount` the node founds a cluster when it finds exactly so many new nodes, itself included.
+   * `foundingNodeCount` the node founds a cluster when it finds exactly that many new nodes, itself included.
    */
   bootstrap(options: BootstrapOptions = {}): void {
     const { bootstrap } = this.#node;
@@ -150,20 +150,20 @@ export class AspenNode {
     logger.log("info", "node stopped");
   }
 
-  /** For consensus, which reports every change of role, term and leader. */
+  /** Raft calls it after every change of role, term and leader. */
   noteRole(role: NodeRole, term: Term, leader: NodeId | undefined): void {
     this.#node.leaderTerms.setLeading(role === "leader");
     this.#node.activity.noteLeader(term, leader);
   }
 
-  /** For consensus, which reports that entries were applied. */
+  /** Raft calls it after entries were applied. */
   noteApplied(): void {
     this.#node.tickets.noteApplied();
     this.#node.watches.noteApplied();
     this.#node.log.noteApplied();
   }
 
-  /** For consensus, which reports that it has stopped by itself. */
+  /** Raft calls it when it has stopped because of a failure. */
   noteFailure(failure: RaftFailure): void {
     const { logger, onFailed } = this.#node;
     this.#hasFailed = true;

@@ -117,7 +117,7 @@ function createObservation(foundation: NodeFoundation) {
   return { registry, observer, observe, activity, openWatches };
 }
 
-/** Members that have been away for so long do not count among the homes of a blob. */
+/** Members that have been away for this long do not count among the homes of a blob. */
 const LOST_MS = 600_000;
 
 /** What lies outside of the replicated state. Documents have their large values in the same store. */

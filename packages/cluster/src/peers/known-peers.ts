@@ -98,7 +98,7 @@ export class KnownPeers {
     }
   }
 
-  /** Stops every source and stores the book, also when one of them fails. @throws the first failure */
+  /** Stops every source and stores the book, even when one of them fails. @throws the first failure */
   async stop(): Promise<void> {
     this.#cancelTimer();
     const { sources, close } = this.#deps;
@@ -109,7 +109,7 @@ export class KnownPeers {
     }
   }
 
-  /** Sends a peer that was just admitted the addresses of others. Nodes that found a cluster are no members yet. */
+  /** Sends a peer that was just admitted the addresses of others. Nodes that found a cluster are not members yet. */
   greet(peerId: PeerId): void {
     this.#deps.greet(peerId);
   }

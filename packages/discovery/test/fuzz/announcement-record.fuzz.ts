@@ -22,7 +22,7 @@ function readRecord(bytes: Uint8Array): Announcement {
 
 export const target = defineTarget<Announcement>({
   name: "discovery/announcement-record",
-  decodes: "records that other nodes store in the hash table",
+  decodes: "records that other nodes store in the DHT",
   covers: ["assertRecord"],
   frameBytesMax: limits.announcementBytesMax,
   seeds: () => [

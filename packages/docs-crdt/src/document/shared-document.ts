@@ -279,7 +279,7 @@ export class SharedDocument {
     return this.replica.set.fingerprints.summary(ALL_IDS).count;
   }
 
-  /** Disk space that holds entries. `undefined` if the store does not tell. */
+  /** Disk space that holds entries. `undefined` if the store does not report it. */
   get usedBytes(): number | undefined {
     return this.#store.usedBytes;
   }

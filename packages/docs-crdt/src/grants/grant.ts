@@ -39,7 +39,7 @@ function signedRow(document: KeyId, { access, author, prefix, expiresAtMs }: Omi
   return ["aspen document grant", keyBytes(document), access, keyBytes(author), prefix, expiresAtMs ?? null];
 }
 
-/** Without the author, whom the row around it names. */
+/** Leaves out the author, which the enclosing row names. */
 export function grantCell({ access, prefix, expiresAtMs, signature }: Grant): Cell {
   return [access, prefix, expiresAtMs ?? null, signature];
 }

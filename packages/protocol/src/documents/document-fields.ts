@@ -47,7 +47,7 @@ export interface DocumentPosition {
   readonly position: number;
 }
 
-/** Bound the answer for a cluster in which every document has reasons. */
+/** These limits keep the answer small even if every document of a cluster is held back. */
 const REASONS_MAX = 3;
 const REASON_CHARACTERS_MAX = 200;
 const WRITE_KINDS = ["put", "delete", "deletePrefix"] as const satisfies readonly DocumentWrite["kind"][];

@@ -31,7 +31,7 @@ export function encodePlainSetAnswer(result: CommandResult): Uint8Array | undefi
 
 /**
  * @returns `undefined` for every other answer, which the row decoder reads from its start
- * @throws DecodeError on bytes that are no row
+ * @throws DecodeError on bytes that are not a row
  */
 export function decodePlainSetAnswer(bytes: Uint8Array): CommandResult | undefined {
   const start = BEFORE_REVISION.byteLength;

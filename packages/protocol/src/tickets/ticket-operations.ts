@@ -48,7 +48,7 @@ export const TICKET_OPERATIONS = [
     answer: integer(1, protocolLimits.revocationsMax),
     tag: 23,
     ...ADMINISTRATION,
-    // The id of a ticket does not tell for which keys it is.
+    // The id of a ticket does not show which keys it covers.
     scope: () => "allKeys",
   }),
   operation({

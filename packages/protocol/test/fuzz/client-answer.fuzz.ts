@@ -139,7 +139,7 @@ export const target = defineTarget<Answered>({
   encode: { form: "canonical", write: encode },
   canaries: [
     {
-      name: "bytes behind the answer to a plain set",
+      name: "bytes after the answer to a plain set",
       file: "packages/protocol/src/requests/plain-set-answer.ts",
       find: 'typeof revision === "number" && cells.isDone',
       replace: 'typeof revision === "number"',
@@ -151,7 +151,7 @@ export const target = defineTarget<Answered>({
       replace: "row.integer(name) /",
     },
     {
-      name: "cells behind an answer",
+      name: "cells after an answer",
       file: "packages/protocol/src/requests/client-answer.ts",
       find: "  row.end();\n  return answer;",
       replace: "  return answer;",
@@ -163,7 +163,7 @@ export const target = defineTarget<Answered>({
       replace: "  if (problem !== undefined) throw new Error(problem);\n  return membership;",
     },
     {
-      name: "cells behind the status of a lease",
+      name: "cells after the status of a lease",
       file: "packages/protocol/src/fields/lease.ts",
       find: "  row.end();\n  return status;",
       replace: "  return status;",
@@ -187,7 +187,7 @@ export const target = defineTarget<Answered>({
       replace: "Number.isNaN(value)",
     },
     {
-      name: "cells behind an observation",
+      name: "cells after an observation",
       file: "packages/protocol/src/nodes/node-observation.ts",
       find: "  row.end();\n  return observation;",
       replace: "  return observation;",

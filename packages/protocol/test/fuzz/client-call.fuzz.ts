@@ -44,13 +44,13 @@ export const target = defineTarget<ClientCall>({
   encode: { form: "canonical", write: encodeClientCall },
   canaries: [
     {
-      name: "bytes behind a plain set",
+      name: "bytes after a plain set",
       file: "packages/protocol/src/log-commands/plain-set.ts",
       find: "cells.cell() === null && cells.isDone;",
       replace: "cells.cell() === null;",
     },
     {
-      name: "cells behind a request",
+      name: "cells after a request",
       file: "packages/protocol/src/requests/client-request.ts",
       find: "  row.end();\n",
       replace: "",

@@ -50,7 +50,7 @@ export const target = defineTarget<Answered>({
   encode: { form: "canonical", write: encode },
   canaries: [
     {
-      name: "cells behind an answer",
+      name: "cells after an answer",
       file: "packages/protocol/src/nodes/cluster-message.ts",
       find: "  row.end();\n  return answer;",
       replace: "  return answer;",

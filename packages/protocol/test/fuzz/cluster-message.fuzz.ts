@@ -71,7 +71,7 @@ export const target = defineTarget<ClusterMessage>({
       replace: "  return software;",
     },
     {
-      name: "cells behind a message",
+      name: "cells after a message",
       file: "packages/protocol/src/nodes/cluster-message.ts",
       find: "  row.end();\n  return message;",
       replace: "  return message;",

@@ -24,7 +24,7 @@ export function clusterBackupCommand(): AspenCommand {
     .summary("write a backup of the whole cluster")
     .description(
       "Writes all keys with their revisions, the leases, large values and documents to one file, as of one moment. The\n" +
-        "cluster goes on working. Restore it with aspen-node restore.",
+        "cluster keeps working. Restore it with aspen-node restore.",
     )
     .argument(
       "<file>",

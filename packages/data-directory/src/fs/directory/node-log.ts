@@ -14,7 +14,7 @@ import {
 import { faultError } from "../../fault-error.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
 
-/** A log that is compacted after so many bytes has about this many files. */
+/** A log that is compacted after this many bytes has about this many files. */
 const FILES_PER_COMPACTION = 4;
 const FILE_BYTES_MIN = 1_048_576;
 const ROW_OVERHEAD_BYTES = 64;

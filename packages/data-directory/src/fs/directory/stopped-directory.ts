@@ -8,7 +8,7 @@ import { FileOwners } from "./file-owners.ts";
 import { parseIdentityRecord, type IdentityRecord } from "./identity-record.ts";
 import { readPrivateFile } from "./private-file.ts";
 
-/** A data directory that an offline command has locked. Every such command ends with `close`, also when it fails. */
+/** A data directory that an offline command has locked. Every such command ends with `close`, even when it fails. */
 export class StoppedDirectory {
   readonly #path: string;
   readonly #owners: FileOwners;
