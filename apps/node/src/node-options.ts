@@ -1,4 +1,4 @@
-import { AspenError, type NodeId } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
 import {
   driftBoundsProblem,
   NODE_CONFIG_DEFAULTS,
@@ -7,31 +7,24 @@ import {
   type NodeConfig,
 } from "@aspenjs/cluster";
 import type { DiscoveryOptions } from "@aspenjs/cluster/default";
-import type { LogStoreKind } from "@aspenjs/data-directory";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { assertListenAddresses, peerIdOfAddress } from "@aspenjs/transport/libp2p";
 import type { Configuration } from "./configuration/configuration.ts";
 import { originText } from "./configuration/parsed-settings.ts";
 import { keyOf } from "./settings/setting-name.ts";
-import { SETTING_NAMES, settingOf, type LogLevel, type SettingName, type SettingValues } from "./settings/settings.ts";
+import { SETTING_NAMES, settingOf, type SettingName, type SettingValues } from "./settings/settings.ts";
 
-export interface NodeOptions {
+/** The node takes some settings as they are. */
+type FileSettings = Pick<SettingValues, "secretFile" | "joinTicketFile" | "readyFile">;
+type PlainSettings = Pick<SettingValues, "announce" | "clusterId" | "nodeId" | "logStore" | "logLevel">;
+
+export interface NodeOptions extends FileSettings, PlainSettings {
   readonly dataDirectory: string;
   readonly listen: readonly string[];
-  /** `undefined` announces the addresses that the node listens on. */
-  readonly announce: readonly string[] | undefined;
   readonly isRelay: boolean;
   readonly isPortMapped: boolean;
   readonly secret: ClusterSecret | undefined;
-  readonly secretFile: string | undefined;
-  readonly joinTicketFile: string | undefined;
-  /** Only used at the first start. */
-  readonly clusterId: string | undefined;
-  readonly nodeId: NodeId | undefined;
-  readonly logStore: LogStoreKind | undefined;
-  readonly logLevel: LogLevel;
   readonly exitsWithParent: boolean;
-  readonly readyFile: string | undefined;
   readonly isTracing: boolean;
   readonly config: NodeConfig;
   readonly discovery: DiscoveryOptions;
@@ -46,7 +39,7 @@ export interface NodeOptions {
  */
 export function nodeOptionsOf(configuration: Configuration): NodeOptions {
   const { values } = configuration;
-  const { secret } = values;
+  const { secret, announce, secretFile, joinTicketFile, clusterId, nodeId, logStore, logLevel, readyFile } = values;
   const listen = values.listen.map(listenAddressOf);
   withOrigin(configuration, "listen", () => assertListenAddresses(listen));
   for (const name of ["announce", "peers", "dht", "dhtPeers"] as const) {
@@ -58,18 +51,11 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
   return {
     dataDirectory: values.dataDir,
     listen,
-    announce: values.announce,
+    ...{ announce, secretFile, joinTicketFile, clusterId, nodeId, logStore, logLevel, readyFile },
     isRelay: values.relay,
     isPortMapped: values.upnp,
     secret: secret === undefined ? undefined : withOrigin(configuration, "secret", () => ClusterSecret.parse(secret)),
-    secretFile: values.secretFile,
-    joinTicketFile: values.joinTicketFile,
-    clusterId: values.clusterId,
-    nodeId: values.nodeId,
-    logStore: values.logStore,
-    logLevel: values.logLevel,
     exitsWithParent: values.exitWithParent,
-    readyFile: values.readyFile,
     isTracing: values.tracing,
     config: nodeConfigOf(values),
     discovery: discoveryOf(values),

@@ -12,7 +12,7 @@ import { FILE_VARIABLE, misspelledVariables, readEnvironment, SETTING_VARIABLES 
 import { NO_SETTINGS } from "./configuration/parsed-settings.ts";
 import { assertWritable } from "./data-access.ts";
 import { errorMessage } from "./failures/error-message.ts";
-import { createLevelLogger, createPinoLogger } from "./log/logger.ts";
+import { createLevelLogger } from "./log/logger.ts";
 import type { LogOutput } from "./log/log-output.ts";
 import { createStandardError } from "./log/standard-error.ts";
 import { nodeOptionsOf, type NodeOptions } from "./node-options.ts";
@@ -160,7 +160,7 @@ async function run({ options, configuration, reread }: Task, errors: LogOutput):
 async function perform(task: Task, errors: LogOutput): Promise<number> {
   const { command, options } = task;
   if (command.kind === "run") return run(task, errors);
-  const logger = createPinoLogger(options.logLevel, errors);
+  const logger = createLevelLogger(errors, () => options.logLevel);
   const write = (line: string): void => void process.stdout.write(`${line}\n`);
   const offline = { options, logger, write };
   await assertWritable(options.dataDirectory);

@@ -4,7 +4,6 @@ import {
   asOwnerOfDataDirectory,
   prepareRecovery,
   undoRecovery,
-  type PreparedRecovery,
   type RecoveryPreview,
 } from "@aspenjs/data-directory/fs";
 import { interruptionSignal } from "./interruption.ts";
@@ -28,10 +27,13 @@ export async function recover({ options, logger, write }: OfflineCommand, isConf
   const recovered = await asOwnerOfDataDirectory(dataDirectory, async () => {
     const recovery = await prepareRecovery({ directory: dataDirectory, logStore, logger, signal });
     for (const line of previewLines(recovery.preview, Date.now())) write(line);
-    const isWanted = !signal.aborted && (isConfirmed || (await isAgreed(signal).catch(discardFirst(recovery))));
-    if (isWanted) return recovery.commit();
-    await recovery.discard();
-    return undefined;
+    let isWanted = false;
+    try {
+      isWanted = !signal.aborted && (isConfirmed || (await isAgreed(signal)));
+    } finally {
+      if (!isWanted) await recovery.discard();
+    }
+    return isWanted ? recovery.commit() : undefined;
   });
   if (recovered === undefined) {
     write("nothing was changed");
@@ -90,13 +92,6 @@ function lossText(lastNewsMs: number | undefined, nowMs: number): string {
     `writes that the other voters accepted without this node after ${new Date(lastNewsMs).toISOString()}, when it last ` +
     `heard from a leader (${minutes} minutes ago).`
   );
-}
-
-function discardFirst(recovery: PreparedRecovery): (error: unknown) => Promise<never> {
-  return async (error) => {
-    await recovery.discard();
-    throw error;
-  };
 }
 
 async function isAgreed(stop: AbortSignal): Promise<boolean> {

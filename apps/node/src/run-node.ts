@@ -47,20 +47,12 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
   const failed = Promise.withResolvers<NodeExit>();
   let fault: AspenError | undefined;
   const node = await openDefaultNode({
-    dataDirectory: options.dataDirectory,
+    ...options,
     secret,
-    listen: options.listen,
-    ...(options.announce === undefined ? {} : { announce: options.announce }),
-    isRelay: options.isRelay,
-    isPortMapped: options.isPortMapped,
     logger,
-    config: options.config,
-    driftBounds: options.driftBounds,
     ...(options.isTracing ? { traceStep: await createStepTracer() } : {}),
     discovery: mayInitialize(options) ? withTicketPeers(ticket, options.discovery) : options.discovery,
     clusterId,
-    nodeId: options.nodeId,
-    logStore: options.logStore,
     onFailed: (failure) => {
       if (failure.kind === "storage") fault = faultError(failure.fault);
       failed.resolve("failed");

@@ -5,12 +5,7 @@ import type { LogOutput } from "./log-output.ts";
 
 const TIMESTAMP = pino.stdTimeFunctions.isoTime;
 
-/** Writes lines of JSON. */
-export function createPinoLogger(level: LogLevel, output: Pick<LogOutput, "write">): Logger {
-  return createLevelLogger(output, () => level);
-}
-
-/** The level may change at any time. */
+/** Writes lines of JSON. The level may change at any time. */
 export function createLevelLogger(output: Pick<LogOutput, "write">, levelOf: () => LogLevel): Logger {
   const isShown = (level: pino.Level): boolean => {
     const shown = levelOf();

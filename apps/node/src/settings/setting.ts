@@ -39,43 +39,22 @@ export interface ChoiceSetting extends Described {
   readonly default: string | undefined;
 }
 
-export interface PathSetting extends Described {
-  readonly kind: "path";
+/**
+ * A path, a word, or a secret. A secret can only be set in the environment: other users can see command lines, and
+ * configuration files are often shared.
+ */
+export interface TextSetting extends Described {
+  readonly kind: "path" | "word" | "secret";
   readonly default: string | undefined;
 }
 
-/** A list of multiaddrs. */
-export interface AddressesSetting extends Described {
-  readonly kind: "addresses";
+/** A list of multiaddrs, or of DNS names. */
+export interface ListSetting extends Described {
+  readonly kind: "addresses" | "names";
   readonly default: readonly string[] | undefined;
 }
 
-/** A list of DNS names. */
-export interface NamesSetting extends Described {
-  readonly kind: "names";
-  readonly default: undefined;
-}
-
-export interface WordSetting extends Described {
-  readonly kind: "word";
-  readonly default: undefined;
-}
-
-/** Can only be set in the environment: other users can see command lines, and configuration files are often shared. */
-export interface SecretSetting extends Described {
-  readonly kind: "secret";
-  readonly default: undefined;
-}
-
-export type Setting =
-  | NumberSetting
-  | SwitchSetting
-  | ChoiceSetting
-  | PathSetting
-  | AddressesSetting
-  | NamesSetting
-  | WordSetting
-  | SecretSetting;
+export type Setting = NumberSetting | SwitchSetting | ChoiceSetting | TextSetting | ListSetting;
 
 export type SettingValue = number | boolean | string | readonly string[];
 

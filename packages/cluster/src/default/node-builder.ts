@@ -56,7 +56,7 @@ export interface DefaultNodeOptions {
    */
   readonly listen: readonly string[];
   /** The addresses at which others reach this node. Left out: those it listens on. */
-  readonly announce?: readonly string[];
+  readonly announce?: readonly string[] | undefined;
   /** Lets members that cannot reach each other connect through this node. */
   readonly isRelay?: boolean;
   /** Asks the router of this network, by UPnP, to forward the ports to this node. */
@@ -223,15 +223,10 @@ export class NodeBuilder {
   async #openStores(identityStore: IdentityFile, closers: Closer[]) {
     const { dataDirectory, config } = this.#options;
     const { compactionBytes } = { ...NODE_CONFIG_DEFAULTS, ...config };
-    const { version, identity, isLogExpected } = identityStore;
+    const { version, identity, isLogExpected, logStore: kind } = identityStore;
     const log = { storeId: identity.storeId, mustExist: isLogExpected, logger: this.#logger.child({ part: "log" }) };
     const logStore = await (this.#openLogStore === undefined
-      ? openNodeLog({
-          ...log,
-          logStore: identityStore.logStore,
-          compactionBytes,
-          directory: dataPaths(dataDirectory).log,
-        })
+      ? openNodeLog({ ...log, logStore: kind, compactionBytes, directory: dataPaths(dataDirectory).log })
       : this.#openLogStore({ ...log, dataDirectory }));
     closers.push(() => logStore.close());
     await identityStore.recordLogMade();

@@ -9,9 +9,13 @@ import type { DocumentFiles } from "../../documents/document-files.ts";
 /** The copies of a node, a SQLite file each. */
 export class DocumentDirectory implements DocumentFiles {
   readonly #path: string;
+  readonly #temporaryPath: string;
+  readonly #progressPath: string;
 
   constructor(path: string) {
     this.#path = path;
+    this.#temporaryPath = join(path, "temporary");
+    this.#progressPath = join(path, "transfers");
   }
 
   open(documentId: string, options: DocumentOptions): Promise<SharedDocument> {
@@ -53,14 +57,6 @@ export class DocumentDirectory implements DocumentFiles {
   /** What processes have left that were killed: documents contain their private keys. */
   async removeTemporaryFiles(): Promise<void> {
     await onDisk(() => rm(this.#temporaryPath, { recursive: true, force: true }));
-  }
-
-  get #temporaryPath(): string {
-    return join(this.#path, "temporary");
-  }
-
-  get #progressPath(): string {
-    return join(this.#path, "transfers");
   }
 
   #pathOf(documentId: string): string {

@@ -2,9 +2,9 @@
  * Gives the free space in the data directory of a stopped node back to the file system. Log and state are copied without
  * it, and each copy replaces its file when it is complete. So a kill at any instant loses nothing.
  */
-import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { SILENT_LOGGER, STORAGE_DONE, type LogId, type Logger, type LogStore } from "@aspenjs/api";
+import { readAtMost } from "@aspenjs/runtime/fs";
 import { compactSqliteState, stateFileNames } from "@aspenjs/state-machine/sqlite";
 import { LOG_RETENTION_DEFAULTS, type LogRetention } from "../../limits.ts";
 import { dataPaths } from "../../data-paths.ts";
@@ -94,13 +94,7 @@ async function compact(stopped: StoppedDirectory, options: CompactDataDirectoryO
 async function usedStateBytes(folder: string): Promise<number> {
   const names = stateFileNames(folder);
   if (names[0] === undefined) return 0;
-  const header = Buffer.alloc(40);
-  const file = await open(join(folder, names[0]), "r");
-  try {
-    await file.read(header, 0, header.byteLength, 0);
-  } finally {
-    await file.close();
-  }
+  const header = Buffer.concat([await readAtMost(join(folder, names[0]), 40)], 40);
   const pageBytes = header.readUInt16BE(16) === 1 ? 65_536 : header.readUInt16BE(16);
   return Math.max(0, (await bytesOfFiles(folder, names)) - header.readUInt32BE(36) * pageBytes);
 }

@@ -110,10 +110,7 @@ export async function examine(
     directory,
     nodeId: identity.record === undefined ? undefined : Number(identity.record.nodeId),
     version: identity.version,
-    log: stores.log,
-    state: stores.state,
-    blobs: stores.blobs,
-    documents: stores.documents,
+    ...{ blobs: undefined, documents: undefined, ...stores },
     findings: SEVERITIES.flatMap((severity) => findings.filter((finding) => finding.severity === severity)),
   };
 }
@@ -122,18 +119,10 @@ export async function examine(
 async function findObstacle(directory: string, paths: DataPaths): Promise<Finding | undefined> {
   if (!(await isPresent(directory))) return { severity: "notice", kind: "neverStarted" };
   for (const path of [directory, paths.identity, paths.lock, paths.log, paths.state, paths.blobs, paths.documents]) {
-    if (await isForbidden(path)) return { severity: "omission", kind: "notPermitted", path };
+    const code = await access(path, constants.R_OK).catch(systemErrorCode);
+    if (code === "EACCES" || code === "EPERM") return { severity: "omission", kind: "notPermitted", path };
   }
   return undefined;
-}
-
-async function isForbidden(path: string): Promise<boolean> {
-  try {
-    await access(path, constants.R_OK);
-    return false;
-  } catch (error) {
-    return ["EACCES", "EPERM"].includes(systemErrorCode(error));
-  }
 }
 
 /** (KE2) Files of another version are not examined: only their own release can read them. */

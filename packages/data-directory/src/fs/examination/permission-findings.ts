@@ -18,7 +18,7 @@ export async function permissionFindings(directory: string, paths: DataPaths): P
   if (directoryMode === undefined) return findings;
   for (const folder of [paths.log, paths.state]) {
     if ((await openMode(folder)) === undefined) continue;
-    for (const name of await namesIn(folder)) {
+    for (const name of await readdir(folder).catch(() => [])) {
       const path = join(folder, name);
       const mode = await openMode(path);
       if (mode !== undefined) findings.push({ severity: "notice", kind: "dataOpenToOthers", path, mode });
@@ -34,8 +34,4 @@ async function openMode(path: string): Promise<number | undefined> {
     () => 0,
   );
   return isOpenToOthers(mode) ? mode : undefined;
-}
-
-async function namesIn(folder: string): Promise<readonly string[]> {
-  return readdir(folder).catch(() => []);
 }
