@@ -1,4 +1,4 @@
-import { AspenError } from "../errors/aspen-error.ts";
+import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
 
 /** The start of every system key. Clients cannot use such keys, and scans never return them. */

@@ -1,5 +1,5 @@
+import { AspenError } from "@aspenjs/runtime";
 import { assertUserKey } from "../entries/key.ts";
-import { AspenError } from "../errors/aspen-error.ts";
 
 /** The position at which a truncated scan continues: after `after`, in the scan's direction. */
 export interface Continuation {

@@ -1,5 +1,5 @@
+import { AspenError } from "@aspenjs/runtime";
 import { utf8ByteLength } from "../entries/key.ts";
-import { AspenError } from "../errors/aspen-error.ts";
 import { limits } from "../limits.ts";
 import type { SqlCell, SqlParameter } from "./sql-query.ts";
 

@@ -1,1 +1,0 @@
-export { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";

@@ -1,1 +1,0 @@
-export { abandonedError, AspenError, type ErrorDetails } from "@aspenjs/runtime";

@@ -1,1 +1,0 @@
-export { assert, AssertionFailure, unreachable } from "@aspenjs/runtime";

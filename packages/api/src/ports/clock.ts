@@ -1,1 +1,0 @@
-export type { CancelTimer, Clock } from "@aspenjs/runtime";
