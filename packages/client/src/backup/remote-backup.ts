@@ -1,5 +1,5 @@
 import { AspenError, type TransferOptions } from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec";
 import {
   BackupParts,
   decodeBackupHead,
@@ -74,12 +74,7 @@ async function* checkedBytes(
 }
 
 function decoded<Event>(chunk: Uint8Array, decode: (chunk: Uint8Array) => Event): Event {
-  try {
-    return decode(chunk);
-  } catch (cause) {
-    if (!(cause instanceof DecodeError)) throw cause;
-    throw new AspenError("internal", "an event of the node cannot be read", { cause });
-  }
+  return mustDecode(decode, chunk, "internal", "an event of the node cannot be read");
 }
 
 function incompleteError(error: unknown): unknown {

@@ -1,6 +1,6 @@
 import { AspenError, type TransferOptions, type ValueBlob } from "@aspenjs/api";
 import { Blake3, GROUP_BYTES, GroupRanges, SliceVerifier } from "@aspenjs/blobs";
-import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec";
 import { decodeBlobStreamEvent } from "@aspenjs/protocol";
 import type { BlobRange } from "./blob-client.ts";
 import type { Transfer, ValueStreams } from "./value-streams.ts";
@@ -78,10 +78,5 @@ async function* verifiedGroups(
 }
 
 export function readEvent(chunk: Uint8Array): ReturnType<typeof decodeBlobStreamEvent> {
-  try {
-    return decodeBlobStreamEvent(chunk);
-  } catch (cause) {
-    if (!(cause instanceof DecodeError)) throw cause;
-    throw new AspenError("internal", "an event of the node cannot be read", { cause });
-  }
+  return mustDecode(decodeBlobStreamEvent, chunk, "internal", "an event of the node cannot be read");
 }

@@ -1,5 +1,5 @@
 import { AspenError, type IncomingRequest, type Logger, type PeerId, type Random, type Transport } from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec";
 import type { IdentityStore, NodeIdentity } from "@aspenjs/data-directory";
 import {
   admissionProof,
@@ -161,17 +161,12 @@ export class AdmissionService {
     const answer = await this.#deps.transport.request(peerId, PROTOCOL_IDS.admission, body, {
       deadlineMs: limits.admissionStepMs,
     });
-    try {
-      return decodeAdmissionAnswer(answer);
-    } catch (cause) {
-      if (!(cause instanceof DecodeError)) throw cause;
-      throw new AspenError("unsupported", "the peer's answer cannot be read", { cause });
-    }
+    return mustDecode(decodeAdmissionAnswer, answer, "unsupported", "the peer's answer cannot be read");
   }
 
   async #answer({ peerId, body }: IncomingRequest): Promise<Uint8Array> {
     const { keyring, logger, transport } = this.#deps;
-    const request = decodeOrRefuse(body);
+    const request = mustDecode(decodeAdmissionRequest, body, "invalid_request", "not an admission message");
     if (request.kind === "challenge") return this.#answerChallenge(peerId, request.nonce);
     if (request.kind === "decline") {
       logger.log("warn", "a peer with another cluster secret was refused", { peerId });
@@ -273,13 +268,4 @@ function otherClusterText(nodeId: number, clusterId: string, own: NodeIdentity):
 
 function unexpectedAnswerError(): AspenError {
   return new AspenError("unauthorized", "the peer's answer does not belong to the request");
-}
-
-function decodeOrRefuse(body: Uint8Array): AdmissionRequest {
-  try {
-    return decodeAdmissionRequest(body);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    throw new AspenError("invalid_request", "not an admission message", { cause: error });
-  }
 }

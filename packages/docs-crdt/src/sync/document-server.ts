@@ -1,6 +1,6 @@
 /** Answers peers. Keeps nothing of them between two messages: DY2 of SPEC.md. */
 import { AspenError, type ErrorCode, type IncomingRequest, type PeerId } from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec";
 import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { KeyId } from "../keys/key-id.ts";
@@ -38,7 +38,12 @@ export class DocumentServer {
 
   async answer({ peerId, body }: IncomingRequest): Promise<Uint8Array> {
     try {
-      const request = decoded(body);
+      const request = mustDecode(
+        decodePeerMessage,
+        body,
+        "invalid_request",
+        (why) => `the message is malformed: ${why}`,
+      );
       const name = `${request.document} ${peerId}`;
       if (this.#answering.has(name) || this.#answering.size >= limits.servedMessagesMax) {
         throw new AspenError("resource_exhausted", "this peer is at its limit of concurrent messages. Try again later");
@@ -79,13 +84,4 @@ export class DocumentServer {
 export function refusalFor(error: unknown): unknown {
   if (!(error instanceof AspenError) || REFUSALS.has(error.code)) return error;
   return new AspenError("unavailable", "the peer cannot use its copy of the document", { cause: error });
-}
-
-function decoded(body: Uint8Array): PeerMessage {
-  try {
-    return decodePeerMessage(body);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    throw new AspenError("invalid_request", `the message is malformed: ${error.message}`);
-  }
 }

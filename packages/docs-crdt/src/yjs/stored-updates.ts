@@ -1,4 +1,4 @@
-import { DecodeError } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec";
 import type { Entry } from "../entries/entry.ts";
 import { decodeSegment } from "./update-segment.ts";
 
@@ -11,7 +11,7 @@ export class StoredUpdates {
   add({ key, content }: Entry): Uint8Array | undefined {
     if (content.kind !== "put") return undefined;
     const place = /^(.*\/)(\d+)$/s.exec(key);
-    const segment = segmentOf(content.value);
+    const segment = tryDecode(decodeSegment, content.value);
     if (place === null || segment === undefined) return undefined;
     const { part, partCount, bytes } = segment;
     if (partCount === 1) return bytes;
@@ -21,14 +21,5 @@ export class StoredUpdates {
     if (parts.size < partCount) return undefined;
     this.#parts.delete(name);
     return Buffer.concat(Array.from({ length: partCount }, (_, index) => parts.get(index) ?? new Uint8Array(0)));
-  }
-}
-
-function segmentOf(value: Uint8Array): ReturnType<typeof decodeSegment> | undefined {
-  try {
-    return decodeSegment(value);
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined;
-    throw error;
   }
 }
