@@ -3,13 +3,13 @@ import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol";
 import type { UnsealedCommand } from "@aspenjs/raft";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
 import { LogClock } from "../src/replication/log-clock.ts";
-import { ReplicatedState } from "../src/replication/replicated-state.ts";
+import { ConsensusGateway } from "../src/replication/consensus-gateway.ts";
 
 /** Consensus without other nodes: a proposal is committed and applied at once, unless the test holds it back. */
 export class LoneConsensus {
   readonly machine: KeyValueStateMachine = createMemoryStateMachine();
   readonly logClock: LogClock;
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   /** What was proposed, whether or not it was committed. */
   readonly proposed: LogAction[] = [];
   /** Proposals are committed when it resolves. */
@@ -23,7 +23,7 @@ export class LoneConsensus {
     this.#clock = clock;
     this.logClock = new LogClock(clock, this.machine);
     this.logClock.start();
-    this.state = new ReplicatedState({ raft: this, machine: this.machine, logClock: this.logClock });
+    this.state = new ConsensusGateway({ raft: this, machine: this.machine, logClock: this.logClock });
   }
 
   async propose({ seal }: UnsealedCommand): Promise<CommandResult> {

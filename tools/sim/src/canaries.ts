@@ -413,7 +413,7 @@ export const CANARIES: readonly SimulationCanary[] = [
   {
     name: "log-time-of-the-arrival",
     why: "a command that has waited for its place in the log has an earlier log time than the leader has applied",
-    file: "packages/cluster/src/replication/replicated-state.ts",
+    file: "packages/cluster/src/replication/consensus-gateway.ts",
     find: "seal: () => stampLogCommand(cells, logClock.nowMs())",
     replace: "seal: ((stamped) => () => stamped)(stampLogCommand(cells, logClock.nowMs()))",
   },

@@ -22,7 +22,7 @@ import {
 } from "@aspenjs/protocol";
 import { isLostError, lostError, type LostValues } from "../blobs/lost-values.ts";
 import { DocumentCopies, type CopiedDocuments } from "./document-copies.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 
 /** The blobs of this node. */
 export interface BackupBlobs {
@@ -41,7 +41,7 @@ export interface BackupBlobs {
 }
 
 export interface BackupSourceDeps {
-  readonly state: Pick<ReplicatedState, "freshen">;
+  readonly state: Pick<ConsensusGateway, "freshen">;
   /** Without it the node stores no large values. */
   readonly blobs: BackupBlobs | undefined;
   /** Without it the node has no documents. */

@@ -17,7 +17,7 @@ import {
 import type { BlobStore } from "@aspenjs/blobs";
 import type { BackgroundFaults } from "../background-faults.ts";
 import { limits } from "../limits.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { BlobCopies } from "./blob-copies.ts";
 import type { BlobsUnderWay } from "./blobs-under-way.ts";
 import { isLostError, type LostValues } from "./lost-values.ts";
@@ -25,7 +25,7 @@ import type { ReferencedBlobs } from "./referenced-blobs.ts";
 
 export interface BlobKeeperDeps {
   readonly store: BlobStore;
-  readonly state: Pick<ReplicatedState, "freshen">;
+  readonly state: Pick<ConsensusGateway, "freshen">;
   readonly references: ReferencedBlobs;
   readonly underWay: BlobsUnderWay;
   readonly copies: BlobCopies;

@@ -15,7 +15,7 @@ import {
 } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import type { BlobCopies } from "./blob-copies.ts";
 
@@ -26,7 +26,7 @@ export interface BlobClientTicket {
 }
 
 export interface LargeValueGateDeps {
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   readonly copies: Pick<BlobCopies, "spread">;
   readonly directory: Pick<PeerDirectory, "members">;
   readonly localPeerId: string;

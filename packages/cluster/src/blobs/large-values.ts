@@ -24,7 +24,7 @@ import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import { BlobCopies } from "./blob-copies.ts";
 import { BlobKeeper, type CollectedBlobs } from "./blob-keeper.ts";
@@ -41,7 +41,7 @@ export interface LargeValuesDeps {
   readonly store: BlobStore;
   readonly space?: SpaceGuard;
   readonly references: ReferencedBlobs;
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   /** Not started yet. */
   readonly transport: Transport;
   readonly directory: PeerDirectory;

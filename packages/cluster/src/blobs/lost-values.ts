@@ -8,7 +8,7 @@
 import { AspenError, type NodeId, type ValueBlob } from "@aspenjs/api";
 import type { BlobExchange, BlobStore } from "@aspenjs/blobs";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { BlobCopies } from "./blob-copies.ts";
 import type { ReferencedBlobs } from "./referenced-blobs.ts";
 
@@ -18,7 +18,7 @@ export interface LostValuesDeps {
   readonly exchange: Pick<BlobExchange, "ask">;
   readonly copies: Pick<BlobCopies, "fetchHere">;
   readonly references: ReferencedBlobs;
-  readonly state: Pick<ReplicatedState, "freshen">;
+  readonly state: Pick<ConsensusGateway, "freshen">;
   readonly directory: Pick<PeerDirectory, "members">;
 }
 

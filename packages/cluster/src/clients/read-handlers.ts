@@ -23,12 +23,12 @@ import type { ScanKeysRequest, SqlQueryCallRequest, TermAnswer } from "@aspenjs/
 import { termToWitness, type RaftView } from "@aspenjs/raft";
 import { LeaseAccess } from "../leases/lease-access.ts";
 import type { LeaseKeeper } from "../leases/lease-keeper.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { Handlers, RequestContext } from "./request-handlers.ts";
 
 export interface ReadHandlerDeps {
   readonly raft: { readonly view: RaftView };
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   readonly leases: LeaseKeeper;
   readonly clock: Pick<Clock, "nowMs">;
 }
@@ -80,7 +80,7 @@ export function readHandlers(deps: ReadHandlerDeps): Handlers<"reads"> {
   };
 }
 
-async function scanKeys(state: ReplicatedState, { continuation, ...scan }: ScanKeysRequest): Promise<ScanResult> {
+async function scanKeys(state: ConsensusGateway, { continuation, ...scan }: ScanKeysRequest): Promise<ScanResult> {
   const { consistency } = scan;
   const query = scanQuery(continuation === undefined ? scan : { ...scan, continuation });
   const machine = await state.freshen(consistency);

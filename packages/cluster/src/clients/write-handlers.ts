@@ -4,13 +4,13 @@ import type { LargeValues } from "../blobs/large-values.ts";
 import { writtenBlobs } from "../blobs/written-blobs.ts";
 import { LeaseAccess } from "../leases/lease-access.ts";
 import type { LeaseKeeper } from "../leases/lease-keeper.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { SessionNumbers } from "../sessions/session-numbers.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import type { Handlers, RequestContext } from "./request-handlers.ts";
 
 export interface WriteHandlerDeps {
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   readonly space?: Pick<SpaceGuard, "admitWrite">;
   readonly leases: LeaseKeeper;
   readonly sessions: SessionNumbers;

@@ -20,7 +20,7 @@ import {
 import type { RaftNode } from "@aspenjs/raft";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { markerAction, type ComparisonPoint } from "./comparison-point.ts";
 import { collectVerdict, type ChecksumAnswer } from "./comparison-round.ts";
 import { ComparisonSchedule, comparisonTiming } from "./comparison-schedule.ts";
@@ -29,7 +29,7 @@ import type { Verdict } from "./verdict.ts";
 export interface StateComparisonDeps {
   readonly nodeId: NodeId;
   readonly raft: Pick<RaftNode<CommandResult>, "view" | "replaceState">;
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   readonly comparisonPoint: ComparisonPoint;
   readonly directory: Pick<PeerDirectory, "membership">;
   readonly peers: Pick<PeerClient, "compare">;

@@ -24,7 +24,7 @@ import {
   type CatalogedDocument,
   type DocumentCatalog as Catalog,
 } from "@aspenjs/protocol";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import { isTransferred } from "./transfer-scope.ts";
 
@@ -35,11 +35,11 @@ const NO_SETTINGS: DocumentSettings = { exportedPrefixes: [], imported: undefine
 const IMPORT_DEFAULTS: DocumentImport = { priority: 100, isEnabled: true, prefixes: [], excludedPrefixes: [] };
 
 export class DocumentCatalog {
-  readonly #state: ReplicatedState;
+  readonly #state: ConsensusGateway;
   readonly #value: SystemValue<Catalog>;
   #byName: ReadonlyMap<string, CatalogedDocument> = new Map();
 
-  constructor(state: ReplicatedState) {
+  constructor(state: ConsensusGateway) {
     this.#state = state;
     this.#value = new SystemValue(state, {
       key: DOCUMENT_CATALOG_KEY,

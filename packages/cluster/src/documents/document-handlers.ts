@@ -23,7 +23,7 @@ import {
 } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { Handlers, RequestContext } from "../clients/request-handlers.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
 import { addDocument, changeDocument, shareDocument } from "./document-access.ts";
@@ -36,7 +36,7 @@ import type { TransferredDocument as OpenDocument } from "./transfers/key-compar
 
 export interface DocumentHandlerDeps {
   readonly documents: NodeDocuments;
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   readonly space?: SpaceGuard;
   readonly transport: Pick<Transport, "localPeerId">;
   readonly directory: Pick<PeerDirectory, "members">;

@@ -15,12 +15,12 @@ import {
   protocolLimits,
   ticketError,
 } from "@aspenjs/protocol";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import type { RevokedTickets } from "../tickets/revoked-tickets.ts";
 
 export interface DocumentTicketsDeps {
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   readonly revoked: RevokedTickets;
   readonly clock: Pick<Clock, "wallMs">;
   readonly isLeading: () => boolean;

@@ -18,7 +18,7 @@ import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { documentRoom, exchangeWithinRoom } from "../space/document-space.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import { DocumentCatalog, documentMissing } from "./document-catalog.ts";
@@ -42,7 +42,7 @@ export interface NodeDocumentsDeps extends Pick<DocumentTicketsDeps, "revoked" |
   readonly largeValues: LargeValues | undefined;
   /** Fetches values into the blob store. */
   readonly exchange: BlobExchange | undefined;
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   /** Not started yet. */
   readonly transport: Transport;
   readonly directory: PeerDirectory;

@@ -26,7 +26,7 @@ import {
 } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { decodeLeaseOwner, encodeLeaseOwner, leaseOwnerKey, type SessionReference } from "@aspenjs/protocol";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { VisibleKeys } from "../tickets/visible-keys.ts";
 
 export interface VisibleLease extends LeaseKeys {
@@ -39,14 +39,14 @@ const FIRST_KEYS = 16;
 
 /** The leases that one request may use. */
 export class LeaseAccess {
-  readonly #state: Pick<ReplicatedState, "machine" | "freshen" | "propose">;
+  readonly #state: Pick<ConsensusGateway, "machine" | "freshen" | "propose">;
   readonly #keyPrefixes: readonly string[];
   readonly #visible: VisibleKeys;
   /** A transaction may name one lease many times. */
   readonly #checked = new Map<LeaseId, Promise<LeaseId>>();
 
   /** @param keyPrefixes of the ticket; none: all keys */
-  constructor(state: Pick<ReplicatedState, "machine" | "freshen" | "propose">, keyPrefixes: readonly string[]) {
+  constructor(state: Pick<ConsensusGateway, "machine" | "freshen" | "propose">, keyPrefixes: readonly string[]) {
     this.#state = state;
     this.#keyPrefixes = keyPrefixes;
     this.#visible = new VisibleKeys(keyPrefixes);

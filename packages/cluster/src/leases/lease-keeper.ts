@@ -24,7 +24,7 @@ import { protocolLimits, type LogAction } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
 import type { LogClock } from "../replication/log-clock.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { graceEndMs, shouldRecordTime, type TermStart } from "./lease-timing.ts";
 
 /**
@@ -34,7 +34,7 @@ import { graceEndMs, shouldRecordTime, type TermStart } from "./lease-timing.ts"
 const RECORD_TIME: LogAction = { kind: "delete", key: `${SYSTEM_KEY_PREFIX}log-time` };
 
 export interface LeaseKeeperDeps {
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   readonly logClock: LogClock;
   readonly clock: Clock;
   readonly logger: Logger;

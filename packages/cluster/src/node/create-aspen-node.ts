@@ -6,7 +6,7 @@ import { createComparison } from "../comparison/create-comparison.ts";
 import { raftOptions, resolveNodeConfig, type NodeConfig } from "../node-config.ts";
 import { KnownPeers } from "../peers/known-peers.ts";
 import { LogClock } from "../replication/log-clock.ts";
-import { ReplicatedState } from "../replication/replicated-state.ts";
+import { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { tracedLogStore, tracedProposer, tracedStateMachine } from "../replication/trace-step.ts";
 import { SpaceGuard } from "../space/space-guard.ts";
 import { assembleNode } from "./assemble-node.ts";
@@ -74,7 +74,7 @@ export async function createAspenNode(
   );
   if (created.kind === "fault") return created;
   const raft = created.node;
-  const state = new ReplicatedState({ raft: tracedProposer(raft, parts.traceStep), machine: stateMachine, logClock });
+  const state = new ConsensusGateway({ raft: tracedProposer(raft, parts.traceStep), machine: stateMachine, logClock });
   space.attach(raft);
   const foundation = { space, config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };
   const node = createNode({ ...parts, ...foundation });

@@ -5,7 +5,7 @@ import type { StateComparison } from "../comparison/state-comparison.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { KnownPeers } from "../peers/known-peers.ts";
 import type { LogClock } from "../replication/log-clock.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import type { AspenNodeParts } from "./node-parts.ts";
 
@@ -16,7 +16,7 @@ export interface NodeFoundation extends AspenNodeParts {
   readonly logClock: LogClock;
   readonly space: SpaceGuard;
   readonly comparison?: StateComparison;
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   readonly blobs: ReferencedBlobs | undefined;
   readonly knownPeers: KnownPeers | undefined;
   /** Has the transport connect to all members, at their latest addresses. */

@@ -6,7 +6,7 @@ import type { Handlers } from "../clients/request-handlers.ts";
 import type { StateComparison } from "../comparison/state-comparison.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import type { TicketChecker } from "../tickets/ticket-checker.ts";
 import type { ActivityRecorder } from "./activity-recorder.ts";
@@ -14,7 +14,7 @@ import type { ActivityRecorder } from "./activity-recorder.ts";
 export interface NodeHandlerDeps {
   readonly nodeId: NodeId;
   readonly config: NodeConfig;
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   readonly tickets: TicketChecker;
   /** Without it the node stores no large values. */
   readonly largeValues: LargeValues | undefined;

@@ -44,7 +44,7 @@ import {
 } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import {
   inOrder,
@@ -60,7 +60,7 @@ export interface RegistryKeeperDeps {
   /** What this node runs. `undefined`: it lists the registry, and takes no part in keeping it. */
   readonly software: NodeSoftware | undefined;
   readonly consensus: () => Pick<NodeMetrics, "role" | "term" | "leader" | "peers">;
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   readonly directory: Pick<PeerDirectory, "membership" | "peerIdOf" | "noteAddresses">;
   readonly transport: Pick<Transport, "addresses" | "localPeerId" | "request">;
   readonly clock: Clock;

@@ -7,7 +7,7 @@
  */
 import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/api";
 import { limits } from "../limits.ts";
-import type { ReplicatedState } from "./replicated-state.ts";
+import type { ConsensusGateway } from "./consensus-gateway.ts";
 
 /** One uninterrupted time of leading. Its timers end with it. */
 export class LeaderTerm {
@@ -46,7 +46,7 @@ export class LeaderTerm {
 export type LeaderDuty = (term: LeaderTerm) => Promise<void> | void;
 
 export interface LeaderTermsDeps {
-  readonly state: Pick<ReplicatedState, "freshen">;
+  readonly state: Pick<ConsensusGateway, "freshen">;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly duties: readonly LeaderDuty[];

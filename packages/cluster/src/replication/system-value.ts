@@ -1,5 +1,5 @@
 import { assert, AspenError, SYSTEM_KEY_PREFIX, type Expected, type Revision } from "@aspenjs/api";
-import type { ReplicatedState } from "./replicated-state.ts";
+import type { ConsensusGateway } from "./consensus-gateway.ts";
 
 export interface SystemValueOptions<Value> {
   readonly key: string;
@@ -14,12 +14,12 @@ const TRIES_MAX = 16;
 
 /** A value that the cluster keeps for itself under a system key, which clients cannot name. */
 export class SystemValue<Value> {
-  readonly #state: ReplicatedState;
+  readonly #state: ConsensusGateway;
   readonly #options: SystemValueOptions<Value>;
   #value: Value | undefined;
   #modRevision: Revision | undefined;
 
-  constructor(state: ReplicatedState, options: SystemValueOptions<Value>) {
+  constructor(state: ConsensusGateway, options: SystemValueOptions<Value>) {
     assert(options.key.startsWith(SYSTEM_KEY_PREFIX), "a system value has a system key");
     this.#state = state;
     this.#options = options;

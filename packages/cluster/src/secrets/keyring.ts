@@ -17,7 +17,7 @@ import {
   type ClusterSecret,
   type SecretRotation,
 } from "@aspenjs/protocol";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import { withRetired } from "./rotation-steps.ts";
 
@@ -30,7 +30,7 @@ export interface KeyringSecret {
 
 export interface KeyringDeps {
   readonly store: SecretStore;
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
 }
 
 export class Keyring {

@@ -31,13 +31,13 @@ import {
   type SecretRotationStatus,
 } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { Keyring } from "./keyring.ts";
 import { isQuorum, withCurrentRetired, withHolders, withOffer, withSharing } from "./rotation-steps.ts";
 
 export interface SecretRotatorDeps {
   readonly keyring: Keyring;
-  readonly state: Pick<ReplicatedState, "freshen">;
+  readonly state: Pick<ConsensusGateway, "freshen">;
   readonly directory: { readonly membership: Membership };
   readonly nodeId: NodeId;
   readonly clock: Clock;

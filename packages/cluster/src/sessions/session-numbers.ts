@@ -20,11 +20,11 @@ import {
 import { FF1 } from "@noble/ciphers/ff1.js";
 import { limits } from "../limits.ts";
 import { SESSION_NUMBERS } from "../peers/features.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 
 export interface SessionNumbersDeps {
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   /** What each of the other members understands. @throws AspenError if one of them does not say */
   readonly listFeatures: () => Promise<readonly (readonly string[])[]>;
   readonly clock: Pick<Clock, "nowMs">;

@@ -6,7 +6,7 @@ import {
   REVOCATIONS_KEY,
   type Revocation,
 } from "@aspenjs/protocol";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import { issuersOf, nameOfTicket } from "./ticket-lineage.ts";
 
@@ -14,13 +14,13 @@ const NONE: readonly Revocation[] = [];
 
 /** The tickets that the cluster has revoked, as far as this node has applied the list. */
 export class RevokedTickets {
-  readonly #state: ReplicatedState;
+  readonly #state: ConsensusGateway;
   readonly #clock: Pick<Clock, "wallMs">;
   readonly #list: SystemValue<readonly Revocation[]>;
   #ticketIds: ReadonlySet<string> = new Set();
   #names: ReadonlySet<string> = new Set();
 
-  constructor(state: ReplicatedState, clock: Pick<Clock, "wallMs">) {
+  constructor(state: ConsensusGateway, clock: Pick<Clock, "wallMs">) {
     this.#state = state;
     this.#clock = clock;
     this.#list = new SystemValue(state, {

@@ -1,6 +1,6 @@
 import type { Logger } from "@aspenjs/api";
 import type { Handlers } from "../clients/request-handlers.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { SecretRotator } from "../secrets/secret-rotator.ts";
 import type { RevokedTickets } from "./revoked-tickets.ts";
 import type { TicketChecker } from "./ticket-checker.ts";
@@ -8,7 +8,7 @@ import type { TicketIssuer } from "./ticket-issuer.ts";
 import { recordIssuers } from "./ticket-lineage.ts";
 
 export interface TicketHandlerDeps {
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   readonly tickets: TicketChecker;
   readonly issuer: TicketIssuer;
   readonly revoked: RevokedTickets;

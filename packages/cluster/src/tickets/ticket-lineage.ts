@@ -10,7 +10,7 @@
  */
 import { AspenError, SYSTEM_KEY_PREFIX, type Random } from "@aspenjs/api";
 import { limits } from "../limits.ts";
-import type { ReplicatedState } from "../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 
 const NAME_BYTES = 6;
 const NAME_DIGITS = 2 * NAME_BYTES;
@@ -26,7 +26,7 @@ export function issuedTicketId(issuerId: string, random: Pick<Random, "bytes">):
 }
 
 /** The names of the ticket's issuer, of the issuer of that one, and so on. @throws AspenError if the state cannot be read */
-export function issuersOf({ machine }: Pick<ReplicatedState, "machine">, ticketId: string): readonly string[] {
+export function issuersOf({ machine }: Pick<ConsensusGateway, "machine">, ticketId: string): readonly string[] {
   if (!ticketId.endsWith(ISSUED_MARK)) return [];
   const issuer = ticketId.slice(0, NAME_DIGITS);
   const earlier = machine.get(issuersKey(issuer))?.value;
@@ -34,7 +34,7 @@ export function issuersOf({ machine }: Pick<ReplicatedState, "machine">, ticketI
 }
 
 /** Call it before a ticket issues another. @throws AspenError `resource_exhausted`; as `RaftNode.propose` */
-export async function recordIssuers(state: ReplicatedState, ticketId: string): Promise<void> {
+export async function recordIssuers(state: ConsensusGateway, ticketId: string): Promise<void> {
   const key = issuersKey(nameOfTicket(ticketId));
   if (!ticketId.endsWith(ISSUED_MARK) || state.machine.get(key) !== undefined) return;
   await state.freshen("linearizable");

@@ -20,7 +20,7 @@ import {
 } from "@aspenjs/api";
 import { coveringPrefixes } from "@aspenjs/docs-crdt";
 import { encodeKeyOrigin, keyOriginKey } from "@aspenjs/protocol";
-import type { ReplicatedState } from "../../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../../replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../../space/space-guard.ts";
 import { isLackOfSpace } from "../../space/space-refusal.ts";
 import { isContentAwaited } from "../proven-content.ts";
@@ -55,7 +55,7 @@ export function importedFrom(machine: KeyValueStateMachine, entry: KeyValueEntry
 export class KeyImport implements KeyComparison {
   readonly documents: readonly TransferredDocument[];
   readonly prefixes: readonly string[];
-  readonly #state: ReplicatedState;
+  readonly #state: ConsensusGateway;
   readonly #contents: LargeContents;
   readonly #space: Pick<SpaceGuard, "admitWrite"> | undefined;
   #spaceProblem: string | undefined;
@@ -66,7 +66,7 @@ export class KeyImport implements KeyComparison {
 
   /** @param documents those that are enabled */
   constructor(
-    state: ReplicatedState,
+    state: ConsensusGateway,
     documents: readonly TransferredDocument[],
     contents: LargeContents,
     space?: Pick<SpaceGuard, "admitWrite">,

@@ -20,7 +20,7 @@ import type { CatalogedDocument } from "@aspenjs/protocol";
 import { asAspenError } from "../../background-faults.ts";
 import { limits } from "../../limits.ts";
 import type { LeaderTerm } from "../../replication/leader-terms.ts";
-import type { ReplicatedState } from "../../replication/replicated-state.ts";
+import type { ConsensusGateway } from "../../replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../../space/space-guard.ts";
 import type { DocumentFiles } from "../document-files.ts";
 import type { DocumentPeers } from "../document-peers.ts";
@@ -44,7 +44,7 @@ export interface KeyTransfersDeps extends LargeContentsDeps {
   };
   readonly space?: SpaceGuard;
   readonly files: Pick<DocumentFiles, "readProgress" | "writeProgress">;
-  readonly state: ReplicatedState;
+  readonly state: ConsensusGateway;
   readonly clock: Clock;
   readonly logger: Logger;
 }

@@ -9,17 +9,17 @@ import {
 import type { RaftNode } from "@aspenjs/raft";
 import type { LogClock } from "./log-clock.ts";
 
-export interface ReplicatedStateDeps {
+export interface ConsensusGatewayDeps {
   readonly raft: Pick<RaftNode<CommandResult>, "propose" | "readIndex">;
   readonly machine: KeyValueStateMachine;
   readonly logClock: LogClock;
 }
 
 /** Changes the replicated state through consensus, and waits until this node's copy of it is fresh enough to read. */
-export class ReplicatedState {
-  readonly #deps: ReplicatedStateDeps;
+export class ConsensusGateway {
+  readonly #deps: ConsensusGatewayDeps;
 
-  constructor(deps: ReplicatedStateDeps) {
+  constructor(deps: ConsensusGatewayDeps) {
     this.#deps = deps;
   }
 
