@@ -138,24 +138,11 @@ function parseFormat(text: string): PrintFormat {
   throw new InvalidArgumentError("Use toml or json.");
 }
 
+const PLACEHOLDERS = { choice: "word", addresses: "multiaddr...", names: "name...", word: "text", path: "path" };
+
 function placeholderOf(setting: Setting): string {
-  switch (setting.kind) {
-    case "number":
-      return ` <${setting.unit}>`;
-    case "switch":
-      return "";
-    case "choice":
-      return " <word>";
-    case "addresses":
-      return " <multiaddr...>";
-    case "names":
-      return " <name...>";
-    case "word":
-      return " <text>";
-    case "path":
-    case "secret":
-      return " <path>";
-  }
+  if (setting.kind === "switch" || setting.kind === "secret") return "";
+  return ` <${setting.kind === "number" ? setting.unit : PLACEHOLDERS[setting.kind]}>`;
 }
 
 const COMPACT_NOTES = `
