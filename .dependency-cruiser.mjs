@@ -19,9 +19,9 @@ const layers = {
   "log-store": ["api", "codec"],
   "state-machine": ["api", "codec", "kv-rules", "protocol"],
   transport: ["api", "codec"],
-  discovery: ["api", "codec"],
+  discovery: ["api", "codec", "protocol"],
   blobs: ["api", "codec"],
-  "docs-crdt": ["api", "codec"],
+  "docs-crdt": ["api", "codec", "protocol"],
   // Layer 3
   client: ["api", "blobs", "codec", "protocol", "transport"],
   "data-directory": ["api", "blobs", "docs-crdt", "log-store", "protocol", "state-machine", "transport"],

@@ -409,6 +409,9 @@ importers:
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/protocol':
+        specifier: workspace:^
+        version: link:../protocol
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
@@ -479,6 +482,9 @@ importers:
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/protocol':
+        specifier: workspace:^
+        version: link:../protocol
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime

@@ -1,6 +1,6 @@
 /**
  * Strict binary rows with bounded sizes, the only format in which Aspen's packages store and send values; and the rows
- * of log ids, memberships and log entries, and Ed25519 keys, which several packages use.
+ * of log ids, memberships and log entries, and the peer ids of keys, which several packages use.
  * @packageDocumentation
  */
 export { headLength } from "./cbor/cell-head.ts";
@@ -9,7 +9,6 @@ export { CellWriter } from "./cbor/cell-writer.ts";
 export { DecodeError, type Cell, type Row } from "./cbor/cell.ts";
 export { boundGossipFrames } from "./gossip/gossip-frames.ts";
 export { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "./identities/peer-id.ts";
-export { SIGNATURE_BYTES, SigningKey, verifierOf } from "./identities/signing-key.ts";
 export { LOG_ENTRY_COMMAND, logEntryToRow, readLogEntry } from "./log/log-entry-row.ts";
 export {
   logIdToRow,

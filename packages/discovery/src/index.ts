@@ -9,7 +9,7 @@ export { decodeAnnouncement, signAnnouncement } from "./announcements/announceme
 export { ANNOUNCEMENT_PROTOCOL, GossipDiscovery } from "./announcements/gossip-discovery.ts";
 export { limits } from "./limits.ts";
 export { PeerBook } from "./peer-book/peer-book.ts";
-export { SigningKey } from "@aspenjs/codec";
+export { SigningKey } from "@aspenjs/protocol";
 export { StaticDiscovery } from "./static-discovery.ts";
 
 export type { ContentProviders } from "./content-providers.ts";

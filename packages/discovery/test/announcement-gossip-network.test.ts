@@ -1,6 +1,6 @@
 /** Gossip in the DHT's network, on real sockets of the loopback interface. */
 import { randomBytes } from "node:crypto";
-import { SigningKey } from "@aspenjs/codec";
+import { SigningKey } from "@aspenjs/protocol";
 import { generateIdentity } from "@aspenjs/transport/libp2p";
 import { expect, onTestFinished, test } from "vitest";
 import { AnnouncementBook, type Reception } from "../src/announcements/announcement-book.ts";

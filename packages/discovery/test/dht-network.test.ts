@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo } from "node:net";
 import { SILENT_LOGGER, type PeerId } from "@aspenjs/api";
-import { SigningKey } from "@aspenjs/codec";
+import { SigningKey } from "@aspenjs/protocol";
 import { createSystemRandom, generateIdentity } from "@aspenjs/transport/libp2p";
 import { beforeAll, describe, expect, test, type TestContext } from "vitest";
 import { AnnouncementBook } from "../src/announcements/announcement-book.ts";

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SILENT_LOGGER, type FoundPeer, type PeerDiscovery, type PeerId, type Transport } from "@aspenjs/api";
-import { SigningKey } from "@aspenjs/codec";
+import { SigningKey } from "@aspenjs/protocol";
 import {
   createLibp2pTransport,
   createSystemClock,

@@ -1,4 +1,4 @@
-import { SigningKey } from "@aspenjs/codec";
+import { SigningKey } from "@aspenjs/protocol";
 
 /** The key for a number, the same in every run, because the order of peer ids decides which peer dials first. */
 export function sampleKey(number: number): SigningKey {

@@ -1,4 +1,4 @@
-import { SigningKey } from "@aspenjs/codec";
+import { SigningKey } from "@aspenjs/protocol";
 import { describe, expect, test } from "vitest";
 import { entryProblem } from "../src/entries/entry-check.ts";
 import { decodeEntry, encodeEntry, signEntry, type Entry } from "../src/entries/entry.ts";

@@ -1,4 +1,4 @@
-import { SigningKey } from "@aspenjs/codec";
+import { SigningKey } from "@aspenjs/protocol";
 import { issueGrant } from "../src/grants/grant.ts";
 import { signEntry, toSigned, type EntryBody, type EntryContent, type SignedEntry } from "../src/entries/entry.ts";
 import type { EntrySet } from "../src/document/entry-set.ts";

@@ -50,6 +50,7 @@ export { decodeDocumentIssuers, documentIssuersKey, encodeDocumentIssuers } from
 export { decodeKeyOrigin, encodeKeyOrigin, keyOriginKey } from "./documents/key-origin.ts";
 export { keyValueEntryRow, readKeyValueEntry } from "./fields/key-value-entry.ts";
 export { COMMAND_RESULT_BYTES_MAX, COMMAND_RESULT_CELLS_MAX, LOG_COMMAND_BYTES_MAX, protocolLimits } from "./limits.ts";
+export { SIGNATURE_BYTES, SigningKey, verifierOf } from "./keys/signing-key.ts";
 export {
   decodeLogCommand,
   encodeLogCommand,

@@ -1,5 +1,5 @@
 import { createVirtualClock } from "@aspenjs/api/deterministic";
-import type { SigningKey } from "@aspenjs/codec";
+import type { SigningKey } from "@aspenjs/protocol";
 import { describe, expect, test } from "vitest";
 import { sampleKey } from "../../test/sample-keys.ts";
 import { limits } from "../limits.ts";

@@ -1,4 +1,5 @@
-import { DecodeError, encodeRow, SigningKey } from "@aspenjs/codec";
+import { DecodeError, encodeRow } from "@aspenjs/codec";
+import { SigningKey } from "@aspenjs/protocol";
 import { generateIdentity } from "@aspenjs/transport/libp2p";
 import { describe, expect, test } from "vitest";
 import { limits } from "../limits.ts";

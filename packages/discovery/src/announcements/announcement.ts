@@ -6,16 +6,8 @@
  * The signature covers everything before it, the name of this format and the cluster id (SPEC.md, DA1 to DA3).
  */
 import type { PeerId } from "@aspenjs/api";
-import {
-  DecodeError,
-  decodeRow,
-  encodeRow,
-  peerIdOfPublicKey,
-  PUBLIC_KEY_BYTES,
-  SIGNATURE_BYTES,
-  verifierOf,
-  type SigningKey,
-} from "@aspenjs/codec";
+import { DecodeError, decodeRow, encodeRow, peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "@aspenjs/codec";
+import { SIGNATURE_BYTES, verifierOf, type SigningKey } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
 import { isAddress } from "../peer-address.ts";
 

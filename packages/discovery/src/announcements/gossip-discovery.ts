@@ -15,7 +15,7 @@ import {
   type Random,
   type Transport,
 } from "@aspenjs/api";
-import type { SigningKey } from "@aspenjs/codec";
+import type { SigningKey } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";
 import type { AnnouncementBook, RefusalReason } from "./announcement-book.ts";

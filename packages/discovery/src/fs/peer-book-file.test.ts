@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Logger } from "@aspenjs/api";
 import { createVirtualClock } from "@aspenjs/api/deterministic";
-import type { SigningKey } from "@aspenjs/codec";
+import type { SigningKey } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { sampleKey } from "../../test/sample-keys.ts";
 import { signAnnouncement } from "../announcements/announcement.ts";

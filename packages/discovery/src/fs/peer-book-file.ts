@@ -11,7 +11,8 @@ import {
   type StorageOutcome,
 } from "@aspenjs/api";
 import { isMissingFile, readAtMost, replaceFile, systemErrorCode } from "@aspenjs/runtime/fs";
-import { DecodeError, type SigningKey } from "@aspenjs/codec";
+import { DecodeError } from "@aspenjs/codec";
+import type { SigningKey } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
 import { decodePeerBook, encodePeerBook } from "../peer-book/peer-book-record.ts";
 import { PeerBook, type PeerBookContents } from "../peer-book/peer-book.ts";

@@ -14,7 +14,7 @@ import {
   type PeerId,
   type Random,
 } from "@aspenjs/api";
-import { SigningKey } from "@aspenjs/codec";
+import { SigningKey } from "@aspenjs/protocol";
 import { multiaddr } from "@multiformats/multiaddr";
 import type { AnnouncementBook, Reception } from "../announcements/announcement-book.ts";
 import type { Announcement } from "../announcements/announcement.ts";

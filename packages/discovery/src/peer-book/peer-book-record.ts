@@ -4,16 +4,8 @@
  *     [version, announcements, [[peerId, addresses], …], signature]
  */
 import type { PeerId } from "@aspenjs/api";
-import {
-  DecodeError,
-  decodeRow,
-  encodeRow,
-  SIGNATURE_BYTES,
-  verifierOf,
-  type Row,
-  type RowReader,
-  type SigningKey,
-} from "@aspenjs/codec";
+import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import { SIGNATURE_BYTES, verifierOf, type SigningKey } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
 import { isAddress, isPeerId } from "../peer-address.ts";
 import type { PeerBookContents } from "./peer-book.ts";

@@ -1,5 +1,6 @@
 import { AspenError, type PeerAddress, type Random } from "@aspenjs/api";
-import { DecodeError, decodeRow, encodeRow, SigningKey } from "@aspenjs/codec";
+import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+import { SigningKey } from "@aspenjs/protocol";
 import { grantCell, issueGrant, readGrant, type Grant } from "../grants/grant.ts";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";

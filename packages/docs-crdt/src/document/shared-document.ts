@@ -1,5 +1,5 @@
 import { AspenError, type PeerAddress } from "@aspenjs/api";
-import { SigningKey } from "@aspenjs/codec";
+import { SigningKey } from "@aspenjs/protocol";
 import { US_PER_MS, type EntryRefusal } from "../entries/entry-check.ts";
 import { assertKey, signEntry, type Entry, type EntryContent, type SignedEntry } from "../entries/entry.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";

@@ -1,17 +1,8 @@
 /** Signed entries and their bytes. Keeps the invariants DE1 and DE2 of SPEC.md. */
 import { hash } from "node:crypto";
 import { AspenError, utf8ByteLength } from "@aspenjs/api";
-import {
-  DecodeError,
-  decodeRow,
-  encodeRow,
-  mustDecode,
-  SIGNATURE_BYTES,
-  type Cell,
-  type Row,
-  type RowReader,
-  type SigningKey,
-} from "@aspenjs/codec";
+import { DecodeError, decodeRow, encodeRow, mustDecode, type Cell, type Row, type RowReader } from "@aspenjs/codec";
+import { SIGNATURE_BYTES, type SigningKey } from "@aspenjs/protocol";
 import { grantCell, readGrant, type Grant } from "../grants/grant.ts";
 import { isKeyId, KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";

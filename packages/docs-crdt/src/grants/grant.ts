@@ -1,6 +1,7 @@
 /** Permissions of authors, which the document signs. Keeps the invariants DG1 and DG2 of SPEC.md. */
 import { AspenError, utf8ByteLength } from "@aspenjs/api";
-import { SIGNATURE_BYTES, type Cell, type Row, type RowReader, type SigningKey } from "@aspenjs/codec";
+import type { Cell, Row, RowReader } from "@aspenjs/codec";
+import { SIGNATURE_BYTES, type SigningKey } from "@aspenjs/protocol";
 import { keyBytes, type KeyId } from "../keys/key-id.ts";
 import type { SignatureChecker } from "../keys/signature-checker.ts";
 import { limits } from "../limits.ts";

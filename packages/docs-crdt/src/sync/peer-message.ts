@@ -1,4 +1,5 @@
-import { decodeRow, encodeRow, SIGNATURE_BYTES } from "@aspenjs/codec";
+import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { SIGNATURE_BYTES } from "@aspenjs/protocol";
 import { grantCell, readGrant } from "../grants/grant.ts";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";

@@ -1,6 +1,7 @@
 /** What a ticket grants, as text: DG3 of SPEC.md. */
 import { AspenError, limits as apiLimits, type PeerAddress } from "@aspenjs/api";
-import { DecodeError, decodeRow, encodeRow, SigningKey, type Cell, type Row, type RowReader } from "@aspenjs/codec";
+import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
+import { SigningKey } from "@aspenjs/protocol";
 import { grantCell, readGrant, type Grant } from "../grants/grant.ts";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";

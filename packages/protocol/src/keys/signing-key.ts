@@ -1,9 +1,7 @@
 /** Ed25519 keys of nodes, documents and authors, and their signatures. */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, sign, verify, type KeyObject } from "node:crypto";
 import { AspenError, type PeerId, type Random } from "@aspenjs/api";
-import type { Row } from "../cbor/cell.ts";
-import { encodeRow } from "../rows/row.ts";
-import { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "./peer-id.ts";
+import { encodeRow, peerIdOfPublicKey, PUBLIC_KEY_BYTES, type Row } from "@aspenjs/codec";
 
 export const SIGNATURE_BYTES = 64;
 const SEED_BYTES = 32;
