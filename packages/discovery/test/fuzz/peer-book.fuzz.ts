@@ -43,7 +43,7 @@ export const target = defineTarget<PeerBookContents>({
     {
       name: "a signature that is not checked",
       file: "packages/discovery/src/peer-book/peer-book-record.ts",
-      find: "if (!isSignedBy(key.publicKey, statement, signature)) throw",
+      find: "if (!verifierOf(key.publicKey)(statement, signature)) throw",
       replace: "if (signature.byteLength === 0) throw",
     },
     {
