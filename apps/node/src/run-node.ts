@@ -103,7 +103,7 @@ function waitingText({ bootstrap, dataDirectory, secretFile }: NodeOptions, hasT
   }
   if (hasTicket) return "waiting for the cluster of the join ticket to add this node";
   if (bootstrap !== undefined) return "searching for a cluster with the same secret";
-  // The commands are typed in another folder than this one.
+  // The commands are typed in a different folder.
   const file = resolve(dataDirectory, "node.json");
   const secret = secretFile === undefined ? "FILE" : resolve(secretFile);
   return (

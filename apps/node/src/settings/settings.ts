@@ -154,14 +154,14 @@ export const SETTINGS = {
     section: "storage",
     unit: "entries",
     default: defaults.compactionEntries,
-    help: "compact the log when it can lose this many entries",
+    help: "compact the log when this many entries can be removed",
   },
   compactionBytes: {
     ...COUNT,
     section: "storage",
     unit: "bytes",
     default: defaults.compactionBytes,
-    help: "compact the log when it can lose this many bytes",
+    help: "compact the log when this many bytes can be removed",
   },
   retainedEntriesMin: {
     ...COUNT,

@@ -41,7 +41,7 @@ export interface ClusterIdLearning {
 }
 
 const NO_COMMON_SECRET =
-  "the peer uses another cluster secret; if the secret was replaced, start the node that missed it with the present one";
+  "the peer uses another cluster secret; if the secret was replaced, start the node that missed it with the current one";
 
 interface Challenge {
   readonly dialerNonce: Uint8Array;

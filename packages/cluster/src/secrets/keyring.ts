@@ -67,7 +67,7 @@ export class Keyring {
   get preferred(): KeyringSecret {
     const [preferred] = this.#accepted;
     if (preferred !== undefined) return preferred;
-    const message = "the secret of this node was retired while it was away; start it with the present one";
+    const message = "the secret of this node was retired while it was away; start it with the current one";
     throw new AspenError("unauthorized", message);
   }
 

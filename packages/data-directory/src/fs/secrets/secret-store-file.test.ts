@@ -73,7 +73,7 @@ describe("the stored secrets of a node", () => {
     await (await open(first)).keep({ secrets: [], retired: [first.name()] });
     await expect(open(first)).rejects.toMatchObject({
       code: "unauthorized",
-      message: expect.stringContaining("start it with the present one"),
+      message: expect.stringContaining("start it with the current one"),
     });
     expect(await heldNames(second)).toEqual([second.name()]);
   });

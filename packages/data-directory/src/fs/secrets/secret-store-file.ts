@@ -17,7 +17,7 @@ export interface SecretStoreFileOptions {
 
 const NO_VALID_SECRET =
   "the cluster replaced its secret while this node was away, and the secret that the node was given is retired; " +
-  "start it with the present one, from the data directory of another node or a new join ticket";
+  "start it with the current one, from the data directory of another node or a new join ticket";
 const GIVEN_RETIRED =
   "the secret that this node was given is retired; it uses the current one, which it has stored; " +
   "replace the file or setting that holds the retired one";
