@@ -21,6 +21,8 @@ const ISSUES_LENGTH_MAX = 1_000;
  * schema that transforms values must accept the JSON form of its own output.
  */
 export function json(): Codec<JsonValue>;
+/** Values as JSON text, of a type that nothing checks when they are read. Pass a schema to have them checked. */
+export function json<Value>(): Codec<Value>;
 export function json<Schema extends StandardSchema>(schema: Schema): Codec<StandardSchemaOutput<Schema>>;
 export function json(schema?: StandardSchema): Codec<unknown> {
   return {
