@@ -1,10 +1,12 @@
-import { globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { globSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { runCommand } from "../../workspace/run-command.ts";
-import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
+import { entryPoints, readWorkspace, ROOT_DIRECTORY } from "../../workspace/workspace.ts";
 import { entryFile, writeDeclarations } from "./declarations.ts";
-import { releasedEntries, scratchDirectory, unpack } from "./releases.ts";
+import { releasedEntries, releasedFile, RELEASES } from "./releases.ts";
 
 /**
  * `Lost` is the union of the paths that a program could use in the old type and not in the new one. Plain assignability
@@ -33,10 +35,53 @@ function genericNames(directory: string): ReadonlySet<string> {
   return new Set(texts.flatMap((text) => text.match(/(?<=\b(?:interface|type) )\w+(?=<)/g) ?? []));
 }
 
+/** The client example of 0.1.0 passes bytes as a ticket key. It runs, but that release declared a `KeyObject` too. */
+const OLD_MISTAKE = /^ {2}new Uint8Array\(32\),$/m;
+
+/** Has the declarations of release 0.2.0, and the current ones in `today`. */
+const directory = mkdtempSync(join(tmpdir(), "aspen-types-"));
+let generic: ReadonlySet<string>;
+
+beforeAll(async () => {
+  execFileSync("tar", ["-xzf", releasedFile("0.2.0", "types.tar.gz"), "-C", directory]);
+  generic = genericNames(directory);
+  await writeDeclarations(ROOT_DIRECTORY, join(directory, "compiled"), join(directory, "today"));
+  // Declarations name types of libp2p and Yjs.
+  symlinkSync(join(ROOT_DIRECTORY, "node_modules/.pnpm/node_modules"), join(directory, "node_modules"), "junction");
+  writeFileSync(join(directory, "package.json"), JSON.stringify({ type: "module" }));
+});
+afterAll(() => rmSync(directory, { recursive: true }));
+
+/** Compiles programs, given by the names of their files. The packages that they import are the current ones. */
+async function expectToTypeCheck(programs: Readonly<Record<string, string>>): Promise<void> {
+  for (const [name, code] of Object.entries(programs)) writeFileSync(join(directory, name), code);
+  const current = readWorkspace(["packages"]).flatMap(({ manifest }) => entryPoints(manifest));
+  const compilerOptions = {
+    ...{ noUnusedLocals: false, noUnusedParameters: false, noErrorTruncation: true, customConditions: [] },
+    typeRoots: [join(ROOT_DIRECTORY, "node_modules/@types")],
+    paths: Object.fromEntries(current.map((name) => [name, [`./today/${entryFile(name)}`]])),
+  };
+  const config = { extends: join(ROOT_DIRECTORY, "tsconfig.base.json"), compilerOptions, files: Object.keys(programs) };
+  writeFileSync(join(directory, "tsconfig.json"), JSON.stringify(config));
+  const { output, exitCode } = await runCommand("tsc", ["-p", directory, "--pretty", "false"]);
+  expect({ output, exitCode }).toEqual({ output: "", exitCode: 0 });
+}
+
+test.each(RELEASES)("release %s: its examples type-check, and so does an import of every name", async (release) => {
+  const examples = globSync("*.txt", { cwd: releasedFile(release, "examples") }).map((file): [string, string] => [
+    `example-${file.replace(".txt", ".ts")}`,
+    readFileSync(releasedFile(release, `examples/${file}`), "utf8").replace(OLD_MISTAKE, "// @ts-expect-error\n$&"),
+  ]);
+  // With `verbatimModuleSyntax`, a value that has become a type cannot be imported without `type`.
+  const imports = releasedEntries(release).map(([entryPoint, { values, types }]): [string, string] => [
+    `names-${entryFile(entryPoint).replace(".d.ts", ".ts")}`,
+    `import { ${[...values, ...types.map((name) => `type ${name}`)].join(", ")} } from "${entryPoint}";`,
+  ]);
+  expect(examples.length).toBeGreaterThan(10);
+  await expectToTypeCheck(Object.fromEntries([...examples, ...imports]));
+});
+
 test("release 0.2.0: types keep their members, and functions their number of parameters", async () => {
-  const directory = unpack("0.2.0", "types.tar.gz");
-  const generic = genericNames(directory);
-  await writeDeclarations(ROOT_DIRECTORY, scratchDirectory(), join(directory, "today"));
   const lines = releasedEntries("0.2.0").flatMap(([entryPoint, { values, types }], entry) => {
     const file = entryFile(entryPoint).replace(".d.ts", ".ts");
     const compare = (prefix: string, name: string): string =>
@@ -48,18 +93,6 @@ test("release 0.2.0: types keep their members, and functions their number of par
       ...types.filter((name) => !generic.has(name)).map((name) => compare("", name)),
     ];
   });
-  writeFileSync(join(directory, "comparison.ts"), COMPARISON + lines.join("\n"));
-  // Declarations name types of libp2p and Yjs.
-  symlinkSync(join(ROOT_DIRECTORY, "node_modules/.pnpm/node_modules"), join(directory, "node_modules"), "junction");
-  writeFileSync(join(directory, "package.json"), JSON.stringify({ type: "module" }));
-  const compilerOptions = { noUnusedLocals: false, noUnusedParameters: false, noErrorTruncation: true };
-  const config = {
-    extends: join(ROOT_DIRECTORY, "tsconfig.base.json"),
-    compilerOptions: { ...compilerOptions, typeRoots: [join(ROOT_DIRECTORY, "node_modules/@types")] },
-    files: ["comparison.ts"],
-  };
-  writeFileSync(join(directory, "tsconfig.json"), JSON.stringify(config));
   expect(lines.length).toBeGreaterThan(1_000);
-  const { output, exitCode } = await runCommand("tsc", ["-p", directory, "--pretty", "false"]);
-  expect({ output, exitCode }).toEqual({ output: "", exitCode: 0 });
+  await expectToTypeCheck({ "comparison.ts": COMPARISON + lines.join("\n") });
 });
