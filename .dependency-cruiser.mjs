@@ -67,7 +67,7 @@ const appLayers = {
     "api",
     "blobs",
     "client",
-    "cluster",
+    "data-directory",
     "docs-crdt",
     "operator",
     "prometheus",
@@ -87,7 +87,7 @@ const appLayers = {
     "state-machine",
     "transport",
   ],
-  tui: ["api", "client", "operator", "protocol", "transport"],
+  tui: ["api", "client", "operator", "protocol"],
 };
 
 /** Native and network dependencies, and the one folder name that may import each. */
@@ -105,7 +105,7 @@ const NETWORK_MODULE = "^(node:)?(child_process|cluster|dgram|dns|http|http2|htt
 const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/(test|bench)/)";
 const CONFIG_FILES = "/tsup\\.config\\.ts$";
 /** Released entries of api that re-export kv-rules. Nothing else in api may import that package, or these files. */
-const OLD_ENTRIES_OF_API = "^packages/api/src/(rules|memory)/index\\.ts$";
+const OLD_ENTRIES_OF_API = "^packages/api/src/(rules|memory)/(index|deprecated)\\.ts$";
 
 /** @param {string} folder */
 const sourcesOf = (folder) => ({ path: `^${folder}/`, pathNot: [TEST_FILES, CONFIG_FILES, OLD_ENTRIES_OF_API] });
@@ -182,10 +182,10 @@ export default {
     },
     {
       name: "no-own-index",
-      comment: "index.ts is the way in from outside; inside a package the file itself is imported",
+      comment: "index.ts and internal.ts are the ways in from outside; inside a package the file itself is imported",
       severity: "error",
       from: { path: "^(packages|apps)/([^/]+)/", pathNot: [TEST_FILES] },
-      to: { path: ["^$1/$2/src/index\\.ts$", "^$1/$2/src/.+/index\\.ts$"] },
+      to: { path: ["^$1/$2/src/(index|internal)\\.ts$", "^$1/$2/src/.+/(index|internal)\\.ts$"] },
     },
     {
       name: "no-deep-import",
@@ -203,16 +203,17 @@ export default {
     },
     {
       name: "entries-stay-light",
-      comment: "the plain, memory and testing entries load no native driver, however indirectly",
+      comment: "the plain, internal, memory and testing entries load no native driver, however indirectly",
       severity: "error",
-      from: { path: "^packages/[^/]+/src/((memory|testing)/)?index\\.ts$" },
+      from: { path: "^packages/[^/]+/src/((memory|testing)/)?(index|internal)\\.ts$" },
       to: { path: [NATIVE_PACKAGE, `^packages/[^/]+/src/${ADAPTER_FOLDERS}/`], reachable: true },
     },
     {
       name: "entries-open-no-socket",
-      comment: "the plain and memory entries load nothing that talks to a network or starts a process or thread",
+      comment:
+        "the plain, internal and memory entries load nothing that talks to a network or starts a process or thread",
       severity: "error",
-      from: { path: "^packages/[^/]+/src/(memory/)?index\\.ts$" },
+      from: { path: "^packages/[^/]+/src/(memory/)?(index|internal)\\.ts$" },
       to: { path: NETWORK_MODULE, reachable: true },
     },
     {

@@ -107,9 +107,9 @@ importers:
       '@aspenjs/client':
         specifier: workspace:^
         version: link:../../packages/client
-      '@aspenjs/cluster':
+      '@aspenjs/data-directory':
         specifier: workspace:^
-        version: link:../../packages/cluster
+        version: link:../../packages/data-directory
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../../packages/docs-crdt
@@ -161,6 +161,10 @@ importers:
       uqr:
         specifier: 0.1.3
         version: 0.1.3
+    devDependencies:
+      '@aspenjs/kv-rules':
+        specifier: workspace:^
+        version: link:../../packages/kv-rules
 
   apps/node:
     dependencies:
@@ -240,9 +244,6 @@ importers:
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../../packages/runtime
-      '@aspenjs/transport':
-        specifier: workspace:^
-        version: link:../../packages/transport
       '@chainsafe/libp2p-quic':
         specifier: 2.1.6
         version: 2.1.6
@@ -255,6 +256,10 @@ importers:
       uqr:
         specifier: 0.1.3
         version: 0.1.3
+    devDependencies:
+      '@aspenjs/kv-rules':
+        specifier: workspace:^
+        version: link:../../packages/kv-rules
 
   packages/api:
     dependencies:
@@ -313,6 +318,9 @@ importers:
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../transport
@@ -528,12 +536,15 @@ importers:
       '@aspenjs/api':
         specifier: workspace:^
         version: link:../api
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
 
   packages/linearizability:
     devDependencies:
-      '@aspenjs/api':
+      '@aspenjs/runtime':
         specifier: workspace:^
-        version: link:../api
+        version: link:../runtime
 
   packages/log-store:
     dependencies:
@@ -573,6 +584,9 @@ importers:
       '@aspenjs/api':
         specifier: workspace:^
         version: link:../api
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
 
   packages/protocol:
     dependencies:
@@ -594,6 +608,9 @@ importers:
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
     devDependencies:
       '@aspenjs/log-store':
         specifier: workspace:^
@@ -639,6 +656,9 @@ importers:
       '@aspenjs/raft':
         specifier: workspace:^
         version: link:../raft
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
       '@aspenjs/state-machine':
         specifier: workspace:^
         version: link:../state-machine
@@ -759,9 +779,15 @@ importers:
       '@aspenjs/cluster':
         specifier: workspace:^
         version: link:../../packages/cluster
+      '@aspenjs/data-directory':
+        specifier: workspace:^
+        version: link:../../packages/data-directory
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../../packages/docs-crdt
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../../packages/runtime
       '@aspenjs/state-machine':
         specifier: workspace:^
         version: link:../../packages/state-machine
@@ -804,6 +830,9 @@ importers:
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../../packages/runtime
       '@aspenjs/state-machine':
         specifier: workspace:^
         version: link:../../packages/state-machine

@@ -3,9 +3,9 @@ import { defineConfig } from "tsup";
 export default defineConfig({
   entry: {
     index: "src/index.ts",
+    internal: "src/internal.ts",
     "deterministic/index": "src/deterministic/index.ts",
     "fs/index": "src/fs/index.ts",
-    "fs/output/index": "src/fs/output/index.ts",
     "memory/index": "src/memory/index.ts",
     "rules/index": "src/rules/index.ts",
     "testing/index": "src/testing/index.ts",

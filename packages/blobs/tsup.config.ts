@@ -3,6 +3,7 @@ import { defineConfig } from "tsup";
 export default defineConfig({
   entry: {
     index: "src/index.ts",
+    internal: "src/internal.ts",
     "fs/index": "src/fs/index.ts",
     // Started by path, so it must stay next to the adapter under this name.
     "fs/store-worker": "src/fs/workers/store-worker.ts",

@@ -3,6 +3,7 @@ import { defineConfig } from "tsup";
 export default defineConfig({
   entry: {
     index: "src/index.ts",
+    internal: "src/internal.ts",
     "lmdb/index": "src/lmdb/index.ts",
     // A separate program, which the LMDB store finds next to its own module.
     "lmdb/probe": "src/lmdb/audit/probe.ts",

@@ -1,7 +1,12 @@
 import { defineConfig } from "tsup";
 
 export default defineConfig({
-  entry: { index: "src/index.ts", "fs/index": "src/fs/index.ts" },
+  entry: {
+    index: "src/index.ts",
+    "fs/internal": "src/fs/internal.ts",
+    internal: "src/internal.ts",
+    "fs/index": "src/fs/index.ts",
+  },
   format: ["esm"],
   onSuccess: "node ../../tools/bundling/declarations.ts",
   sourcemap: true,

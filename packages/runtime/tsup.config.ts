@@ -3,6 +3,8 @@ import { defineConfig } from "tsup";
 export default defineConfig({
   entry: {
     index: "src/index.ts",
+    internal: "src/internal.ts",
+    "fs/internal": "src/fs/internal.ts",
     "deterministic/index": "src/deterministic/index.ts",
     "fs/index": "src/fs/index.ts",
     "fs/locks/index": "src/fs/locks/index.ts",

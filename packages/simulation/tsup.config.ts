@@ -1,7 +1,12 @@
 import { defineConfig } from "tsup";
 
 export default defineConfig({
-  entry: { index: "src/index.ts", "sqlite/index": "src/sqlite/index.ts", "testing/index": "src/testing/index.ts" },
+  entry: {
+    index: "src/index.ts",
+    internal: "src/internal.ts",
+    "sqlite/index": "src/sqlite/index.ts",
+    "testing/index": "src/testing/index.ts",
+  },
   format: ["esm"],
   onSuccess: "node ../../tools/bundling/declarations.ts",
   sourcemap: true,

@@ -3,6 +3,7 @@ import { defineConfig } from "tsup";
 export default defineConfig({
   entry: {
     index: "src/index.ts",
+    "sqlite/internal": "src/sqlite/internal.ts",
     "sqlite/index": "src/sqlite/index.ts",
     // These scripts are started by path, so they must stay next to the adapter under these names.
     "sqlite/maintenance-worker": "src/sqlite/maintenance/maintenance-worker.ts",

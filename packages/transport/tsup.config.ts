@@ -3,6 +3,7 @@ import { defineConfig } from "tsup";
 export default defineConfig({
   entry: {
     index: "src/index.ts",
+    internal: "src/internal.ts",
     "client/index": "src/client/index.ts",
     "libp2p/index": "src/libp2p/index.ts",
     "memory/index": "src/memory/index.ts",

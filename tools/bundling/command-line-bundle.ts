@@ -43,7 +43,7 @@ export async function bundleCommandLine(output: string): Promise<Metafile> {
     format: "esm",
     splitting: true,
     outExtension: { ".js": ".cjs" },
-    plugins: [clusterModule, lazyStringWidth, lazyChildProcess],
+    plugins: [dataDirectoryModule, lazyStringWidth, lazyChildProcess],
     write: false,
   });
   const files = new Map<string, string>();
@@ -123,13 +123,16 @@ const processFile: Plugin = {
 };
 
 /**
- * The code of a node is among the ES modules of `bundleProgram`. In this bundle it would keep functions of shared files alive
- * that no other command calls, and every start would load them.
+ * The code for data directories is among the ES modules of `bundleProgram`. In this bundle it would keep functions of shared
+ * files alive that no other command calls, and every start would load them.
  */
-const clusterModule: Plugin = {
-  name: "cluster-module",
+const dataDirectoryModule: Plugin = {
+  name: "data-directory-module",
   setup(context) {
-    context.onResolve({ filter: /^@aspenjs\/cluster\/default$/ }, () => ({ path: "./cluster.js", external: true }));
+    context.onResolve({ filter: /^@aspenjs\/data-directory\/fs$/ }, () => ({
+      path: "./data-directory.js",
+      external: true,
+    }));
   },
 };
 

@@ -32,7 +32,7 @@ type EntryPoints = Readonly<Record<string, string>>;
 
 /** The entry points that become ES modules. `bundleCommandLine` makes the rest of `aspen`. */
 const MODULES: Readonly<Record<Program, EntryPoints>> = {
-  cli: { cluster: "packages/cluster/src/default/index.ts", ...SCRIPT_ENTRY_POINTS },
+  cli: { "data-directory": "packages/data-directory/src/fs/index.ts", ...SCRIPT_ENTRY_POINTS },
   node: { main: "apps/node/src/main.ts", ...SCRIPT_ENTRY_POINTS },
   tui: { main: "apps/tui/src/main.ts", index: "apps/tui/src/index.ts" },
 };

@@ -16,7 +16,9 @@ let problemCount = 0;
 for (const { folder, directory, manifest } of readWorkspace()) {
   const files = listFiles(directory);
   const readText = (path: string): string => readFileSync(join(directory, path), "utf8");
-  const indexes = files.filter((path) => /^src\/(.+\/)?index\.ts$/.test(path)).map((path) => [path, readText(path)]);
+  const indexes = files
+    .filter((path) => /^src\/(.+\/)?(index|internal|deprecated)\.ts$/.test(path))
+    .map((path) => [path, readText(path)]);
   const problems = anatomyProblems(
     {
       folder,

@@ -9,7 +9,7 @@ export interface PackageView {
   /** Every file of the package, relative to it. */
   readonly files: readonly string[];
   readonly readme: string | undefined;
-  /** Text of every `index.ts` under `src`, by path. */
+  /** Text of every `index.ts`, `internal.ts` and `deprecated.ts` under `src`, by path. */
   readonly indexes: Readonly<Record<string, string>>;
 }
 
@@ -115,8 +115,10 @@ function fileProblems({ files, indexes, manifest }: PackageView): string[] {
   return [...vague, ...busy, ...tooling.map((path) => `${path} is missing`)];
 }
 
-/** True for text that consists of comments and `export { … } from "…"`, with or without `type`. */
+/** True for text that consists of comments and `export { … } from "…"`, with or without `type`, and the deprecated names. */
 export function isNamedExportsOnly(text: string): boolean {
   const code = text.replaceAll(/\/\*[\s\S]*?\*\//g, "").replaceAll(/\/\/.*$/gm, "");
-  return code.replaceAll(/export (type )?\{[^}]*\} from "[^"]+";/g, "").trim() === "";
+  return (
+    code.replaceAll(/export (type )?\{[^}]*\} from "[^"]+";|export \* from "\.\/deprecated\.ts";/g, "").trim() === ""
+  );
 }

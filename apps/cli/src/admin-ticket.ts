@@ -1,5 +1,11 @@
 import { randomBytes } from "node:crypto";
-import type { ClusterSecret, TicketAccess } from "@aspenjs/protocol";
+import {
+  clusterIdOf,
+  encodeClientTicket,
+  protocolLimits,
+  type ClusterSecret,
+  type TicketAccess,
+} from "@aspenjs/protocol";
 
 export interface AdminTicketOptions {
   readonly secret: ClusterSecret;
@@ -16,23 +22,12 @@ export interface TicketOptions extends AdminTicketOptions {
   readonly keyPrefixes: readonly string[];
 }
 
-export function mintAdminTicket(options: AdminTicketOptions): Promise<string> {
+export function mintAdminTicket(options: AdminTicketOptions): string {
   return mintTicket({ ...options, access: "admin", keyPrefixes: [] });
 }
 
 /** Signs a ticket with the cluster secret. It needs no node, so it also works before there is a cluster. */
-export async function mintTicket({
-  secret,
-  addresses,
-  clusterId,
-  access,
-  keyPrefixes,
-  expiresAtMs,
-}: TicketOptions): Promise<string> {
-  const [{ clusterIdOf }, { encodeClientTicket, protocolLimits }] = await Promise.all([
-    import("@aspenjs/cluster/default"),
-    import("@aspenjs/protocol"),
-  ]);
+export function mintTicket({ secret, addresses, clusterId, access, keyPrefixes, expiresAtMs }: TicketOptions): string {
   return encodeClientTicket(
     {
       id: randomBytes(protocolLimits.ticketIdBytes).toString("hex"),

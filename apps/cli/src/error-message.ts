@@ -1,6 +1,6 @@
 import { AspenError, type ErrorCode } from "@aspenjs/api";
-import { printable, UsageError } from "@aspenjs/operator";
-import { deniesMembership, leaderHintOf } from "@aspenjs/protocol";
+import { printable, UsageError } from "@aspenjs/operator/internal";
+import { deniesMembership, leaderHintOf } from "@aspenjs/protocol/internal";
 import { CommanderError } from "commander";
 import { errorCodeOf } from "./exit-code.ts";
 

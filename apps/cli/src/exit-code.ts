@@ -1,6 +1,6 @@
 import { AspenError, type ErrorCode } from "@aspenjs/api";
-import { systemErrorCode } from "@aspenjs/api/fs";
-import { UsageError } from "@aspenjs/operator";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { UsageError } from "@aspenjs/operator/internal";
 import { CommanderError } from "commander";
 
 /** Scripts rely on these numbers. The README has the same table. */

@@ -1,4 +1,5 @@
-import { assert, limits as apiLimits } from "@aspenjs/api";
+import { limits as apiLimits } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 const MEBIBYTE = 1_048_576;
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // Import nothing else before the check, because older versions of Node.js cannot load the rest.
 import { useCompileCache } from "./compile-cache.ts";
-import { nodeVersionProblem } from "@aspenjs/runtime/node-version";
+import { nodeVersionProblem } from "@aspenjs/runtime/internal/node-version";
 
 const problem = nodeVersionProblem(process.versions.node);
 if (problem === undefined) {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { findChangedArgument } from "@aspenjs/api/fs";
-import { printableLines, UsageError } from "@aspenjs/operator";
+import { findChangedArgument } from "@aspenjs/runtime/internal/fs";
+import { printableLines, UsageError } from "@aspenjs/operator/internal";
 import type { Command } from "commander";
 import { errorMessage } from "./error-message.ts";
 import { exitCodeOf, type ExitCode } from "./exit-code.ts";

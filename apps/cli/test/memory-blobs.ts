@@ -1,15 +1,14 @@
 import {
   AspenError,
   decodeValueBlob,
-  encodeValueBlob,
   limits,
-  withValueBlob,
   type KeyValueEntry,
   type KeyValueStore,
   type LargeValueStore,
   type MemberBlobVerification,
   type ValueBlob,
 } from "@aspenjs/api";
+import { encodeValueBlob, withValueBlob } from "@aspenjs/api/internal";
 import { addDirectoryStream, openDirectory } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import type { BlobClient, BlobTag } from "@aspenjs/client";

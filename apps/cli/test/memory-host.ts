@@ -10,7 +10,7 @@ import {
   type SqlStore,
   type StateCheck,
 } from "@aspenjs/api";
-import { createMemoryClusterController, createMemoryKeyValueStore } from "@aspenjs/api/memory";
+import { createMemoryClusterController, createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { createNamespace, scanAll, withCodec } from "@aspenjs/api/views";
 import type { AspenClient, IssueTicketOptions } from "@aspenjs/client";
 import type { ExitCode } from "../src/exit-code.ts";

@@ -1,5 +1,5 @@
 import { createRequire } from "node:module";
-import { printableLines } from "@aspenjs/operator";
+import { printableLines } from "@aspenjs/operator/internal";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { addServiceCommand, type Supervisor } from "./service/service-files.ts";
 import { SECTIONS, type Setting } from "./settings/setting.ts";

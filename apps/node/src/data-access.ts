@@ -1,7 +1,7 @@
 import { access, constants, readdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile, systemErrorCode } from "@aspenjs/api/fs";
+import { isMissingFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 /** What a node writes, besides the files of its log. A part of it belongs to another user if the node once ran as that user. */
 const WRITTEN_PATHS = ["", "log", "state", "state/state.sqlite"];

@@ -1,11 +1,6 @@
 import { AspenError } from "@aspenjs/api";
-import {
-  driftBoundsProblem,
-  NODE_CONFIG_DEFAULTS,
-  resolveNodeConfig,
-  type DriftBounds,
-  type NodeConfig,
-} from "@aspenjs/cluster";
+import { NODE_CONFIG_DEFAULTS, type DriftBounds, type NodeConfig } from "@aspenjs/cluster";
+import { driftBoundsProblem, resolveNodeConfig } from "@aspenjs/cluster/internal";
 import type { DiscoveryOptions } from "@aspenjs/cluster/default";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { assertListenAddresses, peerIdOfAddress } from "@aspenjs/transport/libp2p";

@@ -1,5 +1,5 @@
 import { isJoint, isVoter, type NodeId } from "@aspenjs/api";
-import type { RecoveryPreview } from "@aspenjs/cluster/default";
+import type { RecoveryPreview } from "@aspenjs/data-directory/fs";
 
 /** What the old cluster needs to work again without a recovery. */
 export function oldClusterText(preview: Pick<RecoveryPreview, "nodeId" | "clusterId" | "membership">): string {

@@ -1,5 +1,5 @@
 import { Socket } from "node:net";
-import { systemErrorCode } from "@aspenjs/api/fs";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 const POLL_MS = 500;
 

@@ -1,6 +1,6 @@
 import { open } from "node:fs/promises";
 import { AspenError, type Logger } from "@aspenjs/api";
-import { systemErrorCode } from "@aspenjs/api/fs";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { asOwnerOfDataDirectory, readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/data-directory/fs";
 import type { OfflineCommand } from "./offline-command.ts";
 import { IGNORED_CLUSTER_ID } from "./recover.ts";

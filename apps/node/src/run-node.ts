@@ -1,19 +1,16 @@
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type Logger } from "@aspenjs/api";
-import { replaceFile } from "@aspenjs/api/fs";
+import { replaceFile } from "@aspenjs/runtime/internal/fs";
 import type { AspenNode } from "@aspenjs/cluster";
-import {
-  faultError,
-  openDefaultNode,
-  readOrCreateOwnSecret,
-  readSecretFile,
-  type DiscoveryOptions,
-} from "@aspenjs/cluster/default";
-import { UsageError } from "@aspenjs/operator";
-import { loadTicket } from "@aspenjs/operator/fs";
+import { openDefaultNode, readSecretFile, type DiscoveryOptions } from "@aspenjs/cluster/default";
+import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
+import { faultError } from "@aspenjs/data-directory/internal";
+import { UsageError } from "@aspenjs/operator/internal";
+import { loadTicket } from "@aspenjs/operator/internal/fs";
 import { decodeJoinTicket, ticketError, ticketKindOf, type ClusterSecret, type JoinTicket } from "@aspenjs/protocol";
-import { createSystemRandom, peerIdOfAddress } from "@aspenjs/transport/libp2p";
+import { createSystemRandom } from "@aspenjs/runtime/system";
+import { peerIdOfAddress } from "@aspenjs/transport/libp2p";
 import { assertWritable } from "./data-access.ts";
 import type { NodeOptions } from "./node-options.ts";
 import { setEngineFlags } from "./engine-flags.ts";

@@ -5,8 +5,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import type { AspenNode } from "@aspenjs/cluster";
-import { clusterIdOf, openDefaultNode, readSecretFile } from "@aspenjs/cluster/default";
-import { BackupWriter, ClusterSecret, encodeBackupHead } from "@aspenjs/protocol";
+import { openDefaultNode, readSecretFile } from "@aspenjs/cluster/default";
+import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
+import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol/internal";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createProgramFolder, NodeProgram } from "./node-program.ts";
 

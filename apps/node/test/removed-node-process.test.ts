@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { NodeRecord } from "@aspenjs/api";
 import { openDefaultNode } from "@aspenjs/cluster/default";
 import { ClusterSecret } from "@aspenjs/protocol";
-import { createSystemRandom } from "@aspenjs/transport/libp2p";
+import { createSystemRandom } from "@aspenjs/runtime/system";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { NodeProgram } from "./node-program.ts";
 

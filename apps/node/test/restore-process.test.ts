@@ -1,6 +1,6 @@
 import { chmod, chown, mkdir, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol";
+import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { createProgramFolder } from "./node-program.ts";
 

@@ -5,7 +5,7 @@
  * UR2  An effect that was replaced, or whose screen was left, changes nothing any more.
  */
 import { AspenError, type CancelTimer } from "@aspenjs/api";
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import type { Host, Resources } from "./cluster/resources.ts";
 import { limits } from "./limits.ts";
 import type { EffectContext } from "./screens/screen.ts";

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // Imports nothing else before the check, because older versions of Node.js cannot load the rest.
-import { nodeVersionProblem } from "@aspenjs/runtime/node-version";
+import { nodeVersionProblem } from "@aspenjs/runtime/internal/node-version";
 
 const problem = nodeVersionProblem(process.versions.node);
 if (problem === undefined) {

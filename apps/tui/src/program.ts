@@ -1,7 +1,7 @@
 /** The command line of `aspen-tui`. */
 import { readFileSync } from "node:fs";
-import { findChangedArgument } from "@aspenjs/api/fs";
-import { printable, printableLines, UsageError } from "@aspenjs/operator";
+import { findChangedArgument } from "@aspenjs/runtime/internal/fs";
+import { printable, printableLines, UsageError } from "@aspenjs/operator/internal";
 import { Command, CommanderError, Option } from "commander";
 import { startDashboard } from "./start-dashboard.ts";
 

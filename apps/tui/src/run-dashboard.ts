@@ -2,12 +2,12 @@
 import { stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { makeDirectory, systemErrorCode } from "@aspenjs/api/fs";
-import { writeOutputFile } from "@aspenjs/api/output";
+import { makeDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { writeOutputFile } from "@aspenjs/runtime/internal/output";
 import { connect } from "@aspenjs/client/libp2p";
-import { UsageError } from "@aspenjs/operator";
-import { DATA_DIRECTORY_DEFAULT, findTicket } from "@aspenjs/operator/fs";
-import { createSystemClock } from "@aspenjs/transport/libp2p";
+import { UsageError } from "@aspenjs/operator/internal";
+import { DATA_DIRECTORY_DEFAULT, findTicket } from "@aspenjs/operator/internal/fs";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import { ClusterLink } from "./cluster/cluster-link.ts";
 import type { Host } from "./cluster/resources.ts";
 import { Dashboard } from "./dashboard.ts";
@@ -19,6 +19,7 @@ import { appearanceOf } from "./terminal/appearance.ts";
 import { editContent } from "./terminal/editor.ts";
 import { openTerminal } from "./terminal/open-terminal.ts";
 
+/** Which cluster the dashboard shows, and how it draws. */
 export interface DashboardOptions {
   /** The text of a client ticket. Without a ticket, the usual places are searched. */
   readonly ticket?: string | undefined;

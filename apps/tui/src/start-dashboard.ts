@@ -1,6 +1,6 @@
 /** Checks the terminal and prepares the process, before anything large is loaded. */
 import { setFlagsFromString } from "node:v8";
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import type { DashboardOptions } from "./run-dashboard.ts";
 
 /**

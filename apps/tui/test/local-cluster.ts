@@ -9,7 +9,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { AspenError, type NodeId } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/api/fs";
+import { isMissingFile } from "@aspenjs/runtime/internal/fs";
 import { connect, type AspenClient } from "@aspenjs/client/libp2p";
 
 const CLI = fileURLToPath(new URL("../../cli/src/main.ts", import.meta.url));

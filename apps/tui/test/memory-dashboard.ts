@@ -1,6 +1,6 @@
 import { AspenError, type KeyValueStore, type LogRecord, type NodeActivity, type NodeRecord } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
-import { createMemoryClusterController, createMemoryKeyValueStore } from "@aspenjs/api/memory";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
+import { createMemoryClusterController, createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { createNamespace, scanAll, withCodec, withStreams } from "@aspenjs/api/views";
 import type { AspenClient } from "@aspenjs/client";
 import type { Host } from "../src/cluster/resources.ts";

@@ -40,25 +40,14 @@ export {
   type KeyOrigin,
   type KeyTransfer,
 } from "./documents/cluster-document.ts";
-export {
-  assertDocumentName,
-  DOCUMENT_NAME_BYTES_MAX,
-  documentNameProblem,
-  documentScopeKey,
-} from "./documents/document-name.ts";
 export { limits } from "./limits.ts";
 
-export { assertKeyRange, prefixEnd, type KeyRange } from "./entries/key-range.ts";
+export type { KeyRange } from "./entries/key-range.ts";
 export type { KeyValueEntry, KeyValuePair, Revision } from "./entries/key-value-entry.ts";
-export { decodeValueBlob, encodeValueBlob, VALUE_BLOB_START, withValueBlob } from "./blobs/blob-reference.ts";
-export { blobReaderOf, withWholeValues, type ReadBlob } from "./blobs/whole-values.ts";
+export { decodeValueBlob } from "./blobs/blob-reference.ts";
 export type { ValueBlob } from "./blobs/value-blob.ts";
-export { assertUserKey, compareKeys, SYSTEM_KEY_PREFIX, utf8ByteLength } from "./entries/key.ts";
+export { compareKeys, SYSTEM_KEY_PREFIX } from "./entries/key.ts";
 
-export { addsData, assertWriteCommand, describeCommand, filterCommand, mapCommand } from "./writes/any-command.ts";
-export { mapCommandValues, mapResult, namesKeys, reachOfWrite, visitCommandValues } from "./writes/any-command.ts";
-export { changesKeyTwice, entryOf, isWrite, transactionByteLength, type ByTag } from "./writes/definitions.ts";
-export type { FieldMap, ValueUse } from "./writes/field-scope.ts";
 export {
   COMPARE_OPERATORS,
   NUMBER_TARGETS,
@@ -93,18 +82,9 @@ export type {
   WriteResult,
   WriteResultOf,
 } from "./writes/write-command.ts";
-export { WRITE_REFUSALS, writeRefusalError, type WriteRefusal } from "./writes/write-refusal.ts";
+export { WRITE_REFUSALS, type WriteRefusal } from "./writes/write-refusal.ts";
 
-export { decodeContinuation, encodeContinuation, type Continuation } from "./reads/continuation.ts";
 export type { GetLeaseRequest, GetLeaseResult, ListLeasesRequest, ListLeasesResult } from "./reads/lease-read.ts";
-export {
-  assertLeasePosition,
-  assertReadEntries,
-  assertReadKeys,
-  assertReadOptions,
-  assertScanLimit,
-  scanQuery,
-} from "./reads/read-validation.ts";
 export {
   READ_CONSISTENCIES,
   READ_FALLBACKS,
@@ -122,10 +102,8 @@ export {
   type ScanResult,
 } from "./reads/read.ts";
 
-export { assertLeaseBinding, assertLeaseId, assertLeaseTtl } from "./leases/lease-validation.ts";
 export type { LeaseBinding, LeaseId, LeaseStatus } from "./leases/lease.ts";
 
-export { assertWatchFilter, assertWatchRequest, isWatched } from "./watches/watch-validation.ts";
 export type { KeyChange, RevisionChanges, Watch, WatchBatch, WatchFilter, WatchRequest } from "./watches/watch.ts";
 
 export type { EntryPayload, LogEntry, StoredMembership } from "./log/log-entry.ts";
@@ -139,40 +117,21 @@ export type {
   LogRecord,
   MembershipRecord,
 } from "./log/log-record.ts";
-export { assertLogSubscription } from "./log/log-subscription-validation.ts";
 export type { LogBatch, LogSubscription, LogSubscriptionRequest, ReplicatedLog } from "./log/log-subscription.ts";
 
 export type { SqlCell, SqlParameter, SqlQueryRequest, SqlQueryResult, SqlStore, SqlTable } from "./sql/sql-query.ts";
-export { assertSqlDeadline, assertSqlQuery, SqlResultBudget } from "./sql/sql-validation.ts";
 
+export { membershipOf } from "./membership/membership-change.ts";
 export {
-  membershipOf,
-  requireMember,
-  requireVoter,
-  withLearner,
-  withoutNode,
-  withPromoted,
-  withVoters,
-} from "./membership/membership-change.ts";
-export {
-  assertMembership,
   findNodeRecord,
   isJoint,
   isMember,
   isVoter,
   memberIds,
   MEMBERSHIP_EMPTY,
-  membershipProblem,
   type Membership,
 } from "./membership/membership.ts";
-export {
-  assertNodeRecord,
-  compareNodeIds,
-  isNodeId,
-  type NodeId,
-  type NodeRecord,
-  type PeerId,
-} from "./membership/node-record.ts";
+export type { NodeId, NodeRecord, PeerId } from "./membership/node-record.ts";
 
 export type {
   AddLearnerOptions,
@@ -200,7 +159,7 @@ export {
 } from "./cluster/node-observation.ts";
 export type { LeaderChange, NodeActivity } from "./cluster/node-activity.ts";
 export type { BlobRepairs, StateCheck, StateDetails } from "./cluster/state-check.ts";
-export { contactOfFailure, PEER_CONTACTS, type PeerContact } from "./cluster/peer-contact.ts";
+export { PEER_CONTACTS, type PeerContact } from "./cluster/peer-contact.ts";
 export {
   REGISTERED_STATUSES,
   type NodeSoftware,
@@ -256,9 +215,9 @@ export type {
   TransportStream,
 } from "./ports/transport.ts";
 
-export { abandonedError, AspenError, assert, AssertionFailure, ERROR_CODES, isRetryable } from "@aspenjs/runtime";
-export { BatchScheduler, DeadlineTimer, limitedLogger, NumberMap, SILENT_LOGGER, TermRuns } from "@aspenjs/runtime";
-export { unreachable } from "@aspenjs/runtime";
-export type { AspenErrorOptions, CancelTimer, Clock, ErrorCode, ErrorDetails, FaultPointHook } from "@aspenjs/runtime";
-export type { LimitedLoggerOptions, LogFields, Logger, LogLevel, Random } from "@aspenjs/runtime";
+export { AspenError, AssertionFailure, ERROR_CODES, isRetryable } from "@aspenjs/runtime";
+export { SILENT_LOGGER } from "@aspenjs/runtime";
+export type { AspenErrorOptions, CancelTimer, Clock, ErrorCode, ErrorDetails } from "@aspenjs/runtime";
+export type { LogFields, Logger, LogLevel, Random } from "@aspenjs/runtime";
 export type { RepeatableSource, TermRun } from "@aspenjs/runtime";
+export * from "./deprecated.ts";

@@ -1,4 +1,5 @@
-import { assert, AssertionFailure, unreachable } from "@aspenjs/runtime";
+import { AssertionFailure } from "@aspenjs/runtime";
+import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { expect, test } from "vitest";
 import { limits } from "./limits.ts";
 import { compareLogIds, isSameLogId, LOG_ID_ZERO } from "./log/log-id.ts";

@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
 
 /** The limits of the public interface. A call that exceeds one fails with a typed error; no value is clamped. */
 export const limits = {

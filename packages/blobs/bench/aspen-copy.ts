@@ -1,5 +1,6 @@
 import type { Transport } from "@aspenjs/api";
-import { createLibp2pTransport, createSystemClock } from "@aspenjs/transport/libp2p";
+import { createSystemClock } from "@aspenjs/runtime/system";
+import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { openBlobStore } from "../src/fs/open-blob-store.ts";
 import { addFile } from "../src/fs/paths.ts";
 import { BlobExchange } from "../src/transfer/blob-exchange.ts";

@@ -3,16 +3,7 @@
  * Stores come from `./fs` and `./memory`.
  * @packageDocumentation
  */
-export { Blake3, GROUP_BYTES } from "./blake3/blake3.ts";
 export { addDirectoryStream } from "./collections/add-directory-stream.ts";
-export { assertChildName } from "./collections/collection-names.ts";
-export { DirectoryHasher } from "./collections/directory-stream.ts";
-export {
-  decodeDirectoryIndex,
-  encodeDirectoryIndex,
-  INDEX_BYTES_MAX,
-  INDEX_START,
-} from "./collections/directory-index.ts";
 export { openDirectory } from "./collections/open-directory.ts";
 export { addCollection, readCollection } from "./collections/collections.ts";
 export { blobCid, parseBlobCid, parseBlobHash } from "./hash/blob-hash.ts";
@@ -21,14 +12,7 @@ export { BlobStore } from "./store/blob-store.ts";
 export { BlobExchange } from "./transfer/blob-exchange.ts";
 export { decodeBlobTicket, encodeBlobTicket } from "./transfer/blob-ticket.ts";
 export { BLOBS_PROTOCOL } from "./transfer/wire.ts";
-export { BlobHasher } from "./tree/blob-hasher.ts";
-export { GroupRanges } from "./tree/group-ranges.ts";
-export { memoryContent } from "./tree/memory-content.ts";
-export { readSlice } from "./tree/slice-encoder.ts";
-export { SliceVerifier } from "./tree/slice-verifier.ts";
 
-export type { DirectoryIndex } from "./collections/directory-index.ts";
-export type { IndexedFile } from "./collections/indexed-file.ts";
 export type { BlobReads, DirectoryContent } from "./collections/open-directory.ts";
 export type { CollectionChild } from "./collections/collections.ts";
 export type { BlobFormat, BlobHash, BlobReference } from "./hash/blob-hash.ts";
@@ -49,10 +33,8 @@ export type { VerifyOptions } from "./store/damage-search.ts";
 export type { GarbageReport } from "./store/garbage-collection.ts";
 export type { PageRequest } from "./store/page.ts";
 export type { BlobHold } from "./store/protections.ts";
-export type { HashedContent } from "./tree/blob-hasher.ts";
-export type { BlobContent, FrameOptions } from "./tree/slice-encoder.ts";
-export type { VerifiedFrame } from "./tree/slice-verifier.ts";
 export type { BlobGate } from "./transfer/blob-server.ts";
 export type { BlobTicket } from "./transfer/blob-ticket.ts";
 export type { BlobExchangeDeps, FetchOptions } from "./transfer/exchange-options.ts";
 export type { FetchedBlob, FetchProgress, ProviderOutcome, ProviderReport } from "./transfer/fetch-report.ts";
+export * from "./deprecated.ts";

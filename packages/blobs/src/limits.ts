@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { GROUP_BYTES, HASH_BYTES, PIECE_BYTES } from "./blake3/blake3.ts";
 
 const MIB = 1_048_576;

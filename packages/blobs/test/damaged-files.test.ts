@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { AspenError } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { openBlobStore } from "../src/fs/index.ts";
 import type { BlobStore } from "../src/store/blob-store.ts";

@@ -1,5 +1,5 @@
 import type { Clock, TransportStream } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import type { Endpoint } from "@aspenjs/transport";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import { createMemoryBlobStore } from "../src/memory/create-memory-blob-store.ts";

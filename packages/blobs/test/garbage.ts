@@ -2,8 +2,8 @@
  * Additions, tags, holds, collections and receptions concurrent with garbage collections, all in random order on one
  * store. A model knows what is protected.
  */
-import { assert } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { assert } from "@aspenjs/runtime/internal";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { addCollection } from "../src/collections/collections.ts";
 import { createMemoryBlobStore } from "../src/memory/create-memory-blob-store.ts";
 import type { BlobStore } from "../src/store/blob-store.ts";

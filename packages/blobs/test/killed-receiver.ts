@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { expect } from "vitest";
 import { openBlobStore } from "../src/fs/open-blob-store.ts";

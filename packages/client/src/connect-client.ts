@@ -14,6 +14,7 @@ import { RemoteLog } from "./streams/remote-log.ts";
 import { WatchMultiplexer } from "./streams/watch-multiplexer.ts";
 import { WriteSession } from "./writes/write-session.ts";
 
+/** The ticket of a client, and the transport, clock and random numbers that it runs on. */
 export interface ConnectClientOptions {
   /** The text of a client ticket. A function gives the current one for each new connection. */
   readonly ticket: string | (() => string);
@@ -36,8 +37,11 @@ export interface ConnectClientOptions {
 
 /**
  * Resolves when a node has accepted the ticket.
- * @throws AspenError `invalid_request` or `unsupported` if the text is not a client ticket, `unauthorized` if every node
+ * @throws AspenError `invalid_request` or `unsupported` if the text is not a client ticket, `unauthorized` if every
+ * node
  * refuses it, and `timeout` or `unavailable` if no node answers or none can serve the client
+ * @example
+ * const client = await connectClient({ ticket, transport, clock: createSystemClock(), random: createSystemRandom() });
  */
 export async function connectClient(options: ConnectClientOptions): Promise<AspenClient> {
   const { driver, client } = await openClient(options);

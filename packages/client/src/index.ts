@@ -29,3 +29,4 @@ export type {
 } from "./documents/document-client.ts";
 export type { ConnectClientOptions } from "./connect-client.ts";
 export type { IssueTicketOptions } from "./calls/request-validation.ts";
+export type { RotateSecretOptions } from "./calls/request-validation.ts";

@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 
 const WATCH_REQUESTS_PER_CHUNK = 64;

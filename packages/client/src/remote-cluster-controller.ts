@@ -1,18 +1,18 @@
-import {
-  assertNodeRecord,
-  type AddLearnerOptions,
-  type CallOptions,
-  type ChangeMembershipOptions,
-  type ClusterController,
-  type ClusterState,
-  type LeaderInfo,
-  type LogId,
-  type NodeId,
-  type NodeMetrics,
-  type NodeRecord,
-  type PromoteLearnerOptions,
+import type {
+  AddLearnerOptions,
+  CallOptions,
+  ChangeMembershipOptions,
+  ClusterController,
+  ClusterState,
+  LeaderInfo,
+  LogId,
+  NodeId,
+  NodeMetrics,
+  NodeRecord,
+  PromoteLearnerOptions,
 } from "@aspenjs/api";
-import type { ClusterRequest } from "@aspenjs/protocol";
+import { assertNodeRecord } from "@aspenjs/api/internal";
+import type { ClusterRequest } from "@aspenjs/protocol/internal";
 import type { CallDriver } from "./calls/call-driver.ts";
 import { assertNodeId, assertNodeIds, assertNodeRecords } from "./calls/request-validation.ts";
 

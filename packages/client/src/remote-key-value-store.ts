@@ -1,13 +1,6 @@
 import {
   AspenError,
-  assertLeaseBinding,
-  assertLeaseId,
-  assertUserKey,
-  assertWriteCommand,
-  blobReaderOf,
   limits,
-  withValueBlob,
-  withWholeValues,
   type CallOptions,
   type GetLeaseRequest,
   type GetLeaseResult,
@@ -34,6 +27,15 @@ import {
   type WriteCommand,
   type WriteResultOf,
 } from "@aspenjs/api";
+import {
+  assertLeaseBinding,
+  assertLeaseId,
+  assertUserKey,
+  assertWriteCommand,
+  blobReaderOf,
+  withValueBlob,
+  withWholeValues,
+} from "@aspenjs/api/internal";
 import type { AnswerOf } from "@aspenjs/protocol";
 import { resultWithValueBlobs, withoutLargeValues, withValueBlobs } from "./blobs/large-values.ts";
 import { readBlob, resolveRange } from "./blobs/read-blob.ts";

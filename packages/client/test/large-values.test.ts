@@ -1,13 +1,14 @@
-import { AspenError, encodeValueBlob, type TransportStream, type ValueBlob } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
-import { Blake3, BlobHasher, GroupRanges, memoryContent, readSlice } from "@aspenjs/blobs";
+import { AspenError, type TransportStream, type ValueBlob } from "@aspenjs/api";
+import { encodeValueBlob } from "@aspenjs/api/internal";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { Blake3, BlobHasher, GroupRanges, memoryContent, readSlice } from "@aspenjs/blobs/internal";
 import {
   decodeBlobStreamRequest,
   encodeBlobStreamEvent,
   markSliceEvent,
   SLICE_EVENT_HEAD_BYTES,
   type ReadBlobStream,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { ScriptedCluster } from "./scripted-cluster.ts";
 

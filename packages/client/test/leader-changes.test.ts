@@ -1,4 +1,4 @@
-import { notLeaderError } from "@aspenjs/protocol";
+import { notLeaderError } from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
 import { AspenError } from "@aspenjs/api";
 import { firstRequests, ScriptedCluster, set } from "./scripted-cluster.ts";

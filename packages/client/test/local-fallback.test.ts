@@ -1,5 +1,5 @@
 import { AspenError, type CallOptions, type KeyValueStore, type ReadLabel, type ReadOptions } from "@aspenjs/api";
-import { notLeaderError } from "@aspenjs/protocol";
+import { notLeaderError } from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
 import { limits } from "../src/limits.ts";
 import { ScriptedCluster } from "./scripted-cluster.ts";

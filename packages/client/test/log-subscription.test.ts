@@ -1,5 +1,10 @@
 import type { LogBatch, LogIndex, LogRecord, LogSubscription, TransportStream } from "@aspenjs/api";
-import { decodeLogStreamRequest, encodeLogStreamEvent, joinFrames, type LogStreamEvent } from "@aspenjs/protocol";
+import {
+  decodeLogStreamRequest,
+  encodeLogStreamEvent,
+  joinFrames,
+  type LogStreamEvent,
+} from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
 import { ScriptedCluster } from "./scripted-cluster.ts";
 

@@ -3,7 +3,7 @@
  * effect, sessions expire, copies arrive twice and nodes refuse requests. One seed decides everything.
  */
 import { AspenError, type SetResult } from "@aspenjs/api";
-import { ratio } from "@aspenjs/api/deterministic";
+import { ratio } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import type { AspenClient } from "../src/index.ts";
 import { ScriptedCluster, set, type Fault } from "./scripted-cluster.ts";

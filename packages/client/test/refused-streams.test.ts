@@ -1,5 +1,5 @@
 import { AspenError, type TransportStream } from "@aspenjs/api";
-import { encodeLogStreamEvent, encodeWatchStreamEvent, joinFrames, removedNodeError } from "@aspenjs/protocol";
+import { encodeLogStreamEvent, encodeWatchStreamEvent, joinFrames, removedNodeError } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { ScriptedCluster, set } from "./scripted-cluster.ts";
 

@@ -9,23 +9,20 @@ import {
   type Transport,
   type TransportStream,
 } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import {
   ClusterSecret,
   decodeClientCall,
   encodeClientAnswer,
   encodeClientTicket,
-  LARGE_VALUES,
-  WITNESSED_READS,
-  notLeaderError,
   PROTOCOL_IDS,
   ticketError,
   verifyClientTicket,
   type ClientCall,
   type ClientRequest,
   type ClientTicket,
-  type TermAnswer,
 } from "@aspenjs/protocol";
+import { LARGE_VALUES, notLeaderError, WITNESSED_READS, type TermAnswer } from "@aspenjs/protocol/internal";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import { connectClient, type AspenClient, type ConnectClientOptions } from "../src/index.ts";
 import { ScriptedLog } from "./scripted-log.ts";

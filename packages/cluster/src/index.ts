@@ -4,10 +4,9 @@
  * @packageDocumentation
  */
 export { AspenNode } from "./node/aspen-node.ts";
-export { DRIFT_BOUNDS_DEFAULT, driftBoundsProblem } from "./observation/clock-estimate.ts";
 export { createAspenNode } from "./node/create-aspen-node.ts";
 export { limits } from "./limits.ts";
-export { NODE_CONFIG_DEFAULTS, resolveNodeConfig } from "./node-config.ts";
+export { NODE_CONFIG_DEFAULTS } from "./node-config.ts";
 export { PeerDirectory } from "./admission/peer-directory.ts";
 export { MemorySecretStore } from "./secrets/secret-store.ts";
 
@@ -19,3 +18,8 @@ export type { NodeConfig } from "./node-config.ts";
 export type { IdentityStore, NodeIdentity } from "@aspenjs/data-directory";
 export type { ObservationParts } from "./observation/node-observer.ts";
 export type { HeldSecrets, SecretStore } from "@aspenjs/data-directory";
+export type { DocumentFiles } from "./documents/document-files.ts";
+export type { NodeDiscovery } from "./peers/known-peers.ts";
+export type { DiskUsage } from "./space/space-budget.ts";
+export type { TraceStep } from "./replication/trace-step.ts";
+export * from "./deprecated.ts";

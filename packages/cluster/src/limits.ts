@@ -1,5 +1,5 @@
-import { assert } from "@aspenjs/api";
-import { limits as directoryLimits } from "@aspenjs/data-directory";
+import { assert } from "@aspenjs/runtime/internal";
+import { limits as directoryLimits } from "@aspenjs/data-directory/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 
 const bounds = {

@@ -1,6 +1,8 @@
 import { AspenError, limits as apiLimits, type NodeId } from "@aspenjs/api";
-import { LOG_RETENTION_DEFAULTS, type LogRetention } from "@aspenjs/data-directory";
-import { raftOptionsProblem, type RaftNodeOptions } from "@aspenjs/raft";
+import type { LogRetention } from "@aspenjs/data-directory";
+import { LOG_RETENTION_DEFAULTS } from "@aspenjs/data-directory/internal";
+import type { RaftNodeOptions } from "@aspenjs/raft";
+import { raftOptionsProblem } from "@aspenjs/raft/internal";
 import { limits } from "./limits.ts";
 import { spaceSettingsProblem } from "./space/space-budget.ts";
 
@@ -53,6 +55,7 @@ export interface NodeConfig extends LogRetention {
   readonly quotaBytes?: number | undefined;
 }
 
+/** The value of each setting that a node's configuration leaves out. */
 export const NODE_CONFIG_DEFAULTS: NodeConfig = {
   tickMs: 10,
   heartbeatMs: 100,

@@ -1,5 +1,6 @@
 import { PeerBook } from "@aspenjs/discovery";
-import { createLibp2pTransport, createSystemClock } from "@aspenjs/transport/libp2p";
+import { createSystemClock } from "@aspenjs/runtime/system";
+import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { afterEach, expect, test } from "vitest";
 import { answeringPeer } from "../src/default/discovery.ts";
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { AspenError, limits as apiLimits } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
-import { encodeDirectoryIndex } from "@aspenjs/blobs";
+import { encodeDirectoryIndex } from "@aspenjs/blobs/internal";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 import { MemoryCluster } from "./memory-cluster.ts";
 

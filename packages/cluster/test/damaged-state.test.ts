@@ -1,5 +1,5 @@
 /** One row of one node is damaged on its disk. The other two nodes have it whole, but compare no states, so it is not repaired. */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { AspenClient } from "@aspenjs/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { DiskCluster } from "./disk-cluster.ts";

@@ -1,5 +1,5 @@
-import { SeededRandom } from "@aspenjs/api/deterministic";
-import { encodeDirectoryIndex } from "@aspenjs/blobs";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { encodeDirectoryIndex } from "@aspenjs/blobs/internal";
 import type { AspenClient } from "@aspenjs/client";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { BLOB_GRACE_MS, MemoryCluster } from "./memory-cluster.ts";

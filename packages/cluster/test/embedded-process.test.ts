@@ -6,8 +6,9 @@ import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
 
 const PROGRAM = `
-  import { openDefaultNode, readOrCreateOwnSecret } from "@aspenjs/cluster/default";
-  import { createSystemRandom } from "@aspenjs/transport/libp2p";
+  import { openDefaultNode } from "@aspenjs/cluster/default";
+  import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
+  import { createSystemRandom } from "@aspenjs/runtime/system";
   const dataDirectory = process.argv[1];
   const secret = await readOrCreateOwnSecret(dataDirectory, createSystemRandom());
   const node = await openDefaultNode({ dataDirectory, secret, listen: ["/ip4/127.0.0.1/tcp/0"] });

@@ -17,11 +17,12 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openBlobStore } from "@aspenjs/blobs/fs";
-import { examine, currentVersion, type DirectoryExamination } from "@aspenjs/data-directory/fs";
+import { examineDataDirectory, type DirectoryExamination, type Finding } from "@aspenjs/data-directory/fs";
+import { currentVersion, examine } from "@aspenjs/data-directory/internal/fs";
 import { openDocument } from "@aspenjs/docs-crdt/sqlite";
-import { emptyHeader, encodeEntry, encodeHeader, loadChainHasher } from "@aspenjs/log-store";
+import { encodeHeader, loadChainHasher } from "@aspenjs/log-store";
+import { emptyHeader, encodeEntry } from "@aspenjs/log-store/internal";
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
-import { examineDataDirectory, type Finding } from "../src/default/index.ts";
 import { StoppedCluster, WRITE_COUNT } from "./stopped-cluster.ts";
 
 let cluster: StoppedCluster;

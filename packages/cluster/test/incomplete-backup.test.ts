@@ -5,7 +5,8 @@ import type { AspenClient, BackupOptions } from "@aspenjs/client";
 import { connect } from "@aspenjs/client/libp2p";
 import { ClusterSecret, readBackup, type BackupOmissions } from "@aspenjs/protocol";
 import { afterEach, expect, test } from "vitest";
-import { openDefaultNode, restoreBackup } from "../src/default/index.ts";
+import { restoreBackup } from "@aspenjs/data-directory/fs";
+import { openDefaultNode } from "../src/default/index.ts";
 import { DiskCluster } from "./disk-cluster.ts";
 
 const FILM = new Uint8Array(1_100_000).fill(1);

@@ -1,5 +1,5 @@
-import { encodeValueBlob } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { encodeValueBlob } from "@aspenjs/api/internal";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";

@@ -1,5 +1,7 @@
-import { assert, compareKeys, encodeValueBlob, limits, type KeyValueEntry } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { compareKeys, limits, type KeyValueEntry } from "@aspenjs/api";
+import { encodeValueBlob } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { bytes, withCodec, type AspenClient } from "@aspenjs/client";
 import { encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";

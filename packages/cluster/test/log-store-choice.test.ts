@@ -3,13 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectClient } from "@aspenjs/client";
 import type { LogStoreKind } from "@aspenjs/data-directory";
-import {
-  compactDataDirectory,
-  examine,
-  prepareRecovery,
-  restoreBackup,
-  undoRecovery,
-} from "@aspenjs/data-directory/fs";
+import { compactDataDirectory, prepareRecovery, restoreBackup, undoRecovery } from "@aspenjs/data-directory/fs";
+import { examine } from "@aspenjs/data-directory/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { readIdentity } from "@aspenjs/transport/libp2p";

@@ -1,5 +1,5 @@
 import type { AspenError, Clock, CommandResult, KeyValueStateMachine, LogAction } from "@aspenjs/api";
-import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol";
+import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol/internal";
 import type { UnsealedCommand } from "@aspenjs/raft";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
 import { LogClock } from "../src/replication/log-clock.ts";

@@ -1,4 +1,4 @@
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient, BackupOptions } from "@aspenjs/client";
 import { readBackup } from "@aspenjs/protocol";
 import { afterEach, expect, test } from "vitest";

@@ -1,5 +1,6 @@
-import { assert, type LogFields, type Logger, type NodeId, type NodeRecord, type NodeSoftware } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
+import type { LogFields, Logger, NodeId, NodeRecord, NodeSoftware } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { BlobStore } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { connectClient, type AspenClient } from "@aspenjs/client";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { NodeId } from "@aspenjs/api";
 import { ClusterSecret } from "@aspenjs/protocol";
-import { createSystemRandom } from "@aspenjs/transport/libp2p";
+import { createSystemRandom } from "@aspenjs/runtime/system";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 import { openDefaultNode } from "../src/default/index.ts";

@@ -5,9 +5,10 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { SILENT_LOGGER, type Logger } from "@aspenjs/api";
 import { connect } from "@aspenjs/client/libp2p";
-import { ClusterSecret } from "@aspenjs/protocol";
+import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
-import { clusterIdOf, openDefaultNode, restoreBackup, type DefaultNodeOptions } from "../src/default/index.ts";
+import { restoreBackup } from "@aspenjs/data-directory/fs";
+import { openDefaultNode, type DefaultNodeOptions } from "../src/default/index.ts";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 
 const secret = ClusterSecret.parse("cd".repeat(32));

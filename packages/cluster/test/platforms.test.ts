@@ -3,9 +3,10 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { createSystemRandom } from "@aspenjs/transport/libp2p";
+import { createSystemRandom } from "@aspenjs/runtime/system";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { openDefaultNode, readOrCreateOwnSecret } from "../src/default/index.ts";
+import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
+import { openDefaultNode } from "../src/default/index.ts";
 
 interface Connection {
   readonly name: string;

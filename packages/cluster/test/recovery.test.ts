@@ -3,7 +3,7 @@ import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { DocumentStatus } from "@aspenjs/api";
 import { afterEach, expect, test } from "vitest";
-import { prepareRecovery } from "../src/default/index.ts";
+import { prepareRecovery } from "@aspenjs/data-directory/fs";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 import { DiskCluster } from "./disk-cluster.ts";
 

@@ -1,23 +1,18 @@
 import { createSecretKey } from "node:crypto";
 import {
   AspenError,
-  assert,
   SILENT_LOGGER,
+  type LogAction,
   type LogEntry,
   type LogIndex,
   type NodeId,
   type NodeRecord,
 } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
+import { assert } from "@aspenjs/runtime/internal";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { connectClient, type AspenClient } from "@aspenjs/client";
-import {
-  decodeClientCall,
-  encodeClientAnswer,
-  encodeClientTicket,
-  encodeLogCommand,
-  PROTOCOL_IDS,
-  type LogAction,
-} from "@aspenjs/protocol";
+import { decodeClientCall, encodeClientAnswer, encodeClientTicket, PROTOCOL_IDS } from "@aspenjs/protocol";
+import { encodeLogCommand } from "@aspenjs/protocol/internal";
 import type { CommittedRead } from "@aspenjs/raft";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import { LogFeed } from "../src/streams/log/log-feed.ts";

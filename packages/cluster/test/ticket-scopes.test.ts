@@ -1,5 +1,5 @@
 /** Indirect ways from what a ticket reaches to what it does not. */
-import { encodeValueBlob } from "@aspenjs/api";
+import { encodeValueBlob } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/client";
 import { afterEach, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";

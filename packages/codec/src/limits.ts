@@ -1,4 +1,5 @@
-import { assert, limits as apiLimits } from "@aspenjs/api";
+import { limits as apiLimits } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /** Limits of rows and of the values that are stored in them. */
 export const limits = {

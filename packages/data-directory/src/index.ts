@@ -3,9 +3,8 @@
  * `@aspenjs/data-directory/fs` reads and writes the files.
  * @packageDocumentation
  */
-export { dataPaths, type DataPaths } from "./data-paths.ts";
-export { faultError } from "./fault-error.ts";
-export { limits, LOG_RETENTION_DEFAULTS, type LogRetention } from "./limits.ts";
+export { dataPaths } from "./data-paths.ts";
+export type { LogRetention } from "./limits.ts";
 export { LOG_STORE_KINDS, type LogStoreKind } from "./log-store-kind.ts";
-export { FOUNDING_LEARNED, type IdentityStore, type NodeIdentity } from "./node-identity.ts";
+export type { IdentityStore, NodeIdentity } from "./node-identity.ts";
 export type { HeldSecrets, SecretStore } from "./secret-store.ts";

@@ -1,7 +1,7 @@
 import { chmod, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { permissionFindings } from "../src/fs/examination/permission-findings.ts";
 import { readOrCreateOwnSecret, readSecretFile } from "../src/fs/index.ts";

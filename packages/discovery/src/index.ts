@@ -4,7 +4,7 @@
  * `./fs` do.
  * @packageDocumentation
  */
-export { AnnouncementBook, REFUSAL_REASONS } from "./announcements/announcement-book.ts";
+export { AnnouncementBook } from "./announcements/announcement-book.ts";
 export { decodeAnnouncement, signAnnouncement } from "./announcements/announcement.ts";
 export { ANNOUNCEMENT_PROTOCOL, GossipDiscovery } from "./announcements/gossip-discovery.ts";
 export { limits } from "./limits.ts";
@@ -22,3 +22,4 @@ export type {
 } from "./announcements/announcement-book.ts";
 export type { GossipDiscoveryOptions } from "./announcements/gossip-discovery.ts";
 export type { PeerBookContents, PeerBookOptions } from "./peer-book/peer-book.ts";
+export * from "./deprecated.ts";

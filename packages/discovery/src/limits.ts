@@ -1,4 +1,5 @@
-import { assert, limits as apiLimits } from "@aspenjs/api";
+import { limits as apiLimits } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 const SECOND_MS = 1_000;
 const MINUTE_MS = 60 * SECOND_MS;

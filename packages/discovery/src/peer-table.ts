@@ -1,4 +1,5 @@
-import { assert, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "./limits.ts";
 
 /**

@@ -1,5 +1,5 @@
 import type { PeerId } from "@aspenjs/api";
-import { createVirtualClock, type VirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { StaticDiscovery } from "./static-discovery.ts";
 import { discoveryCases } from "./testing/discovery-cases.ts";

@@ -1,5 +1,5 @@
 import type { Clock } from "@aspenjs/api";
-import { createSystemClock } from "@aspenjs/transport/libp2p";
+import { createSystemClock } from "@aspenjs/runtime/system";
 
 const FACTOR = 10;
 

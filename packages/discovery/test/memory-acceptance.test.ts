@@ -1,5 +1,5 @@
 import type { FoundPeer } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { MemoryLan } from "../src/memory/memory-lan.ts";
 import { discoveryCases } from "../src/testing/discovery-cases.ts";

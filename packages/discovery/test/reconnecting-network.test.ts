@@ -4,13 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SILENT_LOGGER, type FoundPeer, type PeerDiscovery, type PeerId, type Transport } from "@aspenjs/api";
 import { SigningKey } from "@aspenjs/protocol";
-import {
-  createLibp2pTransport,
-  createSystemClock,
-  createSystemRandom,
-  generateIdentity,
-  type Identity,
-} from "@aspenjs/transport/libp2p";
+import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { createLibp2pTransport, generateIdentity, type Identity } from "@aspenjs/transport/libp2p";
 import { afterEach, beforeEach, describe, test } from "vitest";
 import { GossipDiscovery } from "../src/announcements/gossip-discovery.ts";
 import { PeerBookFile } from "../src/fs/peer-book-file.ts";

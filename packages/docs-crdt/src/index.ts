@@ -3,9 +3,7 @@
  * `./sqlite` and `./memory`.
  * @packageDocumentation
  */
-export { coveringPrefixes } from "./document/scope.ts";
 export { SharedDocument } from "./document/shared-document.ts";
-export { visibleChanges, visibleValue } from "./document/visible-changes.ts";
 export { limits } from "./limits.ts";
 export { synchronize } from "./reconciliation/reconciliation.ts";
 export { connectToPeer } from "./sync/connect-to-peer.ts";
@@ -23,16 +21,17 @@ export type {
   GrantTerms,
   TicketOptions,
 } from "./document/shared-document.ts";
-export type { ChangesBounds, VisibleChanges } from "./document/visible-changes.ts";
 export type { EntryRefusal } from "./entries/entry-check.ts";
 export type { Entry, EntryContent } from "./entries/entry.ts";
 export type { Grant, GrantAccess } from "./grants/grant.ts";
 export type { KeyId } from "./keys/key-id.ts";
 export type { RowRange, SortedRow, SortedStore } from "./ports/sorted-store.ts";
 export type { ValueStore } from "./ports/value-store.ts";
-export type { EntryGossip, GossipVerdict } from "./ports/entry-gossip.ts";
+export type { EntryGossip } from "./ports/entry-gossip.ts";
 export type { ValueExchange, ValueFetchOptions } from "./ports/value-exchange.ts";
 export type { ReconciliationReport, SynchronizationReport } from "./reconciliation/reconciliation.ts";
 export type { PeerStatus } from "./sync/copy-queue.ts";
 export type { DocumentSyncDeps, SharingOptions } from "./sync/document-sync.ts";
 export type { DocumentTicket } from "./tickets/document-ticket.ts";
+export type { OnDemandSyncDeps } from "./sync/on-demand-sync.ts";
+export * from "./deprecated.ts";

@@ -1,4 +1,5 @@
-import { assert, limits as apiLimits } from "@aspenjs/api";
+import { limits as apiLimits } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 const KIB = 1_024;
 const MINUTE_MS = 60_000;

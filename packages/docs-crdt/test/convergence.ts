@@ -1,4 +1,4 @@
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import type { SharedDocument } from "../src/document/shared-document.ts";
 import { compareAge, type EntryHead } from "../src/entries/entry-head.ts";

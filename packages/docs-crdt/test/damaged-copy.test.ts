@@ -1,5 +1,5 @@
 import type { Logger } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { beforeEach, expect, test } from "vitest";
 import { SharedDocument } from "../src/document/shared-document.ts";

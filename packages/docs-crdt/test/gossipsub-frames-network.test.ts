@@ -1,6 +1,6 @@
 /** Bursts that gossipsub would put into one frame, between this release and peers with the settings of release 0.2.0. */
 import { randomBytes } from "node:crypto";
-import { boundGossipFrames } from "@aspenjs/codec";
+import { boundGossipFrames } from "@aspenjs/codec/internal";
 import { gossipsub, StrictNoSign } from "@libp2p/gossipsub";
 import { RPC } from "@libp2p/gossipsub/message";
 import { identify } from "@libp2p/identify";

@@ -1,4 +1,4 @@
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { beforeEach, describe, expect, test } from "vitest";

@@ -1,4 +1,5 @@
-import { createLibp2pTransport, createSystemClock, createSystemRandom } from "@aspenjs/transport/libp2p";
+import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { expect, test } from "vitest";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import { DocumentSync } from "../src/sync/document-sync.ts";

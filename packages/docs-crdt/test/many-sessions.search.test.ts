@@ -1,5 +1,5 @@
 import type { PeerEvent, ProtocolHandlers, Transport } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import { DocumentSync } from "../src/sync/document-sync.ts";

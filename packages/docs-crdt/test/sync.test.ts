@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { beforeEach, describe, expect, test } from "vitest";
 import { SharedDocument } from "../src/document/shared-document.ts";

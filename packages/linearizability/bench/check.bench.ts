@@ -4,7 +4,7 @@
  * SEED chooses the histories. A bad history is a good one in which a read returns what was true at least 1,000
  * operations earlier. Each time is that of one check, without creating the history.
  */
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { checkLinearizability } from "../src/check-linearizability.ts";
 import type { Model } from "../src/model.ts";
 import { createCounterModel, type CounterInput } from "../src/models/counter-model.ts";

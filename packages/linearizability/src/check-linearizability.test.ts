@@ -1,4 +1,4 @@
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { RealSwapRegister } from "../test/objects/real-objects.ts";
 import { recordRun } from "../test/histories/recorded-run.ts";

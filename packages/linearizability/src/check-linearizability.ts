@@ -11,6 +11,7 @@ import { OrderSearch, type SearchLimits } from "./search/order-search.ts";
 import type { UnfinishedPart, Verdict, Violation } from "./verdict.ts";
 import { findConflict, withRecordedOperations } from "./violation/find-conflict.ts";
 
+/** How much work a check may do, and which histories it refuses. */
 export interface CheckOptions extends Partial<SearchLimits> {
   /** Calls of the model for making a violation smaller. */
   readonly shrinkStepsMax?: number;
@@ -31,6 +32,8 @@ export interface CheckOptions extends Partial<SearchLimits> {
  *
  * @throws {HistoryError} for a history that cannot have been recorded from such an object
  * @throws {RangeError} for a limit that is NaN, which would never be reached
+ * @example
+ * const verdict = checkLinearizability(createRegisterModel(0), operations);
  */
 export function checkLinearizability<State, Input, Output>(
   model: Model<State, Input, Output>,

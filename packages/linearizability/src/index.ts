@@ -27,3 +27,4 @@ export type { SwapRegisterInput, SwapRegisterOutput } from "./models/swap-regist
 export type { DeadEnd, UnfinishedPart, Verdict, Violation } from "./verdict.ts";
 export { timelinePage } from "./violation/timeline-page.ts";
 export { violationText } from "./violation/violation-text.ts";
+export type { TimelinePageOptions } from "./violation/timeline-page.ts";

@@ -1,9 +1,11 @@
 /** What `Model.step` returns when the object would not have given this output in this state. */
 export const refused: unique symbol = Symbol("refused");
+/** The type of {@link refused}, for the signature of a model's step. */
 export type Refused = typeof refused;
 
 /** Stands for the output of an operation without an answer. A model accepts it in every state. */
 export const unknownOutput: unique symbol = Symbol("unknown output");
+/** The type of {@link unknownOutput}, for the signature of a model's step. */
 export type UnknownOutput = typeof unknownOutput;
 
 /** Two states are equal if their keys are equal. */

@@ -17,6 +17,7 @@ export type Verdict<Input, Output> =
       readonly steps: number;
     };
 
+/** A part of a history that remained undecided, with the limit that ended its search. */
 export interface UnfinishedPart {
   readonly partNames: readonly string[];
   readonly operationCount: number;

@@ -1,4 +1,4 @@
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { searchSeeds } from "@aspenjs/search";
 import { expect, test } from "vitest";
 import { checkLinearizability } from "../src/check-linearizability.ts";

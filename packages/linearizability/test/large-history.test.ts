@@ -1,4 +1,4 @@
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { checkLinearizability } from "../src/check-linearizability.ts";
 import { createMapModel } from "../src/models/map/map-model.ts";

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import { checkLinearizability } from "../src/check-linearizability.ts";
 import { viewsOf } from "../src/history/history-views.ts";

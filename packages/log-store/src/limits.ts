@@ -1,4 +1,5 @@
-import { assert, limits as apiLimits } from "@aspenjs/api";
+import { limits as apiLimits } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /** The bounds of this package. Larger data is never written, and larger data on the disk is corrupt. */
 export const limits = {

@@ -1,4 +1,4 @@
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import { encodeEntry } from "../src/rows/entry-codec.ts";
 import { createMemoryLogStore } from "../src/memory/index.ts";

@@ -1,5 +1,5 @@
 import type { StorageOutcome } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import { createMemoryLogStore, MemoryDisk } from "../src/memory/index.ts";
 import { assertSameLog } from "../src/testing/cases/log-assertions.ts";

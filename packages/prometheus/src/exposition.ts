@@ -1,8 +1,10 @@
 /** Metrics as text, in Prometheus' exposition format 0.0.4. */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
+/** The types of Prometheus metrics that Aspen reports. */
 export type MetricType = "counter" | "gauge" | "summary";
 
+/** One value of a metric, identified by its labels. */
 export interface MetricSample {
   /** Appended to the name of the family. Only summaries have it. */
   readonly suffix?: "_count";
@@ -18,12 +20,13 @@ export interface MetricFamily {
   readonly samples: readonly MetricSample[];
 }
 
+/** The `Content-Type` with which to serve the result of {@link expositionText}. */
 export const EXPOSITION_CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
 const METRIC_NAME = /^[a-z][a-z0-9_]*$/;
 const LABEL_NAME = /^[a-z][a-z0-9_]*$/;
 
-/** Omits families without samples. */
+/** Writes metrics in the text format that Prometheus scrapes. Families without samples are left out. */
 export function expositionText(families: readonly MetricFamily[]): string {
   return families.map(familyText).join("");
 }

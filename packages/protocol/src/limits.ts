@@ -1,4 +1,5 @@
-import { assert, limits } from "@aspenjs/api";
+import { limits } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 const KIB = 1_024;
 /** Heads and fixed fields of a message, besides its large part. */

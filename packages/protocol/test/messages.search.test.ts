@@ -6,26 +6,20 @@ import { DecodeError } from "@aspenjs/codec";
 import { searchSeeds } from "@aspenjs/search";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { decodeCommandResult, encodeCommandResult } from "../src/command-results/command-result.ts";
 import {
   decodeClientAnswer,
   decodeClientCall,
-  decodeCommandResult,
-  decodeLogCommand,
-  decodeLogStreamEvent,
-  decodeNodeRegistry,
-  decodeSecretRotation,
-  decodeWatchStreamEvent,
   encodeClientAnswer,
   encodeClientCall,
-  encodeCommandResult,
-  encodeLogCommand,
-  encodeLogStreamEvent,
-  encodeNodeRegistry,
-  encodeSecretRotation,
-  encodeWatchStreamEvent,
   type AnswerOfKind,
   type RequestKind,
 } from "../src/index.ts";
+import { decodeLogCommand, encodeLogCommand } from "../src/log-commands/log-command.ts";
+import { decodeNodeRegistry, encodeNodeRegistry } from "../src/nodes/node-registry.ts";
+import { decodeSecretRotation, encodeSecretRotation } from "../src/secrets/secret-rotation.ts";
+import { decodeLogStreamEvent, encodeLogStreamEvent } from "../src/streams/log-stream.ts";
+import { decodeWatchStreamEvent, encodeWatchStreamEvent } from "../src/streams/watch-stream.ts";
 import { damaged, toHex } from "./values/bytes.ts";
 import { commandResult, logCommand } from "./values/command-values.ts";
 import {

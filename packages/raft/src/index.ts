@@ -3,18 +3,15 @@
  * over a log store, a state machine and a transport. SPEC.md in this package says what is promised.
  * @packageDocumentation
  */
-export { assertRaftConfig, RAFT_CONFIG_DEFAULTS } from "./core/config.ts";
+export { RAFT_CONFIG_DEFAULTS } from "./core/config.ts";
 export { RaftCore } from "./core/raft-core.ts";
-export { termToWitness } from "./core/reads/witnessed-reads.ts";
 export { createRaftNode, RaftNode } from "./node/raft-node.ts";
-export { LatencyRecorder } from "./node/metrics/latency-recorder.ts";
-export { raftOptionsProblem } from "./node/raft-node-options.ts";
 export { decodeMessage, encodeMessage } from "./wire/message-codec.ts";
 
 export type { RaftConfig } from "./core/config.ts";
 export type { Effect, LogOperation, RefusalReason } from "./core/effect.ts";
 export type { MembershipTarget, Proposal, RaftEvent, Token } from "./core/event.ts";
-export type { AppendOutcome, Message, MessageKind } from "./core/message.ts";
+export type { Message } from "./core/message.ts";
 export type { LogReader } from "./core/log/raft-log.ts";
 export type { RaftStart } from "./core/raft.ts";
 export type { RoleKind } from "./core/roles/role.ts";
@@ -24,3 +21,4 @@ export type { RaftFailure, RaftListener, RaftNodeDeps, RaftNodeOptions, RaftPeer
 export type { CreateRaftNodeOutcome } from "./node/raft-node.ts";
 export type { ReadMode } from "./node/pending/read-table.ts";
 export type { UnsealedCommand } from "./node/pending/proposal-queue.ts";
+export * from "./deprecated.ts";

@@ -1,4 +1,4 @@
-import { encodeLogCommand } from "@aspenjs/protocol";
+import { encodeLogCommand } from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
 import { NodeCluster } from "./clusters/node-cluster.ts";
 

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
-import { assert, type LogEntry } from "@aspenjs/api";
+import type { LogEntry } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { describe, expect, test } from "vitest";
 import type { Effect } from "../src/core/effect.ts";
 import type { RaftEvent, RaftEventKind } from "../src/core/event.ts";

@@ -3,13 +3,9 @@
  * virtual disks. A seed decides everything that happens.
  * @packageDocumentation
  */
-export { FAULTS } from "./faults/fault-catalogue.ts";
 export { traceText } from "./observation/trace.ts";
-export { OPERATIONS } from "./operator/operator-tasks.ts";
 export { drawRunOptions } from "./options/draw-run-options.ts";
-export { FAULT_POINTS } from "./options/parse-run-options.ts";
 export { createArtifact, parseArtifact } from "./run/run-artifact.ts";
-export { sumMetrics } from "./run/run-metrics.ts";
 export { shrinkRun } from "./run/shrink-run.ts";
 export { simulateRun } from "./run/simulate-run.ts";
 export { runScenario } from "./scenario/run-scenario.ts";
@@ -18,9 +14,7 @@ export { renderTimeline } from "./timeline/timeline.ts";
 
 export type { StateDisk } from "./disk/state-disk.ts";
 export type { PlannedFault } from "./faults/fault-plan.ts";
-export type { Fault, FaultOutcome, FaultTarget, Undo } from "./faults/fault.ts";
 export type { TraceKind, TraceLine, Violation } from "./observation/trace.ts";
-export type { OperationName } from "./operator/operator-tasks.ts";
 export type { RunChoices, RunOptions } from "./options/run-options.ts";
 export type { ArtifactOptions, ReplayableRun, RunArtifact } from "./run/run-artifact.ts";
 export type { RunMetrics } from "./run/run-metrics.ts";
@@ -30,6 +24,6 @@ export type { Scenario, ScenarioOptions, ScenarioReport } from "./scenario/run-s
 
 // Former names of ScenarioCluster, FaultTarget, ShrunkRun and RunEnvironment.
 export { ScenarioCluster as Stage } from "./scenario/scenario-cluster.ts";
-export type { FaultTarget as Scene } from "./faults/fault.ts";
 export type { ShrunkRun as Shrunk } from "./run/shrink-run.ts";
 export type { RunEnvironment as RunSurroundings } from "./run/simulate-run.ts";
+export * from "./deprecated.ts";

@@ -6,9 +6,10 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { KeyValueStateMachine, LogEntry } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
-import { decodeLogCommand, encodeLogCommand, type LogAction, type SessionReference } from "@aspenjs/protocol";
+import type { KeyValueStateMachine, LogAction, LogEntry } from "@aspenjs/api";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import type { SessionReference } from "@aspenjs/protocol";
+import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol/internal";
 import { createMemoryStateMachine } from "../src/memory/index.ts";
 import { openSqliteStateMachine } from "../src/sqlite/index.ts";
 

@@ -1,7 +1,10 @@
 import { crc32 } from "node:zlib";
-import { unreachable, type EntryPayload, type LogEntry, type StorageFault } from "@aspenjs/api";
-import { DecodeError, SlabAllocator } from "@aspenjs/codec";
-import { decodeLogCommand, logCommandActionBytes, type LogCommand } from "@aspenjs/protocol";
+import type { EntryPayload, LogEntry, StorageFault } from "@aspenjs/api";
+import { unreachable } from "@aspenjs/runtime/internal";
+import { DecodeError } from "@aspenjs/codec";
+import { SlabAllocator } from "@aspenjs/codec/internal";
+import type { LogCommand } from "@aspenjs/protocol";
+import { decodeLogCommand, logCommandActionBytes } from "@aspenjs/protocol/internal";
 import { stateMachineLimits } from "./limits.ts";
 
 /**
@@ -14,6 +17,7 @@ export interface DecodedEntry {
   readonly payload: DecodedPayload;
 }
 
+/** The payload of a log entry, with its command decoded. */
 export type DecodedPayload =
   | Exclude<EntryPayload, { kind: "command" }>
   | {
@@ -29,6 +33,7 @@ export type DecodedPayload =
  */
 const values = new SlabAllocator(stateMachineLimits.valueSlabBytes);
 
+/** The decoded entries of a batch, or the fault of one that cannot be read. */
 export type DecodeEntriesOutcome =
   | { readonly kind: "decoded"; readonly entries: readonly DecodedEntry[] }
   | { readonly kind: "fault"; readonly fault: StorageFault };

@@ -3,27 +3,18 @@
  * `./sqlite` and `./memory`.
  * @packageDocumentation
  */
-export { actionDigest, decodeEntries } from "./decoded-entry.ts";
-export { applyWrite, collectScanPage, scanBounds } from "@aspenjs/kv-rules";
-export { prefixEnd } from "@aspenjs/api";
+export { decodeEntries } from "./decoded-entry.ts";
 export { canonicalChunks, readCanonicalState } from "./snapshots/canonical-state.ts";
-export { changeHistoryProblem, ChangeHistory, keptChanges } from "./history/change-history.ts";
-export { decodeChanges } from "./history/change-row.ts";
-export { decodeSession, encodeSession } from "./sessions/session-row.ts";
-export {
-  decodeSnapshotMeta,
-  encodeSnapshotMeta,
-  isSameSnapshot,
-  snapshotOrderProblem,
-} from "./snapshots/snapshot-meta.ts";
-export { ReplicaState, ReplicaState as ReplicatedState, SAVED_STATE_EMPTY } from "./replica-state.ts";
+export { ChangeHistory } from "./history/change-history.ts";
+export { isSameSnapshot } from "./snapshots/snapshot-meta.ts";
+export { ReplicaState, SAVED_STATE_EMPTY } from "./replica-state.ts";
 export { SessionTable } from "./sessions/session-table.ts";
 export { stateMachineLimits } from "./limits.ts";
 
 export type { CanonicalState } from "./snapshots/canonical-state.ts";
 export type { DecodedEntry, DecodedPayload, DecodeEntriesOutcome } from "./decoded-entry.ts";
-export type { KeyBounds, KeyValueTable } from "@aspenjs/kv-rules";
 export type { SavedSession, SessionResult } from "./sessions/session-row.ts";
 export type { SavedState } from "./replica-state.ts";
 export type { SavedChanges } from "./history/change-row.ts";
 export type { HistoryLimits, SessionLimits, StateLimits } from "./limits.ts";
+export * from "./deprecated.ts";

@@ -1,5 +1,7 @@
-import { assert, limits } from "@aspenjs/api";
-import { COMMAND_RESULT_BYTES_MAX, LOG_COMMAND_BYTES_MAX, protocolLimits } from "@aspenjs/protocol";
+import { limits } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { protocolLimits } from "@aspenjs/protocol";
+import { COMMAND_RESULT_BYTES_MAX, LOG_COMMAND_BYTES_MAX } from "@aspenjs/protocol/internal";
 
 const HISTORY_PREVIOUS_BYTES_MAX = 1_048_576;
 /** A transaction changes the most keys: those that it names, and those in its ranges. */
@@ -112,7 +114,7 @@ export interface SessionLimits {
   readonly sessionTableBytesMax: number;
 }
 
-/** The bounds of the history. */
+/** How many changes the history keeps for watches, and for how long. */
 export interface HistoryLimits {
   readonly historyRevisionsMax: number;
   readonly historyBytesMax: number;

@@ -10,7 +10,6 @@
  */
 import { Buffer } from "node:buffer";
 import {
-  assert,
   LOG_ID_ZERO,
   MEMBERSHIP_EMPTY,
   type CommandResult,
@@ -20,6 +19,7 @@ import {
   type StoredMembership,
   type WriteCommand,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import {
   applyLeaseAction,
   applyWrite,
@@ -49,6 +49,7 @@ export interface SavedState {
   readonly changes: readonly SavedChanges[];
 }
 
+/** What a backend starts from before it has applied any entry. */
 export const SAVED_STATE_EMPTY: SavedState = {
   lastApplied: LOG_ID_ZERO,
   membership: { logId: LOG_ID_ZERO, membership: MEMBERSHIP_EMPTY },

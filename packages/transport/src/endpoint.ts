@@ -5,7 +5,6 @@
 import {
   AspenError,
   SILENT_LOGGER,
-  assert,
   type Clock,
   type Logger,
   type PeerAddress,
@@ -19,6 +18,7 @@ import {
   type Transport,
   type TransportStream,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { PeerDialer } from "./dialing/peer-dialer.ts";
 import { PeerSupervisor } from "./dialing/peer-supervisor.ts";
 import { INSTANCE_BYTES } from "./frames/hello.ts";
@@ -31,6 +31,7 @@ import { PeerSessions } from "./sessions/peer-sessions.ts";
 import type { SessionLoad } from "./sessions/session-traffic.ts";
 import { notConnected } from "./transport-error.ts";
 
+/** Who may connect to an endpoint, and the clock and limits that it runs with. */
 export interface EndpointOptions {
   readonly gate: PeerGate;
   readonly clock: Clock;
@@ -41,6 +42,7 @@ export interface EndpointOptions {
   readonly relays?: readonly PeerAddress[] | undefined;
 }
 
+/** Implements `Transport` over any {@link SessionBackend}, which only has to make links between peers. */
 export class Endpoint implements Transport {
   readonly localPeerId: PeerId;
   readonly #backend: SessionBackend;

@@ -5,10 +5,11 @@
  */
 export { Endpoint } from "./endpoint.ts";
 export { limits } from "./limits.ts";
-export { RELAYED_PROTOCOL, RELAY_PROTOCOL, Relay } from "./relay.ts";
+export { Relay } from "./relay.ts";
 
 export type { EndpointOptions } from "./endpoint.ts";
 export type { LinkReceiver, SessionLink } from "./session-backend.ts";
 export type { SessionBackend } from "./session-backend.ts";
 export type { SessionLoad } from "./sessions/session-traffic.ts";
 export type { TransportLimits } from "./limits.ts";
+export * from "./deprecated.ts";

@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /**
  * Every limit of this package. Beyond a limit a local caller gets `resource_exhausted`, or `overloaded` from `send`. A
@@ -92,6 +92,7 @@ export interface TransportLimits {
 const KIB = 1_024;
 const MIB = 1_024 * KIB;
 
+/** The default sizes, counts and timeouts of an endpoint. Its option `limits` overrides them. */
 export const limits: TransportLimits = {
   frameBytesMax: MIB + 64,
   handshakeFrameBytesMax: 4 * KIB,

@@ -1,4 +1,4 @@
-import { sleep } from "@aspenjs/runtime";
+import { sleep } from "@aspenjs/runtime/internal";
 import { beforeEach, describe, expect, test } from "vitest";
 import { AspenError, type PeerGate, type TransportStream } from "@aspenjs/api";
 import type { Endpoint } from "./endpoint.ts";

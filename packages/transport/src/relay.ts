@@ -18,6 +18,7 @@ export function relayHeader(target: PeerId): Uint8Array {
   return new TextEncoder().encode(target);
 }
 
+/** Forwards bytes between two peers that cannot reach each other. It cannot read them. */
 export class Relay {
   readonly #transport: Pick<Transport, "connectedPeers" | "openStream">;
   readonly #limits: TransportLimits;

@@ -33,6 +33,7 @@ export interface SessionLink {
   close(): void;
 }
 
+/** What a backend calls when bytes arrive on a link, when the link has room again, and when it ends. */
 export interface LinkReceiver {
   /** @param isLasting the link never changes the bytes, which saves a copy. By default they are valid during the call only */
   onData(bytes: Uint8Array, isLasting?: boolean): void;

@@ -1,4 +1,5 @@
-import { AspenError, assert, type Clock, type PeerId, type ProtocolHandlers } from "@aspenjs/api";
+import { AspenError, type Clock, type PeerId, type ProtocolHandlers } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { createSeededRandom } from "../src/testing/index.ts";
 import { Endpoint } from "../src/endpoint.ts";
 import type { LinkReceiver, SessionBackend, SessionLink } from "../src/session-backend.ts";

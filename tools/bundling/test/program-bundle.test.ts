@@ -8,10 +8,12 @@ import { bundleProblems } from "../bundle-problems.ts";
 import { SCRIPTS } from "../program-bundle.ts";
 
 test("the programs have every script that a package starts by its path", () => {
-  const scripts = readWorkspace().flatMap(({ folder, directory }) => {
+  const scripts = readWorkspace().flatMap(({ folder, directory, manifest }) => {
     const configuration = join(directory, "tsup.config.ts");
     const text = existsSync(configuration) ? readFileSync(configuration, "utf8") : "";
-    return [...text.matchAll(/"(src\/[^"]+(?<!\/index)\.ts)"/g)].map(([, path]) => `${folder}/${path}`);
+    const built = [...text.matchAll(/"(src\/[^"]+\.ts)"/g)].map(([, path]) => path);
+    const exported = JSON.stringify(manifest.exports);
+    return built.filter((path) => !exported.includes(`"./${path}"`)).map((path) => `${folder}/${path}`);
   });
   expect(SCRIPTS.toSorted()).toEqual(scripts.toSorted());
 });

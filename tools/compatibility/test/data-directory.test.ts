@@ -5,13 +5,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { KeyValueEntry } from "@aspenjs/api";
 import { connectClient } from "@aspenjs/client";
-import {
-  compactDataDirectory,
-  examineDataDirectory,
-  openDefaultNode,
-  readOrCreateSecretFile,
-} from "@aspenjs/cluster/default";
-import { createLibp2pTransport, createSystemClock, createSystemRandom } from "@aspenjs/transport/libp2p";
+import { compactDataDirectory, openDefaultNode, readOrCreateSecretFile } from "@aspenjs/cluster/default";
+import { examineDataDirectory } from "@aspenjs/data-directory/fs";
+import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { afterEach, beforeEach, expect, test } from "vitest";
 
 const archiveOf = (release: string): string =>

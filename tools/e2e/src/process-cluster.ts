@@ -3,9 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { KeyValueEntry, LogIndex, NodeId } from "@aspenjs/api";
 import { connectClient, type AspenClient } from "@aspenjs/client";
-import { clusterIdOf, readOrCreateSecretFile } from "@aspenjs/cluster/default";
-import { encodeClientTicket, type ClusterSecret } from "@aspenjs/protocol";
-import { createLibp2pTransport, createSystemClock, createSystemRandom } from "@aspenjs/transport/libp2p";
+import { readOrCreateSecretFile } from "@aspenjs/cluster/default";
+import { clusterIdOf, encodeClientTicket, type ClusterSecret } from "@aspenjs/protocol";
+import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { NodeProcess } from "./node-process.ts";
 
 export { NodeProcess } from "./node-process.ts";

@@ -1,5 +1,6 @@
 import { createServer, connect, type AddressInfo, type Server, type Socket } from "node:net";
-import { assert, type NodeId, type Random } from "@aspenjs/api";
+import type { NodeId, Random } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 export interface LinkQuality {
   /** One way. */

@@ -10,7 +10,7 @@ import {
   encodeJoinTicket,
   PROTOCOL_IDS,
 } from "@aspenjs/protocol";
-import { createSystemRandom } from "@aspenjs/transport/libp2p";
+import { createSystemRandom } from "@aspenjs/runtime/system";
 import { eventually } from "../src/bounded-wait.ts";
 import { CountingWriter, readCounter } from "../src/counting-writer.ts";
 import { HostilePeer } from "./hostile/hostile-peer.ts";

@@ -3,7 +3,7 @@ import { mkdtemp, readdir, rm, stat, truncate } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { searchSeed } from "@aspenjs/search";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { timeUntil } from "../src/bounded-wait.ts";

@@ -1,7 +1,7 @@
 /** Values that do not fit in the log, on real nodes with real disks. */
 import { open, readdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import { searchMs } from "@aspenjs/search";
 import { afterEach, expect, test } from "vitest";

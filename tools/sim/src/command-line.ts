@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
-import { drawRunOptions, FAULT_POINTS, FAULTS, type RunChoices } from "@aspenjs/simulation";
+import { drawRunOptions, type RunChoices } from "@aspenjs/simulation";
+import { FAULT_POINTS, FAULTS } from "@aspenjs/simulation/internal";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { CANARIES } from "./canaries.ts";
 import { canaryTable, searchCanaries } from "./canary-search.ts";

@@ -1,4 +1,5 @@
-import { drawRunOptions, sumMetrics, type RunChoices, type RunMetrics } from "@aspenjs/simulation";
+import { drawRunOptions, type RunChoices, type RunMetrics } from "@aspenjs/simulation";
+import { sumMetrics } from "@aspenjs/simulation/internal";
 import { reportDifference } from "./difference-report.ts";
 import { reportFailure } from "./failure-report.ts";
 import type { StateKind } from "./state-directory.ts";

@@ -1,4 +1,5 @@
-import { FAULTS, OPERATIONS, sumMetrics, type RunMetrics } from "@aspenjs/simulation";
+import type { RunMetrics } from "@aspenjs/simulation";
+import { FAULTS, OPERATIONS, sumMetrics } from "@aspenjs/simulation/internal";
 import { searchSeeds } from "@aspenjs/search";
 import { expect, onTestFinished, test } from "vitest";
 import type { SeedRequest, SeedResult } from "../src/worker-message.ts";

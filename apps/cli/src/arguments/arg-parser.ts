@@ -1,4 +1,4 @@
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import { InvalidArgumentError } from "commander";
 
 /** Makes a parser for commander, which prefixes the message of a `UsageError` with the option or argument. */

@@ -1,5 +1,5 @@
 import { limits, type LeaseId } from "@aspenjs/api";
-import { parseDuration, UsageError } from "@aspenjs/operator";
+import { parseDuration, UsageError } from "@aspenjs/operator/internal";
 
 const TTL_DAYS_MAX = Math.floor(limits.leaseTtlMsMax / 86_400_000);
 

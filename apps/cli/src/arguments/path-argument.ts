@@ -1,4 +1,4 @@
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 
 /**
  * An empty path would stand for the working directory. It is more likely an unset variable in a script.

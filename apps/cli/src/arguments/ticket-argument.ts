@@ -1,4 +1,4 @@
-import { takeTicket, type TicketEnvironment } from "@aspenjs/operator/fs";
+import { takeTicket, type TicketEnvironment } from "@aspenjs/operator/internal/fs";
 import type { Host } from "../terminal/host.ts";
 
 /** For the help of each argument that takes a ticket. */

@@ -1,6 +1,6 @@
 import type { CallOptions } from "@aspenjs/api";
-import type { OutputFile } from "@aspenjs/api/output";
-import { formatBytes, formatCount, printable } from "@aspenjs/operator";
+import type { OutputFile } from "@aspenjs/runtime/internal/output";
+import { formatBytes, formatCount, printable } from "@aspenjs/operator/internal";
 import { EXIT_CODES, type ExitCode } from "../exit-code.ts";
 import type { Invocation } from "../invocation/invocation.ts";
 import type { Report } from "../output/report.ts";
@@ -72,7 +72,7 @@ async function run(invocation: Invocation, download: Download, signal: AbortSign
   const { hash, byteLength } = source;
   let reader = new PieceReader(source.pieces);
   try {
-    const { findOutputTarget } = await import("@aspenjs/api/output");
+    const { findOutputTarget } = await import("@aspenjs/runtime/internal/output");
     const { kind } = await findOutputTarget(path);
     // A small value is not worth resuming, and a pipe or a device cannot be resumed.
     if (hash === undefined || kind === "stream" || kind === "descriptor") {
@@ -105,7 +105,7 @@ export async function readDirectoryIndex(
   reader: PieceReader,
   byteLength: number,
 ): Promise<StagedContentOptions["directory"]> {
-  const { decodeDirectoryIndex, INDEX_BYTES_MAX, INDEX_START } = await import("@aspenjs/blobs");
+  const { decodeDirectoryIndex, INDEX_BYTES_MAX, INDEX_START } = await import("@aspenjs/blobs/internal");
   const start = await reader.takeAll(INDEX_START.byteLength);
   const parts = [start];
   let lineBytes = start.byteLength;

@@ -1,6 +1,6 @@
 /** The bytes of the value that an entry has, which may be of a change or an earlier revision. */
 import { AspenError, limits as apiLimits, type CallOptions } from "@aspenjs/api";
-import type { CheckedEntry } from "@aspenjs/operator";
+import type { CheckedEntry } from "@aspenjs/operator/internal";
 import type { Invocation } from "../invocation/invocation.ts";
 import type { Report } from "../output/report.ts";
 import type { ClusterClient } from "../terminal/host.ts";

@@ -2,9 +2,10 @@ import { statSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { sep } from "node:path";
 import { AspenError, type RepeatableSource } from "@aspenjs/api";
-import { fileSource, isMissingFile, listFiles, type OmittedFile } from "@aspenjs/api/fs";
-import type { IndexedFile } from "@aspenjs/blobs";
-import { UsageError } from "@aspenjs/operator";
+import { fileSource, listFiles, type OmittedFile } from "@aspenjs/runtime/fs";
+import { isMissingFile } from "@aspenjs/runtime/internal/fs";
+import type { IndexedFile } from "@aspenjs/blobs/internal";
+import { UsageError } from "@aspenjs/operator/internal";
 import type { Host } from "../terminal/host.ts";
 import { systemPath } from "./system-path.ts";
 
@@ -71,7 +72,7 @@ async function openSource(
 }
 
 async function openDirectory(name: string, root: string): Promise<LocalSource> {
-  const { assertChildName, encodeDirectoryIndex, limits } = await import("@aspenjs/blobs");
+  const { assertChildName, encodeDirectoryIndex, limits } = await import("@aspenjs/blobs/internal");
   const { names, omitted } = await listFiles(root, assertChildName);
   const files = names.map((childName): DirectoryFile => {
     const path = `${root}${sep}${childName}`;

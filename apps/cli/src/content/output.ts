@@ -1,8 +1,8 @@
 /** Every command writes to a path that the user has named through this file. */
 import { fstatSync } from "node:fs";
 import { AspenError } from "@aspenjs/api";
-import { systemErrorCode } from "@aspenjs/api/fs";
-import type { OutputFile, OutputFileOptions, OutputTarget } from "@aspenjs/api/output";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import type { OutputFile, OutputFileOptions, OutputTarget } from "@aspenjs/runtime/internal/output";
 import { errorCodeOf } from "../exit-code.ts";
 import type { Invocation } from "../invocation/invocation.ts";
 import { systemPath } from "./system-path.ts";
@@ -24,7 +24,7 @@ export async function writeOutput<Result>(
   const { workingDirectory, terminal } = invocation.host;
   const path = systemPath(workingDirectory, file);
   // Loaded when needed: most commands write no file.
-  const { findOutputTarget, writeOutputFile } = await import("@aspenjs/api/output");
+  const { findOutputTarget, writeOutputFile } = await import("@aspenjs/runtime/internal/output");
   const target = await findOutputTarget(path);
   invocation.reserve({ output: leadsTo(target, STANDARD_OUTPUT), errors: leadsTo(target, STANDARD_ERROR) });
   if (target.kind === "descriptor" && target.descriptor === STANDARD_OUTPUT) {

@@ -1,6 +1,6 @@
 import { AspenError, type GetStreamRequest, type ReadLabel, type TransferOptions } from "@aspenjs/api";
 import type { BlobClient } from "@aspenjs/client";
-import type { CheckedStore } from "@aspenjs/operator";
+import type { CheckedStore } from "@aspenjs/operator/internal";
 
 /** A value or blob that is read from the cluster. */
 export interface RemoteSource {

@@ -10,9 +10,9 @@ import { createReadStream } from "node:fs";
 import { open, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/api/fs";
-import { stageOutputDirectory, stageOutputFile, type StagedOutput } from "@aspenjs/api/output";
-import { Blake3, BlobHasher, DirectoryHasher, type DirectoryIndex } from "@aspenjs/blobs";
+import { isMissingFile } from "@aspenjs/runtime/internal/fs";
+import { stageOutputDirectory, stageOutputFile, type StagedOutput } from "@aspenjs/runtime/internal/output";
+import { Blake3, BlobHasher, DirectoryHasher, type DirectoryIndex } from "@aspenjs/blobs/internal";
 import type { PieceReader } from "./piece-reader.ts";
 
 export interface StagedContentOptions {

@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { Command } from "commander";
 import { EXIT_CODES, type ExitCode } from "../exit-code.ts";
 import type { Host } from "../terminal/host.ts";

@@ -1,4 +1,4 @@
-import { formatDuration, parseDuration, parseEndpoint, UsageError } from "@aspenjs/operator";
+import { formatDuration, parseDuration, parseEndpoint, UsageError } from "@aspenjs/operator/internal";
 import { Option, type Command } from "commander";
 import { argParser } from "../arguments/arg-parser.ts";
 import { parsePath } from "../arguments/path-argument.ts";

@@ -1,5 +1,5 @@
-import { printableLines, UsageError } from "@aspenjs/operator";
-import { findTicket, type FoundTicket, type TicketEnvironment } from "@aspenjs/operator/fs";
+import { printableLines, UsageError } from "@aspenjs/operator/internal";
+import { findTicket, type FoundTicket, type TicketEnvironment } from "@aspenjs/operator/internal/fs";
 import { ticketEnvironment } from "../arguments/ticket-argument.ts";
 import { printReport, type Report } from "../output/report.ts";
 import type { Host, OutputStream, ClusterClient } from "../terminal/host.ts";

@@ -1,6 +1,7 @@
 /** Entries, leases and read labels in the formats that several commands print. */
-import { encodeValueBlob, type LeaseStatus, type ReadLabel } from "@aspenjs/api";
-import { entryValueFields, printable, printableEntryValue, type CheckedEntry } from "@aspenjs/operator";
+import type { LeaseStatus, ReadLabel } from "@aspenjs/api";
+import { encodeValueBlob } from "@aspenjs/api/internal";
+import { entryValueFields, printable, printableEntryValue, type CheckedEntry } from "@aspenjs/operator/internal";
 import type { JsonValue, TableView } from "./report.ts";
 import { itemTable, right } from "./table.ts";
 

@@ -1,6 +1,6 @@
 import { styleText } from "node:util";
-import { unreachable } from "@aspenjs/api";
-import { printableTable, safeJson } from "@aspenjs/operator";
+import { unreachable } from "@aspenjs/runtime/internal";
+import { printableTable, safeJson } from "@aspenjs/operator/internal";
 import type { Host, OutputStream } from "../terminal/host.ts";
 
 export const OUTPUT_FORMATS = ["table", "json", "jsonl", "raw"] as const;

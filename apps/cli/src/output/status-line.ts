@@ -1,4 +1,4 @@
-import { formatDuration } from "@aspenjs/operator";
+import { formatDuration } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 import type { Host } from "../terminal/host.ts";
 

@@ -1,4 +1,4 @@
-import { cutToWidth, padToWidth, textWidth } from "@aspenjs/operator";
+import { cutToWidth, padToWidth, textWidth } from "@aspenjs/operator/internal";
 import { PLAIN_STYLE, type Style } from "./report.ts";
 
 export interface Column {

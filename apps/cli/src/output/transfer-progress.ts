@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, formatDuration, ratePerSecond } from "@aspenjs/operator";
+import { formatBytes, formatCount, formatDuration, ratePerSecond } from "@aspenjs/operator/internal";
 import type { Host } from "../terminal/host.ts";
 import { StatusLine } from "./status-line.ts";
 

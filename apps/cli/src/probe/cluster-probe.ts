@@ -9,7 +9,7 @@ import {
   type MemberStatus,
   type Probe,
   type Unreachable,
-} from "@aspenjs/operator";
+} from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 import type { ConnectOptions, Host } from "../terminal/host.ts";
 import { probeEndpoint, probeMember } from "./node-probe.ts";

@@ -1,5 +1,5 @@
 import { AspenError, type CallOptions, type DocumentStatus, type NodeId, type NodeObservation } from "@aspenjs/api";
-import { unreachableAfter, type Probe, type StuckDocument, type Unreachable } from "@aspenjs/operator";
+import { unreachableAfter, type Probe, type StuckDocument, type Unreachable } from "@aspenjs/operator/internal";
 import type { Host, ClusterClient } from "../terminal/host.ts";
 
 export interface ProbeOptions {

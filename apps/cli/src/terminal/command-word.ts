@@ -1,4 +1,4 @@
-import { shellWord } from "@aspenjs/operator";
+import { shellWord } from "@aspenjs/operator/internal";
 
 /**
  * Quotes a word of a printed command for the shells of this system. On Windows, PowerShell, cmd.exe and Git Bash all read

@@ -1,5 +1,5 @@
 import type { AspenClient } from "@aspenjs/client";
-import type { CheckedStore } from "@aspenjs/operator";
+import type { CheckedStore } from "@aspenjs/operator/internal";
 
 export interface OutputStream {
   readonly isTty: boolean;

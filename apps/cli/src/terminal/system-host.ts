@@ -1,9 +1,9 @@
 /** The host that `aspen` runs on: this process, its terminal and the network. */
 import { fchmodSync, fstatSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-import { PRIVATE_FILE_MODE, systemErrorCode, workingDirectoryProblem } from "@aspenjs/api/fs";
+import { PRIVATE_FILE_MODE, systemErrorCode, workingDirectoryProblem } from "@aspenjs/runtime/internal/fs";
 import type { AspenClient } from "@aspenjs/client";
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import { EXIT_CODES } from "../exit-code.ts";
 import { limits } from "../limits.ts";
 import { StreamWriter } from "./stream-writer.ts";

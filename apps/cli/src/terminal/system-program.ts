@@ -2,8 +2,8 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { mkdtemp, open, rm, writeFile } from "node:fs/promises";
 import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
-import { systemErrorCode } from "@aspenjs/api/fs";
-import { UsageError } from "@aspenjs/operator";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { UsageError } from "@aspenjs/operator/internal";
 import type { ProgramCall } from "./host.ts";
 
 const SIGNAL_EXIT_CODE = 128;

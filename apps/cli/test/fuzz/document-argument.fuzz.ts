@@ -1,7 +1,7 @@
-import { documentNameProblem } from "@aspenjs/api";
+import { documentNameProblem } from "@aspenjs/api/internal";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import { parseDocument, type DocumentArgument } from "../../src/commands/doc/document-argument.ts";
 
 export const target = defineTarget<DocumentArgument>({

@@ -1,7 +1,7 @@
 import { compareKeys, limits, type KeyRange } from "@aspenjs/api";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import { keyRangeOf } from "../../src/commands/kv/kv-arguments.ts";
 
 const HIGHEST_KEY = "\u{10FFFF}".repeat(limits.keyBytesMax / 4);

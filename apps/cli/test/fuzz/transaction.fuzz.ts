@@ -1,6 +1,4 @@
 import {
-  assertWriteCommand,
-  changesKeyTwice,
   COMPARE_OPERATORS,
   limits as apiLimits,
   NUMBER_TARGETS,
@@ -8,9 +6,10 @@ import {
   type TransactionCommand,
   type TransactionOperation,
 } from "@aspenjs/api";
+import { assertWriteCommand, changesKeyTwice } from "@aspenjs/api/internal";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import fc from "fast-check";
 import { limits } from "../../src/limits.ts";
 import { TransactionReader } from "../../src/commands/kv/transaction/transaction-reader.ts";

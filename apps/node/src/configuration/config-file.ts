@@ -1,4 +1,4 @@
-import { decodeTextFile, readAtMost, systemErrorCode } from "@aspenjs/runtime/fs";
+import { decodeTextFile, readAtMost, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { limits } from "../limits.ts";
 import { SECTIONS, type Setting } from "../settings/setting.ts";
 import { keyOf, nameOfKey, PUBLIC_SETTING_NAMES, variableOf } from "../settings/setting-name.ts";

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { systemErrorCode } from "@aspenjs/api/fs";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { knownFailureOf } from "./known-failures.ts";
 
 const CAUSES_SHOWN_MAX = 5;

@@ -8,8 +8,8 @@
  * NL3  A line is written completely or not at all, unless the process ends in the middle of it.
  * NL4  Text of peers and users cannot command the terminal that shows it. Lines of JSON still parse to the same values.
  */
-import { systemErrorCode } from "@aspenjs/api/fs";
-import { printableLines } from "@aspenjs/operator";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { printableLines } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 
 export interface LogOutputOptions {

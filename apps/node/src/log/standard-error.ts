@@ -1,6 +1,6 @@
 import { constants, fstatSync, openSync, writeSync } from "node:fs";
 import { inspect } from "node:util";
-import { systemErrorCode } from "@aspenjs/api/fs";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { limits } from "../limits.ts";
 import { LogOutput } from "./log-output.ts";
 import { lostLinesText } from "./logger.ts";

@@ -2,7 +2,7 @@
 import { lstat, rm, writeFile } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type KeyValueStore, type Logger, type NodeMetrics } from "@aspenjs/api";
-import { ifPresent, systemErrorCode } from "@aspenjs/runtime/fs";
+import { ifPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { limits } from "../limits.ts";
 
 export interface WatchedNode {

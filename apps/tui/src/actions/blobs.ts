@@ -1,6 +1,6 @@
 /** Names blobs, and removes what nothing names. */
 import { AspenError } from "@aspenjs/api";
-import { formatBytes, formatCount, UsageError } from "@aspenjs/operator";
+import { formatBytes, formatCount, UsageError } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 import type { Dialog } from "../state/dialog.ts";
 

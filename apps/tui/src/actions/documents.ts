@@ -1,6 +1,6 @@
 /** Creates, shares and removes documents, and controls imports of keys. */
 import { DOCUMENT_ACCESSES, type DocumentStatus } from "@aspenjs/api";
-import { parseDuration, printable, UsageError } from "@aspenjs/operator";
+import { parseDuration, printable, UsageError } from "@aspenjs/operator/internal";
 import type { Dialog } from "../state/dialog.ts";
 import { codeLines } from "../view/qr-code.ts";
 

@@ -1,4 +1,4 @@
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import { expect, test } from "vitest";
 import { fileText } from "./export-result.ts";
 

@@ -1,6 +1,6 @@
 /** Writes the result of a query to a file. */
 import type { SqlCell, SqlTable } from "@aspenjs/api";
-import { formatCount, UsageError } from "@aspenjs/operator";
+import { formatCount, UsageError } from "@aspenjs/operator/internal";
 import type { Dialog } from "../state/dialog.ts";
 
 const FORMULA_NOTE = ["Text that a spreadsheet would run as a formula gets a ' before it.", "JSON keeps it as it is."];

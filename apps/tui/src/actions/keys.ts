@@ -17,7 +17,7 @@ import {
   parseDuration,
   UsageError,
   type CheckedEntry,
-} from "@aspenjs/operator";
+} from "@aspenjs/operator/internal";
 import type { Resources, ClusterClient } from "../cluster/resources.ts";
 import { limits } from "../limits.ts";
 import type { ActionContext, Dialog } from "../state/dialog.ts";

@@ -1,6 +1,6 @@
 /** Ends, renews and grants leases. */
 import type { LeaseId } from "@aspenjs/api";
-import { formatCount, formatDuration, parseDuration } from "@aspenjs/operator";
+import { formatCount, formatDuration, parseDuration } from "@aspenjs/operator/internal";
 import type { Dialog } from "../state/dialog.ts";
 
 export function revokeLeaseDialog(leaseId: LeaseId): Dialog {

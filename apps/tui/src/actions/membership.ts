@@ -9,9 +9,9 @@ import {
   UsageError,
   type Member,
   type MemberStatus,
-} from "@aspenjs/operator";
-import { readNodeFile, recordOf } from "@aspenjs/operator/fs";
-import { sleep } from "@aspenjs/runtime";
+} from "@aspenjs/operator/internal";
+import { readNodeFile, recordOf } from "@aspenjs/operator/internal/fs";
+import { sleep } from "@aspenjs/runtime/internal";
 import type { Host, Resources } from "../cluster/resources.ts";
 import { limits } from "../limits.ts";
 import { statusesOf, withState, type ClusterView } from "../state/cluster-view.ts";

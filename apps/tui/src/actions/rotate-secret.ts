@@ -3,7 +3,7 @@
  * retired. In between, the holders of tickets get new ones.
  */
 import { AspenError } from "@aspenjs/api";
-import { sleep } from "@aspenjs/runtime";
+import { sleep } from "@aspenjs/runtime/internal";
 import type { ActionContext, Dialog } from "../state/dialog.ts";
 import { ticketCodeLines } from "../view/qr-code.ts";
 

@@ -1,5 +1,5 @@
 /** Issues and revokes tickets. */
-import { parseDuration, UsageError } from "@aspenjs/operator";
+import { parseDuration, UsageError } from "@aspenjs/operator/internal";
 import { TICKET_ACCESSES, type TicketAccess } from "@aspenjs/protocol";
 import type { Dialog } from "../state/dialog.ts";
 import { ticketCodeLines } from "../view/qr-code.ts";

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryDashboard, nodeRecord } from "../../test/memory-dashboard.ts";

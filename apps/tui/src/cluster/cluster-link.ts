@@ -5,9 +5,9 @@
  * UC2  A ticket that is refused is read again: `aspen up` writes a new one when the cluster secret was replaced.
  */
 import { AspenError, type Clock, type NodeId } from "@aspenjs/api";
-import { membersOf, UsageError, type Member } from "@aspenjs/operator";
-import type { FoundTicket } from "@aspenjs/operator/fs";
-import { sleep } from "@aspenjs/runtime";
+import { membersOf, UsageError, type Member } from "@aspenjs/operator/internal";
+import type { FoundTicket } from "@aspenjs/operator/internal/fs";
+import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { withAnswer, withFailure, withState, type ClusterView } from "../state/cluster-view.ts";
 import { NodePoller, type NodeConnectOptions, type NodePollerDeps } from "./node-poller.ts";

@@ -1,5 +1,5 @@
 import { compareKeys, type KeyValueStore, type ScanRequest } from "@aspenjs/api";
-import { createMemoryKeyValueStore } from "@aspenjs/api/memory";
+import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parentOf, readLevel } from "./key-level.ts";

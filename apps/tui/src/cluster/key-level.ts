@@ -3,7 +3,7 @@
  * holds: the scan jumps after it.
  */
 import type { CallOptions, ReadLabel, Revision } from "@aspenjs/api";
-import type { CheckedEntry, CheckedStore } from "@aspenjs/operator";
+import type { CheckedEntry, CheckedStore } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 import type { ListPage } from "../state/paged-list.ts";
 

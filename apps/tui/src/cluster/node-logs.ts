@@ -1,8 +1,8 @@
 /** Reads the log files that `aspen up` keeps of its nodes. */
 import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { systemErrorCode } from "@aspenjs/api/fs";
-import { parseNodeFile, readSmallFile } from "@aspenjs/operator/fs";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { parseNodeFile, readSmallFile } from "@aspenjs/operator/internal/fs";
 import { limits } from "../limits.ts";
 
 export const LOG_LEVELS = ["debug", "info", "warn", "error"] as const;

@@ -11,8 +11,8 @@ import {
   type NodeObservation,
   type StateCheck,
 } from "@aspenjs/api";
-import { unreachableAfter, type Member, type Unreachable } from "@aspenjs/operator";
-import { sleep } from "@aspenjs/runtime";
+import { unreachableAfter, type Member, type Unreachable } from "@aspenjs/operator/internal";
+import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { NodeAnswer } from "../state/cluster-view.ts";
 import type { ClusterClient } from "./resources.ts";

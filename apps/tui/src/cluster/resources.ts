@@ -1,7 +1,7 @@
 /** What effects and actions may use: the cluster, and the machine of the user. */
 import type { CallOptions, Clock, NodeId } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
-import type { CheckedStore } from "@aspenjs/operator";
+import type { CheckedStore } from "@aspenjs/operator/internal";
 
 /** A client whose entries have a `value` only where it is not a large one, so that none is taken for empty. */
 export type ClusterClient = Omit<AspenClient, "store" | "scanAll" | "namespace" | "withCodec"> & {

@@ -1,6 +1,6 @@
 /** Blobs with their size and tags, and which members have them. */
 import type { BlobCopy, StoredBlobStatus } from "@aspenjs/api";
-import { formatBytes } from "@aspenjs/operator";
+import { formatBytes } from "@aspenjs/operator/internal";
 import { collectBlobsDialog, deleteBlobDialog, deleteTagDialog, tagBlobDialog } from "../actions/blobs.ts";
 import { readBlobPage, type BlobRow } from "../cluster/blob-page.ts";
 import { limits } from "../limits.ts";

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { unreachableAfter } from "@aspenjs/operator";
+import { unreachableAfter } from "@aspenjs/operator/internal";
 import { expect, test } from "vitest";
 import { MemoryDashboard, nodeRecord } from "../../test/memory-dashboard.ts";
 import { withFailure } from "../state/cluster-view.ts";

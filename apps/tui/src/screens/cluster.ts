@@ -1,6 +1,6 @@
 /** The nodes at a glance, what is wrong with them and how to fix it, and the last elections. */
 import type { NodeActivity } from "@aspenjs/api";
-import { formatDuration, healthText, type Member } from "@aspenjs/operator";
+import { formatDuration, healthText, type Member } from "@aspenjs/operator/internal";
 import {
   addLearnerDialog,
   initDialog,

@@ -1,6 +1,6 @@
 /** Documents with their values, and how far keys are exported to them or imported from them. */
 import type { DocumentStatus, DocumentValue, KeyTransfer } from "@aspenjs/api";
-import { formatDuration, printable, printableValue } from "@aspenjs/operator";
+import { formatDuration, printable, printableValue } from "@aspenjs/operator/internal";
 import {
   createDocumentDialog,
   removeDocumentDialog,

@@ -1,5 +1,5 @@
 /** The logs of the nodes, where this machine has them: filtered by level, node and text. */
-import { sleep } from "@aspenjs/runtime";
+import { sleep } from "@aspenjs/runtime/internal";
 import {
   clusterIdIn,
   LOG_LEVELS,

@@ -1,6 +1,6 @@
 /** Leases with their time left and their keys; and how many watches are open. */
 import type { LeaseId } from "@aspenjs/api";
-import { formatDuration } from "@aspenjs/operator";
+import { formatDuration } from "@aspenjs/operator/internal";
 import { grantLeaseDialog, revokeLeaseDialog } from "../actions/leases.ts";
 import { readLeasePage, type LeaseRow } from "../cluster/lease-page.ts";
 import { limits } from "../limits.ts";

@@ -1,7 +1,8 @@
 /** The replicated log as it grows, and what each command does. */
-import { isWrite, reachOfWrite, type LogAction, type LogIndex, type LogRecord } from "@aspenjs/api";
-import { logEntryText } from "@aspenjs/operator";
-import { sleep } from "@aspenjs/runtime";
+import type { LogAction, LogIndex, LogRecord } from "@aspenjs/api";
+import { isWrite, reachOfWrite } from "@aspenjs/api/internal";
+import { logEntryText } from "@aspenjs/operator/internal";
+import { sleep } from "@aspenjs/runtime/internal";
 import { readLogPage, type LogPage } from "../cluster/log-page.ts";
 import { limits } from "../limits.ts";
 import { editField, EMPTY_FIELD, fieldLine, type TextField } from "../state/text-field.ts";

@@ -7,15 +7,15 @@ import {
   clusterFindings,
   HEALTH_BOUNDS_DEFAULT,
   memberFindings,
-  memberStatuses,
   membersOf,
+  memberStatuses,
   type Answered,
   type HealthFinding,
   type Member,
   type MemberStatus,
   type ProbedMember,
   type Unreachable,
-} from "@aspenjs/operator";
+} from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 
 /** The last answer of a node. */

@@ -4,7 +4,7 @@
  * UD1  Nothing changes before the user has seen what will happen and has agreed to it.
  * UD2  An action that may cost the quorum, or deletes more than can be undone, needs its object to be typed.
  */
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import type { Resources } from "../cluster/resources.ts";
 import { spanOf, toned, wrapText, type Appearance, type Line } from "../view/line.ts";
 import type { KeyPress } from "./key-press.ts";

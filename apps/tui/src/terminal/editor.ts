@@ -3,8 +3,8 @@ import { spawn } from "node:child_process";
 import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/api/fs";
-import { UsageError } from "@aspenjs/operator";
+import { PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { UsageError } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 
 export interface EditorOptions {

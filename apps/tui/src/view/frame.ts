@@ -1,5 +1,5 @@
 /** The whole screen: what is known of the cluster at the top, a screen or what covers it, and the keys at the bottom. */
-import { formatDuration } from "@aspenjs/operator";
+import { formatDuration } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 import type { Screen } from "../screens/screen.ts";
 import { findingsOf, leadershipOf, type ClusterView } from "../state/cluster-view.ts";

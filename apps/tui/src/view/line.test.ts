@@ -1,4 +1,4 @@
-import { textWidth } from "@aspenjs/operator";
+import { textWidth } from "@aspenjs/operator/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { fitLine, paintLine, selectedLine, spanOf, toned, wrapText, type Line } from "./line.ts";

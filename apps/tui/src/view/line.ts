@@ -6,7 +6,7 @@
  * UV2  A painted line is at most as wide as it was asked to be.
  */
 import { styleText } from "node:util";
-import { cutToWidth, printable, printableAscii, textWidth } from "@aspenjs/operator";
+import { cutToWidth, printable, printableAscii, textWidth } from "@aspenjs/operator/internal";
 
 /** What the terminal can show. */
 export interface Appearance {

@@ -1,5 +1,5 @@
 /** Tables that fit the terminal: columns that matter less are dropped first, then others are cut. */
-import { textWidth } from "@aspenjs/operator";
+import { textWidth } from "@aspenjs/operator/internal";
 import { fitLine, selectedLine, shownWidth, spanOf, toned, type Appearance, type Line, type Part } from "./line.ts";
 
 export interface TableColumn {

@@ -1,5 +1,5 @@
 /** A value as text, as indented JSON, or as bytes. */
-import { decodeText, printableEntryValue, textWidth, type CheckedEntry } from "@aspenjs/operator";
+import { decodeText, printableEntryValue, textWidth, type CheckedEntry } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 import { shownText, type Appearance } from "./line.ts";
 

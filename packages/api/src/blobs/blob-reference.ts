@@ -7,7 +7,7 @@
  * AB2  A value that reads as a reference is one. Clients store such a value of a user as a blob, and nodes refuse it from
  *      clients that do not know references.
  */
-import { assert } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
 import type { ValueBlob } from "./value-blob.ts";
 

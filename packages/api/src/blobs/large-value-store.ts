@@ -18,6 +18,7 @@ export interface TransferOptions extends CallOptions {
 /** Content, whole or piece by piece. */
 export type ValueSource = Uint8Array | AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
+/** Sets a key to the bytes of a stream, which may be larger than memory. */
 export interface PutStreamRequest extends LeaseBinding {
   readonly key: string;
   readonly source: ValueSource;
@@ -25,10 +26,12 @@ export interface PutStreamRequest extends LeaseBinding {
   readonly byteLength?: number;
 }
 
+/** The result of setting a key from a stream, with the number of bytes that were stored. */
 export interface PutStreamResult extends SetResult {
   readonly byteLength: number;
 }
 
+/** Asks for the value of a key, or for a range of its bytes, as a stream. */
 export interface GetStreamRequest extends GetRequest {
   /** The first byte to return. Default: 0. */
   readonly start?: number;

@@ -3,6 +3,7 @@ import type { ValueBlob } from "./value-blob.ts";
 
 /** How much of a blob a node has. */
 export const BLOB_STATES = ["absent", "partial", "complete"] as const;
+/** Whether a node has all of a blob, a part of it, or nothing. */
 export type BlobState = (typeof BLOB_STATES)[number];
 
 /** A blob as the answering node knows it. */
@@ -13,12 +14,14 @@ export interface StoredBlob extends ValueBlob {
   readonly state: BlobState;
 }
 
+/** How much of a blob one member has. */
 export interface BlobCopy {
   readonly nodeId: NodeId;
   /** `undefined`: the node does not answer. */
   readonly state: BlobState | undefined;
 }
 
+/** How many keys refer to a blob, and which members have it. */
 export interface StoredBlobStatus extends ValueBlob {
   readonly keyCount: number;
   /** One for each member. */
@@ -35,6 +38,7 @@ export interface BlobVerification {
   readonly damagedBlobs: number;
 }
 
+/** What one member found when it compared its blobs with their hashes. */
 export interface MemberBlobVerification {
   readonly nodeId: NodeId;
   /** `undefined`: the node does not answer, or has an earlier release. */

@@ -3,11 +3,13 @@ import type { LogId } from "../log/log-id.ts";
 import type { NodeRecord, NodeId } from "../membership/node-record.ts";
 import type { ClusterState, LeaderInfo, NodeMetrics } from "./cluster-state.ts";
 
+/** Whether adding a learner also waits until it has caught up. */
 export interface AddLearnerOptions extends CallOptions {
   /** Resolves only when the learner is near enough to the end of the log to be promoted. */
   readonly waitForCatchUp?: boolean;
 }
 
+/** Which voter a promoted learner replaces, and whether its health is checked first. */
 export interface PromoteLearnerOptions extends CallOptions {
   /** A voter that the same change removes. */
   readonly replace?: NodeId;
@@ -15,6 +17,7 @@ export interface PromoteLearnerOptions extends CallOptions {
   readonly force?: boolean;
 }
 
+/** Whether voters that a change leaves out stay in the cluster as learners. */
 export interface ChangeMembershipOptions extends CallOptions {
   readonly retainRemovedAsLearners?: boolean;
 }

@@ -2,6 +2,7 @@ import type { LogId, LogIndex, Term } from "../log/log-id.ts";
 import type { Membership } from "../membership/membership.ts";
 import type { NodeRecord, NodeId } from "../membership/node-record.ts";
 
+/** The leader and the members of a cluster, as the answering node knows them. */
 export interface ClusterState {
   readonly clusterId: string;
   readonly term: Term;
@@ -12,12 +13,15 @@ export interface ClusterState {
   readonly membershipLogId: LogId;
 }
 
+/** Which node leads, and where to reach it. */
 export interface LeaderInfo {
   readonly nodeId: NodeId;
   readonly addresses: NodeRecord["addresses"];
 }
 
+/** All values of {@link NodeRole}. */
 export const NODE_ROLES = ["learner", "follower", "preCandidate", "candidate", "leader"] as const;
+/** What a node does in consensus. A `preCandidate` asks whether it could win before it starts an election. */
 export type NodeRole = (typeof NODE_ROLES)[number];
 
 /** What a leader knows of one follower. */
@@ -29,6 +33,7 @@ export interface PeerMetrics {
   readonly lastContactMs: number | undefined;
 }
 
+/** The median, 99th percentile and maximum of measured durations. */
 export interface LatencySummary {
   readonly count: number;
   readonly p50Ms: number;
@@ -36,6 +41,7 @@ export interface LatencySummary {
   readonly maxMs: number;
 }
 
+/** One node's role, log positions and counters at one moment. */
 export interface NodeMetrics {
   readonly nodeId: NodeId;
   readonly role: NodeRole;

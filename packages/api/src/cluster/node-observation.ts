@@ -3,6 +3,7 @@ import type { PeerContact } from "./peer-contact.ts";
 
 /** The difference of two wall clocks, rated by the limits of the node that compares them. */
 export const CLOCK_STANDINGS = ["steady", "drifting", "alarming"] as const;
+/** How the difference between two nodes' wall clocks compares with the configured bounds. */
 export type ClockStanding = (typeof CLOCK_STANDINGS)[number];
 
 /** A peer's wall clock compared with that of the observing node. Correctness never depends on wall clocks. */
@@ -15,6 +16,7 @@ export interface PeerClock {
   readonly standing: ClockStanding;
 }
 
+/** Whether a node reaches another one, and how far their clocks are apart. */
 export interface PeerObservation {
   readonly nodeId: NodeId;
   readonly contact: PeerContact;

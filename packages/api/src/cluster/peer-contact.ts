@@ -8,6 +8,7 @@ import { AspenError } from "@aspenjs/runtime";
  * - `unknown`: no attempt yet, or one that failed for another reason
  */
 export const PEER_CONTACTS = ["unknown", "answering", "refused", "silent"] as const;
+/** Whether a node reaches a peer, and if not, why. {@link PEER_CONTACTS} explains each value. */
 export type PeerContact = (typeof PEER_CONTACTS)[number];
 
 /** System error codes of a machine that answers, but has no process listening on the port. */

@@ -10,6 +10,7 @@ import type { NodeRecord } from "../membership/node-record.ts";
  * - `unknown`: there is no leader, or the leader's release keeps no registry
  */
 export const REGISTERED_STATUSES = ["starting", "online", "stopped", "offline", "removed", "unknown"] as const;
+/** What the leader knows of a node. {@link REGISTERED_STATUSES} explains each value. */
 export type RegisteredStatus = (typeof REGISTERED_STATUSES)[number];
 
 /** The software of a node, as the node reports it. */

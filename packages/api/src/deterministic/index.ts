@@ -1,10 +1,2 @@
-/** The former place of `@aspenjs/runtime/deterministic`. */
-export {
-  NEVER,
-  ratio,
-  SeededRandom,
-  type Ratio,
-  createVirtualClock,
-  type VirtualClock,
-  type VirtualClockOptions,
-} from "@aspenjs/runtime/deterministic";
+/** The former place of `@aspenjs/runtime/deterministic`. All its names are deprecated. */
+export * from "./deprecated.ts";

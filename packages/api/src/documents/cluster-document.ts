@@ -9,6 +9,7 @@ export interface DocumentImport {
   readonly excludedPrefixes: readonly string[];
 }
 
+/** Which keys the cluster copies into a document, and which it copies out of it. */
 export interface DocumentSettings {
   /** The cluster keeps the document equal to its keys with these prefixes. Empty: the document is not an export. */
   readonly exportedPrefixes: readonly string[];
@@ -69,11 +70,13 @@ export interface DocumentValue extends DocumentEntryHead {
   readonly value: Uint8Array | undefined;
 }
 
+/** An entry of a document that deletes one key, or all keys with a prefix. */
 export interface DocumentDeletion extends DocumentEntryHead {
   /** `deletePrefix` deletes every key that starts with this one. */
   readonly kind: "delete" | "deletePrefix";
 }
 
+/** A new value or a deletion, as reported to those who follow a document. */
 export type DocumentChange = DocumentValue | DocumentDeletion;
 
 /** One of the changes that a write makes together. */
@@ -81,7 +84,9 @@ export type DocumentWrite =
   | { readonly kind: "put"; readonly key: string; readonly value: Uint8Array }
   | { readonly kind: "delete" | "deletePrefix"; readonly key: string };
 
+/** All values of {@link DocumentAccess}. */
 export const DOCUMENT_ACCESSES = ["read", "write"] as const;
+/** What a ticket allows in a document. `write` includes reading. */
 export type DocumentAccess = (typeof DOCUMENT_ACCESSES)[number];
 
 /** What the holder of a ticket for a document may do. */
@@ -101,6 +106,7 @@ export interface KeyOrigin {
   readonly isCurrent: boolean;
 }
 
+/** The result of comparing a node's copy of a document with those of its peers. */
 export interface DocumentSynchronization {
   /** Peers outside of the cluster and other members whose copies are equal to that of the answering node now. */
   readonly equalPeers: number;

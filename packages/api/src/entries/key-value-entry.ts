@@ -7,6 +7,7 @@ import type { ValueBlob } from "../blobs/value-blob.ts";
  */
 export type Revision = number;
 
+/** A key as the store holds it: its value, and when it was created and last changed. */
 export interface KeyValueEntry {
   readonly key: string;
   readonly value: Uint8Array;
@@ -25,6 +26,7 @@ export interface KeyValueEntry {
   readonly blob?: ValueBlob;
 }
 
+/** A key and the value to store under it. */
 export interface KeyValuePair {
   readonly key: string;
   readonly value: Uint8Array;

@@ -9,6 +9,8 @@ export interface StorageFault {
   readonly cause?: unknown;
 }
 
+/** The end of an operation on storage. A fault of the disk is returned, not thrown. */
 export type StorageOutcome = { readonly kind: "done" } | { readonly kind: "fault"; readonly fault: StorageFault };
 
+/** The outcome that a backend returns for a write that succeeded. */
 export const STORAGE_DONE: StorageOutcome = { kind: "done" };

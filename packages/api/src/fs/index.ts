@@ -1,26 +1,2 @@
-/** The former place of `@aspenjs/runtime/fs`. */
-export {
-  assertChecksum,
-  withChecksum,
-  CheckedTable,
-  createFile,
-  giveName,
-  isMissingFile,
-  makeDirectory,
-  PRIVATE_DIRECTORY_MODE,
-  PRIVATE_FILE_MODE,
-  replaceFile,
-  syncDirectory,
-  syncFile,
-  systemErrorCode,
-  assertUnchanged,
-  fileSource,
-  listFiles,
-  withFullSync,
-  decodeTextFile,
-  findChangedArgument,
-  findChangedVariable,
-  workingDirectoryProblem,
-  type FileListing,
-  type OmittedFile,
-} from "@aspenjs/runtime/fs";
+/** The former place of `@aspenjs/runtime/fs`. All its names are deprecated. */
+export * from "./deprecated.ts";

@@ -4,6 +4,7 @@
  */
 export type LeaseId = number;
 
+/** How long a lease was granted for, and how much of that time is left. */
 export interface LeaseStatus {
   readonly leaseId: LeaseId;
   /** As granted. Every keep-alive starts it again. */

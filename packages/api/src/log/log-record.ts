@@ -32,6 +32,7 @@ export interface BlankRecord extends LogRecordHead {
   readonly kind: "blank";
 }
 
+/** A committed change of the members, as subscribers of the log see it. */
 export interface MembershipRecord extends LogRecordHead {
   readonly kind: "membership";
   readonly membership: Membership;

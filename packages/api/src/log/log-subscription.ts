@@ -2,6 +2,7 @@ import type { CallOptions } from "../call-options.ts";
 import type { LogIndex } from "./log-id.ts";
 import type { LogRecord } from "./log-record.ts";
 
+/** Where a subscription to the committed log starts, and what it reports. */
 export interface LogSubscriptionRequest {
   /** The first entry to report. Default: the one after the last committed entry when the subscription starts. */
   readonly fromIndex?: LogIndex;

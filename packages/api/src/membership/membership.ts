@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
 import { compareNodeIds, isNodeId, type NodeId, type NodeRecord } from "./node-record.ts";
 
 /**
@@ -14,16 +14,20 @@ export interface Membership {
   readonly nodes: readonly NodeRecord[];
 }
 
+/** The membership of a node that does not belong to a cluster yet. */
 export const MEMBERSHIP_EMPTY: Membership = { voters: [], outgoingVoters: [], learners: [], nodes: [] };
 
+/** Whether the voters are being changed, so that decisions need a majority of both the old and the new ones. */
 export function isJoint(membership: Membership): boolean {
   return membership.outgoingVoters.length > 0;
 }
 
+/** Whether the node votes. While the voters are being changed, both the old and the new ones do. */
 export function isVoter(membership: Membership, nodeId: NodeId): boolean {
   return membership.voters.includes(nodeId) || membership.outgoingVoters.includes(nodeId);
 }
 
+/** Whether the node is a voter or a learner. */
 export function isMember(membership: Membership, nodeId: NodeId): boolean {
   return isVoter(membership, nodeId) || membership.learners.includes(nodeId);
 }
@@ -34,6 +38,7 @@ export function memberIds(membership: Membership): readonly NodeId[] {
   return [...ids].sort(compareNodeIds);
 }
 
+/** The peer id and addresses of a node, or `undefined` if the membership has no record of it. */
 export function findNodeRecord(membership: Membership, nodeId: NodeId): NodeRecord | undefined {
   return membership.nodes.find((record) => record.nodeId === nodeId);
 }

@@ -1,6 +1,2 @@
-/**
- * The earlier place of `@aspenjs/kv-rules/memory`.
- * @packageDocumentation
- */
-export { createMemoryClusterController, createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
-export type { MemoryClusterOptions, MemoryKeyValueStoreOptions } from "@aspenjs/kv-rules/memory";
+/** The former place of `@aspenjs/kv-rules/memory`. All its names are deprecated. */
+export * from "./deprecated.ts";

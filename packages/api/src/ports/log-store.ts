@@ -11,6 +11,7 @@ export interface HardState {
   readonly vote: NodeId | undefined;
 }
 
+/** The term and vote of a node that has never taken part in an election. */
 export const HARD_STATE_ZERO: HardState = { term: 0, vote: undefined };
 
 /** One atomic write: truncates, then appends, and stores the hard state in the same transaction. */
@@ -24,6 +25,7 @@ export interface LogWriteBatch {
   readonly committed?: LogIndex;
 }
 
+/** What a log store holds besides its entries: term and vote, both ends of the log, and the commit index. */
 export interface LogState {
   readonly hardState: HardState;
   /** The last entry that was removed by compaction or replaced by a snapshot; zero when no entry was. */
@@ -33,12 +35,14 @@ export interface LogState {
   readonly committed: LogIndex;
 }
 
+/** The entries that a log store has read, or why it could not read them. */
 export type LogReadOutcome =
   | { readonly kind: "entries"; readonly entries: readonly LogEntry[] }
   /** The range starts at or below `purged`. */
   | { readonly kind: "purged"; readonly purged: LogId }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
+/** Whether all entries of a log are as they were written, and if not, where the damage starts. */
 export type LogVerifyOutcome =
   | { readonly kind: "intact"; readonly entryCount: number }
   | { readonly kind: "broken"; readonly index: LogIndex; readonly reason: string }

@@ -16,6 +16,7 @@ export interface SnapshotMeta {
   readonly digest: Uint8Array;
 }
 
+/** A chunk of a snapshot, or the fault that prevented reading it. */
 export type SnapshotReadOutcome =
   | { readonly kind: "bytes"; readonly bytes: Uint8Array }
   | { readonly kind: "fault"; readonly fault: StorageFault };
@@ -54,6 +55,7 @@ export interface SnapshotSource {
   close(): Promise<void>;
 }
 
+/** Whether a received snapshot has replaced the state. */
 export type SnapshotInstallOutcome =
   | { readonly kind: "installed" }
   /** The bytes do not match the metadata. They were deleted, and the state is unchanged. */

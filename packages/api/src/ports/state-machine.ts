@@ -3,12 +3,14 @@ import type { LogEntry, StoredMembership } from "../log/log-entry.ts";
 import type { LogId } from "../log/log-id.ts";
 import type { SnapshotMeta, SnapshotSink, SnapshotSource } from "./snapshot.ts";
 
+/** How far a state machine has applied the log. */
 export interface AppliedState {
   readonly lastApplied: LogId;
   /** The last membership entry up to `lastApplied`. At first `LOG_ID_ZERO` with the empty membership. */
   readonly membership: StoredMembership;
 }
 
+/** The results of a batch of log entries, or why the state machine could not apply it. */
 export type ApplyOutcome<Result> =
   /** One result for each entry; `undefined` for entries that are not commands. */
   | { readonly kind: "applied"; readonly results: readonly (Result | undefined)[] }
@@ -19,6 +21,7 @@ export type ApplyOutcome<Result> =
   | { readonly kind: "damaged"; readonly fault: StorageFault }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
+/** Up to which entry the state is durable. The log must keep all later entries. */
 export type FlushOutcome =
   | {
       readonly kind: "flushed";
@@ -28,6 +31,7 @@ export type FlushOutcome =
     }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
+/** The metadata of a new snapshot, or the fault that prevented taking it. */
 export type TakeSnapshotOutcome =
   | { readonly kind: "taken"; readonly meta: SnapshotMeta }
   | { readonly kind: "fault"; readonly fault: StorageFault };

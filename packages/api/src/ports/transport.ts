@@ -1,21 +1,26 @@
 import type { PeerId } from "../membership/node-record.ts";
 
+/** A peer, and the multiaddrs at which it can be dialled. */
 export interface PeerAddress {
   readonly peerId: PeerId;
   readonly addresses: readonly string[];
 }
 
+/** Reports that a session with a peer has begun or ended. */
 export type PeerEvent =
   | { readonly kind: "connected"; readonly peerId: PeerId }
   | { readonly kind: "disconnected"; readonly peerId: PeerId };
 
+/** What became of a message. `queued` does not promise that it arrives; the others mean that it was dropped. */
 export type SendOutcome = "queued" | "not_connected" | "overloaded";
 
+/** How long a request to a peer may take, and how to cancel it. */
 export interface RequestOptions {
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
 }
 
+/** A request as its handler gets it. The transport has authenticated `peerId`. */
 export interface IncomingRequest {
   readonly peerId: PeerId;
   readonly body: Uint8Array;

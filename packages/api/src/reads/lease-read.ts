@@ -1,12 +1,14 @@
 import type { LeaseId, LeaseStatus } from "../leases/lease.ts";
 import type { ReadLabel, ReadOptions } from "./read.ts";
 
+/** Asks for the remaining time of a lease, and optionally for its keys. */
 export interface GetLeaseRequest extends ReadOptions {
   readonly leaseId: LeaseId;
   /** How many of the lease's keys to return. Default 0, at most 10,000. */
   readonly keysLimit?: number;
 }
 
+/** The status of a lease, and the keys that are bound to it. */
 export interface GetLeaseResult extends ReadLabel {
   /** `undefined` when there is no such lease: it was never granted, has ended, or was revoked. */
   readonly lease: LeaseStatus | undefined;
@@ -16,6 +18,7 @@ export interface GetLeaseResult extends ReadLabel {
   readonly keys: readonly string[];
 }
 
+/** Asks for one page of leases, in the order of their ids. */
 export interface ListLeasesRequest extends ReadOptions {
   /** Lists leases with higher ids only. For the next page: the last id of the page before. Default 0. */
   readonly after?: LeaseId;

@@ -8,12 +8,15 @@ import type { LogIndex } from "../log/log-id.ts";
  * - `stale`: sees what the answering node has applied
  */
 export const READ_CONSISTENCIES = ["linearizable", "lease", "stale"] as const;
+/** How current a read must be. `lease` and `stale` cost less than `linearizable`, and promise less. */
 export type ReadConsistency = (typeof READ_CONSISTENCIES)[number];
 
 /** What a read may use instead when no node can serve the requested consistency. */
 export const READ_FALLBACKS = ["local"] as const;
+/** What a read may do instead of failing when it finds no leader. */
 export type ReadFallback = (typeof READ_FALLBACKS)[number];
 
+/** The choices between consistency and availability that every read has. */
 export interface ReadOptions {
   readonly consistency?: ReadConsistency;
   /**
@@ -37,15 +40,18 @@ export interface ValueOptions {
   readonly omitLargeValues?: boolean;
 }
 
+/** Asks for the entry of one key. */
 export interface GetRequest extends ReadOptions, ValueOptions {
   readonly key: string;
 }
 
+/** The entry of a key, with the consistency and revision at which it was read. */
 export interface GetResult extends ReadLabel {
   /** `undefined` when the key does not exist. */
   readonly entry: KeyValueEntry | undefined;
 }
 
+/** Asks for several keys, which are all read at the same revision. */
 export interface GetMultiRequest extends ReadOptions, ValueOptions {
   /** 1 to 1,000. */
   readonly keys: readonly string[];
@@ -60,6 +66,7 @@ export interface GetMultiResult extends ReadLabel {
   readonly entries: readonly (KeyValueEntry | undefined)[];
 }
 
+/** A scan as a state machine gets it, with defaults filled in and the continuation decoded. */
 export interface ScanQuery {
   readonly range: KeyRange;
   /** 0 only counts. */
@@ -70,6 +77,7 @@ export interface ScanQuery {
   readonly after: string | undefined;
 }
 
+/** The entries that one scan returns, in the order of the scan. */
 export interface ScanPage {
   readonly entries: readonly KeyValueEntry[];
   /** With `limit: 0`, the number of keys from the start of this page to the end of the range; else of `entries`. */
@@ -78,6 +86,7 @@ export interface ScanPage {
   readonly isTruncated: boolean;
 }
 
+/** Asks for one page of the entries in a range of keys. */
 export interface ScanRequest extends ReadOptions {
   readonly range: KeyRange;
   /** Default 1,000, at most 10,000. 0 only counts. */
@@ -89,6 +98,7 @@ export interface ScanRequest extends ReadOptions {
   readonly continuation?: string;
 }
 
+/** One page of a scan. Pass its `continuation` to the next request to get the next page. */
 export interface ScanResult extends ReadLabel, ScanPage {
   /** Present when the page is truncated. */
   readonly continuation?: string | undefined;

@@ -32,6 +32,7 @@ export interface SqlTable {
   readonly rows: readonly (readonly SqlCell[])[];
 }
 
+/** The columns and rows of a query, with the consistency and revision at which they were read. */
 export interface SqlQueryResult extends ReadLabel, SqlTable {}
 
 /** Read-only SQL queries over the state. */

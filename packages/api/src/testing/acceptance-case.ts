@@ -7,6 +7,7 @@ export interface AcceptanceCase<Subject> {
   run(subject: Subject): Promise<void>;
 }
 
+/** A case of an acceptance suite that failed, with what it threw. */
 export interface FailingCase {
   readonly name: string;
   readonly error: unknown;

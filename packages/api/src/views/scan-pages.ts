@@ -1,4 +1,5 @@
-import { abandonedError, AspenError, assert } from "@aspenjs/runtime";
+import { AspenError } from "@aspenjs/runtime";
+import { abandonedError, assert } from "@aspenjs/runtime/internal";
 import type { CallOptions } from "../call-options.ts";
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
@@ -6,6 +7,7 @@ import { limits } from "../limits.ts";
 import { assertScanLimit } from "../reads/read-validation.ts";
 import type { ScanRequest, ScanResult } from "../reads/read.ts";
 
+/** A scan that reads page after page until the end of its range. */
 export interface ScanAllRequest extends Omit<ScanRequest, "limit"> {
   /** Entries per page, 1 to 10,000. Default 1,000. */
   readonly pageEntries?: number;

@@ -9,7 +9,8 @@
  * AV4  A watch ends at a revision with an unreadable value. The error's details name the revision.
  * AV5  Large values are read whole, up to `largeValuesBytesMax` in a call or a revision.
  */
-import { AspenError, assert, AssertionFailure, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
+import { AspenError, AssertionFailure, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
 import { blobReaderOf, withWholeValues } from "../blobs/whole-values.ts";
 import type { CallOptions } from "../call-options.ts";
 import type { KeyValueEntry, Revision } from "../entries/key-value-entry.ts";
@@ -32,13 +33,16 @@ import { viewOfWatch, type WatchView } from "./watch-view.ts";
 
 type Typed<Holder, Name extends keyof Holder, Type> = Omit<Holder, Name> & Readonly<Record<Name, Type>>;
 
+/** A {@link KeyValueEntry} whose value a codec has decoded. */
 export type TypedEntry<Value> = Typed<KeyValueEntry, "value", Value>;
 
+/** A key and a value that the store's codec will encode. */
 export interface TypedPair<Value> {
   readonly key: string;
   readonly value: Value;
 }
 
+/** Sets a key to a value that the store's codec encodes, optionally bound to a lease. */
 export interface TypedPutRequest<Value> extends TypedPair<Value>, LeaseBinding {
   readonly returnPrevious?: boolean;
 }
@@ -50,30 +54,40 @@ export type TypedExpected<Value> =
 
 /** Without `keysOnly`, because entries without values do not have the type. Scan the untyped store for keys alone. */
 export type TypedScanRequest = Omit<ScanRequest, "keysOnly">;
+/** A {@link ScanAllRequest} without `keysOnly`, because empty values could not be decoded. */
 export type TypedScanAllRequest = Omit<ScanAllRequest, "keysOnly">;
 
+/** A {@link GetResult} with a decoded value. */
 export type TypedGetResult<Value> = Typed<GetResult, "entry", TypedEntry<Value> | undefined>;
+/** A {@link GetMultiResult} with decoded values. */
 export type TypedGetMultiResult<Value> = Typed<GetMultiResult, "entries", readonly (TypedEntry<Value> | undefined)[]>;
+/** A {@link ScanResult} with decoded values. */
 export type TypedScanResult<Value> = Typed<ScanResult, "entries", readonly TypedEntry<Value>[]>;
 
+/** A {@link SetResult} whose previous entry has a decoded value. */
 export interface TypedPutResult<Value> extends Omit<SetResult, "previous"> {
   readonly previous?: TypedEntry<Value> | undefined;
 }
 
+/** A {@link DeleteResult} whose deleted entries have decoded values. */
 export interface TypedDeleteResult<Value> extends Omit<DeleteResult, "previous"> {
   readonly previous?: readonly TypedEntry<Value>[] | undefined;
 }
 
+/** A {@link CompareResult} whose conflicting entry has a decoded value. */
 export type TypedCompareResult<Value> =
   | Extract<CompareResult, { readonly outcome: "ok" }>
   | Typed<Extract<CompareResult, { readonly outcome: "conflict" }>, "actual", TypedEntry<Value> | undefined>;
 
+/** A change that a watch reports, with decoded values. */
 export type TypedKeyChange<Value> = (
   | { readonly kind: "put"; readonly entry: TypedEntry<Value> }
   | { readonly kind: "delete"; readonly key: string }
 ) & { readonly previous?: TypedEntry<Value> | undefined };
 
+/** A {@link WatchBatch} with decoded values. */
 export type TypedWatchBatch<Value> = Typed<WatchBatch, "changes", readonly TypedKeyChange<Value>[]>;
+/** A watch whose changes have decoded values. */
 export type TypedWatch<Value> = WatchView<TypedWatchBatch<Value>>;
 
 /**
@@ -102,7 +116,12 @@ export interface TypedStore<Value> {
   watch(request: WatchRequest, options?: CallOptions): Promise<TypedWatch<Value>>;
 }
 
-/** A typed view of any store, including namespaces. */
+/**
+ * A typed view of any store, including namespaces.
+ * @example
+ * const workers = withCodec(store, json<{ port: number }>());
+ * await workers.put({ key: "workers/1", value: { port: 8080 } });
+ */
 export function withCodec<Value>(store: KeyValueStore, codec: Codec<Value>): TypedStore<Value> {
   return new CodecStore(store, codec);
 }

@@ -1,4 +1,5 @@
-import { AspenError, concatBytes } from "@aspenjs/runtime";
+import { AspenError } from "@aspenjs/runtime";
+import { concatBytes } from "@aspenjs/runtime/internal";
 import type {
   GetStreamRequest,
   LargeValueStore,

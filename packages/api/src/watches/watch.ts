@@ -24,6 +24,7 @@ export interface RevisionChanges {
 /** The watched keys: one key, all with a prefix, or a range. */
 export type WatchFilter = KeyRange | { readonly kind: "key"; readonly key: string };
 
+/** Which keys to watch, and from which revision on. */
 export interface WatchRequest {
   readonly filter: WatchFilter;
   /** The first revision to report. Default: the next one after the watch has started. */

@@ -2,7 +2,7 @@
  * What the layers above do with a command or result of any kind. All of it follows from `definitions.ts`. Every put
  * passes here several times, so a `set` takes shortcuts that have the same outcome.
  */
-import { assert } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
 import type { KeyRange } from "../entries/key-range.ts";
 import { commandDefinition, commandFields, resultFields, type FieldText } from "./definitions.ts";
 import { HIDDEN, type FieldMap, type HidingMap, type ValueUse } from "./field-scope.ts";

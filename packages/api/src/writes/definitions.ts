@@ -3,7 +3,8 @@
  * compile, and one that is unknown at run time is refused. The bytes of each are in a table of `@aspenjs/protocol`, and
  * its effect is in one of `@aspenjs/kv-rules`.
  */
-import { AspenError, unreachable } from "@aspenjs/runtime";
+import { AspenError } from "@aspenjs/runtime";
+import { unreachable } from "@aspenjs/runtime/internal";
 import { assertKeyRange, type KeyRange } from "../entries/key-range.ts";
 import { assertUserKey } from "../entries/key.ts";
 import { assertCommandBytes, assertItemCount, assertPair, assertValue } from "../entries/value-validation.ts";

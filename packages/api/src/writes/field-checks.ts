@@ -1,5 +1,5 @@
 /** The measures of a command that follow from its scope. */
-import { firstWhere } from "@aspenjs/runtime";
+import { firstWhere } from "@aspenjs/runtime/internal";
 import type { KeyRange } from "../entries/key-range.ts";
 import { compareKeys, utf8ByteLength } from "../entries/key.ts";
 import type { Field, FieldMap } from "./field-scope.ts";

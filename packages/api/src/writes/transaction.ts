@@ -2,7 +2,9 @@ import type { KeyRange } from "../entries/key-range.ts";
 import type { KeyValueEntry, Revision } from "../entries/key-value-entry.ts";
 import type { LeaseBinding } from "../leases/lease.ts";
 
+/** All values of {@link CompareOperator}. */
 export const COMPARE_OPERATORS = ["=", "!=", "<", ">"] as const;
+/** How a condition compares what a key has (on the left) with the given value (on the right). */
 export type CompareOperator = (typeof COMPARE_OPERATORS)[number];
 
 interface CompareHead {
@@ -16,7 +18,9 @@ export interface ValueCompare extends CompareHead {
   readonly value: Uint8Array;
 }
 
+/** All values of {@link NumberTarget}. */
 export const NUMBER_TARGETS = ["version", "createRevision", "modRevision", "lease"] as const;
+/** The number of a key's entry that a {@link NumberCompare} looks at. */
 export type NumberTarget = (typeof NUMBER_TARGETS)[number];
 
 /**
@@ -27,8 +31,10 @@ export interface NumberCompare extends CompareHead {
   readonly number: number;
 }
 
+/** A condition of a transaction. Its conditions together decide which branch runs. */
 export type Compare = ValueCompare | NumberCompare;
 
+/** One step in a branch of a transaction. It sees the changes of the steps before it. */
 export type TransactionOperation =
   | { readonly kind: "get"; readonly key: string }
   | ({
@@ -61,6 +67,7 @@ export interface TransactionCommand {
   readonly failure: readonly TransactionOperation[];
 }
 
+/** What one operation of a transaction has read or changed. */
 export type OperationResult =
   | { readonly kind: "get"; readonly entry: KeyValueEntry | undefined }
   | { readonly kind: "set"; readonly previous?: KeyValueEntry | undefined }
@@ -72,6 +79,7 @@ export type OperationResult =
       readonly isTruncated: boolean;
     };
 
+/** Which branch of a transaction ran, and what its operations returned. */
 export interface TransactionResult {
   readonly kind: "transaction";
   readonly revision: Revision;

@@ -32,6 +32,7 @@ export interface DeleteCommand {
   readonly returnPrevious?: boolean;
 }
 
+/** Deletes several keys at once, in one revision. */
 export interface DeleteMultiCommand {
   readonly kind: "deleteMulti";
   readonly keys: readonly string[];
@@ -48,11 +49,13 @@ export interface DeleteRangeCommand {
   readonly returnPrevious?: boolean;
 }
 
+/** Sets a key only if it is as expected. Otherwise the result is a conflict, not an error. */
 export interface CompareAndSwapCommand extends KeyValuePair {
   readonly kind: "compareAndSwap";
   readonly expected: Expected;
 }
 
+/** Deletes a key only if it is as expected. Otherwise the result is a conflict, not an error. */
 export interface CompareAndDeleteCommand {
   readonly kind: "compareAndDelete";
   readonly key: string;
@@ -73,6 +76,7 @@ export interface LeaseRevokeCommand {
   readonly leaseId: LeaseId;
 }
 
+/** Anything that changes the store. Each command takes effect completely or not at all. */
 export type WriteCommand =
   | SetCommand
   | SetMultiCommand
@@ -93,11 +97,13 @@ export interface SetResult {
   readonly previous?: KeyValueEntry | undefined;
 }
 
+/** The one revision at which all keys of a `setMulti` were set. */
 export interface SetMultiResult {
   readonly kind: "setMulti";
   readonly revision: Revision;
 }
 
+/** How many keys a deletion has removed. Deleting a key that does not exist is not an error. */
 export interface DeleteResult {
   readonly kind: "delete";
   readonly revision: Revision;
@@ -106,6 +112,7 @@ export interface DeleteResult {
   readonly previous?: readonly KeyValueEntry[] | undefined;
 }
 
+/** Whether a conditional write took effect. After a conflict it has the entry to try again with. */
 export type CompareResult =
   | { readonly kind: "compare"; readonly outcome: "ok"; readonly revision: Revision }
   | {
@@ -116,6 +123,7 @@ export type CompareResult =
       readonly actual: KeyValueEntry | undefined;
     };
 
+/** The id of a new lease, to which keys can now be bound. */
 export interface LeaseGrantResult {
   readonly kind: "leaseGrant";
   readonly revision: Revision;
@@ -123,6 +131,7 @@ export interface LeaseGrantResult {
   readonly ttlMs: number;
 }
 
+/** How many keys were deleted together with a lease. */
 export interface LeaseRevokeResult {
   readonly kind: "leaseRevoke";
   readonly revision: Revision;
@@ -131,6 +140,7 @@ export interface LeaseRevokeResult {
   readonly deletedCount: number;
 }
 
+/** The result of any write. {@link WriteResultOf} gives the result of a specific command. */
 export type WriteResult =
   | SetResult
   | SetMultiResult
@@ -153,4 +163,5 @@ interface ResultByKind {
   readonly leaseRevoke: LeaseRevokeResult;
 }
 
+/** The type of result that a command of this kind returns. */
 export type WriteResultOf<Command extends WriteCommand> = ResultByKind[Command["kind"]];

@@ -11,6 +11,7 @@ export const WRITE_REFUSALS = [
   "tooManyKeys",
   "resultTooLarge",
 ] as const;
+/** Why the state machine has refused a write. Clients get it as an `AspenError`. */
 export type WriteRefusal = (typeof WRITE_REFUSALS)[number];
 
 const ERRORS: Readonly<Record<WriteRefusal, readonly [code: ErrorCode, message: string]>> = {

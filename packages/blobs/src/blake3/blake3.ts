@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { CHUNK_END, CHUNK_START, fourLanesModule, PARENT, ROOT, type FourLanes } from "./four-lanes.ts";
 
 export const HASH_BYTES = 32;

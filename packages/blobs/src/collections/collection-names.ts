@@ -5,7 +5,9 @@
  * A collection of files has more after the names, which iroh-blobs does not read: a byte, and for each file a number with
  * its size and, in the lowest bit, whether it is executable.
  */
-import { AspenError, assert, utf8ByteLength } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { IndexedFile } from "./indexed-file.ts";
 

@@ -4,6 +4,7 @@ import type { AddedBlob, AddOptions, BlobStore } from "../store/blob-store.ts";
 import { assertChildName, decodeMeta, encodeNames } from "./collection-names.ts";
 import { decodeSequence, encodeSequence } from "./hash-sequence.ts";
 
+/** A named blob in a collection. */
 export interface CollectionChild {
   /** A relative path, with `/` between its parts. */
   readonly name: string;
@@ -29,7 +30,10 @@ export async function addCollection(
   return await store.add(encodeSequence([meta.hash, ...hashes]), { ...options, format: "sequence" });
 }
 
-/** @throws AspenError `corrupt` if the blob is not a collection, and `not_found` if the store lacks it */
+/**
+ * Reads the names and hashes of the blobs in a collection.
+ * @throws AspenError `corrupt` if the blob is not a collection, and `not_found` if the store lacks it
+ */
 export async function readCollection(store: BlobStore, hash: BlobHash): Promise<readonly CollectionChild[]> {
   const [meta, ...children] = decodeSequence(await store.read(hash));
   if (meta === undefined) throw new AspenError("corrupt", `blob ${hash} is not a collection: it has no names`);

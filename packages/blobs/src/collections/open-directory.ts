@@ -21,6 +21,7 @@ export interface BlobReads {
   read(blob: SizedBlob, range: ByteRange): AsyncIterable<Uint8Array>;
 }
 
+/** The files of a stored directory as one stream of bytes. */
 export interface DirectoryContent extends AsyncIterable<Uint8Array> {
   /** The size of the whole stream. */
   readonly byteLength: number;

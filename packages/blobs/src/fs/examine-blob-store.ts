@@ -1,7 +1,7 @@
 import { copyFile, statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { fileLength, isPresent } from "@aspenjs/runtime/fs";
+import { fileLength, isPresent } from "@aspenjs/runtime/internal/fs";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import { SqliteCatalog } from "../sqlite/sqlite-catalog.ts";
 import { BlobStore, type ListedBlob } from "../store/blob-store.ts";
@@ -10,6 +10,7 @@ import { CATALOG_FILE, CONTENT_FOLDER } from "./open-blob-store.ts";
 import { storageError } from "./storage-error.ts";
 import { StoreThreads } from "./workers/store-threads.ts";
 
+/** Which store to examine, and where temporary files may go. */
 export interface ExamineBlobStoreOptions {
   /** The directory of the store. No process may have the store open, or open it during the examination. */
   readonly directory: string;
@@ -18,6 +19,7 @@ export interface ExamineBlobStoreOptions {
   readonly onProgress?: (doneBytes: number, bytesTotal: number) => void;
 }
 
+/** Which blobs of a closed store do not match their hashes, or why that could not be found out. */
 export type BlobStoreExamination =
   | { readonly kind: "missing" }
   | {

@@ -1,8 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { readdir, rm, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { AspenError, assert } from "@aspenjs/api";
-import { ifPresent, makeDirectory, syncDirectory } from "@aspenjs/runtime/fs";
+import { AspenError } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { ifPresent, makeDirectory, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { Blake3 } from "../blake3/blake3.ts";
 import type { BlobRecord } from "../ports/catalog.ts";
 import type {

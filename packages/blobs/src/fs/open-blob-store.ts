@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { makeDirectory } from "@aspenjs/api/fs";
+import { makeDirectory } from "@aspenjs/runtime/internal/fs";
 import { lockStore } from "../sqlite/lock-store.ts";
 import { SqliteCatalog } from "../sqlite/sqlite-catalog.ts";
 import { BlobStore, type BlobStoreOptions } from "../store/blob-store.ts";
@@ -12,6 +12,7 @@ export const CATALOG_FILE = "catalog.sqlite";
 const LOCK_FILE = "blobs.lock";
 export const CONTENT_FOLDER = "content";
 
+/** Where a blob store keeps its files, and what protects blobs from garbage collection. */
 export interface FsBlobStoreOptions extends Partial<BlobStoreOptions> {
   /** Created if it is missing. One process at a time has it open. */
   readonly directory: string;
@@ -20,6 +21,9 @@ export interface FsBlobStoreOptions extends Partial<BlobStoreOptions> {
 /**
  * Opens a store on the disk.
  * @throws AspenError `conflict` if it is open already, `disk_full`, `corrupt`, or `unsupported` for a later format
+ * @example
+ * const store = await openBlobStore({ directory });
+ * const { hash } = await store.add(bytes, { tag: "greeting" });
  */
 export async function openBlobStore({ directory, ...options }: FsBlobStoreOptions): Promise<BlobStore> {
   try {

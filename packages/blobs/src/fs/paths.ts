@@ -1,15 +1,9 @@
 import { stat, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import {
-  fileSource,
-  isMissingFile,
-  listFiles,
-  makeDirectory,
-  systemErrorCode,
-  type OmittedFile,
-} from "@aspenjs/api/fs";
-import { stageOutputDirectory, writeOutputFile, type OutputFile } from "@aspenjs/api/output";
+import { fileSource, listFiles, type OmittedFile } from "@aspenjs/runtime/fs";
+import { isMissingFile, makeDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { stageOutputDirectory, writeOutputFile, type OutputFile } from "@aspenjs/runtime/internal/output";
 import { PIECE_BYTES } from "../blake3/blake3.ts";
 import { assertChildName } from "../collections/collection-names.ts";
 import { addCollection, readCollection, type CollectionChild } from "../collections/collections.ts";
@@ -17,11 +11,13 @@ import type { BlobHash } from "../hash/blob-hash.ts";
 import type { AddedBlob, AddOptions, BlobStore } from "../store/blob-store.ts";
 import { storageError } from "./storage-error.ts";
 
+/** Whether a file is copied into the store or referenced where it is. */
 export interface AddPathOptions extends AddOptions {
   /** The store keeps the path instead of a copy. The file must not change as long as the store has the blob. */
   readonly isReferenced?: boolean;
 }
 
+/** How the files of a directory are added, and what happens to entries that cannot be. */
 export interface AddDirectoryOptions extends AddPathOptions {
   /**
    * Called for each entry that is left out: a symbolic link, a special file, or a name that a collection cannot have.
@@ -69,7 +65,7 @@ export async function addDirectory(
   return await addCollection(store, children, options);
 }
 
-/** Writes a blob to a path, as `writeOutputFile` of `@aspenjs/api/output` does: a file changes when the blob is complete. */
+/** Writes a blob to a path, as `writeOutputFile` of `@aspenjs/runtime/internal/output` does: a file changes when the blob is complete. */
 export async function exportFile(store: BlobStore, hash: BlobHash, path: string): Promise<void> {
   await using reader = await store.open(hash);
   const fill = async (file: OutputFile): Promise<void> => {

@@ -1,4 +1,5 @@
-import { AspenError, assert } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { base32 } from "multiformats/bases/base32";
 import { CID } from "multiformats/cid";
 import { create as createDigest } from "multiformats/hashes/digest";
@@ -9,6 +10,7 @@ export type BlobHash = string;
 
 /** `sequence`: the content is a list of hashes, which are protected and fetched with it. */
 export const BLOB_FORMATS = ["raw", "sequence"] as const;
+/** Whether a blob is plain content, or a collection that keeps other blobs from being collected. */
 export type BlobFormat = (typeof BLOB_FORMATS)[number];
 
 /** What tags, tickets and protections name. */
@@ -52,7 +54,10 @@ export function blobCid({ hash, format }: BlobReference): string {
   return CID.createV1(FORMAT_CODES[format], createDigest(BLAKE3_CODE, hashBytes(hash))).toString();
 }
 
-/** @throws AspenError `invalid_request` */
+/**
+ * Reads the hash out of a content identifier (CID), as {@link blobCid} writes it.
+ * @throws AspenError `invalid_request`
+ */
 export function parseBlobCid(text: string): BlobReference {
   const reference = decodeCid(text);
   if (reference !== undefined) return reference;

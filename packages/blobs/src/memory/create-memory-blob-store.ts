@@ -3,6 +3,7 @@ import { BlobStore, type BlobStoreOptions } from "../store/blob-store.ts";
 import { MemoryCatalog } from "./memory-catalog.ts";
 import { MemoryContentFiles } from "./memory-content-files.ts";
 
+/** The clock of an in-memory store, and what protects blobs from garbage collection. */
 export interface MemoryBlobStoreOptions extends Partial<BlobStoreOptions> {
   /** For the grace period. Without a clock, time stands still and there is no grace period. */
   readonly clock?: Clock;

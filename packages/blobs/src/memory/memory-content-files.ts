@@ -1,4 +1,5 @@
-import { AspenError, assert } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { Blake3, GROUP_BYTES, PAIR_BYTES } from "../blake3/blake3.ts";
 import { limits } from "../limits.ts";
 import type { BlobRecord } from "../ports/catalog.ts";

@@ -16,6 +16,7 @@ export type BlobPlace =
       readonly touched: GroupRanges;
     };
 
+/** What the catalog keeps about a complete blob. */
 export interface BlobRecord {
   readonly hash: BlobHash;
   readonly byteLength: number;
@@ -24,6 +25,7 @@ export interface BlobRecord {
   readonly addedMs: number;
 }
 
+/** A name that keeps a blob from garbage collection until the tag is deleted. */
 export interface BlobTag {
   readonly name: string;
   readonly reference: BlobReference;

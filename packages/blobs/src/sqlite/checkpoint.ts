@@ -1,4 +1,4 @@
-import { withFullSync } from "@aspenjs/api/fs";
+import { withFullSync } from "@aspenjs/runtime/internal/fs";
 import BetterSqlite3 from "better-sqlite3";
 
 /** Copies the write-ahead log into the database, as far as no reader needs it. Syncs both, so it blocks its thread. */

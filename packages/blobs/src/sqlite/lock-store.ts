@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { lockFile } from "@aspenjs/runtime/locks";
+import { lockFile } from "@aspenjs/runtime/internal/locks";
 import BetterSqlite3 from "better-sqlite3";
 
 /** One owner of a directory at a time, in this process or another. @returns a function that releases the lock */

@@ -8,7 +8,13 @@
 import { open, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { PRIVATE_FILE_MODE, syncDirectory, systemErrorCode, withFullSync, type CheckedTable } from "@aspenjs/api/fs";
+import {
+  PRIVATE_FILE_MODE,
+  syncDirectory,
+  systemErrorCode,
+  withFullSync,
+  type CheckedTable,
+} from "@aspenjs/runtime/internal/fs";
 import BetterSqlite3, { type Database } from "better-sqlite3";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { BlobCatalog, BlobRecord, BlobTag, CatalogChange, CatalogPage } from "../ports/catalog.ts";

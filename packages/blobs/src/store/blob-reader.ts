@@ -14,7 +14,7 @@ export class BlobReader {
   readonly #content: OpenContent;
   readonly #present: GroupRanges | undefined;
 
-  /** @param present the groups of a partial blob that can be read */
+  /** @param present the groups of a partial blob that can be read @internal */
   constructor(blake3: Blake3, hash: BlobHash, content: OpenContent, present?: GroupRanges) {
     this.#present = present;
     this.#blake3 = blake3;

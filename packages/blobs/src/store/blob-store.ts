@@ -1,4 +1,5 @@
-import { abandonedError, AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
+import { abandonedError } from "@aspenjs/runtime/internal";
 import { Blake3, GROUP_BYTES, PIECE_BYTES } from "../blake3/blake3.ts";
 import { decodeSequence } from "../collections/hash-sequence.ts";
 import { hashText, parseBlobHash, type BlobFormat, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
@@ -16,6 +17,7 @@ import { assertPage, type PageRequest } from "./page.ts";
 import { Protections, type BlobHold } from "./protections.ts";
 import { BlobTags } from "./tags.ts";
 
+/** What a backend provides to make a {@link BlobStore}: a catalog, and a place for content. */
 export interface BlobStoreParts {
   readonly catalog: BlobCatalog;
   readonly files: ContentFiles;
@@ -25,6 +27,7 @@ export interface BlobStoreParts {
   readonly onClose?: () => void;
 }
 
+/** What protects blobs from garbage collection besides tags and holds. */
 export interface BlobStoreOptions {
   /** New content survives garbage collections for this long without any protection. */
   readonly graceMs: number;
@@ -32,8 +35,10 @@ export interface BlobStoreOptions {
   readonly references?: () => AsyncIterable<BlobReference> | Iterable<BlobReference>;
 }
 
+/** Content to add: all at once, or in chunks of any size. */
 export type BlobSource = Uint8Array | AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
+/** How new content is protected from garbage collection, and how to follow or cancel adding it. */
 export interface AddOptions {
   /** Sets this tag together with the content, so that a garbage collection cannot come in between. */
   readonly tag?: string;
@@ -43,15 +48,18 @@ export interface AddOptions {
   readonly onProgress?: (addedBytes: number) => void;
 }
 
+/** The hash, format and size of content that the store now has. */
 export interface AddedBlob extends BlobReference {
   readonly byteLength: number;
 }
 
+/** How much of a blob a store has. A fetch continues a partial one. */
 export type BlobStatus =
   | { readonly kind: "absent" }
   | { readonly kind: "partial"; readonly byteLength: number; readonly syncedGroups: number }
   | { readonly kind: "complete"; readonly byteLength: number };
 
+/** A blob in the list of a store, which includes those that are only partly fetched. */
 export interface ListedBlob {
   readonly hash: BlobHash;
   readonly byteLength: number;
@@ -78,9 +86,12 @@ type PartialPlace = Extract<BlobPlace, { kind: "partial" }>;
 
 /** Content under its hash. Everything that a call returned is durable (WS1). */
 export class BlobStore {
+  /** @internal */
   readonly catalog: BlobCatalog;
+  /** @internal */
   readonly files: ContentFiles;
   readonly tags: BlobTags;
+  /** @internal */
   readonly blake3 = new Blake3();
   readonly #parts: BlobStoreParts;
   readonly #protections: Protections;
@@ -117,7 +128,7 @@ export class BlobStore {
 
   /**
    * Takes over content that an adapter has staged. It replaces what the store has of the same blob, which repairs
-   * damaged content too.
+   * damaged content too. @internal
    */
   async addFinished(finished: FinishedContent, options: AddOptions = {}): Promise<AddedBlob> {
     const { byteLength, place, content } = finished;
@@ -141,7 +152,7 @@ export class BlobStore {
     return new BlobReader(this.blake3, parsed, await this.files.openPartial(file, record.byteLength), synced);
   }
 
-  /** The content as it lies on the disk, unverified, for peers that verify it themselves. */
+  /** The content as it lies on the disk, unverified, for peers that verify it themselves. @internal */
   async openContent(hash: BlobHash): Promise<OpenContent> {
     for (;;) {
       const record = this.catalog.find(hash);
@@ -160,7 +171,7 @@ export class BlobStore {
 
   /**
    * Opens what peers can get of a blob, unverified: all of it, or the groups that have arrived so far.
-   * @throws AspenError `not_found`
+   * @throws AspenError `not_found` @internal
    */
   async openShared(hash: BlobHash): Promise<SharedContent> {
     const record = this.catalog.find(hash);
@@ -256,7 +267,7 @@ export class BlobStore {
 
   /**
    * Opens a blob that peers will send, and continues what an earlier call has begun. The size must be proved.
-   * @throws AspenError `conflict` if the blob is complete, or is being received already
+   * @throws AspenError `conflict` if the blob is complete, or is being received already @internal
    */
   async receive(hash: BlobHash, byteLength: number): Promise<IncomingBlob> {
     const record = this.catalog.find(hash);
@@ -277,7 +288,9 @@ export class BlobStore {
     }
   }
 
-  /** Ends a reception. If nothing is missing, the blob becomes readable. Otherwise it can be continued later. */
+  /**
+   * Ends a reception. If nothing is missing, the blob becomes readable. Otherwise it can be continued later. @internal
+   */
   async endReceiving(incoming: IncomingBlob, options: AddOptions = {}): Promise<void> {
     const { hash, byteLength } = incoming;
     try {

@@ -1,4 +1,5 @@
-import { abandonedError, AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
+import { abandonedError } from "@aspenjs/runtime/internal";
 import { GROUP_BYTES, type Blake3 } from "../blake3/blake3.ts";
 import { hashBytes, type BlobHash } from "../hash/blob-hash.ts";
 import { resolveRange, type RequestedRange } from "../hash/byte-ranges.ts";
@@ -7,6 +8,7 @@ import { GroupRanges, type GroupRange } from "../tree/group-ranges.ts";
 import { readSlice, type BlobContent } from "../tree/slice-encoder.ts";
 import { SliceVerifier } from "../tree/slice-verifier.ts";
 
+/** Which part of a blob to compare with its hash, and how to pace or cancel that. */
 export interface VerifyOptions {
   /** Only the groups that have these bytes. Default: all. */
   readonly range?: RequestedRange;

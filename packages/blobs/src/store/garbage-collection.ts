@@ -3,6 +3,7 @@ import type { BlobHash, BlobReference } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
 import type { BlobCatalog, BlobRecord } from "../ports/catalog.ts";
 
+/** What a garbage collection has removed, or would remove in a dry run. */
 export interface GarbageReport {
   readonly removedBlobs: number;
   readonly removedBytes: number;

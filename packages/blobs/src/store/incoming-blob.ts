@@ -1,5 +1,5 @@
 /** A blob that peers send, group by group, in any order. Keeps the invariants WS4 and WS5 of SPEC.md. */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Blake3 } from "../blake3/blake3.ts";
 import { GROUP_BYTES } from "../blake3/blake3.ts";
 import { hashBytes, type BlobHash } from "../hash/blob-hash.ts";

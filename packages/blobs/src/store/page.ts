@@ -2,6 +2,7 @@ import { AspenError } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 import type { CatalogPage } from "../ports/catalog.ts";
 
+/** Asks for one page of a sorted list. */
 export interface PageRequest {
   /** The last item of the page before. */
   readonly after?: string;

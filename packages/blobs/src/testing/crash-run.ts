@@ -7,13 +7,14 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { assert } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { assert } from "@aspenjs/runtime/internal";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { BlobWriterMessage } from "./crash-writer.ts";
 
 const MESSAGES_MAX = 14;
 const DELAY_MS_MAX = 30;
 
+/** How the crash suite starts a writer, and how often it kills one. */
 export interface BlobCrashRunOptions {
   readonly seed: number;
   readonly killCount: number;
@@ -21,7 +22,11 @@ export interface BlobCrashRunOptions {
   startWriter(seed: number): ChildProcess;
 }
 
-/** @returns how many additions were acknowledged. @throws AssertionFailure which names the seed */
+/**
+ * Kills a writing process again and again, and checks that the store keeps what it has acknowledged.
+ * @returns how many additions were acknowledged
+ * @throws AssertionFailure which names the seed
+ */
 export async function runBlobStoreCrashes(options: BlobCrashRunOptions): Promise<number> {
   const random = new SeededRandom(options.seed);
   const expected = new Set<string>();

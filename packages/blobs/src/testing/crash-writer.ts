@@ -1,5 +1,5 @@
 import { ok } from "node:assert/strict";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { GROUP_BYTES, PIECE_BYTES } from "../blake3/blake3.ts";
 import type { BlobStore } from "../store/blob-store.ts";
 import { sampleContent } from "./sample-content.ts";
@@ -13,6 +13,7 @@ export type BlobWriterMessage =
 
 const SIZES = [0, 100, GROUP_BYTES + 1, 9 * GROUP_BYTES, PIECE_BYTES + 40_000];
 
+/** How the process that the crash suite kills opens the store and reports its progress. */
 export interface BlobCrashWriterOptions {
   /** Different for each writer on the same disk. */
   readonly seed: number;

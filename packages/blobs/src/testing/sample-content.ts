@@ -1,4 +1,4 @@
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 
 /** The same bytes for the same seed. Different seeds give different content. */
 export function sampleContent(byteLength: number, seed = 1): Uint8Array {

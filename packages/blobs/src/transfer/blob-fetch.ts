@@ -5,7 +5,7 @@
  * providers share its missing groups.
  */
 import { AspenError, type Clock } from "@aspenjs/api";
-import { sleep } from "@aspenjs/runtime";
+import { sleep } from "@aspenjs/runtime/internal";
 import { GROUP_BYTES } from "../blake3/blake3.ts";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import { resolveRange, type RequestedRange } from "../hash/byte-ranges.ts";

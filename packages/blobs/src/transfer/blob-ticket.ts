@@ -14,12 +14,16 @@ const KIND = "aspenblob";
 const VERSION = 1;
 const TICKET_BYTES_MAX = 65_536;
 
+/** Writes a ticket as text that can be passed to someone who is to fetch the blob. */
 export function encodeBlobTicket({ hash, format, providers }: BlobTicket): string {
   const cells = providers.map(({ peerId, addresses }) => [peerId, addresses]);
   return KIND + base32.baseEncode(encodeRow([VERSION, hashBytes(hash), format, cells]));
 }
 
-/** @throws AspenError `invalid_request`, or `unsupported` for a ticket of a later version */
+/**
+ * Reads from the text of a ticket which blob to fetch, and from which peers.
+ * @throws AspenError `invalid_request`, or `unsupported` for a ticket of a later version
+ */
 export function decodeBlobTicket(text: string): BlobTicket {
   if (!text.startsWith(KIND) || text.length > 2 * TICKET_BYTES_MAX) throw refused("it does not begin with aspenblob");
   try {

@@ -5,6 +5,7 @@ import type { AddOptions, BlobStatus, BlobStore, SharedContent } from "../store/
 import type { BlobGate } from "./blob-server.ts";
 import type { FetchProgress } from "./fetch-report.ts";
 
+/** The store and transport of a {@link BlobExchange}, and who may read from it. */
 export interface BlobExchangeDeps {
   readonly store: BlobStore;
   /** What peers read, if that is not the store into which this exchange fetches. */
@@ -23,6 +24,7 @@ export interface BlobExchangeDeps {
   readonly onDoubt?: (hash: BlobHash) => void;
 }
 
+/** From which peers to fetch a blob, and how to keep it afterwards. */
 export interface FetchOptions extends Omit<AddOptions, "onProgress" | "format"> {
   /** Peers that may have the blob, best ones first. Those that are connected need no addresses. */
   readonly providers: readonly PeerAddress[];

@@ -7,6 +7,7 @@ import type { AddedBlob } from "../store/blob-store.ts";
  */
 export type ProviderOutcome = "used" | "unused" | "slow" | "lying" | "failed";
 
+/** What one peer has delivered during a fetch. */
 export interface ProviderReport {
   readonly peerId: PeerId;
   readonly outcome: ProviderOutcome;
@@ -17,12 +18,14 @@ export interface ProviderReport {
   readonly reason: string | undefined;
 }
 
+/** How far a fetch has come. The total grows as the sizes of more blobs become known. */
 export interface FetchProgress {
   /** The total size of the blobs in this fetch whose size has been proved. */
   readonly byteLength: number;
   readonly presentBytes: number;
 }
 
+/** A blob that a fetch has completed, with what each provider contributed. */
 export interface FetchedBlob extends AddedBlob {
   /** Content that came from peers in this call. */
   readonly receivedBytes: number;

@@ -1,5 +1,5 @@
-import { abandonedError, AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
-import { sleep } from "@aspenjs/runtime";
+import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
+import { abandonedError, sleep } from "@aspenjs/runtime/internal";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { RequestedRange } from "../hash/byte-ranges.ts";
 import { limits } from "../limits.ts";

@@ -10,6 +10,7 @@ import { groupCountOf } from "../tree/geometry.ts";
 import { GroupRanges } from "../tree/group-ranges.ts";
 import { rangesToCells, readRanges } from "../tree/range-row.ts";
 
+/** The protocol of a `BlobExchange`. The gate of its transport must let peers use it. */
 export const BLOBS_PROTOCOL = "/aspen/blobs/1";
 /** A slice frame begins with its kind and the size of the blob. */
 export const SLICE_HEAD_BYTES = 9;

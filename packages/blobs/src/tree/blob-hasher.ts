@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { type Blake3, GROUP_BYTES, HASH_BYTES, PAIR_BYTES } from "../blake3/blake3.ts";
 import { outboardBytesOf } from "./geometry.ts";
 import { hashSpan, joinSpans, SPAN_BYTES, SPAN_GROUPS, type HashedSpan } from "./span.ts";

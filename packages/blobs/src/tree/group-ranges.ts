@@ -1,4 +1,4 @@
-import { firstWhere } from "@aspenjs/runtime";
+import { firstWhere } from "@aspenjs/runtime/internal";
 
 /** Groups from `start` up to, and without, `end`. */
 export interface GroupRange {

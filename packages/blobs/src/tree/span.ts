@@ -2,7 +2,7 @@
  * Builds outboards from spans, subtrees of 16 MiB of content. Spans are hashed independently, in any order and on any
  * thread, and then placed below the few nodes above them.
  */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { GROUP_BYTES, HASH_BYTES, PAIR_BYTES, type Blake3 } from "../blake3/blake3.ts";
 import { childrenOf, groupCountOf, rootNode, type TreeNode } from "./geometry.ts";
 

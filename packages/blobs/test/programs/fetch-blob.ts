@@ -1,7 +1,8 @@
 /** Usage: fetch-blob DIRECTORY HASH PEER_ID ADDRESS. Fetches a blob and prints its progress, until it is killed. */
 import { writeSync } from "node:fs";
 import { flushCompileCache } from "node:module";
-import { createLibp2pTransport, createSystemClock } from "@aspenjs/transport/libp2p";
+import { createSystemClock } from "@aspenjs/runtime/system";
+import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { openBlobStore } from "../../src/fs/open-blob-store.ts";
 import { BlobExchange } from "../../src/transfer/blob-exchange.ts";
 

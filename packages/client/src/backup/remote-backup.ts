@@ -1,15 +1,15 @@
 import { AspenError, type TransferOptions } from "@aspenjs/api";
-import { mustDecode } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec/internal";
+import type { BackupHead, BackupOmissions } from "@aspenjs/protocol";
 import {
   BackupParts,
   decodeBackupHead,
   decodeBackupOmissions,
   decodeBackupStreamEvent,
-  type BackupHead,
-  type BackupOmissions,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import type { Transfer, ValueStreams } from "../blobs/value-streams.ts";
 
+/** How to follow a backup, and what to do about content that no member has. */
 export interface BackupOptions extends TransferOptions {
   /** Called when the backup begins: what it is of, and how much it will hold. */
   readonly onBegun?: (head: BackupHead) => void;

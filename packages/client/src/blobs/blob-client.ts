@@ -9,6 +9,7 @@ import type {
   ValueSource,
 } from "@aspenjs/api";
 
+/** How an uploaded blob is kept, and what its source is. */
 export interface AddBlobOptions extends TransferOptions {
   /** Names the blob, which then stays until the tag is deleted. */
   readonly tag?: string;
@@ -27,15 +28,18 @@ export interface BlobRange {
   readonly end?: number;
 }
 
+/** The bytes of a blob, or of a range of it, in chunks. */
 export interface BlobContent extends AsyncIterable<Uint8Array> {
   /** The size of the whole blob. */
   readonly byteLength: number;
 }
 
+/** A name that keeps a blob in the cluster although no key refers to it. */
 export interface BlobTag extends ValueBlob {
   readonly name: string;
 }
 
+/** Asks for one page of blobs or tags. */
 export interface BlobListRequest {
   /** The last item of the page before. */
   readonly after?: string;
@@ -43,6 +47,7 @@ export interface BlobListRequest {
   readonly limit?: number;
 }
 
+/** One page of blobs or tags. */
 export interface BlobList<Item> {
   readonly items: readonly Item[];
   /** More items follow. */

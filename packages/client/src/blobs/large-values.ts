@@ -8,23 +8,25 @@
  */
 import {
   AspenError,
-  assertWriteCommand,
   decodeValueBlob,
-  encodeValueBlob,
   limits,
+  type KeyChange,
+  type KeyValueEntry,
+  type ValueBlob,
+  type WriteCommand,
+  type WriteResult,
+} from "@aspenjs/api";
+import {
+  assertWriteCommand,
+  encodeValueBlob,
   mapCommandValues,
   mapResult,
   visitCommandValues,
   withValueBlob,
   type FieldMap,
-  type KeyChange,
-  type KeyValueEntry,
-  type ValueBlob,
   type ValueUse,
-  type WriteCommand,
-  type WriteResult,
-} from "@aspenjs/api";
-import { Blake3, BlobHasher } from "@aspenjs/blobs";
+} from "@aspenjs/api/internal";
+import { Blake3, BlobHasher } from "@aspenjs/blobs/internal";
 
 interface KeyUse {
   readonly use: ValueUse;

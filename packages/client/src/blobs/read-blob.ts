@@ -1,7 +1,7 @@
 import { AspenError, type TransferOptions, type ValueBlob } from "@aspenjs/api";
-import { Blake3, GROUP_BYTES, GroupRanges, SliceVerifier } from "@aspenjs/blobs";
-import { mustDecode } from "@aspenjs/codec";
-import { decodeBlobStreamEvent } from "@aspenjs/protocol";
+import { Blake3, GROUP_BYTES, GroupRanges, SliceVerifier } from "@aspenjs/blobs/internal";
+import { mustDecode } from "@aspenjs/codec/internal";
+import { decodeBlobStreamEvent } from "@aspenjs/protocol/internal";
 import type { BlobRange } from "./blob-client.ts";
 import type { Transfer, ValueStreams } from "./value-streams.ts";
 

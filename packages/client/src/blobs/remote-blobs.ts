@@ -1,7 +1,5 @@
 import {
   AspenError,
-  assertUserKey,
-  encodeContinuation,
   type BlobCollection,
   type CallOptions,
   type KeyValueEntry,
@@ -14,6 +12,7 @@ import {
   type ValueBlob,
   type ValueSource,
 } from "@aspenjs/api";
+import { assertUserKey, encodeContinuation } from "@aspenjs/api/internal";
 import { openDirectory, parseBlobHash, type BlobReads } from "@aspenjs/blobs";
 import { decodeClientTicket, protocolLimits } from "@aspenjs/protocol";
 import type { CallDriver } from "../calls/call-driver.ts";

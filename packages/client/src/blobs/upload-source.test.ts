@@ -1,5 +1,5 @@
 import type { RepeatableSource, ValueSource } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { UploadSource } from "./upload-source.ts";
 

@@ -1,12 +1,5 @@
-import {
-  encodeValueBlob,
-  withValueBlob,
-  type CallOptions,
-  type KeyValueEntry,
-  type LeaseBinding,
-  type SetResult,
-  type ValueBlob,
-} from "@aspenjs/api";
+import type { CallOptions, KeyValueEntry, LeaseBinding, SetResult, ValueBlob } from "@aspenjs/api";
+import { encodeValueBlob, withValueBlob } from "@aspenjs/api/internal";
 import type { CallDriver } from "../calls/call-driver.ts";
 import { getKeyRequest } from "../calls/request-validation.ts";
 import type { WriteSession } from "../writes/write-session.ts";

@@ -10,15 +10,15 @@
  *      a part of it.
  * CV5  A transfer that has ended holds no timer, even if the program never reads on.
  */
-import { abandonedError, AspenError, type ErrorCode, type TransferOptions, type TransportStream } from "@aspenjs/api";
+import { AspenError, type ErrorCode, type TransferOptions, type TransportStream } from "@aspenjs/api";
+import { abandonedError } from "@aspenjs/runtime/internal";
+import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import {
   encodeBlobStreamRequest,
   LARGE_VALUES,
-  PROTOCOL_IDS,
-  protocolLimits,
   type BlobStreamRequest,
   type ProtocolId,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import { backOffMs, isOutsideCluster } from "../calls/retry-policy.ts";
 import type { Endpoint } from "../connections/endpoint-selector.ts";

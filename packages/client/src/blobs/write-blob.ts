@@ -1,5 +1,5 @@
 import { AspenError, type TransferOptions, type ValueBlob, type ValueSource } from "@aspenjs/api";
-import { Blake3, BlobHasher, DirectoryHasher } from "@aspenjs/blobs";
+import { Blake3, BlobHasher, DirectoryHasher } from "@aspenjs/blobs/internal";
 import { limits } from "../limits.ts";
 import { readEvent } from "./read-blob.ts";
 import { UploadSource } from "./upload-source.ts";

@@ -7,11 +7,7 @@
  *      attempt is pending.
  */
 import {
-  abandonedError,
   AspenError,
-  assert,
-  DeadlineTimer,
-  NumberMap,
   type CallOptions,
   type Clock,
   type ClusterState,
@@ -20,20 +16,18 @@ import {
   type PeerId,
   type Random,
 } from "@aspenjs/api";
+import { abandonedError, assert, DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import { DecodeError } from "@aspenjs/codec";
 import {
   decodeClientAnswer,
   encodeClientCall,
-  leaderHintOf,
-  operationOf,
   PROTOCOL_IDS,
   type AnswerOf,
   type AnswerOfKind,
   type ClientRequest,
-  type Repeatability,
   type RequestKind,
-  type Routing,
 } from "@aspenjs/protocol";
+import { leaderHintOf, operationOf, type Repeatability, type Routing } from "@aspenjs/protocol/internal";
 import type { ClientTransport } from "../client-transport.ts";
 import type { Candidates, Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
 import type { DialFailure, NodeConnection, NodeConnections } from "../connections/node-connections.ts";

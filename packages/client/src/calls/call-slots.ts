@@ -4,7 +4,8 @@
  * CQ1  At most `inFlightMax` calls run and `queuedMax` wait. The next call is refused.
  * CQ2  Calls start in the order in which they asked, and every slot is released once.
  */
-import { assert, AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 export interface Slot {
   state: "waiting" | "running" | "released";

@@ -8,7 +8,8 @@
  * CF4  Both halves are one call, with one slot, one deadline and one signal.
  */
 import { AspenError, type CallOptions, type ErrorCode } from "@aspenjs/api";
-import type { AnswerOf, RequestByKind } from "@aspenjs/protocol";
+import type { AnswerOf } from "@aspenjs/protocol";
+import type { RequestByKind } from "@aspenjs/protocol/internal";
 import type { CallDriver } from "./call-driver.ts";
 
 /** The reads of a store that take the option `fallback`. */

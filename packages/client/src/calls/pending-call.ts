@@ -3,16 +3,9 @@
  * aborts it, or when the client is closed. It releases everything that it holds at that moment, even if an attempt is
  * still pending.
  */
-import {
-  abandonedError,
-  assert,
-  AspenError,
-  type CallOptions,
-  type CancelTimer,
-  type Clock,
-  type ErrorCode,
-} from "@aspenjs/api";
-import type { Repeatability } from "@aspenjs/protocol";
+import { AspenError, type CallOptions, type CancelTimer, type Clock, type ErrorCode } from "@aspenjs/api";
+import { abandonedError, assert } from "@aspenjs/runtime/internal";
+import type { Repeatability } from "@aspenjs/protocol/internal";
 import type { Candidates } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";
 import { RetryPolicy } from "./retry-policy.ts";

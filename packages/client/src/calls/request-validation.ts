@@ -4,19 +4,7 @@
  */
 import {
   AspenError,
-  assertKeyRange,
-  assertLeaseId,
-  assertLeasePosition,
-  assertNodeRecord,
-  assertReadKeys,
-  assertReadOptions,
-  assertScanLimit,
-  assertSqlDeadline,
-  assertSqlQuery,
-  assertUserKey,
-  isNodeId,
   limits,
-  utf8ByteLength,
   type GetLeaseRequest,
   type GetMultiRequest,
   type GetRequest,
@@ -29,12 +17,29 @@ import {
   type SqlQueryRequest,
 } from "@aspenjs/api";
 import {
+  assertKeyRange,
+  assertLeaseId,
+  assertLeasePosition,
+  assertNodeRecord,
+  assertReadKeys,
+  assertReadOptions,
+  assertScanLimit,
+  assertSqlDeadline,
+  assertSqlQuery,
+  assertUserKey,
+  isNodeId,
+  utf8ByteLength,
+} from "@aspenjs/api/internal";
+import {
   decodeClientTicket,
   protocolLimits,
-  ROTATION_STEPS,
   TICKET_ACCESSES,
   ticketError,
   ticketKindOf,
+  type TicketAccess,
+} from "@aspenjs/protocol";
+import {
+  ROTATION_STEPS,
   type GetKeyRequest,
   type GetLeaseStatusRequest,
   type GetMultiKeysRequest,
@@ -45,12 +50,12 @@ import {
   type RotationStep,
   type ScanKeysRequest,
   type SqlQueryCallRequest,
-  type TicketAccess,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 
 const TICKET_ID = /^[0-9a-f]{32}$/;
 const SECRET_NAME = /^[0-9a-f]{32}$/;
 
+/** What the bearer of a new ticket may do, with which keys, and for how long. */
 export interface IssueTicketOptions {
   readonly access: TicketAccess;
   /** The bearer reaches only keys that start with one of these. Every key when empty or left out. */
@@ -59,6 +64,7 @@ export interface IssueTicketOptions {
   readonly ttlMs?: number;
 }
 
+/** Which step of replacing the cluster secret to take. */
 export interface RotateSecretOptions {
   readonly step: RotationStep;
   /** The secret to replace: `current` in the last answer. Left out for `look`. */

@@ -15,7 +15,7 @@
  * CR7  A call gives up when a node of a round refused the ticket and no other accepted it.
  */
 import { AspenError, isRetryable, type ErrorCode, type NodeId, type Random } from "@aspenjs/api";
-import { deniesMembership, isOfOtherCluster, leaderHintOf, type Repeatability } from "@aspenjs/protocol";
+import { deniesMembership, isOfOtherCluster, leaderHintOf, type Repeatability } from "@aspenjs/protocol/internal";
 import type { Endpoint } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";
 

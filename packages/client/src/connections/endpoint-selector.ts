@@ -12,7 +12,8 @@
  * CE6  Copies of documents become equal only soon after a change. Requests about entries therefore go to the node that
  *      answered the last one, as long as it responds: a client reads what it has written.
  */
-import { assert, type NodeId, type NodeRecord, type PeerId, type Random } from "@aspenjs/api";
+import type { NodeId, NodeRecord, PeerId, Random } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 export interface Endpoint {

@@ -8,14 +8,8 @@
  */
 import { AspenError, limits as apiLimits, type Clock, type Logger, type NodeId, type PeerId } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
-import {
-  decodeClientAnswer,
-  encodeClientCall,
-  LARGE_VALUES,
-  PROTOCOL_IDS,
-  ticketError,
-  type HelloAnswer,
-} from "@aspenjs/protocol";
+import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
+import { LARGE_VALUES, type HelloAnswer } from "@aspenjs/protocol/internal";
 import type { ClientTransport } from "../client-transport.ts";
 import { limits } from "../limits.ts";
 import type { Endpoint, EndpointSelector } from "./endpoint-selector.ts";

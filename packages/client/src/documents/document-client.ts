@@ -10,11 +10,13 @@ import type {
   KeyOrigin,
 } from "@aspenjs/api";
 
+/** Whether to start a new document or copy an existing one, and its first settings. */
 export interface CreateClusterDocumentOptions extends CallOptions, DocumentSettingsChange {
   /** The ticket of a document that exists. The cluster becomes a copy of it. Left out: a new document. */
   readonly ticket?: string;
 }
 
+/** Asks for one page of the values of a document, in key order. */
 export interface DocumentListRequest {
   readonly prefix?: string;
   /** The last key of the page before. */
@@ -23,12 +25,14 @@ export interface DocumentListRequest {
   readonly limit?: number;
 }
 
+/** One page of the values of a document. */
 export interface DocumentList {
   readonly values: readonly DocumentValue[];
   /** More values follow. */
   readonly isTruncated: boolean;
 }
 
+/** What the bearer of a new document ticket may do, and for how long. */
 export interface ShareOptions extends CallOptions {
   /** Default: read and write everything. */
   readonly grants?: readonly DocumentGrant[];

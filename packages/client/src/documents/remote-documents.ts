@@ -1,10 +1,6 @@
 import {
-  abandonedError,
-  assertDocumentName,
-  assertUserKey,
   AspenError,
   limits as apiLimits,
-  utf8ByteLength,
   type CallOptions,
   type DocumentChange,
   type DocumentSettingsChange,
@@ -14,7 +10,10 @@ import {
   type DocumentWrite,
   type KeyOrigin,
 } from "@aspenjs/api";
-import { protocolLimits, type DocumentPosition } from "@aspenjs/protocol";
+import { assertDocumentName, assertUserKey, utf8ByteLength } from "@aspenjs/api/internal";
+import { abandonedError } from "@aspenjs/runtime/internal";
+import { protocolLimits } from "@aspenjs/protocol";
+import type { DocumentPosition } from "@aspenjs/protocol/internal";
 import type { CallDriver } from "../calls/call-driver.ts";
 import { limits } from "../limits.ts";
 import type {

@@ -1,8 +1,10 @@
 import { AspenError, type Logger } from "@aspenjs/api";
-import { createClientTransport, createSystemClock, createSystemRandom } from "@aspenjs/transport/client";
+import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { createClientTransport } from "@aspenjs/transport/client";
 import type { AspenClient } from "../aspen-client.ts";
 import { connectClient } from "../connect-client.ts";
 
+/** Which nodes a client uses, and how long it waits for them. */
 export interface ConnectOptions {
   /** For connecting, and for every call that has no deadline of its own. Default 10,000. */
   readonly deadlineMs?: number;
@@ -20,6 +22,10 @@ const GATE = { mayConnect: () => true, mayUse: () => true };
  * Connects to the cluster of a client ticket, over TLS or libp2p. `close` ends all connections.
  * @param ticket may come from a variable that is not set, which is refused
  * @throws AspenError as `connectClient` does
+ * @example
+ * const client = await connect(ticket);
+ * await client.withCodec(text()).put({ key: "greeting", value: "hello" });
+ * await client.close();
  */
 export async function connect(ticket: string | undefined, options: ConnectOptions = {}): Promise<AspenClient> {
   if (ticket === undefined || ticket.trim() === "") {

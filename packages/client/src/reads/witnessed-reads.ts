@@ -7,13 +7,8 @@
  * CT2  Any other outcome costs a short wait at most. The read is then repeated as an ordinary one, which reports errors.
  */
 import { AspenError, type CallOptions, type ClusterState, type GetResult, type NodeId } from "@aspenjs/api";
-import {
-  encodeClientCall,
-  PROTOCOL_IDS,
-  WITNESSED_READS,
-  type ClientRequest,
-  type GetKeyRequest,
-} from "@aspenjs/protocol";
+import { encodeClientCall, PROTOCOL_IDS, type ClientRequest } from "@aspenjs/protocol";
+import { WITNESSED_READS, type GetKeyRequest } from "@aspenjs/protocol/internal";
 import { readAnswer, type CallDriver, type CallDriverOptions } from "../calls/call-driver.ts";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { NodeConnection } from "../connections/node-connections.ts";

@@ -12,7 +12,7 @@ import {
   type TransportStream,
 } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
-import { FrameAssembly, type ProtocolId } from "@aspenjs/protocol";
+import { FrameAssembly, type ProtocolId } from "@aspenjs/protocol/internal";
 import { backOffMs, isOutsideCluster } from "../calls/retry-policy.ts";
 import type { ClientTransport } from "../client-transport.ts";
 import type { Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";

@@ -15,13 +15,8 @@ import {
   type LogSubscription,
   type LogSubscriptionRequest,
 } from "@aspenjs/api";
-import {
-  decodeLogStreamEvent,
-  encodeLogStreamRequest,
-  PROTOCOL_IDS,
-  protocolLimits,
-  type LogProgress,
-} from "@aspenjs/protocol";
+import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
+import { decodeLogStreamEvent, encodeLogStreamRequest, type LogProgress } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 import { BatchQueue } from "./batch-queue.ts";
 import { ReconnectingStream, type StreamOptions } from "./reconnecting-stream.ts";

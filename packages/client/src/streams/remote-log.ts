@@ -1,12 +1,12 @@
 import {
   AspenError,
-  abandonedError,
-  assertLogSubscription,
   type CallOptions,
   type LogSubscription,
   type LogSubscriptionRequest,
   type ReplicatedLog,
 } from "@aspenjs/api";
+import { assertLogSubscription } from "@aspenjs/api/internal";
+import { abandonedError } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import type { StreamOptions } from "./reconnecting-stream.ts";
 import { RemoteLogSubscription } from "./remote-log-subscription.ts";

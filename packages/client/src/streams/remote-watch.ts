@@ -17,7 +17,7 @@ import {
   type WatchBatch,
   type WatchRequest,
 } from "@aspenjs/api";
-import { keyChangeBytes } from "@aspenjs/protocol";
+import { keyChangeBytes } from "@aspenjs/protocol/internal";
 import { changesWithValueBlobs } from "../blobs/large-values.ts";
 import { limits } from "../limits.ts";
 import { BatchQueue } from "./batch-queue.ts";

@@ -2,25 +2,17 @@
  * Carries all watches of a client on one stream. When the stream ends or the node sends nothing for too long, every watch
  * continues from its position on another node.
  */
-import {
-  AspenError,
-  abandonedError,
-  assertWatchRequest,
-  isRetryable,
-  type CallOptions,
-  type Clock,
-  type Watch,
-  type WatchRequest,
-} from "@aspenjs/api";
+import { AspenError, isRetryable, type CallOptions, type Clock, type Watch, type WatchRequest } from "@aspenjs/api";
+import { assertWatchRequest } from "@aspenjs/api/internal";
+import { abandonedError } from "@aspenjs/runtime/internal";
+import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import {
   decodeWatchStreamEvent,
   encodeWatchStreamRequest,
   joinFrames,
-  PROTOCOL_IDS,
-  protocolLimits,
   type WatchEnded,
   type WatchStreamEvent,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import { limits } from "../limits.ts";
 import { ReconnectingStream, type StreamOptions } from "./reconnecting-stream.ts";

@@ -7,7 +7,7 @@
  *      was given up neither blocks the window nor takes effect afterwards.
  * CN3  Numbers are at most `windowMax` higher than `acknowledgedThrough`.
  */
-import { assert, NumberMap } from "@aspenjs/api";
+import { assert, NumberMap } from "@aspenjs/runtime/internal";
 
 export class SessionWindow {
   readonly #windowMax: number;

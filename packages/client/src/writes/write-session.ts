@@ -13,15 +13,14 @@
  */
 import {
   AspenError,
-  assert,
-  unreachable,
-  writeRefusalError,
   type CallOptions,
   type CommandResult,
   type Random,
   type WriteCommand,
   type WriteResult,
 } from "@aspenjs/api";
+import { writeRefusalError } from "@aspenjs/api/internal";
+import { assert, unreachable } from "@aspenjs/runtime/internal";
 import type { SessionReference } from "@aspenjs/protocol";
 import type { CallDriver } from "../calls/call-driver.ts";
 import type { PendingCall, SharedCall } from "../calls/pending-call.ts";

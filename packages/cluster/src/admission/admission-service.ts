@@ -1,20 +1,18 @@
 import { AspenError, type IncomingRequest, type Logger, type PeerId, type Random, type Transport } from "@aspenjs/api";
-import { mustDecode } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec/internal";
 import type { IdentityStore, NodeIdentity } from "@aspenjs/data-directory";
+import { clusterIdOf, PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import {
   admissionProof,
-  clusterIdOf,
   decodeAdmissionAnswer,
   decodeAdmissionRequest,
   encodeAdmissionAnswer,
   encodeAdmissionRequest,
   isAdmissionProof,
-  PROTOCOL_IDS,
-  protocolLimits,
   type AdmissionAnswer,
   type AdmissionRequest,
   type AdmittedNode,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 import type { Keyring, KeyringSecret } from "../secrets/keyring.ts";
 import type { PeerDirectory } from "./peer-directory.ts";

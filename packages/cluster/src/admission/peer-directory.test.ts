@@ -1,6 +1,6 @@
 import { membershipOf } from "@aspenjs/api";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
-import { RELAYED_PROTOCOL, RELAY_PROTOCOL } from "@aspenjs/transport";
+import { RELAY_PROTOCOL, RELAYED_PROTOCOL } from "@aspenjs/transport/internal";
 import { expect, test } from "vitest";
 import { limits } from "../limits.ts";
 import { PeerDirectory } from "./peer-directory.ts";

@@ -14,7 +14,7 @@ import { ANNOUNCEMENT_PROTOCOL } from "@aspenjs/discovery";
 import { DOCUMENTS_PROTOCOL } from "@aspenjs/docs-crdt";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import type { RaftPeers } from "@aspenjs/raft";
-import { RELAYED_PROTOCOL, RELAY_PROTOCOL } from "@aspenjs/transport";
+import { RELAY_PROTOCOL, RELAYED_PROTOCOL } from "@aspenjs/transport/internal";
 import { limits } from "../limits.ts";
 
 /**

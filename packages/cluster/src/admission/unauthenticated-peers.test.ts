@@ -1,5 +1,5 @@
 import type { Logger } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { limits } from "../limits.ts";
 import { UnauthenticatedPeers } from "./unauthenticated-peers.ts";

@@ -1,12 +1,6 @@
 import { AspenError, type Clock, type Logger, type Transport, type TransportStream } from "@aspenjs/api";
-import {
-  BACKUP_STREAM,
-  BACKUP_WORKING,
-  encodeBackupBytes,
-  encodeBackupOmissions,
-  PROTOCOL_IDS,
-  type BackupOmissions,
-} from "@aspenjs/protocol";
+import { PROTOCOL_IDS, type BackupOmissions } from "@aspenjs/protocol";
+import { BACKUP_STREAM, BACKUP_WORKING, encodeBackupBytes, encodeBackupOmissions } from "@aspenjs/protocol/internal";
 import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
 import { backupBytes, type BackupSourceDeps } from "./backup-source.ts";

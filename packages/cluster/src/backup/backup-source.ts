@@ -9,17 +9,14 @@
  *      Keys of documents whose content is left out are reported.
  */
 import { AspenError, type SnapshotContents, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
+import { protocolLimits, type BackupDocument, type BackupHead, type BackupOmissions } from "@aspenjs/protocol";
 import {
   BackupWriter,
   encodeBackupBlob,
   encodeBackupDocument,
   encodeBackupHead,
   encodeBackupLeases,
-  protocolLimits,
-  type BackupDocument,
-  type BackupHead,
-  type BackupOmissions,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import { isLostError, lostError, type LostValues } from "../blobs/lost-values.ts";
 import { DocumentCopies, type CopiedDocuments } from "./document-copies.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";

@@ -3,13 +3,13 @@ import { rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
+import type { BackupDocument } from "@aspenjs/protocol";
 import {
   decodeBackupEntries,
   decodeDocumentCatalog,
   DOCUMENT_CATALOG_KEY,
-  type BackupDocument,
   type CatalogedDocument,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 
 export type CopiedDocuments = Pick<NodeDocuments, "gather" | "createTemporaryDirectory">;

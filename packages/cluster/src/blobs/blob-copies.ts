@@ -9,7 +9,6 @@
  */
 import { createHash } from "node:crypto";
 import {
-  abandonedError,
   AspenError,
   type Clock,
   type Logger,
@@ -20,6 +19,7 @@ import {
   type Transport,
   type ValueBlob,
 } from "@aspenjs/api";
+import { abandonedError } from "@aspenjs/runtime/internal";
 import type { BlobExchange, BlobStore, FetchProgress } from "@aspenjs/blobs";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";

@@ -1,6 +1,6 @@
 import { AspenError, type ErrorCode } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
-import { LARGE_VALUES } from "@aspenjs/protocol";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
+import { LARGE_VALUES } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";
 import { LargeValueGate } from "./large-value-gate.ts";

@@ -12,7 +12,7 @@ import {
   encodeLargeValueMembers,
   LARGE_VALUE_MEMBERS_KEY,
   LARGE_VALUES,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";

@@ -17,7 +17,7 @@ import {
 } from "@aspenjs/api";
 import { BlobExchange, type BlobHold, type BlobStore } from "@aspenjs/blobs";
 import type { ContentProviders } from "@aspenjs/discovery";
-import { LARGE_VALUES, notLeaderError, type BlobPage, type ListBlobsRequest } from "@aspenjs/protocol";
+import { LARGE_VALUES, notLeaderError, type BlobPage, type ListBlobsRequest } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { BackgroundFaults } from "../background-faults.ts";
 import type { ClientAccess } from "../clients/client-access.ts";

@@ -2,12 +2,12 @@
 import {
   AspenError,
   decodeValueBlob,
-  isWrite,
   type ErrorDetails,
   type KeyChange,
   type KeyValueEntry,
   type LogRecord,
 } from "@aspenjs/api";
+import { isWrite } from "@aspenjs/api/internal";
 import { writtenBlobs } from "./written-blobs.ts";
 
 export function hasBlob(change: KeyChange): boolean {

@@ -1,5 +1,5 @@
 import { SILENT_LOGGER } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { blobCid } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { expect, test, vi } from "vitest";

@@ -9,9 +9,6 @@
 import {
   AspenError,
   decodeValueBlob,
-  isWrite,
-  VALUE_BLOB_START,
-  visitCommandValues,
   type Clock,
   type CommandResult,
   type KeyValueStateMachine,
@@ -20,8 +17,9 @@ import {
   type StateMachine,
   type ValueBlob,
 } from "@aspenjs/api";
+import { isWrite, VALUE_BLOB_START, visitCommandValues } from "@aspenjs/api/internal";
 import type { BlobHold, BlobStore } from "@aspenjs/blobs";
-import { decodeLogCommand, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol";
+import { decodeLogCommand, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol/internal";
 
 interface NamingKey {
   /** Whether the key names the children of the blob, too. */

@@ -15,26 +15,20 @@ import {
   type TransportStream,
   type ValueBlob,
 } from "@aspenjs/api";
-import {
-  GROUP_BYTES,
-  GroupRanges,
-  readSlice,
-  SliceVerifier,
-  type BlobStore,
-  type RequestedRange,
-} from "@aspenjs/blobs";
-import { mustDecode } from "@aspenjs/codec";
+import type { BlobStore, RequestedRange } from "@aspenjs/blobs";
+import { GROUP_BYTES, GroupRanges, readSlice, SliceVerifier } from "@aspenjs/blobs/internal";
+import { mustDecode } from "@aspenjs/codec/internal";
+import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   BLOB_STREAMS,
   decodeBlobStreamRequest,
   encodeBlobStreamEvent,
   markSliceEvent,
-  PROTOCOL_IDS,
   SLICE_EVENT_HEAD_BYTES,
   type BlobStreamRequest,
   type ReadBlobStream,
   type WriteBlobStream,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";

@@ -1,4 +1,5 @@
-import { decodeValueBlob, visitCommandValues, type ValueBlob, type WriteCommand } from "@aspenjs/api";
+import { decodeValueBlob, type ValueBlob, type WriteCommand } from "@aspenjs/api";
+import { visitCommandValues } from "@aspenjs/api/internal";
 
 /** The blobs that a command writes references to; `undefined` for most commands. */
 export function writtenBlobs(command: WriteCommand): readonly ValueBlob[] | undefined {

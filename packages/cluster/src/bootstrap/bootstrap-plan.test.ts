@@ -1,5 +1,5 @@
 import type { NodeRecord } from "@aspenjs/api";
-import type { NodeDescription } from "@aspenjs/protocol";
+import type { NodeDescription } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { planBootstrap } from "./bootstrap-plan.ts";
 

@@ -1,5 +1,5 @@
 import type { NodeRecord } from "@aspenjs/api";
-import type { NodeDescription } from "@aspenjs/protocol";
+import type { NodeDescription } from "@aspenjs/protocol/internal";
 
 export interface BootstrapView {
   readonly self: NodeRecord;

@@ -7,7 +7,7 @@ import {
   type NodeRecord,
   type PeerAddress,
 } from "@aspenjs/api";
-import type { NodeDescription } from "@aspenjs/protocol";
+import type { NodeDescription } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import { planBootstrap, type BootstrapPlan } from "./bootstrap-plan.ts";

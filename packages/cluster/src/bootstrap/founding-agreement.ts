@@ -1,7 +1,9 @@
 import { createHash } from "node:crypto";
 import type { Membership } from "@aspenjs/api";
-import { encodeRow, membershipToRow } from "@aspenjs/codec";
-import { FOUNDING_LEARNED, type IdentityStore } from "@aspenjs/data-directory";
+import { encodeRow } from "@aspenjs/codec";
+import { membershipToRow } from "@aspenjs/codec/internal";
+import type { IdentityStore } from "@aspenjs/data-directory";
+import { FOUNDING_LEARNED } from "@aspenjs/data-directory/internal";
 
 /**
  * Agrees to found a cluster with certain members. A node agrees to one founding membership ever, and remembers it by

@@ -3,11 +3,11 @@ import { DecodeError } from "@aspenjs/codec";
 import {
   decodeClientCall,
   encodeClientAnswer,
-  operationOf,
   PROTOCOL_IDS,
   type ClientCall,
   type RequestKind,
 } from "@aspenjs/protocol";
+import { operationOf } from "@aspenjs/protocol/internal";
 import { assertWithoutBlobs } from "../blobs/old-clients.ts";
 import type { ActivityRecorder } from "../observation/activity-recorder.ts";
 import type { ClientAccess } from "./client-access.ts";

@@ -1,5 +1,14 @@
 import {
   AspenError,
+  limits,
+  type Clock,
+  type KeyValueStateMachine,
+  type ReadConsistency,
+  type ReadLabel,
+  type ScanResult,
+  type SqlQueryResult,
+} from "@aspenjs/api";
+import {
   assertLeaseId,
   assertLeasePosition,
   assertReadEntries,
@@ -9,18 +18,12 @@ import {
   assertSqlQuery,
   assertUserKey,
   encodeContinuation,
-  limits,
   scanQuery,
   utf8ByteLength,
-  type Clock,
-  type KeyValueStateMachine,
-  type ReadConsistency,
-  type ReadLabel,
-  type ScanResult,
-  type SqlQueryResult,
-} from "@aspenjs/api";
-import type { ScanKeysRequest, SqlQueryCallRequest, TermAnswer } from "@aspenjs/protocol";
-import { termToWitness, type RaftView } from "@aspenjs/raft";
+} from "@aspenjs/api/internal";
+import type { ScanKeysRequest, SqlQueryCallRequest, TermAnswer } from "@aspenjs/protocol/internal";
+import type { RaftView } from "@aspenjs/raft";
+import { termToWitness } from "@aspenjs/raft/internal";
 import { LeaseAccess } from "../leases/lease-access.ts";
 import type { LeaseKeeper } from "../leases/lease-keeper.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";

@@ -1,6 +1,7 @@
 import type { IncomingRequest, ProtocolHandlers } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
-import { encodeClientCall, REQUEST_KINDS, type KeyScope } from "@aspenjs/protocol";
+import { encodeClientCall } from "@aspenjs/protocol";
+import { REQUEST_KINDS, type KeyScope } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { assertInScope } from "../tickets/key-scope.ts";
 import type { ClientAccess } from "./client-access.ts";

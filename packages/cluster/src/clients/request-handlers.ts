@@ -1,5 +1,6 @@
 import type { IncomingRequest } from "@aspenjs/api";
-import type { AnswerOfKind, OperationGroup, RequestByKind, RequestKind, RequestKindOf } from "@aspenjs/protocol";
+import type { AnswerOfKind, RequestKind } from "@aspenjs/protocol";
+import type { OperationGroup, RequestByKind, RequestKindOf } from "@aspenjs/protocol/internal";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
 
 export interface RequestContext {

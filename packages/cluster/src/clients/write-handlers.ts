@@ -1,5 +1,6 @@
-import { AspenError, assertLeaseId, assertWriteCommand, type CommandResult } from "@aspenjs/api";
-import type { WriteRequest } from "@aspenjs/protocol";
+import { AspenError, type CommandResult } from "@aspenjs/api";
+import { assertLeaseId, assertWriteCommand } from "@aspenjs/api/internal";
+import type { WriteRequest } from "@aspenjs/protocol/internal";
 import type { LargeValues } from "../blobs/large-values.ts";
 import { writtenBlobs } from "../blobs/written-blobs.ts";
 import { LeaseAccess } from "../leases/lease-access.ts";

@@ -1,5 +1,5 @@
-import type { LogEntry } from "@aspenjs/api";
-import { encodeLogCommand, type LogAction } from "@aspenjs/protocol";
+import type { LogAction, LogEntry } from "@aspenjs/api";
+import { encodeLogCommand } from "@aspenjs/protocol/internal";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
 import { expect, test } from "vitest";
 import { ComparisonPoint, markerAction } from "./comparison-point.ts";

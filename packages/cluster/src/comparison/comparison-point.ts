@@ -10,11 +10,12 @@ import {
   type ApplyOutcome,
   type CommandResult,
   type KeyValueStateMachine,
+  type LogAction,
   type LogEntry,
   type LogIndex,
   type StateMachine,
 } from "@aspenjs/api";
-import { logCommandCells, type LogAction } from "@aspenjs/protocol";
+import { logCommandCells } from "@aspenjs/protocol/internal";
 import { withMethod } from "../replication/trace-step.ts";
 
 export function markerAction(comparisonId: number): LogAction {

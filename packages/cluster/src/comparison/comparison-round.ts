@@ -1,5 +1,5 @@
 import { AspenError, type LogIndex, type Membership, type NodeId, type NodeRecord } from "@aspenjs/api";
-import type { ClusterMessage, ClusterMessageAnswerOf } from "@aspenjs/protocol";
+import type { ClusterMessage, ClusterMessageAnswerOf } from "@aspenjs/protocol/internal";
 import { judge, type Ballot, type Verdict } from "./verdict.ts";
 
 export type ComparisonMessage = Extract<

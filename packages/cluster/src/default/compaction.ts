@@ -4,6 +4,7 @@ import {
 } from "@aspenjs/data-directory/fs";
 import type { NodeConfig } from "../node-config.ts";
 
+/** Which stopped node to compact, and whether to upgrade its format too. */
 export type CompactDataDirectoryOptions = Options & { readonly config?: Partial<NodeConfig> };
 
 /** `compactDataDirectory` of `@aspenjs/data-directory/fs`, for the whole configuration of a node. */

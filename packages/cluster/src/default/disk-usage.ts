@@ -1,6 +1,6 @@
 import { readdir, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import { fileLength, ifPresent } from "@aspenjs/runtime/fs";
+import { fileLength, ifPresent } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "@aspenjs/data-directory";
 import type { DiskUsage } from "../space/space-budget.ts";
 

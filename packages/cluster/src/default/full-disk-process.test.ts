@@ -2,11 +2,12 @@ import { spawnSync } from "node:child_process";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { availableBytes } from "@aspenjs/data-directory/fs";
+import { examineDataDirectory } from "@aspenjs/data-directory/fs";
+import { availableBytes } from "@aspenjs/data-directory/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
-import { createSystemRandom } from "@aspenjs/transport/libp2p";
+import { createSystemRandom } from "@aspenjs/runtime/system";
 import { expect, test } from "vitest";
-import { examineDataDirectory, openDefaultNode } from "./index.ts";
+import { openDefaultNode } from "./index.ts";
 
 test("a node on a full disk says so, and its examination finds no damage", async (context) => {
   const disk = await mkdtemp(join(tmpdir(), "aspen-full-"));

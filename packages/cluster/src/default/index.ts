@@ -15,39 +15,6 @@ export type {
   TransportContext,
 } from "./node-builder.ts";
 
-// These have moved to other packages.
 export { compactDataDirectory, type CompactDataDirectoryOptions } from "./compaction.ts";
-export { faultError } from "@aspenjs/data-directory";
-export { clusterIdOf } from "@aspenjs/protocol";
-export {
-  asOwnerOfDataDirectory,
-  examineDataDirectory,
-  prepareRecovery,
-  readOrCreateOwnSecret,
-  readOrCreateSecretFile,
-  readSecretFile,
-  restoreBackup,
-  undoRecovery,
-} from "@aspenjs/data-directory/fs";
-export type {
-  CompactedPart,
-  CompactionProgress,
-  Damage,
-  DirectoryCompaction,
-  DirectoryExamination,
-  ExaminationProgress,
-  ExamineDataDirectoryOptions,
-  ExaminedLog,
-  ExaminedState,
-  Finding,
-  Notice,
-  Omission,
-  PreparedRecovery,
-  PrepareRecoveryOptions,
-  RecoveredNode,
-  RecoveryPreview,
-  RestoreBackupOptions,
-  RestoredNode,
-  UndoneRecovery,
-  UndoRecoveryOptions,
-} from "@aspenjs/data-directory/fs";
+export { readOrCreateSecretFile, readSecretFile } from "@aspenjs/data-directory/fs";
+export * from "./deprecated.ts";

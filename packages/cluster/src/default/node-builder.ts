@@ -14,7 +14,8 @@ import {
   type Transport,
 } from "@aspenjs/api";
 import { openBlobStore } from "@aspenjs/blobs/fs";
-import { dataPaths, faultError, type LogStoreKind } from "@aspenjs/data-directory";
+import { dataPaths, type LogStoreKind } from "@aspenjs/data-directory";
+import { faultError } from "@aspenjs/data-directory/internal";
 import {
   assertLogStore,
   availableBytes,
@@ -23,11 +24,12 @@ import {
   openNodeLog,
   SecretStoreFile,
   upgradeDirectory,
-} from "@aspenjs/data-directory/fs";
+} from "@aspenjs/data-directory/internal/fs";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
-import { createLibp2pTransport, createSystemClock, createSystemRandom, relaysAmong } from "@aspenjs/transport/libp2p";
+import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { createLibp2pTransport, relaysAmong } from "@aspenjs/transport/libp2p";
 import { PeerDirectory } from "../admission/peer-directory.ts";
 import { NODE_CONFIG_DEFAULTS, type NodeConfig } from "../node-config.ts";
 import type { AspenNode } from "../node/aspen-node.ts";
@@ -40,6 +42,7 @@ import { measureDataDirectory } from "./disk-usage.ts";
 import { DocumentDirectory } from "./documents/document-directory.ts";
 import { openDiscovery, type DiscoveryContext, type DiscoveryOptions } from "./discovery.ts";
 
+/** Where a node keeps its data, which cluster it belongs to, and how it reaches other nodes. */
 export interface DefaultNodeOptions {
   /** Holds identity, log and state. Created if it is missing. Only one process at a time can use it. */
   readonly dataDirectory: string;
@@ -84,6 +87,7 @@ export interface NodeBuilderOptions extends Omit<DefaultNodeOptions, "listen"> {
   readonly listen?: readonly string[];
 }
 
+/** What a node tells a log store of your own when it opens it. */
 export interface LogStoreContext {
   readonly dataDirectory: string;
   /** Identifies the log of this node. Another log must be refused. */
@@ -93,11 +97,13 @@ export interface LogStoreContext {
   readonly logger: Logger;
 }
 
+/** What a node tells a state machine of your own when it opens it. */
 export interface StateMachineContext {
   readonly dataDirectory: string;
   readonly logger: Logger;
 }
 
+/** The identity and gate that a node gives to a transport of your own. */
 export interface TransportContext {
   /** The node's Ed25519 key in libp2p's form. The transport's peer id must belong to it. */
   readonly privateKey: Uint8Array;
@@ -113,8 +119,11 @@ export interface TransportContext {
   readonly logger: Logger;
 }
 
+/** Opens a log store of your own for `NodeBuilder.withLogStore`. */
 export type OpenLogStore = (context: LogStoreContext) => Promise<LogStore>;
+/** Opens a state machine of your own for `NodeBuilder.withStateMachine`. */
 export type OpenStateMachine = (context: StateMachineContext) => Promise<KeyValueStateMachine>;
+/** Creates a transport of your own for `NodeBuilder.withTransport`. */
 export type CreateTransport = (context: TransportContext) => Promise<Transport>;
 
 type Closer = () => Promise<void>;
@@ -270,7 +279,13 @@ export class NodeBuilder {
   }
 }
 
-/** `NodeBuilder` with the default parts. @throws AspenError as `NodeBuilder.open` */
+/**
+ * `NodeBuilder` with the default parts. @throws AspenError as `NodeBuilder.open`
+ * @example
+ * const node = await openDefaultNode({ dataDirectory, secret, listen: ["/ip4/127.0.0.1/tcp/7600"] });
+ * await node.start();
+ * await node.controller.init([node.record]); // once, to found the cluster
+ */
 export function openDefaultNode(options: DefaultNodeOptions): Promise<AspenNode> {
   return new NodeBuilder(options).open();
 }

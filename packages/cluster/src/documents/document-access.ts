@@ -7,7 +7,7 @@ import type {
   ChangeDocumentRequest,
   CreateDocumentRequest,
   ShareDocumentRequest,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
 import { assertEndsInTime } from "../tickets/ticket-lineage.ts";

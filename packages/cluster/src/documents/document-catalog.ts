@@ -9,21 +9,21 @@
 import { isDeepStrictEqual } from "node:util";
 import {
   AspenError,
-  assert,
   limits as apiLimits,
   type DocumentImport,
   type DocumentSettings,
   type DocumentSettingsChange,
 } from "@aspenjs/api";
-import { mustDecode } from "@aspenjs/codec";
+import { assert } from "@aspenjs/runtime/internal";
+import { mustDecode } from "@aspenjs/codec/internal";
+import { protocolLimits } from "@aspenjs/protocol";
 import {
   decodeDocumentCatalog,
   DOCUMENT_CATALOG_KEY,
   encodeDocumentCatalog,
-  protocolLimits,
   type CatalogedDocument,
   type DocumentCatalog as Catalog,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import { isTransferred } from "./transfer-scope.ts";

@@ -1,7 +1,6 @@
 /** Answers the requests of clients about documents. The ticket was checked for the keys that each of them names. */
 import {
   AspenError,
-  documentScopeKey,
   limits as apiLimits,
   type Clock,
   type DocumentStatus,
@@ -10,17 +9,18 @@ import {
   type KeyOrigin,
   type Transport,
 } from "@aspenjs/api";
-import { visibleChanges, visibleValue, type SharedDocument } from "@aspenjs/docs-crdt";
+import { documentScopeKey } from "@aspenjs/api/internal";
+import type { SharedDocument } from "@aspenjs/docs-crdt";
+import { visibleChanges, visibleValue } from "@aspenjs/docs-crdt/internal";
+import { protocolLimits, type AnswerOfKind } from "@aspenjs/protocol";
 import {
   keyOriginKey,
-  protocolLimits,
-  type AnswerOfKind,
   type DocumentNews,
   type DocumentPage,
   type DocumentRequest,
   type FollowDocumentRequest,
   type ScanDocumentRequest,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { Handlers, RequestContext } from "../clients/request-handlers.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";

@@ -1,5 +1,5 @@
 import { SILENT_LOGGER } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { expect, test } from "vitest";
 import { PeerDirectory } from "../admission/peer-directory.ts";

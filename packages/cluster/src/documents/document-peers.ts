@@ -15,7 +15,7 @@ import {
   type Transport,
 } from "@aspenjs/api";
 import { connectToPeer, type DocumentSync, type Grant, type SharedDocument } from "@aspenjs/docs-crdt";
-import type { CatalogedDocument } from "@aspenjs/protocol";
+import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import { DOCUMENTS } from "../peers/features.ts";

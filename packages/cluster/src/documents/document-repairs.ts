@@ -1,7 +1,7 @@
 /** Repairs damaged copies of documents in the background, with the entries of the other members. */
 import { AspenError, type Clock, type Logger, type Transport } from "@aspenjs/api";
 import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
-import type { CatalogedDocument } from "@aspenjs/protocol";
+import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { asAspenError } from "../background-faults.ts";
 import type { DocumentFiles } from "./document-files.ts";

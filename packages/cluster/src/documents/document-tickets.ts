@@ -8,13 +8,8 @@
  */
 import { AspenError, type Clock } from "@aspenjs/api";
 import type { Grant, SharedDocument } from "@aspenjs/docs-crdt";
-import {
-  decodeDocumentIssuers,
-  documentIssuersKey,
-  encodeDocumentIssuers,
-  protocolLimits,
-  ticketError,
-} from "@aspenjs/protocol";
+import { protocolLimits, ticketError } from "@aspenjs/protocol";
+import { decodeDocumentIssuers, documentIssuersKey, encodeDocumentIssuers } from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import type { RevokedTickets } from "../tickets/revoked-tickets.ts";

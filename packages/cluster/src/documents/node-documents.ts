@@ -10,7 +10,7 @@ import {
 } from "@aspenjs/api";
 import type { BlobExchange, BlobStore } from "@aspenjs/blobs";
 import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
-import type { CatalogedDocument } from "@aspenjs/protocol";
+import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { BackgroundFaults } from "../background-faults.ts";
 import type { LargeValues } from "../blobs/large-values.ts";

@@ -1,6 +1,7 @@
 /** Which tickets may use a document whose keys are exported from the cluster, or imported into it. */
 import { AspenError, type DocumentSettings } from "@aspenjs/api";
-import { allows, documentOperationOf, type ClientTicket, type DocumentRequest } from "@aspenjs/protocol";
+import type { ClientTicket } from "@aspenjs/protocol";
+import { allows, documentOperationOf, type DocumentRequest } from "@aspenjs/protocol/internal";
 import { assertInScope } from "../tickets/key-scope.ts";
 
 export function isTransferred({ exportedPrefixes, imported }: DocumentSettings): boolean {

@@ -13,7 +13,6 @@
 import {
   AspenError,
   limits,
-  mapCommand,
   SYSTEM_KEY_PREFIX,
   type CommandResult,
   type KeyValueStateMachine,
@@ -24,8 +23,10 @@ import {
   type StoredLease,
   type WriteCommand,
 } from "@aspenjs/api";
+import { mapCommand } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
-import { decodeLeaseOwner, encodeLeaseOwner, leaseOwnerKey, type SessionReference } from "@aspenjs/protocol";
+import type { SessionReference } from "@aspenjs/protocol";
+import { decodeLeaseOwner, encodeLeaseOwner, leaseOwnerKey } from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { VisibleKeys } from "../tickets/visible-keys.ts";
 

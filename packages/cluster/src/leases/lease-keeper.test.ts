@@ -1,5 +1,5 @@
 import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
-import { createVirtualClock, type VirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { beforeEach, describe, expect, test } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";
 import { LeaderTerms } from "../replication/leader-terms.ts";

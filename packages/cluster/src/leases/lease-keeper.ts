@@ -12,15 +12,16 @@
 import {
   AspenError,
   SYSTEM_KEY_PREFIX,
-  writeRefusalError,
   type CancelTimer,
   type Clock,
   type LeaseId,
   type LeaseStatus,
+  type LogAction,
   type Logger,
   type StoredLease,
 } from "@aspenjs/api";
-import { protocolLimits, type LogAction } from "@aspenjs/protocol";
+import { writeRefusalError } from "@aspenjs/api/internal";
+import { protocolLimits } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
 import type { LogClock } from "../replication/log-clock.ts";

@@ -1,5 +1,5 @@
 import { AspenError, membershipOf, SILENT_LOGGER, type PeerEvent } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import type { RaftView } from "@aspenjs/raft";
 import { expect, test } from "vitest";
 import { limits } from "../limits.ts";

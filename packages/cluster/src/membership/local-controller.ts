@@ -1,15 +1,9 @@
 import {
   AspenError,
-  assertNodeRecord,
   findNodeRecord,
   isVoter,
   limits as apiLimits,
   membershipOf,
-  requireVoter,
-  withLearner,
-  withoutNode,
-  withPromoted,
-  withVoters,
   type AddLearnerOptions,
   type CallOptions,
   type ChangeMembershipOptions,
@@ -25,6 +19,14 @@ import {
   type NodeRecord,
   type PromoteLearnerOptions,
 } from "@aspenjs/api";
+import {
+  assertNodeRecord,
+  requireVoter,
+  withLearner,
+  withoutNode,
+  withPromoted,
+  withVoters,
+} from "@aspenjs/api/internal";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { RaftNode } from "@aspenjs/raft";
 import type { PeerDirectory } from "../admission/peer-directory.ts";

@@ -1,5 +1,5 @@
 import { membershipOf, type Membership } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { NODE_CONFIG_DEFAULTS } from "../node-config.ts";
 import { LocalController, type LocalControllerDeps } from "./local-controller.ts";

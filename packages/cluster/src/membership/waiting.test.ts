@@ -1,4 +1,4 @@
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { withinDeadline } from "./waiting.ts";
 

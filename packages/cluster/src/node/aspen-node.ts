@@ -1,15 +1,15 @@
-import {
-  assert,
-  type ClusterController,
-  type LargeValueStore,
-  type NodeId,
-  type NodeMetrics,
-  type NodeObservation,
-  type NodeRecord,
-  type NodeRole,
-  type RegisteredNode,
-  type Term,
+import type {
+  ClusterController,
+  LargeValueStore,
+  NodeId,
+  NodeMetrics,
+  NodeObservation,
+  NodeRecord,
+  NodeRole,
+  RegisteredNode,
+  Term,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { DocumentClient } from "@aspenjs/client";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { TicketAccess } from "@aspenjs/protocol";
@@ -18,6 +18,7 @@ import { startServices, stopServices } from "../service.ts";
 import type { AssembledNode } from "./assemble-node.ts";
 import { isInitialized, recordOf } from "./node-foundation.ts";
 
+/** What the bearer of a new ticket may do, with which keys, and for how long. */
 export interface IssueTicketOptions {
   readonly access: TicketAccess;
   /** Default: all keys. */
@@ -25,6 +26,7 @@ export interface IssueTicketOptions {
   readonly ttlMs?: number;
 }
 
+/** How many nodes must have found each other before they found a cluster. */
 export interface BootstrapOptions {
   /** Without it, the node only joins an existing cluster. */
   readonly foundingNodeCount?: number | undefined;
@@ -36,6 +38,7 @@ export class AspenNode {
   #hasFailed = false;
   #stopping: Promise<void> | undefined;
 
+  /** @internal */
   constructor(node: AssembledNode) {
     this.#node = node;
   }
@@ -150,20 +153,20 @@ export class AspenNode {
     logger.log("info", "node stopped");
   }
 
-  /** Raft calls it after every change of role, term and leader. */
+  /** Raft calls it after every change of role, term and leader. @internal */
   noteRole(role: NodeRole, term: Term, leader: NodeId | undefined): void {
     this.#node.leaderTerms.setLeading(role === "leader");
     this.#node.activity.noteLeader(term, leader);
   }
 
-  /** Raft calls it after entries were applied. */
+  /** Raft calls it after entries were applied. @internal */
   noteApplied(): void {
     this.#node.tickets.noteApplied();
     this.#node.watches.noteApplied();
     this.#node.log.noteApplied();
   }
 
-  /** Raft calls it when it has stopped because of a failure. */
+  /** Raft calls it when it has stopped because of a failure. @internal */
   noteFailure(failure: RaftFailure): void {
     const { logger, onFailed } = this.#node;
     this.#hasFailed = true;

@@ -14,6 +14,7 @@ import type { NodeFoundation } from "./node-foundation.ts";
 import { AspenNode } from "./aspen-node.ts";
 import type { AspenNodeParts } from "./node-parts.ts";
 
+/** A node that is ready to be started, or the fault of storage that prevented creating it. */
 export type CreateAspenNodeOutcome =
   | { readonly kind: "created"; readonly node: AspenNode }
   | { readonly kind: "fault"; readonly fault: StorageFault };

@@ -1,4 +1,5 @@
-import { limitedLogger, type LogFields, type Logger } from "@aspenjs/api";
+import type { LogFields, Logger } from "@aspenjs/api";
+import { limitedLogger } from "@aspenjs/runtime/internal";
 import { AdmissionService } from "../admission/admission-service.ts";
 import { PeerConnections } from "../admission/peer-connections.ts";
 import { UnauthenticatedPeers } from "../admission/unauthenticated-peers.ts";

@@ -1,6 +1,6 @@
 /** Connects the services of a node to the protocols that clients speak. */
 import type { PeerId } from "@aspenjs/api";
-import { LOG_STREAM, WATCH_STREAM } from "@aspenjs/protocol";
+import { LOG_STREAM, WATCH_STREAM } from "@aspenjs/protocol/internal";
 import { serveBackups } from "../backup/backup-service.ts";
 import { blobHandlers } from "../blobs/blob-handlers.ts";
 import { ClientAccess } from "../clients/client-access.ts";

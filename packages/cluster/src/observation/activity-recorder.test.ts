@@ -1,4 +1,4 @@
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { protocolLimits } from "@aspenjs/protocol";
 import { expect, test } from "vitest";
 import { ActivityRecorder } from "./activity-recorder.ts";

@@ -1,7 +1,8 @@
 /** Counts what a node does for its clients, and remembers the latest changes of leader. For operators. */
 import type { Clock, NodeActivity, NodeId, Term } from "@aspenjs/api";
-import { operationOf, protocolLimits, type RequestKind } from "@aspenjs/protocol";
-import { LatencyRecorder } from "@aspenjs/raft";
+import { protocolLimits, type RequestKind } from "@aspenjs/protocol";
+import { operationOf } from "@aspenjs/protocol/internal";
+import { LatencyRecorder } from "@aspenjs/raft/internal";
 import { limits } from "../limits.ts";
 
 export interface ActivityRecorderDeps {

@@ -1,4 +1,5 @@
-import { AspenError, contactOfFailure, type PeerContact, type PeerId, type Transport } from "@aspenjs/api";
+import { AspenError, type PeerContact, type PeerId, type Transport } from "@aspenjs/api";
+import { contactOfFailure } from "@aspenjs/api/internal";
 import { limits } from "../limits.ts";
 
 /**

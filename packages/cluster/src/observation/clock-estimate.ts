@@ -8,7 +8,8 @@
  * KC3  Only the part of the difference that is certain by KC2 is compared with the bounds, so a slow or asymmetric
  *      network raises no alarm.
  */
-import { assert, type ClockStanding } from "@aspenjs/api";
+import type { ClockStanding } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /** Milliseconds since 1970. Sent and returned by this node's wall clock, received and answered by the peer's. */
 export interface ClockExchange {
@@ -25,6 +26,7 @@ export interface ClockEstimate {
   readonly exchanges: number;
 }
 
+/** At which difference between wall clocks a node warns, and at which it alerts. */
 export interface DriftBounds {
   readonly warnMs: number;
   readonly alertMs: number;

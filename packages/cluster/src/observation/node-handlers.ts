@@ -1,5 +1,5 @@
 import type { NodeId, NodeObservation, StateDetails } from "@aspenjs/api";
-import { LARGE_VALUES, WITNESSED_READS } from "@aspenjs/protocol";
+import { LARGE_VALUES, WITNESSED_READS } from "@aspenjs/protocol/internal";
 import type { BackgroundFaults } from "../background-faults.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { Handlers } from "../clients/request-handlers.ts";

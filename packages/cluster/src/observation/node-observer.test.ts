@@ -1,6 +1,7 @@
 import type { Clock, NodeObservation, NodeRecord } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/api/deterministic";
-import { decodeClusterMessage, encodeClusterMessageAnswer, PROTOCOL_IDS } from "@aspenjs/protocol";
+import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
+import { PROTOCOL_IDS } from "@aspenjs/protocol";
+import { decodeClusterMessage, encodeClusterMessageAnswer } from "@aspenjs/protocol/internal";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { AddressProber } from "./address-prober.ts";

@@ -10,7 +10,6 @@
  */
 import {
   AspenError,
-  contactOfFailure,
   type CancelTimer,
   type Clock,
   type ClockStanding,
@@ -23,8 +22,10 @@ import {
   type PeerObservation,
   type Transport,
 } from "@aspenjs/api";
+import { contactOfFailure } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
-import { decodeClusterMessageAnswer, encodeClusterMessage, PROTOCOL_IDS } from "@aspenjs/protocol";
+import { PROTOCOL_IDS } from "@aspenjs/protocol";
+import { decodeClusterMessageAnswer, encodeClusterMessage } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 import { clockStanding, withExchange, type ClockEstimate, type DriftBounds } from "./clock-estimate.ts";
 import { ReachabilityChecker } from "./reachability-checker.ts";

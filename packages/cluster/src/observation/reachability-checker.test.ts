@@ -1,5 +1,5 @@
-import { decodeClusterMessage, encodeClusterMessageAnswer } from "@aspenjs/protocol";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { decodeClusterMessage, encodeClusterMessageAnswer } from "@aspenjs/protocol/internal";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { limits } from "../limits.ts";
 import { ReachabilityChecker } from "./reachability-checker.ts";

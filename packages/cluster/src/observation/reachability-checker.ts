@@ -1,6 +1,7 @@
 import { AspenError, type Clock, type NodeRecord, type OwnReach, type Transport } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
-import { decodeClusterMessageAnswer, encodeClusterMessage, PROTOCOL_IDS } from "@aspenjs/protocol";
+import { PROTOCOL_IDS } from "@aspenjs/protocol";
+import { decodeClusterMessageAnswer, encodeClusterMessage } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 
 export interface ReachabilityCheckerDeps {

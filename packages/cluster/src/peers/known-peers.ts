@@ -17,6 +17,7 @@ import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import { settled } from "../service.ts";
 
+/** How a node finds its peers: the sources of addresses, and the book that remembers them. */
 export interface NodeDiscovery {
   /** Remembers where peers are. */
   readonly book: PeerBook;

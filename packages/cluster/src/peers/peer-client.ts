@@ -10,16 +10,15 @@ import {
   type ValueBlob,
 } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import { PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
 import {
   decodeClusterMessageAnswer,
   encodeClusterMessage,
-  PROTOCOL_IDS,
   type AdmittedNode,
   type ClusterMessage,
   type ClusterMessageAnswerOf,
-  type ClusterSecret,
   type NodeDescription,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import type { AdmissionService } from "../admission/admission-service.ts";
 import type { ComparisonMessage } from "../comparison/comparison-round.ts";
 import { limits } from "../limits.ts";

@@ -6,16 +6,16 @@ import {
   type Logger,
   type Transport,
 } from "@aspenjs/api";
-import { mustDecode } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec/internal";
 import type { NodeIdentity } from "@aspenjs/data-directory";
+import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   decodeClusterMessage,
   encodeClusterMessageAnswer,
-  PROTOCOL_IDS,
   type JoinAsLearnerMessage,
   type PrepareInitAnswer,
   type PrepareInitMessage,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
 import type { StateComparison } from "../comparison/state-comparison.ts";

@@ -8,7 +8,8 @@ import {
   type RegisteredStatus,
   type Term,
 } from "@aspenjs/api";
-import { encodeNodeRegistry, protocolLimits, type NodeRegistry, type ReportMessage } from "@aspenjs/protocol";
+import { protocolLimits } from "@aspenjs/protocol";
+import { encodeNodeRegistry, type NodeRegistry, type ReportMessage } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 
 export type NodeReport = Omit<ReportMessage, "kind">;

@@ -1,6 +1,11 @@
 import { AspenError, membershipOf, type Membership, type NodeId, type RegisteredNode } from "@aspenjs/api";
-import { createVirtualClock, type VirtualClock } from "@aspenjs/api/deterministic";
-import { decodeClusterMessage, decodeNodeRegistry, encodeNodeRegistry, NODE_REGISTRY_KEY } from "@aspenjs/protocol";
+import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
+import {
+  decodeClusterMessage,
+  decodeNodeRegistry,
+  encodeNodeRegistry,
+  NODE_REGISTRY_KEY,
+} from "@aspenjs/protocol/internal";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";
 import { limits } from "../limits.ts";

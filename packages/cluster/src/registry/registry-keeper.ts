@@ -31,6 +31,7 @@ import {
   type Transport,
 } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
   decodeNodeRegistry,
   deniesMembership,
@@ -39,9 +40,8 @@ import {
   NODE_REGISTRY_KEY,
   notLeaderError,
   notMemberError,
-  PROTOCOL_IDS,
   type NodeRegistry,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";

@@ -1,11 +1,7 @@
-import { assertReadOptions, type CommandResult, type KeyValueStateMachine, type ReadConsistency } from "@aspenjs/api";
-import {
-  logCommandCells,
-  stampLogCommand,
-  writeRequestCells,
-  type LogAction,
-  type SessionReference,
-} from "@aspenjs/protocol";
+import type { CommandResult, KeyValueStateMachine, LogAction, ReadConsistency } from "@aspenjs/api";
+import { assertReadOptions } from "@aspenjs/api/internal";
+import type { SessionReference } from "@aspenjs/protocol";
+import { logCommandCells, stampLogCommand, writeRequestCells } from "@aspenjs/protocol/internal";
 import type { RaftNode } from "@aspenjs/raft";
 import type { LogClock } from "./log-clock.ts";
 

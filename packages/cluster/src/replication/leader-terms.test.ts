@@ -1,5 +1,5 @@
 import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";
 import { limits } from "../limits.ts";

@@ -1,4 +1,4 @@
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { LogClock } from "./log-clock.ts";
 

@@ -1,4 +1,4 @@
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";
 import { SystemValue } from "./system-value.ts";

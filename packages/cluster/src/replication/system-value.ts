@@ -1,4 +1,5 @@
-import { assert, AspenError, SYSTEM_KEY_PREFIX, type Expected, type Revision } from "@aspenjs/api";
+import { AspenError, SYSTEM_KEY_PREFIX, type Expected, type Revision } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "./consensus-gateway.ts";
 
 export interface SystemValueOptions<Value> {

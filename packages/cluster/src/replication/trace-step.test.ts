@@ -1,4 +1,5 @@
-import { assert, type LogEntry, type LogStore } from "@aspenjs/api";
+import type { LogEntry, LogStore } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { createMemoryLogStore } from "@aspenjs/log-store/memory";
 import { expect, test } from "vitest";
 import { tracedLogStore, type TracedStep } from "./trace-step.ts";

@@ -1,5 +1,6 @@
-import { createVirtualClock } from "@aspenjs/api/deterministic";
-import { ClusterSecret, encodeSecretRotation, SECRET_ROTATION_KEY, type SecretRotation } from "@aspenjs/protocol";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
+import { ClusterSecret, type SecretRotation } from "@aspenjs/protocol";
+import { encodeSecretRotation, SECRET_ROTATION_KEY } from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";
 import { Keyring } from "./keyring.ts";

@@ -10,13 +10,8 @@
 import type { KeyObject } from "node:crypto";
 import { AspenError } from "@aspenjs/api";
 import type { HeldSecrets, SecretStore } from "@aspenjs/data-directory";
-import {
-  decodeSecretRotation,
-  encodeSecretRotation,
-  SECRET_ROTATION_KEY,
-  type ClusterSecret,
-  type SecretRotation,
-} from "@aspenjs/protocol";
+import type { ClusterSecret, SecretRotation } from "@aspenjs/protocol";
+import { decodeSecretRotation, encodeSecretRotation, SECRET_ROTATION_KEY } from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import { withRetired } from "./rotation-steps.ts";

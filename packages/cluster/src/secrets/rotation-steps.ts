@@ -1,5 +1,6 @@
 /** Each step of replacing the cluster secret, as a function of what the replicated state says. */
-import { compareNodeIds, type Membership, type NodeId } from "@aspenjs/api";
+import type { Membership, NodeId } from "@aspenjs/api";
+import { compareNodeIds } from "@aspenjs/api/internal";
 import { protocolLimits, type OpenRotation, type SecretRotation, type SettledSecret } from "@aspenjs/protocol";
 
 /** Offers a secret to the members. One that was offered before, and not shared, is retired: it was never used. */

@@ -1,18 +1,20 @@
 import type { PeerId, Transport } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
 import {
-  admissionProof,
   ClusterSecret,
-  decodeAdmissionAnswer,
   decodeClientTicket,
   decodeJoinTicket,
-  encodeAdmissionRequest,
   encodeClientTicket,
-  encodeClusterMessage,
   PROTOCOL_IDS,
-  type AdmissionRequest,
   type SecretRotationStatus,
 } from "@aspenjs/protocol";
+import {
+  admissionProof,
+  decodeAdmissionAnswer,
+  encodeAdmissionRequest,
+  encodeClusterMessage,
+  type AdmissionRequest,
+} from "@aspenjs/protocol/internal";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryCluster } from "../../test/memory-cluster.ts";
 

@@ -1,12 +1,7 @@
 import { membershipOf, SILENT_LOGGER, type NodeId } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/api/deterministic";
-import {
-  ClusterSecret,
-  decodeSecretRotation,
-  encodeSecretRotation,
-  SECRET_ROTATION_KEY,
-  type SecretRotation,
-} from "@aspenjs/protocol";
+import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
+import { ClusterSecret, type SecretRotation } from "@aspenjs/protocol";
+import { decodeSecretRotation, encodeSecretRotation, SECRET_ROTATION_KEY } from "@aspenjs/protocol/internal";
 import { beforeEach, describe, expect, test } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";
 import { LeaderTerms } from "../replication/leader-terms.ts";

@@ -24,12 +24,8 @@ import {
   type NodeRecord,
   type Random,
 } from "@aspenjs/api";
-import {
-  ClusterSecret,
-  type OpenRotation,
-  type RotateSecretRequest,
-  type SecretRotationStatus,
-} from "@aspenjs/protocol";
+import { ClusterSecret, type OpenRotation, type SecretRotationStatus } from "@aspenjs/protocol";
+import type { RotateSecretRequest } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { Keyring } from "./keyring.ts";

@@ -1,14 +1,15 @@
-import { assert, AspenError } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
+import { AspenError } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import {
   clientTicketBytes,
   decodeClientAnswer,
   encodeClientCall,
   PROTOCOL_IDS,
   type AnswerOfKind,
-  type RequestByKind,
   type RequestKind,
 } from "@aspenjs/protocol";
+import type { RequestByKind } from "@aspenjs/protocol/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";
 import { MemoryCluster } from "../../test/memory-cluster.ts";

@@ -10,13 +10,8 @@
  * KN3  The key is made when all members understand it. Until then clients get the numbers of the log, as in earlier releases.
  */
 import { AspenError, type Clock, type Random } from "@aspenjs/api";
-import {
-  decodeSessionKey,
-  encodeSessionKey,
-  protocolLimits,
-  SESSION_KEY_KEY,
-  type SessionReference,
-} from "@aspenjs/protocol";
+import { protocolLimits, type SessionReference } from "@aspenjs/protocol";
+import { decodeSessionKey, encodeSessionKey, SESSION_KEY_KEY } from "@aspenjs/protocol/internal";
 import { FF1 } from "@noble/ciphers/ff1.js";
 import { limits } from "../limits.ts";
 import { SESSION_NUMBERS } from "../peers/features.ts";

@@ -1,5 +1,6 @@
 import { AspenError, type Clock, type NodeId, type ValueBlob } from "@aspenjs/api";
-import { GROUP_BYTES, type BlobStore } from "@aspenjs/blobs";
+import type { BlobStore } from "@aspenjs/blobs";
+import { GROUP_BYTES } from "@aspenjs/blobs/internal";
 import type { OwnReading } from "./own-space.ts";
 import { costOfFile, marginOf, sumOf, type Cost } from "./space-budget.ts";
 import type { SpaceLedger } from "./space-ledger.ts";

@@ -32,6 +32,7 @@ export interface SpaceSettings {
   readonly quotaBytes?: number | undefined;
 }
 
+/** How full a node's disk is, and which of its files take the space. */
 export interface DiskUsage {
   readonly totalBytes: number;
   readonly availableBytes: number;

@@ -6,7 +6,6 @@
  * FS5  A node takes no entries and no snapshot that do not fit its disk, whatever the sender knows. It falls behind instead.
  */
 import {
-  addsData,
   AspenError,
   type CancelTimer,
   type LogStore,
@@ -15,6 +14,7 @@ import {
   type Transport,
   type WriteCommand,
 } from "@aspenjs/api";
+import { addsData } from "@aspenjs/api/internal";
 import type { BlobStore } from "@aspenjs/blobs";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { ContentSpace } from "./content-space.ts";

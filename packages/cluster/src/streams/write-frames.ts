@@ -1,5 +1,5 @@
 import { AspenError, type Clock, type TransportStream } from "@aspenjs/api";
-import { joinFrames } from "@aspenjs/protocol";
+import { joinFrames } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 
 export interface FrameOutput {

@@ -1,5 +1,6 @@
-import { AspenError, prefixEnd, type KeyRange } from "@aspenjs/api";
-import type { KeyScope } from "@aspenjs/protocol";
+import { AspenError, type KeyRange } from "@aspenjs/api";
+import { prefixEnd } from "@aspenjs/api/internal";
+import type { KeyScope } from "@aspenjs/protocol/internal";
 
 /** @param keyPrefixes of the client's ticket; none: all keys @throws AspenError `forbidden` */
 export function assertInScope(keyPrefixes: readonly string[], scope: KeyScope, reason?: string): void {

@@ -1,5 +1,6 @@
-import { createVirtualClock } from "@aspenjs/api/deterministic";
-import { decodeRevocations, encodeRevocations, protocolLimits, REVOCATIONS_KEY } from "@aspenjs/protocol";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
+import { protocolLimits } from "@aspenjs/protocol";
+import { decodeRevocations, encodeRevocations, REVOCATIONS_KEY } from "@aspenjs/protocol/internal";
 import { beforeEach, expect, test } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";
 import { RevokedTickets } from "./revoked-tickets.ts";

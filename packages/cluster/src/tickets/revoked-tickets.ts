@@ -1,11 +1,6 @@
 import { AspenError, type Clock } from "@aspenjs/api";
-import {
-  decodeRevocations,
-  encodeRevocations,
-  protocolLimits,
-  REVOCATIONS_KEY,
-  type Revocation,
-} from "@aspenjs/protocol";
+import { protocolLimits } from "@aspenjs/protocol";
+import { decodeRevocations, encodeRevocations, REVOCATIONS_KEY, type Revocation } from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import { issuersOf, nameOfTicket } from "./ticket-lineage.ts";

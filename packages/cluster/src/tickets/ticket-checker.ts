@@ -8,7 +8,6 @@
  */
 import { AspenError, type CancelTimer, type Clock, type Logger, type PeerId, type Transport } from "@aspenjs/api";
 import {
-  allows,
   ticketError,
   verifyClientTicket,
   type ClientTicket,
@@ -16,6 +15,7 @@ import {
   type TicketOutcome,
   type TicketRefusal,
 } from "@aspenjs/protocol";
+import { allows } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 import type { Keyring } from "../secrets/keyring.ts";
 import type { RevokedTickets } from "./revoked-tickets.ts";

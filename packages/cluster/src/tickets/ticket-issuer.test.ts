@@ -1,4 +1,4 @@
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { ClusterSecret, decodeClientTicket } from "@aspenjs/protocol";
 import { expect, test } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";

@@ -2,7 +2,8 @@ import { AspenError, compareKeys, type KeyRange, type WriteCommand } from "@aspe
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
-import { operationOf, type ClientRequest } from "@aspenjs/protocol";
+import type { ClientRequest } from "@aspenjs/protocol";
+import { operationOf } from "@aspenjs/protocol/internal";
 import { assertInScope } from "../../src/tickets/key-scope.ts";
 
 interface Scoped {

@@ -1,5 +1,6 @@
 import { AspenError } from "@aspenjs/api";
-import { assertRaftConfig, RAFT_CONFIG_DEFAULTS } from "@aspenjs/raft";
+import { RAFT_CONFIG_DEFAULTS } from "@aspenjs/raft";
+import { assertRaftConfig } from "@aspenjs/raft/internal";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
 import { NODE_CONFIG_DEFAULTS, resolveNodeConfig, type NodeConfig } from "../../src/node-config.ts";

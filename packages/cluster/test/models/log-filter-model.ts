@@ -1,6 +1,6 @@
 import type { Compare, KeyRange, LogAction, LogEntry, LogRecord, TransactionOperation } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
-import { decodeLogTell, encodeLogCommand, encodeLogTell } from "@aspenjs/protocol";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { decodeLogTell, encodeLogCommand, encodeLogTell } from "@aspenjs/protocol/internal";
 import { expect } from "vitest";
 import { LogFilter, recordOf } from "../../src/streams/log/log-filter.ts";
 

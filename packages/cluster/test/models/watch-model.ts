@@ -1,11 +1,5 @@
-import {
-  isWatched,
-  type AspenError,
-  type ChangePage,
-  type Revision,
-  type RevisionChanges,
-  type WatchFilter,
-} from "@aspenjs/api";
+import type { AspenError, ChangePage, Revision, RevisionChanges, WatchFilter } from "@aspenjs/api";
+import { isWatched } from "@aspenjs/api/internal";
 import fc from "fast-check";
 import { expect } from "vitest";
 import { WatchHub, type ChangeSource, type Watcher } from "../../src/streams/watch/watch-hub.ts";

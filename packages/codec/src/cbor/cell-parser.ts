@@ -7,7 +7,7 @@
  *      text or byte string four hundred.
  * BC3  Parsed values own their memory, and share none with the input, unless the caller asks for views.
  */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import {
   ARGUMENT_BITS,

@@ -1,4 +1,4 @@
-import { utf8ByteLength } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { readUtf8, writeUtf8 } from "./utf8.ts";

@@ -1,7 +1,7 @@
 /**
  * Reads and writes UTF-8. Most text in rows is short and ASCII, for which a loop is faster than a call into the engine.
  */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 const SHORT_TEXT_MAX = 32;
 const ASCII_RANGE = 0x80;

@@ -2,8 +2,7 @@
  * Divides a frame of gossipsub, its protobuf message `RPC`, into frames that together say the same. The frames are those of
  * this process, not input from outside.
  */
-import { assert } from "@aspenjs/api";
-import { concatBytes } from "@aspenjs/runtime";
+import { assert, concatBytes } from "@aspenjs/runtime/internal";
 
 /** What is known of a protobuf message that is a list of independent fields. */
 interface Shape {

@@ -1,4 +1,5 @@
-import { unreachable, type EntryPayload, type LogEntry } from "@aspenjs/api";
+import type { EntryPayload, LogEntry } from "@aspenjs/api";
+import { unreachable } from "@aspenjs/runtime/internal";
 import type { Row } from "../cbor/cell.ts";
 import { limits } from "../limits.ts";
 import type { RowReader } from "../rows/row-reader.ts";

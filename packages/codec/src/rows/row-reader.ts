@@ -1,4 +1,4 @@
-import { utf8ByteLength } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
 import { DecodeError } from "../cbor/cell.ts";
 
 /**

@@ -32,9 +32,3 @@ export type {
 } from "./recovery/recover-directory.ts";
 
 // For `@aspenjs/cluster` and its tests only.
-export { availableBytes, lockDataDirectory } from "./directory/data-directory.ts";
-export { IdentityFile } from "./directory/identity-file.ts";
-export { openNodeLog } from "./directory/node-log.ts";
-export { examine } from "./examination/examination.ts";
-export { SecretStoreFile } from "./secrets/secret-store-file.ts";
-export { assertLogStore, currentVersion, upgradeDirectory } from "./upgrade/directory-upgrade.ts";

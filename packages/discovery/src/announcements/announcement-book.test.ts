@@ -1,4 +1,4 @@
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import type { SigningKey } from "@aspenjs/protocol";
 import { describe, expect, test } from "vitest";
 import { sampleKey } from "../../test/sample-keys.ts";

@@ -7,7 +7,7 @@
  * DF1 to DF4, DR1 to DR3).
  */
 import type { Clock, PeerId } from "@aspenjs/api";
-import { tryDecode } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec/internal";
 import { limits } from "../limits.ts";
 import { PeerTable } from "../peer-table.ts";
 import { RateLimit } from "../rate-limit.ts";
@@ -26,14 +26,17 @@ export const REFUSAL_REASONS = [
   /** It expires later than any announcement may. Perhaps the author's clock is wrong. */
   "premature",
 ] as const;
+/** Why a book has refused an announcement. */
 export type RefusalReason = (typeof REFUSAL_REASONS)[number];
 
+/** What a book has made of a received announcement. */
 export type Reception =
   /** New to this node, which should use and forward it. */
   | { readonly kind: "news"; readonly announcement: Announcement }
   | { readonly kind: "known" }
   | { readonly kind: "refused"; readonly reason: RefusalReason };
 
+/** The cluster whose announcements a book accepts, and the clock by which they expire. */
 export interface AnnouncementBookOptions {
   readonly clusterId: string;
   readonly clock: Pick<Clock, "nowMs" | "wallMs">;
@@ -41,6 +44,7 @@ export interface AnnouncementBookOptions {
   readonly onChange?: () => void;
 }
 
+/** An announcement together with its signed bytes, which can be forwarded as they are. */
 export interface KeptAnnouncement {
   /** As it was signed. */
   readonly bytes: Uint8Array;
@@ -52,6 +56,7 @@ interface Entry extends KeptAnnouncement {
   readonly rate: RateLimit;
 }
 
+/** Keeps the newest valid announcement of every peer, and refuses forged, expired and too frequent ones. */
 export class AnnouncementBook {
   #clusterId: string;
   readonly #clock: AnnouncementBookOptions["clock"];

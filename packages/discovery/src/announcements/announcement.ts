@@ -6,8 +6,10 @@
  * The signature covers everything before it, the name of this format and the cluster id (SPEC.md, DA1 to DA3).
  */
 import type { PeerId } from "@aspenjs/api";
-import { DecodeError, decodeRow, encodeRow, peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "@aspenjs/codec";
-import { SIGNATURE_BYTES, verifierOf, type SigningKey } from "@aspenjs/protocol";
+import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+import { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "@aspenjs/codec/internal";
+import type { SigningKey } from "@aspenjs/protocol";
+import { SIGNATURE_BYTES, verifierOf } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 import { isAddress } from "../peer-address.ts";
 
@@ -16,6 +18,7 @@ const PURPOSE = "aspen/announcement";
 /** Every announcement begins with these bytes: a list of six cells, the version, and the head of 32 bytes. */
 const HEAD = [0x86, VERSION, 0x58, PUBLIC_KEY_BYTES] as const;
 
+/** What a node signs: its addresses, and until when they are valid. */
 export interface AnnouncementStatement {
   /** Greater than in every earlier announcement of the same author. */
   readonly sequence: number;
@@ -24,6 +27,7 @@ export interface AnnouncementStatement {
   readonly addresses: readonly string[];
 }
 
+/** The addresses of a peer, signed by that peer. */
 export interface Announcement extends AnnouncementStatement {
   /** Computed from the key (DA2). */
   readonly peerId: PeerId;
@@ -31,6 +35,7 @@ export interface Announcement extends AnnouncementStatement {
   readonly signature: Uint8Array;
 }
 
+/** Signs a node's addresses for one cluster, and returns the bytes to send to peers. */
 export function signAnnouncement(statement: AnnouncementStatement, key: SigningKey, clusterId: string): Uint8Array {
   const signature = key.sign(signedBytes(statement, key.publicKey, clusterId));
   return encodeAnnouncement({ ...statement, peerId: key.peerId, publicKey: key.publicKey, signature });

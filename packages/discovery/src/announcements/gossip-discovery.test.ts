@@ -1,6 +1,6 @@
 /** Gossip between nodes over the in-memory transport, which sends the same frames as the real one. */
 import { SILENT_LOGGER, type PeerId, type Transport } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import type { SigningKey } from "@aspenjs/protocol";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { describe, expect, test } from "vitest";

@@ -3,18 +3,18 @@
  * all valid ones to a peer that has just connected. One reachable peer is therefore enough to find the others, even
  * after they have moved.
  */
-import {
-  limitedLogger,
-  type CancelTimer,
-  type Clock,
-  type FoundPeer,
-  type LogFields,
-  type Logger,
-  type PeerDiscovery,
-  type PeerId,
-  type Random,
-  type Transport,
+import type {
+  CancelTimer,
+  Clock,
+  FoundPeer,
+  LogFields,
+  Logger,
+  PeerDiscovery,
+  PeerId,
+  Random,
+  Transport,
 } from "@aspenjs/api";
+import { limitedLogger } from "@aspenjs/runtime/internal";
 import type { SigningKey } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";
@@ -22,12 +22,14 @@ import type { AnnouncementBook, RefusalReason } from "./announcement-book.ts";
 import type { Announcement } from "./announcement.ts";
 import { announceSelf } from "./own-announcement.ts";
 
+/** The protocol of `GossipDiscovery`. The gate of its transport must let peers use it. */
 export const ANNOUNCEMENT_PROTOCOL = "/aspen/announcement/1";
 
 const REFUSAL_LINES_PER_SECOND_MAX = 10;
 const JITTER = 0.2;
 const RANDOM_BOUND = 2 ** 16;
 
+/** The transport that carries announcements, the book that keeps them, and the key that signs them. */
 export interface GossipDiscoveryOptions {
   /** Must not be started yet. Its gate decides which peers may send announcements. */
   readonly transport: Pick<Transport, "connectedPeers" | "handle" | "onPeerEvent" | "send">;
@@ -53,6 +55,7 @@ type State =
       cancelTimer: CancelTimer;
     };
 
+/** Finds peers through those that are connected already, which forward each other's signed announcements. */
 export class GossipDiscovery implements PeerDiscovery {
   readonly #options: GossipDiscoveryOptions;
   readonly #refusals: Logger;

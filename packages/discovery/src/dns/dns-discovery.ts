@@ -16,6 +16,7 @@ import { limits } from "../limits.ts";
 import { isPeerId, ownAddresses, type NamedAddress } from "../peer-address.ts";
 import { lookUpAddresses, lookUpServices, type FailedLookup } from "./name-lookup.ts";
 
+/** Which DNS names to query, and how often. */
 export interface DnsDiscoveryOptions {
   /** For `cluster.example.org` it reads the text records of `_dnsaddr.cluster.example.org`. */
   readonly names?: readonly string[];
@@ -44,6 +45,7 @@ type State =
   | { readonly kind: "idle" }
   | { readonly kind: "running"; readonly onFound: (peer: FoundPeer) => void; cancelTimer: CancelTimer };
 
+/** Finds peers in `dnsaddr` text records and SRV records, which it queries periodically. */
 export class DnsDiscovery implements PeerDiscovery {
   readonly #options: DnsDiscoveryOptions;
   readonly #periodMs: number;

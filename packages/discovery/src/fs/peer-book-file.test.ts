@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Logger } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import type { SigningKey } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { sampleKey } from "../../test/sample-keys.ts";

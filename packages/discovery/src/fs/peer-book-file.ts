@@ -10,13 +10,14 @@ import {
   type StorageFault,
   type StorageOutcome,
 } from "@aspenjs/api";
-import { isMissingFile, readAtMost, replaceFile, systemErrorCode } from "@aspenjs/runtime/fs";
+import { isMissingFile, readAtMost, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { DecodeError } from "@aspenjs/codec";
 import type { SigningKey } from "@aspenjs/protocol";
 import { limits } from "../limits.ts";
 import { decodePeerBook, encodePeerBook } from "../peer-book/peer-book-record.ts";
 import { PeerBook, type PeerBookContents } from "../peer-book/peer-book.ts";
 
+/** Where a peer book is saved, and the key that signs the file. */
 export interface PeerBookFileOptions {
   readonly path: string;
   /** The key of this node, which signs the file. */
@@ -26,6 +27,7 @@ export interface PeerBookFileOptions {
   readonly logger: Logger;
 }
 
+/** Saves a peer book to a file. If the file is damaged or foreign, that is logged and the book starts empty. */
 export class PeerBookFile {
   readonly book: PeerBook;
   readonly #options: PeerBookFileOptions;

@@ -9,7 +9,7 @@ import {
   type GossipSub,
   type GossipSubComponents,
 } from "@libp2p/gossipsub";
-import { boundGossipFrames } from "@aspenjs/codec";
+import { boundGossipFrames } from "@aspenjs/codec/internal";
 import type { Reception } from "../announcements/announcement-book.ts";
 import { limits } from "../limits.ts";
 

@@ -25,6 +25,7 @@ import { ownAddresses } from "../peer-address.ts";
 import { DhtNode, type DhtNodeOptions } from "./dht-node.ts";
 import { readOtherDht } from "./other-dht.ts";
 
+/** How a node joins the cluster's DHT, and where it starts looking. */
 export interface DhtDiscoveryOptions extends Omit<DhtNodeOptions, "onGossip"> {
   /**
    * Bootstrap addresses: where other nodes listen for the DHT, with or without a peer id. One that answers is
@@ -57,6 +58,7 @@ interface Running {
 
 const TARGET_BYTES = 32;
 
+/** Finds peers in a Kademlia DHT that only the cluster's nodes join. One bootstrap address is enough. */
 export class DhtDiscovery implements PeerDiscovery, ContentProviders {
   readonly #options: DhtDiscoveryOptions;
   readonly #key: SigningKey;

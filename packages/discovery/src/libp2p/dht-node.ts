@@ -25,6 +25,7 @@ import { firstRecord } from "./workarounds/first-record.ts";
 import { nearbyPeers } from "./workarounds/nearby-peers.ts";
 import { confirmOwnAddresses } from "./workarounds/own-addresses.ts";
 
+/** The identity, network key and addresses with which a node takes part in the DHT. */
 export interface DhtNodeOptions {
   /** The node's Ed25519 key in libp2p's protobuf form. The transport uses the same key and peer id. */
   readonly privateKey: Uint8Array;

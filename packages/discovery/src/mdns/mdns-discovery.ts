@@ -4,7 +4,6 @@
  * signed: any host on the network can read and forge them, so they are only hints.
  */
 import {
-  assert,
   AspenError,
   type CancelTimer,
   type Clock,
@@ -14,6 +13,7 @@ import {
   type PeerId,
   type Random,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { isLoopback, ownAddresses } from "../peer-address.ts";
 import { RateLimit } from "../rate-limit.ts";
@@ -26,6 +26,7 @@ import {
 } from "./mdns-message.ts";
 import { ipv4Interfaces, MulticastSockets } from "./multicast-sockets.ts";
 
+/** Which cluster to look for on the local network, and on which port. */
 export interface MdnsDiscoveryOptions {
   readonly peerId: PeerId;
   /** Clusters with different ids do not find each other's nodes. */
@@ -51,6 +52,7 @@ interface Running {
   cancelAnswer: CancelTimer | undefined;
 }
 
+/** Finds the cluster's nodes on the local network by multicast DNS. Its messages are unsigned hints. */
 export class MdnsDiscovery implements PeerDiscovery {
   readonly #options: MdnsDiscoveryOptions;
   readonly #service: string;

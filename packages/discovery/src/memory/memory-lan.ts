@@ -3,6 +3,7 @@ import type { CancelTimer, Clock, FoundPeer, PeerDiscovery, PeerId } from "@aspe
 import { limits } from "../limits.ts";
 import { ownAddresses } from "../peer-address.ts";
 
+/** The peer and cluster that a discovery on a {@link MemoryLan} advertises. */
 export interface MemoryDiscoveryOptions {
   readonly peerId: PeerId;
   /** Clusters with different ids do not find each other's nodes. */
@@ -11,6 +12,7 @@ export interface MemoryDiscoveryOptions {
 
 const ADVERTISEMENT_PERIOD_MS = limits.interfacePeriodMs * limits.looksPerAdvertisement;
 
+/** A local network for tests and simulations, in which peers find each other within one process. */
 export class MemoryLan {
   readonly #clock: Clock;
   readonly #discoveries = new Set<MemoryDiscovery>();

@@ -5,7 +5,8 @@
  */
 import type { PeerId } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
-import { SIGNATURE_BYTES, verifierOf, type SigningKey } from "@aspenjs/protocol";
+import type { SigningKey } from "@aspenjs/protocol";
+import { SIGNATURE_BYTES, verifierOf } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 import { isAddress, isPeerId } from "../peer-address.ts";
 import type { PeerBookContents } from "./peer-book.ts";

@@ -1,5 +1,5 @@
 import type { FoundPeer } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { sampleKey } from "../../test/sample-keys.ts";
 import { signAnnouncement } from "../announcements/announcement.ts";

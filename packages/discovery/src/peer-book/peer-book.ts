@@ -8,6 +8,7 @@ import { limits } from "../limits.ts";
 import { isAddress, isPeerId, parsePeerAddress } from "../peer-address.ts";
 import { PeerTable } from "../peer-table.ts";
 
+/** The cluster whose peers a book keeps, and the clock by which their addresses age. */
 export interface PeerBookOptions {
   readonly clusterId: string;
   readonly clock: Pick<Clock, "nowMs" | "wallMs">;
@@ -33,6 +34,7 @@ interface KnownAddresses {
 const SOURCES_MAX = 8;
 const NO_ADDRESSES: KnownAddresses = { hints: new Map(), proven: [] };
 
+/** Merges the addresses from all sources, and orders them for dialling. It does not decide who is a member. */
 export class PeerBook {
   readonly announcements: AnnouncementBook;
   readonly #clock: PeerBookOptions["clock"];

@@ -1,5 +1,5 @@
 import type { Clock, FoundPeer, PeerDiscovery, PeerId } from "@aspenjs/api";
-import { sleep } from "@aspenjs/runtime";
+import { sleep } from "@aspenjs/runtime/internal";
 
 /** The peer ids of the acceptance cases. Sources that check signatures need ids of real keys. */
 export interface PeerTrio {
@@ -10,6 +10,7 @@ export interface PeerTrio {
 
 /** Has the length and alphabet of a libp2p peer id. */
 const sampleOf = (digit: string): PeerId => `12D3KooW${digit.repeat(44)}`;
+/** Three made-up peers, for the harness of a discovery that needs no real keys. */
 export const SAMPLE_PEERS: PeerTrio = { seeker: sampleOf("A"), first: sampleOf("B"), second: sampleOf("C") };
 
 /** What an implementation provides to run the acceptance cases. */

@@ -3,6 +3,7 @@ import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { isIP } from "node:net";
 
+/** The target of an SRV record. */
 export interface ServiceRecord {
   readonly host: string;
   readonly port: number;
@@ -21,6 +22,7 @@ const NO_SUCH_NAME = 3;
 const NAME_OF_QUESTION = 0xc0_00 + HEADER_BYTES;
 const STRING_BYTES_MAX = 255;
 
+/** A DNS server for tests, which answers over UDP with the records that the test sets. */
 export class NameServer {
   readonly #socket: Socket = createSocket("udp4");
   /** Data of the records, by type and name. */

@@ -1,5 +1,5 @@
 /** Decides about entries that others send: DE2, DE6 and DG2 of SPEC.md. */
-import { tryDecode } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec/internal";
 import type { EntryRefusal } from "../entries/entry-check.ts";
 import { decodeEntry, hashEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
 import { shortName } from "../entries/entry-head.ts";

@@ -1,4 +1,4 @@
-import { abandonedError } from "@aspenjs/api";
+import { abandonedError } from "@aspenjs/runtime/internal";
 
 /** A signal for the next change, for any number of waiters. */
 export class News {

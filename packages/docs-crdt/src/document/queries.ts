@@ -5,6 +5,7 @@ import { assertKeyId, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 import type { EntrySet } from "./entry-set.ts";
 
+/** Selects one page of a document's current values, in key order. */
 export interface ValueQuery {
   readonly prefix?: string;
   /** The last key of the page before. */
@@ -14,6 +15,7 @@ export interface ValueQuery {
   readonly limit?: number;
 }
 
+/** Selects among what each author wrote last, including overwritten values and deletions. */
 export interface EntryQuery extends ValueQuery {
   readonly key?: string;
   readonly author?: KeyId;

@@ -17,6 +17,7 @@ import { listEntries, listValues, readValue, type EntryQuery, type ValueQuery } 
 import { Replica, type ReplicaOptions } from "./replica.ts";
 import { deletesValue } from "./room.ts";
 
+/** Which document to open, where its large values go, and how much it may store. */
 export interface DocumentOptions extends ReplicaOptions {
   /** Takes values of more than 4 KiB. */
   readonly values?: ValueStore;
@@ -24,6 +25,7 @@ export interface DocumentOptions extends ReplicaOptions {
   readonly room?: DocumentRoom | undefined;
 }
 
+/** What a ticket allows, for which keys, and until when. */
 export interface GrantTerms {
   /** `write` includes reading. */
   readonly access: GrantAccess;
@@ -33,6 +35,7 @@ export interface GrantTerms {
   readonly expiresAtMs?: number;
 }
 
+/** What the bearer of a new ticket may do, and where it finds the document. */
 export interface TicketOptions {
   /** Default: write everything. */
   readonly grants?: readonly GrantTerms[];
@@ -40,6 +43,7 @@ export interface TicketOptions {
   readonly peers?: readonly PeerAddress[];
 }
 
+/** Where to start following the changes of a document, and how to stop. */
 export interface ChangesOptions {
   /** The last position that was seen. Default: from the start. */
   readonly after?: number;
@@ -54,6 +58,7 @@ export type DocumentWrite =
   | { readonly kind: "delete"; readonly key: string }
   | { readonly kind: "deletePrefix"; readonly key: string };
 
+/** An entry that this copy has taken, with the position from which to continue after it. */
 export interface DocumentChange {
   /** Positions belong to this copy. */
   readonly position: number;
@@ -67,8 +72,9 @@ type BlobContent = Extract<EntryContent, { readonly kind: "blob" }>;
 
 /** One copy of a document. It can be changed at any time, and equals the other copies once it is synchronized with them. */
 export class SharedDocument {
-  /** For the reconciliation with other copies. */
+  /** For the reconciliation with other copies. @internal */
   readonly replica: Replica;
+  /** @internal */
   readonly room: DocumentRoom | undefined;
   readonly #store: SortedStore & { readonly usedBytes?: number };
   readonly #values: ValueStore | undefined;

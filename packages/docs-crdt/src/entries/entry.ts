@@ -1,12 +1,16 @@
 /** Signed entries and their bytes. Keeps the invariants DE1 and DE2 of SPEC.md. */
 import { hash } from "node:crypto";
-import { AspenError, utf8ByteLength } from "@aspenjs/api";
-import { DecodeError, decodeRow, encodeRow, mustDecode, type Cell, type Row, type RowReader } from "@aspenjs/codec";
-import { SIGNATURE_BYTES, type SigningKey } from "@aspenjs/protocol";
+import { AspenError } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec/internal";
+import type { SigningKey } from "@aspenjs/protocol";
+import { SIGNATURE_BYTES } from "@aspenjs/protocol/internal";
 import { grantCell, readGrant, type Grant } from "../grants/grant.ts";
 import { isKeyId, KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 
+/** What an entry does to its key. */
 export type EntryContent =
   | { readonly kind: "put"; readonly value: Uint8Array }
   /** A value that lies in a blob store. */
@@ -29,6 +33,7 @@ export interface EntryBody {
   readonly grant: Grant | undefined;
 }
 
+/** One write to a document, signed by its author. */
 export interface Entry extends EntryBody {
   readonly signature: Uint8Array;
 }

@@ -4,8 +4,7 @@
  * Keeps the invariant DX2 of SPEC.md.
  */
 import { hash } from "node:crypto";
-import { assert } from "@aspenjs/api";
-import { firstWhere } from "@aspenjs/runtime";
+import { assert, firstWhere } from "@aspenjs/runtime/internal";
 import { headOf } from "../entries/entry-head.ts";
 import { ALL_IDS, type IdRange } from "../entries/entry-id.ts";
 import { compareBytes, LAST, nameOfBytes, NO_BYTES, sharedLength } from "../rows/byte-order.ts";

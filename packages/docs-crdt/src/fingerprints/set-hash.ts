@@ -4,7 +4,7 @@
  * Sums of short hashes, and their XOR, can be forged: DX1 of SPEC.md.
  */
 import { createHash } from "node:crypto";
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 const LANES = 1_024;
 export const SET_HASH_BYTES = LANES * 2;

@@ -1,12 +1,15 @@
 /** Permissions of authors, which the document signs. Keeps the invariants DG1 and DG2 of SPEC.md. */
-import { AspenError, utf8ByteLength } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
 import type { Cell, Row, RowReader } from "@aspenjs/codec";
-import { SIGNATURE_BYTES, type SigningKey } from "@aspenjs/protocol";
+import type { SigningKey } from "@aspenjs/protocol";
+import { SIGNATURE_BYTES } from "@aspenjs/protocol/internal";
 import { keyBytes, type KeyId } from "../keys/key-id.ts";
 import type { SignatureChecker } from "../keys/signature-checker.ts";
 import { limits } from "../limits.ts";
 
 export const GRANT_ACCESSES = ["read", "write"] as const;
+/** What a grant allows its holder to do. */
 export type GrantAccess = (typeof GRANT_ACCESSES)[number];
 
 /** Lets an author read, or read and write, the keys that start with a prefix. */

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { encodeRow, type Row } from "@aspenjs/codec";
-import { verifierOf } from "@aspenjs/protocol";
+import { verifierOf } from "@aspenjs/protocol/internal";
 import { keyBytes, type KeyId } from "./key-id.ts";
 
 const KEYS_MAX = 1_000;

@@ -8,7 +8,7 @@ import {
   type GossipsubOpts,
 } from "@libp2p/gossipsub";
 import type { PeerId } from "@aspenjs/api";
-import { boundGossipFrames } from "@aspenjs/codec";
+import { boundGossipFrames } from "@aspenjs/codec/internal";
 import type { KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 import type { EntryGossip, GossipListener, GossipVerdict } from "../ports/entry-gossip.ts";
@@ -55,6 +55,7 @@ export function createGossipsub(
   return boundGossipFrames(create(components), SENT_FRAME_BYTES_MAX);
 }
 
+/** Sends the changes of documents to many peers at once, over the gossipsub service of a libp2p node. */
 export class DocumentGossip implements EntryGossip {
   readonly #service: GossipSub;
 

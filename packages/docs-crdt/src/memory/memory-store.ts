@@ -1,4 +1,4 @@
-import { firstWhere } from "@aspenjs/runtime";
+import { firstWhere } from "@aspenjs/runtime/internal";
 import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts";
 import { nameOfBytes } from "../rows/byte-order.ts";
 

@@ -1,11 +1,13 @@
 /** Rows in the order of the bytes of their keys. Keeps the invariants DS1 and DS2 of SPEC.md. */
 import type { AspenError } from "@aspenjs/api";
 
+/** A row of a {@link SortedStore}, which orders its rows by the bytes of their keys. */
 export interface SortedRow {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
 }
 
+/** The rows with keys from `from` up to, but not including, `before`; at most `limit` of them. */
 export interface RowRange {
   readonly from: Uint8Array;
   readonly before: Uint8Array;

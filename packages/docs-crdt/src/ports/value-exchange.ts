@@ -1,5 +1,6 @@
 import type { PeerAddress } from "@aspenjs/api";
 
+/** From which peers to fetch a large value, and which entry names it. */
 export interface ValueFetchOptions {
   /** The ids of the document and of the author whose entry names the value. */
   readonly namedBy?: { readonly document: string; readonly author: string };

@@ -1,5 +1,5 @@
 /** What still differs after a reconciliation, because one side holds it back. Keeps the invariant DX7 of SPEC.md. */
-import { tryDecode } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec/internal";
 import { changesText, datedCount, waitingHereText, waitingThereText } from "../document/held-back.ts";
 import type { Replica } from "../document/replica.ts";
 import type { EntryRefusal } from "../entries/entry-check.ts";

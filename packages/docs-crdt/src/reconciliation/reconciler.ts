@@ -4,7 +4,7 @@
  * Copies that were equal before first send what has come since. Keeps the invariants DX3 to DX6 of SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
-import { firstWhere } from "@aspenjs/runtime";
+import { firstWhere } from "@aspenjs/runtime/internal";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { Replica } from "../document/replica.ts";
 import { scopeRanges } from "../document/scope.ts";

@@ -9,6 +9,7 @@ import { decodeMessage, encodeMessage, type SyncMessage } from "./message.ts";
 import { OtherCopy } from "./other-copy.ts";
 import { Reconciler } from "./reconciler.ts";
 
+/** What two copies have exchanged to become equal. */
 export interface ReconciliationReport {
   readonly roundTrips: number;
   readonly sentEntries: number;
@@ -116,6 +117,7 @@ function isEmpty({ entries, parts }: SyncMessage): boolean {
   return entries.length === 0 && parts.length === 0;
 }
 
+/** What {@link synchronize} has exchanged, with the number of bytes that it took. */
 export interface SynchronizationReport extends ReconciliationReport {
   /** In both directions. */
   readonly byteLength: number;

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { systemErrorCode } from "@aspenjs/api/fs";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 const FULL_CODES: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG", "SQLITE_FULL"]);
 /** The statements are fixed and valid, so only a damaged file makes SQLite reject them. */

@@ -9,7 +9,7 @@ import { rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
-import { syncDirectory } from "@aspenjs/api/fs";
+import { syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { compareAge, headOf } from "../entries/entry-head.ts";
@@ -20,6 +20,7 @@ import { damagedError, storageError } from "./document-error.ts";
 import { openDocument, type SqliteDocumentOptions } from "./open-document.ts";
 import { SqliteStore } from "./sqlite-store.ts";
 
+/** Which damaged copy to rebuild, and how to get the entries that it has lost. */
 export interface RepairDocumentOptions extends SqliteDocumentOptions {
   /** The `keys` of the copy. Those in the file may be damaged. */
   readonly keys: Uint8Array;

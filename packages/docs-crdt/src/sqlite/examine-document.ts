@@ -1,7 +1,7 @@
 import { copyFile, rm, statfs } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { fileLength, ifPresent, systemErrorCode } from "@aspenjs/runtime/fs";
+import { fileLength, ifPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import BetterSqlite3 from "better-sqlite3";
 import { findInconsistency } from "../document/consistency.ts";
 import { SharedDocument } from "../document/shared-document.ts";
@@ -9,6 +9,7 @@ import { ALL_IDS } from "../entries/entry-id.ts";
 import type { KeyId } from "../keys/key-id.ts";
 import { SqliteStore } from "./sqlite-store.ts";
 
+/** Which file to examine, and where a temporary copy may go. */
 export interface ExamineDocumentOptions {
   /** No process has it open, and none opens it meanwhile. */
   readonly path: string;
@@ -17,6 +18,7 @@ export interface ExamineDocumentOptions {
   readonly scratchDirectory: string;
 }
 
+/** Whether the file of a document is intact, or why that could not be found out. */
 export type DocumentExamination =
   | { readonly kind: "intact"; readonly entryCount: number }
   | { readonly kind: "damaged"; readonly problem: string }

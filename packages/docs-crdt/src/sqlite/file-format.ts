@@ -1,6 +1,6 @@
 /** Creates the file of a document, or upgrades it. Format 1 has a plain table of rows; format 2 has a checked table. */
 import { AspenError } from "@aspenjs/api";
-import { CheckedTable } from "@aspenjs/api/fs";
+import { CheckedTable } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
 import { findInconsistency } from "../document/consistency.ts";
 import type { SortedRow, SortedStore } from "../ports/sorted-store.ts";

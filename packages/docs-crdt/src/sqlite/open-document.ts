@@ -1,6 +1,7 @@
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import { SqliteStore } from "./sqlite-store.ts";
 
+/** The file of a document, and the options that every document has. */
 export interface SqliteDocumentOptions extends DocumentOptions {
   /** A file for this document alone. Created if it is missing. One process at a time has it open. */
   readonly path: string;
@@ -10,6 +11,9 @@ export interface SqliteDocumentOptions extends DocumentOptions {
  * Opens the document in the file. If there is none yet, it is a copy of the document of the ticket, or a new document.
  * @throws AspenError `conflict` if the file is open already or holds another document, `disk_full`, `corrupt`, or
  * `unsupported` for a later format
+ * @example
+ * const notes = await openDocument({ path: "notes.sqlite" });
+ * await notes.put("title", "Trees");
  */
 export async function openDocument({ path, ...options }: SqliteDocumentOptions): Promise<SharedDocument> {
   const store = await SqliteStore.open(path);

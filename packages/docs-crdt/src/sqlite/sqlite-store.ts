@@ -14,14 +14,15 @@ import {
   syncDirectory,
   systemErrorCode,
   withFullSync,
-} from "@aspenjs/runtime/fs";
-import { findOutputTarget } from "@aspenjs/api/output";
+} from "@aspenjs/runtime/internal/fs";
+import { findOutputTarget } from "@aspenjs/runtime/internal/output";
 import BetterSqlite3, { type Database } from "better-sqlite3";
 import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts";
 import { LAST } from "../rows/byte-order.ts";
 import { damagedError, storageError } from "./document-error.ts";
 import { openTable } from "./file-format.ts";
 
+/** Keeps the rows of a document in an SQLite file. A commit is durable after the next `flush`. */
 export class SqliteStore implements SortedStore {
   readonly #database: Database;
   readonly #table: CheckedTable;

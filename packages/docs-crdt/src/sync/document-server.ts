@@ -1,6 +1,6 @@
 /** Answers peers. Keeps nothing of them between two messages: DY2 of SPEC.md. */
 import { AspenError, type ErrorCode, type IncomingRequest, type PeerId } from "@aspenjs/api";
-import { mustDecode } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec/internal";
 import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { KeyId } from "../keys/key-id.ts";

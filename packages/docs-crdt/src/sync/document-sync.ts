@@ -1,6 +1,5 @@
 /** Keeps the documents of this node equal to those of its peers. Keeps the invariants DY2 to DY4 of SPEC.md. */
 import {
-  assert,
   AspenError,
   SILENT_LOGGER,
   type CancelTimer,
@@ -11,6 +10,7 @@ import {
   type Random,
   type Transport,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { News, waitFor } from "../document/news.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { KeyId } from "../keys/key-id.ts";
@@ -26,6 +26,7 @@ import { GossipedChanges } from "./gossiped-changes.ts";
 import { DOCUMENTS_PROTOCOL, type PeerCopy } from "./peer-copy.ts";
 import type { PeerProof } from "./peer-proof.ts";
 
+/** The transport, clock and blob exchange that a {@link DocumentSync} runs on. */
 export interface DocumentSyncDeps {
   /** Not started yet: `DocumentSync` registers its protocol. */
   readonly transport: Transport;
@@ -42,11 +43,13 @@ export interface DocumentSyncDeps {
   readonly logger?: Logger;
 }
 
+/** Whether the changes of a document also travel by gossip. */
 export interface SharingOptions {
   /** Takes small changes to many peers. All peers that take part in it can read them, without a ticket too. */
   readonly gossip?: EntryGossip | undefined;
 }
 
+/** Keeps documents equal to the copies of connected peers, for as long as it runs. */
 export class DocumentSync {
   readonly #deps: DocumentSyncDeps;
   readonly #logger: Logger;

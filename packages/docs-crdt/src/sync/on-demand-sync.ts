@@ -6,7 +6,8 @@ import type { ReconciliationReport } from "../reconciliation/reconciliation.ts";
 import { DocumentServer, refusalFor } from "./document-server.ts";
 import { DOCUMENTS_PROTOCOL, PeerCopy } from "./peer-copy.ts";
 
-interface OnDemandSyncDeps {
+/** The transport that an {@link OnDemandSync} runs on, and how it opens its document. */
+export interface OnDemandSyncDeps {
   /** Not started yet: `OnDemandSync` registers its protocol. */
   readonly transport: Transport;
   readonly clock: Clock;

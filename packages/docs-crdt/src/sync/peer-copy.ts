@@ -12,6 +12,7 @@ import { reconcile, type Borrow, type ReconciliationReport } from "../reconcilia
 import { decodePeerMessage, encodePeerMessage } from "./peer-message.ts";
 import { provePeer, readablePrefixes, type PeerProof } from "./peer-proof.ts";
 
+/** The protocol of `DocumentSync`. The gate of its transport must let peers use it. */
 export const DOCUMENTS_PROTOCOL = "/aspen/documents/1";
 
 export interface PeerCopyDeps {

@@ -1,5 +1,5 @@
 import { decodeRow, encodeRow } from "@aspenjs/codec";
-import { SIGNATURE_BYTES } from "@aspenjs/protocol";
+import { SIGNATURE_BYTES } from "@aspenjs/protocol/internal";
 import { grantCell, readGrant } from "../grants/grant.ts";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";

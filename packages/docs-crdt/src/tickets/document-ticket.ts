@@ -23,7 +23,10 @@ export function encodeDocumentTicket({ document, author, grants, peers }: Docume
   return KIND + Buffer.from(encodeRow(row)).toString("base64url");
 }
 
-/** @throws AspenError `invalid_request`, or `unsupported` for a ticket of a later version */
+/**
+ * Reads from the text of a ticket which document it opens, what it allows, and which peers have it.
+ * @throws AspenError `invalid_request`, or `unsupported` for a ticket of a later version
+ */
 export function decodeDocumentTicket(text: string): DocumentTicket {
   if (!text.startsWith(KIND) || text.length > 2 * limits.ticketBytesMax) throw refused(`it begins with ${KIND}`);
   const bytes = Buffer.from(text.slice(KIND.length), "base64url");

@@ -1,4 +1,4 @@
-import { tryDecode } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec/internal";
 import type { Entry } from "../entries/entry.ts";
 import { decodeSegment } from "./update-segment.ts";
 

@@ -8,6 +8,7 @@ import type { Entry } from "../entries/entry.ts";
 import { SessionLog } from "./session-log.ts";
 import { YjsEntries } from "./yjs-entries.ts";
 
+/** How a provider reports edits that it cannot store or apply. */
 export interface YjsProviderOptions {
   /**
    * Called when edits cannot be stored, for example because the ticket allows only reading, and for stored edits that Yjs
@@ -16,6 +17,7 @@ export interface YjsProviderOptions {
   readonly onError?: (error: unknown) => void;
 }
 
+/** Stores a Yjs document in a shared document, so that its edits reach every copy. */
 export class YjsProvider {
   /** Resolves when the Yjs document has everything that this copy has. */
   readonly whenSynced: Promise<void>;

@@ -1,12 +1,6 @@
 /** Whether the conditions of a command hold. */
-import {
-  unreachable,
-  type Compare,
-  type CompareOperator,
-  type Expected,
-  type KeyValueEntry,
-  type NumberTarget,
-} from "@aspenjs/api";
+import type { Compare, CompareOperator, Expected, KeyValueEntry, NumberTarget } from "@aspenjs/api";
+import { unreachable } from "@aspenjs/runtime/internal";
 import type { ChangeContext } from "./key-changes.ts";
 
 export function isExpected(actual: KeyValueEntry | undefined, expected: Expected, context: ChangeContext): boolean {

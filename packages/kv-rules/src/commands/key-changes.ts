@@ -1,8 +1,6 @@
 import {
-  assert,
   compareKeys,
   limits,
-  utf8ByteLength,
   type KeyChange,
   type KeyValueEntry,
   type LeaseBinding,
@@ -11,6 +9,8 @@ import {
   type Revision,
   type WriteRefusal,
 } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import type { LeaseTable, SavedLease } from "../leases/lease-table.ts";
 

@@ -6,9 +6,7 @@
  * - A refused command has changed nothing.
  */
 import {
-  entryOf,
   limits,
-  type ByTag,
   type CompareAndDeleteCommand,
   type CompareAndSwapCommand,
   type CompareResult,
@@ -21,12 +19,14 @@ import {
   type WriteResult,
   type WriteResultOf,
 } from "@aspenjs/api";
+import { entryOf, type ByTag } from "@aspenjs/api/internal";
 import { scanTable } from "../keys/scan-page.ts";
 import { endLease } from "../leases/lease-actions.ts";
 import { allHold, isExpected } from "./conditions.ts";
 import { KeyChanges, type ChangeContext, type Refused } from "./key-changes.ts";
 import { deleteKeys, deleteRange, RESULT_TOO_LARGE, type DeleteOutcome } from "./key-deletion.ts";
 
+/** The result of a write, or why it was refused without changing anything. */
 export type WriteOutcome = { readonly kind: "written"; readonly result: WriteResult } | Refused;
 
 type Rule<Item, Result> = (item: Item, changes: KeyChanges, context: ChangeContext) => Result | Refused;

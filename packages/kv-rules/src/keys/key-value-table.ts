@@ -1,6 +1,7 @@
 import type { KeyValueEntry, LeaseId } from "@aspenjs/api";
 import type { KeyBounds } from "./key-bounds.ts";
 
+/** In which direction a table returns its entries, and whether it may leave out their values. */
 export interface EntryOrder {
   readonly reverse: boolean;
   /** Entries come with empty values. */

@@ -1,7 +1,9 @@
-import { limits, utf8ByteLength, type KeyValueEntry, type ScanPage, type ScanQuery } from "@aspenjs/api";
+import { limits, type KeyValueEntry, type ScanPage, type ScanQuery } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
 import { scanBounds } from "./key-bounds.ts";
 import type { KeyValueTable } from "./key-value-table.ts";
 
+/** Answers a scan from a table: one page, within the limits of entries and bytes. */
 export function scanTable(table: Pick<KeyValueTable, "count" | "entriesIn">, query: ScanQuery): ScanPage {
   const bounds = scanBounds(query);
   if (bounds === undefined) return { entries: [], count: 0, isTruncated: false };

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { compareKeys } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { SortedKeys } from "./sorted-keys.ts";
 
 describe("sorted keys", () => {

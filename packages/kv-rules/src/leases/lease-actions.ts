@@ -1,9 +1,11 @@
 /** How leases are renewed, and how they end: by expiry or by revocation. */
-import { assert, limits, unreachable, type CommandResult, type LeaseAction, type LeaseId } from "@aspenjs/api";
+import { limits, type CommandResult, type LeaseAction, type LeaseId } from "@aspenjs/api";
+import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { KeyChanges, type ChangeContext } from "../commands/key-changes.ts";
 
 type LeasesTouched = Extract<CommandResult, { readonly kind: "leasesTouched" }>;
 
+/** Applies what the leader has decided about leases: a renewal, an extension, or the end of those that are due. */
 export function applyLeaseAction(action: LeaseAction, context: ChangeContext): LeasesTouched {
   const { leases, logTimeMs, revision } = context;
   switch (action.kind) {

@@ -1,4 +1,5 @@
-import { assert, limits, type LeaseId } from "@aspenjs/api";
+import { limits, type LeaseId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /**
  * The numbers of all leases, in one ascending array. A free number is found by binary search: a few large transactions

@@ -10,14 +10,17 @@
  * AL3  Keys are bound to existing leases only: when a lease ends, its keys are deleted.
  * AL4  A key's own lease, made by the command that set the key, ends when the key is changed or deleted.
  */
-import { assert, limits, type LeaseId, type StoredLease, type WriteRefusal } from "@aspenjs/api";
+import { limits, type LeaseId, type StoredLease, type WriteRefusal } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { LeaseNumbers } from "./lease-numbers.ts";
 
+/** A lease as a backend stores it. */
 export interface SavedLease extends StoredLease {
   /** The lease belongs to one key alone (AL4). */
   readonly isOwnedByKey: boolean;
 }
 
+/** All that a backend must store to rebuild a {@link LeaseTable}. */
 export interface SavedLeases {
   readonly leases: readonly SavedLease[];
   /** The log time at which all leases were last extended (AL2): one number, so that not every lease is written. */
@@ -37,6 +40,7 @@ export type GrantOutcome =
   | { readonly kind: "granted"; readonly leaseId: LeaseId }
   | { readonly kind: "refused"; readonly reason: WriteRefusal };
 
+/** The leases of a store, and how many keys each has. It runs on log time, so that all replicas agree. */
 export class LeaseTable {
   readonly #leases = new Map<LeaseId, SavedLease>();
   readonly #numbers: LeaseNumbers;

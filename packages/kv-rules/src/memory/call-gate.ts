@@ -1,4 +1,5 @@
-import { abandonedError, type CallOptions } from "@aspenjs/api";
+import type { CallOptions } from "@aspenjs/api";
+import { abandonedError } from "@aspenjs/runtime/internal";
 
 /**
  * A call in memory ends at once, so no deadline can pass; only a caller that gave up before it began is refused.

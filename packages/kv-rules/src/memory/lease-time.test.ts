@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { KeyValueStore } from "@aspenjs/api";
-import { createVirtualClock, type VirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { createMemoryKeyValueStore } from "./memory-key-value-store.ts";
 
 const set = (key: string) => ({ kind: "set", key, value: new Uint8Array() }) as const;

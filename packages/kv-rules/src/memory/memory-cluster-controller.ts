@@ -1,19 +1,10 @@
 import {
   AspenError,
-  assert,
-  assertNodeRecord,
   findNodeRecord,
   limits,
   LOG_ID_ZERO,
   memberIds,
   membershipOf,
-  membershipProblem,
-  requireMember,
-  requireVoter,
-  withLearner,
-  withoutNode,
-  withPromoted,
-  withVoters,
   type AddLearnerOptions,
   type CallOptions,
   type ChangeMembershipOptions,
@@ -31,8 +22,20 @@ import {
   type PromoteLearnerOptions,
   type Term,
 } from "@aspenjs/api";
+import {
+  assertNodeRecord,
+  membershipProblem,
+  requireMember,
+  requireVoter,
+  withLearner,
+  withoutNode,
+  withPromoted,
+  withVoters,
+} from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { assertStillWanted } from "./call-gate.ts";
 
+/** The id of an in-memory cluster, and how far its nodes lag. */
 export interface MemoryClusterOptions {
   readonly clusterId?: string;
   /** How many entries a node pretends to be behind the leader; 0 for every node by default. */

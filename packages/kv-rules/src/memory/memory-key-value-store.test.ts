@@ -8,7 +8,7 @@ import {
   type ReadOptions,
   type ScanRequest,
 } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { keyValueStoreCases, type KeyValueStoreSubject } from "@aspenjs/api/testing";
 import { createMemoryKeyValueStore } from "./memory-key-value-store.ts";
 

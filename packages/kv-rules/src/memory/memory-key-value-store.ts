@@ -1,17 +1,5 @@
 import {
-  assertLeaseId,
-  assertLeasePosition,
-  assertReadEntries,
-  assertReadKeys,
-  assertReadOptions,
-  assertScanLimit,
-  assertUserKey,
-  assertWatchRequest,
-  assertWriteCommand,
-  encodeContinuation,
   limits,
-  scanQuery,
-  writeRefusalError,
   type CallOptions,
   type Clock,
   type GetLeaseRequest,
@@ -34,6 +22,20 @@ import {
   type WriteCommand,
   type WriteResultOf,
 } from "@aspenjs/api";
+import {
+  assertLeaseId,
+  assertLeasePosition,
+  assertReadEntries,
+  assertReadKeys,
+  assertReadOptions,
+  assertScanLimit,
+  assertUserKey,
+  assertWatchRequest,
+  assertWriteCommand,
+  encodeContinuation,
+  scanQuery,
+  writeRefusalError,
+} from "@aspenjs/api/internal";
 import type { ChangeContext } from "../commands/key-changes.ts";
 import { applyLeaseAction } from "../leases/lease-actions.ts";
 import { applyWrite } from "../commands/write-interpreter.ts";
@@ -43,6 +45,7 @@ import { LeaseTable } from "../leases/lease-table.ts";
 import { assertStillWanted } from "./call-gate.ts";
 import { MemoryHistory, MemoryWatch } from "./memory-watch.ts";
 
+/** Gives an in-memory store a clock, so that its leases expire. */
 export interface MemoryKeyValueStoreOptions {
   /** The clock of the leases. Without one, time stands still and no lease expires. */
   readonly clock?: Clock;
@@ -55,6 +58,9 @@ export interface MemoryKeyValueStoreOptions {
  *
  * Every read is linearizable, even if it asked for a weaker consistency, and says so. Leases that are due end when the
  * next call begins, in the order of their deadlines, then of their numbers.
+ * @example
+ * const store = createMemoryKeyValueStore();
+ * await store.write({ kind: "set", key: "tree", value: new TextEncoder().encode("aspen") });
  */
 export function createMemoryKeyValueStore(options: MemoryKeyValueStoreOptions = {}): KeyValueStore {
   return new MemoryKeyValueStore(options);

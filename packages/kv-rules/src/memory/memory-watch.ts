@@ -1,7 +1,5 @@
 import {
-  abandonedError,
   AspenError,
-  isWatched,
   type CancelTimer,
   type Clock,
   type KeyChange,
@@ -11,6 +9,8 @@ import {
   type WatchBatch,
   type WatchRequest,
 } from "@aspenjs/api";
+import { isWatched } from "@aspenjs/api/internal";
+import { abandonedError } from "@aspenjs/runtime/internal";
 import { changedKey, type ChangeRecorder } from "../commands/key-changes.ts";
 import { copyOf } from "../keys/memory-table.ts";
 

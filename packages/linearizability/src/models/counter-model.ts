@@ -1,5 +1,6 @@
 import { HistoryError, refused, unknownInput, unknownOutput, type Model } from "../model.ts";
 
+/** A call to a counter that only grows. */
 export type CounterInput =
   | { readonly kind: "read" }
   /** `by` is a whole number from 0 on. */

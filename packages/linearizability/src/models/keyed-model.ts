@@ -1,5 +1,6 @@
 import { refused, type Model, type StateKey } from "../model.ts";
 
+/** A call to one of many independent objects, which `key` selects. */
 export interface KeyedInput<Input> {
   readonly key: string;
   readonly input: Input;

@@ -8,6 +8,7 @@ import {
   type UnknownOutput,
 } from "../model.ts";
 
+/** A call to a lock that hands out fencing tokens. */
 export type LockInput =
   | { readonly kind: "acquire" }
   | { readonly kind: "release"; readonly token: number }
@@ -32,6 +33,7 @@ export type LockHolder =
   | { readonly kind: "token"; readonly token: number }
   | { readonly kind: "unseen"; readonly excluded: readonly number[] };
 
+/** Who holds a lock, and the highest fencing token so far. */
 export interface LockState {
   /** No token before the holder's is known to be higher. */
   readonly highest: number;

@@ -1,6 +1,7 @@
 import { refused, unknownInput, unknownOutput, type Model } from "../model.ts";
 import { isSameScalar, scalarText, type Scalar } from "./scalar.ts";
 
+/** A call to a register, which holds one value. */
 export type RegisterInput<Value extends Scalar = Scalar> =
   | { readonly kind: "read" }
   | { readonly kind: "write"; readonly value: Value };

@@ -1,6 +1,7 @@
 import { refused, unknownInput, unknownOutput, type Model, type Refused, type UnknownOutput } from "../model.ts";
 import { isSameScalar, scalarText, type Scalar } from "./scalar.ts";
 
+/** A call to a register that also has compare-and-swap. */
 export type SwapRegisterInput<Value extends Scalar = Scalar> =
   | { readonly kind: "read" }
   | { readonly kind: "write"; readonly value: Value }

@@ -5,6 +5,7 @@ import { TimeWindow } from "./time-window.ts";
 import type { Violation } from "../verdict.ts";
 import { intervalText, violationText } from "./violation-text.ts";
 
+/** How the page of a violation labels its time axis. */
 export interface TimelinePageOptions {
   /** Unit of the times, shown at the axis. */
   readonly unit?: string;

@@ -1,4 +1,4 @@
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { Operation } from "../../src/history/operation.ts";
 import type { MapEntry, MapInput, MapOutput, MapStep } from "../../src/models/map/operations.ts";
 import { RealMap } from "../objects/real-objects.ts";

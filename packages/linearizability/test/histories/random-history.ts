@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { Operation } from "../../src/history/operation.ts";
 import type { ModelCase } from "../objects/model-cases.ts";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { recordRun } from "./recorded-run.ts";
 
 export type History<Input, Output> = readonly Operation<Input, Output>[];

@@ -1,4 +1,4 @@
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { Operation } from "../../src/history/operation.ts";
 
 /** A correct object, called sequentially. */

@@ -1,4 +1,4 @@
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { endOf, type Operation } from "../../src/history/operation.ts";
 import { keysOf, type MapInput, type MapOutput } from "../../src/models/map/operations.ts";
 import type { Scalar } from "../../src/models/scalar.ts";

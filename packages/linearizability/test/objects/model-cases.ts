@@ -1,4 +1,4 @@
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import fc from "fast-check";
 import type { Model } from "../../src/model.ts";
 import { createCounterModel, type CounterInput, type CounterOutput } from "../../src/models/counter-model.ts";

@@ -4,7 +4,7 @@ import type { MapInput, MapOutput, MapTransaction } from "../../src/models/map/o
 import type { RegisterInput, RegisterOutput } from "../../src/models/register-model.ts";
 import type { SwapRegisterInput, SwapRegisterOutput } from "../../src/models/swap-register-model.ts";
 import type { Scalar } from "../../src/models/scalar.ts";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { RealObject } from "../histories/recorded-run.ts";
 
 /** Objects that share no code with the models. A model that refuses one of their histories is wrong. */

@@ -5,7 +5,7 @@
 import { readdir, rm, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { SILENT_LOGGER, type StorageFault } from "@aspenjs/api";
-import { giveName, isMissingFile, PRIVATE_FILE_MODE, syncDirectory, syncFile } from "@aspenjs/api/fs";
+import { giveName, isMissingFile, PRIVATE_FILE_MODE, syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { openLogStore, type LogStoreIdentity } from "../store/open-log-store.ts";
 import { DATABASE_FILE } from "./database-file.ts";

@@ -8,7 +8,7 @@
 import { rename } from "node:fs/promises";
 import { join } from "node:path";
 import { SILENT_LOGGER, type StorageFault, type StorageOutcome } from "@aspenjs/api";
-import { syncDirectory, syncFile } from "@aspenjs/api/fs";
+import { syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
 import { limits } from "../limits.ts";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { decodeHeader, type LogHeader } from "../rows/log-header.ts";

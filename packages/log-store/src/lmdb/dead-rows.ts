@@ -1,4 +1,5 @@
-import { assert, type LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { IndexRange } from "../rows/log-change.ts";
 
 /**

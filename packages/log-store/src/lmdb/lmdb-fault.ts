@@ -1,5 +1,5 @@
 import type { StorageFault } from "@aspenjs/api";
-import { availableBytes } from "@aspenjs/runtime/fs";
+import { availableBytes } from "@aspenjs/runtime/internal/fs";
 import { corruptFault } from "../store/storage-faults.ts";
 
 const LMDB_MAP_FULL = -30_792;

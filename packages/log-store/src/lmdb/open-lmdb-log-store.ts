@@ -8,7 +8,7 @@ import {
   type StorageFault,
   type StorageOutcome,
 } from "@aspenjs/api";
-import { isPresent, makeDirectory } from "@aspenjs/runtime/fs";
+import { isPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
 import { limits } from "../limits.ts";
 import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import type { ChainedLogStore } from "../store/chained-log-store.ts";
@@ -28,6 +28,7 @@ import { MAP_BYTES_DEFAULT, openRowDatabase, type RowDatabase } from "./lmdb-env
 import { lmdbFault } from "./lmdb-fault.ts";
 import { probeDatabase } from "./audit/probe-process.ts";
 
+/** Where an LMDB log is kept, and which node it belongs to. */
 export interface LmdbLogStoreOptions extends LogStoreIdentity {
   /** Holds the log file and LMDB's lock file; created when missing. One store per directory, on a local disk. */
   readonly directory: string;
@@ -68,12 +69,14 @@ export async function openLmdbLogStore(options: LmdbLogStoreOptions): Promise<Op
   return again.kind === "fault" ? again : { kind: "opened", store: again.store };
 }
 
+/** Which closed LMDB log to rewrite, and what to purge from it first. */
 export interface CompactLmdbLogOptions extends LmdbLogStoreOptions {
   /** Called before the rewriting. It may purge the log, and must not close it. */
   readonly prepare?: (store: LogStore) => Promise<StorageOutcome>;
   readonly onProgress?: (entriesDone: number, entriesTotal: number) => void;
 }
 
+/** The size of the file before and after it was rewritten, or the fault that prevented it. */
 export type CompactLmdbLogOutcome =
   | { readonly kind: "compacted"; readonly bytesBefore: number; readonly bytesAfter: number }
   | { readonly kind: "fault"; readonly fault: StorageFault };

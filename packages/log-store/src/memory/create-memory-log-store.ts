@@ -7,6 +7,7 @@ import {
 } from "../store/open-log-store.ts";
 import { MemoryDisk } from "./memory-disk.ts";
 
+/** The disk of an in-memory log, and which node it belongs to. */
 export interface MemoryLogStoreOptions extends LogStoreIdentity {
   /** Keeps the log after the store is closed. Without one the log ends with the store. */
   readonly disk?: MemoryDisk;

@@ -2,12 +2,14 @@
  * A disk for tests and simulations. It keeps its content when a store closes, loses unsynced data in a crash, and fails or gets
  * damaged on command. It is deterministic, and has no timers.
  */
-import { assert, STORAGE_DONE, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/api";
+import { STORAGE_DONE, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { isLive, type LogChange } from "../rows/log-change.ts";
 import { encodeHeader } from "../rows/log-header.ts";
 import type { RowDisk, RowRead } from "../rows/row-disk.ts";
 
+/** Whether writes to a {@link MemoryDisk} are durable at once, or when the test says so. */
 export interface MemoryDiskOptions {
   /** `immediate`, the default: a transaction is durable at once. `manual`: it waits for `completeSync`, except the first. */
   readonly sync?: "immediate" | "manual";
@@ -15,6 +17,7 @@ export interface MemoryDiskOptions {
   readonly onTransaction?: () => void;
 }
 
+/** How much of an unfinished write survives a simulated crash. */
 export interface CrashOptions {
   /** Batches of the transaction under way that reached the disk; 0 by default. */
   readonly keptBatches?: number;
@@ -33,6 +36,7 @@ interface Transaction {
   readonly resolve: (outcome: StorageOutcome) => void;
 }
 
+/** A deterministic disk that outlives its store, and crashes, fails or gets damaged when a test says so. */
 export class MemoryDisk {
   #syncMode: "immediate" | "manual";
   readonly #onTransaction: () => void;

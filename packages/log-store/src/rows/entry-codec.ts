@@ -1,15 +1,15 @@
-import { assert, type LogEntry } from "@aspenjs/api";
+import type { LogEntry } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { DecodeError, decodeRow } from "@aspenjs/codec";
 import {
   CellWriter,
-  DecodeError,
-  decodeRow,
   headLength,
   LOG_ENTRY_COMMAND,
   logEntryToRow,
   readLogEntry,
   rowByteLength,
   writeRow,
-} from "@aspenjs/codec";
+} from "@aspenjs/codec/internal";
 import { limits } from "../limits.ts";
 
 const ENTRY_VERSION = 1;

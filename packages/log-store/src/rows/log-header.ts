@@ -13,6 +13,7 @@ import { limits } from "../limits.ts";
 
 const HEADER_VERSION = 1;
 
+/** What a disk keeps besides the rows. It is written in the same transaction as they are. */
 export interface LogHeader {
   /** Chosen by the operator. A store with another id belongs to another node. */
   readonly storeId: string;
@@ -50,7 +51,10 @@ export function encodeHeader(hasher: ChainHasher, header: LogHeader): Uint8Array
   return bytes;
 }
 
-/** @throws DecodeError when the checksum, the version or the order of the log ids is wrong */
+/**
+ * Reads a header that {@link encodeHeader} has written.
+ * @throws DecodeError when the checksum, the version or the order of the log ids is wrong
+ */
 export function decodeHeader(hasher: ChainHasher, bytes: Uint8Array): LogHeader {
   const bodyBytes = bytes.byteLength - HASH_BYTES;
   if (bodyBytes < 1) throw new DecodeError("header: too short");

@@ -2,6 +2,7 @@ import type { LogIndex, StorageFault, StorageOutcome } from "@aspenjs/api";
 import type { LogChange } from "./log-change.ts";
 import type { LogHeader } from "./log-header.ts";
 
+/** The bytes that a disk holds for one index, or why it has none. */
 export type RowRead =
   /** The bytes never change. */
   | { readonly kind: "row"; readonly bytes: Uint8Array }

@@ -2,10 +2,12 @@
  * A row of the store: the entry's chain hash (32 bytes), then the encoded entry. With the hash in the row, each entry is one
  * write, and any range can be verified from the row before it.
  */
-import { assert, type LogEntry, type LogIndex } from "@aspenjs/api";
+import type { LogEntry, LogIndex } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { HASH_BYTES, isSameHash, type ChainHasher } from "./chain-hasher.ts";
 import { encodedByteLength, writeEntry } from "./entry-codec.ts";
 
+/** An encoded entry, which a disk stores under its index without looking into it. */
 export interface StoredRow {
   readonly index: LogIndex;
   readonly bytes: Uint8Array;

@@ -3,11 +3,13 @@ import { STORAGE_DONE, type LogStore, type StorageFault, type StorageOutcome } f
 import { openSegmentLogStore, type SegmentLogStoreOptions } from "./open-segment-log-store.ts";
 import { findSegments } from "./segment-log.ts";
 
+/** Which closed log to compact, and what to purge from it. */
 export interface CompactSegmentLogOptions extends SegmentLogStoreOptions {
   /** Purges what is no longer needed. It must not close the log. */
   readonly prepare?: (store: LogStore) => Promise<StorageOutcome>;
 }
 
+/** The size of the log's files before and after a compaction, or the fault that prevented it. */
 export type CompactSegmentLogOutcome =
   | { readonly kind: "compacted"; readonly bytesBefore: number; readonly bytesAfter: number }
   | { readonly kind: "fault"; readonly fault: StorageFault };

@@ -2,8 +2,9 @@
  * Examines the log of a node that is not running. It only reads the files, and takes no claim. It verifies the same as opening
  * the log does, by the same code.
  */
-import { assert, STORAGE_DONE, type StorageFault } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/api/fs";
+import { STORAGE_DONE, type StorageFault } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { isMissingFile } from "@aspenjs/runtime/internal/fs";
 import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import { decodeHeader, type LogHeader } from "../rows/log-header.ts";
 import type { RowDisk } from "../rows/row-disk.ts";
@@ -14,6 +15,7 @@ import { openSegments } from "./open-segments.ts";
 import { readSegmentLog, type SegmentLog } from "./segment-log.ts";
 import { SegmentRows } from "./segment-rows.ts";
 
+/** Verifies the log of a node that is not running, and changes nothing. */
 export async function examineSegmentLog({
   directory,
   onProgress = () => {},

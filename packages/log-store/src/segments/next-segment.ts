@@ -5,7 +5,7 @@
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { availableBytes } from "@aspenjs/runtime/fs";
+import { availableBytes } from "@aspenjs/runtime/internal/fs";
 import { SegmentFile } from "./segment-file.ts";
 import { STAGED_SUFFIX } from "./segment-log.ts";
 

@@ -1,8 +1,8 @@
 import { realpath } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { SILENT_LOGGER, type Logger, type StorageFault } from "@aspenjs/api";
-import { ifPresent, makeDirectory } from "@aspenjs/runtime/fs";
-import { lockDirectory } from "@aspenjs/runtime/locks";
+import { ifPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
+import { lockDirectory } from "@aspenjs/runtime/internal/locks";
 import { limits } from "../limits.ts";
 import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import {
@@ -21,6 +21,7 @@ import { findSegments, readSegmentLog } from "./segment-log.ts";
 /** How long to wait for a process that is just ending. */
 const LOCK_PATIENCE_MS = 1_900;
 
+/** Where the files of a log are kept, and which node it belongs to. */
 export interface SegmentLogStoreOptions extends LogStoreIdentity {
   /** Holds the log, and nothing else; created when missing. One store per directory, on a local disk. */
   readonly directory: string;
@@ -30,8 +31,12 @@ export interface SegmentLogStoreOptions extends LogStoreIdentity {
 }
 
 /**
- * Opens the log of one node, or creates it. It first reads and verifies the whole log. A log that is damaged, belongs to another
+ * Opens the log of one node, or creates it. It first reads and verifies the whole log. A log that is damaged, belongs
+ * to another
  * store, or is open in another process is a fault, and stays unchanged.
+ * @example
+ * const opened = await openSegmentLogStore({ directory, storeId: "node-1" });
+ * if (opened.kind === "fault") throw new Error(opened.fault.message);
  */
 export async function openSegmentLogStore(options: SegmentLogStoreOptions): Promise<OpenLogStoreOutcome> {
   assertStoreIdentity(options);

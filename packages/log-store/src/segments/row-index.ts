@@ -1,4 +1,5 @@
-import { assert, type LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 const CAPACITY_MIN = 1_024;
 

@@ -7,8 +7,9 @@
 import { readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
-import { assert, STORAGE_DONE, type Logger, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/api";
-import { isMissingFile, syncDirectory } from "@aspenjs/api/fs";
+import { STORAGE_DONE, type Logger, type LogIndex, type StorageFault, type StorageOutcome } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { isMissingFile, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { isLive, type LogChange } from "../rows/log-change.ts";
 import { encodeHeader } from "../rows/log-header.ts";

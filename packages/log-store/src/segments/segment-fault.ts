@@ -1,5 +1,5 @@
 import type { StorageFault } from "@aspenjs/api";
-import { systemErrorCode } from "@aspenjs/api/fs";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { corruptFault, interruptedFault } from "../store/storage-faults.ts";
 
 const DISK_FULL_CODES = ["ENOSPC", "EDQUOT"];

@@ -9,8 +9,8 @@
 import { close, constants, fdatasync, open, readSync, write, writev } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { promisify } from "node:util";
-import { assert } from "@aspenjs/api";
-import { PRIVATE_FILE_MODE } from "@aspenjs/api/fs";
+import { assert } from "@aspenjs/runtime/internal";
+import { PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
 
 const openFile = promisify(open);
 const closeFile = promisify(close);

@@ -1,5 +1,5 @@
 /** Reads rows and the header from the segments of a log. */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { RowRead } from "../rows/row-disk.ts";
 import type { RowPlace } from "./row-index.ts";
 import { SegmentCutError, segmentFault } from "./segment-fault.ts";

@@ -6,7 +6,7 @@
  *   LS5  Before the first answer from a new segment, the one before it is sealed. So a lost segment is noticed.
  */
 import { rm } from "node:fs/promises";
-import { syncDirectory } from "@aspenjs/api/fs";
+import { syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { StoredRow } from "../rows/stored-row.ts";
 import { NextSegment } from "./next-segment.ts";
 import { SegmentFile } from "./segment-file.ts";

@@ -1,4 +1,5 @@
-import { assert, type HardState, type LogId, type LogState, type LogWriteBatch } from "@aspenjs/api";
+import type { HardState, LogId, LogState, LogWriteBatch } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /**
  * Asserts that a batch follows from `state`, which includes all earlier calls. A violation is a bug of consensus, not a fault

@@ -9,7 +9,6 @@
  *   LC4  Rows on disk up to `durableThrough` are the entries of the image. All later entries are in memory (LI2).
  */
 import {
-  assert,
   STORAGE_DONE,
   type LogEntry,
   type LogId,
@@ -24,6 +23,7 @@ import {
   type StoredMembership,
   type TermRun,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { ChainWalk } from "../rows/chain-walk.ts";
 import type { LogChange } from "../rows/log-change.ts";
@@ -43,6 +43,7 @@ type HashRead =
   | { readonly kind: "hash"; readonly hash: Uint8Array }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
+/** The `LogStore` that all backends return. It links its entries by a hash chain, so that damage is detected. */
 export class ChainedLogStore implements LogStore {
   readonly #hasher: ChainHasher;
   readonly #image: LogImage;
@@ -56,7 +57,7 @@ export class ChainedLogStore implements LogStore {
   #fault: StorageFault | undefined;
   #closing: Promise<void> | undefined;
 
-  /** Everything in `image` must be durable on `disk`. */
+  /** Everything in `image` must be durable on `disk`. @internal */
   constructor(hasher: ChainHasher, image: LogImage, disk: RowDisk) {
     this.#hasher = hasher;
     this.#image = image;

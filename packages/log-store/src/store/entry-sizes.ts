@@ -1,4 +1,5 @@
-import { assert, type LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /** The encoded sizes of all live entries, so that the size of any range is known without a read. */
 export class EntrySizes {

@@ -18,6 +18,7 @@ export type LogExamination =
   /** The system refused to read a file, or the disk failed. */
   | { readonly kind: "unreadable"; readonly problem: string };
 
+/** Which closed log to examine, and how to follow the examination. */
 export interface ExamineLogOptions {
   /** The directory of the store. The caller ensures that no store has it open meanwhile. */
   readonly directory: string;

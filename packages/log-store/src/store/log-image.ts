@@ -8,15 +8,8 @@
  *   LI3  `header.tip` is the chain hash of the last entry, and `header.base` that of `purged`, also after a truncation,
  *        a purge or a restart.
  */
-import {
-  assert,
-  TermRuns,
-  type LogEntry,
-  type LogId,
-  type LogIndex,
-  type LogWriteBatch,
-  type Term,
-} from "@aspenjs/api";
+import type { LogEntry, LogId, LogIndex, LogWriteBatch, Term } from "@aspenjs/api";
+import { assert, TermRuns } from "@aspenjs/runtime/internal";
 import { assertLogWriteBatch, assertPurge, assertReset } from "./batch-validation.ts";
 import { CHAIN_GENESIS, type ChainHasher } from "../rows/chain-hasher.ts";
 import type { LogChange } from "../rows/log-change.ts";

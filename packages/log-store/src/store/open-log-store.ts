@@ -1,5 +1,6 @@
 import type { StorageFault } from "@aspenjs/api";
-import { assert, utf8ByteLength } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { isSameHash, type ChainHasher } from "../rows/chain-hasher.ts";
 import { ChainWalk } from "../rows/chain-walk.ts";
@@ -10,6 +11,7 @@ import { limits } from "../limits.ts";
 import type { RowDisk } from "../rows/row-disk.ts";
 import { corruptFault } from "./storage-faults.ts";
 
+/** Ties a log to its node, so that a foreign or lost log is refused. */
 export interface LogStoreIdentity {
   /**
    * Text chosen by the operator, 1 to 256 bytes in UTF-8. It is stored in the log, so that the directory of another node is
@@ -23,6 +25,7 @@ export interface LogStoreIdentity {
   readonly mustExist?: boolean;
 }
 
+/** An open log, or the fault for which it was refused. */
 export type OpenLogStoreOutcome =
   | { readonly kind: "opened"; readonly store: ChainedLogStore }
   | { readonly kind: "fault"; readonly fault: StorageFault };

@@ -1,4 +1,5 @@
-import { assert, type LogEntry, type LogIndex } from "@aspenjs/api";
+import type { LogEntry, LogIndex } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 export interface RecentEntry {

@@ -1,12 +1,5 @@
-import {
-  assert,
-  type HardState,
-  type LogEntry,
-  type LogIndex,
-  type LogStore,
-  type Random,
-  type StorageOutcome,
-} from "@aspenjs/api";
+import type { HardState, LogEntry, LogIndex, LogStore, Random, StorageOutcome } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { LogOperation, ModelLog } from "./model-log.ts";
 import { blankEntry, membershipEntry } from "./sample-entries.ts";
 
@@ -74,6 +67,7 @@ function randomEntry(random: Random, term: number, index: LogIndex): LogEntry {
   return { term, index, payload: { kind: "command", command } };
 }
 
+/** Makes the call to a store that an operation describes. */
 export function perform(store: LogStore, operation: LogOperation): Promise<StorageOutcome> {
   if (operation.kind === "append") return store.append(operation.batch);
   return operation.kind === "purge" ? store.purge(operation.through) : store.reset(operation.to);

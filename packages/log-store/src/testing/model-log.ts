@@ -10,6 +10,7 @@ import {
   type TermRun,
 } from "@aspenjs/api";
 
+/** A change to a log as data, so that it can be applied to both a store and the model. */
 export type LogOperation =
   | { readonly kind: "append"; readonly batch: LogWriteBatch }
   | { readonly kind: "purge"; readonly through: LogId }

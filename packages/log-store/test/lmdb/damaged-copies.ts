@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogEntry } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import { examineLmdbLog, openLmdbLogStore } from "../../src/lmdb/index.ts";
 import { DATABASE_FILE } from "../../src/lmdb/database-file.ts";

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { DATABASE_FILE } from "../../src/lmdb/database-file.ts";
 import { examineLmdbLog } from "../../src/lmdb/index.ts";
-import { ModelLog, nextOperation, perform, SeededRandom } from "../../src/testing/index.ts";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { ModelLog, nextOperation, perform } from "../../src/testing/index.ts";
 import { commandEntries, commandEntry } from "../../src/testing/sample-entries.ts";
 import { openLmdb, STORE_ID, withDirectory } from "../temporary-log.ts";
 

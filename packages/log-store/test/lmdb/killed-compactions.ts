@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readdir } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect } from "vitest";
 import { readWholeLog } from "../../src/testing/index.ts";
 import { commandEntry } from "../../src/testing/sample-entries.ts";

@@ -1,4 +1,5 @@
-import { AspenError, assertNodeRecord, isNodeId, type NodeId, type NodeRecord } from "@aspenjs/api";
+import { AspenError, type NodeId, type NodeRecord } from "@aspenjs/api";
+import { assertNodeRecord, isNodeId } from "@aspenjs/api/internal";
 import { UsageError } from "../usage-error.ts";
 
 /** @throws UsageError */

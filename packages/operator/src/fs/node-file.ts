@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import type { NodeRecord } from "@aspenjs/api";
-import { ifPresent } from "@aspenjs/runtime/fs";
+import { ifPresent } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "../usage-error.ts";
 import { validNodeRecord } from "../arguments/node-argument.ts";
 import { readSmallFile } from "./small-file.ts";

@@ -1,4 +1,4 @@
-import { decodeTextFile, readAtMost, systemErrorCode } from "@aspenjs/runtime/fs";
+import { decodeTextFile, readAtMost, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "../usage-error.ts";
 
 /** Far more than a ticket or the description of a node has. */

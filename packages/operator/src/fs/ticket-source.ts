@@ -1,5 +1,5 @@
 import { isAbsolute, join, resolve } from "node:path";
-import { decodeTextFile, ifPresent } from "@aspenjs/runtime/fs";
+import { decodeTextFile, ifPresent } from "@aspenjs/runtime/internal/fs";
 import { readSmallFile } from "./small-file.ts";
 import { UsageError } from "../usage-error.ts";
 

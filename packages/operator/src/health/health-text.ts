@@ -1,4 +1,4 @@
-import { unreachable } from "@aspenjs/api";
+import { unreachable } from "@aspenjs/runtime/internal";
 import { formatBytes, formatCount, formatDuration } from "../text/quantity.ts";
 import { unreachableCauseText } from "../members/unreachable-cause.ts";
 import type { HealthFinding } from "./health-finding.ts";

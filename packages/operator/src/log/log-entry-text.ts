@@ -1,4 +1,6 @@
-import { describeCommand, isWrite, unreachable, type KeyRange, type LogAction, type LogRecord } from "@aspenjs/api";
+import type { KeyRange, LogAction, LogRecord } from "@aspenjs/api";
+import { describeCommand, isWrite } from "@aspenjs/api/internal";
+import { unreachable } from "@aspenjs/runtime/internal";
 import { printable } from "../text/printable.ts";
 import { formatDuration } from "../text/quantity.ts";
 import { printableValue } from "../text/value-text.ts";

@@ -1,13 +1,13 @@
 import {
   AspenError,
-  contactOfFailure,
   type BlobRepairs,
   type NodeMetrics,
   type NodeObservation,
   type PeerContact,
   type StateDetails,
 } from "@aspenjs/api";
-import { deniesMembership } from "@aspenjs/protocol";
+import { contactOfFailure } from "@aspenjs/api/internal";
+import { deniesMembership } from "@aspenjs/protocol/internal";
 
 /** The result of a request for the metrics of one node. */
 export type Probe =

@@ -1,4 +1,5 @@
-import { assertNodeRecord, type NodeRecord } from "@aspenjs/api";
+import type { NodeRecord } from "@aspenjs/api";
+import { assertNodeRecord } from "@aspenjs/api/internal";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { bytesOf, textOf } from "@aspenjs/fuzz/text-bytes";
 import { parseMember } from "../../src/arguments/node-argument.ts";

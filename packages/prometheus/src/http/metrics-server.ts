@@ -9,6 +9,7 @@ import { AspenError } from "@aspenjs/api";
 import { EXPOSITION_CONTENT_TYPE } from "../exposition.ts";
 import { limits } from "../limits.ts";
 
+/** On which port to serve metrics, and where they come from. */
 export interface MetricsServerOptions {
   /** 0 chooses a free port. */
   readonly port: number;
@@ -18,6 +19,7 @@ export interface MetricsServerOptions {
   readonly read: () => Promise<string>;
 }
 
+/** A running server, with the URL for Prometheus to scrape. */
 export interface MetricsServer {
   readonly url: string;
   /** Closes the port and all connections, including active ones. */
@@ -28,7 +30,11 @@ const HOST = "127.0.0.1";
 const PATH = "/metrics";
 const PLAIN_TEXT = "text/plain; charset=utf-8";
 
-/** Resolves when the server listens. @throws AspenError `unavailable` when the port is not available */
+/**
+ * Resolves when the server listens. @throws AspenError `unavailable` when the port is not available
+ * @example
+ * const server = await serveMetrics({ port: 0, read: async () => expositionText(nodeFamilies(await readNodes())) });
+ */
 export async function serveMetrics({ port, read }: MetricsServerOptions): Promise<MetricsServer> {
   const readShared = shared(read);
   const server = createServer((request, response) => void answer(request, response, readShared));

@@ -9,7 +9,8 @@
  * The transport has authenticated both peer ids. PA1 to PA3 of SPEC.md hold for proofs.
  */
 import { createHmac, timingSafeEqual, type KeyObject } from "node:crypto";
-import { assert, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { encodeRow } from "@aspenjs/codec";
 import { protocolLimits } from "../limits.ts";
 

@@ -1,5 +1,6 @@
 /** The rows in the parts of a backup. SPEC.md, section 11. */
-import { assert, type KeyValueEntry, type LeaseId, type ValueBlob } from "@aspenjs/api";
+import type { KeyValueEntry, LeaseId, ValueBlob } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { blobCells, readBlob } from "../blobs/blob-cells.ts";
 import { keyIdCell, readKeyId } from "../documents/document-cells.ts";

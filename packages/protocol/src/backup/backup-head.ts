@@ -18,6 +18,7 @@ export interface BackupContents {
   readonly documentBytes: number;
 }
 
+/** The start of a backup: which cluster and moment it shows, and how much it holds. */
 export interface BackupHead extends BackupContents {
   readonly clusterId: string;
   /** The release of the node that made the backup. */

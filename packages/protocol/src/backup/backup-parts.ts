@@ -3,7 +3,8 @@
  * section 11.
  */
 import { createHash, type Hash } from "node:crypto";
-import { assert, AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { protocolLimits } from "../limits.ts";
 
 const FORMAT_VERSION = 1;

@@ -1,5 +1,6 @@
 /** The cells that messages about blobs have in common. */
-import { assert, limits, type ValueBlob } from "@aspenjs/api";
+import { limits, type ValueBlob } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { RowReader } from "@aspenjs/codec";
 import { integerCell } from "../fields/scalars.ts";
 import { encodeHex } from "../text/hex.ts";

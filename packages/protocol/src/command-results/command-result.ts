@@ -2,7 +2,9 @@
  * The result of a command: in answers to clients, and in the session table of every replica, which answers retries from
  * it. An entry that was not requested and an entry that did not exist have the same encoding: null.
  */
-import { assert, limits, WRITE_REFUSALS, type ByTag, type CommandResult } from "@aspenjs/api";
+import { limits, WRITE_REFUSALS, type CommandResult } from "@aspenjs/api";
+import type { ByTag } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { leaseIdsCell, readLeaseIds } from "../fields/lease.ts";
 import { enumCell, integerCell, readEnum } from "../fields/scalars.ts";

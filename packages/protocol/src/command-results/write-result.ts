@@ -1,14 +1,7 @@
 /** The result of each write and of each transaction step. The entries of a result are bounded together (PR1). */
-import {
-  assert,
-  limits,
-  mapResult,
-  type ByTag,
-  type CompareResult,
-  type KeyValueEntry,
-  type OperationResult,
-  type WriteResult,
-} from "@aspenjs/api";
+import { limits, type CompareResult, type KeyValueEntry, type OperationResult, type WriteResult } from "@aspenjs/api";
+import { mapResult, type ByTag } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import {
   entriesProblem,

@@ -3,7 +3,8 @@
  * equal copy. Clients see neither system keys nor this value.
  */
 import { limits, SYSTEM_KEY_PREFIX, type DocumentSettings, type PeerAddress } from "@aspenjs/api";
-import { CellParser, DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import { CellParser } from "@aspenjs/codec/internal";
 import { readAddresses, readPeerId } from "../fields/node-identity.ts";
 import { isStrictlyAscending } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";

@@ -1,5 +1,6 @@
 /** The cells that messages and rows about documents have in common. */
-import { DOCUMENT_NAME_BYTES_MAX, documentNameProblem, limits, type DocumentImport } from "@aspenjs/api";
+import { limits, type DocumentImport } from "@aspenjs/api";
+import { DOCUMENT_NAME_BYTES_MAX, documentNameProblem } from "@aspenjs/api/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import { integerCell } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";

@@ -1,5 +1,5 @@
 /** Operations on the documents of a cluster. To a ticket, the keys of a document are those of `documentScopeKey`. */
-import { documentScopeKey } from "@aspenjs/api";
+import { documentScopeKey } from "@aspenjs/api/internal";
 import { protocolLimits } from "../limits.ts";
 import { BOOLEAN, COUNT, fields, integer, KEY, list, message, NOTHING, optional, text } from "../operations/field.ts";
 import {

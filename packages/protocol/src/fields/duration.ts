@@ -2,7 +2,7 @@
  * Durations as cells. Rows have no fractions, so milliseconds travel as whole microseconds: finer than the clocks that
  * measure them.
  */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { RowReader } from "@aspenjs/codec";
 
 const MICROSECONDS_PER_MS = 1_000;

@@ -1,4 +1,6 @@
-import { assert, limits, utf8ByteLength, type KeyRange, type WatchFilter } from "@aspenjs/api";
+import { limits, type KeyRange, type WatchFilter } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Row, RowReader } from "@aspenjs/codec";
 import { keyCell, readKey } from "./scalars.ts";
 

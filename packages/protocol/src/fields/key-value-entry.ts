@@ -1,4 +1,6 @@
-import { assert, limits, utf8ByteLength, type KeyValueEntry } from "@aspenjs/api";
+import { limits, type KeyValueEntry } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Row, RowReader } from "@aspenjs/codec";
 import { leaseIdCell, readLeaseId } from "./lease.ts";
 import { integerCell, readValue, valueCell } from "./scalars.ts";

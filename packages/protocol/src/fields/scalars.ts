@@ -1,5 +1,7 @@
 /** Cells with one key, value, integer or enumeration value. Writers assert the bounds that readers check. */
-import { assert, AssertionFailure, limits, utf8ByteLength } from "@aspenjs/api";
+import { AssertionFailure, limits } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, type RowReader } from "@aspenjs/codec";
 import { protocolLimits } from "../limits.ts";
 

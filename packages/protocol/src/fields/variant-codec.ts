@@ -1,4 +1,5 @@
-import { assert, entryOf } from "@aspenjs/api";
+import { entryOf } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 
 /** The row of one member of a union. Its first cell is a number that says which. */

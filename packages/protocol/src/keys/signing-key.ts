@@ -1,7 +1,8 @@
 /** Ed25519 keys of nodes, documents and authors, and their signatures. */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, sign, verify, type KeyObject } from "node:crypto";
 import { AspenError, type PeerId, type Random } from "@aspenjs/api";
-import { encodeRow, peerIdOfPublicKey, PUBLIC_KEY_BYTES, type Row } from "@aspenjs/codec";
+import { encodeRow, type Row } from "@aspenjs/codec";
+import { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "@aspenjs/codec/internal";
 
 export const SIGNATURE_BYTES = 64;
 const SEED_BYTES = 32;

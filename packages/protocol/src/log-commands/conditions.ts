@@ -1,5 +1,6 @@
 /** The rows of conditions: what a compare-and-swap expects, and the compares of a transaction. */
-import { COMPARE_OPERATORS, type ByTag, type Compare, type Expected, type NumberCompare } from "@aspenjs/api";
+import { COMPARE_OPERATORS, type Compare, type Expected, type NumberCompare } from "@aspenjs/api";
+import type { ByTag } from "@aspenjs/api/internal";
 import type { RowReader } from "@aspenjs/codec";
 import { enumCell, integerCell, keyCell, readEnum, readKey, readValue, valueCell } from "../fields/scalars.ts";
 import { emptyVariant, kindOf, variantCodec, type Variant } from "../fields/variant-codec.ts";

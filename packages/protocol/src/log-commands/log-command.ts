@@ -8,17 +8,11 @@
  * action bytes (`logCommandActionBytes`), although their log times and acknowledgements differ. By them the state machine
  * tells a retried write from another write with the same number.
  */
-import { assert, isWrite, type ByTag, type LeaseId, type LogAction, type WriteCommand } from "@aspenjs/api";
-import {
-  CellWriter,
-  DecodeError,
-  decodeRow,
-  encodeRow,
-  headLength,
-  SlabAllocator,
-  type Row,
-  type RowReader,
-} from "@aspenjs/codec";
+import type { LeaseId, LogAction, WriteCommand } from "@aspenjs/api";
+import { isWrite, type ByTag } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import { CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
 import { leaseIdsCell, readLeaseIds } from "../fields/lease.ts";
 import { integerCell } from "../fields/scalars.ts";
 import { emptyVariant, kindOf, variantCodec } from "../fields/variant-codec.ts";

@@ -2,8 +2,9 @@
  * The most frequent write, a `set` without options, written and read without a row in between. Log commands and requests
  * of clients end with the same cells: a session or null, then the write.
  */
-import { limits, utf8ByteLength, type SetCommand, type WriteCommand } from "@aspenjs/api";
-import { CellParser, CellWriter, headLength, SlabAllocator } from "@aspenjs/codec";
+import { limits, type SetCommand, type WriteCommand } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { CellParser, CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
 import { keyCell, valueCell } from "../fields/scalars.ts";
 import { assertSessionReference, type SessionReference } from "./session-reference.ts";
 import { SET } from "./write-command.ts";

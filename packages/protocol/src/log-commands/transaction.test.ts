@@ -1,11 +1,5 @@
-import {
-  AspenError,
-  AssertionFailure,
-  assertWriteCommand,
-  limits,
-  type TransactionCommand,
-  type TransactionOperation,
-} from "@aspenjs/api";
+import { AspenError, AssertionFailure, limits, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
+import { assertWriteCommand } from "@aspenjs/api/internal";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row } from "@aspenjs/codec";
 import { describe, expect, test } from "vitest";
 import { fromHex, toHex } from "../../test/values/bytes.ts";

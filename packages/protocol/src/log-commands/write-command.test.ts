@@ -1,4 +1,5 @@
-import { AspenError, AssertionFailure, assertWriteCommand, limits, type WriteCommand } from "@aspenjs/api";
+import { AspenError, AssertionFailure, limits, type WriteCommand } from "@aspenjs/api";
+import { assertWriteCommand } from "@aspenjs/api/internal";
 import { DecodeError, decodeRow, encodeRow, type Row } from "@aspenjs/codec";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";

@@ -5,12 +5,7 @@
  * operation (PC3).
  */
 import {
-  assert,
-  changesKeyTwice,
   limits,
-  transactionByteLength,
-  utf8ByteLength,
-  type ByTag,
   type DeleteCommand,
   type DeleteRangeCommand,
   type KeyValuePair,
@@ -19,6 +14,8 @@ import {
   type TransactionOperation,
   type WriteCommand,
 } from "@aspenjs/api";
+import { changesKeyTwice, transactionByteLength, utf8ByteLength, type ByTag } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import { keyRangeRow, readKeyRange } from "../fields/key-range.ts";
 import {

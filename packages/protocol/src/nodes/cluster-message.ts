@@ -2,7 +2,7 @@
  * Messages between admitted nodes over `/aspen/cluster/1`, outside consensus: rows `[version, kind, ...fields]`. An answer
  * repeats the kind of its message. SPEC.md, section 6.
  */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { readEnum } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";

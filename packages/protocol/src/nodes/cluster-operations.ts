@@ -1,6 +1,6 @@
 /** Operations for the calls of `ClusterController`. Their requests have its arguments, with defaults filled in. */
 import { limits } from "@aspenjs/api";
-import { logIdToRow, readLogId } from "@aspenjs/codec";
+import { logIdToRow, readLogId } from "@aspenjs/codec/internal";
 import { BOOLEAN, ID, list, message, nested, optional, record } from "../operations/field.ts";
 import { operation, ROUTING } from "../operations/operation.ts";
 import { ADDRESSES, CLUSTER_STATE, NODE_RECORD, NODE_RECORDS } from "./node-fields.ts";

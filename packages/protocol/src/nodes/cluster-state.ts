@@ -1,13 +1,7 @@
-import { membershipProblem, type ClusterState, type Membership } from "@aspenjs/api";
-import {
-  DecodeError,
-  logIdToRow,
-  membershipToRow,
-  readLogId,
-  readMembership,
-  type Row,
-  type RowReader,
-} from "@aspenjs/codec";
+import type { ClusterState, Membership } from "@aspenjs/api";
+import { membershipProblem } from "@aspenjs/api/internal";
+import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
+import { logIdToRow, membershipToRow, readLogId, readMembership } from "@aspenjs/codec/internal";
 import { readClusterId } from "../fields/node-identity.ts";
 
 export function clusterStateRow(state: ClusterState): Row {

@@ -1,6 +1,6 @@
 /** Fields about nodes that the messages of clients and of other nodes have in common. */
 import { limits } from "@aspenjs/api";
-import { nodeRecordToRow, readNodeRecord } from "@aspenjs/codec";
+import { nodeRecordToRow, readNodeRecord } from "@aspenjs/codec/internal";
 import { readAddresses, readClusterId } from "../fields/node-identity.ts";
 import { protocolLimits } from "../limits.ts";
 import { list, nested, plain, text } from "../operations/field.ts";

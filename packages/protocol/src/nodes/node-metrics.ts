@@ -1,6 +1,7 @@
 /** The metrics of one node as a row. */
 import { limits, NODE_ROLES, type LatencySummary, type NodeMetrics, type PeerMetrics } from "@aspenjs/api";
-import { logIdToRow, readLogId, type Row, type RowReader } from "@aspenjs/codec";
+import type { Row, RowReader } from "@aspenjs/codec";
+import { logIdToRow, readLogId } from "@aspenjs/codec/internal";
 import { durationCell, optionalDurationCell, readDurationMs } from "../fields/duration.ts";
 
 const REPLICATIONS = ["probe", "replicate", "snapshot"] as const;

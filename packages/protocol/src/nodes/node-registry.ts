@@ -4,7 +4,6 @@
  * membership.
  */
 import {
-  assert,
   limits,
   REGISTERED_STATUSES,
   SYSTEM_KEY_PREFIX,
@@ -12,6 +11,7 @@ import {
   type RegisteredNode,
   type Term,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { readAddresses, readPeerId } from "../fields/node-identity.ts";
 import { enumCell, isStrictlyAscending, readEnum, textCell } from "../fields/scalars.ts";

@@ -1,6 +1,7 @@
 /** What admitted nodes ask of each other outside consensus. `cluster-message.ts` encodes it. SPEC.md, section 6. */
 import { ERROR_CODES, limits, PEER_CONTACTS, type ErrorCode, type ValueBlob } from "@aspenjs/api";
-import { DecodeError, membershipToRow, type Row, type RowReader } from "@aspenjs/codec";
+import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
+import { membershipToRow } from "@aspenjs/codec/internal";
 import { blobCells, readBlob } from "../blobs/blob-cells.ts";
 import { BLOB_HASH, COLLECTION, VERIFICATION } from "../blobs/blob-operations.ts";
 import { KEY_ID, PREFIX } from "../documents/document-fields.ts";

@@ -1,5 +1,5 @@
 /** A protocol of requests and answers is a list of definitions. Its types and its lookup tables follow from the list. */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { AnyField, Field, Message, ValueOf } from "./field.ts";
 
 /** One kind of request with its answer. */

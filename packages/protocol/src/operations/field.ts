@@ -2,7 +2,7 @@
  * Describes the fields of a message once. The description writes them, reads them, and gives the message its type.
  * Fields travel in the order in which they are listed.
  */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Cell, Row, RowReader } from "@aspenjs/codec";
 import { emptyMessage } from "../fields/message-codec.ts";
 import { enumCell, integerCell, keyCell, readEnum, readKey } from "../fields/scalars.ts";

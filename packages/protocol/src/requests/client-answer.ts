@@ -3,7 +3,8 @@
  * answer to another request is refused instead of misread. Errors are not answers: the transport carries an `AspenError`
  * with its code, `retryable` and details.
  */
-import { assert, type CommandResult } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { readEnum } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
@@ -12,6 +13,7 @@ import { decodePlainSetAnswer, encodePlainSetAnswer } from "./plain-set-answer.t
 
 const VERSION = 1;
 
+/** Encodes a node's answer. The bytes do not name the kind of request, so the decoder must know it. */
 export function encodeClientAnswer<Kind extends RequestKind>(kind: Kind, answer: AnswerOfKind<Kind>): Uint8Array {
   const plain = kind === "write" ? encodePlainSetAnswer(answer as CommandResult) : undefined;
   return plain ?? encodeAnyAnswer(kind, answer);

@@ -2,7 +2,7 @@
  * Requests of clients over `/aspen/client/1`: rows `[version, kind, deadlineMs, ...fields]`. SPEC.md, section 2, says what
  * a node does with each. PE1 to PE3 hold for the bytes.
  */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { readEnum } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
@@ -36,6 +36,7 @@ function encodeAnyCall(deadlineMs: number, request: ClientRequest): Uint8Array {
 }
 
 /**
+ * Reads the request that a client has sent, with the time that its call has left.
  * @param sharesBytes values are views of the given bytes, which must not change; by default they are copies
  * @throws DecodeError on anything that `encodeClientCall` does not write
  */

@@ -1,4 +1,5 @@
-import { AspenError, isNodeId, type NodeId } from "@aspenjs/api";
+import { AspenError, type NodeId } from "@aspenjs/api";
+import { isNodeId } from "@aspenjs/api/internal";
 
 /** The error of a node that is not the leader. `details.leader` names the leader, when the node knows it. */
 export function notLeaderError(leader: NodeId | undefined): AspenError {

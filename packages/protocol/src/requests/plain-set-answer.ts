@@ -1,6 +1,6 @@
 /** The answer to the most frequent write, a `set` that does not ask for the previous entry, written and read without a row. */
 import type { CommandResult } from "@aspenjs/api";
-import { CellParser, CellWriter, headLength, SlabAllocator } from "@aspenjs/codec";
+import { CellParser, CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
 import { integerCell } from "../fields/scalars.ts";
 import { operationOf } from "../operations/operation-table.ts";
 

@@ -1,9 +1,7 @@
 /** Answers to requests that read: the consistency of the read, where the node was in its log, and what it found. */
 import {
-  assert,
   limits,
   READ_CONSISTENCIES,
-  utf8ByteLength,
   type GetLeaseResult,
   type GetMultiResult,
   type GetResult,
@@ -14,6 +12,8 @@ import {
   type ScanResult,
   type SqlQueryResult,
 } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import {
   entriesProblem,

@@ -1,6 +1,5 @@
 /** Operations that read keys, leases and query results, with the consistency that the client asks for. */
 import {
-  assert,
   limits,
   type GetResult,
   type NodeId,
@@ -9,6 +8,7 @@ import {
   type SqlCell,
   type Term,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import { keyRangeRow, readKeyRange } from "../fields/key-range.ts";
 import { leaseIdCell, readLeaseId } from "../fields/lease.ts";

@@ -3,7 +3,9 @@
  * (IEEE 754, big-endian), a larger INTEGER a list with its decimal text. Every safe integer is a plain integer, so that
  * each value has one encoding (PE1). PR2 bounds a table of values.
  */
-import { AspenError, assert, limits, SqlResultBudget, type SqlCell, type SqlTable } from "@aspenjs/api";
+import { AspenError, limits, type SqlCell, type SqlTable } from "@aspenjs/api";
+import { SqlResultBudget } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, RowReader, type Cell, type Row } from "@aspenjs/codec";
 
 const REAL_BYTES = 8;

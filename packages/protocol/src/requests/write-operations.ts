@@ -1,5 +1,6 @@
 /** Operations that go through the log: writes, their sessions, and the renewal of leases. */
-import { reachOfWrite, type WriteCommand } from "@aspenjs/api";
+import type { WriteCommand } from "@aspenjs/api";
+import { reachOfWrite } from "@aspenjs/api/internal";
 import { commandResultRow, readCommandResult } from "../command-results/command-result.ts";
 import { leaseIdCell, leaseStatusRow, readLeaseId, readLeaseStatus } from "../fields/lease.ts";
 import { readSessionReference, sessionReferenceRow, type SessionReference } from "../log-commands/session-reference.ts";

@@ -3,7 +3,8 @@
  * the secret can join the cluster and sign tickets. PS1 and PS2 of SPEC.md hold.
  */
 import { createSecretKey, hkdfSync, type KeyObject } from "node:crypto";
-import { assert, AspenError, type Random } from "@aspenjs/api";
+import { AspenError, type Random } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { protocolLimits } from "../limits.ts";
 import { decodeBase32 } from "../text/base32.ts";
 import { decodeHex, encodeHex } from "../text/hex.ts";
@@ -16,6 +17,7 @@ const TEXT_CHARACTERS_MAX = 2 * protocolLimits.secretBytesMax;
 
 const textEncoder = new TextEncoder();
 
+/** The secret that all nodes of a cluster share. Whoever has it can join the cluster and sign tickets. */
 export class ClusterSecret {
   readonly #bytes: Uint8Array;
 

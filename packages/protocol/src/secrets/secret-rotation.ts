@@ -8,7 +8,8 @@
  *
  * Finishing the rotation retires the former secret: no node accepts it from then on.
  */
-import { assert, limits, SYSTEM_KEY_PREFIX, type NodeId } from "@aspenjs/api";
+import { limits, SYSTEM_KEY_PREFIX, type NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { readNodeIds } from "../fields/node-identity.ts";
 import { enumCell, isStrictlyAscending, readEnum } from "../fields/scalars.ts";
@@ -16,8 +17,10 @@ import { protocolLimits } from "../limits.ts";
 import type { Message } from "../operations/field.ts";
 import { decodeHex, encodeHex } from "../text/hex.ts";
 
+/** Which secret a cluster uses, and whether it is being replaced. */
 export type SecretRotation = SettledSecret | OpenRotation;
 
+/** The state of a cluster whose secret is not being replaced. */
 export interface SettledSecret {
   readonly phase: "settled";
   /** The name of a secret is 16 bytes in lower-case hex. */
@@ -26,6 +29,7 @@ export interface SettledSecret {
   readonly retired: readonly string[];
 }
 
+/** A replacement of the cluster secret that has begun and not ended. Secrets appear by their names only. */
 export interface OpenRotation {
   readonly phase: "offered" | "shared";
   readonly current: string;

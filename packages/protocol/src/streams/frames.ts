@@ -1,7 +1,6 @@
 /** Frames on a stream of bytes. Each frame follows its length; chunks of the stream may end anywhere. */
-import { assert } from "@aspenjs/api";
+import { assert, concatBytes } from "@aspenjs/runtime/internal";
 import { DecodeError } from "@aspenjs/codec";
-import { concatBytes } from "@aspenjs/runtime";
 
 const LENGTH_BYTES = 4;
 const NO_BYTES = new Uint8Array(0);

@@ -4,7 +4,6 @@
  * section 9.
  */
 import {
-  assert,
   ERROR_CODES,
   limits,
   type CommandRecord,
@@ -13,7 +12,9 @@ import {
   type LogIndex,
   type LogRecord,
 } from "@aspenjs/api";
-import { decodeRow, encodeRow, membershipToRow, type Row, type RowReader } from "@aspenjs/codec";
+import { assert } from "@aspenjs/runtime/internal";
+import { decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import { membershipToRow } from "@aspenjs/codec/internal";
 import { errorMessageCell, integerCell, readErrorMessage } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import { logActionRow, readLogAction } from "../log-commands/log-command.ts";

@@ -2,15 +2,9 @@
  * Requests of a client and events of a node on a stream of `/aspen/watch/1`. All watches of a client share one stream. Each
  * message is one frame (`frames.ts`). SPEC.md, section 8.
  */
-import {
-  assert,
-  ERROR_CODES,
-  utf8ByteLength,
-  type ErrorCode,
-  type KeyChange,
-  type Revision,
-  type WatchFilter,
-} from "@aspenjs/api";
+import { ERROR_CODES, type ErrorCode, type KeyChange, type Revision, type WatchFilter } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { readWatchFilter, watchFilterRow } from "../fields/key-range.ts";
 import {

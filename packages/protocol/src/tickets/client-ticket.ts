@@ -3,7 +3,9 @@
  * can read its own ticket but not verify it. Nodes verify it in `ticket-check.ts`.
  */
 import { createHmac, type KeyObject } from "node:crypto";
-import { assert, limits, utf8ByteLength } from "@aspenjs/api";
+import { limits } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { readClusterId } from "../fields/node-identity.ts";
 import { protocolLimits } from "../limits.ts";
@@ -20,8 +22,10 @@ import {
 
 /** What a ticket allows. Each value includes the ones before it. */
 export const TICKET_ACCESSES = ["read", "write", "admin"] as const;
+/** What the bearer of a ticket may do. Each level includes those before it. */
 export type TicketAccess = (typeof TICKET_ACCESSES)[number];
 
+/** What a client ticket says: where the cluster is, and what its bearer may do. */
 export interface ClientTicket {
   /** Identifies the ticket for revocation: 16 random bytes as lower-case hex. */
   readonly id: string;
@@ -42,6 +46,7 @@ export interface SignedTicket {
 const KIND = "aspenclient";
 const SIGNATURE_BYTES = 32;
 
+/** Signs a ticket with the key from `ClusterSecret.ticketKey`, and returns its text. */
 export function encodeClientTicket(ticket: ClientTicket, ticketKey: KeyObject): string {
   assert(ticket.addresses.length <= protocolLimits.ticketAddressesMax, "the addresses of a ticket fit their bound");
   assert(

@@ -4,7 +4,7 @@
  * does not authenticate the ticket.
  */
 import { createHmac, timingSafeEqual } from "node:crypto";
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { encodeRow } from "@aspenjs/codec";
 import { readClusterId } from "../fields/node-identity.ts";
 import { protocolLimits } from "../limits.ts";
@@ -18,6 +18,7 @@ import {
   type TicketOutcome,
 } from "./ticket-text.ts";
 
+/** All that a new node needs to join a cluster, including its secret. */
 export interface JoinTicket {
   readonly clusterId: string;
   /** Members that a joining node may dial. */
@@ -28,12 +29,14 @@ export interface JoinTicket {
 const KIND = "aspen";
 const CHECK_BYTES = 16;
 
+/** Writes a join ticket as text. The text contains the cluster secret, so keep it as safe as that. */
 export function encodeJoinTicket(ticket: JoinTicket): string {
   assert(ticket.addresses.length <= protocolLimits.ticketAddressesMax, "the addresses of a ticket fit their bound");
   const { clusterId, addresses, secret } = ticket;
   return ticketText(KIND, encodeRow([TICKET_VERSION, clusterId, addresses, secret.bytes(), checkOf(ticket)]));
 }
 
+/** Reads the text of a join ticket. Malformed text is refused with a reason, not thrown. */
 export function decodeJoinTicket(text: string): TicketOutcome<JoinTicket> {
   const outcome = ticketBytes(KIND, text);
   if (outcome.kind === "refused") return outcome;

@@ -2,7 +2,8 @@
  * Which keys the ticket reached that created a lease: one entry in the replicated state for each lease that was created
  * with key prefixes. It is bound to the lease and ends with it. Earlier releases apply it like any other entry.
  */
-import { assert, SYSTEM_KEY_PREFIX, type LeaseId } from "@aspenjs/api";
+import { SYSTEM_KEY_PREFIX, type LeaseId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { leaseIdCell } from "../fields/lease.ts";
 import { protocolLimits } from "../limits.ts";

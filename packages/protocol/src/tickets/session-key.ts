@@ -1,5 +1,6 @@
 /** The key that hides the numbers of client sessions: one value in the replicated state, which never changes. */
-import { assert, SYSTEM_KEY_PREFIX } from "@aspenjs/api";
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { protocolLimits } from "../limits.ts";
 

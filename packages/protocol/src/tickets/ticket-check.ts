@@ -6,6 +6,7 @@ import { timingSafeEqual, type KeyObject } from "node:crypto";
 import { readSignedTicket, ticketSignature, type ClientTicket } from "./client-ticket.ts";
 import type { TicketOutcome } from "./ticket-text.ts";
 
+/** The key, time and revocations against which a ticket is verified. */
 export interface TicketCheck {
   readonly ticketKey: KeyObject;
   /** Wall-clock milliseconds since 1970. */
@@ -15,7 +16,10 @@ export interface TicketCheck {
   readonly isRevoked?: (ticketId: string) => boolean;
 }
 
-/** @param bytes the binary form of the ticket, from the client's hello */
+/**
+ * Checks the signature, cluster, expiry and revocation of a ticket, and returns what it allows.
+ * @param bytes the binary form of the ticket, from the client's hello
+ */
 export function verifyClientTicket(bytes: Uint8Array, check: TicketCheck): TicketOutcome<ClientTicket> {
   const signed = readSignedTicket(bytes);
   if (signed.kind === "refused") return signed;

@@ -2,14 +2,17 @@
  * The text of a ticket: its kind, then the lower-case base32 of a row whose first cell is the version. Every ticket has
  * exactly one text, and a damaged one is refused with the reason.
  */
-import { AspenError, assert, limits, type ErrorCode } from "@aspenjs/api";
+import { AspenError, limits, type ErrorCode } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, type RowReader } from "@aspenjs/codec";
 import { protocolLimits } from "../limits.ts";
 import { decodeBase32, encodeBase32 } from "../text/base32.ts";
 
 export const TICKET_KINDS = ["aspen", "aspenclient"] as const;
+/** How the text of a ticket starts: `aspen` for a join ticket, `aspenclient` for a client ticket. */
 export type TicketKind = (typeof TICKET_KINDS)[number];
 
+/** Why a ticket was refused. `ticketError` turns it into an error for users. */
 export type TicketRefusal =
   | "unknownKind"
   | "tooLong"
@@ -23,6 +26,7 @@ export type TicketRefusal =
   | "expired"
   | "revoked";
 
+/** The content of a ticket, or why it was refused. */
 export type TicketOutcome<Ticket> =
   | { readonly kind: "accepted"; readonly ticket: Ticket }
   | { readonly kind: "refused"; readonly reason: TicketRefusal };
@@ -74,6 +78,7 @@ export function ticketText(kind: TicketKind, bytes: Uint8Array): string {
   return text;
 }
 
+/** The binary form of a ticket, or why its text was refused. */
 export type TicketBytesOutcome =
   | { readonly kind: "bytes"; readonly bytes: Uint8Array }
   | { readonly kind: "refused"; readonly reason: TicketRefusal };

@@ -1,6 +1,11 @@
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
-import { decodeAdmissionAnswer, encodeAdmissionAnswer, protocolLimits, type AdmissionAnswer } from "../../src/index.ts";
+import {
+  decodeAdmissionAnswer,
+  encodeAdmissionAnswer,
+  type AdmissionAnswer,
+} from "../../src/admission/admission-message.ts";
+import { protocolLimits } from "../../src/index.ts";
 
 const nonce = new Uint8Array(protocolLimits.nonceBytes).fill(7);
 const proof = new Uint8Array(protocolLimits.proofBytes).fill(9);

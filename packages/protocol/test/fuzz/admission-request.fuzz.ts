@@ -3,9 +3,9 @@ import { defineTarget, throwing } from "@aspenjs/fuzz";
 import {
   decodeAdmissionRequest,
   encodeAdmissionRequest,
-  protocolLimits,
   type AdmissionRequest,
-} from "../../src/index.ts";
+} from "../../src/admission/admission-message.ts";
+import { protocolLimits } from "../../src/index.ts";
 
 const nonce = new Uint8Array(protocolLimits.nonceBytes).fill(7);
 const proof = new Uint8Array(protocolLimits.proofBytes).fill(9);

@@ -1,7 +1,8 @@
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import fc from "fast-check";
-import { BACKUP_WORKING, decodeBackupStreamEvent, encodeBackupBytes, protocolLimits } from "../../src/index.ts";
+import { BACKUP_WORKING, decodeBackupStreamEvent, encodeBackupBytes } from "../../src/backup/backup-stream.ts";
+import { protocolLimits } from "../../src/index.ts";
 
 export const target = defineTarget<{ readonly bytes: Uint8Array | undefined }>({
   name: "protocol/backup-event",

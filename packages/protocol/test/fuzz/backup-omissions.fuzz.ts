@@ -1,7 +1,8 @@
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import fc from "fast-check";
-import { decodeBackupOmissions, encodeBackupOmissions, protocolLimits, type BackupOmissions } from "../../src/index.ts";
+import { decodeBackupOmissions, encodeBackupOmissions } from "../../src/backup/backup-omissions.ts";
+import { protocolLimits, type BackupOmissions } from "../../src/index.ts";
 
 function decode(chunk: Uint8Array): BackupOmissions {
   const omissions = decodeBackupOmissions(chunk);

@@ -14,7 +14,8 @@ import {
   type BackupDocument,
   type BackupLease,
 } from "../../src/backup/backup-contents.ts";
-import { decodeBackupHead, encodeBackupHead, protocolLimits, type BackupHead } from "../../src/index.ts";
+import { decodeBackupHead, encodeBackupHead } from "../../src/backup/backup-head.ts";
+import { protocolLimits, type BackupHead } from "../../src/index.ts";
 import { BACKUP_HEAD } from "../values/backup-values.ts";
 import { keyId } from "../values/document-values.ts";
 import { keyValueEntry } from "../values/command-values.ts";

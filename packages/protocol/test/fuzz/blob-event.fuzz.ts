@@ -5,10 +5,10 @@ import {
   decodeBlobStreamEvent,
   encodeBlobStreamEvent,
   markSliceEvent,
-  protocolLimits,
   SLICE_EVENT_HEAD_BYTES,
   type BlobStreamEvent,
-} from "../../src/index.ts";
+} from "../../src/blobs/blob-stream.ts";
+import { protocolLimits } from "../../src/index.ts";
 import { valueBlob } from "../values/message-values.ts";
 
 export const target = defineTarget<BlobStreamEvent>({

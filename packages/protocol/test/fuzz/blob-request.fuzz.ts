@@ -5,9 +5,9 @@ import fc from "fast-check";
 import {
   decodeBlobStreamRequest,
   encodeBlobStreamRequest,
-  protocolLimits,
   type BlobStreamRequest,
-} from "../../src/index.ts";
+} from "../../src/blobs/blob-stream.ts";
+import { protocolLimits } from "../../src/index.ts";
 import { valueBlob } from "../values/message-values.ts";
 
 const plain = { noNullPrototype: true } as const;

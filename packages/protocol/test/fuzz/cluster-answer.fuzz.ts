@@ -1,8 +1,13 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
 import fc from "fast-check";
-import { decodeClusterMessageAnswer, encodeClusterMessageAnswer, protocolLimits } from "../../src/index.ts";
-import { CLUSTER_MESSAGE_KINDS, type ClusterMessageKind } from "../../src/nodes/cluster-message.ts";
+import { protocolLimits } from "../../src/index.ts";
+import {
+  CLUSTER_MESSAGE_KINDS,
+  decodeClusterMessageAnswer,
+  encodeClusterMessageAnswer,
+  type ClusterMessageKind,
+} from "../../src/nodes/cluster-message.ts";
 import { blobVerification, clusterState, memberCollection } from "../values/message-values.ts";
 
 /** The position of the kind in the bytes: after the head of the row and the version. */

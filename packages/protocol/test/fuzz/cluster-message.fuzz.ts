@@ -1,7 +1,8 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
 import fc from "fast-check";
-import { decodeClusterMessage, encodeClusterMessage, protocolLimits, type ClusterMessage } from "../../src/index.ts";
+import { protocolLimits } from "../../src/index.ts";
+import { decodeClusterMessage, encodeClusterMessage, type ClusterMessage } from "../../src/nodes/cluster-message.ts";
 import {
   blobHash,
   clusterSecret,

@@ -1,7 +1,11 @@
 import { limits } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
-import { decodeDocumentCatalog, encodeDocumentCatalog, type DocumentCatalog } from "../../src/index.ts";
+import {
+  decodeDocumentCatalog,
+  encodeDocumentCatalog,
+  type DocumentCatalog,
+} from "../../src/documents/document-catalog.ts";
 import { documentCatalog } from "../values/document-values.ts";
 
 const DOCUMENT = {

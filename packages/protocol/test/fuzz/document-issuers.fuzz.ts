@@ -2,8 +2,11 @@ import { limits } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import fc from "fast-check";
-import { decodeDocumentIssuers, encodeDocumentIssuers } from "../../src/index.ts";
-import type { DocumentIssuer } from "../../src/tickets/document-issuers.ts";
+import {
+  decodeDocumentIssuers,
+  encodeDocumentIssuers,
+  type DocumentIssuer,
+} from "../../src/tickets/document-issuers.ts";
 import { keyId } from "../values/document-values.ts";
 
 const issuer = fc

@@ -1,7 +1,7 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
 import fc from "fast-check";
-import { FrameAssembly, joinFrames } from "../../src/index.ts";
+import { FrameAssembly, joinFrames } from "../../src/streams/frames.ts";
 
 const STREAM_BYTES_MAX = 65_536;
 /** Much less than the length of the stream, so that the stream can contain a frame over the bound. */

@@ -1,7 +1,7 @@
 import { limits } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
-import { decodeKeyOrigin, encodeKeyOrigin } from "../../src/index.ts";
+import { decodeKeyOrigin, encodeKeyOrigin } from "../../src/documents/key-origin.ts";
 import { keyId } from "../values/document-values.ts";
 
 export const target = defineTarget<string>({

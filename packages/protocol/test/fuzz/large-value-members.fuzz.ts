@@ -1,7 +1,7 @@
 import { limits } from "@aspenjs/api";
 import { defineTarget, optional } from "@aspenjs/fuzz";
 import fc from "fast-check";
-import { decodeLargeValueMembers, encodeLargeValueMembers } from "../../src/index.ts";
+import { decodeLargeValueMembers, encodeLargeValueMembers } from "../../src/blobs/large-value-members.ts";
 
 export const target = defineTarget<readonly string[]>({
   name: "protocol/large-value-members",

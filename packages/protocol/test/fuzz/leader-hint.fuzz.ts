@@ -1,7 +1,7 @@
 import { AspenError, ERROR_CODES, type ErrorDetails } from "@aspenjs/api";
 import { defineTarget } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
-import { leaderHintOf } from "../../src/index.ts";
+import { leaderHintOf } from "../../src/requests/leader-hint.ts";
 
 const LEADER = [...Buffer.from("leader")];
 

@@ -1,7 +1,8 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { DecodeError } from "@aspenjs/codec";
 import fc from "fast-check";
-import { decodeLeaseOwner, encodeLeaseOwner, protocolLimits } from "../../src/index.ts";
+import { protocolLimits } from "../../src/index.ts";
+import { decodeLeaseOwner, encodeLeaseOwner } from "../../src/tickets/lease-owner.ts";
 
 export const target = defineTarget<readonly string[]>({
   name: "protocol/lease-owner",

@@ -1,14 +1,10 @@
-import { AspenError, assertWriteCommand } from "@aspenjs/api";
+import { AspenError, type LogAction } from "@aspenjs/api";
+import { assertWriteCommand } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
-import {
-  decodeLogCommand,
-  encodeLogCommand,
-  LOG_COMMAND_BYTES_MAX,
-  logCommandActionBytes,
-  type LogAction,
-  type LogCommand,
-} from "../../src/index.ts";
+import type { LogCommand } from "../../src/index.ts";
+import { LOG_COMMAND_BYTES_MAX } from "../../src/limits.ts";
+import { decodeLogCommand, encodeLogCommand, logCommandActionBytes } from "../../src/log-commands/log-command.ts";
 import { logCommand } from "../values/command-values.ts";
 
 /** PC2: `assertWriteCommand` accepts every write in the log, system keys aside. */

@@ -1,6 +1,7 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
-import { decodeLogStreamEvent, encodeLogStreamEvent, protocolLimits, type LogStreamEvent } from "../../src/index.ts";
+import { protocolLimits } from "../../src/index.ts";
+import { decodeLogStreamEvent, encodeLogStreamEvent, type LogStreamEvent } from "../../src/streams/log-stream.ts";
 import { logStreamEvent } from "../values/stream-values.ts";
 
 export const target = defineTarget<LogStreamEvent>({

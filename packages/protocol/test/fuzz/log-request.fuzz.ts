@@ -1,11 +1,7 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
-import {
-  decodeLogStreamRequest,
-  encodeLogStreamRequest,
-  protocolLimits,
-  type LogStreamRequest,
-} from "../../src/index.ts";
+import { protocolLimits } from "../../src/index.ts";
+import { decodeLogStreamRequest, encodeLogStreamRequest, type LogStreamRequest } from "../../src/streams/log-stream.ts";
 import { logStreamRequest } from "../values/stream-values.ts";
 
 export const target = defineTarget<LogStreamRequest>({

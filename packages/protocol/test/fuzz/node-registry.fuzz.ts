@@ -1,7 +1,8 @@
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import fc from "fast-check";
-import { decodeNodeRegistry, encodeNodeRegistry, protocolLimits, type NodeRegistry } from "../../src/index.ts";
+import { protocolLimits } from "../../src/index.ts";
+import { decodeNodeRegistry, encodeNodeRegistry, type NodeRegistry } from "../../src/nodes/node-registry.ts";
 import { registeredNodes } from "../values/message-values.ts";
 
 const unheard = {

@@ -1,7 +1,8 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { DecodeError } from "@aspenjs/codec";
 import fc from "fast-check";
-import { decodeRevocations, encodeRevocations, protocolLimits, type Revocation } from "../../src/index.ts";
+import { protocolLimits } from "../../src/index.ts";
+import { decodeRevocations, encodeRevocations, type Revocation } from "../../src/tickets/revocation-list.ts";
 
 const revocations = fc
   .uniqueArray(

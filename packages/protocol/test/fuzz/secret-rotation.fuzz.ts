@@ -1,6 +1,7 @@
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
-import { decodeSecretRotation, encodeSecretRotation, protocolLimits, type SecretRotation } from "../../src/index.ts";
+import { protocolLimits, type SecretRotation } from "../../src/index.ts";
+import { decodeSecretRotation, encodeSecretRotation } from "../../src/secrets/secret-rotation.ts";
 import { secretRotation } from "../values/message-values.ts";
 
 const current = "00".repeat(16);

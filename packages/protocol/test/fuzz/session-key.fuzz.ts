@@ -1,7 +1,8 @@
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { DecodeError } from "@aspenjs/codec";
 import fc from "fast-check";
-import { decodeSessionKey, encodeSessionKey, protocolLimits } from "../../src/index.ts";
+import { protocolLimits } from "../../src/index.ts";
+import { decodeSessionKey, encodeSessionKey } from "../../src/tickets/session-key.ts";
 
 const byteLength = protocolLimits.sessionKeyBytes;
 

@@ -1,11 +1,11 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
+import { protocolLimits } from "../../src/index.ts";
 import {
   decodeWatchStreamEvent,
   encodeWatchStreamEvent,
-  protocolLimits,
   type WatchStreamEvent,
-} from "../../src/index.ts";
+} from "../../src/streams/watch-stream.ts";
 import { watchStreamEvent } from "../values/stream-values.ts";
 
 export const target = defineTarget<WatchStreamEvent>({

@@ -1,11 +1,11 @@
 import { DecodeError } from "@aspenjs/codec";
 import { bytesOfHex, defineTarget, throwing } from "@aspenjs/fuzz";
+import { protocolLimits } from "../../src/index.ts";
 import {
   decodeWatchStreamRequest,
   encodeWatchStreamRequest,
-  protocolLimits,
   type WatchStreamRequest,
-} from "../../src/index.ts";
+} from "../../src/streams/watch-stream.ts";
 import { watchStreamRequest } from "../values/stream-values.ts";
 
 export const target = defineTarget<WatchStreamRequest>({

@@ -1,6 +1,5 @@
 import {
   AspenError,
-  assertWriteCommand,
   COMPARE_OPERATORS,
   NUMBER_TARGETS,
   type Compare,
@@ -13,10 +12,12 @@ import {
   type TransactionOperation,
   type WriteCommand,
 } from "@aspenjs/api";
+import { assertWriteCommand } from "@aspenjs/api/internal";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
-import { LOG_COMMAND_BYTES_MAX, readWriteCommand, writeCommandRow } from "../../src/index.ts";
+import { LOG_COMMAND_BYTES_MAX } from "../../src/limits.ts";
+import { readWriteCommand, writeCommandRow } from "../../src/log-commands/write-command.ts";
 
 const KINDS = [
   "set",

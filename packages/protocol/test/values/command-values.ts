@@ -1,6 +1,5 @@
 /** Random writes, log commands and their results. */
 import {
-  changesKeyTwice,
   COMPARE_OPERATORS,
   limits,
   NUMBER_TARGETS,
@@ -10,13 +9,15 @@ import {
   type Expected,
   type KeyRange,
   type KeyValueEntry,
+  type LogAction,
   type OperationResult,
   type TransactionOperation,
   type WriteCommand,
   type WriteResult,
 } from "@aspenjs/api";
+import { changesKeyTwice } from "@aspenjs/api/internal";
 import fc from "fast-check";
-import type { LogAction, LogCommand, SessionReference } from "../../src/index.ts";
+import type { LogCommand, SessionReference } from "../../src/index.ts";
 
 const plain = { noNullPrototype: true } as const;
 const key = fc.string({ unit: "grapheme", minLength: 1, maxLength: 12 });

@@ -1,13 +1,15 @@
 import {
   DOCUMENT_ACCESSES,
-  documentNameProblem,
   limits,
   type DocumentChange,
   type DocumentSettingsChange,
   type DocumentWrite,
 } from "@aspenjs/api";
+import { documentNameProblem } from "@aspenjs/api/internal";
 import fc from "fast-check";
-import { protocolLimits, type DocumentCatalog, type DocumentRequestByKind } from "../../src/index.ts";
+import type { DocumentCatalog } from "../../src/documents/document-catalog.ts";
+import { protocolLimits } from "../../src/index.ts";
+import type { DocumentRequestByKind } from "../../src/operations/request-types.ts";
 
 const plain = { noNullPrototype: true } as const;
 const optional = <Value>(value: fc.Arbitrary<Value>) => fc.option(value, { nil: undefined });

@@ -7,7 +7,6 @@ import {
   PEER_CONTACTS,
   READ_CONSISTENCIES,
   REGISTERED_STATUSES,
-  utf8ByteLength,
   type ClusterState,
   type GetLeaseResult,
   type GetMultiResult,
@@ -22,20 +21,20 @@ import {
   type SqlCell,
   type SqlQueryResult,
 } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
 import fc from "fast-check";
 import {
   ClusterSecret,
   protocolLimits,
-  ROTATION_STEPS,
   TICKET_ACCESSES,
   type ClientRequest,
-  type ReportMessage,
-  type RequestByKind,
   type RequestKind,
   type SecretRotation,
   type SecretRotationStatus,
-  type TryAddressesMessage,
 } from "../../src/index.ts";
+import type { ReportMessage, TryAddressesMessage } from "../../src/nodes/cluster-message.ts";
+import type { RequestByKind } from "../../src/operations/operation-table.ts";
+import { ROTATION_STEPS } from "../../src/secrets/secret-rotation.ts";
 import { keyRange, keyValueEntry, sessionReference, writeCommand } from "./command-values.ts";
 import { documentRequests } from "./document-values.ts";
 

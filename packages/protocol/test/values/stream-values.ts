@@ -1,7 +1,8 @@
 /** Random requests and events of the streams for watches and for the log. */
 import { ERROR_CODES, limits, type KeyChange, type LogRecord, type WatchFilter } from "@aspenjs/api";
 import fc from "fast-check";
-import type { LogStreamEvent, LogStreamRequest, WatchStreamEvent, WatchStreamRequest } from "../../src/index.ts";
+import type { LogStreamEvent, LogStreamRequest } from "../../src/streams/log-stream.ts";
+import type { WatchStreamEvent, WatchStreamRequest } from "../../src/streams/watch-stream.ts";
 import { keyRange, keyValueEntry, logCommand } from "./command-values.ts";
 import { clusterState } from "./message-values.ts";
 

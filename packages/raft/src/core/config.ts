@@ -1,4 +1,6 @@
-import { assert, isNodeId, type NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/api";
+import { isNodeId } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 
 /** Durations are in ticks, because the core has no clock. The shell decides how long a tick is. */
 export interface RaftConfig {
@@ -36,6 +38,7 @@ export interface RaftConfig {
   readonly retainedEntriesMin: number;
 }
 
+/** A configuration that needs only a `nodeId`, with elections after 750 to 1,500 ms. */
 export const RAFT_CONFIG_DEFAULTS: Omit<RaftConfig, "nodeId"> = {
   tickMs: 10,
   heartbeatTicks: 10,

@@ -2,12 +2,14 @@ import type { LogId, LogIndex, LogWriteBatch, NodeId, StorageFault, StoredMember
 import type { SnapshotTransferId, Token } from "./event.ts";
 import type { Message } from "./message.ts";
 
+/** A change that the core asks its caller to make to the durable log. */
 export type LogOperation =
   | { readonly kind: "write"; readonly batch: LogWriteBatch }
   | { readonly kind: "purge"; readonly through: LogId }
   /** A snapshot replaced the log. */
   | { readonly kind: "reset"; readonly to: LogId };
 
+/** Why the core has refused a proposal, a read or a change of membership. */
 export type RefusalReason =
   /** `leader` names the node to ask instead. */
   | "not_leader"

@@ -16,6 +16,7 @@ export type Token = number;
 /** Names one transfer of a snapshot in effects and events. Chosen by the core, never sent, never used twice. */
 export type SnapshotTransferId = number;
 
+/** A command to append to the log. Effects refer to it by its token. */
 export interface Proposal {
   readonly token: Token;
   readonly payload: Extract<EntryPayload, { readonly kind: "command" }>;

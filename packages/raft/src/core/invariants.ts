@@ -1,4 +1,5 @@
-import { assert, isJoint, isMember } from "@aspenjs/api";
+import { isJoint, isMember } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { quorumMatchIndex } from "./replication/commit.ts";
 import type { Raft } from "./raft.ts";
 import type { Leader } from "./roles/role.ts";

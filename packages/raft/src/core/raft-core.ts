@@ -1,4 +1,5 @@
-import { assert, unreachable, type LogIndex, type NodeId, type Random } from "@aspenjs/api";
+import type { LogIndex, NodeId, Random } from "@aspenjs/api";
+import { assert, unreachable } from "@aspenjs/runtime/internal";
 import type { RaftConfig } from "./config.ts";
 import type { Effect } from "./effect.ts";
 import { answerHeldPreVotes, hearsLeader } from "./election/voting.ts";

@@ -1,5 +1,4 @@
 import {
-  assert,
   isVoter,
   type EntryPayload,
   type HardState,
@@ -14,6 +13,7 @@ import {
   type Term,
   type TermRun,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { assertRaftConfig, type RaftConfig } from "./config.ts";
 import type { Effect, RefusalReason } from "./effect.ts";
 import { isOnlyVoter, restartPromiseTicks } from "./election/restart-promise.ts";

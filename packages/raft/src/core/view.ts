@@ -18,6 +18,7 @@ export interface RaftView {
   readonly leading: LeaderView | undefined;
 }
 
+/** What only a leader knows: the progress of its peers, and the reads that wait. */
 export interface LeaderView {
   readonly termStart: LogIndex;
   readonly isTransferring: boolean;
@@ -26,6 +27,7 @@ export interface LeaderView {
   readonly peers: readonly PeerView[];
 }
 
+/** How far a leader has replicated its log to one peer. */
 export interface PeerView {
   readonly nodeId: NodeId;
   readonly matchIndex: LogIndex;

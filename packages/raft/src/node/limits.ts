@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /** Bounds of the shell. `RaftConfig` has those of the core. */
 export const limits = {

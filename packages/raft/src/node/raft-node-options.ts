@@ -34,10 +34,12 @@ export interface RaftListener {
   onFailed?(failure: RaftFailure): void;
 }
 
+/** Why a node has stopped by itself: a fault of its storage, or a bug. */
 export type RaftFailure =
   | { readonly kind: "storage"; readonly fault: StorageFault }
   | { readonly kind: "bug"; readonly error: unknown };
 
+/** The log, state machine, transport and other ports that a node runs on. */
 export interface RaftNodeDeps<Result> {
   readonly logStore: LogStore;
   readonly stateMachine: StateMachine<Result>;
@@ -56,6 +58,7 @@ export interface RaftNodeDeps<Result> {
   };
 }
 
+/** The id of a node, and the timings and limits that differ from the defaults. */
 export interface RaftNodeOptions {
   readonly nodeId: NodeId;
   /** Protocol names on the transport. */

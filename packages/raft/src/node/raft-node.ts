@@ -1,8 +1,6 @@
 import {
-  assert,
   AspenError,
   compareLogIds,
-  unreachable,
   type LogId,
   type LogIndex,
   type Membership,
@@ -12,6 +10,7 @@ import {
   type SnapshotMeta,
   type StorageFault,
 } from "@aspenjs/api";
+import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { DecodeError } from "@aspenjs/codec";
 import type { Effect } from "../core/effect.ts";
 import type { MembershipTarget, RaftEvent, Token } from "../core/event.ts";
@@ -47,6 +46,7 @@ import { StateDamage, stuckStateError } from "./state-damage.ts";
 import { StepScheduler } from "./step-scheduler.ts";
 import { TransferTable } from "./pending/transfer-table.ts";
 
+/** A node that is ready to be started, or the fault of storage that prevented creating it. */
 export type CreateRaftNodeOutcome<Result> =
   | { readonly kind: "created"; readonly node: RaftNode<Result> }
   | { readonly kind: "fault"; readonly fault: StorageFault };
@@ -92,6 +92,7 @@ export class RaftNode<Result> {
   #isLeading = false;
   #unsubscribe: () => void = () => {};
 
+  /** @internal */
   constructor(deps: RaftNodeDeps<Result>, timing: RaftTiming, start: RaftStart) {
     this.#deps = deps;
     this.#timing = timing;

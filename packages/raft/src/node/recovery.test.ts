@@ -1,5 +1,6 @@
 /** RS6: how a node starts when its log and its state machine do not end at the same entry. */
-import { assert, type KeyValueStateMachine, type LogEntry } from "@aspenjs/api";
+import type { KeyValueStateMachine, LogEntry } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
 import { LogScript } from "@aspenjs/state-machine/testing";

@@ -1,4 +1,5 @@
-import { BatchScheduler, type Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/api";
+import { BatchScheduler } from "@aspenjs/runtime/internal";
 import type { NodeTicks } from "./node-ticks.ts";
 
 /** Decides when the core takes its next step. */

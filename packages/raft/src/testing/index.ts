@@ -3,7 +3,7 @@
  * them, and other packages can drive the core step by step.
  */
 export { replay } from "./scenario.ts";
-export { nodeRecord, ScenarioCluster } from "./scenario-cluster.ts";
+export { ScenarioCluster } from "./scenario-cluster.ts";
 export { ScenarioDisk } from "./scenario-disk.ts";
-export { effectText, entryText, logIdText, membershipText, messageText, viewText } from "./scenario-text.ts";
 export type { EffectObserver, Envelope, ScenarioNode } from "./scenario-cluster.ts";
+export * from "./deprecated.ts";

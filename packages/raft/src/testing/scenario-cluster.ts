@@ -1,12 +1,5 @@
-import {
-  assert,
-  type LogId,
-  type LogIndex,
-  type Membership,
-  type NodeId,
-  type NodeRecord,
-  type Random,
-} from "@aspenjs/api";
+import type { LogId, LogIndex, Membership, NodeId, NodeRecord, Random } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { RAFT_CONFIG_DEFAULTS, type RaftConfig } from "../core/config.ts";
 import type { Effect } from "../core/effect.ts";
 import type { RaftEvent, SnapshotTransferId } from "../core/event.ts";
@@ -14,6 +7,7 @@ import type { Message } from "../core/message.ts";
 import { RaftCore } from "../core/raft-core.ts";
 import { ScenarioDisk, type ScenarioSnapshot } from "./scenario-disk.ts";
 
+/** A message that is under way in a scenario, until the scenario delivers or drops it. */
 export interface Envelope {
   readonly from: NodeId;
   readonly to: NodeId;
@@ -25,6 +19,7 @@ interface Held {
   readonly after: number;
 }
 
+/** One node of a scenario, with the disk that outlives its crashes. */
 export interface ScenarioNode {
   readonly nodeId: NodeId;
   /** Used from the next start on. */
@@ -53,6 +48,7 @@ interface SnapshotTransfer {
   matched: LogIndex | undefined;
 }
 
+/** Called for each effect that a core of a scenario returns. */
 export type EffectObserver = (nodeId: NodeId, effect: Effect) => void;
 
 const SETTLE_STEPS_MAX = 10_000;

@@ -1,5 +1,4 @@
 import {
-  assert,
   HARD_STATE_ZERO,
   isSameLogId,
   LOG_ID_ZERO,
@@ -14,6 +13,7 @@ import {
   type StoredMembership,
   type TermRun,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Effect, LogOperation } from "../core/effect.ts";
 import { entryByteLength } from "../core/log/raft-log.ts";
 import type { RaftStart } from "../core/raft.ts";

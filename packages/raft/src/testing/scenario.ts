@@ -1,4 +1,5 @@
-import { assert, AssertionFailure, type Membership, type NodeId } from "@aspenjs/api";
+import { AssertionFailure, type Membership, type NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { RaftConfig } from "../core/config.ts";
 import {
   createNodeRandom,

@@ -1,5 +1,6 @@
 import type { LogEntry } from "@aspenjs/api";
-import { encodeRow, logEntryToRow } from "@aspenjs/codec";
+import { encodeRow } from "@aspenjs/codec";
+import { logEntryToRow } from "@aspenjs/codec/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AppendRequest } from "../core/message.ts";

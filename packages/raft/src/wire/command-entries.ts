@@ -3,8 +3,9 @@
  * in between, in the same encoding, and the entries are encoded once for all followers. The functions here return `undefined`
  * for every other message, which `message-codec.ts` handles, and says what is wrong with it.
  */
-import { assert, type LogEntry } from "@aspenjs/api";
-import { CellParser, CellWriter, headLength, LOG_ENTRY_COMMAND, SlabAllocator } from "@aspenjs/codec";
+import type { LogEntry } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { CellParser, CellWriter, headLength, LOG_ENTRY_COMMAND, SlabAllocator } from "@aspenjs/codec/internal";
 
 /** The cells of an append message. The entries are the last cell. */
 interface AppendCells {

@@ -1,17 +1,7 @@
-import { unreachable, type LogEntry, type Term } from "@aspenjs/api";
-import {
-  DecodeError,
-  decodeRow,
-  encodeRow,
-  encodeRowPieces,
-  logEntryToRow,
-  logIdToRow,
-  readLogEntry,
-  readLogId,
-  type Cell,
-  type Row,
-  type RowReader,
-} from "@aspenjs/codec";
+import type { LogEntry, Term } from "@aspenjs/api";
+import { unreachable } from "@aspenjs/runtime/internal";
+import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
+import { encodeRowPieces, logEntryToRow, logIdToRow, readLogEntry, readLogId } from "@aspenjs/codec/internal";
 import type {
   AppendOutcome,
   AppendRequest,
@@ -107,6 +97,7 @@ const READERS: ReadonlyMap<number, Reader> = new Map(
   } satisfies Record<MessageKind, Reader>).map(([kind, read]) => [KIND_NUMBERS[kind as MessageKind], read]),
 );
 
+/** Encodes a message of the core for sending to another node. */
 export function encodeMessage(message: Message): Uint8Array {
   return encodeRow(rowOf(message));
 }
@@ -130,7 +121,9 @@ function rowOf(message: Message): Row {
 }
 
 /**
- * @param sharesBytes the commands of entries are views of the given bytes, which must not change; by default they are copies
+ * Reads a message that another node has sent.
+ * @param sharesBytes the commands of entries are views of the given bytes, which must not change; by default they are
+ * copies
  * @throws DecodeError
  */
 export function decodeMessage(bytes: Uint8Array, sharesBytes = false): Message {

@@ -1,12 +1,5 @@
-import {
-  assert,
-  type LogEntry,
-  type LogId,
-  type LogIndex,
-  type Membership,
-  type NodeId,
-  type Term,
-} from "@aspenjs/api";
+import type { LogEntry, LogId, LogIndex, Membership, NodeId, Term } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Effect } from "../../src/core/effect.ts";
 import type { RaftEvent } from "../../src/core/event.ts";
 import { majorityOf } from "../../src/core/membership/quorum.ts";

@@ -1,4 +1,5 @@
-import { assert, type NodeId, type Term } from "@aspenjs/api";
+import type { NodeId, Term } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Effect } from "../../src/core/effect.ts";
 import type { RaftEvent } from "../../src/core/event.ts";
 

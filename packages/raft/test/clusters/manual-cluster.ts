@@ -1,4 +1,5 @@
-import { assert, type LogEntry, type LogId, type Membership, type NodeId, type Term } from "@aspenjs/api";
+import type { LogEntry, LogId, Membership, NodeId, Term } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { RaftConfig } from "../../src/core/config.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import type { Message, MessageKind } from "../../src/core/message.ts";

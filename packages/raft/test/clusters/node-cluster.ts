@@ -1,5 +1,4 @@
 import {
-  assert,
   SILENT_LOGGER,
   type CommandResult,
   type KeyValueStateMachine,
@@ -8,9 +7,10 @@ import {
   type NodeRecord,
   type Transport,
 } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/api/deterministic";
+import { assert } from "@aspenjs/runtime/internal";
+import { createVirtualClock, SeededRandom, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
-import { encodeLogCommand } from "@aspenjs/protocol";
+import { encodeLogCommand } from "@aspenjs/protocol/internal";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import type { RaftFailure, RaftNodeOptions } from "../../src/node/raft-node-options.ts";

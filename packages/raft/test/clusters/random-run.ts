@@ -1,5 +1,6 @@
-import { assert, type NodeId } from "@aspenjs/api";
-import { ratio, SeededRandom } from "@aspenjs/api/deterministic";
+import type { NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { ratio, SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { RaftConfig } from "../../src/core/config.ts";
 import type { Effect } from "../../src/core/effect.ts";
 import { nodeRecord, type Envelope } from "../../src/testing/scenario-cluster.ts";

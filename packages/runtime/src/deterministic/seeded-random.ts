@@ -7,8 +7,10 @@ export interface Ratio {
   readonly denominator: number;
 }
 
+/** The probability zero. */
 export const NEVER: Ratio = { numerator: 0, denominator: 1 };
 
+/** The probability `numerator` in `denominator`. Both are whole numbers, so that runs repeat exactly. */
 export function ratio(numerator: number, denominator: number): Ratio {
   assert(Number.isSafeInteger(numerator) && Number.isSafeInteger(denominator), "a ratio has whole numbers");
   assert(numerator >= 0 && denominator > 0 && numerator <= denominator, "a ratio lies between 0 and 1");

@@ -14,6 +14,7 @@ export interface VirtualClock extends Clock {
   readonly pendingDeferred: number;
 }
 
+/** The times at which a virtual clock starts. */
 export interface VirtualClockOptions {
   readonly startMs?: number;
   /** Wall clock at the start. */
@@ -28,6 +29,7 @@ interface VirtualTimer {
 
 const SETTLE_WITHIN_MS = 600_000;
 
+/** Creates a clock whose time passes only when the test advances it. */
 export function createVirtualClock(options: VirtualClockOptions = {}): VirtualClock {
   const { startMs = 0, wallStartMs = 1_700_000_000_000 } = options;
   const timers = new TimerQueue();

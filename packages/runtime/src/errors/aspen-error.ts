@@ -3,6 +3,7 @@ import { isRetryable, type ErrorCode } from "./error-code.ts";
 /** Plain values that are sent along with an error, such as `{ size: 2048, max: 1024 }`. */
 export type ErrorDetails = Readonly<Record<string, string | number | boolean>>;
 
+/** What an {@link AspenError} carries besides its code and message. */
 export interface AspenErrorOptions {
   readonly details?: ErrorDetails;
   /** Default: what `isRetryable` returns for the code. */

@@ -24,6 +24,7 @@ export const ERROR_CODES = [
   "internal",
 ] as const;
 
+/** Why a call was refused. Codes are stable between releases, so match on them and not on messages. */
 export type ErrorCode = (typeof ERROR_CODES)[number];
 
 /** Codes after which the same call may succeed later. */
@@ -36,6 +37,7 @@ const RETRYABLE: ReadonlySet<ErrorCode> = new Set([
   "shutting_down",
 ]);
 
+/** Whether a call that failed with this code may succeed if it is simply made again. */
 export function isRetryable(code: ErrorCode): boolean {
   return RETRYABLE.has(code);
 }

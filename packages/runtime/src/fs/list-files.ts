@@ -3,6 +3,7 @@ import { readdir } from "node:fs/promises";
 import { sep } from "node:path";
 import { AspenError } from "../errors/aspen-error.ts";
 
+/** An entry of a directory that is not stored, with the reason. */
 export interface OmittedFile {
   /** Its path in the directory. A byte that is not UTF-8 is shown as `\xNN`. A directory stands for all that is in it. */
   readonly name: string;
@@ -11,6 +12,7 @@ export interface OmittedFile {
   readonly message: string;
 }
 
+/** The files that {@link listFiles} found in a tree, and the entries that it left out. */
 export interface FileListing {
   /** The paths of the regular files, with `/` between their parts, sorted by their bytes. */
   readonly names: readonly string[];

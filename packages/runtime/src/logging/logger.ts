@@ -1,5 +1,7 @@
+/** How important a log line is, in ascending order. */
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
+/** The structured data of a log line. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
 /** Structured logging. Libraries are silent by default; the program decides where log lines go. */
@@ -9,6 +11,7 @@ export interface Logger {
   child(fields: LogFields): Logger;
 }
 
+/** A logger that discards every line. */
 export const SILENT_LOGGER: Logger = {
   log: () => {},
   child: () => SILENT_LOGGER,

@@ -1,5 +1,6 @@
-import { assert, AspenError, type CallOptions } from "@aspenjs/api";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import { AspenError, type CallOptions } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { connectClient, type AspenClient } from "@aspenjs/client";
 import { Endpoint } from "@aspenjs/transport";
 import { MachineClock } from "../machine/machine-clock.ts";

@@ -1,17 +1,17 @@
-import {
-  assert,
-  type KeyValueStateMachine,
-  type LogFields,
-  type Logger,
-  type LogStore,
-  type Membership,
-  type NodeId,
-  type NodeRecord,
-  type PeerId,
-  type StorageFault,
-  type Transport,
+import type {
+  KeyValueStateMachine,
+  LogFields,
+  Logger,
+  LogStore,
+  Membership,
+  NodeId,
+  NodeRecord,
+  PeerId,
+  StorageFault,
+  Transport,
 } from "@aspenjs/api";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import { assert } from "@aspenjs/runtime/internal";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import {
   createAspenNode,
   MemorySecretStore,

@@ -1,6 +1,7 @@
 import type { KeyObject } from "node:crypto";
-import { assert, type Membership, type NodeId } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import type { Membership, NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { NODE_CONFIG_DEFAULTS, type NodeConfig } from "@aspenjs/cluster";
 import { createMemoryLogStore } from "@aspenjs/log-store/memory";
 import { ClusterSecret, encodeClientTicket } from "@aspenjs/protocol";

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { RowRange, SortedRow, SortedStore } from "@aspenjs/docs-crdt";
 import { MemoryStore } from "@aspenjs/docs-crdt/memory";
 

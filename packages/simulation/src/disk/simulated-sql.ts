@@ -1,5 +1,4 @@
 import {
-  assert,
   compareKeys,
   limits,
   type KeyValueEntry,
@@ -11,6 +10,7 @@ import {
   type SqlReading,
   type SqlReadResult,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /** The only statement that simulated nodes answer: the entries between two keys. */
 export const SCAN_IN_SQL =

@@ -1,5 +1,5 @@
-import { assert } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { assert } from "@aspenjs/runtime/internal";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { faultNamed } from "./fault-catalogue.ts";
 import type { PlannedFault } from "./fault-plan.ts";
 import type { FaultTarget, Undo } from "./fault.ts";

@@ -1,4 +1,4 @@
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { Fault } from "./fault.ts";
 
 /** A fault that is scheduled before the run. Removing one from a plan does not change the others. */

@@ -1,5 +1,5 @@
-import { assert } from "@aspenjs/api";
-import { ratio, type SeededRandom } from "@aspenjs/api/deterministic";
+import { assert } from "@aspenjs/runtime/internal";
+import { ratio, type SeededRandom } from "@aspenjs/runtime/deterministic";
 
 /** As in FoundationDB: each point is active in one of four runs, and then fires in one of five calls. */
 const ACTIVE = ratio(1, 4);

@@ -1,4 +1,4 @@
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { World } from "../cluster/world.ts";
 import type { Operator } from "../operator/operator.ts";
 import type { Workload } from "../workload/workload.ts";

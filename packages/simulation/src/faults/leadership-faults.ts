@@ -1,4 +1,4 @@
-import { ratio, type SeededRandom } from "@aspenjs/api/deterministic";
+import { ratio, type SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
 import { NO_MESSAGE_FAULTS } from "../network/lossy-transport.ts";

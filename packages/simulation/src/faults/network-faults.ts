@@ -1,5 +1,5 @@
 import type { PeerId } from "@aspenjs/api";
-import { ratio, type SeededRandom } from "@aspenjs/api/deterministic";
+import { ratio, type SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { World } from "../cluster/world.ts";
 import type { MessageFaults } from "../network/lossy-transport.ts";
 import type { Route } from "../network/virtual-network.ts";

@@ -1,4 +1,4 @@
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { CrashKind, SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
 import { injected, INSTANT, SKIPPED, type Fault, type FaultOutcome, type Undo } from "./fault.ts";

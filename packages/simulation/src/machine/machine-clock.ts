@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { Overrides } from "../overrides.ts";
 
 /** Far more than real clocks drift. Without leader leases safety must not depend on clocks. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { MachineClock } from "./machine-clock.ts";
 import { VirtualTime } from "../time/virtual-time.ts";
 import { SimulatedProcess } from "./simulated-process.ts";

@@ -7,8 +7,9 @@
  *   SP2  A paused process does nothing until it resumes. Then everything that became due meanwhile runs, in order.
  *   SP3  Deferred callbacks run in the order in which they were deferred.
  */
-import { assert, type CancelTimer, type Clock } from "@aspenjs/api";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { CancelTimer, Clock } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { Overrides } from "../overrides.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";
 import type { MachineClock } from "./machine-clock.ts";

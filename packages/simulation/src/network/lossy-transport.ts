@@ -1,5 +1,6 @@
-import { assert, type PeerId, type SendOutcome, type Transport } from "@aspenjs/api";
-import { NEVER, type Ratio, type SeededRandom } from "@aspenjs/api/deterministic";
+import type { PeerId, SendOutcome, Transport } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { NEVER, type Ratio, type SeededRandom } from "@aspenjs/runtime/deterministic";
 import { decorate } from "../decorate.ts";
 import type { SimulatedProcess } from "../machine/simulated-process.ts";
 

@@ -1,5 +1,5 @@
 import type { PeerId } from "@aspenjs/api";
-import type { Ratio, SeededRandom } from "@aspenjs/api/deterministic";
+import type { Ratio, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { Overrides } from "../overrides.ts";
 
 /** The network between two machines, in one direction. */

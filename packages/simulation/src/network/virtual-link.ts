@@ -1,4 +1,5 @@
-import { assert, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { LinkReceiver, SessionLink } from "@aspenjs/transport";
 import type { SimulatedProcess } from "../machine/simulated-process.ts";
 import type { PipeItem, VirtualPipe } from "./virtual-pipe.ts";

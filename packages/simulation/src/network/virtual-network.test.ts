@@ -1,4 +1,4 @@
-import { NEVER, ratio, SeededRandom } from "@aspenjs/api/deterministic";
+import { NEVER, ratio, SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SessionLink } from "@aspenjs/transport";
 import { expect, test } from "vitest";
 import { MachineClock } from "../machine/machine-clock.ts";

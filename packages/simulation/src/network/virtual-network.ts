@@ -7,7 +7,7 @@
  *   SN2  Like TCP, a connection keeps order and loses no bytes before its end. Lost segments only arrive late.
  */
 import { AspenError, type PeerId } from "@aspenjs/api";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SessionBackend, SessionLink } from "@aspenjs/transport";
 import type { SimulatedProcess } from "../machine/simulated-process.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 
+/** What an event of a run is about. */
 export type TraceKind =
   /** A process starts, ends, is paused or resumed. */
   | "life"
@@ -13,6 +14,7 @@ export type TraceKind =
   | "watch"
   | "verdict";
 
+/** One event of a run, at its virtual time in microseconds. */
 export interface TraceLine {
   readonly atUs: number;
   readonly kind: TraceKind;
@@ -67,6 +69,7 @@ export class Trace {
   }
 }
 
+/** Formats an event as one line, which starts with its virtual time in seconds. */
 export function traceText({ atUs, kind, who, text }: TraceLine): string {
   return `${(atUs / 1_000_000).toFixed(6).padStart(11)} ${who.padEnd(9)} ${kind.padEnd(8)} ${text}`;
 }

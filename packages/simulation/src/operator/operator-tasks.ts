@@ -1,5 +1,5 @@
 import type { ClusterController, Membership, NodeId } from "@aspenjs/api";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
 

@@ -1,4 +1,4 @@
-import { ratio, SeededRandom } from "@aspenjs/api/deterministic";
+import { ratio, SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { NodeConfig } from "@aspenjs/cluster";
 import { GENERAL_FAULTS, LEASE_FAULTS } from "../faults/fault-catalogue.ts";
 import { drawFaultPlan, type PlannedFault } from "../faults/fault-plan.ts";
@@ -33,7 +33,10 @@ const LEASES = [
   { driftMs: 300, ppmMax: 180_000 },
 ] as const;
 
-/** @throws AspenError `invalid_request` for choices that an artifact could not contain */
+/**
+ * Derives the cluster, workload and faults of a run from a seed. What is given in the choices stays fixed.
+ * @throws AspenError `invalid_request` for choices that an artifact could not contain
+ */
 export function drawRunOptions(seed: number, choices: RunChoices = {}): RunOptions {
   assertRunChoices(seed, choices);
   return parseRunOptions(draw(seed, choices));

@@ -1,4 +1,4 @@
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { Checkers } from "../checkers/all-checkers.ts";
 import { Liveness } from "../checkers/liveness.ts";
 import type { World } from "../cluster/world.ts";

@@ -31,6 +31,7 @@ export interface RunArtifact {
   readonly reproduce: string;
 }
 
+/** What an artifact records besides the report: when and on which commit the run was made. */
 export interface ArtifactOptions {
   readonly name: string;
   /** Default: memory. */
@@ -43,6 +44,7 @@ export interface ArtifactOptions {
   readonly reproduce: string;
 }
 
+/** Makes the record of a run that can be saved as JSON and replayed. */
 export function createArtifact(report: RunReport, options: ArtifactOptions): RunArtifact {
   const { seed } = report.options;
   const stamp = options.timestamp.replaceAll(/[-:]/g, "").slice(0, 15).replace("T", "-");
@@ -75,7 +77,10 @@ export interface ReplayableRun {
   readonly violation?: Pick<Violation, "checker" | "message"> | undefined;
 }
 
-/** @throws AspenError `invalid_request` if the text is not an artifact */
+/**
+ * Reads a saved run, so that it can be replayed.
+ * @throws AspenError `invalid_request` if the text is not an artifact
+ */
 export function parseArtifact(text: string): ReplayableRun {
   let value: unknown;
   try {

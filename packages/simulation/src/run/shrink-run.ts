@@ -6,17 +6,20 @@ import type { PlannedFault } from "../faults/fault-plan.ts";
 import type { RunOptions } from "../options/run-options.ts";
 import type { RunReport } from "./simulate-run.ts";
 
+/** How to repeat a run, and how many repetitions shrinking may take. */
 export interface ShrinkOptions {
   readonly simulate: (options: RunOptions) => Promise<RunReport>;
   readonly runsMax: number;
   readonly onSmaller?: (report: RunReport) => void;
 }
 
+/** The smallest failing run that was found, and how many runs it took. */
 export interface ShrunkRun {
   readonly report: RunReport;
   readonly runs: number;
 }
 
+/** Looks for a smaller run that still fails, by repeating a failed one with fewer faults and less work. */
 export async function shrinkRun(failing: RunReport, options: ShrinkOptions): Promise<ShrunkRun> {
   const shrinker = new Shrinker(failing, options);
   await shrinker.dropEverydayPhase();

@@ -15,6 +15,7 @@ import { ChaosPhase } from "./chaos-phase.ts";
 import { EverydayPhase } from "./everyday-phase.ts";
 import { collectMetrics, type RunMetrics } from "./run-metrics.ts";
 
+/** The result of a simulated run. It has passed if `violation` is `undefined`. */
 export interface RunReport {
   readonly options: RunOptions;
   readonly violation: Violation | undefined;
@@ -40,6 +41,8 @@ export interface RunEnvironment {
  *
  * A process simulates one run at a time, because fault points are global. A violation is in the report; a rejection is
  * a bug of the simulation itself.
+ * @example
+ * const { violation } = await simulateRun(drawRunOptions(7, { nodeCount: 3 }));
  */
 export async function simulateRun(options: RunOptions, environment: RunEnvironment = {}): Promise<RunReport> {
   await compileHashFunctions();

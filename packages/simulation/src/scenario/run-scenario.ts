@@ -1,4 +1,4 @@
-import { NEVER } from "@aspenjs/api/deterministic";
+import { NEVER } from "@aspenjs/runtime/deterministic";
 import type { NodeConfig } from "@aspenjs/cluster";
 import { stateMachineLimits } from "@aspenjs/state-machine";
 import { createCheckers } from "../checkers/all-checkers.ts";
@@ -10,8 +10,10 @@ import type { TraceLine, Violation } from "../observation/trace.ts";
 import { Operator } from "../operator/operator.ts";
 import { ScenarioCluster } from "./scenario-cluster.ts";
 
+/** A test that drives a simulated cluster step by step. */
 export type Scenario = (cluster: ScenarioCluster) => Promise<void>;
 
+/** The size and configuration of the cluster that a scenario starts with. */
 export interface ScenarioOptions {
   /** Default 3. */
   readonly nodeCount?: number;
@@ -20,6 +22,7 @@ export interface ScenarioOptions {
   readonly mustRecover?: boolean;
 }
 
+/** The result of a scenario with one seed. It has passed if `violation` is `undefined`. */
 export interface ScenarioReport {
   readonly seed: number;
   readonly violation: Violation | undefined;

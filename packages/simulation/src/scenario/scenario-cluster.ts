@@ -1,5 +1,6 @@
-import { AspenError, assert, type NodeId } from "@aspenjs/api";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import { AspenError, type NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import type { CrashKind, SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
@@ -11,12 +12,14 @@ const TIMEOUT_MS = 60_000;
  * method throws as soon as a checker has found a violation.
  */
 export class ScenarioCluster {
+  /** @internal */
   readonly world: World;
   /** For random choices of the scenario. */
   readonly random: SeededRandom;
   readonly #heals: (() => void)[] = [];
   #clientCount = 0;
 
+  /** @internal */
   constructor(world: World) {
     this.world = world;
     this.random = world.random.child("scenario");

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { traceText } from "../observation/trace.ts";
 import { runScenario, type Scenario, type ScenarioOptions, type ScenarioReport } from "../scenario/run-scenario.ts";
 
+/** With how many seeds a scenario runs as a test, and on which cluster. */
 export interface SimulateOptions extends ScenarioOptions {
   /** Number of seeds, starting with 1. Default 10. The environment variable ASPEN_SIM_SEEDS overrides it. */
   readonly seeds?: number;
@@ -14,7 +15,7 @@ const SEEDS_DEFAULT = 10;
 const TIMEOUT_MS_DEFAULT = 120_000;
 const LINES_SHOWN = 60;
 
-/** Vitest and similar test frameworks. */
+/** The functions of a test framework, such as Vitest, with which scenarios are registered as tests. */
 export interface TestFramework {
   readonly describe: (name: string, declare: () => void) => unknown;
   readonly test: (name: string, run: () => Promise<void>, timeoutMs: number) => unknown;

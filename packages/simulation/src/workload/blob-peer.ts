@@ -1,5 +1,6 @@
-import { assert, AspenError } from "@aspenjs/api";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import { AspenError } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { addCollection, BlobExchange, type BlobHash, type BlobHold, type BlobStore } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import type { Endpoint } from "@aspenjs/transport";

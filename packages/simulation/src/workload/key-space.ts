@@ -1,4 +1,4 @@
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 
 /**
  * The few keys of a workload, in groups. A call with several keys uses one group, so that histories can be checked

@@ -1,4 +1,5 @@
-import { assert, AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { AspenClient } from "@aspenjs/client";
 import type { SimulatedClient } from "../cluster/simulated-client.ts";
 

@@ -12,7 +12,7 @@ import {
   type TransactionOperation,
   type WriteCommand,
 } from "@aspenjs/api";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import type { SimulatedClient } from "../cluster/simulated-client.ts";
 import { entryOfRow, SCAN_IN_SQL } from "../disk/simulated-sql.ts";

@@ -1,5 +1,5 @@
 import type { AspenError, ErrorCode } from "@aspenjs/api";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import { ignoreAspenErrors, type SimulatedClient } from "../cluster/simulated-client.ts";
 

@@ -1,5 +1,5 @@
 import type { Revision, WatchFilter } from "@aspenjs/api";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import type { SimulatedClient } from "../cluster/simulated-client.ts";
 import type { WatchDelivery, WatchStart } from "../observation/client-events.ts";

@@ -4,7 +4,8 @@
  * much. The last revision is stored alongside it.
  */
 import type { Revision } from "@aspenjs/api";
-import { CellWriter, DecodeError, decodeRow, headLength } from "@aspenjs/codec";
+import { DecodeError, decodeRow } from "@aspenjs/codec";
+import { CellWriter, headLength } from "@aspenjs/codec/internal";
 import type { SavedChanges } from "./change-row.ts";
 import type { SegmentPart } from "./change-segment.ts";
 import { stateMachineLimits } from "../limits.ts";

@@ -14,14 +14,9 @@
  *      are dropped.
  * MH5  The previous entries of one revision are all kept, or none of them when they exceed `historyPreviousBytesMax`.
  */
-import {
-  assert,
-  utf8ByteLength,
-  type ChangePage,
-  type KeyChange,
-  type Revision,
-  type RevisionChanges,
-} from "@aspenjs/api";
+import type { ChangePage, KeyChange, Revision, RevisionChanges } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ChangeRecorder } from "@aspenjs/kv-rules";
 import { changesByteLength, type SavedChanges } from "./change-row.ts";
 import { ChangeSegment, segmentBytesFor, type SegmentPart } from "./change-segment.ts";
@@ -29,6 +24,7 @@ import { stateMachineLimits, type HistoryLimits } from "../limits.ts";
 
 const SEGMENT_BYTES_MIN = 4_096;
 
+/** Keeps the changes of the newest revisions, from which interrupted watches continue. */
 export class ChangeHistory implements ChangeRecorder {
   readonly #limits: HistoryLimits;
   /** The oldest first. The first one may begin with revisions that are dropped. */

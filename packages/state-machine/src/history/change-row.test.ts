@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { KeyChange, KeyValueEntry } from "@aspenjs/api";
 import { DecodeError, encodeRow, type Cell } from "@aspenjs/codec";
-import { keyValueEntryRow } from "@aspenjs/protocol";
+import { keyValueEntryRow } from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
 import { decodeChanges, encodeChanges } from "./change-row.ts";
 import { stateMachineLimits } from "../limits.ts";

@@ -3,18 +3,13 @@
  * or null]` for each deleted one, in key order. Revision and log time are stored alongside the row, so that a backend
  * can read them without decoding it.
  */
-import {
-  assert,
-  compareKeys,
-  limits,
-  utf8ByteLength,
-  type KeyChange,
-  type KeyValueEntry,
-  type Revision,
-} from "@aspenjs/api";
-import { changedKey } from "@aspenjs/kv-rules";
-import { CellWriter, DecodeError, decodeRow, headLength, type RowReader } from "@aspenjs/codec";
-import { readKeyValueEntry } from "@aspenjs/protocol";
+import { compareKeys, limits, type KeyChange, type KeyValueEntry, type Revision } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import { changedKey } from "@aspenjs/kv-rules/internal";
+import { DecodeError, decodeRow, type RowReader } from "@aspenjs/codec";
+import { CellWriter, headLength } from "@aspenjs/codec/internal";
+import { readKeyValueEntry } from "@aspenjs/protocol/internal";
 import { stateMachineLimits } from "../limits.ts";
 
 const PUT = 0;

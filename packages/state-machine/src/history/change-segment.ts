@@ -1,5 +1,6 @@
-import { assert, type KeyChange, type Revision } from "@aspenjs/api";
-import { CellWriter, headLength } from "@aspenjs/codec";
+import type { KeyChange, Revision } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { CellWriter, headLength } from "@aspenjs/codec/internal";
 import { decodeChanges, writeChanges, type SavedChanges } from "./change-row.ts";
 import { stateMachineLimits } from "../limits.ts";
 

@@ -1,6 +1,5 @@
 import { Buffer } from "node:buffer";
 import {
-  assert,
   STORAGE_DONE,
   type SnapshotInstallOutcome,
   type SnapshotMeta,
@@ -10,6 +9,7 @@ import {
   type StorageFault,
   type StorageOutcome,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { stateMachineLimits } from "../limits.ts";
 import { Blake3 } from "../snapshots/blake3.ts";

@@ -27,6 +27,7 @@ import { storageFaultError } from "../storage-fault-error.ts";
 import { MemorySnapshotSink, MemorySnapshotSource } from "./memory-snapshots.ts";
 import { MemoryStateDisk } from "./memory-state-disk.ts";
 
+/** Lets a machine continue from the disk of an earlier one, as after a restart. */
 export interface MemoryStateMachineOptions {
   /** The disk of an earlier machine, which was closed or killed or lost its power. */
   readonly disk?: MemoryStateDisk;
@@ -34,6 +35,7 @@ export interface MemoryStateMachineOptions {
 
 const CLOSED: StorageFault = { code: "closed", message: "the state machine is closed" };
 
+/** Creates a state machine that keeps its state in memory, for tests and simulations. */
 export function createMemoryStateMachine(options: MemoryStateMachineOptions = {}): KeyValueStateMachine {
   return new MemoryStateMachine(options.disk ?? new MemoryStateDisk());
 }

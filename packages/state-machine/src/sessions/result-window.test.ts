@@ -1,4 +1,4 @@
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { stateMachineLimits } from "../limits.ts";
 import { ResultWindow } from "./result-window.ts";

@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { KeptResult } from "./session-row.ts";
 
 const PLACES_MIN = 16;

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { CommandResult } from "@aspenjs/api";
 import { DecodeError, encodeRow } from "@aspenjs/codec";
-import { commandResultRow } from "@aspenjs/protocol";
+import { commandResultRow } from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
 import {
   commandResultOf,

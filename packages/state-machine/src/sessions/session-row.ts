@@ -6,22 +6,16 @@
  * once, when they are made; storing the session copies their bytes. Only that of a plain `set` is encoded when it is
  * stored: there are many, and clients acknowledge most of them before.
  */
-import { assert, type CommandResult, type Revision } from "@aspenjs/api";
-import {
-  CellWriter,
-  DecodeError,
-  decodeRow,
-  encodeRow,
-  headLength,
-  rowByteLength,
-  type RowReader,
-} from "@aspenjs/codec";
+import type { CommandResult, Revision } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { DecodeError, decodeRow, encodeRow, type RowReader } from "@aspenjs/codec";
+import { CellWriter, headLength, rowByteLength } from "@aspenjs/codec/internal";
 import {
   COMMAND_RESULT_BYTES_MAX,
   COMMAND_RESULT_CELLS_MAX,
   commandResultRow,
   readCommandResult,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import { stateMachineLimits } from "../limits.ts";
 
 const RESULT_HEAD_BYTES_MAX = 32;

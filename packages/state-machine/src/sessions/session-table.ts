@@ -13,7 +13,8 @@
  * MS5  A session ends when no command has used it for `sessionIdleMsMax` of log time. Beyond `sessionsMax` sessions, or
  *      beyond `sessionTableBytesMax` of results, the least recently used one ends; of several, the one opened first.
  */
-import { assert, type CommandResult } from "@aspenjs/api";
+import type { CommandResult } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { SessionReference } from "@aspenjs/protocol";
 import { stateMachineLimits, type SessionLimits } from "../limits.ts";
 import { ResultWindow } from "./result-window.ts";
@@ -27,6 +28,7 @@ interface OpenSession {
   readonly results: ResultWindow;
 }
 
+/** Remembers the results of each client's latest writes, so that a retried write takes effect once. */
 export class SessionTable {
   readonly #limits: SessionLimits;
   /** The least recently used first: every use moves its session to the end. */

@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { createBLAKE3, type IHasher } from "hash-wasm";
 
 export const BLAKE3_BYTES = 32;

@@ -11,8 +11,9 @@
  */
 import { compareKeys, limits, type KeyValueEntry } from "@aspenjs/api";
 import type { SavedLease } from "@aspenjs/kv-rules";
-import { DecodeError, decodeRow, encodeRow, type Row, type RowReader, storedMembershipToRow } from "@aspenjs/codec";
-import { keyValueEntryRow, readKeyValueEntry } from "@aspenjs/protocol";
+import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import { storedMembershipToRow } from "@aspenjs/codec/internal";
+import { keyValueEntryRow, readKeyValueEntry } from "@aspenjs/protocol/internal";
 import { changeHistoryProblem, keptChanges } from "../history/change-history.ts";
 import { decodeChanges, type SavedChanges } from "../history/change-row.ts";
 import { stateMachineLimits } from "../limits.ts";
@@ -64,12 +65,16 @@ export function* canonicalChunks(entries: Iterable<KeyValueEntry>, state: SavedS
   }
 }
 
+/** The whole state in a form that does not depend on the backend, as snapshots and checksums need it. */
 export interface CanonicalState {
   readonly entries: readonly KeyValueEntry[];
   readonly state: SavedState;
 }
 
-/** @throws DecodeError */
+/**
+ * Reads a state back from the bytes of {@link canonicalChunks}.
+ * @throws DecodeError
+ */
 export function readCanonicalState(bytes: Uint8Array): CanonicalState {
   const entries: KeyValueEntry[] = [];
   const sessions: SavedSession[] = [];

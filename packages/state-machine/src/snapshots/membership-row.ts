@@ -1,5 +1,7 @@
-import { membershipProblem, type Membership, type StoredMembership } from "@aspenjs/api";
-import { DecodeError, readStoredMembership, type RowReader } from "@aspenjs/codec";
+import type { Membership, StoredMembership } from "@aspenjs/api";
+import { membershipProblem } from "@aspenjs/api/internal";
+import { DecodeError, type RowReader } from "@aspenjs/codec";
+import { readStoredMembership } from "@aspenjs/codec/internal";
 
 /** Reads the whole row and validates the membership. @throws DecodeError */
 export function readMembership(row: RowReader): StoredMembership {

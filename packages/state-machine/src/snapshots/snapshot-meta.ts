@@ -1,5 +1,6 @@
 import { isSameLogId, type LogId, type SnapshotMeta } from "@aspenjs/api";
-import { decodeRow, encodeRow, storedMembershipToRow } from "@aspenjs/codec";
+import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { storedMembershipToRow } from "@aspenjs/codec/internal";
 import { stateMachineLimits } from "../limits.ts";
 import { BLAKE3_BYTES } from "./blake3.ts";
 import { readMembership } from "./membership-row.ts";
@@ -33,6 +34,7 @@ export function decodeSnapshotMeta(bytes: Uint8Array): SnapshotMeta {
   return meta;
 }
 
+/** Whether two descriptions are of the same snapshot, so that an interrupted transfer can continue. */
 export function isSameSnapshot(left: SnapshotMeta, right: SnapshotMeta): boolean {
   const leftBytes = encodeSnapshotMeta(left);
   const rightBytes = encodeSnapshotMeta(right);

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { LOG_ID_ZERO, SILENT_LOGGER, type LogId, type StorageFault } from "@aspenjs/api";
-import { fileLength } from "@aspenjs/runtime/fs";
+import { fileLength } from "@aspenjs/runtime/internal/fs";
 import { stateMachineLimits } from "../limits.ts";
 import { DamageRecord } from "./damage-record.ts";
 import { openWriter } from "./database/open-database.ts";
@@ -13,6 +13,7 @@ import { SnapshotDirectory } from "./snapshots/snapshot-directory.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { DAMAGE_FILE, LOCK_FILE, SNAPSHOTS_FOLDER, STATE_FILE } from "./state-directory.ts";
 
+/** The size of the state before and after a compaction, or the fault that prevented it. */
 export type CompactSqliteStateOutcome =
   | {
       readonly kind: "compacted";

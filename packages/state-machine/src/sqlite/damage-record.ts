@@ -1,6 +1,6 @@
 import { readFile, rm } from "node:fs/promises";
 import type { Logger, StorageFault } from "@aspenjs/api";
-import { replaceFile } from "@aspenjs/api/fs";
+import { replaceFile } from "@aspenjs/runtime/internal/fs";
 
 /** Starts the message of damage that concerns the whole state. */
 const TOTAL = "the state must be replaced: ";

@@ -5,7 +5,7 @@
 import { constants, copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogId, Revision, StoredMembership } from "@aspenjs/api";
-import { availableBytes, fileLength } from "@aspenjs/runtime/fs";
+import { availableBytes, fileLength } from "@aspenjs/runtime/internal/fs";
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../history/change-row.ts";
 import { openWriter } from "./database/open-database.ts";
@@ -17,6 +17,7 @@ import { STATE_FILE } from "./state-directory.ts";
 import { stateFileNames } from "./upgrade/change-files.ts";
 import { importChanges, planImport } from "./upgrade/import-changes.ts";
 
+/** Which closed state to examine, and where a temporary copy may go. */
 export interface ExamineSqliteStateOptions {
   /** The directory of a state machine. The caller makes sure that no machine has it open. */
   readonly directory: string;
@@ -41,6 +42,7 @@ interface StateContent {
   readonly checksum: string;
 }
 
+/** Whether the state of a stopped node is intact and what it holds, or why that could not be found out. */
 export type StateExamination =
   /** `byteLength` is the length of the state file. */
   | ({ readonly kind: "intact"; readonly byteLength: number } & StateContent)
@@ -52,7 +54,7 @@ export type StateExamination =
   /** The copy does not fit into the scratch directory. */
   | { readonly kind: "noRoom"; readonly neededBytes: number; readonly availableBytes: number };
 
-/** Blocks the thread for long. */
+/** Checks the state of a stopped node on a copy, and changes nothing. It blocks the thread for a long time. */
 export async function examineSqliteState(options: ExamineSqliteStateOptions): Promise<StateExamination> {
   const { directory, scratchDirectory, onProgress = () => {} } = options;
   const original = join(directory, STATE_FILE);

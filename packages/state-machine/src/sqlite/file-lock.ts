@@ -1,4 +1,4 @@
-import { lockFile, lockFileForReading } from "@aspenjs/runtime/locks";
+import { lockFile, lockFileForReading } from "@aspenjs/runtime/internal/locks";
 import { openLockFile } from "./database/open-database.ts";
 
 /** A kernel lock on an empty file, for one writer or many readers. No other code may open the file while it is locked. */

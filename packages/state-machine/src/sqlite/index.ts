@@ -5,15 +5,11 @@
 export { compactSqliteState } from "./compact-sqlite-state.ts";
 export { examineSnapshots } from "./snapshots/examine-snapshots.ts";
 export { examineSqliteState } from "./examine-sqlite-state.ts";
-export { FileLock } from "./file-lock.ts";
 export { openSqliteStateMachine } from "./open-sqlite-state-machine.ts";
-export { SqliteStateBuilder } from "./sqlite-state-builder.ts";
-
-export { stateFileNames } from "./upgrade/change-files.ts";
 
 export type { CompactSqliteStateOutcome } from "./compact-sqlite-state.ts";
 export type { FlushBounds } from "./flush-bounds.ts";
-export type { FoundingState } from "./sqlite-state-builder.ts";
 export type { SnapshotExamination } from "./snapshots/examine-snapshots.ts";
 export type { ExamineSqliteStateOptions, StateExamination, StateExaminationStep } from "./examine-sqlite-state.ts";
 export type { OpenSqliteStateMachineOutcome, SqliteStateMachineOptions } from "./open-sqlite-state-machine.ts";
+export * from "./deprecated.ts";

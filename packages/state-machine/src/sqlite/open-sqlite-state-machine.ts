@@ -1,14 +1,8 @@
 import { totalmem } from "node:os";
 import { join } from "node:path";
-import {
-  assert,
-  SILENT_LOGGER,
-  type KeyValueStateMachine,
-  type Logger,
-  type LogStore,
-  type StorageFault,
-} from "@aspenjs/api";
-import { fileLength, makeDirectory } from "@aspenjs/runtime/fs";
+import { SILENT_LOGGER, type KeyValueStateMachine, type Logger, type LogStore, type StorageFault } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { fileLength, makeDirectory } from "@aspenjs/runtime/internal/fs";
 import { stateMachineLimits } from "../limits.ts";
 import { DamageRecord } from "./damage-record.ts";
 import { FileLock } from "./file-lock.ts";
@@ -27,6 +21,7 @@ import { prepareState } from "./upgrade/prepare-state.ts";
 import { removeDatabase, stagedPath } from "./database/state-files.ts";
 import type { StateFormat } from "./database/state-schema.ts";
 
+/** Where the state is kept, and how much memory and how many processes it may use. */
 export interface SqliteStateMachineOptions {
   /** Created when it is missing. Only one machine at a time can have it open. */
   readonly directory: string;
@@ -65,11 +60,15 @@ export interface SqliteStateMachineOptions {
   readonly sqlProcessesPrepared?: number;
 }
 
+/** An open state machine, or the fault for which its directory was refused. */
 export type OpenSqliteStateMachineOutcome =
   | { readonly kind: "opened"; readonly machine: KeyValueStateMachine }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
-/** @throws Error when this version of Node.js is too old for the SQLite binding */
+/**
+ * Opens the state machine that keeps its state in SQLite, and creates its directory if needed.
+ * @throws Error when this version of Node.js is too old for the SQLite binding
+ */
 export async function openSqliteStateMachine(
   options: SqliteStateMachineOptions,
 ): Promise<OpenSqliteStateMachineOutcome> {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { KeyValueEntry, LeaseId, LogId, Membership, Revision } from "@aspenjs/api";
-import { makeDirectory, syncDirectory, syncFile } from "@aspenjs/api/fs";
+import { makeDirectory, syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
 import { encodeRow } from "@aspenjs/codec";
 import type { Database } from "better-sqlite3";
 import { storageFaultError } from "../storage-fault-error.ts";

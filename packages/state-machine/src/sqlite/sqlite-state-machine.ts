@@ -3,7 +3,6 @@
  */
 import { Buffer } from "node:buffer";
 import {
-  assert,
   AspenError,
   isSameLogId,
   SYSTEM_KEY_PREFIX,
@@ -29,6 +28,7 @@ import {
   type StoredLease,
   type TakeSnapshotOutcome,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { scanTable } from "@aspenjs/kv-rules";
 import { decodeEntries } from "../decoded-entry.ts";
 import { stateMachineLimits } from "../limits.ts";

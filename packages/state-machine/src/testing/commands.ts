@@ -3,6 +3,7 @@ import type {
   Compare,
   DeleteRangeCommand,
   KeyRange,
+  LeaseAction,
   LeaseGrantCommand,
   LeaseId,
   LeaseRevokeCommand,
@@ -12,7 +13,6 @@ import type {
   TransactionOperation,
   WriteCommand,
 } from "@aspenjs/api";
-import type { LeaseAction } from "@aspenjs/protocol";
 import { bytesOf } from "./log-script.ts";
 
 export const TTL_MS = 10_000;

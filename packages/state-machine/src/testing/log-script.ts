@@ -1,13 +1,16 @@
-import type { LogEntry, Membership, NodeId, WriteCommand } from "@aspenjs/api";
-import { encodeLogCommand, type LogAction, type SessionReference } from "@aspenjs/protocol";
+import type { LogAction, LogEntry, Membership, NodeId, WriteCommand } from "@aspenjs/api";
+import type { SessionReference } from "@aspenjs/protocol";
+import { encodeLogCommand } from "@aspenjs/protocol/internal";
 
 const textEncoder = new TextEncoder();
 const textDecoder = new TextDecoder();
 
+/** Encodes a text as UTF-8, for the values of a test. */
 export function bytesOf(text: string): Uint8Array {
   return textEncoder.encode(text);
 }
 
+/** Decodes a value as UTF-8, for the expectations of a test. */
 export function textOf(bytes: Uint8Array): string {
   return textDecoder.decode(bytes);
 }
@@ -64,6 +67,7 @@ export class LogScript {
   }
 }
 
+/** A membership of these voters, with made-up peer ids and addresses. */
 export function membershipOf(voters: readonly NodeId[]): Membership {
   return {
     voters,

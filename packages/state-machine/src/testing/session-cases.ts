@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { limits, type CommandResult, type KeyValueStateMachine } from "@aspenjs/api";
+import { limits, type CommandResult, type KeyValueStateMachine, type LogAction } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
-import type { LogAction, SessionReference } from "@aspenjs/protocol";
+import type { SessionReference } from "@aspenjs/protocol";
 import { stateMachineLimits } from "../limits.ts";
 import { applied, installFrom, openEmpty, resultOf, takenSnapshot } from "./applying.ts";
 import { bytesOf, LogScript } from "./log-script.ts";

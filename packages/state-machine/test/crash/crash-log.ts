@@ -1,6 +1,5 @@
-import type { LogEntry } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
-import type { LogAction } from "@aspenjs/protocol";
+import type { LogAction, LogEntry } from "@aspenjs/api";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { bytesOf, LogScript } from "../../src/testing/index.ts";
 
 const LENGTH = 6_000;

@@ -1,5 +1,5 @@
 import { rm } from "node:fs/promises";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { searchSeeds } from "@aspenjs/search";
 import { test } from "vitest";
 import { killWhileApplying, killWhileInstalling, newDonor } from "./killed-process.ts";

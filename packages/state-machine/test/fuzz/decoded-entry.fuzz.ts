@@ -1,6 +1,6 @@
 import type { TransactionCommand } from "@aspenjs/api";
 import { defineTarget } from "@aspenjs/fuzz";
-import { encodeLogCommand, LOG_COMMAND_BYTES_MAX } from "@aspenjs/protocol";
+import { encodeLogCommand, LOG_COMMAND_BYTES_MAX } from "@aspenjs/protocol/internal";
 import { decodeEntries, type DecodedEntry } from "../../src/decoded-entry.ts";
 
 const SESSION = { sessionId: 5, sequence: 1_000, acknowledgedThrough: 998 };

@@ -1,15 +1,13 @@
 import {
   AspenError,
   compareKeys,
-  encodeContinuation,
   limits,
-  prefixEnd,
   READ_CONSISTENCIES,
-  scanQuery,
   type KeyRange,
   type ScanQuery,
   type ScanRequest,
 } from "@aspenjs/api";
+import { encodeContinuation, prefixEnd, scanQuery } from "@aspenjs/api/internal";
 import { scanBounds } from "@aspenjs/kv-rules";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";

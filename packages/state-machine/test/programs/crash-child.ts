@@ -6,7 +6,7 @@
  * `installing`.
  */
 import { writeSync } from "node:fs";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { installFrom } from "../../src/testing/applying.ts";
 import { crashLog } from "../crash/crash-log.ts";
 import { scriptLog } from "../sqlite/script-log.ts";

@@ -1,18 +1,18 @@
 /** Random valid commands with few different keys, values and leases, so that they affect each other. */
 import fc from "fast-check";
 import {
-  changesKeyTwice,
   COMPARE_OPERATORS,
   NUMBER_TARGETS,
   type Compare,
   type KeyRange,
+  type LeaseAction,
   type LeaseBinding,
   type ScanQuery,
   type TransactionCommand,
   type TransactionOperation,
   type WriteCommand,
 } from "@aspenjs/api";
-import type { LeaseAction } from "@aspenjs/protocol";
+import { changesKeyTwice } from "@aspenjs/api/internal";
 import { bytesOf, NASTY_KEYS } from "../../src/testing/index.ts";
 
 /** Includes a system key. */

@@ -1,8 +1,7 @@
 /** Random commands against the reference model, for a few seeds in the ordinary tests and for many in the search. */
 import fc from "fast-check";
 import { expect } from "vitest";
-import type { CommandResult } from "@aspenjs/api";
-import type { LogAction } from "@aspenjs/protocol";
+import type { CommandResult, LogAction } from "@aspenjs/api";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
 import { historyOf, leasesOf } from "../../src/testing/applying.ts";
 import { LogScript } from "../../src/testing/index.ts";

@@ -1,12 +1,13 @@
 import type {
+  CommandResult,
   Compare,
   Expected,
+  KeyChange,
   KeyRange,
   KeyValueEntry,
   LeaseBinding,
-  KeyChange,
   LeaseId,
-  CommandResult,
+  LogAction,
   OperationResult,
   RevisionChanges,
   ScanPage,
@@ -17,7 +18,6 @@ import type {
   WriteRefusal,
   WriteResult,
 } from "@aspenjs/api";
-import type { LogAction } from "@aspenjs/protocol";
 
 /** Index and time of a command in the log. */
 export interface LogPlace {

@@ -3,7 +3,8 @@ import { once } from "node:events";
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { FileLock, openSqliteStateMachine } from "../../src/sqlite/index.ts";
+import { FileLock } from "../../src/sqlite/file-lock.ts";
+import { openSqliteStateMachine } from "../../src/sqlite/index.ts";
 import { newDirectory, openMachine } from "./sqlite-subject.ts";
 
 const HOLDER = join(import.meta.dirname, "../programs/hold-state.ts");

@@ -1,5 +1,5 @@
 import { rm } from "node:fs/promises";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
 import { applied } from "../../src/testing/applying.ts";

@@ -3,6 +3,6 @@
  * @packageDocumentation
  */
 export { createClientTransport } from "./create-client-transport.ts";
-export { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 
 export type { ClientTransportOptions } from "../links/transport-options.ts";
+export * from "./deprecated.ts";

@@ -1,4 +1,5 @@
-import { AspenError, assert, type Clock, type PeerId, type RequestOptions } from "@aspenjs/api";
+import { AspenError, type Clock, type PeerId, type RequestOptions } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { TransportLimits } from "../limits.ts";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import type { PeerSessions } from "../sessions/peer-sessions.ts";

@@ -5,7 +5,6 @@
  */
 import {
   AspenError,
-  assert,
   type CancelTimer,
   type Clock,
   type Logger,
@@ -13,6 +12,7 @@ import {
   type PeerId,
   type Random,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { TransportLimits } from "../limits.ts";
 
 export interface PeerSupervisorInit {

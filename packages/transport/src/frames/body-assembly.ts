@@ -1,4 +1,4 @@
-import { concatBytes } from "@aspenjs/runtime";
+import { concatBytes } from "@aspenjs/runtime/internal";
 
 const BLOCK_BYTES_MIN = 4_096;
 const BLOCK_BYTES_MAX = 1_048_576;

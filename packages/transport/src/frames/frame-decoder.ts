@@ -2,7 +2,7 @@
  * Splits incoming bytes into frames, however the link cuts them. Pure and synchronous. Keeps the invariants TF1 to TF4
  * of SPEC.md: an announced length costs no memory before its bytes arrive, and decoding stops at the first violation.
  */
-import { SlabAllocator } from "@aspenjs/codec";
+import { SlabAllocator } from "@aspenjs/codec/internal";
 import { violation, type ProtocolViolation } from "../transport-error.ts";
 import { copyBytes } from "./body-assembly.ts";
 import { isFrameKind, type FrameKind } from "./frame-kind.ts";

@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { FrameBuffer } from "./frame-buffer.ts";
 import type { FrameKind } from "./frame-kind.ts";
 

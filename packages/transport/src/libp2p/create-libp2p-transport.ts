@@ -10,6 +10,9 @@ import type { Libp2pTransportOptions } from "../links/transport-options.ts";
 /**
  * An endpoint over TCP, WebSockets and QUIC. It listens after `start`.
  * @throws AspenError `invalid_request` for an address to listen on, `corrupt` for the private key
+ * @example
+ * const transport = await createLibp2pTransport({ listen: ["/ip4/127.0.0.1/tcp/0"], gate });
+ * await transport.start();
  */
 export async function createLibp2pTransport(options: Libp2pTransportOptions): Promise<Endpoint> {
   const { listen, announce = [], isRelay = false } = options;

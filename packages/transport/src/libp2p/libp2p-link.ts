@@ -1,5 +1,6 @@
 import type { Connection, Stream, StreamMessageEvent } from "@libp2p/interface";
-import { assert, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { LinkReceiver, SessionLink } from "../session-backend.ts";
 import { errorFrom } from "../transport-error.ts";
 import { CLOSE_TIMEOUT_MS, LINK_CLOSED, type LinkState } from "../links/link-state.ts";

@@ -4,8 +4,9 @@
  */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type JsonWebKey, type KeyObject } from "node:crypto";
 import { AspenError, type PeerId } from "@aspenjs/api";
-import { peerIdOfPublicKey } from "@aspenjs/codec";
+import { peerIdOfPublicKey } from "@aspenjs/codec/internal";
 
+/** The key with which a peer authenticates itself, and the peer id that follows from it. */
 export interface Identity {
   /** An Ed25519 private key in libp2p's protobuf form. Store it in a file that only its owner may read. */
   readonly privateKey: Uint8Array;
@@ -23,6 +24,7 @@ const HEAD = Buffer.from("08011240", "hex");
 const SEED_BYTES = 32;
 const PRIVATE_KEY_BYTES = HEAD.byteLength + 2 * SEED_BYTES;
 
+/** Creates a new key with its peer id. Store the key to keep the same peer id after a restart. */
 export function generateIdentity(): Promise<Identity> {
   const { privateKey, peerId } = generateIdentityKey();
   return Promise.resolve({ privateKey, peerId });

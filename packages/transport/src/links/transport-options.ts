@@ -12,6 +12,7 @@ export interface ClientTransportOptions {
   readonly limits?: Partial<TransportLimits>;
 }
 
+/** Where a transport listens, and how peers reach it. */
 export interface Libp2pTransportOptions extends ClientTransportOptions {
   /**
    * Multiaddrs such as `/ip4/0.0.0.0/tcp/7000`, `/ip6/::/tcp/7000`, `/ip4/0.0.0.0/tcp/7001/ws` or

@@ -1,4 +1,5 @@
-import { assert, type Clock, type PeerId } from "@aspenjs/api";
+import type { Clock, PeerId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { LinkReceiver, SessionLink } from "../session-backend.ts";
 import { MemoryPipe, type PipeConditions } from "./memory-pipe.ts";
 

@@ -2,18 +2,21 @@
  * An in-memory network: the same sessions as over libp2p, over pipes. It is deterministic for a given clock and random
  * generator. Its methods inject the faults of real networks and machines.
  */
-import { AspenError, assert, type Clock, type Logger, type PeerGate, type PeerId, type Random } from "@aspenjs/api";
+import { AspenError, type Clock, type Logger, type PeerGate, type PeerId, type Random } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { Endpoint } from "../endpoint.ts";
 import type { TransportLimits } from "../limits.ts";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import { MemoryConnection } from "./memory-connection.ts";
 import { NetworkFaults, type Corruption, type Delay, type Partition } from "./network-faults.ts";
 
+/** The clock and random numbers that decide when bytes arrive. */
 export interface MemoryNetworkOptions {
   readonly clock: Clock;
   readonly random: Random;
 }
 
+/** Who may connect to a transport of a {@link MemoryNetwork}, and its limits. */
 export interface MemoryTransportOptions {
   readonly gate: PeerGate;
   readonly logger?: Logger;
@@ -22,10 +25,12 @@ export interface MemoryTransportOptions {
 
 const ADDRESS_PREFIX = "/memory/";
 
+/** Creates a network within this process, for tests and simulations. */
 export function createMemoryNetwork(options: MemoryNetworkOptions): MemoryNetwork {
   return new MemoryNetwork(options);
 }
 
+/** Connects transports by in-memory pipes, and injects faults. The same clock and seed give the same run. */
 export class MemoryNetwork {
   readonly faults: NetworkFaults;
   readonly #clock: Clock;

@@ -1,4 +1,5 @@
-import { assert, type Clock } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /** What the network does to the bytes of one direction at this moment. */
 export interface PipeConditions {

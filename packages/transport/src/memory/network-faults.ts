@@ -6,12 +6,14 @@ export type Delay =
   | { readonly kind: "fixed"; readonly ms: number }
   | { readonly kind: "uniform"; readonly minMs: number; readonly maxMs: number };
 
+/** How two groups of peers are cut off from each other, and in which direction. */
 export interface Partition {
   /** `stall`: connections stay open and no bytes arrive. `reset`: connections break, and new ones are refused. */
   readonly how: "stall" | "reset";
   readonly direction: "both" | "left_to_right";
 }
 
+/** How often a network changes bytes, and whether connections notice it. */
 export interface Corruption {
   /** How many of a million writes get a changed byte. */
   readonly writesPerMillion: number;
@@ -32,6 +34,7 @@ export interface FaultCounts {
 const MILLION = 1_000_000;
 const NO_DELAY: Delay = { kind: "fixed", ms: 0 };
 
+/** The delays, partitions and corruption of an in-memory network. A test may change them at any time. */
 export class NetworkFaults {
   corruption: Corruption | undefined;
   pieceBytesMax: number | undefined;

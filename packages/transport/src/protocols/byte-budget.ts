@@ -1,4 +1,4 @@
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /** The budget of all peers together, of which one peer takes a part. */
 interface SharedBudget {

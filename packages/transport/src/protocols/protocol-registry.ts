@@ -1,4 +1,5 @@
-import { assert, type ProtocolHandlers } from "@aspenjs/api";
+import type { ProtocolHandlers } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { TransportLimits } from "../limits.ts";
 
 const textEncoder = new TextEncoder();

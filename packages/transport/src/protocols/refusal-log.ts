@@ -1,4 +1,5 @@
-import { limitedLogger, type Clock, type ErrorCode, type LogFields, type Logger, type PeerId } from "@aspenjs/api";
+import type { Clock, ErrorCode, LogFields, Logger, PeerId } from "@aspenjs/api";
+import { limitedLogger } from "@aspenjs/runtime/internal";
 
 /** Logs each refusal of a peer's connection or frame, with a limited number of lines per second of each kind. */
 export class RefusalLog {

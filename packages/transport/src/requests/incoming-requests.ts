@@ -1,12 +1,6 @@
 /** Requests of the peer that this side handles. Invariants TC5 to TC9 of SPEC.md. */
-import {
-  AspenError,
-  type IncomingRequest,
-  type PeerId,
-  type ProtocolHandlers,
-  DeadlineTimer,
-  NumberMap,
-} from "@aspenjs/api";
+import { AspenError, type IncomingRequest, type PeerId, type ProtocolHandlers } from "@aspenjs/api";
+import { DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import { BodyAssembly } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import { encodeWireError } from "../frames/wire-error.ts";

@@ -8,15 +8,8 @@
  * everything in flight in the same instant (TL3). An open session checks at every tick that its peer is alive (TL1,
  * TL2).
  */
-import {
-  AspenError,
-  assert,
-  type CancelTimer,
-  type Clock,
-  type Logger,
-  type PeerGate,
-  type PeerId,
-} from "@aspenjs/api";
+import { AspenError, type CancelTimer, type Clock, type Logger, type PeerGate, type PeerId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { FrameDecoder } from "../frames/frame-decoder.ts";
 import { FRAME_KINDS, PROTOCOL_VERSION, type FrameKind } from "../frames/frame-kind.ts";
 import { decodeHello, encodeHello, type Hello } from "../frames/hello.ts";

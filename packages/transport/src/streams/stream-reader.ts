@@ -2,7 +2,7 @@
  * The receiving direction of a stream. Keeps the invariants TS1, TS2 and TS4 of SPEC.md: it never holds more than the
  * window it granted, and grants credit only for chunks that the consumer has taken.
  */
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { BodyAssembly } from "../frames/body-assembly.ts";
 import type { TransportLimits } from "../limits.ts";
 import { violation, type ProtocolViolation } from "../transport-error.ts";

@@ -1,12 +1,6 @@
 /** The streams of one session, opened by this side or by the peer. Invariants TS1 to TS7 of SPEC.md. */
-import {
-  type AspenError,
-  type CancelTimer,
-  type ProtocolHandlers,
-  type RequestOptions,
-  type TransportStream,
-  DeadlineTimer,
-} from "@aspenjs/api";
+import type { AspenError, CancelTimer, ProtocolHandlers, RequestOptions, TransportStream } from "@aspenjs/api";
+import { DeadlineTimer } from "@aspenjs/runtime/internal";
 import { copyBytes } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import { decodeWireError, encodeWireError } from "../frames/wire-error.ts";

@@ -8,11 +8,12 @@ import {
   type ProtocolHandlers,
   type Random,
 } from "@aspenjs/api";
-import { sleep } from "@aspenjs/runtime";
+import { sleep } from "@aspenjs/runtime/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { Endpoint } from "../endpoint.ts";
 import type { TransportLimits } from "../limits.ts";
 
+/** What a case of the acceptance suite asks of the transport that a harness creates. */
 export interface HarnessEndpointOptions {
   readonly gate?: PeerGate;
   readonly limits?: Partial<TransportLimits>;

@@ -4,7 +4,7 @@
  */
 import { X509Certificate, sign } from "node:crypto";
 import type { PeerId } from "@aspenjs/api";
-import { peerIdOfPublicKey } from "@aspenjs/codec";
+import { peerIdOfPublicKey } from "@aspenjs/codec/internal";
 import type { IdentityKey } from "../links/identity.ts";
 
 const KEY_BYTES = 32;

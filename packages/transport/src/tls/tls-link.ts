@@ -1,5 +1,6 @@
 import type { TLSSocket } from "node:tls";
-import { assert, type PeerId } from "@aspenjs/api";
+import type { PeerId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { LinkReceiver, SessionLink } from "../session-backend.ts";
 import { CLOSE_TIMEOUT_MS, LINK_CLOSED, type LinkState } from "../links/link-state.ts";
 

@@ -1,7 +1,7 @@
 /** A process that cannot list its network interfaces, as in a systemd service without `AF_NETLINK`. */
 import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
-import { sleep } from "@aspenjs/runtime";
+import { sleep } from "@aspenjs/runtime/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Logger } from "@aspenjs/api";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";

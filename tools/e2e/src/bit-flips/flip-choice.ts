@@ -1,5 +1,5 @@
 /** Chooses a bit of a file. Bytes that describe its structure are chosen far more often than their share. */
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 
 export interface FlipPlace {
   readonly offset: number;

@@ -1,7 +1,7 @@
 /** Makes the data directories in which bits are flipped, with a real node. */
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import type { ClusterSecret } from "@aspenjs/protocol";
 import { timeUntil } from "../bounded-wait.ts";

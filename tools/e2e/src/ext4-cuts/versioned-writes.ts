@@ -1,5 +1,5 @@
 /** Writes numbered versions of keys, and knows which of them a cluster may have after a crash. */
-import type { SeededRandom } from "@aspenjs/api/deterministic";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 
 export interface WriteTarget {
   /** Names the keys. */

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { DiskCall } from "./disk-call.ts";
 import { DiskModel } from "./disk-model.ts";

@@ -1,12 +1,6 @@
 import { AspenError, type PeerId } from "@aspenjs/api";
-import {
-  admissionProof,
-  decodeAdmissionAnswer,
-  encodeAdmissionRequest,
-  encodeClientCall,
-  PROTOCOL_IDS,
-  type ClusterSecret,
-} from "@aspenjs/protocol";
+import { encodeClientCall, PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
+import { admissionProof, decodeAdmissionAnswer, encodeAdmissionRequest } from "@aspenjs/protocol/internal";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));

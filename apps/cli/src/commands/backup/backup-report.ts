@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, printable } from "@aspenjs/operator";
+import { formatBytes, formatCount, printable } from "@aspenjs/operator/internal";
 import type { BackupHead } from "@aspenjs/protocol";
 import type { Report } from "../../output/report.ts";
 

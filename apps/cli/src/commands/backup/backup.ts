@@ -1,4 +1,4 @@
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { backupVerifyCommand } from "./verify.ts";
 

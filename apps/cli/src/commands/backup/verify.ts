@@ -1,8 +1,8 @@
 import { open } from "node:fs/promises";
 import { resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { systemErrorCode } from "@aspenjs/api/fs";
-import { UsageError } from "@aspenjs/operator";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { UsageError } from "@aspenjs/operator/internal";
 import { readBackup, type BackupHead } from "@aspenjs/protocol";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";

@@ -1,7 +1,7 @@
 import { AspenError, type ValueBlob } from "@aspenjs/api";
-import type { OmittedFile } from "@aspenjs/api/fs";
+import type { OmittedFile } from "@aspenjs/runtime/fs";
 import type { AddBlobOptions, BlobClient } from "@aspenjs/client";
-import { formatBytes, formatCount, printable, UsageError } from "@aspenjs/operator";
+import { formatBytes, formatCount, printable, UsageError } from "@aspenjs/operator/internal";
 import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { openLocalSource, type LocalSource } from "../../content/local-source.ts";

@@ -1,6 +1,6 @@
 import { AspenError, type CallOptions } from "@aspenjs/api";
 import type { BlobClient } from "@aspenjs/client";
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 
 /** The hash that the text is, or that the tag of this name has. @throws AspenError `not_found` */
 export async function resolveBlob(blobs: BlobClient, text: string, options: CallOptions = {}): Promise<string> {

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";

@@ -1,5 +1,5 @@
 import type { CallOptions } from "@aspenjs/api";
-import { decodeText, formatBytes, printableTable, UsageError } from "@aspenjs/operator";
+import { decodeText, formatBytes, printableTable, UsageError } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { downloadReport, downloadTo, readDirectoryIndex } from "../../content/download.ts";

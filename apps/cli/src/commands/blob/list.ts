@@ -1,6 +1,6 @@
 import { AspenError, type StoredBlob } from "@aspenjs/api";
 import type { BlobClient, BlobList, BlobTag } from "@aspenjs/client";
-import { formatBytes, formatCount, printable } from "@aspenjs/operator";
+import { formatBytes, formatCount, printable } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

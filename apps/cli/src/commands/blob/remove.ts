@@ -1,5 +1,5 @@
 import { AspenError, type BlobCollection } from "@aspenjs/api";
-import { formatBytes, formatCount } from "@aspenjs/operator";
+import { formatBytes, formatCount } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";

@@ -1,5 +1,5 @@
 import { AspenError, type StoredBlobStatus } from "@aspenjs/api";
-import { formatBytes, formatCount } from "@aspenjs/operator";
+import { formatBytes, formatCount } from "@aspenjs/operator/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
 import { itemTable } from "../../output/table.ts";

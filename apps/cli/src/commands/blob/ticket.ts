@@ -1,4 +1,4 @@
-import { parseDuration } from "@aspenjs/operator";
+import { parseDuration } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { issuedReport } from "../cluster/secrets/ticket.ts";

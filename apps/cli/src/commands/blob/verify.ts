@@ -1,5 +1,5 @@
 import type { BlobVerification, MemberBlobVerification, NodeId } from "@aspenjs/api";
-import { formatBytes, formatCount } from "@aspenjs/operator";
+import { formatBytes, formatCount } from "@aspenjs/operator/internal";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";

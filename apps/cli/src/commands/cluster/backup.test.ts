@@ -2,7 +2,8 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promise
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { BackupWriter, encodeBackupHead, type BackupHead } from "@aspenjs/protocol";
+import type { BackupHead } from "@aspenjs/protocol";
+import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol/internal";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryHost } from "../../../test/memory-host.ts";
 

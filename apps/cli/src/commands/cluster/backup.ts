@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import type { OutputFile } from "@aspenjs/api/output";
+import type { OutputFile } from "@aspenjs/runtime/internal/output";
 import type { BackupOptions } from "@aspenjs/client";
-import { formatBytes, formatCount, formatDuration, printable, UsageError } from "@aspenjs/operator";
+import { formatBytes, formatCount, formatDuration, printable, UsageError } from "@aspenjs/operator/internal";
 import type { BackupHead, BackupOmissions } from "@aspenjs/protocol";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";

@@ -1,5 +1,5 @@
 import type { NodeObservation } from "@aspenjs/api";
-import { createMemoryClusterController } from "@aspenjs/api/memory";
+import { createMemoryClusterController } from "@aspenjs/kv-rules/memory";
 import { expect, test } from "vitest";
 import { MemoryHost, nodeRecord } from "../../../test/memory-host.ts";
 

@@ -1,5 +1,5 @@
 import type { LatencySummary, LogId, NodeMetrics, NodeObservation, OwnReach } from "@aspenjs/api";
-import { formatBytes } from "@aspenjs/operator";
+import { formatBytes } from "@aspenjs/operator/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { JsonValue, Report, TableView } from "../../output/report.ts";
 import { formatFields, itemTable, right } from "../../output/table.ts";

@@ -1,5 +1,5 @@
 import type { RegisteredNode, RegisteredStatus } from "@aspenjs/api";
-import { printable } from "@aspenjs/operator";
+import { printable } from "@aspenjs/operator/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { JsonValue, Report, Style, TableView } from "../../output/report.ts";
 import { itemTable, right } from "../../output/table.ts";

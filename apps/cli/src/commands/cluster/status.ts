@@ -1,5 +1,5 @@
 import type { NodeMetrics } from "@aspenjs/api";
-import { unreachableCauseText, type MemberStatus, type Probe } from "@aspenjs/operator";
+import { unreachableCauseText, type MemberStatus, type Probe } from "@aspenjs/operator/internal";
 import { EXIT_CODES } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { limits } from "../../limits.ts";

@@ -1,5 +1,5 @@
 /** Completion scripts. They contain all commands and options, so that a key press starts no program. */
-import { unreachable } from "@aspenjs/api";
+import { unreachable } from "@aspenjs/runtime/internal";
 import type { CommandPlace, SuggestedOption } from "./command-tree.ts";
 
 export const SHELLS = ["bash", "zsh", "fish"] as const;

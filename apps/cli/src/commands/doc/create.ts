@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { printable, UsageError } from "@aspenjs/operator";
+import { printable, UsageError } from "@aspenjs/operator/internal";
 import { argParser, prefixParser } from "../../arguments/arg-parser.ts";
 import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

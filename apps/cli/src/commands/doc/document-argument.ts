@@ -1,8 +1,8 @@
 import { existsSync, lstatSync, realpathSync } from "node:fs";
 import { resolve, sep } from "node:path";
-import { documentNameProblem } from "@aspenjs/api";
+import { documentNameProblem } from "@aspenjs/api/internal";
 import type { ClusterDocument } from "@aspenjs/client";
-import { printable, UsageError } from "@aspenjs/operator";
+import { printable, UsageError } from "@aspenjs/operator/internal";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { DocumentCopy } from "./copies/document-copy.ts";
 

@@ -1,5 +1,5 @@
 import type { DocumentChange, DocumentValue } from "@aspenjs/api";
-import { formatBytes, printable, printableValue, valueFields } from "@aspenjs/operator";
+import { formatBytes, printable, printableValue, valueFields } from "@aspenjs/operator/internal";
 import type { JsonValue } from "../../output/report.ts";
 
 export function timeText(timeUs: number): string {

@@ -1,4 +1,4 @@
-import { printable, UsageError } from "@aspenjs/operator";
+import { printable, UsageError } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { DOCUMENT_ARGUMENT, parseDocument, type DocumentArgument } from "./document-argument.ts";

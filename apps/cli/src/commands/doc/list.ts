@@ -1,6 +1,6 @@
 import type { DocumentStatus, DocumentValue } from "@aspenjs/api";
 import type { ClusterDocument } from "@aspenjs/client";
-import { formatCount, printable } from "@aspenjs/operator";
+import { formatCount, printable } from "@aspenjs/operator/internal";
 import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { limits } from "../../limits.ts";

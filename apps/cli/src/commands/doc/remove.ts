@@ -1,4 +1,4 @@
-import { printable } from "@aspenjs/operator";
+import { printable } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { copyPath, DOCUMENT_ARGUMENT, parseDocument, type DocumentArgument } from "./document-argument.ts";

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { printable } from "@aspenjs/operator";
+import { printable } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

@@ -1,5 +1,5 @@
 import { DOCUMENT_ACCESSES, type DocumentAccess } from "@aspenjs/api";
-import { parseDuration } from "@aspenjs/operator";
+import { parseDuration } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { argParser, prefixParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

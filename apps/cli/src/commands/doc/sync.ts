@@ -1,5 +1,5 @@
 import { AspenError, type DocumentSynchronization } from "@aspenjs/api";
-import { parseEndpoint, printable, UsageError } from "@aspenjs/operator";
+import { parseEndpoint, printable, UsageError } from "@aspenjs/operator/internal";
 import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";

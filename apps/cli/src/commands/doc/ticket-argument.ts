@@ -1,4 +1,4 @@
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import { ticketKindOf } from "@aspenjs/protocol";
 import { readTicketOf } from "../../arguments/ticket-argument.ts";
 import type { Invocation } from "../../invocation/invocation.ts";

@@ -1,5 +1,5 @@
 import { AspenError, limits as apiLimits } from "@aspenjs/api";
-import { encodeText, formatBytes, printable, UsageError } from "@aspenjs/operator";
+import { encodeText, formatBytes, printable, UsageError } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { openLocalFile } from "../../content/local-source.ts";

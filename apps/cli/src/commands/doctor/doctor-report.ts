@@ -1,4 +1,4 @@
-import { formatBytes, formatCount, printable } from "@aspenjs/operator";
+import { formatBytes, formatCount, printable } from "@aspenjs/operator/internal";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import type { JsonValue, Report, Style } from "../../output/report.ts";
 import type { ExaminedNode } from "./examine-nodes.ts";

@@ -1,6 +1,6 @@
-import type { ExaminationProgress } from "@aspenjs/cluster/default";
-import { formatBytes, printable } from "@aspenjs/operator";
-import { DATA_DIRECTORY_DEFAULT } from "@aspenjs/operator/fs";
+import type { ExaminationProgress } from "@aspenjs/data-directory/fs";
+import { formatBytes, printable } from "@aspenjs/operator/internal";
+import { DATA_DIRECTORY_DEFAULT } from "@aspenjs/operator/internal/fs";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";

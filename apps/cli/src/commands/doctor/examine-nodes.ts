@@ -1,10 +1,11 @@
 import { readdir } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
-import { AspenError, isNodeId, type NodeId } from "@aspenjs/api";
-import { isMissingFile, systemErrorCode } from "@aspenjs/api/fs";
-import { examineDataDirectory, type ExaminationProgress } from "@aspenjs/cluster/default";
-import { UsageError } from "@aspenjs/operator";
-import { parseNodeFile, readSmallFile } from "@aspenjs/operator/fs";
+import { AspenError, type NodeId } from "@aspenjs/api";
+import { isNodeId } from "@aspenjs/api/internal";
+import { isMissingFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { examineDataDirectory, type ExaminationProgress } from "@aspenjs/data-directory/fs";
+import { UsageError } from "@aspenjs/operator/internal";
+import { parseNodeFile, readSmallFile } from "@aspenjs/operator/internal/fs";
 import { ClusterDirectory, NODE_DATA_NAMES } from "../up/local-cluster/cluster-directory.ts";
 import { failedExamination, withMissingData, type NodeExamination } from "./node-examination.ts";
 

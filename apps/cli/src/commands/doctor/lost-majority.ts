@@ -1,6 +1,6 @@
 /** Whether so many voters have lost their data that the cluster cannot work again. */
 import type { Membership } from "@aspenjs/api";
-import { printable } from "@aspenjs/operator";
+import { printable } from "@aspenjs/operator/internal";
 import type { Style } from "../../output/report.ts";
 import type { ExaminedNode } from "./examine-nodes.ts";
 import type { DoctorFinding } from "./node-examination.ts";

@@ -1,6 +1,6 @@
 /** What `aspen doctor` finds: the findings about one directory, and those that need more than the directory. */
 import type { NodeId } from "@aspenjs/api";
-import type { DirectoryExamination, Finding } from "@aspenjs/cluster/default";
+import type { DirectoryExamination, Finding } from "@aspenjs/data-directory/fs";
 
 export type DoctorFinding =
   | Finding

@@ -1,5 +1,5 @@
 import type { NodeRole } from "@aspenjs/api";
-import { healthText, isHealthy, printable, type HealthFinding } from "@aspenjs/operator";
+import { healthText, isHealthy, printable, type HealthFinding } from "@aspenjs/operator/internal";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import type { JsonValue, Report, Style } from "../../output/report.ts";
 

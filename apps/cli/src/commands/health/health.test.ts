@@ -1,7 +1,7 @@
 import { AspenError, type ClusterController, type NodeMetrics, type NodeObservation } from "@aspenjs/api";
-import { createMemoryClusterController } from "@aspenjs/api/memory";
+import { createMemoryClusterController } from "@aspenjs/kv-rules/memory";
 import type { AspenClient } from "@aspenjs/client";
-import { removedNodeError } from "@aspenjs/protocol";
+import { removedNodeError } from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
 import { MemoryHost, nodeRecord, type ProgramRun } from "../../../test/memory-host.ts";
 

@@ -1,13 +1,13 @@
 import {
-  HEALTH_BOUNDS_DEFAULT,
   clusterFindings,
+  HEALTH_BOUNDS_DEFAULT,
   memberFindings,
   nodeFindings,
   unreachableCause,
   unreachableFinding,
   type HealthBounds,
   type Unreachable,
-} from "@aspenjs/operator";
+} from "@aspenjs/operator/internal";
 import { countParser } from "../../arguments/arg-parser.ts";
 import type { ExitCode } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

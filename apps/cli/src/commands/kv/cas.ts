@@ -1,5 +1,5 @@
 import type { CompareResult, Expected } from "@aspenjs/api";
-import { encodeText, printable, UsageError, type Checked } from "@aspenjs/operator";
+import { encodeText, printable, UsageError, type Checked } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { countParser } from "../../arguments/arg-parser.ts";
 import { printWithValue } from "../../content/entry-content.ts";

@@ -7,7 +7,7 @@ import {
   type ReadLabel,
   type Revision,
 } from "@aspenjs/api";
-import { printable, UsageError, type Checked, type CheckedEntry, type CheckedStore } from "@aspenjs/operator";
+import { printable, UsageError, type Checked, type CheckedEntry, type CheckedStore } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";

@@ -1,5 +1,5 @@
 import { AspenError, limits as apiLimits, type KeyRange } from "@aspenjs/api";
-import { encodeText, UsageError } from "@aspenjs/operator";
+import { encodeText, UsageError } from "@aspenjs/operator/internal";
 import { openLocalSource } from "../../content/local-source.ts";
 import { PieceReader } from "../../content/piece-reader.ts";
 import { limits } from "../../limits.ts";

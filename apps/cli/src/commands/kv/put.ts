@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { AspenError, limits as apiLimits, type LeaseBinding, type LeaseId, type SetResult } from "@aspenjs/api";
-import { encodeText, printable, UsageError, type Checked } from "@aspenjs/operator";
+import { encodeText, printable, UsageError, type Checked } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";

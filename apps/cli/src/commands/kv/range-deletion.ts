@@ -6,7 +6,7 @@
  * IX3  Each part is atomic; the deletion as a whole is not.
  */
 import type { KeyRange, Revision } from "@aspenjs/api";
-import type { CheckedStore } from "@aspenjs/operator";
+import type { CheckedStore } from "@aspenjs/operator/internal";
 import { limits } from "../../limits.ts";
 
 export interface RangeDeletionProgress {

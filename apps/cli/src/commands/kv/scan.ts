@@ -1,13 +1,5 @@
-import {
-  assert,
-  unreachable,
-  type KeyRange,
-  type ReadConsistency,
-  type ReadFallback,
-  type ReadLabel,
-  type ReadOptions,
-  type ScanResult,
-} from "@aspenjs/api";
+import type { KeyRange, ReadConsistency, ReadFallback, ReadLabel, ReadOptions, ScanResult } from "@aspenjs/api";
+import { assert, unreachable } from "@aspenjs/runtime/internal";
 import {
   formatCount,
   safeJson,
@@ -15,7 +7,7 @@ import {
   type Checked,
   type CheckedEntry,
   type CheckedStore,
-} from "@aspenjs/operator";
+} from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

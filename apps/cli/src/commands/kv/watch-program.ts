@@ -1,5 +1,5 @@
 import { AspenError, type ErrorCode, type KeyChange, type Revision, type WatchBatch } from "@aspenjs/api";
-import { printable, UsageError, type Checked } from "@aspenjs/operator";
+import { printable, UsageError, type Checked } from "@aspenjs/operator/internal";
 import { contentOf } from "../../content/entry-content.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { ClusterClient } from "../../terminal/host.ts";

@@ -1,11 +1,5 @@
-import {
-  unreachable,
-  type KeyChange,
-  type Revision,
-  type WatchBatch,
-  type WatchFilter,
-  type WatchRequest,
-} from "@aspenjs/api";
+import type { KeyChange, Revision, WatchBatch, WatchFilter, WatchRequest } from "@aspenjs/api";
+import { unreachable } from "@aspenjs/runtime/internal";
 import {
   parseDuration,
   printable,
@@ -13,7 +7,7 @@ import {
   UsageError,
   type Checked,
   type CheckedStore,
-} from "@aspenjs/operator";
+} from "@aspenjs/operator/internal";
 import { Option, type Command } from "commander";
 import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand, programOf, type Program } from "../../invocation/aspen-command.ts";

@@ -1,5 +1,5 @@
 import type { LeaseGrantResult, LeaseId } from "@aspenjs/api";
-import { formatDuration } from "@aspenjs/operator";
+import { formatDuration } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

@@ -1,5 +1,5 @@
 import { AspenError, type LeaseId, type LeaseStatus } from "@aspenjs/api";
-import { formatDuration, printable, type CheckedStore } from "@aspenjs/operator";
+import { formatDuration, printable, type CheckedStore } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId } from "../../arguments/lease-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

@@ -1,5 +1,5 @@
 import type { LeaseStatus, ListLeasesResult, ReadConsistency } from "@aspenjs/api";
-import { formatCount, formatDuration, type CheckedStore } from "@aspenjs/operator";
+import { formatCount, formatDuration, type CheckedStore } from "@aspenjs/operator/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { consistencyOption } from "../../invocation/read-options.ts";
 import { limits } from "../../limits.ts";

@@ -1,5 +1,5 @@
 import { AspenError, type GetLeaseResult, type LeaseId, type LeaseStatus, type ReadConsistency } from "@aspenjs/api";
-import { formatCount, formatDuration, printable } from "@aspenjs/operator";
+import { formatCount, formatDuration, printable } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseLeaseId } from "../../arguments/lease-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

@@ -1,5 +1,6 @@
-import { unreachable, type KeyRange, type LogRecord, type Membership } from "@aspenjs/api";
-import { valueFields } from "@aspenjs/operator";
+import type { KeyRange, LogRecord, Membership } from "@aspenjs/api";
+import { unreachable } from "@aspenjs/runtime/internal";
+import { valueFields } from "@aspenjs/operator/internal";
 import type { JsonValue } from "../../output/report.ts";
 
 type JsonObject = { readonly [name: string]: JsonValue | undefined };

@@ -1,5 +1,5 @@
 import type { LogBatch, LogIndex, LogSubscriptionRequest, ReplicatedLog } from "@aspenjs/api";
-import { logEntryText, parseDuration } from "@aspenjs/operator";
+import { logEntryText, parseDuration } from "@aspenjs/operator/internal";
 import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";

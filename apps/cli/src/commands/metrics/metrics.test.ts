@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { createMemoryClusterController } from "@aspenjs/api/memory";
+import { createMemoryClusterController } from "@aspenjs/kv-rules/memory";
 import { expect, test } from "vitest";
 import { MemoryHost, nodeRecord } from "../../../test/memory-host.ts";
 import type { OutputStream } from "../../terminal/host.ts";

@@ -1,6 +1,7 @@
-import { AspenError, documentNameProblem, type DocumentStatus } from "@aspenjs/api";
+import { AspenError, type DocumentStatus } from "@aspenjs/api";
+import { documentNameProblem } from "@aspenjs/api/internal";
 import type { DocumentClient } from "@aspenjs/client";
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 
 export const NAME_ARGUMENT = ["<name>", "the name of the peer cluster here", argParser(parseName)] as const;

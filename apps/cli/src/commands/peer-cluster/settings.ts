@@ -1,5 +1,5 @@
 import type { DocumentSettingsChange } from "@aspenjs/api";
-import { printable } from "@aspenjs/operator";
+import { printable } from "@aspenjs/operator/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import type { Command } from "commander";
 import { countParser, prefixParser } from "../../arguments/arg-parser.ts";

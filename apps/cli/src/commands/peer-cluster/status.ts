@@ -1,5 +1,5 @@
 import { AspenError, type DocumentStatus, type KeyTransfer } from "@aspenjs/api";
-import { formatCount, formatDuration, printable } from "@aspenjs/operator";
+import { formatCount, formatDuration, printable } from "@aspenjs/operator/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Report } from "../../output/report.ts";
 import { formatFields, itemTable, right } from "../../output/table.ts";

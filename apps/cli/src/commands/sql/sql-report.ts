@@ -1,5 +1,5 @@
 import type { SqlCell, SqlParameter, SqlQueryResult } from "@aspenjs/api";
-import { printable } from "@aspenjs/operator";
+import { printable } from "@aspenjs/operator/internal";
 import { labelJson } from "../../output/entry-output.ts";
 import { limits } from "../../limits.ts";
 import type { JsonValue, Report } from "../../output/report.ts";

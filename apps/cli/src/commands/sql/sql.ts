@@ -1,5 +1,12 @@
 import { limits as apiLimits, type SqlStore } from "@aspenjs/api";
-import { decodeText, formatBytes, formatCount, formatDuration, parseDuration, UsageError } from "@aspenjs/operator";
+import {
+  decodeText,
+  formatBytes,
+  formatCount,
+  formatDuration,
+  parseDuration,
+  UsageError,
+} from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";

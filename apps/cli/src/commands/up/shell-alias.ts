@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { delimiter, isAbsolute, join, sep } from "node:path";
-import { systemErrorCode } from "@aspenjs/api/fs";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { commandWord } from "../../terminal/command-word.ts";
 
 /** The line that defines `aspen` in a new terminal. `undefined` if the command is there without it. */

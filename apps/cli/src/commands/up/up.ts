@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { DATA_DIRECTORY_DEFAULT } from "@aspenjs/operator/fs";
+import { DATA_DIRECTORY_DEFAULT } from "@aspenjs/operator/internal/fs";
 import { Option } from "commander";
 import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";

@@ -1,7 +1,7 @@
 /** What the screen of keys knows, and how it changes when the user moves, searches or follows. */
 import { AspenError, type KeyChange, type LeaseStatus, type ReadLabel, type Revision } from "@aspenjs/api";
-import type { Checked, CheckedEntry } from "@aspenjs/operator";
-import { sleep } from "@aspenjs/runtime";
+import type { Checked, CheckedEntry } from "@aspenjs/operator/internal";
+import { sleep } from "@aspenjs/runtime/internal";
 import { parentOf, readLevel, startBefore, type KeyRow, type LevelPage } from "../../cluster/key-level.ts";
 import { searchAnywhere, searchByPrefix } from "../../cluster/key-search.ts";
 import { limits } from "../../limits.ts";

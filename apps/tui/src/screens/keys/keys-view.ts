@@ -1,5 +1,5 @@
 /** The lines of the screen of keys. */
-import { formatDuration, printableEntryValue } from "@aspenjs/operator";
+import { formatDuration, printableEntryValue } from "@aspenjs/operator/internal";
 import { limits } from "../../limits.ts";
 import { rowAt } from "../../state/paged-list.ts";
 import { fieldLine } from "../../state/text-field.ts";

@@ -3,6 +3,7 @@ import type { Codec } from "./codec.ts";
 import type { StandardIssue, StandardSchema, StandardSchemaOutput } from "./standard-schema.ts";
 import { decodeText, encodeText } from "./text-codec.ts";
 
+/** Any value that JSON can represent. */
 export type JsonValue =
   | null
   | boolean

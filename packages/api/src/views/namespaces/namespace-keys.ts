@@ -8,7 +8,8 @@
  * AN3  The length limit of keys includes the prefix. A range bound may have the full length of any bound; with the
  *      prefix added it is truncated, which selects the same keys because the bound is longer than any key.
  */
-import { AspenError, assert } from "@aspenjs/runtime";
+import { AspenError } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
 import { type KeyRange, assertKeyRange } from "../../entries/key-range.ts";
 import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
 import { assertUserKey, compareKeys, SYSTEM_KEY_PREFIX, utf8ByteLength } from "../../entries/key.ts";

@@ -12,6 +12,7 @@ const BEHIND_SEPARATOR = String.fromCodePoint((NAME_SEPARATOR.codePointAt(0) ?? 
 const FIRST = "\u0001";
 const BEHIND_ALL_KEYS = "\u{10FFFF}".repeat(Math.floor(limits.keyBytesMax / 4) + 1);
 
+/** Asks for the namespaces that contain keys. */
 export interface ListNamespacesRequest extends ReadOptions {
   /** Lists the namespaces directly inside this one. Default: those of the store. */
   readonly within?: string;
@@ -19,6 +20,7 @@ export interface ListNamespacesRequest extends ReadOptions {
   readonly counts?: boolean;
 }
 
+/** A namespace that `listNamespaces` has found. */
 export interface NamespaceSummary {
   /** The last part of the path, without the parent's name. */
   readonly name: string;

@@ -2,8 +2,8 @@
  * Builds the two files of a blob. Threads hash each span of the data as soon as it is written.
  */
 import { constants, copyFile, open, type FileHandle } from "node:fs/promises";
-import { assert } from "@aspenjs/api";
-import { PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/api/fs";
+import { assert } from "@aspenjs/runtime/internal";
+import { PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { type Blake3, PAIR_BYTES } from "../../blake3/blake3.ts";
 import { outboardBytesOf } from "../../tree/geometry.ts";
 import { joinSpans, SPAN_BYTES, SPAN_GROUPS, type HashedSpan } from "../../tree/span.ts";

@@ -1,6 +1,7 @@
 import { open, rm, stat } from "node:fs/promises";
-import { AspenError, assert } from "@aspenjs/api";
-import { assertUnchanged, PRIVATE_FILE_MODE } from "@aspenjs/api/fs";
+import { AspenError } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { assertUnchanged, PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
 import { PIECE_BYTES } from "../../blake3/blake3.ts";
 import { limits } from "../../limits.ts";
 import type { FinishedContent, StagedContent } from "../../ports/content-files.ts";

@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
-import { assert, AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { HashedSpan } from "../../tree/span.ts";
 import { storageError } from "../storage-error.ts";
 import type { HashTask, TaskOutcome, ThreadTask } from "./thread-task.ts";

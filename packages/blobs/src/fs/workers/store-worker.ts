@@ -1,7 +1,7 @@
 /** The script of the threads of a store. It answers each task with one outcome, in order. */
 import { parentPort } from "node:worker_threads";
-import { assert } from "@aspenjs/api";
-import { systemErrorCode } from "@aspenjs/api/fs";
+import { assert } from "@aspenjs/runtime/internal";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { Blake3 } from "../../blake3/blake3.ts";
 import { checkpointDatabase } from "../../sqlite/checkpoint.ts";
 import { hashFileSpan, type TaskOutcome, type ThreadTask } from "./thread-task.ts";

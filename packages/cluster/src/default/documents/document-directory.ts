@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { ifPresent, makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/fs";
+import { ifPresent, makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
 import { openDocument, repairDocument, type RepairDocumentOptions } from "@aspenjs/docs-crdt/sqlite";
 import type { DocumentFiles } from "../../documents/document-files.ts";

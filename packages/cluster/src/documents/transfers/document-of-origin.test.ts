@@ -1,4 +1,4 @@
-import { encodeKeyOrigin } from "@aspenjs/protocol";
+import { encodeKeyOrigin } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { documentOfOrigin } from "./document-of-origin.ts";
 

@@ -1,6 +1,6 @@
 import type { KeyValueEntry } from "@aspenjs/api";
-import { mustDecode } from "@aspenjs/codec";
-import { decodeKeyOrigin } from "@aspenjs/protocol";
+import { mustDecode } from "@aspenjs/codec/internal";
+import { decodeKeyOrigin } from "@aspenjs/protocol/internal";
 
 /**
  * The id of the document that has provided a key, from the entry that the import wrote next to it.

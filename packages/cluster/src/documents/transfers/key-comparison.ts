@@ -1,6 +1,6 @@
 import type { KeyTransfer } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
-import type { CatalogedDocument } from "@aspenjs/protocol";
+import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 
 export interface TransferredDocument {
   readonly row: CatalogedDocument;

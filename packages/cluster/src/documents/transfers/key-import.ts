@@ -8,18 +8,18 @@
  *      were disabled, removed or limited to other keys stay, until another document provides them.
  */
 import {
-  assert,
   AspenError,
   decodeValueBlob,
-  encodeValueBlob,
   type Compare,
   type KeyValueEntry,
   type KeyValueStateMachine,
   type TransactionOperation,
   type ValueBlob,
 } from "@aspenjs/api";
-import { coveringPrefixes } from "@aspenjs/docs-crdt";
-import { encodeKeyOrigin, keyOriginKey } from "@aspenjs/protocol";
+import { encodeValueBlob } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import { coveringPrefixes } from "@aspenjs/docs-crdt/internal";
+import { encodeKeyOrigin, keyOriginKey } from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../../replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../../space/space-guard.ts";
 import { isLackOfSpace } from "../../space/space-refusal.ts";

@@ -16,7 +16,7 @@ import {
   type Revision,
 } from "@aspenjs/api";
 import type { DocumentSync } from "@aspenjs/docs-crdt";
-import type { CatalogedDocument } from "@aspenjs/protocol";
+import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import { asAspenError } from "../../background-faults.ts";
 import { limits } from "../../limits.ts";
 import type { LeaderTerm } from "../../replication/leader-terms.ts";

@@ -8,18 +8,10 @@
  *      not say which keys were bound to a lease, so the end of a lease cannot be shown either.
  * KF3  No subscriber sees system keys.
  */
-import {
-  filterCommand,
-  isWrite,
-  namesKeys,
-  SYSTEM_KEY_PREFIX,
-  unreachable,
-  type KeyRange,
-  type LogAction,
-  type LogEntry,
-  type LogRecord,
-} from "@aspenjs/api";
-import { decodeLogCommand } from "@aspenjs/protocol";
+import { SYSTEM_KEY_PREFIX, type KeyRange, type LogAction, type LogEntry, type LogRecord } from "@aspenjs/api";
+import { filterCommand, isWrite, namesKeys } from "@aspenjs/api/internal";
+import { unreachable } from "@aspenjs/runtime/internal";
+import { decodeLogCommand } from "@aspenjs/protocol/internal";
 import { VisibleKeys } from "../../tickets/visible-keys.ts";
 
 /** The entry as it was committed. An entry that was applied here can always be decoded. */

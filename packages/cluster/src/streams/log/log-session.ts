@@ -10,8 +10,8 @@
  * KG3  The client's ticket is checked again before each page.
  */
 import { AspenError, type Clock, type Logger, type LogIndex, type LogRecord, type TransportStream } from "@aspenjs/api";
-import { mustDecode } from "@aspenjs/codec";
-import { decodeLogAsk, encodeLogTell, type LogAsk, type LogTell } from "@aspenjs/protocol";
+import { mustDecode } from "@aspenjs/codec/internal";
+import { decodeLogAsk, encodeLogTell, type LogAsk, type LogTell } from "@aspenjs/protocol/internal";
 import { largeValueError, writesBlob } from "../../blobs/old-clients.ts";
 import { limits } from "../../limits.ts";
 import { isForeignPosition } from "../foreign-position.ts";

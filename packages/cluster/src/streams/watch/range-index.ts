@@ -1,4 +1,5 @@
-import { assert, compareKeys } from "@aspenjs/api";
+import { compareKeys } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /** The keys from `start` to the next segment. */
 interface Segment<Watcher> {

@@ -11,8 +11,6 @@
  */
 import {
   AspenError,
-  assert,
-  isWatched,
   SYSTEM_KEY_PREFIX,
   type ChangePage,
   type KeyChange,
@@ -20,6 +18,8 @@ import {
   type RevisionChanges,
   type WatchFilter,
 } from "@aspenjs/api";
+import { isWatched } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
 import { WatchIndex } from "./watch-index.ts";
 

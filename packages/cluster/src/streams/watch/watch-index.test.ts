@@ -1,4 +1,5 @@
-import { isWatched, type WatchFilter } from "@aspenjs/api";
+import type { WatchFilter } from "@aspenjs/api";
+import { isWatched } from "@aspenjs/api/internal";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { WatchIndex } from "./watch-index.ts";

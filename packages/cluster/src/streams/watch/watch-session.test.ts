@@ -5,8 +5,9 @@ import {
   type RevisionChanges,
   type TransportStream,
 } from "@aspenjs/api";
-import { decodeWatchTell, encodeWatchAsk, FrameAssembly, joinFrames, protocolLimits } from "@aspenjs/protocol";
-import { createSystemClock } from "@aspenjs/transport/libp2p";
+import { protocolLimits } from "@aspenjs/protocol";
+import { decodeWatchTell, encodeWatchAsk, FrameAssembly, joinFrames } from "@aspenjs/protocol/internal";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import { describe, expect, test } from "vitest";
 import { WatchHub, type ChangeSource } from "./watch-hub.ts";
 import { WatchSession } from "./watch-session.ts";

@@ -4,7 +4,6 @@
  */
 import {
   AspenError,
-  assertWatchFilter,
   type CancelTimer,
   type Clock,
   type KeyChange,
@@ -14,17 +13,18 @@ import {
   type TransportStream,
   type WatchFilter,
 } from "@aspenjs/api";
+import { assertWatchFilter } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
+import { protocolLimits } from "@aspenjs/protocol";
 import {
   decodeWatchAsk,
   encodeWatchTell,
   FrameAssembly,
   keyChangeBytes,
-  protocolLimits,
   type OpenWatch,
   type WatchAsk,
   type WatchTell,
-} from "@aspenjs/protocol";
+} from "@aspenjs/protocol/internal";
 import { hasBlob, largeValueError } from "../../blobs/old-clients.ts";
 import { limits } from "../../limits.ts";
 import { isForeignPosition } from "../foreign-position.ts";

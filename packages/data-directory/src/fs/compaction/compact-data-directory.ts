@@ -4,8 +4,9 @@
  */
 import { join } from "node:path";
 import { SILENT_LOGGER, STORAGE_DONE, type LogId, type Logger, type LogStore } from "@aspenjs/api";
-import { readAtMost } from "@aspenjs/runtime/fs";
-import { compactSqliteState, stateFileNames } from "@aspenjs/state-machine/sqlite";
+import { readAtMost } from "@aspenjs/runtime/internal/fs";
+import { stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
+import { compactSqliteState } from "@aspenjs/state-machine/sqlite";
 import { LOG_RETENTION_DEFAULTS, type LogRetention } from "../../limits.ts";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
@@ -16,6 +17,7 @@ import { compactNodeLog, logCopyBytes } from "../directory/node-log.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { faultError } from "../../fault-error.ts";
 
+/** Which stopped node to compact, and whether to upgrade its format too. */
 export interface CompactDataDirectoryOptions {
   readonly directory: string;
   /** Decides which entries stay in the log, as on a running node. */
@@ -30,15 +32,18 @@ export interface CompactDataDirectoryOptions {
   readonly onProgress?: (progress: CompactionProgress) => void;
 }
 
+/** Which part of a data directory is being compacted. */
 export type CompactionProgress =
   | { readonly step: "state" }
   | { readonly step: "log"; readonly entriesDone: number; readonly entriesTotal: number };
 
+/** The size of the log or the state before and after a compaction. */
 export interface CompactedPart {
   readonly bytesBefore: number;
   readonly bytesAfter: number;
 }
 
+/** How much space a compaction has freed in the state and in the log. */
 export interface DirectoryCompaction {
   readonly state: CompactedPart;
   readonly log: CompactedPart;

@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/api";
-import { availableBytes as freeBytes, ifPresent, makeDirectory } from "@aspenjs/runtime/fs";
-import { FileLock } from "@aspenjs/state-machine/sqlite";
+import { availableBytes as freeBytes, ifPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
+import { FileLock } from "@aspenjs/state-machine/internal/sqlite";
 import { dataPaths } from "../../data-paths.ts";
 import { limits } from "../../limits.ts";
 

@@ -4,7 +4,7 @@
  * start without it. So no directory has an identity but no version.
  */
 import { AspenError } from "@aspenjs/api";
-import { assertChecksum, withChecksum } from "@aspenjs/runtime/fs";
+import { assertChecksum, withChecksum } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "../../data-paths.ts";
 import { readPrivateFile } from "./private-file.ts";
 

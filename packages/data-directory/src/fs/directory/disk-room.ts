@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { fileLength } from "@aspenjs/runtime/fs";
+import { fileLength } from "@aspenjs/runtime/internal/fs";
 import { availableBytes } from "./data-directory.ts";
 
 const MEGABYTE = 1_000_000;

@@ -5,7 +5,7 @@
 import type { Stats } from "node:fs";
 import { chmod, lchown, lstat, open, readdir, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { ifPresent, systemErrorCode } from "@aspenjs/runtime/fs";
+import { ifPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "../../data-paths.ts";
 
 const ROOT_ID = 0;

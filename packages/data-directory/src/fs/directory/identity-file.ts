@@ -1,5 +1,7 @@
-import { assert, AspenError, utf8ByteLength, type NodeId, type Random } from "@aspenjs/api";
-import { isPresent, replaceFile, systemErrorCode } from "@aspenjs/runtime/fs";
+import { AspenError, type NodeId, type Random } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import { isPresent, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { protocolLimits } from "@aspenjs/protocol";
 import { generateIdentity, readIdentity } from "@aspenjs/transport/libp2p";
 import type { LogStoreKind } from "../../log-store-kind.ts";

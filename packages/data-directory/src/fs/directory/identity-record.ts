@@ -1,6 +1,7 @@
 /** The content of `identity.json`. */
-import { AspenError, isNodeId } from "@aspenjs/api";
-import { assertChecksum, withChecksum } from "@aspenjs/runtime/fs";
+import { AspenError } from "@aspenjs/api";
+import { isNodeId } from "@aspenjs/api/internal";
+import { assertChecksum, withChecksum } from "@aspenjs/runtime/internal/fs";
 import { LOG_STORE_KINDS, type LogStoreKind } from "../../log-store-kind.ts";
 import { parseJsonRecord } from "./directory-record.ts";
 

@@ -1,7 +1,7 @@
 /** The log of a data directory, in segment files or in LMDB. The native code of LMDB is loaded only for a log in it. */
 import { readdir } from "node:fs/promises";
 import { AspenError, type Logger, type LogStore, type StorageOutcome } from "@aspenjs/api";
-import { ifPresent } from "@aspenjs/runtime/fs";
+import { ifPresent } from "@aspenjs/runtime/internal/fs";
 import { limits } from "@aspenjs/log-store";
 import {
   compactSegmentLog,

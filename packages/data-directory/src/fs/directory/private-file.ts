@@ -1,7 +1,7 @@
 /** Files that only their owner may read. `replaceFile` and `createFile` of `@aspenjs/runtime/fs` write them. */
 import { readFile, stat } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
-import { decodeTextFile, ifPresent } from "@aspenjs/runtime/fs";
+import { decodeTextFile, ifPresent } from "@aspenjs/runtime/internal/fs";
 
 /** The permission bits of everyone but the owner. */
 const OTHERS_MASK = 0o077;

@@ -1,6 +1,6 @@
 import { AspenError, type Logger } from "@aspenjs/api";
-import { isPresent } from "@aspenjs/runtime/fs";
-import type { FileLock } from "@aspenjs/state-machine/sqlite";
+import { isPresent } from "@aspenjs/runtime/internal/fs";
+import type { FileLock } from "@aspenjs/state-machine/internal/sqlite";
 import { dataPaths } from "../../data-paths.ts";
 import { lockDataDirectory } from "./data-directory.ts";
 import { discardStaged, upgradeDirectory } from "../upgrade/directory-upgrade.ts";

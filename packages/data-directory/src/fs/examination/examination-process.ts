@@ -3,7 +3,8 @@
  * The examination has its own process because long SQLite statements can only be interrupted by ending the process. It
  * only reads, so it can be killed at any time.
  */
-import { assert, AspenError } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { examine, type DirectoryExamination, type ExaminationProgress, type ExaminationTask } from "./examination.ts";
 
 export type ExaminationMessage =

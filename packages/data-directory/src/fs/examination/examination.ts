@@ -9,13 +9,13 @@
  */
 import { access, constants } from "node:fs/promises";
 import type { LogId, LogIndex, Membership, NodeId, Revision, Term } from "@aspenjs/api";
-import { isPresent, systemErrorCode } from "@aspenjs/runtime/fs";
+import { isPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { examineBlobStore, type BlobStoreExamination } from "@aspenjs/blobs/fs";
 import type { LogExamination } from "@aspenjs/log-store/segments";
+import { FileLock } from "@aspenjs/state-machine/internal/sqlite";
 import {
   examineSnapshots,
   examineSqliteState,
-  FileLock,
   type StateExamination,
   type StateExaminationStep,
 } from "@aspenjs/state-machine/sqlite";
@@ -37,12 +37,14 @@ export interface ExaminationTask {
   readonly scratchDirectory: string;
 }
 
+/** Which part of a data directory is being examined, and how much of it is done. */
 export type ExaminationProgress =
   | { readonly step: "log"; readonly entriesDone: number; readonly entriesTotal: number }
   | { readonly step: "blobs"; readonly bytesDone: number; readonly bytesTotal: number }
   | { readonly step: "documents"; readonly documentsDone: number; readonly documentsTotal: number }
   | { readonly step: StateExaminationStep | "snapshots" };
 
+/** The range of entries and the term that an examination found in the log. */
 export interface ExaminedLog {
   readonly purged: LogId;
   readonly last: LogId;
@@ -52,6 +54,7 @@ export interface ExaminedLog {
   readonly membership?: Membership | undefined;
 }
 
+/** What an examination found in the state: its log position, size and checksum. */
 export interface ExaminedState {
   readonly lastApplied: LogId;
   readonly membership: Membership;

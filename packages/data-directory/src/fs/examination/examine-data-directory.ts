@@ -15,6 +15,7 @@ const SCRATCH_PREFIX = "aspen-doctor-";
 /** No examination takes this long. */
 const SCRATCH_MS_MAX = 24 * 3_600_000;
 
+/** Which stopped node to examine, and how to follow or cancel the examination. */
 export interface ExamineDataDirectoryOptions {
   readonly directory: string;
   readonly onProgress?: (progress: ExaminationProgress) => void;

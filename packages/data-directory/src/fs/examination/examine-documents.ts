@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { isMissingFile } from "@aspenjs/runtime/fs";
+import { isMissingFile } from "@aspenjs/runtime/internal/fs";
 import { examineDocument } from "@aspenjs/docs-crdt/sqlite";
 import { unreadableFinding, type Finding } from "./finding.ts";
 

@@ -70,6 +70,7 @@ export type Omission =
       readonly neededBytes: number;
     };
 
+/** What an examination reports: damage, something worth knowing, or a check that it could not make. */
 export type Finding =
   | ({ readonly severity: "damage" } & Damage)
   | ({ readonly severity: "notice" } & Notice)

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile, isPresent } from "@aspenjs/runtime/fs";
+import { isMissingFile, isPresent } from "@aspenjs/runtime/internal/fs";
 import { readIdentity } from "@aspenjs/transport/libp2p";
 import type { DataPaths } from "../../data-paths.ts";
 import { parseDirectoryRecord } from "../directory/directory-record.ts";

@@ -9,7 +9,7 @@
  */
 import { readFile } from "node:fs/promises";
 import type { Logger, LogId, NodeId, Random, Revision } from "@aspenjs/api";
-import { SqliteStateBuilder, type FoundingState } from "@aspenjs/state-machine/sqlite";
+import { SqliteStateBuilder, type FoundingState } from "@aspenjs/state-machine/internal/sqlite";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";

@@ -1,8 +1,14 @@
 /** The identity, log and state that a recovery or its undoing replaces. They stay in a folder of the data directory. */
 import { constants, copyFile, link, mkdir, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { isMissingFile, isPresent, PRIVATE_DIRECTORY_MODE, syncDirectory, syncFile } from "@aspenjs/runtime/fs";
-import { stateFileNames } from "@aspenjs/state-machine/sqlite";
+import {
+  isMissingFile,
+  isPresent,
+  PRIVATE_DIRECTORY_MODE,
+  syncDirectory,
+  syncFile,
+} from "@aspenjs/runtime/internal/fs";
+import { stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
 import { dataPaths } from "../../data-paths.ts";
 import type { PendingChanges } from "../directory/directory-record.ts";
 import { logFileNames } from "../directory/node-log.ts";

@@ -1,6 +1,6 @@
 import { decodeValueBlob, type KeyValueEntry, type ValueBlob } from "@aspenjs/api";
 import { openBlobStore } from "@aspenjs/blobs/fs";
-import { isPresent } from "@aspenjs/runtime/fs";
+import { isPresent } from "@aspenjs/runtime/internal/fs";
 
 /** Large values whose content is on other nodes only. */
 export interface MissingValues {

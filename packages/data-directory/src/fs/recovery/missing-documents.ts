@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { KeyValueStateMachine } from "@aspenjs/api";
-import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol";
-import { isPresent } from "@aspenjs/runtime/fs";
+import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/internal";
+import { isPresent } from "@aspenjs/runtime/internal/fs";
 
 export interface RecoveredDocuments {
   readonly documentCount: number;

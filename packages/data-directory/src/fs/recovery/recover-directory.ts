@@ -18,9 +18,10 @@ import {
   type SnapshotReader,
   type ValueBlob,
 } from "@aspenjs/api";
-import { replaceFile } from "@aspenjs/runtime/fs";
-import { decodeBackupEntries, decodeNodeRegistry, NODE_REGISTRY_KEY } from "@aspenjs/protocol";
-import { openSqliteStateMachine, stateFileNames } from "@aspenjs/state-machine/sqlite";
+import { replaceFile } from "@aspenjs/runtime/internal/fs";
+import { decodeBackupEntries, decodeNodeRegistry, NODE_REGISTRY_KEY } from "@aspenjs/protocol/internal";
+import { stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
+import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
@@ -35,6 +36,7 @@ import { copyFiles, keepCurrentFiles, storeFiles } from "./kept-files.ts";
 import { MissingBlobs, type MissingValues } from "./missing-blobs.ts";
 import { findDocuments, type RecoveredDocuments } from "./missing-documents.ts";
 
+/** Which surviving node is to become the first node of a new cluster. */
 export interface PrepareRecoveryOptions {
   /** The data directory of a stopped node. */
   readonly directory: string;
@@ -66,6 +68,7 @@ export interface RecoveryPreview extends RecoveredDocuments {
   readonly isStateDamaged?: boolean;
 }
 
+/** The first node of a cluster that was recovered from a data directory. */
 export interface RecoveredNode extends Founded {
   /** What the data directory had before. */
   readonly oldFiles: string;

@@ -1,7 +1,14 @@
 import { rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, SILENT_LOGGER, type Logger, type NodeId, type ValueBlob } from "@aspenjs/api";
-import { createFile, isPresent, makeDirectory, PRIVATE_FILE_MODE, syncDirectory, syncFile } from "@aspenjs/runtime/fs";
+import {
+  createFile,
+  isPresent,
+  makeDirectory,
+  PRIVATE_FILE_MODE,
+  syncDirectory,
+  syncFile,
+} from "@aspenjs/runtime/internal/fs";
 import type { BlobStore } from "@aspenjs/blobs";
 import { openBlobStore } from "@aspenjs/blobs/fs";
 import {
@@ -22,6 +29,7 @@ import { FileOwners } from "../directory/file-owners.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { FoundedNode, randomId, type Founded } from "./founded-node.ts";
 
+/** Which backup to restore, and into which directory. */
 export interface RestoreBackupOptions {
   /** Becomes the data directory of the first node of a new cluster. It must not hold a node. */
   readonly directory: string;
@@ -40,6 +48,7 @@ export interface RestoreBackupOptions {
   readonly onBegun?: (head: BackupHead) => void;
 }
 
+/** The first node of a cluster that was restored from a backup. */
 export interface RestoredNode extends Founded {
   readonly head: BackupHead;
   /** SHA-256 of the backup. */

@@ -9,12 +9,14 @@ import { readPrivateFile } from "../directory/private-file.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { folderName, keepCurrentFiles, lastFolderNumber, linkFiles, storeFiles } from "./kept-files.ts";
 
+/** Which recovered node is to return to its old cluster. */
 export interface UndoRecoveryOptions {
   /** The data directory of a stopped node. */
   readonly directory: string;
   readonly logger?: Logger;
 }
 
+/** A node that belongs to its old cluster again. */
 export interface UndoneRecovery {
   readonly nodeId: NodeId;
   /** The cluster that the node belongs to again. */

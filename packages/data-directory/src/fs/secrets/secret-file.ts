@@ -1,9 +1,12 @@
 import { AspenError, type Random } from "@aspenjs/api";
-import { createFile } from "@aspenjs/runtime/fs";
+import { createFile } from "@aspenjs/runtime/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { readPrivateFile } from "../directory/private-file.ts";
 
-/** @throws AspenError `not_found`, `forbidden`, `invalid_request` */
+/**
+ * Reads the cluster secret from a file that must exist, and that only its owner may read.
+ * @throws AspenError `not_found`, `forbidden`, `invalid_request`
+ */
 export async function readSecretFile(path: string): Promise<ClusterSecret> {
   const text = await readPrivateFile(path);
   if (text === undefined) {

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { expect, test } from "vitest";
 import { formatSecretRecord, parseSecretRecord } from "./secret-record.ts";

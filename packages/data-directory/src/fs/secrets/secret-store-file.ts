@@ -1,5 +1,5 @@
 import { AspenError, type Logger, type Random } from "@aspenjs/api";
-import { isPresent, replaceFile } from "@aspenjs/runtime/fs";
+import { isPresent, replaceFile } from "@aspenjs/runtime/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import type { HeldSecrets, SecretStore } from "../../secret-store.ts";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";

@@ -13,7 +13,8 @@
  */
 import { copyFile, mkdir, rename, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { assert, AspenError, type Logger } from "@aspenjs/api";
+import { AspenError, type Logger } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import {
   ifPresent,
   PRIVATE_DIRECTORY_MODE,
@@ -21,7 +22,7 @@ import {
   syncDirectory,
   syncFile,
   systemErrorCode,
-} from "@aspenjs/runtime/fs";
+} from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
 import {

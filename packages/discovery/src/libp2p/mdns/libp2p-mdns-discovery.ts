@@ -4,11 +4,13 @@
 import { start, stop, type Logger as Libp2pLogger, type PeerDiscovery as Libp2pSource } from "@libp2p/interface";
 import { mdns, type MulticastDNSComponents } from "@libp2p/mdns";
 import { multiaddr, type Multiaddr } from "@multiformats/multiaddr";
-import { limitedLogger, type Clock, type FoundPeer, type Logger, type PeerDiscovery, type PeerId } from "@aspenjs/api";
+import type { Clock, FoundPeer, Logger, PeerDiscovery, PeerId } from "@aspenjs/api";
+import { limitedLogger } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
 import { formatPeerAddress, isAddress, ownAddresses } from "../../peer-address.ts";
 import { RateLimit } from "../../rate-limit.ts";
 
+/** The service name and port that must match those of the other libp2p programs. */
 export interface Libp2pMdnsOptions {
   readonly peerId: PeerId;
   readonly clock: Clock;
@@ -21,6 +23,7 @@ export interface Libp2pMdnsOptions {
   readonly periodMs?: number;
 }
 
+/** Finds programs on the local network that use `@libp2p/mdns`, and lets them find this one. */
 export class Libp2pMdnsDiscovery implements PeerDiscovery {
   readonly #options: Libp2pMdnsOptions;
   readonly #received: RateLimit;

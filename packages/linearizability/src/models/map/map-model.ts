@@ -15,6 +15,7 @@ import { MapState } from "./map-state.ts";
 import { stateAfterTransaction } from "./transaction.ts";
 import { mapViewsOf } from "./single-key-views.ts";
 
+/** The entries that a map starts with, and how its history is divided for checking. */
 export interface MapModelOptions {
   readonly initialEntries?: Iterable<MapEntry>;
   /**

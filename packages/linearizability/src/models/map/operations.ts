@@ -1,14 +1,17 @@
 import { HistoryError, unknownOutput, type UnknownOutput } from "../../model.ts";
 import { scalarText, type Scalar } from "../scalar.ts";
 
+/** A key of a map with its value. */
 export type MapEntry = readonly [key: string, value: Scalar];
 
+/** The value that a key must have for a conditional operation to succeed. */
 export interface MapCondition {
   readonly key: string;
   /** `undefined`: the key must be absent. */
   readonly expected: Scalar | undefined;
 }
 
+/** One step of a transaction on a map. */
 export type MapStep =
   | { readonly kind: "get"; readonly key: string }
   | { readonly kind: "set"; readonly key: string; readonly value: Scalar }

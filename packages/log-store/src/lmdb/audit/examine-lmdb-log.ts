@@ -4,7 +4,8 @@
  */
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { TermRuns, type LogIndex, type Membership, type Term } from "@aspenjs/api";
+import type { LogIndex, Membership, Term } from "@aspenjs/api";
+import { TermRuns } from "@aspenjs/runtime/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { isSameHash, loadChainHasher, type ChainHasher } from "../../rows/chain-hasher.ts";
 import { ChainWalk } from "../../rows/chain-walk.ts";
@@ -17,6 +18,7 @@ import { HEADER_KEY } from "../lmdb-environment.ts";
 import { auditPages } from "./page-audit.ts";
 import { damaged, PageDamage } from "./page-file.ts";
 
+/** Which closed LMDB log to examine, and how to follow the examination. */
 export type ExamineLmdbLogOptions = ExamineLogOptions;
 
 /** Blocks the calling thread until the whole file is read. */

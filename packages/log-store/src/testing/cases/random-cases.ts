@@ -4,7 +4,7 @@ import { assertDone, assertIntact, assertSameLog } from "./log-assertions.ts";
 import type { LogStoreSubject } from "./log-store-subject.ts";
 import { nextOperation, perform } from "../log-workload.ts";
 import { ModelLog } from "../model-log.ts";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 
 const SEEDS = [1, 2, 3, 4, 5];
 const ROUNDS = 6;

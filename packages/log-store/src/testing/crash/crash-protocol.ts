@@ -1,4 +1,5 @@
-import { assert, type LogEntry, type LogState } from "@aspenjs/api";
+import type { LogEntry, LogState } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { decodeEntry, encodeEntry } from "../../rows/entry-codec.ts";
 
 /** Operations that a writer has under way at most, so the disk is at most this far ahead of what was acknowledged. */
@@ -12,6 +13,7 @@ export type WriterMessage =
   | { readonly kind: "acknowledged"; readonly count: number }
   | { readonly kind: "failed"; readonly reason: string };
 
+/** Writes a message of the crash writer as the JSON that the crash suite reads from its output. */
 export function formatMessage(message: WriterMessage): string {
   return JSON.stringify(message);
 }

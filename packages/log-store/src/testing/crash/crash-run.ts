@@ -11,8 +11,8 @@
 import type { ChildProcess } from "node:child_process";
 import { isDeepStrictEqual } from "node:util";
 import { setTimeout as pause } from "node:timers/promises";
-import { assert } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { assert } from "@aspenjs/runtime/internal";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { nextOperation } from "../log-workload.ts";
 import { ModelLog } from "../model-log.ts";
 import { OPERATIONS_IN_FLIGHT_MAX, packEntries } from "./crash-protocol.ts";
@@ -25,6 +25,7 @@ const DELAY_MS_MAX = 60;
 const EARLY_KILL_ODDS = 6;
 const EARLY_KILL_MS_MAX = 250;
 
+/** How the crash suite starts a writer, and how often it kills one. */
 export interface CrashRunOptions {
   readonly seed: number;
   readonly killCount: number;
@@ -32,6 +33,7 @@ export interface CrashRunOptions {
   startWriter(writer: { readonly seed: number; readonly mustExist: boolean }): ChildProcess;
 }
 
+/** What a run of the crash suite has covered. */
 export interface CrashReport {
   readonly killCount: number;
   /** Kills before the writer had opened its store. */
@@ -49,7 +51,10 @@ export interface CrashExpectation {
   readonly acknowledgedCount: number;
 }
 
-/** @throws AssertionFailure which names the seed and the writer */
+/**
+ * Kills a writing process again and again, and checks that the log keeps what it has acknowledged.
+ * @throws AssertionFailure which names the seed and the writer
+ */
 export async function runLogStoreCrashes(options: CrashRunOptions): Promise<CrashReport> {
   const random = new SeededRandom(options.seed);
   let expectation: CrashExpectation = { start: new ModelLog(), seed: 0, acknowledgedCount: 0 };

@@ -1,9 +1,10 @@
 import type { LogStore, StorageFault, StorageOutcome } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { nextOperation, perform, readWholeLog } from "../log-workload.ts";
 import { ModelLog } from "../model-log.ts";
 import { OPERATIONS_IN_FLIGHT_MAX, packEntries, type WriterMessage } from "./crash-protocol.ts";
 
+/** How the process that the crash suite kills opens the store and reports its progress. */
 export interface CrashWriterOptions {
   /** Decides the operations, together with what the store holds at the start. */
   readonly seed: number;

@@ -1,5 +1,5 @@
 import type { ChildProcess } from "node:child_process";
-import { unreachable } from "@aspenjs/api";
+import { unreachable } from "@aspenjs/runtime/internal";
 import { ModelLog } from "../model-log.ts";
 import { parseMessage, unpackEntries, type WriterMessage } from "./crash-protocol.ts";
 

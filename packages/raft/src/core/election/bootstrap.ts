@@ -1,4 +1,5 @@
-import { membershipProblem, type Membership } from "@aspenjs/api";
+import type { Membership } from "@aspenjs/api";
+import { membershipProblem } from "@aspenjs/api/internal";
 import type { Token } from "../event.ts";
 import type { Raft } from "../raft.ts";
 import { startPreVote } from "./campaign.ts";

@@ -1,4 +1,6 @@
-import { assert, compareNodeIds, memberIds, type NodeId } from "@aspenjs/api";
+import { memberIds, type NodeId } from "@aspenjs/api";
+import { compareNodeIds } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { awaitElectionOfAnother, leavesElectionToOthers } from "../leadership/standing-back.ts";
 import { refuseWaitingReads, becomeFollower } from "../leadership/stepping-down.ts";
 import { trackMembers } from "../membership/membership-change.ts";

@@ -1,5 +1,4 @@
 import {
-  assert,
   HARD_STATE_ZERO,
   LOG_ID_ZERO,
   type LogEntry,
@@ -7,6 +6,7 @@ import {
   type LogState,
   type TermRun,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { describe, expect, test } from "vitest";
 import { entryByteLength, RaftLog } from "./raft-log.ts";
 

@@ -1,16 +1,15 @@
-import {
-  assert,
-  TermRuns,
-  type EntryPayload,
-  type LogEntry,
-  type LogId,
-  type LogIndex,
-  type LogReadOutcome,
-  type LogState,
-  type LogStore,
-  type Term,
-  type TermRun,
+import type {
+  EntryPayload,
+  LogEntry,
+  LogId,
+  LogIndex,
+  LogReadOutcome,
+  LogState,
+  LogStore,
+  Term,
+  TermRun,
 } from "@aspenjs/api";
+import { assert, TermRuns } from "@aspenjs/runtime/internal";
 
 /** Reads entries that the log store was handed before. */
 export type LogReader = Pick<LogStore, "read">;

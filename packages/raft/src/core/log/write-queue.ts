@@ -1,4 +1,5 @@
-import { assert, type HardState, type LogId, type LogIndex, type LogWriteBatch } from "@aspenjs/api";
+import type { HardState, LogId, LogIndex, LogWriteBatch } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Effect, LogOperation } from "../effect.ts";
 import type { RaftLog } from "./raft-log.ts";
 

@@ -1,15 +1,13 @@
 import {
-  assertMembership,
-  compareNodeIds,
   findNodeRecord,
   isJoint,
   isMember,
   memberIds,
-  membershipProblem,
   type Membership,
   type NodeId,
   type NodeRecord,
 } from "@aspenjs/api";
+import { assertMembership, compareNodeIds, membershipProblem } from "@aspenjs/api/internal";
 import type { MembershipTarget, Token } from "../event.ts";
 import type { Raft } from "../raft.ts";
 import { createProgress } from "../roles/progress.ts";

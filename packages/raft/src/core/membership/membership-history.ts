@@ -1,4 +1,5 @@
-import { assert, type LogId, type LogIndex, type StoredMembership } from "@aspenjs/api";
+import type { LogId, LogIndex, StoredMembership } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 
 /**
  * The last committed membership, and those in the log after it. The latest in the log is in force as soon as it is

@@ -1,4 +1,5 @@
-import { assert, isJoint, isVoter, type LogIndex } from "@aspenjs/api";
+import { isJoint, isVoter, type LogIndex } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { handOverAndStepDown } from "../leadership/transfer.ts";
 import { forgetRemovedMembers, leaveJoint } from "../membership/membership-change.ts";
 import { quorumValue } from "../membership/quorum.ts";

@@ -1,4 +1,5 @@
-import { assert, type LogEntry, type NodeId } from "@aspenjs/api";
+import type { LogEntry, NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { continueTransfer } from "../leadership/transfer.ts";
 import { entryByteLength } from "../log/raft-log.ts";
 import { forgetRemovedMembers } from "../membership/membership-change.ts";

@@ -1,4 +1,5 @@
-import { assert, type LogIndex } from "@aspenjs/api";
+import type { LogIndex } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { RaftConfig } from "../config.ts";
 import type { SnapshotTransferId } from "../event.ts";
 

@@ -4,6 +4,7 @@ import type { Progress } from "./progress.ts";
 
 /** What a node is in its term. Each role holds the state that ends with it. */
 export type Role = Follower | PreCandidate | Candidate | Leader;
+/** What a node currently does in consensus. */
 export type RoleKind = Role["kind"];
 
 export interface Follower {

@@ -1,4 +1,5 @@
-import { assert, isSameLogId, type LogId, type NodeId, type StoredMembership, type Term } from "@aspenjs/api";
+import { isSameLogId, type LogId, type NodeId, type StoredMembership, type Term } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Token } from "../event.ts";
 import { followLeader } from "../leadership/stepping-down.ts";
 import type { Raft } from "../raft.ts";

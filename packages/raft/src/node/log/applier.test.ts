@@ -1,5 +1,4 @@
 import {
-  assert,
   LOG_ID_ZERO,
   type ApplyOutcome,
   type LogEntry,
@@ -7,7 +6,8 @@ import {
   type StateMachine,
   type StorageFault,
 } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/api/deterministic";
+import { assert } from "@aspenjs/runtime/internal";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { createMemoryLogStore } from "@aspenjs/log-store/memory";
 import { expect, test } from "vitest";
 import { LatencyRecorder } from "../metrics/latency-recorder.ts";

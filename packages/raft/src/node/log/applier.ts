@@ -1,13 +1,5 @@
-import {
-  assert,
-  type Clock,
-  type LogEntry,
-  type LogId,
-  type LogIndex,
-  type LogStore,
-  type StateMachine,
-  type StorageFault,
-} from "@aspenjs/api";
+import type { Clock, LogEntry, LogId, LogIndex, LogStore, StateMachine, StorageFault } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { LatencyRecorder } from "../metrics/latency-recorder.ts";
 import { limits } from "../limits.ts";
 

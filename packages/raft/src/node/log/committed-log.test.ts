@@ -1,4 +1,5 @@
-import { assert, type LogEntry, type LogIndex, type LogStore } from "@aspenjs/api";
+import type { LogEntry, LogIndex, LogStore } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import { expect, test } from "vitest";
 import { readCommittedEntries } from "./committed-log.ts";

@@ -1,4 +1,5 @@
-import { assert, type LogIndex, type StateMachine } from "@aspenjs/api";
+import type { LogIndex, StateMachine } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { createMemoryLogStore } from "@aspenjs/log-store/memory";
 import { expect, test } from "vitest";
 import { Compactor } from "./compactor.ts";

@@ -1,5 +1,5 @@
 import { STORAGE_DONE, type LogStore, type StorageOutcome } from "@aspenjs/api";
-import { createVirtualClock, type VirtualClock } from "@aspenjs/api/deterministic";
+import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
 import { beforeEach, expect, test } from "vitest";
 import type { Effect } from "../../core/effect.ts";
 import { LatencyRecorder } from "../metrics/latency-recorder.ts";

@@ -1,4 +1,5 @@
-import { assert, AspenError, LOG_ID_ZERO, NumberMap, type LogId, type LogIndex } from "@aspenjs/api";
+import { AspenError, LOG_ID_ZERO, type LogId, type LogIndex } from "@aspenjs/api";
+import { assert, NumberMap } from "@aspenjs/runtime/internal";
 import type { Token } from "../../core/event.ts";
 import { limits } from "../limits.ts";
 import { supersededError, unknownOutcomeError } from "./refusal-error.ts";

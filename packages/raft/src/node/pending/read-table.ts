@@ -1,7 +1,9 @@
-import { AspenError, NumberMap, type Clock, type LogIndex } from "@aspenjs/api";
+import { AspenError, type Clock, type LogIndex } from "@aspenjs/api";
+import { NumberMap } from "@aspenjs/runtime/internal";
 import type { Token } from "../../core/event.ts";
 import { limits } from "../limits.ts";
 
+/** How a leader confirms that it still leads: by asking a quorum, or by its lease, which relies on clocks. */
 export type ReadMode = "quorum" | "lease";
 
 /** Reads of one turn that share a promise. */

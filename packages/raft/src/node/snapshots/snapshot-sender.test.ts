@@ -1,6 +1,6 @@
 import { AspenError, SILENT_LOGGER, type LogEntry } from "@aspenjs/api";
-import { createVirtualClock, SeededRandom } from "@aspenjs/api/deterministic";
-import { encodeLogCommand } from "@aspenjs/protocol";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
+import { encodeLogCommand } from "@aspenjs/protocol/internal";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { expect, test } from "vitest";

@@ -1,15 +1,15 @@
-import {
-  assert,
-  type KeyValueEntry,
-  type KeyValuePair,
-  type ReadLabel,
-  type Revision,
-  type TransactionCommand,
-  type TransactionOperation,
-  type TransactionResult,
-  type WriteCommand,
-  type WriteResult,
+import type {
+  KeyValueEntry,
+  KeyValuePair,
+  ReadLabel,
+  Revision,
+  TransactionCommand,
+  TransactionOperation,
+  TransactionResult,
+  WriteCommand,
+  WriteResult,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { fellBack, type Answer, type Call, type RecordedCall } from "../../observation/client-events.ts";
 import { latin1 } from "../latin1.ts";

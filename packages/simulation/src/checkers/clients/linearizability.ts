@@ -1,12 +1,5 @@
-import {
-  assert,
-  type Compare,
-  type Expected,
-  type KeyValueEntry,
-  type TransactionOperation,
-  type WriteCommand,
-  type WriteResult,
-} from "@aspenjs/api";
+import type { Compare, Expected, KeyValueEntry, TransactionOperation, WriteCommand, WriteResult } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import {
   checkLinearizability,
   createMapModel,

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { assert, SYSTEM_KEY_PREFIX, type LogEntry, type LogIndex, type LogRecord, type NodeId } from "@aspenjs/api";
-import { decodeLogCommand } from "@aspenjs/protocol";
+import { SYSTEM_KEY_PREFIX, type LogEntry, type LogIndex, type LogRecord, type NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { decodeLogCommand } from "@aspenjs/protocol/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { LogDelivery } from "../../observation/client-events.ts";
 

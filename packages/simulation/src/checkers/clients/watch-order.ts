@@ -1,4 +1,6 @@
-import { assert, isWatched, type Revision, type WatchBatch } from "@aspenjs/api";
+import type { Revision, WatchBatch } from "@aspenjs/api";
+import { isWatched } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import type { WatchDelivery, WatchStart } from "../../observation/client-events.ts";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { AppliedHistory, KeyVersion } from "../state/applied-history.ts";

@@ -1,12 +1,5 @@
-import {
-  assert,
-  type LogEntry,
-  type LogId,
-  type LogIndex,
-  type LogWriteBatch,
-  type Membership,
-  type NodeId,
-} from "@aspenjs/api";
+import type { LogEntry, LogId, LogIndex, LogWriteBatch, Membership, NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { entryDigest, type NodeLogs } from "./node-logs.ts";
 

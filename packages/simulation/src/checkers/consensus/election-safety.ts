@@ -1,4 +1,5 @@
-import { assert, type NodeId, type NodeRole, type Term } from "@aspenjs/api";
+import type { NodeId, NodeRole, Term } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Message } from "@aspenjs/raft";
 import type { ClusterObserver, NodeStart } from "../../observation/cluster-observer.ts";
 

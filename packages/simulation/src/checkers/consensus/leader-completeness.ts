@@ -1,4 +1,5 @@
-import { assert, type LogEntry, type LogId, type LogIndex, type NodeId, type NodeRole, type Term } from "@aspenjs/api";
+import type { LogEntry, LogId, LogIndex, NodeId, NodeRole, Term } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { NodeLogs } from "./node-logs.ts";
 

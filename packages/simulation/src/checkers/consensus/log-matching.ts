@@ -1,4 +1,5 @@
-import { assert, type LogEntry, type LogId, type LogWriteBatch, type NodeId } from "@aspenjs/api";
+import type { LogEntry, LogId, LogWriteBatch, NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { entryDigest } from "./node-logs.ts";
 

@@ -1,14 +1,14 @@
-import {
-  assert,
-  type LogEntry,
-  type LogId,
-  type LogIndex,
-  type LogWriteBatch,
-  type Membership,
-  type NodeId,
-  type StoredMembership,
-  type Term,
+import type {
+  LogEntry,
+  LogId,
+  LogIndex,
+  LogWriteBatch,
+  Membership,
+  NodeId,
+  StoredMembership,
+  Term,
 } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver, NodeStart } from "../../observation/cluster-observer.ts";
 import { latin1 } from "../latin1.ts";
 

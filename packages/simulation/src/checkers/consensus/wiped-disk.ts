@@ -1,4 +1,5 @@
-import { assert, type NodeId } from "@aspenjs/api";
+import type { NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver, NodeStart } from "../../observation/cluster-observer.ts";
 
 /**

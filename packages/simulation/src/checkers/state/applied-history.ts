@@ -1,5 +1,4 @@
 import {
-  assert,
   compareKeys,
   limits,
   type CommandResult,
@@ -11,7 +10,9 @@ import {
   type Revision,
   type ScanQuery,
 } from "@aspenjs/api";
-import { decodeLogCommand, type LogCommand } from "@aspenjs/protocol";
+import { assert } from "@aspenjs/runtime/internal";
+import type { LogCommand } from "@aspenjs/protocol";
+import { decodeLogCommand } from "@aspenjs/protocol/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 
 /** A log entry with its result on the first node that applied it. */

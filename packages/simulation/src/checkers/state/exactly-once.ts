@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { assert, type CommandResult, type LogEntry, type LogIndex, type NodeId } from "@aspenjs/api";
+import type { CommandResult, LogEntry, LogIndex, NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { resultText, type AppliedHistory } from "./applied-history.ts";
 

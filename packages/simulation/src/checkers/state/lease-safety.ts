@@ -1,5 +1,6 @@
-import { assert, type CommandResult, type LogEntry, type LogIndex, type NodeId } from "@aspenjs/api";
-import { decodeLogCommand } from "@aspenjs/protocol";
+import type { CommandResult, LogEntry, LogIndex, NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { decodeLogCommand } from "@aspenjs/protocol/internal";
 import type { LeaseLoss, LockHolding } from "../../observation/client-events.ts";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 

@@ -1,12 +1,5 @@
-import {
-  assert,
-  type LogEntry,
-  type LogIndex,
-  type LogWriteBatch,
-  type NodeId,
-  type NodeRole,
-  type Term,
-} from "@aspenjs/api";
+import type { LogEntry, LogIndex, LogWriteBatch, NodeId, NodeRole, Term } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { TURN_US_MAX } from "../../machine/simulated-process.ts";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { AppliedHistory } from "./applied-history.ts";

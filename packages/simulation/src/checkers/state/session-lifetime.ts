@@ -1,4 +1,5 @@
-import { assert, type LogEntry, type LogIndex, type NodeId } from "@aspenjs/api";
+import type { LogEntry, LogIndex, NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { AppliedHistory } from "./applied-history.ts";
 

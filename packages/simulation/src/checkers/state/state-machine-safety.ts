@@ -1,13 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import {
-  assert,
-  type CommandResult,
-  type KeyValueStateMachine,
-  type LogEntry,
-  type LogIndex,
-  type NodeId,
-  type SnapshotMeta,
-} from "@aspenjs/api";
+import type { CommandResult, KeyValueStateMachine, LogEntry, LogIndex, NodeId, SnapshotMeta } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { resultText, type AppliedHistory } from "./applied-history.ts";
 

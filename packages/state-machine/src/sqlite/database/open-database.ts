@@ -1,5 +1,5 @@
 import { open } from "node:fs/promises";
-import { PRIVATE_FILE_MODE, withFullSync } from "@aspenjs/api/fs";
+import { PRIVATE_FILE_MODE, withFullSync } from "@aspenjs/runtime/internal/fs";
 import BetterSqlite3, { SqliteError, type Database } from "better-sqlite3";
 
 const NODE_MAJOR_MIN = 22;

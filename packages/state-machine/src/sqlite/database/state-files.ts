@@ -1,7 +1,7 @@
 /** Replaces and removes the files of a database that no connection has open. */
 import { rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
-import { syncDirectory } from "@aspenjs/runtime/fs";
+import { syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
 
 /**

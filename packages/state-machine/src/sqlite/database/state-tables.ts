@@ -1,7 +1,8 @@
 import type { Buffer } from "node:buffer";
 import type { LeaseId, LogId, LogIndex, StoredMembership } from "@aspenjs/api";
 import type { SavedLease } from "@aspenjs/kv-rules";
-import { decodeRow, encodeRow, storedMembershipToRow } from "@aspenjs/codec";
+import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { storedMembershipToRow } from "@aspenjs/codec/internal";
 import type { Database } from "better-sqlite3";
 import { stateMachineLimits } from "../../limits.ts";
 import { leaseBindingProblem } from "../../snapshots/lease-bindings.ts";

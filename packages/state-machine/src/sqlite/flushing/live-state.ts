@@ -1,5 +1,6 @@
 import { open, type FileHandle } from "node:fs/promises";
-import { assert, type CommandResult, type LogEntry, type LogId, type LogIndex, type LogStore } from "@aspenjs/api";
+import type { CommandResult, LogEntry, LogId, LogIndex, LogStore } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Database } from "better-sqlite3";
 import { decodeEntries, type DecodedEntry } from "../../decoded-entry.ts";
 import { stateMachineLimits } from "../../limits.ts";

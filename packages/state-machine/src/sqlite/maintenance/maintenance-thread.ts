@@ -1,5 +1,6 @@
 import { Worker } from "node:worker_threads";
-import { assert, type StorageFault } from "@aspenjs/api";
+import type { StorageFault } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { AnyMaintenanceOutcome, Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance.ts";
 import { buffersOf, type WriteTask } from "./writing-work.ts";
 

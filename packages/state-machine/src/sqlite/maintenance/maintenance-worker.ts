@@ -1,6 +1,6 @@
 /** The script of the maintenance thread. It answers each task with one outcome, in order. */
 import { parentPort } from "node:worker_threads";
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { MaintenanceWork, type MaintenanceTask } from "./maintenance.ts";
 
 assert(parentPort !== null, "the maintenance worker runs in a worker thread");

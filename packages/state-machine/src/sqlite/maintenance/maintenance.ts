@@ -4,7 +4,8 @@
  *
  * No task opens `state.sqlite` through the file system: closing such a handle would drop the locks of SQLite on it.
  */
-import { assert, unreachable, type SnapshotContents, type SnapshotMeta, type StorageFault } from "@aspenjs/api";
+import type { SnapshotContents, SnapshotMeta, StorageFault } from "@aspenjs/api";
+import { assert, unreachable } from "@aspenjs/runtime/internal";
 import type { Database } from "better-sqlite3";
 import { openBeside } from "../database/open-database.ts";
 import type { StateFormat } from "../database/state-schema.ts";

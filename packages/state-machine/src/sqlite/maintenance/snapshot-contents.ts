@@ -1,12 +1,8 @@
 /** What the file of a snapshot holds, as backups need it. Runs on a thread, which opens the file for each call. */
-import {
-  decodeValueBlob,
-  VALUE_BLOB_START,
-  type KeyValueEntry,
-  type SnapshotContents,
-  type ValueBlob,
-} from "@aspenjs/api";
-import { encodeBackupEntries, KEYS_WITHOUT_BACKUP, protocolLimits } from "@aspenjs/protocol";
+import { decodeValueBlob, type KeyValueEntry, type SnapshotContents, type ValueBlob } from "@aspenjs/api";
+import { VALUE_BLOB_START } from "@aspenjs/api/internal";
+import { protocolLimits } from "@aspenjs/protocol";
+import { encodeBackupEntries, KEYS_WITHOUT_BACKUP } from "@aspenjs/protocol/internal";
 import type { Database } from "better-sqlite3";
 import { EntryTable } from "../database/entry-table.ts";
 import { openFinished } from "../database/open-database.ts";

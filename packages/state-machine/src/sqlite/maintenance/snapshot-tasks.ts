@@ -4,7 +4,7 @@ import { createReadStream } from "node:fs";
 import { constants, copyFile, open, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { isSameLogId, type SnapshotMeta } from "@aspenjs/api";
-import { availableBytes, syncFile } from "@aspenjs/runtime/fs";
+import { availableBytes, syncFile } from "@aspenjs/runtime/internal/fs";
 import { DecodeError } from "@aspenjs/codec";
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../../history/change-row.ts";

@@ -4,7 +4,7 @@
  */
 import { dirname } from "node:path";
 import type { Logger } from "@aspenjs/api";
-import { availableBytes, fileLength, syncFile } from "@aspenjs/runtime/fs";
+import { availableBytes, fileLength, syncFile } from "@aspenjs/runtime/internal/fs";
 import { stateMachineLimits } from "../../limits.ts";
 import { createPrivateFile, emptyWal, openFinished, openWriter } from "../database/open-database.ts";
 import { removeDatabase, stagedPath, swapState, withDatabase } from "../database/state-files.ts";

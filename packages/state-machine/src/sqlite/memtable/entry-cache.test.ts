@@ -1,5 +1,5 @@
 import type { KeyValueEntry } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { EntryCache } from "./entry-cache.ts";
 

@@ -1,7 +1,7 @@
 /** The layout of an entry in the cache and in a memtable. It is never stored in a file. */
 import type { Buffer } from "node:buffer";
 import type { KeyValueEntry } from "@aspenjs/api";
-import { SlabAllocator } from "@aspenjs/codec";
+import { SlabAllocator } from "@aspenjs/codec/internal";
 import { stateMachineLimits } from "../../limits.ts";
 import { HashIndex } from "./hash-index.ts";
 import { hashOf } from "./key-hash.ts";

@@ -1,5 +1,5 @@
 import { compareKeys, type KeyValueEntry } from "@aspenjs/api";
-import { SeededRandom } from "@aspenjs/api/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { MemoryTable, type KeyBounds, type KeyValueTable } from "@aspenjs/kv-rules";
 import { expect, test } from "vitest";
 import { Memtable, type TableBelow } from "./memtable.ts";

@@ -7,8 +7,10 @@
  *      and scans rely on it, so no key may be added or deleted below while this table is in front of it.
  * MM3  The entry below a row is never read: it may be damaged, and is about to be replaced.
  */
-import { assert, compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/api";
-import { SortedKeys, type EntryOrder, type KeyBounds, type KeyValueTable } from "@aspenjs/kv-rules";
+import { compareKeys, type KeyValueEntry, type LeaseId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import type { EntryOrder, KeyBounds, KeyValueTable } from "@aspenjs/kv-rules";
+import { SortedKeys } from "@aspenjs/kv-rules/internal";
 import type { EntryCache } from "./entry-cache.ts";
 import { EntryRecords, HAS_LEASE, IS_BELOW, IS_DELETED, LEASE_ID, recordBytes } from "./entry-records.ts";
 import { hashOf } from "./key-hash.ts";

@@ -7,7 +7,8 @@
  * MP1  A query ends at its deadline or signal, even in the middle of a statement.
  * MP2  From when `suspend` or `hold` resolves until `resume`, no process has the state open.
  */
-import { assert, AspenError, unreachable, type SqlReadResult } from "@aspenjs/api";
+import { AspenError, type SqlReadResult } from "@aspenjs/api";
+import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { stateMachineLimits as limits } from "../../limits.ts";
 import { SqlJob, type FileReading } from "./sql-job.ts";
 import { SqlProcessHandle } from "./sql-process-handle.ts";

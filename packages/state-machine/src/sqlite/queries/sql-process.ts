@@ -9,7 +9,7 @@
  * The first query waits for this process, so it imports little, and gets its limits as arguments.
  */
 import { Worker } from "node:worker_threads";
-import { assert } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { SqlStatementGate } from "./sql-statement-gate.ts";
 import { performSqlTask, type SqlProcessMessage, type SqlTask } from "./sql-task.ts";
 import type { SqlWatchdogOptions } from "./sql-watchdog.ts";

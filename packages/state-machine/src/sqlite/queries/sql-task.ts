@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
-import { AspenError, SqlResultBudget, type SqlCell, type SqlParameter, type SqlReadResult } from "@aspenjs/api";
+import { AspenError, type SqlCell, type SqlParameter, type SqlReadResult } from "@aspenjs/api";
+import { SqlResultBudget } from "@aspenjs/api/internal";
 import { openReader } from "../database/open-database.ts";
 import { QueryVerifier } from "./query-verifier.ts";
 import { planOf, statementProblem, type ReadStatement, type SqlStatementGate } from "./sql-statement-gate.ts";

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { join } from "node:path";
 import type { LogId } from "@aspenjs/api";
-import { fileLength } from "@aspenjs/runtime/fs";
+import { fileLength } from "@aspenjs/runtime/internal/fs";
 import { stagedPath } from "../database/state-files.ts";
 import { digestFile } from "../maintenance/snapshot-tasks.ts";
 import { INCOMING_FILE, takeSnapshotInventory } from "./snapshot-inventory.ts";

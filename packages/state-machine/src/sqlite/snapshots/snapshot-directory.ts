@@ -11,7 +11,7 @@
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogIndex, Logger, SnapshotMeta } from "@aspenjs/api";
-import { fileLength, makeDirectory, replaceFile, syncDirectory } from "@aspenjs/runtime/fs";
+import { fileLength, makeDirectory, replaceFile, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { isSameSnapshot } from "../../snapshots/snapshot-meta.ts";
 import { createPrivateFile } from "../database/open-database.ts";
 import { removeDatabase } from "../database/state-files.ts";

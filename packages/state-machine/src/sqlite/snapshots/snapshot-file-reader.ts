@@ -1,7 +1,7 @@
 import { copyFile, link, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { AspenError, type SnapshotContents, type SnapshotReader } from "@aspenjs/api";
-import { isMissingFile } from "@aspenjs/api/fs";
+import { isMissingFile } from "@aspenjs/runtime/internal/fs";
 import { storageFaultError } from "../../storage-fault-error.ts";
 import type { MaintenanceOutcome, MaintenanceTask } from "../maintenance/maintenance.ts";
 import { MaintenanceThread } from "../maintenance/maintenance-thread.ts";

@@ -1,11 +1,6 @@
 import { open, type FileHandle } from "node:fs/promises";
-import {
-  assert,
-  type SnapshotMeta,
-  type SnapshotReader,
-  type SnapshotReadOutcome,
-  type SnapshotSource,
-} from "@aspenjs/api";
+import type { SnapshotMeta, SnapshotReader, SnapshotReadOutcome, SnapshotSource } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import { stateMachineLimits } from "../../limits.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 import { storageFaultOf } from "../state-fault.ts";

@@ -2,7 +2,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { SnapshotMeta } from "@aspenjs/api";
-import { fileLength } from "@aspenjs/runtime/fs";
+import { fileLength } from "@aspenjs/runtime/internal/fs";
 import { readSnapshotMeta } from "./snapshot-meta-file.ts";
 
 export interface StoredSnapshot {

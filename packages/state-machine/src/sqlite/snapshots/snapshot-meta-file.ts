@@ -2,8 +2,8 @@
 import { Buffer } from "node:buffer";
 import { readFile } from "node:fs/promises";
 import type { SnapshotMeta } from "@aspenjs/api";
-import { tryDecode } from "@aspenjs/codec";
-import { fileLength } from "@aspenjs/runtime/fs";
+import { tryDecode } from "@aspenjs/codec/internal";
+import { fileLength } from "@aspenjs/runtime/internal/fs";
 import { decodeSnapshotMeta, encodeSnapshotMeta } from "../../snapshots/snapshot-meta.ts";
 import { contentCrc, plainBytes } from "../database/checksums.ts";
 

@@ -10,7 +10,8 @@ import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync } fro
 import { basename, dirname, join } from "node:path";
 import { crc32 } from "node:zlib";
 import { isSameLogId, type KeyValueEntry, type LogId } from "@aspenjs/api";
-import { CellParser, DecodeError, decodeRow } from "@aspenjs/codec";
+import { DecodeError, decodeRow } from "@aspenjs/codec";
+import { CellParser } from "@aspenjs/codec/internal";
 import { isStatementName, type BoundStatement } from "../database/statements.ts";
 import { STATE_FILE } from "../state-directory.ts";
 

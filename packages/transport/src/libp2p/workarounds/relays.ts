@@ -19,7 +19,8 @@ import {
 } from "@libp2p/interface";
 import { AbstractMultiaddrConnection, type SendResult } from "@libp2p/utils";
 import { multiaddr, type Multiaddr } from "@multiformats/multiaddr";
-import { AspenError, assert, type TransportStream } from "@aspenjs/api";
+import { AspenError, type TransportStream } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Endpoint } from "../../endpoint.ts";
 import { RELAYED_PROTOCOL, RELAY_PROTOCOL, relayHeader } from "../../relay.ts";
 import { errorFrom } from "../../transport-error.ts";

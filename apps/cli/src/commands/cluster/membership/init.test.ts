@@ -1,8 +1,13 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { clusterIdOf } from "@aspenjs/cluster/default";
-import { clientTicketBytes, ClusterSecret, decodeClientTicket, verifyClientTicket } from "@aspenjs/protocol";
+import {
+  clientTicketBytes,
+  clusterIdOf,
+  ClusterSecret,
+  decodeClientTicket,
+  verifyClientTicket,
+} from "@aspenjs/protocol";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryHost, nodeRecord } from "../../../../test/memory-host.ts";
 

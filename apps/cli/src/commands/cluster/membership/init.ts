@@ -1,8 +1,8 @@
 import { dirname, join, resolve } from "node:path";
 import type { ClusterState, NodeRecord } from "@aspenjs/api";
-import { createFile, makeDirectory, systemErrorCode } from "@aspenjs/api/fs";
-import { parseMember, UsageError } from "@aspenjs/operator";
-import { DATA_DIRECTORY_DEFAULT, readNodeFile, recordOf, TICKET_FILE_NAME } from "@aspenjs/operator/fs";
+import { createFile, makeDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { parseMember, UsageError } from "@aspenjs/operator/internal";
+import { DATA_DIRECTORY_DEFAULT, readNodeFile, recordOf, TICKET_FILE_NAME } from "@aspenjs/operator/internal/fs";
 import { argParser, repeatableArgParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { readSecretArgument } from "../../../arguments/secret-argument.ts";
@@ -85,7 +85,7 @@ async function initialize(
   if (endpoint === undefined) throw new UsageError("the first member has no address: use --endpoint");
   const secret = await readSecretArgument(secretFile, workingDirectory);
   const addresses = [endpoint, ...members.flatMap((member) => member.addresses)];
-  const ticket = await mintAdminTicket({ secret, addresses: [...new Set(addresses)] });
+  const ticket = mintAdminTicket({ secret, addresses: [...new Set(addresses)] });
   // A path that cannot be written must fail before there is a cluster.
   if (ticketOut !== undefined) {
     await makeDirectory(dirname(resolve(workingDirectory, ticketOut)));

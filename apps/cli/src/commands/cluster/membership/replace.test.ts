@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AspenError, type ClusterController } from "@aspenjs/api";
-import { createMemoryClusterController } from "@aspenjs/api/memory";
+import { createMemoryClusterController } from "@aspenjs/kv-rules/memory";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { MemoryHost, nodeRecord } from "../../../../test/memory-host.ts";
 

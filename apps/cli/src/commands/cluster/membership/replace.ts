@@ -8,8 +8,8 @@ import {
   replaceNode,
   UsageError,
   type Replacement,
-} from "@aspenjs/operator";
-import { readNodeArgument } from "@aspenjs/operator/fs";
+} from "@aspenjs/operator/internal";
+import { readNodeArgument } from "@aspenjs/operator/internal/fs";
 import { argParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";

@@ -1,5 +1,5 @@
-import { unreachable } from "@aspenjs/api";
-import { formatDuration, parseDuration, UsageError } from "@aspenjs/operator";
+import { unreachable } from "@aspenjs/runtime/internal";
+import { formatDuration, parseDuration, UsageError } from "@aspenjs/operator/internal";
 import type { SecretRotation, SecretRotationStatus } from "@aspenjs/protocol";
 import { Option } from "commander";
 import { argParser } from "../../../arguments/arg-parser.ts";

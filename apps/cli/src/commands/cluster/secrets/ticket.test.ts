@@ -1,5 +1,4 @@
-import { clusterIdOf } from "@aspenjs/cluster/default";
-import { ClusterSecret, decodeClientTicket, encodeJoinTicket } from "@aspenjs/protocol";
+import { clusterIdOf, ClusterSecret, decodeClientTicket, encodeJoinTicket } from "@aspenjs/protocol";
 import { expect, test } from "vitest";
 import { MemoryHost } from "../../../../test/memory-host.ts";
 

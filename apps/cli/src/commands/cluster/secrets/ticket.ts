@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
-import { parseDuration, printable, UsageError } from "@aspenjs/operator";
-import { readNodeFile } from "@aspenjs/operator/fs";
+import { parseDuration, printable, UsageError } from "@aspenjs/operator/internal";
+import { readNodeFile } from "@aspenjs/operator/internal/fs";
 import {
   decodeClientTicket,
   decodeJoinTicket,

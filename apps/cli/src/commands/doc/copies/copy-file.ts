@@ -4,7 +4,7 @@ import { rm, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
-import { ifPresent, systemErrorCode } from "@aspenjs/runtime/fs";
+import { ifPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import type { BlobStore } from "@aspenjs/blobs";
 import { openBlobStore } from "@aspenjs/blobs/fs";
 import { decodeDocumentTicket, type SharedDocument, type ValueStore } from "@aspenjs/docs-crdt";

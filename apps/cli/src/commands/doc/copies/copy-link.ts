@@ -2,7 +2,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, limits as apiLimits, type PeerAddress, type PeerId, type Transport } from "@aspenjs/api";
 import { connectToPeer, OnDemandSync } from "@aspenjs/docs-crdt";
-import { createLibp2pTransport, createSystemClock, generateIdentity } from "@aspenjs/transport/libp2p";
+import { createSystemClock } from "@aspenjs/runtime/system";
+import { createLibp2pTransport, generateIdentity } from "@aspenjs/transport/libp2p";
 import { limits } from "../../../limits.ts";
 import { withTicketRemedy } from "./copy-file.ts";
 import { CopyLender } from "./copy-lender.ts";

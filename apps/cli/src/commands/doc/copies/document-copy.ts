@@ -10,7 +10,8 @@ import {
   type DocumentWrite,
 } from "@aspenjs/api";
 import type { ClusterDocument, DocumentList, DocumentListRequest, ShareOptions } from "@aspenjs/client";
-import { limits as documentLimits, visibleChanges, visibleValue, type SharedDocument } from "@aspenjs/docs-crdt";
+import { limits as documentLimits, type SharedDocument } from "@aspenjs/docs-crdt";
+import { visibleChanges, visibleValue } from "@aspenjs/docs-crdt/internal";
 import { commandWord } from "../../../terminal/command-word.ts";
 import { limits } from "../../../limits.ts";
 import { withCopy, withTicketRemedy } from "./copy-file.ts";

@@ -5,7 +5,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type Clock, type PeerId, type Transport } from "@aspenjs/api";
 import { BlobExchange, type BlobStatus, type BlobStore } from "@aspenjs/blobs";
-import { formatCount } from "@aspenjs/operator";
+import { formatCount } from "@aspenjs/operator/internal";
 import { limits } from "../../../limits.ts";
 import { openTransferStore } from "./copy-file.ts";
 import type { CopyLender } from "./copy-lender.ts";

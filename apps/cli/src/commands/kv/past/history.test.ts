@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/api";
-import { createMemoryKeyValueStore } from "@aspenjs/api/memory";
-import { createSystemClock } from "@aspenjs/transport/client";
+import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import { expect, test } from "vitest";
 import { MemoryHost, storeWith, textBytes } from "../../../../test/memory-host.ts";
 

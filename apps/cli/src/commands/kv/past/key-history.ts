@@ -1,6 +1,6 @@
 /** Reads the changes of a key from the history that the cluster keeps for watches. */
 import { AspenError, limits, type KeyChange, type Revision } from "@aspenjs/api";
-import type { Checked, CheckedEntry, CheckedStore } from "@aspenjs/operator";
+import type { Checked, CheckedEntry, CheckedStore } from "@aspenjs/operator/internal";
 
 export interface PastChange {
   readonly revision: Revision;

@@ -1,5 +1,4 @@
-import type { Compare, CompareOperator, NumberTarget } from "@aspenjs/api";
-import { COMPARE_OPERATORS } from "@aspenjs/api";
+import { COMPARE_OPERATORS, type Compare, type CompareOperator, type NumberTarget } from "@aspenjs/api";
 import { shortText, type LineScanner } from "./line-scanner.ts";
 
 /** Long and short names of etcdctl, and the field names of this project. */

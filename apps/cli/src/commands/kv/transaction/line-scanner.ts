@@ -8,8 +8,9 @@
  * IW3  An error names the line, the column in characters, and what was expected there.
  */
 import { isUtf8 } from "node:buffer";
-import { AspenError, assertUserKey, limits } from "@aspenjs/api";
-import { decodeText, encodeText, printable, UsageError } from "@aspenjs/operator";
+import { AspenError, limits } from "@aspenjs/api";
+import { assertUserKey } from "@aspenjs/api/internal";
+import { decodeText, encodeText, printable, UsageError } from "@aspenjs/operator/internal";
 
 export interface Word {
   /** Offset in the line, in bytes. */

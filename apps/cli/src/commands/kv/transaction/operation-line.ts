@@ -1,11 +1,6 @@
-import {
-  assert,
-  assertKeyRange,
-  limits,
-  type KeyRange,
-  type LeaseBinding,
-  type TransactionOperation,
-} from "@aspenjs/api";
+import { limits, type KeyRange, type LeaseBinding, type TransactionOperation } from "@aspenjs/api";
+import { assertKeyRange } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { parseCount } from "../../../arguments/arg-parser.ts";
 import { parseLeaseId, parseTimeToLive } from "../../../arguments/lease-argument.ts";
 import { shortText, type LineScanner, type Word } from "./line-scanner.ts";

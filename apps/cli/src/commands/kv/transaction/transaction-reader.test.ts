@@ -1,5 +1,5 @@
 import { limits as apiLimits, type TransactionCommand } from "@aspenjs/api";
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import { describe, expect, test } from "vitest";
 import { textBytes } from "../../../../test/memory-host.ts";
 import { transactionText } from "../../../../test/transaction-text.ts";

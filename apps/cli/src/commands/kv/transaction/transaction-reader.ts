@@ -7,15 +7,10 @@
  * IT3  After the end, only empty lines are allowed: a surplus empty line must not discard operations.
  * IT4  Memory is bounded for any input.
  */
-import {
-  changesKeyTwice,
-  limits as apiLimits,
-  type Compare,
-  type TransactionCommand,
-  type TransactionOperation,
-} from "@aspenjs/api";
-import { UsageError } from "@aspenjs/operator";
-import { firstWhere } from "@aspenjs/runtime";
+import { limits as apiLimits, type Compare, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
+import { changesKeyTwice } from "@aspenjs/api/internal";
+import { UsageError } from "@aspenjs/operator/internal";
+import { firstWhere } from "@aspenjs/runtime/internal";
 import { limits } from "../../../limits.ts";
 import { parseCompare } from "./compare-line.ts";
 import { isBlankLine, LineScanner } from "./line-scanner.ts";

@@ -1,12 +1,6 @@
-import {
-  assert,
-  unreachable,
-  type OperationResult,
-  type TransactionCommand,
-  type TransactionOperation,
-  type TransactionResult,
-} from "@aspenjs/api";
-import { printable, printableEntryValue, type Checked, type CheckedEntry } from "@aspenjs/operator";
+import type { OperationResult, TransactionCommand, TransactionOperation, TransactionResult } from "@aspenjs/api";
+import { assert, unreachable } from "@aspenjs/runtime/internal";
+import { printable, printableEntryValue, type Checked, type CheckedEntry } from "@aspenjs/operator/internal";
 import { entryJson, entryLines } from "../../../output/entry-output.ts";
 import type { JsonValue, Report } from "../../../output/report.ts";
 

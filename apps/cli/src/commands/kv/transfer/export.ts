@@ -1,6 +1,6 @@
 import { limits as apiLimits, type ReadConsistency } from "@aspenjs/api";
-import type { OutputFile } from "@aspenjs/api/output";
-import { formatCount, UsageError, type CheckedStore } from "@aspenjs/operator";
+import type { OutputFile } from "@aspenjs/runtime/internal/output";
+import { formatCount, UsageError, type CheckedStore } from "@aspenjs/operator/internal";
 import { argParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";

@@ -1,6 +1,6 @@
 /** What `kv import` prints. */
-import { unreachable } from "@aspenjs/api";
-import { formatCount, formatDuration, printable, ratePerSecond } from "@aspenjs/operator";
+import { unreachable } from "@aspenjs/runtime/internal";
+import { formatCount, formatDuration, printable, ratePerSecond } from "@aspenjs/operator/internal";
 import { EXIT_CODES, exitCodeOf, type ExitCode } from "../../../exit-code.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";
 import type { Report } from "../../../output/report.ts";

@@ -1,5 +1,5 @@
 import { limits as apiLimits } from "@aspenjs/api";
-import { UsageError } from "@aspenjs/operator";
+import { UsageError } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { argParser, countParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";

@@ -1,6 +1,6 @@
 import { AspenError, type KeyValueStore, type WriteCommand, type WriteResultOf } from "@aspenjs/api";
-import { createMemoryKeyValueStore } from "@aspenjs/api/memory";
-import { decodeText } from "@aspenjs/operator";
+import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
+import { decodeText } from "@aspenjs/operator/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MemoryBlobs } from "../../../../test/memory-blobs.ts";

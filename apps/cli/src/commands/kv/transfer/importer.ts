@@ -8,7 +8,7 @@
  * IB4  A large value in parts is written alone, after the batches before it, and is streamed from its lines.
  */
 import { AspenError, limits as apiLimits, type KeyValuePair } from "@aspenjs/api";
-import type { CheckedStore } from "@aspenjs/operator";
+import type { CheckedStore } from "@aspenjs/operator/internal";
 import { limits } from "../../../limits.ts";
 import type { Line, OverlongLine } from "../../../terminal/line-reader.ts";
 import { LargeValueLines } from "./large-value-lines.ts";

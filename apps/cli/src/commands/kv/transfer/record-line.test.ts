@@ -1,4 +1,5 @@
-import { assertUserKey, limits } from "@aspenjs/api";
+import { limits } from "@aspenjs/api";
+import { assertUserKey } from "@aspenjs/api/internal";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { anyKey, anyText } from "../../../../test/any-text.ts";

@@ -9,8 +9,9 @@
  * IJ5  A value above 1 MiB is several consecutive lines, `{"key": "…", "size": N, "offset": M, "valueBase64": "…"}`, of 64 KiB
  *      each but the last.
  */
-import { AspenError, assertUserKey, limits, type KeyValuePair } from "@aspenjs/api";
-import { decodeBase64, decodeText, encodeText, safeJson, valueFields } from "@aspenjs/operator";
+import { AspenError, limits, type KeyValuePair } from "@aspenjs/api";
+import { assertUserKey } from "@aspenjs/api/internal";
+import { decodeBase64, decodeText, encodeText, safeJson, valueFields } from "@aspenjs/operator/internal";
 
 export const NOT_UTF8 =
   "not valid UTF-8; if the file has another encoding, name it, for example: --encoding windows-1252";

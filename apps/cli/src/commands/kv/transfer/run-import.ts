@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { printable, UsageError } from "@aspenjs/operator";
+import { printable, UsageError } from "@aspenjs/operator/internal";
 import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
 import { openLocalFile } from "../../../content/local-source.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";

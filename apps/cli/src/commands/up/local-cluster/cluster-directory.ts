@@ -1,8 +1,9 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { AspenError, isNodeId, type NodeId } from "@aspenjs/api";
-import { ifPresent, makeDirectory, replaceFile } from "@aspenjs/runtime/fs";
-import { readSmallFile, TICKET_FILE_NAME } from "@aspenjs/operator/fs";
+import { AspenError, type NodeId } from "@aspenjs/api";
+import { isNodeId } from "@aspenjs/api/internal";
+import { ifPresent, makeDirectory, replaceFile } from "@aspenjs/runtime/internal/fs";
+import { readSmallFile, TICKET_FILE_NAME } from "@aspenjs/operator/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 
 /** What a node keeps in its data directory. */

@@ -1,11 +1,17 @@
 /** Creates or resumes a cluster of `aspen-node` processes on this machine. */
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type NodeId, type NodeRecord } from "@aspenjs/api";
-import { clusterIdOf, readOrCreateSecretFile } from "@aspenjs/cluster/default";
-import { UsageError } from "@aspenjs/operator";
-import { recordOf, type NodeFile } from "@aspenjs/operator/fs";
-import { clientTicketBytes, decodeClientTicket, verifyClientTicket, type ClusterSecret } from "@aspenjs/protocol";
-import { lockCommand } from "@aspenjs/runtime/locks";
+import { readOrCreateSecretFile } from "@aspenjs/data-directory/fs";
+import {
+  clientTicketBytes,
+  clusterIdOf,
+  decodeClientTicket,
+  verifyClientTicket,
+  type ClusterSecret,
+} from "@aspenjs/protocol";
+import { UsageError } from "@aspenjs/operator/internal";
+import { recordOf, type NodeFile } from "@aspenjs/operator/internal/fs";
+import { lockCommand } from "@aspenjs/runtime/internal/locks";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { mintAdminTicket } from "../../../admin-ticket.ts";
 import { limits } from "../../../limits.ts";
@@ -158,7 +164,7 @@ export class LocalCluster {
       const hasAddresses = addresses.every((address) => decoded.ticket.addresses.includes(address));
       if (this.#isValid(existing) && (hasAddresses || records.length < this.nodes.length)) return existing;
     }
-    const ticket = await mintAdminTicket({ secret: this.#secret, addresses, clusterId: this.#clusterId });
+    const ticket = mintAdminTicket({ secret: this.#secret, addresses, clusterId: this.#clusterId });
     await directory.writeTicket(ticket);
     return ticket;
   }

@@ -1,7 +1,7 @@
 /** The file that a node of `aspen up` logs to. */
 import { open, rename, type FileHandle } from "node:fs/promises";
-import { fileLength, ifPresent, PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/runtime/fs";
-import { printable } from "@aspenjs/operator";
+import { fileLength, ifPresent, PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { printable } from "@aspenjs/operator/internal";
 import { limits } from "../../../limits.ts";
 
 /** Keeps one previous log file. */

@@ -1,5 +1,5 @@
 import { compareKeys } from "@aspenjs/api";
-import { decodeText } from "@aspenjs/operator";
+import { decodeText } from "@aspenjs/operator/internal";
 import { expect, test } from "vitest";
 import { textBytes } from "../../../../test/memory-host.ts";
 import { countDifferences, readMimeTypes } from "./data-set.ts";

@@ -1,7 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { assert, compareKeys, type KeyValuePair } from "@aspenjs/api";
-import { encodeText, type CheckedStore } from "@aspenjs/operator";
+import { compareKeys, type KeyValuePair } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { encodeText, type CheckedStore } from "@aspenjs/operator/internal";
 import { limits } from "../../../limits.ts";
 
 /** All MIME types of `mime-db` with their properties as JSON, sorted by key. */

@@ -9,8 +9,9 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { AspenError, assert, type KeyValuePair, type NodeId } from "@aspenjs/api";
-import { encodeText, ratePerSecond } from "@aspenjs/operator";
+import { AspenError, type KeyValuePair, type NodeId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { encodeText, ratePerSecond } from "@aspenjs/operator/internal";
 import type { Host, ClusterClient } from "../../../terminal/host.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
 import type { Line } from "../../../terminal/line-reader.ts";

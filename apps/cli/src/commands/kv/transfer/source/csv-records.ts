@@ -1,4 +1,4 @@
-import { decodeText } from "@aspenjs/operator";
+import { decodeText } from "@aspenjs/operator/internal";
 import { NOT_UTF8, type RecordOutcome } from "../record-line.ts";
 import { isNamed, LINE_ENDS, type CsvLayout } from "./csv-layout.ts";
 import { badOutcome, pairOutcome, type ImportRecord } from "./import-record.ts";

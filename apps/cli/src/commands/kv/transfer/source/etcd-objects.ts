@@ -1,5 +1,5 @@
 /** The output of `etcdctl get -w json`, and the same answer of etcd's HTTP interface. */
-import { decodeText, formatCount } from "@aspenjs/operator";
+import { decodeText, formatCount } from "@aspenjs/operator/internal";
 import type { RecordOutcome } from "../record-line.ts";
 import { badOutcome, pairOutcome } from "./import-record.ts";
 import { base64Field, fieldsOf, otherField } from "./json-fields.ts";

@@ -1,5 +1,6 @@
 /** What an import reads: the pairs of a file of any format, with the lines that they come from. */
-import { AspenError, assertLeaseTtl, assertUserKey, type KeyValuePair } from "@aspenjs/api";
+import { AspenError, type KeyValuePair } from "@aspenjs/api";
+import { assertLeaseTtl, assertUserKey } from "@aspenjs/api/internal";
 import type { Loss, RecordOutcome } from "../record-line.ts";
 
 export interface ImportRecord {

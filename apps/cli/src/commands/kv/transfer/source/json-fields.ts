@@ -1,5 +1,5 @@
 /** The fields of the JSON objects that other stores export. A function that returns text gives a reason for a refusal. */
-import { decodeBase64, decodeText } from "@aspenjs/operator";
+import { decodeBase64, decodeText } from "@aspenjs/operator/internal";
 import { NOT_UTF8 } from "../record-line.ts";
 
 export const NOT_JSON = "the object is not valid JSON; check its quotes, commas and backslashes";

@@ -1,4 +1,4 @@
-import { decodeText } from "@aspenjs/operator";
+import { decodeText } from "@aspenjs/operator/internal";
 import { expect, test, describe } from "vitest";
 import { collected, textBytes } from "../../../../../test/memory-host.ts";
 import { openRecords, type SourceOptions } from "./open-records.ts";

@@ -1,5 +1,5 @@
-import { unreachable } from "@aspenjs/api";
-import { formatCount } from "@aspenjs/operator";
+import { unreachable } from "@aspenjs/runtime/internal";
+import { formatCount } from "@aspenjs/operator/internal";
 import { limits } from "../../../../limits.ts";
 import { readLines } from "../../../../terminal/line-reader.ts";
 import { textChunks } from "../../../../terminal/text-chunks.ts";

@@ -1,5 +1,5 @@
 /** The objects that Consul and Redis export, as pairs. */
-import { encodeText } from "@aspenjs/operator";
+import { encodeText } from "@aspenjs/operator/internal";
 import type { RecordOutcome } from "../record-line.ts";
 import { badOutcome, pairOutcome } from "./import-record.ts";
 import { base64Field, fieldsOf, otherField, type Fields } from "./json-fields.ts";

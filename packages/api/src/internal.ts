@@ -1,0 +1,50 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export { encodeValueBlob, VALUE_BLOB_START, withValueBlob } from "./blobs/blob-reference.ts";
+export { blobReaderOf, withWholeValues } from "./blobs/whole-values.ts";
+export { contactOfFailure } from "./cluster/peer-contact.ts";
+export {
+  assertDocumentName,
+  DOCUMENT_NAME_BYTES_MAX,
+  documentNameProblem,
+  documentScopeKey,
+} from "./documents/document-name.ts";
+export { assertKeyRange, prefixEnd } from "./entries/key-range.ts";
+export { assertUserKey, utf8ByteLength } from "./entries/key.ts";
+export { assertLeaseBinding, assertLeaseId, assertLeaseTtl } from "./leases/lease-validation.ts";
+export { assertLogSubscription } from "./log/log-subscription-validation.ts";
+export {
+  requireMember,
+  requireVoter,
+  withLearner,
+  withoutNode,
+  withPromoted,
+  withVoters,
+} from "./membership/membership-change.ts";
+export { assertMembership, membershipProblem } from "./membership/membership.ts";
+export { assertNodeRecord, compareNodeIds, isNodeId } from "./membership/node-record.ts";
+export { encodeContinuation } from "./reads/continuation.ts";
+export {
+  assertLeasePosition,
+  assertReadEntries,
+  assertReadKeys,
+  assertReadOptions,
+  assertScanLimit,
+  scanQuery,
+} from "./reads/read-validation.ts";
+export { assertSqlDeadline, assertSqlQuery, SqlResultBudget } from "./sql/sql-validation.ts";
+export { assertWatchFilter, assertWatchRequest, isWatched } from "./watches/watch-validation.ts";
+export {
+  addsData,
+  assertWriteCommand,
+  describeCommand,
+  filterCommand,
+  mapCommand,
+  mapCommandValues,
+  mapResult,
+  namesKeys,
+  reachOfWrite,
+  visitCommandValues,
+} from "./writes/any-command.ts";
+export { changesKeyTwice, entryOf, isWrite, transactionByteLength, type ByTag } from "./writes/definitions.ts";
+export type { FieldMap, ValueUse } from "./writes/field-scope.ts";
+export { writeRefusalError } from "./writes/write-refusal.ts";

@@ -1,0 +1,20 @@
+// Earlier releases exported these names from `@aspenjs/api/rules`.
+export { /** @deprecated Use `@aspenjs/kv-rules`. */ applyLeaseAction } from "@aspenjs/kv-rules";
+export { /** @deprecated Use `@aspenjs/kv-rules`. */ applyWrite } from "@aspenjs/kv-rules";
+export type { /** @deprecated Use `@aspenjs/kv-rules`. */ ChangeContext } from "@aspenjs/kv-rules";
+export type { /** @deprecated Use `@aspenjs/kv-rules`. */ ChangeRecorder } from "@aspenjs/kv-rules";
+export { /** @deprecated Use `@aspenjs/kv-rules`. */ collectScanPage } from "@aspenjs/kv-rules";
+export type { /** @deprecated Use `@aspenjs/kv-rules`. */ EntryOrder } from "@aspenjs/kv-rules";
+export type { /** @deprecated Use `@aspenjs/kv-rules`. */ KeyBounds } from "@aspenjs/kv-rules";
+export type { /** @deprecated Use `@aspenjs/kv-rules`. */ KeyValueTable } from "@aspenjs/kv-rules";
+export { /** @deprecated Use `@aspenjs/kv-rules`. */ LeaseTable } from "@aspenjs/kv-rules";
+export { /** @deprecated Use `@aspenjs/kv-rules`. */ MemoryTable } from "@aspenjs/kv-rules";
+export type { /** @deprecated Use `@aspenjs/kv-rules`. */ SavedLease } from "@aspenjs/kv-rules";
+export type { /** @deprecated Use `@aspenjs/kv-rules`. */ SavedLeases } from "@aspenjs/kv-rules";
+export { /** @deprecated Use `@aspenjs/kv-rules`. */ scanBounds } from "@aspenjs/kv-rules";
+export { /** @deprecated Use `@aspenjs/kv-rules`. */ scanTable } from "@aspenjs/kv-rules";
+export { /** @deprecated Use `@aspenjs/kv-rules`. */ userKeyBounds } from "@aspenjs/kv-rules";
+export type { /** @deprecated Use `@aspenjs/kv-rules`. */ WriteOutcome } from "@aspenjs/kv-rules";
+export { /** @deprecated Internal. */ changedKey } from "@aspenjs/kv-rules/internal";
+export { /** @deprecated Internal. */ SortedKeys } from "@aspenjs/kv-rules/internal";
+export { /** @deprecated Internal. */ prefixEnd } from "../entries/key-range.ts";

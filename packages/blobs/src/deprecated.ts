@@ -1,0 +1,20 @@
+// Earlier releases exported these names from `@aspenjs/blobs`.
+export { /** @deprecated Internal. */ Blake3 } from "./blake3/blake3.ts";
+export { /** @deprecated Internal. */ GROUP_BYTES } from "./blake3/blake3.ts";
+export { /** @deprecated Internal. */ assertChildName } from "./collections/collection-names.ts";
+export { /** @deprecated Internal. */ decodeDirectoryIndex } from "./collections/directory-index.ts";
+export type { /** @deprecated Internal. */ DirectoryIndex } from "./collections/directory-index.ts";
+export { /** @deprecated Internal. */ encodeDirectoryIndex } from "./collections/directory-index.ts";
+export { /** @deprecated Internal. */ INDEX_BYTES_MAX } from "./collections/directory-index.ts";
+export { /** @deprecated Internal. */ INDEX_START } from "./collections/directory-index.ts";
+export { /** @deprecated Internal. */ DirectoryHasher } from "./collections/directory-stream.ts";
+export type { /** @deprecated Internal. */ IndexedFile } from "./collections/indexed-file.ts";
+export { /** @deprecated Internal. */ BlobHasher } from "./tree/blob-hasher.ts";
+export type { /** @deprecated Internal. */ HashedContent } from "./tree/blob-hasher.ts";
+export { /** @deprecated Internal. */ GroupRanges } from "./tree/group-ranges.ts";
+export { /** @deprecated Internal. */ memoryContent } from "./tree/memory-content.ts";
+export type { /** @deprecated Internal. */ BlobContent } from "./tree/slice-encoder.ts";
+export type { /** @deprecated Internal. */ FrameOptions } from "./tree/slice-encoder.ts";
+export { /** @deprecated Internal. */ readSlice } from "./tree/slice-encoder.ts";
+export { /** @deprecated Internal. */ SliceVerifier } from "./tree/slice-verifier.ts";
+export type { /** @deprecated Internal. */ VerifiedFrame } from "./tree/slice-verifier.ts";

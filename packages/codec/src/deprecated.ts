@@ -1,0 +1,20 @@
+// Earlier releases exported these names from `@aspenjs/codec`.
+export { /** @deprecated Internal. */ headLength } from "./cbor/cell-head.ts";
+export { /** @deprecated Internal. */ CellParser } from "./cbor/cell-parser.ts";
+export { /** @deprecated Internal. */ CellWriter } from "./cbor/cell-writer.ts";
+export { /** @deprecated Internal. */ peerIdOfPublicKey } from "./identities/peer-id.ts";
+export { /** @deprecated Internal. */ LOG_ENTRY_COMMAND } from "./log/log-entry-row.ts";
+export { /** @deprecated Internal. */ logEntryToRow } from "./log/log-entry-row.ts";
+export { /** @deprecated Internal. */ readLogEntry } from "./log/log-entry-row.ts";
+export { /** @deprecated Internal. */ logIdToRow } from "./log/membership-row.ts";
+export { /** @deprecated Internal. */ membershipToRow } from "./log/membership-row.ts";
+export { /** @deprecated Internal. */ nodeRecordToRow } from "./log/membership-row.ts";
+export { /** @deprecated Internal. */ readLogId } from "./log/membership-row.ts";
+export { /** @deprecated Internal. */ readMembership } from "./log/membership-row.ts";
+export { /** @deprecated Internal. */ readNodeRecord } from "./log/membership-row.ts";
+export { /** @deprecated Internal. */ readStoredMembership } from "./log/membership-row.ts";
+export { /** @deprecated Internal. */ storedMembershipToRow } from "./log/membership-row.ts";
+export { /** @deprecated Internal. */ encodeRowPieces } from "./rows/row.ts";
+export { /** @deprecated Internal. */ rowByteLength } from "./rows/row.ts";
+export { /** @deprecated Internal. */ writeRow } from "./rows/row.ts";
+export { /** @deprecated Internal. */ SlabAllocator } from "./rows/slab-allocator.ts";

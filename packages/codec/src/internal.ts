@@ -1,0 +1,20 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export { headLength } from "./cbor/cell-head.ts";
+export { CellParser } from "./cbor/cell-parser.ts";
+export { CellWriter } from "./cbor/cell-writer.ts";
+export { boundGossipFrames } from "./gossip/gossip-frames.ts";
+export { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "./identities/peer-id.ts";
+export { LOG_ENTRY_COMMAND, logEntryToRow, readLogEntry } from "./log/log-entry-row.ts";
+export {
+  logIdToRow,
+  membershipToRow,
+  nodeRecordToRow,
+  readLogId,
+  readMembership,
+  readNodeRecord,
+  readStoredMembership,
+  storedMembershipToRow,
+} from "./log/membership-row.ts";
+export { encodeRowPieces, rowByteLength, writeRow } from "./rows/row.ts";
+export { SlabAllocator } from "./rows/slab-allocator.ts";
+export { mustDecode, tryDecode } from "./rows/try-decode.ts";

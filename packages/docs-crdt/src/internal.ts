@@ -1,0 +1,3 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export { coveringPrefixes } from "./document/scope.ts";
+export { visibleChanges, visibleValue } from "./document/visible-changes.ts";

@@ -1,0 +1,3 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export { changedKey } from "./commands/key-changes.ts";
+export { SortedKeys } from "./keys/sorted-keys.ts";

@@ -1,0 +1,42 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export { parseDuration } from "./arguments/duration.ts";
+export { parseEndpoint } from "./arguments/endpoint-address.ts";
+export { parseMember, parseNodeId, parseNodeIds } from "./arguments/node-argument.ts";
+export {
+  clusterFindings,
+  HEALTH_BOUNDS_DEFAULT,
+  isHealthy,
+  memberFindings,
+  nodeFindings,
+  unreachableFinding,
+  type HealthBounds,
+  type HealthFinding,
+} from "./health/health-finding.ts";
+export { healthText, IF_MAJORITY_LOST } from "./health/health-text.ts";
+export { logEntryText } from "./log/log-entry-text.ts";
+export {
+  membersOf,
+  memberStatuses,
+  type Member,
+  type MemberStatus,
+  type ProbedMember,
+} from "./members/member-status.ts";
+export { unreachableAfter, type Answered, type Probe, type StuckDocument, type Unreachable } from "./members/probe.ts";
+export { unreachableCause, unreachableCauseText } from "./members/unreachable-cause.ts";
+export { replaceNode } from "./membership/replace-node.ts";
+export { assertReplaceable, replacementStep, type Replacement } from "./membership/replacement.ts";
+export { printable, printableAscii, printableLines, printableTable, safeJson } from "./text/printable.ts";
+export { formatBytes, formatCount, formatDuration, ratePerSecond } from "./text/quantity.ts";
+export { shellWord } from "./text/shell-word.ts";
+export { cutToWidth, padToWidth, terminalCell, textWidth } from "./text/text-width.ts";
+export {
+  decodeBase64,
+  decodeText,
+  encodeText,
+  entryValueFields,
+  printableEntryValue,
+  printableValue,
+  valueFields,
+} from "./text/value-text.ts";
+export { UsageError } from "./usage-error.ts";
+export type { Checked, CheckedEntry, CheckedStore } from "./values/checked-store.ts";

@@ -1,0 +1,156 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export {
+  decodeAdmissionAnswer,
+  decodeAdmissionRequest,
+  encodeAdmissionAnswer,
+  encodeAdmissionRequest,
+  type AdmissionAnswer,
+  type AdmissionRequest,
+  type AdmittedNode,
+} from "./admission/admission-message.ts";
+export { admissionProof, isAdmissionProof } from "./admission/admission-proof.ts";
+export {
+  decodeBackupEntries,
+  encodeBackupBlob,
+  encodeBackupDocument,
+  encodeBackupEntries,
+  encodeBackupLeases,
+  KEYS_WITHOUT_BACKUP,
+} from "./backup/backup-contents.ts";
+export { decodeBackupHead, encodeBackupHead } from "./backup/backup-head.ts";
+export { decodeBackupOmissions, encodeBackupOmissions } from "./backup/backup-omissions.ts";
+export { BackupParts, BackupWriter } from "./backup/backup-parts.ts";
+export { BACKUP_STREAM, BACKUP_WORKING, decodeBackupStreamEvent, encodeBackupBytes } from "./backup/backup-stream.ts";
+export { LARGE_VALUES } from "./blobs/blob-operations.ts";
+export {
+  BLOB_STREAMS,
+  decodeBlobStreamEvent,
+  decodeBlobStreamRequest,
+  encodeBlobStreamEvent,
+  encodeBlobStreamRequest,
+  markSliceEvent,
+  SLICE_EVENT_HEAD_BYTES,
+  type BlobStreamRequest,
+  type ReadBlobStream,
+  type WriteBlobStream,
+} from "./blobs/blob-stream.ts";
+export {
+  decodeLargeValueMembers,
+  encodeLargeValueMembers,
+  LARGE_VALUE_MEMBERS_KEY,
+} from "./blobs/large-value-members.ts";
+export { commandResultRow, readCommandResult } from "./command-results/command-result.ts";
+export {
+  decodeDocumentCatalog,
+  DOCUMENT_CATALOG_KEY,
+  encodeDocumentCatalog,
+  type CatalogedDocument,
+  type DocumentCatalog,
+} from "./documents/document-catalog.ts";
+export type { DocumentPosition } from "./documents/document-fields.ts";
+export { decodeKeyOrigin, encodeKeyOrigin, keyOriginKey } from "./documents/key-origin.ts";
+export { keyValueEntryRow, readKeyValueEntry } from "./fields/key-value-entry.ts";
+export { SIGNATURE_BYTES, verifierOf } from "./keys/signing-key.ts";
+export { COMMAND_RESULT_BYTES_MAX, COMMAND_RESULT_CELLS_MAX, LOG_COMMAND_BYTES_MAX } from "./limits.ts";
+export {
+  decodeLogCommand,
+  encodeLogCommand,
+  logCommandActionBytes,
+  logCommandCells,
+  stampLogCommand,
+  writeRequestCells,
+} from "./log-commands/log-command.ts";
+export {
+  decodeClusterMessage,
+  decodeClusterMessageAnswer,
+  encodeClusterMessage,
+  encodeClusterMessageAnswer,
+  type ClusterMessage,
+  type ClusterMessageAnswerOf,
+  type JoinAsLearnerMessage,
+  type NodeDescription,
+  type PrepareInitMessage,
+  type ReportMessage,
+} from "./nodes/cluster-message.ts";
+export { decodeNodeRegistry, encodeNodeRegistry, NODE_REGISTRY_KEY, type NodeRegistry } from "./nodes/node-registry.ts";
+export type { PrepareInitAnswer } from "./nodes/peer-exchanges.ts";
+export {
+  documentOperationOf,
+  operationOf,
+  REQUEST_KINDS,
+  type OperationGroup,
+  type RequestByKind,
+  type RequestKindOf,
+} from "./operations/operation-table.ts";
+export type { KeyScope, Permission, Repeatability, Routing } from "./operations/operation.ts";
+export type {
+  BlobPage,
+  ChangeDocumentRequest,
+  ClusterRequest,
+  CreateDocumentRequest,
+  DocumentNews,
+  DocumentPage,
+  DocumentRequest,
+  FollowDocumentRequest,
+  GetLeaseStatusRequest,
+  GetMultiKeysRequest,
+  HelloAnswer,
+  IssueTicketRequest,
+  ListBlobsRequest,
+  ListLeaseStatusesRequest,
+  RevokeTicketRequest,
+  ScanDocumentRequest,
+  ScanKeysRequest,
+  ShareDocumentRequest,
+  SqlQueryCallRequest,
+} from "./operations/request-types.ts";
+export type { ProtocolId } from "./protocol-ids.ts";
+export { leaderHintOf, notLeaderError } from "./requests/leader-hint.ts";
+export { WITNESSED_READS, type GetKeyRequest, type TermAnswer } from "./requests/read-operations.ts";
+export { deniesMembership, notMemberError, removedNodeError } from "./requests/removed-node.ts";
+export type { WriteRequest } from "./requests/write-operations.ts";
+export {
+  decodeSecretRotation,
+  encodeSecretRotation,
+  ROTATION_STEPS,
+  SECRET_ROTATION_KEY,
+  type RotateSecretRequest,
+  type RotationStep,
+} from "./secrets/secret-rotation.ts";
+export { FrameAssembly, joinFrames } from "./streams/frames.ts";
+export {
+  decodeLogStreamEvent,
+  decodeLogStreamEvent as decodeLogTell,
+  decodeLogStreamRequest,
+  decodeLogStreamRequest as decodeLogAsk,
+  encodeLogStreamEvent,
+  encodeLogStreamEvent as encodeLogTell,
+  encodeLogStreamRequest,
+  LOG_STREAM,
+  type LogProgress,
+  type LogStreamEvent,
+  type LogStreamEvent as LogTell,
+  type LogStreamRequest as LogAsk,
+} from "./streams/log-stream.ts";
+export {
+  decodeWatchStreamEvent,
+  decodeWatchStreamEvent as decodeWatchTell,
+  decodeWatchStreamRequest as decodeWatchAsk,
+  encodeWatchStreamEvent,
+  encodeWatchStreamEvent as encodeWatchTell,
+  encodeWatchStreamRequest,
+  encodeWatchStreamRequest as encodeWatchAsk,
+  keyChangeBytes,
+  WATCH_STREAM,
+  type OpenWatch,
+  type WatchEnded,
+  type WatchStreamEvent,
+  type WatchStreamEvent as WatchTell,
+  type WatchStreamRequest as WatchAsk,
+} from "./streams/watch-stream.ts";
+export { allows } from "./tickets/client-ticket.ts";
+export { decodeDocumentIssuers, documentIssuersKey, encodeDocumentIssuers } from "./tickets/document-issuers.ts";
+export { decodeLeaseOwner, encodeLeaseOwner, leaseOwnerKey } from "./tickets/lease-owner.ts";
+export { decodeRevocations, encodeRevocations, REVOCATIONS_KEY, type Revocation } from "./tickets/revocation-list.ts";
+export { decodeSessionKey, encodeSessionKey, SESSION_KEY_KEY } from "./tickets/session-key.ts";
+export { isOfOtherCluster } from "./tickets/ticket-text.ts";

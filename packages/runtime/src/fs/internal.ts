@@ -1,0 +1,27 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export { assertChecksum, withChecksum } from "./checked-record.ts";
+export { CheckedTable } from "./checked-table/checked-table.ts";
+export {
+  createEmptyFile,
+  createFile,
+  giveName,
+  makeDirectory,
+  PRIVATE_DIRECTORY_MODE,
+  PRIVATE_FILE_MODE,
+  replaceFile,
+  syncDirectory,
+  syncFile,
+} from "./durable-file.ts";
+export {
+  availableBytes,
+  fileLength,
+  ifPresent,
+  isMissingFile,
+  isPresent,
+  readAtMost,
+  systemErrorCode,
+} from "./file-access.ts";
+export { assertUnchanged } from "./file-source.ts";
+export { withFullSync } from "./full-sync.ts";
+export { decodeTextFile } from "./text-file.ts";
+export { findChangedArgument, findChangedVariable, workingDirectoryProblem } from "./undecodable-names.ts";

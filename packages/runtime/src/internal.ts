@@ -1,0 +1,12 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export { concatBytes } from "./collections/concat-bytes.ts";
+export { firstWhere } from "./collections/first-where.ts";
+export { NumberMap } from "./collections/number-map.ts";
+export { TermRuns } from "./collections/term-runs.ts";
+export { abandonedError } from "./errors/aspen-error.ts";
+export { assert, unreachable } from "./errors/assert.ts";
+export { limitedLogger, type LimitedLoggerOptions } from "./logging/limited-logger.ts";
+export type { FaultPointHook } from "./ports/fault-point.ts";
+export { BatchScheduler } from "./timers/batch-scheduler.ts";
+export { DeadlineTimer } from "./timers/deadline-timer.ts";
+export { sleep } from "./timers/sleep.ts";

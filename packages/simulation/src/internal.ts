@@ -1,0 +1,5 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export { FAULTS } from "./faults/fault-catalogue.ts";
+export { OPERATIONS } from "./operator/operator-tasks.ts";
+export { FAULT_POINTS } from "./options/parse-run-options.ts";
+export { sumMetrics } from "./run/run-metrics.ts";

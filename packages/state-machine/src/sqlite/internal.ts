@@ -1,0 +1,4 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export { FileLock } from "./file-lock.ts";
+export { SqliteStateBuilder, type FoundingState } from "./sqlite-state-builder.ts";
+export { stateFileNames } from "./upgrade/change-files.ts";
