@@ -75,6 +75,11 @@ const steps: readonly Step[] = [
     commands: [["knip", "--no-progress", "--no-config-hints"]],
   },
   {
+    name: "api",
+    purpose: "the API reports are current, public names have doc comments, no deprecated name is imported",
+    commands: [["node", "tools/api-report/main.ts", "--check"]],
+  },
+  {
     name: "workspace",
     purpose: "one version of everything, sorted manifests",
     // The root has dependencies, because it can be installed as a package.
