@@ -35,7 +35,7 @@ export interface DhtNodeOptions {
   readonly listen: readonly string[];
   readonly logger?: Logger;
   /** Further services of libp2p, which use the connections of the DHT. */
-  readonly services?: ServiceFactoryMap;
+  readonly services?: Readonly<Record<string, (components: never) => unknown>>;
   /** Takes the announcements that other nodes gossip. Without it, this node takes no part in that. */
   readonly onGossip?: (announcement: Uint8Array) => Reception;
 }
@@ -165,7 +165,8 @@ function createNode(options: DhtNodeOptions, handshakeTimeoutMs: number): Promis
     connectionMonitor: CONNECTION_MONITOR,
     datastore: new BoundedDatastore(limits.dhtEntriesMax),
     services: {
-      ...options.services,
+      // The option avoids this type, because libp2p's declarations do not compile for users without `skipLibCheck`.
+      ...(options.services as ServiceFactoryMap | undefined),
       ownAddresses: confirmOwnAddresses(logger),
       identify: identify(),
       ping: ping(),
