@@ -16,7 +16,7 @@ const RECORD: DirectoryRecord = {
 export const target = defineTarget<DirectoryRecord>({
   name: "data-directory/directory-record",
   decodes: "which version a data directory has, and which files its upgrade has still to put in place",
-  covers: ["parseDirectoryRecord"],
+  covers: ["parseDirectoryRecord", "parseJsonRecord"],
   frameBytesMax: 65_536,
   amplification: {
     times: 64,
