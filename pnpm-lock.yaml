@@ -348,9 +348,6 @@ importers:
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../docs-crdt
-      '@aspenjs/log-store':
-        specifier: workspace:^
-        version: link:../log-store
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../protocol
@@ -372,6 +369,10 @@ importers:
       '@noble/ciphers':
         specifier: 2.4.0
         version: 2.4.0
+    devDependencies:
+      '@aspenjs/log-store':
+        specifier: workspace:^
+        version: link:../log-store
 
   packages/codec:
     dependencies:

@@ -65,7 +65,7 @@ function declarationFile(source: string): string {
 /** The native compiler infers the types in a fraction of the time that the one with an API takes. */
 async function emitDeclarations(root: string, entries: readonly Omit<Entry, "names">[], outDir: string): Promise<void> {
   const compilerOptions = {
-    ...{ noEmit: false, noCheck: true, declaration: true, emitDeclarationOnly: true, jsx: "react-jsx" },
+    ...{ noEmit: false, noCheck: true, declaration: true, emitDeclarationOnly: true },
     ...{ rootDir: root, outDir, typeRoots: [join(ROOT_DIRECTORY, "node_modules/@types")] },
     // The compiler writes nothing for a file that it has found through `node_modules`.
     paths: Object.fromEntries(entries.map(({ specifier, source }) => [specifier, [join(root, source)]])),
