@@ -106,6 +106,7 @@ test.for([
   await expect(withNode(directory, OTHER[row.store])).rejects.toMatchObject(refusal);
   expect(await readFile(join(directory, "identity.json"), "utf8")).toBe(identity);
   await expect(compactDataDirectory({ directory, logStore: OTHER[row.store] })).rejects.toMatchObject(refusal);
+  expect(await readFile(join(directory, "identity.json"), "utf8")).toBe(identity);
   expect(await storeOfFiles(directory)).toBe(row.store);
 });
 

@@ -55,6 +55,10 @@ export interface DirectoryCompaction {
  * copy would not fit; `disk_full`, `corrupt`, `forbidden`, `unsupported`
  */
 export async function compactDataDirectory(options: CompactDataDirectoryOptions): Promise<DirectoryCompaction> {
+  // Opening the directory upgrades it, so a refusal comes first. Only an upgrade to segments can change the store.
+  if (options.isUpgrading !== true || options.logStore === "lmdb") {
+    await assertLogStore(options.directory, options.logStore);
+  }
   const stopped = await StoppedDirectory.ofNode(options.directory, options.logger ?? SILENT_LOGGER);
   const compaction = await compact(stopped, options).catch((error: unknown) => stopped.closeAfter(error));
   await stopped.close();
