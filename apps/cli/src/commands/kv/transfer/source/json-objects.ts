@@ -27,7 +27,7 @@ interface ObjectOptions {
 
 /** The fields around the records are a few numbers. */
 const ENVELOPE_BYTES_MAX = 65_536;
-const [TAB, LINE_FEED, RETURN, SPACE, UNDERSCORE, DELETE] = [0x09, 0x0a, 0x0d, 0x20, 0x5f, 0x7f];
+const [TAB, LINE_FEED, RETURN, SPACE, BACKSLASH, UNDERSCORE, DELETE] = [0x09, 0x0a, 0x0d, 0x20, 0x5c, 0x5f, 0x7f];
 const CUT = "the file is incomplete: it ends inside a JSON object or list";
 
 export async function* jsonObjectRecords(
@@ -56,6 +56,7 @@ class ObjectFinder {
   #line = 1;
   #objectLine = 1;
   #lastByte = 0;
+  #isAfterBackslash = false;
   /** The bytes from `#cutOffset` on. */
   #uncut: Uint8Array[] = [];
   #cutOffset = 0;
@@ -67,7 +68,7 @@ class ObjectFinder {
     this.#tokenizer.onToken = (token) => (this.#isInObject ? this.#takeInObject(token) : this.#takeBetween(token));
   }
 
-  /** @returns false if nothing behind the chunk can be read */
+  /** @returns false if nothing after the chunk can be read */
   read(chunk: Uint8Array): boolean {
     this.#uncut.push(chunk);
     try {
@@ -94,13 +95,18 @@ class ObjectFinder {
     return this.#place === "record" || this.#place === "envelope";
   }
 
-  /** Passes one line at a time, in printable ASCII. What is wrong with other bytes in a string is for the reader to say. */
+  /**
+   * Passes one line at a time, in printable ASCII and without escapes, which the tokenizer decodes slowly. What is wrong
+   * inside a string is for the reader to say.
+   */
   #tokenize(chunk: Uint8Array): void {
     const ascii = new Uint8Array(chunk);
     let start = 0;
     for (let at = 0; at < chunk.length; at += 1) {
       const byte = chunk[at] ?? 0;
-      if (byte >= SPACE && byte <= DELETE) continue;
+      const isInEscape = this.#isAfterBackslash || byte === BACKSLASH;
+      this.#isAfterBackslash = isInEscape && !this.#isAfterBackslash;
+      if (byte >= SPACE && byte <= DELETE && !isInEscape) continue;
       const isLineEnd = byte === LINE_FEED || byte === RETURN;
       ascii[at] = isLineEnd || byte === TAB ? SPACE : UNDERSCORE;
       if (!isLineEnd) continue;

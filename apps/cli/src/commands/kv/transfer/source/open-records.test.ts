@@ -204,6 +204,12 @@ test.each<[string, SourceOptions, readonly string[]]>([
   for (const size of [1, 65_536]) expect((await read(text, options, size)).items).toEqual(pairs);
 });
 
+test.each([1, 65_536])("escapes end no string and a wrong one hides no later record, in chunks of %d", async (size) => {
+  const records = [String.raw`"a\\","value":"\"}\u6728"`, String.raw`"b","value":"C:\dir"`, '"c","value":"1"'];
+  const { items } = await read(`[${records.map((record) => `{"key":${record}}`).join(",\n")}]`, {}, size);
+  expect(items).toEqual(['a\\="}木', expect.stringMatching(/^2: .*JSON/), "c=1"]);
+});
+
 test("only the list kvs of a dump of etcd has keys", async () => {
   const text = '{"header":{"cluster_id":1},"responses":[{"key":"YQ==","value":"MQ=="}]}';
   expect((await read(text)).items).toEqual([expect.stringContaining('"responses"')]);
