@@ -34,6 +34,16 @@ test("sequences and pasted text may be divided anywhere", () => {
   expect(eventsOf(...Array.from(input))).toEqual(["a", "pagedown", "pasted x\n\u001b[Ay", "b"]);
 });
 
+test("answers of the terminal and mouse reports type nothing", () => {
+  expect(eventsOf("\u001b[?1;2c", "\u001b[<0;", "3;4M", "\u001b[?1A", "x")).toEqual(["x"]);
+});
+
+test("a paste of ten million characters arrives whole", () => {
+  const chunks = Array.from({ length: 2_500 }, () => `木${"x".repeat(3_999)}`);
+  const events = eventsOf("\u001b[200~", ...chunks, "\u001b[201~q");
+  expect(events.map((event) => event.length)).toEqual(["pasted ".length + 10_000_000, 1]);
+});
+
 test("Escape is a key if nothing follows", async () => {
   const events = eventsOf("\u001b");
   expect(events).toEqual([]);

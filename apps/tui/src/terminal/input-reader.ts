@@ -6,13 +6,11 @@ interface InputListener {
   readonly onPaste: (text: string) => void;
 }
 
-/**
- * Pasted text, the sequence of a key, or one character. There are no bindings with Alt, for which the terminal sends
- * Escape and then the key.
- */
-const NEXT = /^(?:\u001b\[200~(?<pasted>.*?)\u001b\[201~|\u001b(?:\[\[?|O)(?<number>\d*)[\d;]*(?<last>[$@-~])|.)/su;
-const OPEN_PASTE = /^\u001b\[200~(?!.*\u001b\[201~)/s;
-const OPEN_SEQUENCE = /^\u001b(?:(?:\[\[?|O)[\d;]*)?$/;
+/** The sequence of a key, or one character. There are no bindings with Alt, for which the terminal sends Escape and then the key. */
+const NEXT = /^(?:\u001b(?:\[\[?|O)(?<number>\d*)[0-?]*(?<last>[$@-~])|.)/su;
+const OPEN_SEQUENCE = /^\u001b(?:(?:\[\[?|O)[0-?]*)?$/;
+const PASTE_START = "\u001b[200~";
+const PASTE_END = "\u001b[201~";
 /** If nothing follows within this time, the user has pressed Escape. */
 const SEQUENCE_MS = 20;
 
@@ -33,6 +31,8 @@ const CONTROLS: Readonly<Record<string, KeyPress>> = {
 export class InputReader {
   readonly #listener: InputListener;
   #unread = "";
+  /** The start of a paste whose end has not arrived. */
+  #pasted: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(listener: InputListener) {
@@ -43,13 +43,26 @@ export class InputReader {
   read(text: string): void {
     clearTimeout(this.#timer);
     this.#unread += text;
-    while (this.#unread !== "" && !OPEN_PASTE.test(this.#unread)) {
-      if (OPEN_SEQUENCE.test(this.#unread)) {
+    while (this.#unread !== "") {
+      if (this.#pasted !== undefined) {
+        if (!this.#takePaste(this.#pasted)) return;
+      } else if (OPEN_SEQUENCE.test(this.#unread)) {
         this.#timer = setTimeout(() => this.#takeRest(), SEQUENCE_MS).unref();
         return;
-      }
-      this.#takeNext();
+      } else this.#takeNext();
     }
+  }
+
+  /** Searches only the new text, so that a long paste takes linear time. @returns whether the paste has ended */
+  #takePaste(earlier: string): boolean {
+    const end = this.#unread.indexOf(PASTE_END);
+    // The last characters may be the start of the end mark.
+    const length = end >= 0 ? end : Math.max(0, this.#unread.length - PASTE_END.length);
+    const pasted = earlier + this.#unread.slice(0, length);
+    this.#unread = this.#unread.slice(end >= 0 ? end + PASTE_END.length : length);
+    this.#pasted = end >= 0 ? undefined : pasted;
+    if (end >= 0) this.#listener.onPaste(pasted);
+    return end >= 0;
   }
 
   #takeRest(): void {
@@ -57,11 +70,11 @@ export class InputReader {
   }
 
   #takeNext(): void {
-    const { 0: text = "", groups: { pasted, number = "", last } = {} } = NEXT.exec(this.#unread) ?? {};
+    const { 0: text = "", groups: { number = "", last } = {} } = NEXT.exec(this.#unread) ?? {};
     this.#unread = this.#unread.slice(text.length);
-    if (pasted !== undefined) return this.#listener.onPaste(pasted);
-    // The Linux console sends F1 to F5 as "[[A" to "[[E".
-    if (text.includes("[[")) return;
+    if (text === PASTE_START) this.#pasted = "";
+    // The Linux console sends F1 to F5 as "[[A" to "[[E". Answers of the terminal have one of the other characters.
+    if (last !== undefined && /\[[[<=>?]/.test(text)) return;
     const press = last === undefined ? pressOf(text) : SEQUENCES["~$^".includes(last) ? number : last];
     if (press !== undefined) this.#listener.onPress(press);
   }
