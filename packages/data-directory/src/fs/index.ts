@@ -30,5 +30,3 @@ export type {
   RecoveredNode,
   RecoveryPreview,
 } from "./recovery/recover-directory.ts";
-
-// For `@aspenjs/cluster` and its tests only.
