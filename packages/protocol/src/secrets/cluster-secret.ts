@@ -17,7 +17,7 @@ const TEXT_CHARACTERS_MAX = 2 * protocolLimits.secretBytesMax;
 
 const textEncoder = new TextEncoder();
 
-/** The secret that all nodes of a cluster share. Whoever has it can join the cluster and sign tickets. */
+/** The secret that all nodes of a cluster share. Anyone who has it can join the cluster and sign tickets. */
 export class ClusterSecret {
   readonly #bytes: Uint8Array;
 
