@@ -1,7 +1,8 @@
 import { startAspen } from "./aspen.ts";
+import { ETCD_PROGRAM } from "../etcd/installation.ts";
 import { startEtcd } from "./etcd.ts";
 import { BATCH_JOBS, call, fill, handOver, lockAndUnlock, work } from "./loads.ts";
-import { isInstalled } from "./servers.ts";
+import { isInstalled } from "../servers.ts";
 import { repeat, type JobQueue, type System } from "./system.ts";
 
 export const ROW_NAMES = ["process", "add", "add-many", "lock", "hand-over", "counter"] as const;
@@ -41,7 +42,7 @@ const SERVERS = {
   aspen: { program: undefined, start: startAspen },
   // Loaded on demand, because the other benchmarks measure this process too.
   redis: { program: "redis-server", start: async () => (await import("./redis.ts")).startRedis() },
-  etcd: { program: "etcd", start: startEtcd },
+  etcd: { program: ETCD_PROGRAM, start: startEtcd },
 };
 const BULLMQ = { name: "BullMQ", server: "redis" } as const;
 const ETCD = { name: "etcd", server: "etcd" } as const;

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Queue, Worker } from "bullmq";
 import { Redis } from "ioredis";
 import Redlock, { ExecutionError } from "redlock";
-import { freePorts, HOST, Servers } from "./servers.ts";
+import { freePorts, HOST, Servers } from "../servers.ts";
 import { JOB, repeat, type JobQueue, type Locker, type System } from "./system.ts";
 
 const LOCK_TTL_MS = 60_000;

@@ -25,21 +25,25 @@ export async function freePorts(count: number): Promise<number[]> {
 /** The processes of another system, with their data in a temporary folder. */
 export class Servers {
   readonly #program: string;
-  readonly #directory = mkdtempSync(join(tmpdir(), "aspen-bench-"));
+  /** The working directory of the processes. */
+  readonly directory = mkdtempSync(join(tmpdir(), "aspen-bench-"));
   readonly #processes: ChildProcess[] = [];
   #output = "";
 
   /** @param commandLines the arguments of each process */
-  constructor(program: string, commandLines: readonly (readonly string[])[]) {
+  constructor(program: string, commandLines: readonly (readonly string[])[] = []) {
     this.#program = program;
-    for (const commandLine of commandLines) {
-      const child = spawn(program, commandLine, { cwd: this.#directory, stdio: ["ignore", "pipe", "pipe"] });
-      for (const stream of [child.stdout, child.stderr]) {
-        stream.on("data", (chunk: Buffer) => (this.#output = (this.#output + chunk.toString()).slice(-2_000)));
-      }
-      this.#processes.push(child);
-    }
     process.once("exit", this.stop);
+    for (const commandLine of commandLines) this.start(commandLine);
+  }
+
+  start(commandLine: readonly string[]): ChildProcess {
+    const child = spawn(this.#program, commandLine, { cwd: this.directory, stdio: ["ignore", "pipe", "pipe"] });
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on("data", (chunk: Buffer) => (this.#output = (this.#output + chunk.toString()).slice(-2_000)));
+    }
+    this.#processes.push(child);
+    return child;
   }
 
   /** Repeats the probe until it has a result. */
@@ -61,6 +65,6 @@ export class Servers {
   readonly stop = (): void => {
     process.off("exit", this.stop);
     for (const child of this.#processes) child.kill("SIGKILL");
-    rmSync(this.#directory, { recursive: true, force: true, maxRetries: 5 });
+    rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
   };
 }

@@ -1,0 +1,110 @@
+import { spawnSync, type ChildProcess } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { createSecureContext, type SecureContext } from "node:tls";
+import { freePorts, HOST, Servers } from "../servers.ts";
+import { EtcdClient } from "./client.ts";
+import { ETCD_PROGRAM, etcdVersion, isEtcdAtLeast } from "./installation.ts";
+
+export interface EtcdMember {
+  readonly name: string;
+  readonly clientPort: number;
+  readonly peerUrl: string;
+  readonly process: ChildProcess;
+}
+
+const CERTIFICATE = "certificate.pem";
+const KEY = "key.pem";
+const STATUS_MS_MAX = 2_000;
+/** The largest that etcd recommends. The default of 2 GiB would end a long load of large values. */
+const QUOTA_BYTES = 8 * 2 ** 30;
+
+/** etcd on loopback. With TLS, clients and peers authenticate by a certificate, as they do with Aspen. */
+export class EtcdCluster {
+  readonly members: EtcdMember[] = [];
+  readonly #servers = new Servers(ETCD_PROGRAM);
+  #secureContext: SecureContext | undefined;
+
+  /** Resolves when there is a leader. The processes and their files are removed by `stop`, or on exit. */
+  static async start({ hasTls = false, memberCount = 3 } = {}): Promise<EtcdCluster> {
+    etcdVersion();
+    const cluster = new EtcdCluster();
+    try {
+      if (hasTls) cluster.#secureContext = createCertificate(cluster.#servers.directory);
+      const ports = await freePorts(3 * memberCount);
+      const peers = ports.slice(0, memberCount).map((port, index) => `node${index}=${cluster.#urlOf(port)}`);
+      for (let index = 0; index < memberCount; index += 1) {
+        const ownPorts = ports.filter((_, position) => position % memberCount === index);
+        cluster.#startMember(`node${index}`, ownPorts, [`--initial-cluster=${peers.join(",")}`]);
+      }
+      await cluster.leader();
+      return cluster;
+    } catch (error) {
+      cluster.stop();
+      throw error;
+    }
+  }
+
+  connect(member: EtcdMember): EtcdClient {
+    return new EtcdClient(member.clientPort, this.#secureContext);
+  }
+
+  /** Waits for a leader among the members that were not killed. */
+  leader(): Promise<EtcdMember> {
+    return this.#servers.untilReady(async () => {
+      for (const member of this.members.filter(({ process }) => !process.killed)) {
+        const client = this.connect(member);
+        const timer = setTimeout(() => client.close(), STATUS_MS_MAX);
+        try {
+          if (await client.isLeader()) return member;
+        } finally {
+          clearTimeout(timer);
+          client.close();
+        }
+      }
+      return undefined;
+    });
+  }
+
+  stop(): void {
+    this.#servers.stop();
+  }
+
+  #startMember(name: string, ports: readonly number[], flags: readonly string[]): void {
+    const [peerPort = 0, clientPort = 0, httpPort = 0] = ports;
+    const peerUrl = this.#urlOf(peerPort);
+    const tlsFlags = [
+      `cert-file=${CERTIFICATE}`,
+      `key-file=${KEY}`,
+      `trusted-ca-file=${CERTIFICATE}`,
+      "client-cert-auth",
+    ];
+    const process = this.#servers.start([
+      `--name=${name}`,
+      `--listen-peer-urls=${peerUrl}`,
+      `--initial-advertise-peer-urls=${peerUrl}`,
+      `--listen-client-urls=${this.#urlOf(clientPort)}`,
+      `--advertise-client-urls=${this.#urlOf(clientPort)}`,
+      `--quota-backend-bytes=${QUOTA_BYTES}`,
+      // As etcd recommends: on a port that it shares with HTTP, gRPC over TLS goes through a slower server.
+      ...(isEtcdAtLeast("3.5.8") ? [`--listen-client-http-urls=${this.#urlOf(httpPort)}`] : []),
+      ...(this.#secureContext === undefined ? [] : tlsFlags.flatMap((flag) => [`--${flag}`, `--peer-${flag}`])),
+      ...flags,
+    ]);
+    this.members.push({ name, clientPort, peerUrl, process });
+  }
+
+  #urlOf(port: number): string {
+    return `${this.#secureContext === undefined ? "http" : "https"}://${HOST}:${port}`;
+  }
+}
+
+/** One self-signed certificate for all members and clients, on the curve for which Go and OpenSSL are fastest. */
+function createCertificate(directory: string): SecureContext {
+  const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=bench";
+  const commandLine = `${request} -addext subjectAltName=IP:${HOST} -keyout ${KEY} -out ${CERTIFICATE}`;
+  const { status, error, stderr } = spawnSync("openssl", commandLine.split(" "), { cwd: directory, encoding: "utf8" });
+  if (status !== 0) throw new Error(`etcd with TLS needs openssl to make a certificate: ${error?.message ?? stderr}`);
+  const cert = readFileSync(join(directory, CERTIFICATE));
+  return createSecureContext({ cert, ca: cert, key: readFileSync(join(directory, KEY)) });
+}

@@ -1,0 +1,256 @@
+/**
+ * gRPC with its own frames of HTTP/2 on one socket. `node:http2` and the gRPC libraries need several times the CPU time,
+ * which on a small machine would be taken from etcd. Response headers are not decoded: a call that ends without a
+ * message has failed.
+ */
+import type { Socket } from "node:net";
+import { sizeOf, writeFields, type Field } from "./protobuf.ts";
+
+export interface StreamListener {
+  onMessage(message: Buffer): void;
+  /** Called once, unless the client closes the connection first. */
+  onEnd(error: Error): void;
+}
+
+interface Stream {
+  readonly id: number;
+  readonly path: string;
+  readonly listener: StreamListener;
+  /** A call sends one message and receives one. */
+  readonly isCall: boolean;
+  sendWindow: number;
+  receivedBytes: number;
+  /** The start of a message that spans frames, and the number of bytes that it needs to be read further. */
+  parts: Buffer[];
+  missingBytes: number;
+}
+
+const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+const FRAME = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goAway: 7, windowUpdate: 8 } as const;
+const FLAG = { endStream: 1, acknowledge: 1, endHeaders: 4 } as const;
+const SETTING_INITIAL_WINDOW = 4;
+const FRAME_HEADER_BYTES = 9;
+const MESSAGE_HEADER_BYTES = 5;
+const FRAME_BYTES_MAX = 16_384;
+const DEFAULT_WINDOW_BYTES = 65_535;
+const RECEIVE_WINDOW_BYTES = 2 ** 30;
+/** The first index of the dynamic table of HPACK. */
+const NEWEST_HEADER = 62;
+const EMPTY: Buffer = Buffer.alloc(0);
+
+export class GrpcConnection {
+  readonly #socket: Socket;
+  readonly #streams = new Map<number, Stream>();
+  /** The headers that the server remembers, newest first. The few paths of etcd never fill its table. */
+  readonly #knownHeaders: string[] = [];
+  readonly #headerBlocks = new Map<string, Buffer>();
+  /** Messages that wait for the flow control of the server, in order. */
+  readonly #blocked: { readonly stream: Stream; rest: Buffer }[] = [];
+  #output: Buffer[] = [];
+  #input = EMPTY;
+  #nextStreamId = 1;
+  #sendWindow = DEFAULT_WINDOW_BYTES;
+  #initialStreamWindow = DEFAULT_WINDOW_BYTES;
+  #receivedBytes = 0;
+  #failure: Error | undefined;
+
+  constructor(socket: Socket) {
+    this.#socket = socket.setNoDelay();
+    socket.on("data", (chunk: Buffer) => this.#onData(chunk));
+    socket.on("error", (error) => this.#fail(error));
+    socket.on("close", () => this.#fail(new Error("the connection to etcd has closed")));
+    this.#write(PREFACE);
+    this.#writeFrame(FRAME.settings, 0, 0, Buffer.from([0, SETTING_INITIAL_WINDOW, ...uint32(RECEIVE_WINDOW_BYTES)]));
+    this.#writeFrame(FRAME.windowUpdate, 0, 0, uint32(RECEIVE_WINDOW_BYTES));
+  }
+
+  call(path: string, request: readonly Field[]): Promise<Buffer> {
+    return new Promise((resolve, reject) => {
+      this.#send(this.#open(path, { onMessage: resolve, onEnd: reject }, true), request);
+    });
+  }
+
+  /** @returns a function that sends a message on the new stream */
+  openStream(path: string, listener: StreamListener): (message: readonly Field[]) => void {
+    const stream = this.#open(path, listener, false);
+    return (message) => this.#send(stream, message);
+  }
+
+  /** Fails the calls that are under way. */
+  close(): void {
+    for (const stream of this.#streams.values()) if (!stream.isCall) this.#streams.delete(stream.id);
+    this.#fail(new Error("the client of etcd is closed"));
+  }
+
+  #open(path: string, listener: StreamListener, isCall: boolean): Stream {
+    if (this.#failure !== undefined) throw this.#failure;
+    const id = this.#nextStreamId;
+    this.#nextStreamId += 2;
+    const sendWindow = this.#initialStreamWindow;
+    const stream: Stream = { id, path, listener, isCall, sendWindow, receivedBytes: 0, parts: [], missingBytes: 0 };
+    this.#streams.set(id, stream);
+    this.#writeFrame(FRAME.headers, FLAG.endHeaders, id, this.#headerBlocks.get(path) ?? this.#headerBlockOf(path));
+    return stream;
+  }
+
+  #headerBlockOf(path: string): Buffer {
+    const scheme = "encrypted" in this.#socket ? "https" : "http";
+    const headers = [":method POST", `:scheme ${scheme}`, `:path ${path}`, ":authority etcd"];
+    const knownCount = this.#knownHeaders.length;
+    const bytes = [...headers, "content-type application/grpc", "te trailers"].flatMap((header) => {
+      const position = this.#knownHeaders.indexOf(header);
+      if (position >= 0) return [0x80 + NEWEST_HEADER + position];
+      this.#knownHeaders.unshift(header);
+      return [0x40, ...header.split(" ").flatMap((text) => [text.length, ...Buffer.from(text)])];
+    });
+    const block = Buffer.from(bytes);
+    // A new header changes the indexes of all others.
+    if (this.#knownHeaders.length === knownCount) this.#headerBlocks.set(path, block);
+    else this.#headerBlocks.clear();
+    return block;
+  }
+
+  #send(stream: Stream, fields: readonly Field[]): void {
+    const size = sizeOf(fields);
+    const message = Buffer.allocUnsafe(MESSAGE_HEADER_BYTES + size);
+    message[0] = 0;
+    message.writeUInt32BE(size, 1);
+    writeFields(message, MESSAGE_HEADER_BYTES, fields);
+    this.#blocked.push({ stream, rest: message });
+    this.#sendBlocked();
+  }
+
+  #sendBlocked(): void {
+    for (let next = this.#blocked[0]; next !== undefined; next = this.#blocked[0]) {
+      const { stream, rest } = next;
+      if (!this.#streams.has(stream.id)) {
+        this.#blocked.shift();
+        continue;
+      }
+      const size = Math.min(rest.length, FRAME_BYTES_MAX, this.#sendWindow, stream.sendWindow);
+      if (size <= 0) return;
+      this.#sendWindow -= size;
+      stream.sendWindow -= size;
+      if (size === rest.length) {
+        this.#writeFrame(FRAME.data, stream.isCall ? FLAG.endStream : 0, stream.id, rest);
+        this.#blocked.shift();
+      } else {
+        this.#writeFrame(FRAME.data, 0, stream.id, rest.subarray(0, size));
+        next.rest = rest.subarray(size);
+      }
+    }
+  }
+
+  #writeFrame(type: number, flags: number, streamId: number, payload: Buffer): void {
+    const header = Buffer.allocUnsafe(FRAME_HEADER_BYTES);
+    header.writeUInt32BE(payload.length * 0x100 + type, 0);
+    header[4] = flags;
+    header.writeUInt32BE(streamId, 5);
+    this.#write(header);
+    this.#write(payload);
+  }
+
+  /** All frames of one turn of the event loop share a system call. */
+  #write(bytes: Buffer): void {
+    if (this.#output.push(bytes) === 1) process.nextTick(this.#flush);
+  }
+
+  readonly #flush = (): void => {
+    const bytes = Buffer.concat(this.#output);
+    this.#output = [];
+    if (this.#failure === undefined) this.#socket.write(bytes);
+  };
+
+  #onData(chunk: Buffer): void {
+    const input = this.#input.length === 0 ? chunk : Buffer.concat([this.#input, chunk]);
+    let offset = 0;
+    while (input.length - offset >= FRAME_HEADER_BYTES) {
+      const lengthAndType = input.readUInt32BE(offset);
+      const end = offset + FRAME_HEADER_BYTES + (lengthAndType >>> 8);
+      if (end > input.length) break;
+      const type = lengthAndType & 0xff;
+      const flags = input[offset + 4] ?? 0;
+      const payload = type === FRAME.headers ? EMPTY : input.subarray(offset + FRAME_HEADER_BYTES, end);
+      this.#onFrame(type, flags, input.readUInt32BE(offset + 5), payload);
+      offset = end;
+    }
+    this.#input = offset === input.length ? EMPTY : input.subarray(offset);
+  }
+
+  #onFrame(type: number, flags: number, streamId: number, payload: Buffer): void {
+    const stream = this.#streams.get(streamId);
+    if (type === FRAME.data) {
+      this.#receivedBytes = this.#renewWindow(0, this.#receivedBytes + payload.length);
+      if (stream !== undefined) this.#onStreamData(stream, payload);
+    } else if (type === FRAME.reset || (type === FRAME.headers && (flags & FLAG.endStream) !== 0)) {
+      if (stream === undefined) return;
+      this.#streams.delete(streamId);
+      stream.listener.onEnd(new Error(`etcd ${stream.isCall ? "refused" : "ended"} ${stream.path}`));
+      this.#sendBlocked();
+    } else if (type === FRAME.windowUpdate) {
+      if (streamId === 0) this.#sendWindow += payload.readUInt32BE(0);
+      else if (stream !== undefined) stream.sendWindow += payload.readUInt32BE(0);
+      this.#sendBlocked();
+    } else if (type === FRAME.goAway) {
+      this.#fail(new Error(`etcd ended the connection: ${payload.toString("utf8", 8)}`));
+    } else if ((type === FRAME.ping || type === FRAME.settings) && (flags & FLAG.acknowledge) === 0) {
+      this.#writeFrame(type, FLAG.acknowledge, 0, type === FRAME.ping ? payload : EMPTY);
+      if (type === FRAME.settings) this.#onSettings(payload);
+    }
+  }
+
+  #onSettings(settings: Buffer): void {
+    for (let offset = 0; offset < settings.length; offset += 6) {
+      if (settings.readUInt16BE(offset) !== SETTING_INITIAL_WINDOW) continue;
+      const window = settings.readUInt32BE(offset + 2);
+      for (const stream of this.#streams.values()) stream.sendWindow += window - this.#initialStreamWindow;
+      this.#initialStreamWindow = window;
+    }
+    this.#sendBlocked();
+  }
+
+  #onStreamData(stream: Stream, payload: Buffer): void {
+    stream.receivedBytes = this.#renewWindow(stream.id, stream.receivedBytes + payload.length);
+    let rest = payload;
+    if (stream.parts.length > 0) {
+      stream.parts.push(payload);
+      stream.missingBytes -= payload.length;
+      if (stream.missingBytes > 0) return;
+      rest = Buffer.concat(stream.parts);
+      stream.parts = [];
+    }
+    while (rest.length > 0) {
+      const end = MESSAGE_HEADER_BYTES + (rest.length < MESSAGE_HEADER_BYTES ? 0 : rest.readUInt32BE(1));
+      if (end > rest.length) {
+        stream.parts.push(rest);
+        stream.missingBytes = end - rest.length;
+        return;
+      }
+      if (stream.isCall) this.#streams.delete(stream.id);
+      stream.listener.onMessage(rest.subarray(MESSAGE_HEADER_BYTES, end));
+      rest = end === rest.length ? EMPTY : rest.subarray(end);
+    }
+  }
+
+  /** @returns the bytes that are still not credited to the server */
+  #renewWindow(streamId: number, receivedBytes: number): number {
+    if (receivedBytes < RECEIVE_WINDOW_BYTES / 2) return receivedBytes;
+    this.#writeFrame(FRAME.windowUpdate, 0, streamId, uint32(receivedBytes));
+    return 0;
+  }
+
+  #fail(error: Error): void {
+    if (this.#failure !== undefined) return;
+    this.#failure = error;
+    this.#socket.destroy();
+    const streams = [...this.#streams.values()];
+    this.#streams.clear();
+    for (const stream of streams) stream.listener.onEnd(error);
+  }
+}
+
+function uint32(value: number): Buffer {
+  const bytes = Buffer.allocUnsafe(4);
+  bytes.writeUInt32BE(value);
+  return bytes;
+}
