@@ -19,9 +19,9 @@ export interface AppendStep {
 
 /**
  * Takes the first keys that start with `from`, and replaces that prefix with `to`. A key keeps its value and its
- * lifetime, its version rises by one, and it replaces a key that has its new name. Without `to`, the keys are deleted.
- * The step takes fewer keys if the result of the transaction has no room for more. If it has no room for the first,
- * the transaction fails with `batch_too_large`.
+ * lifetime, its version rises by one, its `createRevision` is that of the move, and it replaces a key that has its new
+ * name. Without `to`, the keys are deleted. The step takes fewer keys if the result of the transaction has no room for
+ * more. If it has no room for the first, the transaction fails with `batch_too_large`.
  */
 export interface MoveStep {
   readonly kind: "move";
@@ -30,7 +30,11 @@ export interface MoveStep {
   readonly to?: string;
   /** At most 10,000. With 0, the step only tells the time. */
   readonly limit: number;
-  /** Leaves the keys that end with a stamp whose time has not come, and takes the keys behind them. */
+  /**
+   * A key that ends with a stamp whose time has not come ends its line: the step skips it and all later keys that sort
+   * before its prefix followed by `{`, and goes on behind them. So keep no other keys under a prefix to which you
+   * append, since the step may skip them too.
+   */
   readonly isDueOnly?: boolean;
   /** Returns entries with empty values. */
   readonly keysOnly?: boolean;
@@ -38,8 +42,8 @@ export interface MoveStep {
 
 /**
  * Adds to an integer that is stored as decimal text, unless the sum would be outside of `min` and `max`. A missing key
- * counts as 0. If the value or the sum is not a safe integer, the transaction fails with `conflict`. The key keeps its
- * lifetime.
+ * counts as 0. If the value, or a sum within the bounds, is not a safe integer, the transaction fails with `conflict`.
+ * The key keeps its lifetime.
  */
 export interface AddStep {
   readonly kind: "add";

@@ -22,7 +22,7 @@ const key = fc.oneof(
   { weight: 2, arbitrary: fc.constantFrom(...FAVOURITE_KEYS) },
   { weight: 1, arbitrary: fc.constantFrom(...KEYS) },
 );
-const value = fc.oneof(fc.constantFrom("", "x", "y").map(bytesOf), fc.uint8Array({ maxLength: 8 }));
+export const value = fc.oneof(fc.constantFrom("", "x", "y").map(bytesOf), fc.uint8Array({ maxLength: 8 }));
 const returnPrevious = fc.boolean();
 
 /** Leases without a chosen number get log indexes, which are in this range too. */
@@ -47,7 +47,7 @@ const binding: fc.Arbitrary<LeaseBinding> = fc.oneof(
   { weight: 2, arbitrary: ttlMs.map((ms) => ({ ttlMs: ms })) },
 );
 
-const keyRange: fc.Arbitrary<KeyRange> = fc.oneof(
+export const keyRange: fc.Arbitrary<KeyRange> = fc.oneof(
   fc.record({ kind: fc.constant("prefix" as const), prefix: fc.oneof(fc.constant(""), key) }),
   fc.record({ kind: fc.constant("range" as const), start: fc.oneof(fc.constant(""), key), end: key }),
 );
@@ -60,7 +60,7 @@ const deletion = fc.record({ kind: fc.constant("delete" as const), key, returnPr
 const rangeDeletion = fc.record({ kind: fc.constant("deleteRange" as const), range: keyRange, returnPrevious });
 
 const compareHead = { key, operator: fc.constantFrom(...COMPARE_OPERATORS) };
-const compare: fc.Arbitrary<Compare> = fc.oneof(
+export const compare: fc.Arbitrary<Compare> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ ...compareHead, target: fc.constant("value" as const), value }) },
   {
     weight: 2,
@@ -72,7 +72,7 @@ const compare: fc.Arbitrary<Compare> = fc.oneof(
   },
 );
 
-const operation: fc.Arbitrary<TransactionOperation> = fc.oneof(
+export const operation: fc.Arbitrary<TransactionOperation> = fc.oneof(
   { weight: 2, arbitrary: fc.record({ kind: fc.constant("get" as const), key }) },
   { weight: 6, arbitrary: set },
   { weight: 2, arbitrary: deletion },
@@ -93,7 +93,7 @@ const operation: fc.Arbitrary<TransactionOperation> = fc.oneof(
 );
 
 /** Leaves out operations that would change a key twice, which the validation refuses. */
-function changingOnce(operations: readonly TransactionOperation[]): readonly TransactionOperation[] {
+export function changingOnce(operations: readonly TransactionOperation[]): readonly TransactionOperation[] {
   const kept: TransactionOperation[] = [];
   for (const candidate of operations) if (!changesKeyTwice([...kept, candidate])) kept.push(candidate);
   return kept;

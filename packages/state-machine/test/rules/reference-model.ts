@@ -1,4 +1,6 @@
 import type {
+  AddStep,
+  AppendStep,
   CommandResult,
   Compare,
   Expected,
@@ -8,7 +10,9 @@ import type {
   LeaseBinding,
   LeaseId,
   LogAction,
+  MoveStep,
   OperationResult,
+  RangeCompare,
   RevisionChanges,
   ScanPage,
   ScanQuery,
@@ -92,6 +96,7 @@ class ModelState {
   readonly #revisionBefore: number;
   readonly #place: LogPlace;
   #isChanged = false;
+  #appendedCount = 0;
   /** Only at write level 2: leases get no lower number than this. */
   #nextNumber: number | undefined;
 
@@ -169,6 +174,7 @@ class ModelState {
       case "set":
       case "delete":
       case "deleteRange":
+      case "transaction":
         return { ...this.#operate(command), revision: this.revision } as WriteResult;
       case "deleteMulti":
         return { ...this.#delete(command.keys, command.returnPrevious), revision: this.revision };
@@ -184,11 +190,6 @@ class ModelState {
         if (command.kind === "compareAndSwap") this.#set(command.key, command.value, command);
         else this.#remove(command.key);
         return { kind: "compare", outcome: "ok", revision: this.revision };
-      }
-      case "transaction": {
-        const succeeded = command.compares.every((compare) => holds(compare, this.entries.get(compare.key)));
-        const results = command[succeeded ? "success" : "failure"].map((operation) => this.#operate(operation));
-        return { kind: "transaction", revision: this.revision, succeeded, results };
       }
       case "leaseGrant": {
         const leaseId = this.#grant(command.leaseId, command.ttlMs, false);
@@ -220,11 +221,92 @@ class ModelState {
         return { kind: "scan", ...this.scan({ range, limit, reverse, keysOnly, after: undefined }) };
       }
       case "append":
+        return this.#append(operation);
       case "move":
+        return this.#move(operation);
       case "add":
-      case "transaction":
-        throw new Error(`the model does not know the step ${operation.kind}`);
+        return this.#add(operation);
+      case "transaction": {
+        const succeeded = operation.compares.every((compare) => this.#holds(compare));
+        const results = operation[succeeded ? "success" : "failure"].map((step) => this.#operate(step));
+        return { kind: "transaction", succeeded, results };
+      }
     }
+  }
+
+  #holds(compare: Compare | RangeCompare): boolean {
+    if (!("range" in compare)) return holds(compare, this.entries.get(compare.key));
+    const revisions = this.#keysIn(compare.range).map((key) => this.#entry(key, true).modRevision);
+    const number = compare.target === "count" ? revisions.length : Math.max(0, ...revisions);
+    return stands(Math.sign(number - compare.number), compare.operator);
+  }
+
+  #append({ prefix, value, delayMs = 0, leaseId }: AppendStep): OperationResult {
+    const digits = (number: number, length: number): string => number.toString(36).padStart(length, "0");
+    const due = digits(this.#place.logTimeMs + delayMs, 9);
+    const key = prefix + due + digits(this.#revisionBefore + 1, 11) + digits(this.#appendedCount, 2);
+    this.#appendedCount += 1;
+    this.#set(key, value, leaseId === undefined ? {} : { leaseId });
+    return { kind: "append", key };
+  }
+
+  #move({ from, to, limit, isDueOnly = false, keysOnly = false }: MoveStep): OperationResult {
+    const { logTimeMs } = this.#place;
+    const dueMsOf = (key: string): number => {
+      const digits = /([0-9a-z]{9})[0-9a-z]{13}$/.exec(key.slice(from.length))?.[1];
+      return isDueOnly && digits !== undefined ? Number.parseInt(digits, 36) : 0;
+    };
+    const due: string[] = [];
+    const later: number[] = [];
+    let lineEnd = "";
+    for (const key of this.#keysIn({ kind: "prefix", prefix: from })) {
+      if (due.length > limit) break;
+      if (order(key, lineEnd) < 0) continue;
+      if (dueMsOf(key) <= logTimeMs) due.push(key);
+      else {
+        later.push(dueMsOf(key));
+        lineEnd = `${key.slice(0, -22)}{`;
+      }
+    }
+    const entries = due.slice(0, limit).map((key) => {
+      const name = to === undefined ? key : this.#rename(key, to + key.slice(from.length));
+      const entry = this.#entry(name, keysOnly);
+      if (to === undefined) this.#remove(key);
+      return entry;
+    });
+    const next = later.length === 0 ? {} : { nextDueMs: Math.min(...later) };
+    return { kind: "move", entries, isTruncated: due.length > limit, logTimeMs, ...next };
+  }
+
+  /** The key keeps its lease, also one of its own. */
+  #rename(from: string, key: string): string {
+    const entry = this.#entry(from, false);
+    this.entries.delete(from);
+    this.#remove(key);
+    this.#isChanged = true;
+    const { revision } = this;
+    this.entries.set(key, {
+      ...entry,
+      key,
+      createRevision: revision,
+      modRevision: revision,
+      version: entry.version + 1,
+    });
+    return key;
+  }
+
+  #add({ key, amount, min = -Infinity, max = Infinity, isDraining = false }: AddStep): OperationResult {
+    const text = Buffer.from(this.entries.get(key)?.value ?? Buffer.from("0")).toString("latin1");
+    if (!/^-?\d+$/.test(text)) throw new Refusal("notAnInteger");
+    const nowUs = isDraining ? this.#place.logTimeMs * 1_000 : 0;
+    const floor = isDraining ? 0 : -Infinity;
+    const before = Math.max(floor, Number(text) - nowUs);
+    const number = Math.max(floor, before + amount);
+    if (number < min || number > max) return { kind: "add", isAdded: false, number: before };
+    if (!Number.isSafeInteger(number)) throw new Refusal("notAnInteger");
+    const lifetime = isDraining ? { ttlMs: Math.max(100, Math.ceil(number / 1_000)) } : { keepLifetime: true };
+    this.#set(key, new TextEncoder().encode(String(nowUs + number)), lifetime);
+    return { kind: "add", isAdded: true, number };
   }
 
   #delete(keys: readonly string[], isPreviousWanted = false): Extract<OperationResult, { kind: "delete" }> {

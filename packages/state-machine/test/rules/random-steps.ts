@@ -1,0 +1,153 @@
+/**
+ * The steps of coordination against the reference model, in memory and on SQLite. Between the commands, keys expire,
+ * and the machines flush, restart, lose power and install snapshots.
+ */
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { expect } from "vitest";
+import type { CommandResult, KeyValueStateMachine, LogAction, ScanQuery } from "@aspenjs/api";
+import { WRITE_LEVELS } from "@aspenjs/api/internal";
+import { createMemoryStateMachine, MemoryStateDisk } from "../../src/memory/index.ts";
+import { applied, historyOf, installFrom, leasesOf, prefix, takenSnapshot } from "../../src/testing/applying.ts";
+import { LogScript, type StateMachineReplica } from "../../src/testing/index.ts";
+import { SqliteSubject } from "../sqlite/sqlite-subject.ts";
+import { leaseAction, waitMs, write } from "./command-arbitraries.ts";
+import { ReferenceModel } from "./reference-model.ts";
+import { LEASE_ID, LINES, transactionOfSteps } from "./step-arbitraries.ts";
+
+type Replica = Pick<StateMachineReplica, "machine" | "restart" | "restartAfterPowerCut">;
+type Event = "none" | "read" | "flush" | "restart" | "cutPower" | "snapshot";
+
+const QUERIES: readonly ScanQuery[] = [
+  prefix(""),
+  prefix("", { reverse: true }),
+  ...LINES.flatMap((line) => [prefix(line, { limit: 1 }), prefix(line, { limit: 0 })]),
+];
+
+const round = fc.record({
+  waitMs,
+  /** Proposes the end of all leases, as a leader does for those that are due. */
+  isExpiring: fc.constantFrom(false, false, true),
+  action: fc.oneof(
+    { weight: 12, arbitrary: transactionOfSteps },
+    { weight: 1, arbitrary: write },
+    { weight: 1, arbitrary: leaseAction },
+  ),
+  // Without an event, the next round belongs to the same batch.
+  event: fc.oneof(
+    { weight: 8, arbitrary: fc.constantFrom<Event>("none", "read") },
+    { weight: 2, arbitrary: fc.constant<Event>("flush") },
+    { weight: 1, arbitrary: fc.constantFrom<Event>("restart", "cutPower", "snapshot") },
+  ),
+});
+
+/** A log, and what the model has made of it. */
+class ModelLog {
+  readonly log = new LogScript();
+  readonly model = new ReferenceModel();
+  readonly actions: LogAction[] = [];
+  readonly results: CommandResult[] = [];
+
+  add(action: LogAction): void {
+    const { log } = this;
+    this.results.push(this.model.apply(action, { index: log.nextIndex, logTimeMs: log.logTimeMs }));
+    this.actions.push(action);
+    log.command(action);
+  }
+}
+
+/** Applies the entries that the machine lacks, and compares their results and the state with the model. */
+async function catchUp(machine: KeyValueStateMachine, name: string, run: ModelLog): Promise<void> {
+  const { log, model } = run;
+  const { index } = machine.appliedState.lastApplied;
+  const results = index === log.entries.length ? [] : await applied(machine, log.after(index));
+  for (const [offset, result] of results.entries()) {
+    const command = `${name}, entry ${index + offset + 1}: ${JSON.stringify(run.actions[index + offset])}`;
+    expect(result, command).toEqual(run.results[index + offset]);
+  }
+  for (const query of QUERIES) expect(machine.scan(query), name).toEqual(model.scan(query));
+  const leases = model.leases();
+  expect(leasesOf(machine), name).toEqual(leases);
+  const due = leases.filter(({ deadlineMs }) => deadlineMs <= model.logTimeMs).map(({ leaseId }) => leaseId);
+  expect(machine.leasesDueBy(model.logTimeMs, leases.length), name).toEqual(due);
+}
+
+/** @returns all results */
+export async function stepsMatchModel(seed: number, numRuns: number): Promise<readonly CommandResult[]> {
+  const subject = new SqliteSubject({ maintenance: "inline" });
+  const all: CommandResult[] = [];
+  const level = fc.constantFrom(WRITE_LEVELS.expiryIndex, WRITE_LEVELS.expiryIndex, WRITE_LEVELS.coordination);
+  const rounds = fc.array(round, { minLength: 50, maxLength: 60 });
+  const property = fc.asyncProperty(level, rounds, async (firstLevel, chosen) => {
+    const run = new ModelLog();
+    const { log, model } = run;
+    const backends = [
+      new Backend("memory", memoryReplica(), memoryReplica()),
+      new Backend("SQLite", await subject.openReplica(), await subject.openReplica()),
+    ] as const;
+    run.add({ kind: "raiseWriteLevel", level: firstLevel });
+    for (const { waitMs: ms, isExpiring, action, event } of chosen) {
+      log.logTimeMs += ms;
+      const leaseIds = model.leases().map(({ leaseId }) => leaseId);
+      if (!leaseIds.includes(LEASE_ID)) run.add({ kind: "leaseGrant", leaseId: LEASE_ID, ttlMs: 5_000 });
+      if (isExpiring && leaseIds.length > 0) run.add({ kind: "expireLeases", leaseIds });
+      run.add(action);
+      if (event !== "none") for (const backend of backends) await backend.undergo(event, run);
+    }
+    for (const { machine, name } of backends) {
+      await catchUp(machine, name, run);
+      expect(historyOf(machine), name).toEqual(model.history);
+    }
+    expect(await backends[0].machine.checksum()).toBe(await backends[1].machine.checksum());
+    all.push(...run.results);
+  });
+  // Shrinking would take minutes, and the failure names the first command that differs.
+  await fc.assert(property, { seed, numRuns, endOnFailure: true, plugins: [fc.afterEach(() => subject.dispose())] });
+  return all;
+}
+
+/** Two replicas. One applies the log, until the other takes over by a snapshot that replaces its outdated state. */
+class Backend {
+  readonly name: string;
+  #current: Replica;
+  #behind: Replica;
+
+  constructor(name: string, current: Replica, behind: Replica) {
+    this.name = name;
+    this.#current = current;
+    this.#behind = behind;
+  }
+
+  get machine(): KeyValueStateMachine {
+    return this.#current.machine;
+  }
+
+  async undergo(event: Event, run: ModelLog): Promise<void> {
+    await catchUp(this.machine, this.name, run);
+    if (event === "read") return;
+    if (event === "flush") assert.equal((await this.machine.flush()).kind, "flushed");
+    else if (event === "restart") await this.#current.restart();
+    else if (event === "cutPower") await this.#current.restartAfterPowerCut();
+    else {
+      await takenSnapshot(this.machine);
+      await installFrom(this.machine, this.#behind.machine);
+      [this.#current, this.#behind] = [this.#behind, this.#current];
+    }
+    await catchUp(this.machine, `${this.name} after ${event}`, run);
+  }
+}
+
+function memoryReplica(): Replica {
+  const disk = new MemoryStateDisk();
+  const reopen = (end: "kill" | "cutPower") => (): Promise<void> => {
+    disk[end]();
+    replica.machine = createMemoryStateMachine({ disk });
+    return Promise.resolve();
+  };
+  const replica = {
+    machine: createMemoryStateMachine({ disk }),
+    restart: reopen("kill"),
+    restartAfterPowerCut: reopen("cutPower"),
+  };
+  return replica;
+}
