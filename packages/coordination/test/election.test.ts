@@ -94,3 +94,22 @@ test("a leader whose own call fails in an outage leads again afterwards", async 
   await world.advance(30_000);
   expect([tracked.state, runCount]).toEqual(["resolved", 2]);
 });
+
+test.each(["guard", "lock"])("a leader that learns of its loss from a %s joins again", async (source) => {
+  const world = new World();
+  const { co } = world.client();
+  await world.client().co.lock("busy");
+  let runCount = 0;
+  const leading = co.election("e").lead("a", async ({ guard }) => {
+    if ((runCount += 1) > 1) return;
+    if (source === "lock") return co.lock("busy");
+    await world.store.write({ kind: "delete", key: guard.key });
+    await co.transact((tx) => tx.put("a", "1"), { guard });
+  });
+  const tracked = track(leading);
+  await world.advance();
+  const [own] = (await co.inspectLock("busy")).waiters;
+  if (own !== undefined) await world.store.write({ kind: "leaseRevoke", leaseId: own.leaseId });
+  await world.advance(1_000);
+  expect([tracked.state, runCount]).toEqual(["resolved", 2]);
+});

@@ -128,20 +128,28 @@ async function campaignUntilElected(contest: Contest, value: unknown, signal: Ab
 }
 
 /** @returns whether the work has ended of its own accord */
-function serve(hold: KeyHold, work: (hold: Hold) => unknown, stop: AbortSignal): Promise<boolean> {
+async function serve(hold: KeyHold, work: (hold: Hold) => unknown, stop: AbortSignal): Promise<boolean> {
   const ignoreStop = onAbort(stop, () => hold.lose(abandonedError(stop)));
-  return runHolding(hold, async () => {
-    try {
-      if (hold.loss === undefined) await work(hold);
-    } catch (error) {
-      // A call of the callback that fails in the same outage must not end the candidacy.
-      const isFromLoss = hold.signal.aborted && (isOutage(error) || AspenError.isCode(error, "conflict"));
-      if (!isFromLoss && !isCausedBy(hold.signal, error)) throw error;
-    } finally {
-      ignoreStop();
-    }
-    return hold.loss === undefined;
-  });
+  try {
+    return await runHolding(hold, async () => {
+      try {
+        if (hold.loss === undefined) await work(hold);
+      } finally {
+        ignoreStop();
+      }
+      return hold.loss === undefined;
+    });
+  } catch (error) {
+    // After the release, which finds a loss that a guard has reported before the watch did.
+    if (isCausedBy(hold.signal, error) || (hold.signal.aborted && mayFollowFromLoss(error))) return false;
+    throw error;
+  }
+}
+
+/** A call of the callback that fails for the same cause as the leadership must not end the candidacy. */
+function mayFollowFromLoss(error: unknown): boolean {
+  if (!(error instanceof AspenError)) return false;
+  return isOutage(error) || error.code === "conflict" || error.details["isLost"] === true;
 }
 
 async function readFirst(
