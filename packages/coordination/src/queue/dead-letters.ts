@@ -3,9 +3,11 @@ import { blobReaderOf, prefixEnd, STAMP_LENGTH, withWholeValues } from "@aspenjs
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOptions } from "../arguments.ts";
+import type { Context } from "../context.ts";
 import { unescapeName } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
 import { transaction } from "../transactions/write-batcher.ts";
+import { wholeEntry } from "../whole-entry.ts";
 import { exists, isEmpty, prefixRange } from "./queue-keys.ts";
 import type { QueueParts } from "./queue-parts.ts";
 import type { DeadJob, DeadLetters } from "./queue.ts";
@@ -45,11 +47,16 @@ export function createDeadLetters<Job>(parts: QueueParts<Job>): DeadLetters<Job>
 }
 
 export async function readJob(
-  { context }: Pick<QueueParts<unknown>, "context">,
+  { context: { store } }: { readonly context: Pick<Context, "store"> },
   entry: KeyValueEntry,
   options: WaitOptions | undefined,
 ): Promise<StoredJob> {
-  const [whole = entry] = await withWholeValues([entry], blobReaderOf(context.store), options);
+  const readBlob = blobReaderOf(store);
+  const [whole] =
+    readBlob === undefined
+      ? [await wholeEntry(store, entry, options)]
+      : await withWholeValues([entry], readBlob, options);
+  if (whole === undefined) throw new AspenError("not_found", "the job was removed while it was read");
   return jobOf(whole.value);
 }
 

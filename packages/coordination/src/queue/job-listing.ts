@@ -1,12 +1,11 @@
 /** The jobs of one queue, for operators. It only reads. */
 import type { KeyValueStore } from "@aspenjs/api";
-import { blobReaderOf, environmentOf, withWholeValues } from "@aspenjs/api/internal";
+import { environmentOf } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
 import { escapeName, PREFIX_DEFAULT } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
-import { isLost } from "./dead-letters.ts";
+import { isLost, readJob } from "./dead-letters.ts";
 import { generatedId, prefixRange, QueueKeys } from "./queue-keys.ts";
-import { jobOf } from "./stored-job.ts";
 
 export interface JobListing {
   readonly id: string;
@@ -35,11 +34,10 @@ export async function* listJobs(
   const keys = new QueueKeys(`${prefix}queue/${escapeName("the queue name", name)}/`);
   const { clock } = environmentOf(store);
   for await (const entry of scanAll(store, { range: prefixRange(keys.jobs) }, call)) {
-    const [whole] = await withWholeValues([entry], blobReaderOf(store), call).catch((error: unknown) => {
-      if (isLost(error)) return [];
+    const stored = await readJob({ context: { store } }, entry, call).catch((error: unknown) => {
+      if (isLost(error)) return undefined;
       throw error;
     });
-    const stored = whole === undefined ? undefined : jobOf(whole.value);
     const { id, at = 0, delayMs = 0, priority = 0, group, used = 0, error } = stored?.header ?? {};
     const isDelayed = delayMs > 0 && at + delayMs > clock.wallMs() && entry.key.startsWith(keys.waiting);
     const state = entry.key.startsWith(keys.active) ? "active" : isDelayed ? "delayed" : "waiting";

@@ -129,7 +129,7 @@ export class Draft {
       const page = await store.scan(continuation === undefined ? request : { ...request, continuation }, options);
       this.#noteRead(page.revision);
       firstRevision ??= page.revision;
-      entries.push(...(await withWholeValues(page.entries, blobReaderOf(store), options)));
+      entries.push(...(await this.#withValues(page.entries)));
       assertScanSize(entries.length);
       ({ continuation } = page);
     } while (continuation !== undefined && entries.length < limit);
@@ -141,6 +141,19 @@ export class Draft {
       { range, target: "count", operator: "=", number: entries.length },
     );
     return entries.map(({ key, value }) => [key, value]);
+  }
+
+  /** Scans only name large values. The store's contract has no call that reads those, except `get`. */
+  async #withValues(entries: readonly KeyValueEntry[]): Promise<readonly KeyValueEntry[]> {
+    const readBlob = blobReaderOf(this.context.store);
+    if (readBlob !== undefined) return withWholeValues(entries, readBlob, { signal: this.#signal() });
+    const whole: KeyValueEntry[] = [];
+    for (const entry of entries) {
+      const value = entry.blob === undefined ? entry.value : await this.#stored(entry.key);
+      // A key that has gone since the scan is a conflict.
+      whole.push({ ...entry, value: value ?? entry.value });
+    }
+    return whole;
   }
 
   /** A read that nobody waited for must not change a commit that is under way. */

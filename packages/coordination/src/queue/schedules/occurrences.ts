@@ -16,7 +16,9 @@ export function occurrencesOf(cron: string, timeZone: string): NextOccurrence {
     );
   }
   try {
-    const pattern = new Cron(cron, { timezone: timeZone });
+    // As in crontab, a list of times such as `0 2,14 * * *` is neither skipped nor repeated for daylight saving time.
+    // `sloppyRanges` allows steps such as `0/5`, which other schedulers for Node.js accept.
+    const pattern = new Cron(cron, { timezone: timeZone, fixedTimeRule: "no-wildcard", sloppyRanges: true });
     const next: NextOccurrence = (afterMs) => pattern.nextRun(new Date(afterMs))?.getTime();
     // The time zone is checked when it is first used.
     next(0);

@@ -12,6 +12,7 @@ import type { Context } from "../../context.ts";
 import { isFull, persist, waitForSpace } from "../../retry.ts";
 import { AnySignal, onAbort, pause } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
+import { wholeEntry } from "../../whole-entry.ts";
 import { follow } from "../follow.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
@@ -23,6 +24,8 @@ import { scheduleOf, type ScheduleHeader } from "./stored-schedule.ts";
 const TIMER_MS_MAX = 600_000;
 const SKIP_AFTER_MS = 60_000;
 const JOBS_MAX = 100;
+/** Many schedules are due at the same moment, such as midnight. Writes that are under way together share a sync. */
+const WRITES_AT_A_TIME = 64;
 
 type Parts = Pick<QueueParts<unknown>, "context" | "keys" | "storeJob">;
 type Known = Stored<ScheduleHeader> & { readonly modRevision: number };
@@ -90,12 +93,13 @@ class Scheduler {
         // The watch may report changes that the scan has seen. A stale schedule adds no job (QC1).
         const { revision } = await context.store.scan({ range, limit: 1, keysOnly: true }, { signal });
         this.#known.clear();
-        for await (const entry of scanAll(context.store, { range }, { signal })) this.#note(entry);
+        for await (const entry of scanAll(context.store, { range }, { signal })) await this.#note(entry);
+        this.#sleep?.abort();
         return { filter: range, fromRevision: revision + 1 };
       },
-      onBatch: ({ changes }) => {
+      onBatch: async ({ changes }) => {
         for (const change of changes) {
-          if (change.kind === "put") this.#note(change.entry);
+          if (change.kind === "put") await this.#note(change.entry);
           else this.#known.delete(change.key);
         }
         this.#sleep?.abort();
@@ -104,13 +108,18 @@ class Scheduler {
     });
   }
 
-  #note({ key, value, modRevision }: KeyValueEntry): void {
-    const schedule = scheduleOf(value);
+  async #note(listed: KeyValueEntry): Promise<void> {
+    const { key } = listed;
+    const entry = await wholeEntry(this.#parts.context.store, listed, { signal: this.#stopping.signal });
     this.#known.delete(key);
+    if (entry === undefined) return;
+    const { value, modRevision } = entry;
+    const schedule = scheduleOf(value);
     if (schedule === undefined) {
-      this.#report(new AspenError("unsupported", "the value is not a schedule", { details: { key } }));
+      this.#report(
+        new AspenError("unsupported", `the key "${key}" does not hold a schedule; delete it`, { details: { key } }),
+      );
     } else this.#known.set(key, { ...schedule, modRevision });
-    this.#sleep?.abort();
   }
 
   async #run(): Promise<void> {
@@ -119,11 +128,14 @@ class Scheduler {
       const sleep = new AnySignal(this.#stopping.signal);
       this.#sleep = sleep;
       let nextMs = Infinity;
+      const nowMs = clock.wallMs();
+      const writes: Promise<void>[] = [];
       for (const [key, schedule] of this.#known) {
         const dueMs = schedule.header.next ?? Infinity;
-        if (dueMs <= clock.wallMs()) await this.#addJobs(key, schedule);
-        else nextMs = Math.min(nextMs, dueMs);
+        if (dueMs > nowMs) nextMs = Math.min(nextMs, dueMs);
+        else if (writes.push(this.#addJobs(key, schedule)) === WRITES_AT_A_TIME) await Promise.all(writes.splice(0));
       }
+      await Promise.all(writes);
       if (nextMs === Infinity) await new Promise<void>((resolve) => void onAbort(sleep.signal, resolve));
       else await pause(clock, Math.min(TIMER_MS_MAX, Math.max(0, nextMs - clock.wallMs())), sleep.signal);
       sleep.detach();

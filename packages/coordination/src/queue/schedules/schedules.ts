@@ -3,6 +3,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { assertOptions } from "../../arguments.ts";
 import { escapeName, unescapeName } from "../../names.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
+import { wholeEntry } from "../../whole-entry.ts";
 import { warnOf } from "../problems.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
@@ -35,10 +36,15 @@ export function createSchedules<Job>(
     schedules: async (options) => {
       assertOptions(options, ["signal"]);
       const schedules: Schedule[] = [];
-      for await (const { key, value } of scanAll(context.store, { range: prefixRange(keys.schedules) }, options)) {
+      for await (const listed of scanAll(context.store, { range: prefixRange(keys.schedules) }, options)) {
+        const entry = await wholeEntry(context.store, listed, options);
+        if (entry === undefined) continue;
+        const { key, value } = entry;
         const header = scheduleOf(value)?.header;
         if (header === undefined) {
-          throw new AspenError("unsupported", "the value is not a schedule", { details: { key } });
+          throw new AspenError("unsupported", `the key "${key}" does not hold a schedule; delete it`, {
+            details: { key },
+          });
         }
         const id = unescapeName(key.slice(keys.schedules.length));
         schedules.push({ id, cron: header.cron, timeZone: header.timeZone, nextAtMs: header.next ?? undefined });
@@ -70,6 +76,8 @@ async function define<Job>(parts: QueueParts<Job>, key: string, options: Schedul
       throw new AspenError("invalid_request", `the cron expression "${cron}" has no future occurrence`);
     }
     const step = { kind: "set", key, value: storedValue({ header: { ...settings, next, last }, payload }) } as const;
+    // Every copy of a service defines its schedules at its start. Writes would conflict, and wake all workers.
+    if (entry?.value.length === step.value.length && entry.value.every((byte, at) => byte === step.value[at])) return;
     const isUnchanged = { key, target: "modRevision", operator: "=", number: entry?.modRevision ?? 0 } as const;
     if ((await store.write(transaction([step], [isUnchanged]), call)).succeeded) return;
   }
