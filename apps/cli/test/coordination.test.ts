@@ -146,6 +146,15 @@ describe("queue", () => {
     expect(jobs).toEqual(expected);
   });
 
+  test("a worker tells of a problem that it outlasts", async () => {
+    await store.write({ kind: "set", key: "coordination/queue/q/schedules/s", value: new Uint8Array() });
+    await program.queue("q").add(1);
+    expect(await aspen("queue", "work", "q", "--until-empty", "--", "true")).toMatchObject({
+      exitCode: 0,
+      errors: expect.stringContaining("does not hold a schedule"),
+    });
+  });
+
   test("a broken line adds nothing", async () => {
     const run = await hostOf({ input: [Buffer.from('{"a":1}\n\n{"a":\n')] }).run("queue", "add", "q");
     expect(run).toMatchObject({ exitCode: 2, errors: expect.stringContaining("line 3 of standard input") });

@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import { AspenError } from "@aspenjs/api";
 import type { JobContext, JobFailure, Queue } from "@aspenjs/coordination";
 import { encodeText, formatDuration, printable, UsageError } from "@aspenjs/operator/internal";
 import type { Command } from "commander";
@@ -14,6 +15,8 @@ import { timeoutOption } from "../holding.ts";
 import { graceMsOf, labelOption, scopedCommand, ttlOption, withScope } from "../scope.ts";
 import type { LeaseOptions, ScopeOptions } from "../scope.ts";
 import { payloadText, queueOf } from "./payload.ts";
+
+const OUTLASTED_CODES = ["resource_exhausted", "unsupported", "invalid_request"];
 
 interface WorkOptions extends ScopeOptions, LeaseOptions {
   readonly concurrency: number;
@@ -189,12 +192,16 @@ class CommandWorker {
     });
   }
 
-  /** An error without a failure stops the worker, and `run` throws it. */
-  #report(error: unknown, failure: JobFailure | undefined): void {
-    if (failure === undefined) return;
+  #report(error: Error, failure: JobFailure | undefined): void {
+    if (failure === undefined) {
+      // The worker outlasts a full cluster and a broken schedule. `run` throws the other errors, which stop it.
+      const isOutlasted = error instanceof AspenError && OUTLASTED_CODES.includes(error.code);
+      if (isOutlasted) this.#invocation.hint(`aspen: ${printable(error.message)}`);
+      return;
+    }
     const { id, attempt, isDead } = failure;
     // The command's own output has been printed already.
-    const [problem] = (error instanceof Error ? error.message : String(error)).split(": ", 1);
+    const [problem] = error.message.split(": ", 1);
     const line = `job ${id} has failed in attempt ${attempt}${isDead ? " and is dead" : ""}: ${problem}`;
     this.#invocation.hint(`aspen: ${printable(line)}`);
   }
