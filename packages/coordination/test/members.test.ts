@@ -174,3 +174,8 @@ test("a handler that fails is called again, and one that returns keeps its parti
   expect([closed.state, member.held]).toEqual(["resolved", []]);
   await world.expectClean();
 });
+
+test("an id that the list of instances would hide is refused", async () => {
+  const { co } = new World().client();
+  await expect(co.service("api").register("\0a", 1)).rejects.toMatchObject({ code: "invalid_request" });
+});

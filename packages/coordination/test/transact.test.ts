@@ -1,3 +1,4 @@
+import { AspenError } from "@aspenjs/runtime";
 import { describe, expect, test } from "vitest";
 import { World } from "./world.ts";
 
@@ -84,6 +85,32 @@ describe("transact", () => {
     await expect(co.transact((tx) => tx.put("a", 1))).rejects.toMatchObject({ code: "invalid_request" });
     expect(await world.keys()).toEqual([]);
   });
+
+  test("an abort ends the call although its function still waits", async () => {
+    const { world, co } = setUp();
+    const stop = new AbortController();
+    const call = co.transact((tx) => new Promise(() => tx.put("a", "1")), { signal: stop.signal });
+    stop.abort();
+    await expect(world.settle(call)).rejects.toMatchObject({ code: "timeout" });
+    expect(await world.keys()).toEqual([]);
+  });
+
+  test.each([
+    ["other", 1],
+    ["a", 2],
+  ])("a client that may only read gets keys of one moment when %s changes (QT4)", async (changed, runCount) => {
+    const { world, put } = setUp();
+    const reader = world.client();
+    reader.intercept = ({ method }, apply) =>
+      method === "write" ? Promise.reject(new AspenError("forbidden", "no write access")) : apply();
+    let count = 0;
+    await reader.co.transact(async (tx) => {
+      await tx.get("a");
+      if ((count += 1) === 1) await put({ [changed]: "1" });
+      await tx.get("b");
+    });
+    expect(count).toBe(runCount);
+  });
 });
 
 describe("numbers", () => {
@@ -119,6 +146,21 @@ describe("numbers", () => {
     expect(numbers.toSorted((left, right) => left - right)).toEqual(
       Array.from({ length: 63 }, (_, number) => number + 1),
     );
+  });
+
+  test("a burst of calls takes all its blocks at once", async () => {
+    const { world, client, co } = setUp();
+    const sequence = co.sequence("ids", { block: 10 });
+    const numbers = await world.settle(Promise.all(Array.from({ length: 995 }, () => sequence.next())));
+    expect([new Set(numbers).size, await sequence.next(), client.calls.length]).toEqual([995, 996, 2]);
+  });
+
+  test("a rate limit with a shorter period does not wait for the old one, and takes the empty key", async () => {
+    const { world, co } = setUp();
+    const take = (limit, perMs) => world.settle(co.rateLimit("api", { limit, perMs }).take(""));
+    expect((await take(1, 86_400_000)).ok).toBe(true);
+    expect(await take(100, 1_000)).toMatchObject({ ok: true, remaining: 99 });
+    expect((await take(1, 86_400_000)).ok).toBe(false);
   });
 
   test("a rate limit tells what remains and how long to wait, and a refusal costs nothing", async () => {

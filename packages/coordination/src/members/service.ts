@@ -1,4 +1,5 @@
 import { createNamespace, json, openMirror, type Mirror, type MirrorOptions } from "@aspenjs/api/views";
+import { AspenError } from "@aspenjs/runtime";
 import { assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { escapeName } from "../names.ts";
@@ -33,6 +34,10 @@ export function service<Value>(context: Context, name: string): Service<Value> {
     async register(id, value, options) {
       // It ends the key, so it is checked like a name but stays as it is.
       escapeName("the id of an instance", id);
+      // The list of instances is a namespace, which hides keys that start like the reserved ones.
+      if (id.startsWith("\u0000")) {
+        throw new AspenError("invalid_request", "the id of an instance must not start with U+0000");
+      }
       assertOptions(options, ["signal", "onError"]);
       const presence = await Presence.open(context, {
         key: prefix + id,

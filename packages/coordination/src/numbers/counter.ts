@@ -72,11 +72,14 @@ export function createCounter(context: Context, name: string): Counter {
 export function createSequence(context: Context, name: string, sequenceOptions: SequenceOptions = {}): Sequence {
   const key = `${context.prefixOf("sequence", name)}value`;
   assertOptions(sequenceOptions, ["block"]);
-  const { block = 1 } = sequenceOptions;
-  assertInteger("the block", block, 1, BLOCK_MAX);
+  const { block: blockMin = 1 } = sequenceOptions;
+  assertInteger("the block", blockMin, 1, BLOCK_MAX);
   let [next, last] = [1, 0];
   let taking: Promise<void> | undefined;
+  let callCount = 0;
   const take = async (): Promise<void> => {
+    // Enough for all calls that wait, or a burst would need a round trip for each block.
+    const block = Math.ceil(callCount / blockMin) * blockMin;
     try {
       last = (await addTo(context, { key, amount: block })).number;
       next = last - block + 1;
@@ -88,10 +91,15 @@ export function createSequence(context: Context, name: string, sequenceOptions: 
     next: async (options) => {
       assertOptions(options, ["signal"]);
       throwIfAborted(options?.signal);
-      if (block === 1) return (await addTo(context, { key, amount: 1 }, options?.signal)).number;
-      for (;;) {
-        if (next <= last) return next++;
-        await unlessAborted((taking ??= take()), options?.signal);
+      if (blockMin === 1) return (await addTo(context, { key, amount: 1 }, options?.signal)).number;
+      callCount += 1;
+      try {
+        for (;;) {
+          if (next <= last) return next++;
+          await unlessAborted((taking ??= take()), options?.signal);
+        }
+      } finally {
+        callCount -= 1;
       }
     },
   };

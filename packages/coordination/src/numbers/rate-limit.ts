@@ -9,7 +9,7 @@ import { addTo } from "./counter.ts";
 /** More than a cluster answers. */
 const CALLS_PER_MS_MAX = 100;
 
-/** A rate of `limit` calls in `perMs`, with up to `burst` at once. All clients must use the same options. */
+/** A rate of `limit` calls in `perMs`, with up to `burst` at once. */
 export interface RateLimitOptions {
   readonly limit: number;
   readonly perMs: number;
@@ -54,13 +54,15 @@ export function createRateLimit(context: Context, name: string, rate: RateLimitO
   if (max > limits.leaseTtlMsMax * 1_000) {
     throw new AspenError("invalid_request", "a burst must refill within ten years");
   }
+  // A bucket holds the time that it needs to refill. Under a shorter period, that would refuse all calls for the old one.
+  const buckets = `${prefix}${Math.round((burst * perMs) / limit)}/`;
   return {
     take: async (key, given = {}) => {
       const options = typeof given === "number" ? { cost: given } : given;
       assertOptions(options, ["cost", "signal"]);
       const { cost = 1, signal } = options;
       assertInteger("the cost", cost, 1, burst);
-      const bucket = key === undefined ? `${prefix}all` : `${prefix}keys/${escapeName("the key", key)}`;
+      const bucket = buckets + (key === undefined ? "all" : `keys/${key === "" ? "" : escapeName("the key", key)}`);
       const amount = timeUsOf(cost);
       const { isAdded, number } = await addTo(context, { key: bucket, amount, max, isDraining: true }, signal);
       return {

@@ -10,7 +10,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { assertFunction, assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { backOff } from "../retry.ts";
-import { AnySignal, throwIfAborted } from "../signals.ts";
+import { AnySignal, throwIfAborted, unlessAborted } from "../signals.ts";
 import { Draft } from "./draft.ts";
 import { viewOf } from "./transaction-view.ts";
 import type { Transaction, TransactOptions } from "./transaction.ts";
@@ -58,10 +58,22 @@ export async function transact<Value>(
  */
 export async function hasStaleReads(draft: Draft, signal: AbortSignal): Promise<boolean> {
   if (draft.isConsistent || draft.compares.length === 0) return false;
-  return draft.context.store.write(transaction([], draft.compares), { signal }).then(
-    ({ succeeded }) => !succeeded,
+  return readsStillHold(draft, signal).then(
+    (isSame) => !isSame,
     () => false,
   );
+}
+
+async function readsStillHold({ context: { store }, compares }: Draft, signal: AbortSignal): Promise<boolean> {
+  try {
+    return (await store.write(transaction([], compares), { signal })).succeeded;
+  } catch (error) {
+    // A ticket that cannot write can still read single keys at one moment, but no ranges.
+    const reads = compares.flatMap((compare) => ("key" in compare && "number" in compare ? [compare] : []));
+    if (!AspenError.isCode(error, "forbidden") || reads.length < compares.length) throw error;
+    const { entries } = await store.getMulti({ keys: reads.map(({ key }) => key) }, { signal });
+    return reads.every(({ number }, position) => (entries[position]?.modRevision ?? 0) === number);
+  }
 }
 
 /** @returns `undefined` after a conflict */
@@ -73,7 +85,7 @@ async function runOnce<Value>(
 ): Promise<{ readonly value: Value } | undefined> {
   let value: Value;
   try {
-    value = await run(viewOf(draft));
+    value = await unlessAborted(Promise.resolve(run(viewOf(draft))), signal);
   } catch (error) {
     draft.end();
     if (await hasStaleReads(draft, signal)) return undefined;
@@ -89,7 +101,7 @@ async function commit(
   signal: AbortSignal,
 ): Promise<boolean> {
   throwIfAborted(signal);
-  if (guard === undefined && steps.length === 0 && draft.isConsistent) return true;
+  if (guard === undefined && steps.length === 0) return draft.isConsistent || readsStillHold(draft, signal);
   const { store } = draft.context;
   const checked = transaction(steps, draft.compares);
   if (guard === undefined) return (await store.write(checked, { signal })).succeeded;
