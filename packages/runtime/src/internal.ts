@@ -1,6 +1,7 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { concatBytes } from "./collections/concat-bytes.ts";
 export { firstWhere } from "./collections/first-where.ts";
+export { freeBytes } from "./collections/free-bytes.ts";
 export { NumberMap } from "./collections/number-map.ts";
 export { TermRuns } from "./collections/term-runs.ts";
 export { abandonedError } from "./errors/aspen-error.ts";

@@ -1,3 +1,4 @@
+import { freeBytes } from "@aspenjs/runtime/internal";
 import { GROUP_BYTES } from "../blake3/blake3.ts";
 import { limits } from "../limits.ts";
 import type { PartialContent } from "../ports/content-files.ts";
@@ -5,11 +6,8 @@ import type { GroupRanges } from "../tree/group-ranges.ts";
 import type { VerifiedFrame } from "../tree/slice-verifier.ts";
 
 export interface ReceivedFrame extends VerifiedFrame {
-  /**
-   * What the pairs and groups are views of, if nothing else uses it. It is freed when they are written. Otherwise the
-   * garbage collector would go through the whole heap after every 20 MB, which costs more than all the rest.
-   */
-  readonly memory?: ArrayBuffer | undefined;
+  /** What the pairs and groups are views of, if nothing else uses it. It is freed when they are written. */
+  readonly chunk?: Uint8Array;
 }
 
 /** Writes frames in batches, one after the other. Those that arrive during a write wait for the next one. */
@@ -60,7 +58,7 @@ export class FrameWriter {
     try {
       await this.#content.write({ pairs: frames.flatMap(({ pairs }) => pairs), groups, wrongGroups: [] });
       for (const { group } of groups) this.written.add({ start: group, end: group + 1 });
-      for (const { memory } of frames) memory?.transfer(0);
+      for (const { chunk } of frames) if (chunk !== undefined) freeBytes(chunk);
       this.#writtenFrames += frames.length;
     } catch (error) {
       this.#failure ??= { error };

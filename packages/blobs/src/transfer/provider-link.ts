@@ -11,9 +11,6 @@ import { decodeAnswer, encodeSliceRequest, selectedGroups, type SliceRequest } f
 /** Takes the frames of one answer, in order. The next one is not read before the promise has settled. */
 export type FrameTaker = (frame: ReceivedFrame, byteLength: number) => Promise<void>;
 
-/** What a transport may leave in front of a chunk. */
-const CHUNK_HEAD_BYTES_MAX = 64;
-
 interface WaitingRequest {
   readonly request: SliceRequest;
   readonly take: FrameTaker;
@@ -114,7 +111,7 @@ export class ProviderLink {
     if (waiting.answer.byteLength !== byteLength) throw new DecodeError("a blob changes its size");
     const verified = waiting.answer.verifier.accept(answer.slice);
     if (verified === undefined) throw new DecodeError("a frame does not end with a whole group");
-    await waiting.take({ ...verified, memory: ownMemoryOf(frame) }, byteLength);
+    await waiting.take({ ...verified, chunk: frame }, byteLength);
     this.#settleIfComplete(waiting, waiting.answer);
   }
 
@@ -141,9 +138,4 @@ export class ProviderLink {
       else this.close(new AspenError("timeout", `the provider has sent nothing for ${limits.silenceMaxMs} ms`));
     });
   }
-}
-
-/** The memory of a chunk, unless it is a part of something larger. The reader of a stream owns its chunks. */
-function ownMemoryOf({ buffer, byteLength }: Uint8Array): ArrayBuffer | undefined {
-  return buffer instanceof ArrayBuffer && buffer.byteLength - byteLength <= CHUNK_HEAD_BYTES_MAX ? buffer : undefined;
 }

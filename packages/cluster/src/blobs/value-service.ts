@@ -29,6 +29,7 @@ import {
   type ReadBlobStream,
   type WriteBlobStream,
 } from "@aspenjs/protocol/internal";
+import { freeBytes } from "@aspenjs/runtime/internal";
 import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
@@ -137,6 +138,7 @@ export class ValueService {
         if (wrongGroup !== undefined) await this.#onDamage(blob, wrongGroup);
         markSliceEvent(frame);
         await stream.write(frame);
+        freeBytes(frame);
       }
     } finally {
       await content.close();

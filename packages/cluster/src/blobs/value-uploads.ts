@@ -8,6 +8,7 @@
  */
 import { AspenError, type Clock, type TransportStream, type ValueBlob } from "@aspenjs/api";
 import { addDirectoryStream, type BlobHold, type BlobStore } from "@aspenjs/blobs";
+import { freeBytes } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { SpaceClaim } from "../space/content-space.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
@@ -175,6 +176,8 @@ export class Upload {
       await this.#deps.onReceived(this.#receivedBytes, next.chunk.byteLength);
       await this.#claim?.advance(this.#receivedBytes);
       yield next.chunk;
+      // The store has copied the chunk when it asks for the next one.
+      freeBytes(next.chunk);
       silence.note();
     }
   }

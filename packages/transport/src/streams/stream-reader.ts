@@ -3,9 +3,9 @@
  * window it granted, and grants credit only for chunks that the consumer has taken.
  */
 import { assert } from "@aspenjs/runtime/internal";
-import { BodyAssembly } from "../frames/body-assembly.ts";
 import type { TransportLimits } from "../limits.ts";
 import { violation, type ProtocolViolation } from "../transport-error.ts";
+import { ChunkAssembly } from "./chunk-assembly.ts";
 
 type ReaderPhase =
   | { readonly kind: "open" }
@@ -31,7 +31,7 @@ export class StreamReader {
   readonly #keepBody: (body: Uint8Array) => Uint8Array;
   readonly #grant: (costBytes: number) => void;
   readonly #chunks: Uint8Array[] = [];
-  #partial: BodyAssembly | undefined;
+  #partial: ChunkAssembly | undefined;
   #phase: ReaderPhase = OPEN;
   #waiting: WaitingRead | undefined;
   /** What the peer may still send before the next credit. */
@@ -61,7 +61,7 @@ export class StreamReader {
     const costBytes = byteLength + this.#limits.streamChunkCostBytes;
     if (costBytes > this.#windowBytes) return violation("a stream exceeds its window");
     if (!isLast) {
-      this.#partial ??= new BodyAssembly();
+      this.#partial ??= new ChunkAssembly(this.#keepBody);
       this.#partial.add(fragment);
       return undefined;
     }
@@ -132,8 +132,7 @@ export class StreamReader {
     const partial = this.#partial;
     if (partial === undefined) return this.#keepBody(fragment);
     this.#partial = undefined;
-    partial.add(fragment);
-    return partial.body();
+    return partial.finish(fragment);
   }
 
   #resolveRead(waiting: WaitingRead, chunk: Uint8Array, costBytes: number): void {

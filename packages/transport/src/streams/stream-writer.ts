@@ -2,6 +2,7 @@
  * The sending direction of a stream. Keeps the invariants TS2, TS3 and TS5 of SPEC.md: it sends nothing without credit,
  * sends chunks in the order of their writes, and counts waiting chunks against the peer's queue.
  */
+import { freeBytes } from "@aspenjs/runtime/internal";
 import { copyBytes } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import type { OutgoingLane } from "../frames/outgoing-lane.ts";
@@ -40,6 +41,9 @@ export class StreamWriter {
   readonly #onEnded: () => void;
   readonly #lane: OutgoingLane;
   readonly #waiting: (WaitingWrite | WaitingEnd)[] = [];
+  /** The copies of the chunks in the lane, oldest first. */
+  readonly #copies: Uint8Array[] = [];
+  #copiedBytes = 0;
   #phase: WriterPhase = OPEN;
   #creditBytes = 0;
 
@@ -49,7 +53,10 @@ export class StreamWriter {
     this.#limits = limits;
     this.#onEnded = onEnded;
     this.#lane = queue.openLane();
-    this.#lane.onSent = () => this.#sendWaiting();
+    this.#lane.onSent = () => {
+      this.#freeSent();
+      this.#sendWaiting();
+    };
   }
 
   get isEnded(): boolean {
@@ -101,6 +108,7 @@ export class StreamWriter {
   fail(error: Error): void {
     this.#phase = { kind: "failed", error };
     this.#queue.clearLane(this.#lane);
+    this.#freeSent();
     for (const waiting of this.#waiting.splice(0)) {
       if (waiting.kind === "chunk") this.#queue.release(waiting.chunk.byteLength);
       waiting.reject(error);
@@ -130,12 +138,20 @@ export class StreamWriter {
   /** Copies the chunk, because the caller may reuse its bytes as soon as `write` has resolved. */
   #send(chunk: Uint8Array): void {
     this.#creditBytes -= this.#costOf(chunk);
-    this.#lane.push({
-      partKind: FRAME_KINDS.chunkPart,
-      finalKind: FRAME_KINDS.chunk,
-      id: this.#id,
-      body: copyBytes(chunk),
-    });
+    const body = copyBytes(chunk);
+    this.#copies.push(body);
+    this.#copiedBytes += body.byteLength;
+    this.#lane.push({ partKind: FRAME_KINDS.chunkPart, finalKind: FRAME_KINDS.chunk, id: this.#id, body });
+  }
+
+  /** A copy has left the lane when the later ones account for all bytes that are still there. */
+  #freeSent(): void {
+    for (let oldest = this.#copies[0]; oldest !== undefined; oldest = this.#copies[0]) {
+      if (this.#copiedBytes - oldest.byteLength < this.#lane.byteLength) return;
+      this.#copies.shift();
+      this.#copiedBytes -= oldest.byteLength;
+      freeBytes(oldest);
+    }
   }
 
   #sendEnd(): void {
