@@ -28,21 +28,30 @@ interface Exports {
   readonly run: FourLanes;
 }
 
-let module: object | undefined;
+interface Engine {
+  readonly memory: Uint8Array;
+  readonly run: FourLanes;
+}
+
+/** One for the whole thread, created with the first hash: an instance takes milliseconds and 1 MiB. */
+let engine: Engine | undefined;
+
+function createEngine(): Engine {
+  const { exports } = new WebAssembly.Instance(new WebAssembly.Module(fourLanesModule(MEMORY_PAGES)));
+  return { memory: new Uint8Array(exports.memory.buffer), run: exports.run };
+}
 
 /**
  * The chaining values of BLAKE3, which no other package gives: those of groups of 16 chunks, and of their parents (W1).
- * Synchronous: each call begins and ends in one turn, so that one instance serves a whole thread.
+ * Synchronous: each call begins and ends in one turn, so that all objects of a thread can share their memory.
  */
 export class Blake3 {
-  readonly #memory: Uint8Array;
-  readonly #run: FourLanes;
+  get #memory(): Uint8Array {
+    return (engine ??= createEngine()).memory;
+  }
 
-  constructor() {
-    module ??= new WebAssembly.Module(fourLanesModule(MEMORY_PAGES));
-    const { exports } = new WebAssembly.Instance(module);
-    this.#memory = new Uint8Array(exports.memory.buffer);
-    this.#run = exports.run;
+  get #run(): FourLanes {
+    return (engine ??= createEngine()).run;
   }
 
   /** The hash of content that fits one group. */

@@ -1,10 +1,10 @@
 /**
- * BLAKE3 on four inputs at a time, one in each lane of the vectors of WebAssembly. The code is generated when the module
- * loads, which takes less than a millisecond: the repository holds no binary, and a build needs no compiler.
+ * BLAKE3 on four inputs at a time, one in each lane of the vectors of WebAssembly. The code is generated before the first
+ * hash, which takes a few milliseconds: the repository holds no binary, and a build needs no compiler.
  *
  * Names follow the BLAKE3 paper, section 2.2.
  */
-import { get, i32, moduleOf, repeat, select, set, tee, vector, type Code } from "./module-writer.ts";
+import { get, i32, join, moduleOf, repeat, select, set, tee, vector, type Code } from "./module-writer.ts";
 
 export const CHUNK_START = 1;
 export const CHUNK_END = 2;
@@ -32,7 +32,6 @@ const T = V + 16;
 const VECTOR_COUNT = 8 + 16 + 16 + 4;
 
 const ROTATE_16 = perWord([2, 3, 0, 1]);
-const ROTATE_8 = perWord([1, 2, 3, 0]);
 const LOW_WORDS = words([0, 4, 1, 5]);
 const HIGH_WORDS = words([2, 6, 3, 7]);
 const LOW_HALVES = words([0, 1, 4, 5]);
@@ -79,7 +78,7 @@ function compressBlock(): Code {
   const rounds = Array.from({ length: ROUND_COUNT }, (_, round) => writeRound(messageOrder(round)));
   const results = IV.map((_, index) => [...get(V + index), ...get(V + index + 8), ...vector.xor, ...set(H + index)]);
   const next = [...i32.value(0), ...set(FLAGS), ...advance(ADDRESS, i32.value(BLOCK_BYTES))];
-  return [...loadMessage(), ...prepareState(), ...rounds.flat(), ...results.flat(), ...next];
+  return join([loadMessage(), prepareState(), ...rounds, ...results, next]);
 }
 
 /** M[i] becomes word i of the block of each input. */
@@ -112,32 +111,29 @@ function prepareState(): Code {
 function writeRound(order: readonly number[]): Code {
   const columns = LANES.map((index) => [index, index + 4, index + 8, index + 12]);
   const diagonals = LANES.map((index) => [index, 4 + ((index + 1) % 4), 8 + ((index + 2) % 4), 12 + ((index + 3) % 4)]);
-  return [...mix(columns, order.slice(0, 8)), ...mix(diagonals, order.slice(8))];
+  return join([mix(columns, order.slice(0, 8)), mix(diagonals, order.slice(8))]);
 }
 
 /** The function G on four parts of the state. They do not depend on each other, so each step is done for all four. */
 function mix(parts: readonly (readonly number[])[], order: readonly number[]): Code {
-  return [0, 1].flatMap((half) => {
-    const each = (step: (a: number, b: number, c: number, d: number, message: number) => Code): Code =>
-      parts.flatMap(([a = 0, b = 0, c = 0, d = 0], index) =>
-        step(V + a, V + b, V + c, V + d, M + (order[2 * index + half] ?? 0)),
+  const halves = [0, 1].map((half) => {
+    const each = (step: (a: number, b: number, c: number, d: number, message: number) => readonly Code[]): Code =>
+      join(
+        parts.map(([a = 0, b = 0, c = 0, d = 0], index) =>
+          join(step(V + a, V + b, V + c, V + d, M + (order[2 * index + half] ?? 0))),
+        ),
       );
-    const rotation = half === 0 ? ROTATE_16 : ROTATE_8;
-    const bits = half === 0 ? 12 : 7;
-    return [
-      ...each((a, b, _c, _d, message) => [
-        ...get(a),
-        ...get(b),
-        ...vector.add,
-        ...get(message),
-        ...vector.add,
-        ...set(a),
-      ]),
-      ...each((a, _b, _c, d) => [...get(d), ...get(a), ...vector.xor, ...tee(T), ...get(T), ...rotation, ...set(d)]),
-      ...each((_a, _b, c, d) => [...get(c), ...get(d), ...vector.add, ...set(c)]),
-      ...each((_a, b, c) => [...get(b), ...get(c), ...vector.xor, ...set(T), ...rotateRight(T, bits), ...set(b)]),
-    ];
+    // For a shuffle of single bytes, V8 builds the mask again at each use, which is slower than two shifts.
+    const rotateD = half === 0 ? join([get(T), get(T), ROTATE_16]) : rotateRight(T, 8);
+    const rotateB = rotateRight(T, half === 0 ? 12 : 7);
+    return join([
+      each((a, b, _c, _d, message) => [get(a), get(b), vector.add, get(message), vector.add, set(a)]),
+      each((a, _b, _c, d) => [get(d), get(a), vector.xor, set(T), rotateD, set(d)]),
+      each((_a, _b, c, d) => [get(c), get(d), vector.add, set(c)]),
+      each((_a, b, c) => [get(b), get(c), vector.xor, set(T), rotateB, set(b)]),
+    ]);
   });
+  return join(halves);
 }
 
 function rotateRight(local: number, bits: number): Code {

@@ -8,6 +8,7 @@ const BLOCK_WITHOUT_RESULT = 0x40;
 const TYPE_I32 = 0x7f;
 const TYPE_V128 = 0x7b;
 const END: Code = [0x0b];
+const NO_CODE: Code = [];
 
 /** Instructions on 32-bit numbers. */
 export const i32 = {
@@ -42,14 +43,19 @@ export const vector = {
 /** Takes two values and a condition from the stack, and leaves the first value if the condition holds. */
 export const select: Code = [0x1b];
 
-export const get = (local: number): Code => [0x20, ...unsigned(local)];
-export const set = (local: number): Code => [0x21, ...unsigned(local)];
+export const get = (local: number): Code => withOperand(0x20, local);
+export const set = (local: number): Code => withOperand(0x21, local);
 /** Sets the local and keeps the value on the stack. */
-export const tee = (local: number): Code => [0x22, ...unsigned(local)];
+export const tee = (local: number): Code => withOperand(0x22, local);
+
+/** `flat` and spreading take ten times as long, which a command would notice at its start. */
+export function join(parts: readonly Code[]): Code {
+  return NO_CODE.concat(...parts);
+}
 
 /** Runs the body, and repeats it as long as it leaves a number other than 0. */
 export function repeat(...body: readonly Code[]): Code {
-  return [0x03, BLOCK_WITHOUT_RESULT, ...body.flat(), 0x0d, 0, ...END];
+  return join([[0x03, BLOCK_WITHOUT_RESULT], ...body, [0x0d, 0], END]);
 }
 
 export interface ModuleShape {
@@ -63,15 +69,19 @@ export interface ModuleShape {
 export function moduleOf(code: Code, shape: ModuleShape): Uint8Array<ArrayBuffer> {
   const parameters = Array.from({ length: shape.parameterCount }, () => TYPE_I32);
   const locals = [2, ...unsigned(shape.i32Count), TYPE_I32, ...unsigned(shape.vectorCount), TYPE_V128];
-  const body = [...locals, ...code, ...END];
-  return Uint8Array.from([
-    ...[0x00, 0x61, 0x73, 0x6d, 1, 0, 0, 0],
-    ...section(1, [1, 0x60, ...unsigned(parameters.length), ...parameters, 0]),
-    ...section(3, [1, 0]),
-    ...section(5, [1, 0, ...unsigned(shape.memoryPages)]),
-    ...section(7, [2, ...name("memory"), 2, 0, ...name("run"), 0, 0]),
-    ...section(10, [1, ...unsigned(body.length), ...body]),
-  ]);
+  const body = join([locals, code, END]);
+  const sections = [
+    section(1, [1, 0x60, ...unsigned(parameters.length), ...parameters, 0]),
+    section(3, [1, 0]),
+    section(5, [1, 0, ...unsigned(shape.memoryPages)]),
+    section(7, [2, ...name("memory"), 2, 0, ...name("run"), 0, 0]),
+    section(10, join([[1], unsigned(body.length), body])),
+  ];
+  return new Uint8Array(join([[0x00, 0x61, 0x73, 0x6d, 1, 0, 0, 0], ...sections]));
+}
+
+function withOperand(opcode: number, operand: number): Code {
+  return operand < 0x80 ? [opcode, operand] : [opcode, ...unsigned(operand)];
 }
 
 function simd(number: number): Code {
@@ -79,7 +89,7 @@ function simd(number: number): Code {
 }
 
 function section(id: number, content: readonly number[]): readonly number[] {
-  return [id, ...unsigned(content.length), ...content];
+  return join([[id], unsigned(content.length), content]);
 }
 
 function name(text: string): readonly number[] {

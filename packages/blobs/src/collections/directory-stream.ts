@@ -76,13 +76,11 @@ export class DirectorySplitter {
 
 /** The hash of the collection that a store makes of a directory. */
 export class DirectoryHasher {
-  readonly #blake3: Blake3;
   readonly #splitter = new DirectorySplitter();
   readonly #hashes: BlobHash[] = [];
-  #hasher: BlobHasher;
+  readonly #hasher: BlobHasher;
 
   constructor(blake3: Blake3) {
-    this.#blake3 = blake3;
     this.#hasher = new BlobHasher(blake3);
   }
 
@@ -91,7 +89,6 @@ export class DirectoryHasher {
       this.#hasher.update(bytes);
       if (!isEnd) continue;
       this.#hashes.push(hashText(this.#hasher.finish().hash));
-      this.#hasher = new BlobHasher(this.#blake3);
     }
   }
 
@@ -102,9 +99,8 @@ export class DirectoryHasher {
   }
 
   #hashOf(bytes: Uint8Array): BlobHash {
-    const hasher = new BlobHasher(this.#blake3);
-    hasher.update(bytes);
-    return hashText(hasher.finish().hash);
+    this.#hasher.update(bytes);
+    return hashText(this.#hasher.finish().hash);
   }
 }
 

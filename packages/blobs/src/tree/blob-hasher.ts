@@ -46,8 +46,16 @@ export class BlobHasher {
     this.#byteLength += bytes.byteLength;
   }
 
-  /** Call it once, at the end. */
+  /** Ends the content. The hasher is then empty, and can take the next one. */
   finish(): HashedContent {
+    const hashed = this.#hashRest();
+    this.#spans.length = 0;
+    this.#restBytes = 0;
+    this.#byteLength = 0;
+    return hashed;
+  }
+
+  #hashRest(): HashedContent {
     const rest = this.#rest.subarray(0, this.#restBytes);
     const byteLength = this.#byteLength;
     if (byteLength <= GROUP_BYTES) {

@@ -63,8 +63,7 @@ export class SliceVerifier {
       const isRight = value !== undefined && isSameHash(this.#valueOf(node, bytes, isRoot), value);
       if (!isLeaf(node)) {
         if (isRight) verified.pairs.push({ pairIndex: node.pairIndex, pair: bytes });
-        // A copy, which does not keep the whole frame in memory.
-        this.#expectChildren(node, isRight ? bytes.slice() : undefined);
+        this.#expectChildren(node, isRight ? bytes : undefined);
       } else if (isRight) verified.groups.push({ group: node.start, bytes });
       else verified.wrongGroups.push(node.start);
     }
@@ -78,8 +77,9 @@ export class SliceVerifier {
 
   #expectChildren(node: TreeNode, pair: Uint8Array | undefined): void {
     const [left, right] = childrenOf(node);
-    this.#expect({ node: right, value: pair?.subarray(HASH_BYTES), isRoot: false });
-    this.#expect({ node: left, value: pair?.subarray(0, HASH_BYTES), isRoot: false });
+    // Copies, because the caller may change or free the frame. `slice` of a `Buffer` would share its memory.
+    this.#expect({ node: right, value: pair && new Uint8Array(pair.subarray(HASH_BYTES)), isRoot: false });
+    this.#expect({ node: left, value: pair && new Uint8Array(pair.subarray(0, HASH_BYTES)), isRoot: false });
   }
 
   #expect(expected: ExpectedNode): void {

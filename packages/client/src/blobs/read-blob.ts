@@ -5,9 +5,6 @@ import { decodeBlobStreamEvent } from "@aspenjs/protocol/internal";
 import type { BlobRange } from "./blob-client.ts";
 import type { Transfer, ValueStreams } from "./value-streams.ts";
 
-/** Shared by all reads: an instance takes 1 MiB, and a directory has a read for each file. */
-let blake3: Blake3 | undefined;
-
 /**
  * Reads a blob piece by piece. Each piece is compared with the hash before it is returned. When a node fails, another one
  * continues after the last piece.
@@ -62,8 +59,7 @@ async function* verifiedGroups(
   groups: { readonly start: number; readonly end: number },
 ): AsyncGenerator<PlacedBytes, undefined> {
   const hashBytes = Uint8Array.from(Buffer.from(hash, "hex"));
-  blake3 ??= new Blake3();
-  const verifier = new SliceVerifier(blake3, hashBytes, byteLength, GroupRanges.of(groups));
+  const verifier = new SliceVerifier(new Blake3(), hashBytes, byteLength, GroupRanges.of(groups));
   while (!verifier.isComplete) {
     const chunk = await transfer.next();
     if (chunk === undefined) return;
@@ -73,8 +69,21 @@ async function* verifiedGroups(
     if (verified === undefined || verified.wrongGroups.length > 0) {
       throw new AspenError("corrupt", `a node sent wrong content of blob ${hash}`);
     }
-    for (const { group, bytes } of verified.groups) yield { offset: group * GROUP_BYTES, bytes };
+    const [first] = verified.groups;
+    if (first === undefined) continue;
+    yield { offset: first.group * GROUP_BYTES, bytes: joinInPlace(event.bytes, verified.groups) };
   }
+}
+
+/** Moves the groups of a frame over the pairs between them, so that the reader gets one long piece and not many short ones. */
+function joinInPlace(frame: Uint8Array, groups: readonly { readonly bytes: Uint8Array }[]): Uint8Array {
+  let end = 0;
+  for (const { bytes } of groups) {
+    const start = bytes.byteOffset - frame.byteOffset;
+    frame.copyWithin(end, start, start + bytes.byteLength);
+    end += bytes.byteLength;
+  }
+  return frame.subarray(0, end);
 }
 
 export function readEvent(chunk: Uint8Array): ReturnType<typeof decodeBlobStreamEvent> {
