@@ -1,10 +1,14 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Readable } from "node:stream";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { addDirectoryStream } from "../src/collections/add-directory-stream.ts";
+import { encodeDirectoryIndex } from "../src/collections/directory-index.ts";
 import { PartialFile } from "../src/fs/content/partial-file.ts";
 import { openBlobStore } from "../src/fs/open-blob-store.ts";
 import { limits } from "../src/limits.ts";
+import { createMemoryBlobStore } from "../src/memory/create-memory-blob-store.ts";
 import { remoteBlob } from "../src/testing/reception-cases.ts";
 import { groupCountOf } from "../src/tree/geometry.ts";
 
@@ -33,3 +37,28 @@ test("WS4, WS5: a received blob is not complete when a sync in the background ha
   expect(again.missing).toEqual([groups]);
   await store.endReceiving(again);
 }, 60_000);
+
+test("WS1: small blobs share a sync, all of them fail with it, and a refused tag fails only its own blob", async () => {
+  const store = createMemoryBlobStore();
+  const sync = Promise.withResolvers<void>();
+  const flush = vi.spyOn(store.catalog, "flush").mockReturnValueOnce(sync.promise);
+  const first = store.add(Uint8Array.of(0));
+  await vi.waitFor(() => expect(flush).toHaveBeenCalledTimes(1));
+  const later = Promise.allSettled([1, 2, 3].map((byte) => store.add(Uint8Array.of(byte))));
+  await expect(store.add(Uint8Array.of(4), { tag: "" })).rejects.toMatchObject({ code: "invalid_request" });
+
+  flush.mockRejectedValueOnce(new Error("EIO"));
+  sync.resolve();
+  await first;
+  expect(await later).toEqual([1, 2, 3].map(() => ({ status: "rejected", reason: new Error("EIO") })));
+  expect(flush).toHaveBeenCalledTimes(2);
+});
+
+test("WS1: a directory is not added if the sync of one of its files fails", async () => {
+  const store = createMemoryBlobStore();
+  vi.spyOn(store.catalog, "flush").mockRejectedValueOnce(new Error("EIO"));
+  const index = encodeDirectoryIndex([{ name: "note", byteLength: 1, isExecutable: false }]);
+  const adding = addDirectoryStream(store, Readable.from([index, Uint8Array.of(7)]), { tag: "notes" });
+  await expect(adding).rejects.toThrow("EIO");
+  expect(store.tags.get("notes")).toBeUndefined();
+});

@@ -1,5 +1,6 @@
 import { AspenError, type ErrorCode } from "@aspenjs/api";
-import { beforeEach, describe, expect, test } from "vitest";
+import { sleep } from "@aspenjs/runtime/internal";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { GROUP_BYTES } from "../src/blake3/blake3.ts";
 import { addCollection, readCollection } from "../src/collections/collections.ts";
 import { sampleContent } from "../src/testing/sample-content.ts";
@@ -87,6 +88,17 @@ describe("from one provider", () => {
     await network.clock.settle(receiver.exchange.fetch(collection, { providers: [network.addressOf(source)] }));
     expect(await readCollection(receiver.store, collection.hash)).toEqual(children);
     for (const child of children) expect(receiver.store.status(child.hash).kind).toBe("complete");
+  });
+
+  test("WS1: the fetch of a collection fails if the sync of a small child does", async () => {
+    const child = await source.store.add(sampleContent(100));
+    const collection = await addCollection(source.store, [{ name: "note", hash: child.hash }]);
+    vi.spyOn(receiver.store.catalog, "flush").mockImplementation(async () => {
+      if (receiver.store.status(child.hash).kind === "absent") return;
+      await sleep(network.clock, 1_000);
+      throw new AspenError("disk_full", "no room");
+    });
+    await refused(receiver.exchange.fetch(collection, { providers: [network.addressOf(source)] }), "disk_full");
   });
 });
 

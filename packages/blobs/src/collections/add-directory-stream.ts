@@ -1,11 +1,13 @@
 import type { BlobHash } from "../hash/blob-hash.ts";
+import { limits } from "../limits.ts";
 import type { StagedContent } from "../ports/content-files.ts";
 import type { AddedBlob, AddOptions, BlobStore } from "../store/blob-store.ts";
+import { PENDING_INLINE_MAX, PendingAdditions } from "../store/pending-additions.ts";
 import { encodeFiles } from "./collection-names.ts";
 import { DirectorySplitter } from "./directory-stream.ts";
 import { encodeSequence } from "./hash-sequence.ts";
 
-/** Files that become durable at a time. They share the syncs of the catalog. */
+/** Files outside the catalog that become durable at a time. Each holds up to 1 MiB of memory. */
 const FILES_AT_A_TIME = 32;
 
 /** Adds a directory that arrives as one stream: each file as a blob, and a collection of them. @throws AspenError */
@@ -17,37 +19,38 @@ export async function addDirectoryStream(
   using hold = store.hold();
   const splitter = new DirectorySplitter();
   const hashes: BlobHash[] = [];
-  const finishing = new Set<Promise<void>>();
-  const failures: unknown[] = [];
+  const inline = new PendingAdditions(PENDING_INLINE_MAX);
+  const inFiles = new PendingAdditions(FILES_AT_A_TIME);
   const finish = async (content: StagedContent, position: number): Promise<void> => {
     try {
       hashes[position] = (await store.addFinished(await content.finish(), { hold })).hash;
     } catch (error) {
-      failures.push(error);
       await content.discard();
+      throw error;
     }
   };
   let staged: StagedContent | undefined;
+  let stagedBytes = 0;
   try {
     for await (const piece of source) {
       for (const { position, bytes, isEnd } of splitter.push(piece)) {
         staged ??= store.files.stage();
         await staged.append(bytes);
+        stagedBytes += bytes.byteLength;
         if (!isEnd) continue;
-        const finished = finish(staged, position).finally(() => finishing.delete(finished));
-        finishing.add(finished);
+        const pending = stagedBytes <= limits.inlineBytesMax ? inline : inFiles;
+        const finished = finish(staged, position);
         staged = undefined;
-        if (finishing.size >= FILES_AT_A_TIME) await Promise.race(finishing);
-        if (failures.length > 0) throw failures[0];
+        stagedBytes = 0;
+        await pending.add(finished);
       }
     }
     const files = splitter.finish();
-    await Promise.all(finishing);
-    if (failures.length > 0) throw failures[0];
+    await Promise.all([inline.finish(), inFiles.finish()]);
     const names = await store.add(encodeFiles(files), { hold });
     return await store.add(encodeSequence([names.hash, ...hashes]), { ...options, format: "sequence" });
   } finally {
-    await Promise.all(finishing);
+    await Promise.all([inline.settle(), inFiles.settle()]);
     await staged?.discard();
   }
 }

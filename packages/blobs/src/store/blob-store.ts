@@ -12,6 +12,7 @@ import { memoryContent } from "../tree/memory-content.ts";
 import { BlobReader } from "./blob-reader.ts";
 import { findDamage, type VerifyOptions } from "./damage-search.ts";
 import { GarbageCollection, type GarbageReport, type SweepOptions } from "./garbage-collection.ts";
+import { GroupCommit } from "./group-commit.ts";
 import { IncomingBlob } from "./incoming-blob.ts";
 import { assertPage, type PageRequest } from "./page.ts";
 import { Protections, type BlobHold } from "./protections.ts";
@@ -82,6 +83,13 @@ interface Reception {
   incoming?: IncomingBlob;
 }
 
+interface Addition {
+  readonly record: BlobRecord;
+  readonly options: AddOptions;
+  /** Only for `inline`. */
+  readonly content?: Uint8Array | undefined;
+}
+
 type PartialPlace = Extract<BlobPlace, { kind: "partial" }>;
 
 /** Content under its hash. Everything that a call returned is durable (WS1). */
@@ -96,6 +104,7 @@ export class BlobStore {
   readonly #parts: BlobStoreParts;
   readonly #protections: Protections;
   readonly #receptions = new Map<BlobHash, Reception>();
+  readonly #inlineAdditions = new GroupCommit<Addition>((additions) => this.#commit(additions));
   #collection: GarbageCollection | undefined;
   #collecting: Promise<unknown> = Promise.resolve();
 
@@ -133,11 +142,11 @@ export class BlobStore {
   async addFinished(finished: FinishedContent, options: AddOptions = {}): Promise<AddedBlob> {
     const { byteLength, place, content } = finished;
     const hash = hashText(finished.hash);
-    const previous = this.catalog.find(hash)?.place;
-    const reference = this.#record({ hash, byteLength, place, addedMs: this.#parts.wallMs() }, options, content);
-    await this.catalog.flush();
-    if (previous !== undefined && previous.kind !== "inline") await this.files.remove(previous.file);
-    return { ...reference, byteLength };
+    const addition = { record: { hash, byteLength, place, addedMs: this.#parts.wallMs() }, options, content };
+    // A tag may be refused, which must not fail the additions of other callers.
+    const isGrouped = place.kind === "inline" && options.tag === undefined;
+    await (isGrouped ? this.#inlineAdditions.add(addition) : this.#commit([addition]));
+    return { hash, format: options.format ?? "raw", byteLength };
   }
 
   /**
@@ -297,7 +306,7 @@ export class BlobStore {
       await incoming.sync();
       if (incoming.missing.length > 0 || !incoming.isCurrent) return;
       const complete = { kind: "file", file: incoming.file } as const;
-      this.#record({ hash, byteLength, place: complete, addedMs: this.#parts.wallMs() }, options, undefined);
+      this.#record([{ record: { hash, byteLength, place: complete, addedMs: this.#parts.wallMs() }, options }]);
       await this.catalog.flush();
     } finally {
       this.#forgetIncoming(hash);
@@ -307,6 +316,7 @@ export class BlobStore {
 
   async close(): Promise<void> {
     await this.#collecting;
+    await this.#inlineAdditions.settled;
     await Promise.all([...this.#receptions.values()].map(async ({ opening }) => (await opening).close()));
     // The catalog may still use the threads of the files.
     await this.catalog.close();
@@ -314,15 +324,23 @@ export class BlobStore {
     this.#parts.onClose?.();
   }
 
-  /** The record, its tag and its hold begin in the same turn of the event loop. */
-  #record(record: BlobRecord, options: AddOptions, content: Uint8Array | undefined): BlobReference {
-    const { tag, hold, format = "raw" } = options;
-    const reference: BlobReference = { hash: record.hash, format };
-    const changes: CatalogChange[] = [{ kind: "put", record, ...(content === undefined ? {} : { content }) }];
-    if (tag !== undefined) changes.push(this.tags.changeFor(tag, reference));
+  async #commit(additions: readonly Addition[]): Promise<void> {
+    const replaced = additions.flatMap(({ record }) => fileOf(this.catalog.find(record.hash)) ?? []);
+    this.#record(additions);
+    await this.catalog.flush();
+    for (const file of replaced) await this.files.remove(file);
+  }
+
+  /** A record, its tag and its hold begin in the same turn of the event loop. */
+  #record(additions: readonly Addition[]): void {
+    const changes: CatalogChange[] = [];
+    for (const addition of additions) {
+      const { record, options, content } = addition;
+      changes.push({ kind: "put", record, ...(content === undefined ? {} : { content }) });
+      if (options.tag !== undefined) changes.push(this.tags.changeFor(options.tag, referenceOf(addition)));
+    }
     this.catalog.write(changes);
-    hold?.protect(reference);
-    return reference;
+    for (const addition of additions) addition.options.hold?.protect(referenceOf(addition));
   }
 
   #openRecord(record: BlobRecord): Promise<OpenContent> {
@@ -401,6 +419,10 @@ export class BlobStore {
     const place = this.catalog.find(hash)?.place;
     return place === undefined || place.kind === "partial" ? [] : decodeSequence(await this.read(hash));
   }
+}
+
+function referenceOf({ record, options }: Addition): BlobReference {
+  return { hash: record.hash, format: options.format ?? "raw" };
 }
 
 function fileOf(record: Pick<BlobRecord, "place"> | undefined): string | undefined {

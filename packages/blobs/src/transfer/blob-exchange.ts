@@ -1,16 +1,17 @@
 import { AspenError, type IncomingRequest, type PeerId, type Random } from "@aspenjs/api";
 import { decodeSequence } from "../collections/hash-sequence.ts";
 import { parseBlobHash, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
-import { assertRanges, type RequestedRange } from "../hash/byte-ranges.ts";
+import { assertRanges } from "../hash/byte-ranges.ts";
 import { limits } from "../limits.ts";
 import type { BlobStatus } from "../store/blob-store.ts";
+import { PENDING_INLINE_MAX, PendingAdditions } from "../store/pending-additions.ts";
 import type { BlobHold } from "../store/protections.ts";
 import { groupCountOf } from "../tree/geometry.ts";
 import { GroupRanges } from "../tree/group-ranges.ts";
 import { BlobServer } from "./blob-server.ts";
 import type { FetchedBlob } from "./fetch-report.ts";
 import type { BlobExchangeDeps, FetchOptions } from "./exchange-options.ts";
-import { FetchSession } from "./fetch-session.ts";
+import { FetchSession, type FetchTarget } from "./fetch-session.ts";
 import { FetchQueue } from "./fetch-queue.ts";
 import { decodeQuestion, decodeStatuses, encodeQuestion, encodeStatuses } from "./peer-questions.ts";
 import { BLOBS_PROTOCOL } from "./wire.ts";
@@ -64,7 +65,7 @@ export class BlobExchange {
     const session = new FetchSession(this.#deps, options);
     return await this.#queue.run(priority, signal, async () => {
       try {
-        await this.#fetchOne(session, reference.hash, 0, options.ranges);
+        await this.#fetchOne(session, { hash: reference.hash, ranges: options.ranges });
         if (format === "sequence") await this.#fetchChildren(session, reference.hash, ownHold);
         if (tag !== undefined) await this.#deps.store.tags.set(tag, reference);
         hold?.protect(reference);
@@ -147,28 +148,30 @@ export class BlobExchange {
       if (store.status(child).kind !== "complete") children.push(child);
       if (position % CHECKED_CHILDREN === 0) await new Promise<void>((resolve) => clock.defer(resolve));
     }
+    const pending = new PendingAdditions(PENDING_INLINE_MAX);
     let next = 0;
     const fetchNext = async (): Promise<void> => {
       for (let position = next; position < children.length; position = next) {
         next += 1;
-        await this.#fetchOne(session, children[position] ?? "", position, undefined);
+        await this.#fetchOne(session, { hash: children[position] ?? "", position, pending });
       }
     };
-    await Promise.all(Array.from({ length: limits.fetchesMax }, fetchNext));
+    try {
+      await Promise.all(Array.from({ length: limits.fetchesMax }, fetchNext));
+    } finally {
+      await pending.settle();
+    }
+    await pending.finish();
   }
 
   /** Two fetches of one blob take turns: the second one finds it complete. */
-  async #fetchOne(
-    session: FetchSession,
-    hash: BlobHash,
-    position: number,
-    ranges: readonly RequestedRange[] | undefined,
-  ): Promise<void> {
+  async #fetchOne(session: FetchSession, target: FetchTarget): Promise<void> {
+    const { hash } = target;
     for (let running = this.#running.get(hash); running !== undefined; running = this.#running.get(hash)) {
       await running.catch(() => {});
     }
     if (this.#deps.store.status(hash).kind === "complete") return;
-    const running = session.fetch(hash, position, ranges);
+    const running = session.fetch(target);
     this.#running.set(hash, running);
     try {
       await running;

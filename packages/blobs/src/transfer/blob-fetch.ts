@@ -32,6 +32,8 @@ export interface BlobFetchInit {
   readonly ranges: readonly RequestedRange[] | undefined;
   /** Where in the blob to begin, from 0 to 1. Each receiver begins elsewhere. */
   readonly firstShare: number;
+  /** Takes content of one group, which needs no partial blob. */
+  readonly addSmall: (content: Uint8Array) => Promise<unknown>;
   readonly onSize: (byteLength: number, presentBytes: number) => void;
   readonly onReceived: (byteLength: number) => void;
 }
@@ -66,16 +68,16 @@ export class BlobFetch {
     void this.#over.promise.then(() => this.#begun.resolve());
   }
 
-  /** Resolves when the content is durable. @throws AspenError `unavailable` if no provider has the rest */
+  /** Resolves when the content is durable, or `addSmall` has taken it. @throws AspenError `unavailable` if no provider has the rest */
   async run(providers: readonly Provider[]): Promise<void> {
-    const { store, hash } = this.#init;
+    const { store, hash, addSmall } = this.#init;
     this.#candidateCount = providers.length;
     const joined = Promise.all(providers.map((provider, position) => this.#join(provider, position)));
     await Promise.race([joined, this.#over.promise]);
     const reception = await this.#reception?.catch(() => undefined);
     if (reception !== undefined) await store.endReceiving(reception.incoming);
     if (this.#fault !== undefined) throw this.#fault.error;
-    if (this.#small !== undefined) await store.add(this.#small);
+    if (this.#small !== undefined) await addSmall(this.#small);
     else if (!this.#isAdded && reception?.plan.isOver !== true) throw missingError(hash, providers);
   }
 

@@ -3,6 +3,7 @@ import { abandonedError, sleep } from "@aspenjs/runtime/internal";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { RequestedRange } from "../hash/byte-ranges.ts";
 import { limits } from "../limits.ts";
+import type { PendingAdditions } from "../store/pending-additions.ts";
 import { GroupRanges } from "../tree/group-ranges.ts";
 import type { BlobExchangeDeps, FetchOptions } from "./exchange-options.ts";
 import { BlobFetch } from "./blob-fetch.ts";
@@ -14,6 +15,15 @@ import { BLOBS_PROTOCOL } from "./wire.ts";
 
 const NO_BYTES = new Uint8Array(0);
 
+export interface FetchTarget {
+  readonly hash: BlobHash;
+  readonly ranges?: readonly RequestedRange[] | undefined;
+  /** Spreads the blobs of a sequence over the providers. */
+  readonly position?: number;
+  /** With it, the fetch of a blob of one group ends before the blob is durable. The caller waits for that here. */
+  readonly pending?: PendingAdditions;
+}
+
 /** One call of `fetch`: its providers with their links, its progress, and its end by a signal. */
 export class FetchSession {
   readonly #deps: BlobExchangeDeps;
@@ -22,6 +32,7 @@ export class FetchSession {
   readonly #found: AsyncIterator<PeerAddress> | undefined;
   readonly #running = new Set<BlobFetch>();
   readonly #onAbort = (): void => this.#cancel();
+  #firstShare: number | undefined;
   #byteLength = 0;
   #presentBytes = 0;
   #receivedBytes = 0;
@@ -35,13 +46,13 @@ export class FetchSession {
     options.signal?.addEventListener("abort", this.#onAbort, { once: true });
   }
 
-  /** @param position spreads the blobs of a sequence over the providers */
-  async fetch(hash: BlobHash, position: number, ranges: readonly RequestedRange[] | undefined): Promise<void> {
+  async fetch(target: FetchTarget): Promise<void> {
+    const { position = 0 } = target;
     for (;;) {
       const first = this.#providers.length === 0 ? 0 : position % this.#providers.length;
       const providers = [...this.#providers.slice(first), ...this.#providers.slice(0, first)];
       try {
-        return await this.#fetchFrom(providers, hash, ranges);
+        return await this.#fetchFrom(providers, target);
       } catch (error) {
         // What the known providers lack, one that is found may have.
         if (!AspenError.isCode(error, "unavailable") || !(await this.#findProvider())) throw error;
@@ -79,11 +90,7 @@ export class FetchSession {
     void this.#found?.return?.();
   }
 
-  async #fetchFrom(
-    providers: readonly Provider[],
-    hash: BlobHash,
-    ranges: readonly RequestedRange[] | undefined,
-  ): Promise<void> {
+  async #fetchFrom(providers: readonly Provider[], { hash, ranges, pending }: FetchTarget): Promise<void> {
     const { store, clock } = this.#deps;
     const { signal, onProgress } = this.#options;
     if (signal?.aborted === true) throw abandonedError(signal);
@@ -93,7 +100,8 @@ export class FetchSession {
       onProgress?.({ byteLength: this.#byteLength, presentBytes: this.#presentBytes });
     };
     const fetch = new BlobFetch({
-      ...{ store, clock, hash, ranges, firstShare: this.#firstShare() },
+      ...{ store, clock, hash, ranges, firstShare: (this.#firstShare ??= this.#chooseFirstShare()) },
+      addSmall: (content) => (pending === undefined ? store.add(content) : pending.add(store.add(content))),
       onSize: progress,
       onReceived: (receivedBytes) => {
         this.#receivedBytes += receivedBytes;
@@ -117,7 +125,7 @@ export class FetchSession {
   }
 
   /** The same for all blobs of this peer, and another for other peers. */
-  #firstShare(): number {
+  #chooseFirstShare(): number {
     const digest = this.#deps.store.blake3.rootOfGroup(new TextEncoder().encode(this.#deps.transport.localPeerId));
     return new DataView(digest.buffer, digest.byteOffset).getUint32(0) / 2 ** 32;
   }

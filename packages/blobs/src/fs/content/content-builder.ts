@@ -4,6 +4,7 @@
 import { constants, copyFile, open, type FileHandle } from "node:fs/promises";
 import { assert } from "@aspenjs/runtime/internal";
 import { PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { EarlySyncs } from "@aspenjs/runtime/internal/output";
 import { type Blake3, PAIR_BYTES } from "../../blake3/blake3.ts";
 import { outboardBytesOf } from "../../tree/geometry.ts";
 import { joinSpans, SPAN_BYTES, SPAN_GROUPS, type HashedSpan } from "../../tree/span.ts";
@@ -24,6 +25,7 @@ export class ContentBuilder {
   readonly #tools: BuilderTools;
   readonly #data: FileHandle;
   readonly #outboard: FileHandle;
+  readonly #syncs: EarlySyncs;
   readonly #spans: HashedSpan[] = [];
   readonly #hashing = new Set<Promise<void>>();
   #failure: { readonly error: unknown } | undefined;
@@ -34,6 +36,7 @@ export class ContentBuilder {
     this.#tools = tools;
     this.#data = data;
     this.#outboard = outboard;
+    this.#syncs = new EarlySyncs(data);
   }
 
   static async create(tools: BuilderTools, dataPath: string, outboardPath: string): Promise<ContentBuilder> {
@@ -43,6 +46,7 @@ export class ContentBuilder {
 
   async append(bytes: Uint8Array): Promise<void> {
     await writeFully(this.#data, this.#byteLength, [bytes]);
+    this.#syncs.noteWritten(bytes.byteLength);
     await this.extendTo(this.#byteLength + bytes.byteLength);
   }
 
@@ -67,6 +71,7 @@ export class ContentBuilder {
     });
     await this.#placeSpans(spanPlaces);
     for (const { pairIndex, pair } of upperPairs) await writeFully(this.#outboard, pairIndex * PAIR_BYTES, [pair]);
+    await this.#syncs.finish();
     await Promise.all([syncUnlessReadOnly(this.#data), this.#outboard.datasync()]);
     await this.close();
     return hash;

@@ -1,6 +1,6 @@
 import { open, rm, stat } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, freeBytes } from "@aspenjs/runtime/internal";
 import { assertUnchanged, PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
 import { PIECE_BYTES } from "../../blake3/blake3.ts";
 import { limits } from "../../limits.ts";
@@ -9,6 +9,8 @@ import { BlobHasher } from "../../tree/blob-hasher.ts";
 import { onDisk, storageError } from "../storage-error.ts";
 import { ContentBuilder, copyContent, type BuilderTools } from "./content-builder.ts";
 import { writeFully } from "./file-access.ts";
+
+const NO_BYTES = new Uint8Array(0);
 
 export interface FileNames {
   readonly file: string;
@@ -25,7 +27,8 @@ export interface StageTools extends BuilderTools {
 /** Content up to one piece stays in memory, and is hashed here when it ends. Threads hash what is larger. */
 export class FileStage implements StagedContent {
   readonly #tools: StageTools;
-  readonly #buffer = new Uint8Array(PIECE_BYTES);
+  /** Grows with the content, because most files of a directory are small. */
+  #buffer = NO_BYTES;
   #bufferedBytes = 0;
   #byteLength = 0;
   #names: FileNames | undefined;
@@ -42,6 +45,7 @@ export class FileStage implements StagedContent {
     for (let offset = 0; offset < bytes.byteLength;) {
       if (this.#bufferedBytes === PIECE_BYTES) await onDisk(() => this.#writeBuffer());
       const count = Math.min(PIECE_BYTES - this.#bufferedBytes, bytes.byteLength - offset);
+      this.#reserve(this.#bufferedBytes + count);
       this.#buffer.set(bytes.subarray(offset, offset + count), this.#bufferedBytes);
       this.#bufferedBytes += count;
       offset += count;
@@ -49,8 +53,18 @@ export class FileStage implements StagedContent {
     this.#byteLength += bytes.byteLength;
   }
 
-  finish(): Promise<FinishedContent> {
-    return onDisk(() => this.#finish());
+  async finish(): Promise<FinishedContent> {
+    const finished = await onDisk(() => this.#finish());
+    if (finished.content === undefined) freeBytes(this.#buffer);
+    return finished;
+  }
+
+  #reserve(byteLength: number): void {
+    const old = this.#buffer;
+    if (byteLength <= old.byteLength) return;
+    this.#buffer = new Uint8Array(Math.min(PIECE_BYTES, Math.max(byteLength, 2 * old.byteLength)));
+    this.#buffer.set(old);
+    freeBytes(old);
   }
 
   async #finish(): Promise<FinishedContent> {
@@ -79,10 +93,14 @@ export class FileStage implements StagedContent {
   }
 
   async #finishSmall(bytes: Uint8Array): Promise<FinishedContent> {
-    const hasher = new BlobHasher(this.#tools.blake3);
+    const { blake3 } = this.#tools;
+    const { byteLength } = bytes;
+    if (byteLength <= limits.inlineBytesMax) {
+      return { hash: blake3.rootOfGroup(bytes), byteLength, place: { kind: "inline" }, content: bytes };
+    }
+    const hasher = new BlobHasher(blake3);
     hasher.update(bytes);
-    const { hash, byteLength, outboard } = hasher.finish();
-    if (byteLength <= limits.inlineBytesMax) return { hash, byteLength, place: { kind: "inline" }, content: bytes };
+    const { hash, outboard } = hasher.finish();
     const names = await this.#tools.newNames();
     this.#names = names;
     await Promise.all([writeDurably(names.dataPath, bytes), writeDurably(names.outboardPath, outboard)]);

@@ -17,6 +17,8 @@ export class PartialFile implements PartialContent {
   readonly #outboard: FileHandle;
   /** Pairs that need not be written again. */
   readonly #knownPairs = new Set<number>();
+  /** The pairs of the last read. The next slice mostly begins with the same ones, each of which lies somewhere else. */
+  #readPairs = new Map<number, Uint8Array>();
 
   private constructor(byteLength: number, data: FileHandle, outboard: FileHandle) {
     this.byteLength = byteLength;
@@ -43,9 +45,16 @@ export class PartialFile implements PartialContent {
   }
 
   async readPairs(pairIndexes: readonly number[], targets: readonly Uint8Array[]): Promise<void> {
-    for (const { first, buffers } of runsOf(pairIndexes, targets)) {
-      await readFully(this.#outboard, first * PAIR_BYTES, buffers);
-    }
+    const known = this.#readPairs;
+    const pairs = new Map(pairIndexes.map((index) => [index, known.get(index) ?? new Uint8Array(PAIR_BYTES)]));
+    const missing = [...pairs].filter(([index]) => !known.has(index));
+    const runs = runsOf(
+      missing.map(([index]) => index),
+      missing.map(([, pair]) => pair),
+    );
+    for (const { first, buffers } of runs) await readFully(this.#outboard, first * PAIR_BYTES, buffers);
+    [...pairs.values()].forEach((pair, position) => targets[position]?.set(pair));
+    if (this.#readPairs === known) this.#readPairs = pairs;
   }
 
   async write({ pairs, groups }: VerifiedFrame): Promise<void> {
@@ -62,6 +71,7 @@ export class PartialFile implements PartialContent {
       ...pairRuns.map(({ first, buffers }) => writeFully(this.#outboard, first * PAIR_BYTES, buffers)),
       ...groupRuns.map(({ first, buffers }) => writeFully(this.#data, first * GROUP_BYTES, buffers)),
     ]);
+    this.#readPairs = new Map();
     if (this.#knownPairs.size > KNOWN_PAIRS_MAX) this.#knownPairs.clear();
     for (const pairIndex of indexes) this.#knownPairs.add(pairIndex);
   }

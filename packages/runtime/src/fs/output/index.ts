@@ -2,6 +2,7 @@
  * Writes files and directories to the paths that users name, as `cp` and `curl -o` do.
  * @packageDocumentation
  */
+export { EarlySyncs } from "./early-syncs.ts";
 export { writeOutputFile } from "./output-file.ts";
 export { findOutputTarget } from "./output-target.ts";
 export { stageOutputDirectory } from "./staged-directory.ts";

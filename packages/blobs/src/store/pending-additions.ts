@@ -1,0 +1,43 @@
+/** Additions that become durable while their caller continues with the next ones. */
+export class PendingAdditions {
+  readonly #countMax: number;
+  readonly #pending: Promise<void>[] = [];
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(countMax: number) {
+    this.#countMax = countMax;
+  }
+
+  /** Resolves when there is room for the next one. @throws the error of any addition that has failed */
+  async add(adding: Promise<unknown>): Promise<void> {
+    const settled = adding.then(
+      () => {},
+      (error: unknown) => void (this.#failure ??= { error }),
+    );
+    this.#pending.push(settled);
+    while (this.#pending.length >= this.#countMax) {
+      const [oldest] = this.#pending;
+      await oldest;
+      if (this.#pending[0] === oldest) void this.#pending.shift();
+    }
+    this.#checkFailure();
+  }
+
+  /** Resolves when all additions so far have succeeded or failed. */
+  async settle(): Promise<void> {
+    await Promise.all(this.#pending);
+  }
+
+  /** Resolves when all additions so far are durable. */
+  async finish(): Promise<void> {
+    await this.settle();
+    this.#checkFailure();
+  }
+
+  #checkFailure(): void {
+    if (this.#failure !== undefined) throw this.#failure.error;
+  }
+}
+
+/** Additions of content in the catalog that wait at a time: two group commits, with at most 4 MiB. */
+export const PENDING_INLINE_MAX = 256;
