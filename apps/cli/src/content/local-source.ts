@@ -1,10 +1,7 @@
-import { statSync } from "node:fs";
 import { stat } from "node:fs/promises";
-import { sep } from "node:path";
 import { AspenError, type RepeatableSource } from "@aspenjs/api";
-import { fileSource, listFiles, type OmittedFile } from "@aspenjs/runtime/fs";
+import { fileSource, type OmittedFile } from "@aspenjs/runtime/fs";
 import { isMissingFile } from "@aspenjs/runtime/internal/fs";
-import type { IndexedFile } from "@aspenjs/blobs/internal";
 import { UsageError } from "@aspenjs/operator/internal";
 import type { Host } from "../terminal/host.ts";
 import { systemPath } from "./system-path.ts";
@@ -25,8 +22,6 @@ export interface LocalSource {
    */
   pieces(): AsyncIterable<Uint8Array> | RepeatableSource;
 }
-
-const EXECUTABLE_BITS = 0o111;
 
 /** @throws UsageError when there is no such file */
 export function openLocalSource(path: string, host: Host): Promise<LocalSource> {
@@ -72,51 +67,10 @@ async function openSource(
 }
 
 async function openDirectory(name: string, root: string): Promise<LocalSource> {
-  const { assertChildName, encodeDirectoryIndex, limits } = await import("@aspenjs/blobs/internal");
-  const { names, omitted } = await listFiles(root, assertChildName);
-  const files = names.map((childName): DirectoryFile => {
-    const path = `${root}${sep}${childName}`;
-    const stats = statSync(path, { throwIfNoEntry: false });
-    if (stats === undefined) throw changedError(childName);
-    const isExecutable = (stats.mode & EXECUTABLE_BITS) !== 0;
-    return { name: childName, byteLength: stats.size, isExecutable, source: fileSource(path) };
-  });
-  const index = encodeDirectoryIndex(files);
-  const byteLength = files.reduce((sum, file) => sum + file.byteLength, index.byteLength);
-  const pieces = () => repeatable((start) => directoryPieces(index, files, start));
-  const isCollection = files.length <= limits.directoryFilesMax && index.byteLength <= limits.directoryIndexBytesMax;
-  return { name, isCollection, byteLength, omitted, pieces };
-}
-
-interface DirectoryFile extends IndexedFile {
-  readonly source: RepeatableSource;
-}
-
-async function* directoryPieces(
-  index: Uint8Array,
-  files: readonly DirectoryFile[],
-  start: number,
-): AsyncGenerator<Uint8Array, undefined> {
-  if (start < index.byteLength) yield index.subarray(start);
-  let offset = index.byteLength;
-  for (const { name, byteLength, source } of files) {
-    const end = offset + byteLength;
-    let position = Math.max(offset, start);
-    if (position < end || byteLength === 0) {
-      try {
-        for await (const piece of source.readFrom(position - offset)) {
-          position += piece.byteLength;
-          if (position > end) break;
-          yield piece;
-        }
-      } catch (error) {
-        throw isMissingFile(error) || AspenError.isCode(error, "conflict") ? changedError(name) : error;
-      }
-      // The index has the size that the file had when the directory was listed.
-      if (position !== end) throw changedError(name);
-    }
-    offset = end;
-  }
+  // Loaded when needed: other commands start without the code of blobs.
+  const { openDirectorySource } = await import("./directory-source.ts");
+  const { readFrom, ...directory } = await openDirectorySource(root);
+  return { name, ...directory, pieces: () => repeatable(readFrom) };
 }
 
 /** The exit code of `conflict` would tell a script that a condition in the cluster did not hold. */
@@ -130,8 +84,4 @@ async function* filePieces(source: RepeatableSource, start: number): AsyncGenera
 
 function repeatable(readFrom: (start: number) => AsyncGenerator<Uint8Array, undefined>): RepeatableSource {
   return { readFrom, [Symbol.asyncIterator]: () => readFrom(0) };
-}
-
-function changedError(name: string): UsageError {
-  return new UsageError(`${name} has changed while it was read; add the directory again`);
 }

@@ -6,14 +6,16 @@
  * SC2  What was written stays after an interruption, and the next run continues after it. It is compared with the hash
  *      then, because a power cut may have damaged it.
  */
-import { createReadStream } from "node:fs";
-import { open, stat, truncate } from "node:fs/promises";
+import { createReadStream, writeFileSync } from "node:fs";
+import { open, stat, truncate, type FileHandle } from "node:fs/promises";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
 import { isMissingFile } from "@aspenjs/runtime/internal/fs";
-import { stageOutputDirectory, stageOutputFile, type StagedOutput } from "@aspenjs/runtime/internal/output";
+import { EarlySyncs, stageOutputDirectory, stageOutputFile, type StagedOutput } from "@aspenjs/runtime/internal/output";
 import { Blake3, BlobHasher, DirectoryHasher, type DirectoryIndex } from "@aspenjs/blobs/internal";
 import type { PieceReader } from "./piece-reader.ts";
+import { SMALL_FILE_BYTES_MAX, SMALL_FILES_PER_TURN } from "./small-files.ts";
 
 export interface StagedContentOptions {
   readonly path: string;
@@ -34,6 +36,8 @@ interface StagedFile {
 
 const HASH_DIGITS_SHOWN = 12;
 const WRITTEN_BYTES = 1_048_576;
+/** Nothing is cut off: another run may write the same content to the same file. */
+const KEEPING_FLAG = "r+";
 const NO_BYTES = new Uint8Array(0);
 
 export class StagedContent {
@@ -92,8 +96,16 @@ export class StagedContent {
    * @throws AspenError `unavailable` if the stream ends too early
    */
   async write(reader: PieceReader): Promise<void> {
+    let smallCount = 0;
     for (const file of this.#files) {
-      if (file.offset + file.byteLength > this.#presentBytes) await this.#writeFile(file, reader);
+      if (file.offset + file.byteLength <= this.#presentBytes) continue;
+      if (file.byteLength > SMALL_FILE_BYTES_MAX || file.offset < this.#presentBytes) {
+        await this.#writeFile(file, reader);
+        continue;
+      }
+      await this.#writeSmallFile(file, reader);
+      smallCount += 1;
+      if (smallCount % SMALL_FILES_PER_TURN === 0) await setImmediate();
     }
   }
 
@@ -113,24 +125,49 @@ export class StagedContent {
     await this.#output.discard();
   }
 
+  async #writeSmallFile({ path, offset, byteLength }: StagedFile, reader: PieceReader): Promise<void> {
+    const content = await reader.takeAll(byteLength);
+    if (content.byteLength < byteLength) throw endedEarlyError();
+    try {
+      writeFileSync(path, content, { flag: KEEPING_FLAG });
+    } catch (error) {
+      throw this.#conflictIfMissing(error);
+    }
+    this.#presentBytes = offset + byteLength;
+  }
+
   async #writeFile({ path, offset, byteLength }: StagedFile, reader: PieceReader): Promise<void> {
     const start = Math.min(byteLength, Math.max(0, this.#presentBytes - offset));
-    // Nothing is cut off: another run may write the same content to the same file.
-    await using handle = await open(path, "r+").catch((error: unknown) => {
-      if (!isMissingFile(error)) throw error;
-      throw new AspenError("conflict", `another command has written ${this.#options.path} at the same time`);
+    await using handle = await open(path, KEEPING_FLAG).catch((error: unknown) => {
+      throw this.#conflictIfMissing(error);
     });
-    for (let position = start; position < byteLength;) {
-      const piece = await reader.take(Math.min(WRITTEN_BYTES, byteLength - position));
-      if (piece === undefined) {
-        throw new AspenError("unavailable", "the content ended too early. Run the command again");
+    const syncs = new EarlySyncs(handle);
+    const write = async (piece: Uint8Array, position: number): Promise<void> => {
+      await writeFully(handle, piece, position);
+      this.#presentBytes = offset + position + piece.byteLength;
+      syncs.noteWritten(piece.byteLength);
+    };
+    // The next piece is received and verified while this one is written.
+    let writing = Promise.resolve();
+    try {
+      for (let position = start; position < byteLength;) {
+        const piece = await reader.take(Math.min(WRITTEN_BYTES, byteLength - position));
+        if (piece === undefined) throw endedEarlyError();
+        await writing;
+        writing = write(piece, position);
+        // It is awaited before the next write, or at the end.
+        writing.catch(() => {});
+        position += piece.byteLength;
       }
-      for (let written = 0; written < piece.byteLength;) {
-        written += (await handle.write(piece, written, piece.byteLength - written, position + written)).bytesWritten;
-      }
-      position += piece.byteLength;
-      this.#presentBytes = offset + position;
+    } finally {
+      await writing;
     }
+    await syncs.finish();
+  }
+
+  #conflictIfMissing(error: unknown): unknown {
+    if (!isMissingFile(error)) return error;
+    return new AspenError("conflict", `another command has written ${this.#options.path} at the same time`);
   }
 
   /** Files are written one after the other, so the first one that is too short ends what is there. */
@@ -160,4 +197,14 @@ export class StagedContent {
     }
     return Buffer.from(hasher.finish().hash).toString("hex");
   }
+}
+
+async function writeFully(handle: FileHandle, piece: Uint8Array, position: number): Promise<void> {
+  for (let written = 0; written < piece.byteLength;) {
+    written += (await handle.write(piece, written, piece.byteLength - written, position + written)).bytesWritten;
+  }
+}
+
+function endedEarlyError(): AspenError {
+  return new AspenError("unavailable", "the content ended too early. Run the command again");
 }

@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import callbackFs from "node:fs";
 import fs from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
@@ -9,7 +10,9 @@ import { stageOutputDirectory, type StagedDirectoryOptions } from "./staged-dire
 /** Stands in for the file systems of macOS and Windows: names that fold to the same are one name. */
 function foldNames(fold: (path: string) => string): void {
   const { open, mkdir } = fs;
+  const { open: openDescriptor } = callbackFs;
   vi.spyOn(fs, "open").mockImplementation((path, flags, mode) => open(fold(String(path)), flags, mode));
+  vi.spyOn(callbackFs, "open").mockImplementation((path, ...rest) => openDescriptor(fold(String(path)), ...rest));
   vi.spyOn(fs, "mkdir").mockImplementation((path, options) => mkdir(fold(String(path)), options));
   syncBuiltinESMExports();
 }

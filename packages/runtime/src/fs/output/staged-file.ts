@@ -3,10 +3,11 @@
  * The result is what `cp` would leave: the target keeps its mode, its owner and its other names.
  */
 import { randomBytes } from "node:crypto";
-import { constants, type Stats } from "node:fs";
+import { closeSync, constants, open as openDescriptor, type Stats } from "node:fs";
 import { access, lstat, open, rm, stat, type FileHandle } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, sep } from "node:path";
+import { promisify } from "node:util";
 import { AspenError } from "../../errors/aspen-error.ts";
 import { giveName, PRIVATE_FILE_MODE, renameOver, syncDirectory } from "../durable-file.ts";
 import { ifPresent, isMissingFile } from "../file-access.ts";
@@ -94,7 +95,8 @@ export function partialSuffix(resumeKey: string | undefined): string {
 }
 
 export async function createEmpty(path: string, flags: string | number, mode: number): Promise<void> {
-  await (await open(path, flags, mode)).close();
+  // Closing an empty file takes less than a trip to the thread pool.
+  closeSync(await promisify(openDescriptor)(path, flags, mode));
 }
 
 async function assertWritable(path: string, { uid }: Stats, isPrivate: boolean): Promise<void> {
