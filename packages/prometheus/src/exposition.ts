@@ -41,9 +41,17 @@ function familyText({ name, type, help, samples }: MetricFamily): string {
 function labelsText(labels: Readonly<Record<string, string>>): string {
   const pairs = Object.entries(labels).map(([name, value]) => {
     assert(LABEL_NAME.test(name), "a label has a valid name");
-    return `${name}="${escaped(value).replaceAll('"', '\\"')}"`;
+    return `${name}="${escaped(withoutControls(value)).replaceAll('"', '\\"')}"`;
   });
   return pairs.length === 0 ? "" : `{${pairs.join(",")}}`;
+}
+
+/** Users name queues and locks. The format has no escape for these characters, and a terminal would obey them. */
+function withoutControls(text: string): string {
+  return text.replaceAll(
+    /(?!\n)[\p{Cc}\p{Bidi_Control}\u2028\u2029\ufeff]/gu,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
 }
 
 function escaped(text: string): string {

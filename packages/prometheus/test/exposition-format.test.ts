@@ -114,3 +114,9 @@ test.each([
 ])("the rules refuse %s", (_title, text) => {
   expect(expositionProblems(text)).not.toEqual([]);
 });
+
+test("control characters in a label become text with valid escapes", () => {
+  const samples = [{ labels: { queue: "a\u001b[31m\r\n" }, value: 1 }];
+  const text = expositionText([{ name: "jobs", type: "gauge", help: "Jobs.", samples }]);
+  expect(text).toContain(String.raw`jobs{queue="a\\u001b[31m\\u000d\n"} 1`);
+});
