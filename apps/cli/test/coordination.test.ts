@@ -146,6 +146,19 @@ describe("queue", () => {
     expect(jobs).toEqual(expected);
   });
 
+  test("a delay and a backoff may be zero", async () => {
+    expect((await aspen("queue", "add", "q", "x", "--delay", "0", "--backoff", "0s")).exitCode).toBe(0);
+  });
+
+  test("listings outlast keys that something else has written", async () => {
+    for (const key of ["queue/q/workers/w", "semaphore/s/limit"]) {
+      await store.write({ kind: "set", key: `coordination/${key}`, value: Buffer.from("junk") });
+    }
+    expect(await json("queue", "ls")).toMatchObject({ queues: [{ name: "q" }] });
+    expect(await json("lock", "--list")).toMatchObject({ locks: [{ name: "s" }] });
+    await expect(program.semaphore("s", { limit: 1 }).acquire()).rejects.toThrow(/s\/limit" .* delete it/);
+  });
+
   test("a worker tells of a problem that it outlasts", async () => {
     await store.write({ kind: "set", key: "coordination/queue/q/schedules/s", value: new Uint8Array() });
     await program.queue("q").add(1);

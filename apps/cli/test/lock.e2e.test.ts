@@ -74,3 +74,13 @@ test("queues work under a prefix ticket, whose refusal names the option", async 
   expect((await directory.run("queue", "work", "q", "--until-empty", ...scope, "--", "/bin/true")).exitCode).toBe(0);
   expect((await directory.run("queue", "ls", "q", ...scope, "-o", "raw")).output).toBe("");
 });
+
+test("a worker whose reader has gone stops, and its jobs keep their attempts", async () => {
+  const scope = ["--ticket", ticket, "--namespace", "app"];
+  await directory.run("queue", "add", "piped", "job", "--attempts", "1", ...scope);
+  const words = ["queue", "work", "piped", "--until-empty", ...scope, "--", "yes"];
+  const line = [process.execPath, "--conditions=@aspenjs/source", MAIN, ...words].map(shellWord).join(" ");
+  await once(spawn("sh", ["-c", `${line} | head -n 1`], { stdio: "ignore" }), "exit");
+  const { output } = await directory.run("queue", "ls", "piped", ...scope, "-o", "json");
+  expect(JSON.parse(output)).toMatchObject({ jobs: [{ state: "waiting", attempts: 0 }] });
+});

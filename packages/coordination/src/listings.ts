@@ -1,12 +1,11 @@
 /** What is held, waited for and registered in a store, for the programs of operators. Nothing here writes. */
 import type { CallOptions, KeyValueEntry, KeyValueStore } from "@aspenjs/api";
-import { json } from "@aspenjs/api/views";
-import { AspenError } from "@aspenjs/runtime";
 import { claimantsOf, type Claimants } from "./holds/claimants.ts";
 import { WHOLE } from "./holds/line.ts";
 import { semaphoreOf } from "./holds/semaphore.ts";
 import { entriesUnder } from "./holds/tickets.ts";
 import { escapeName, PREFIX_DEFAULT, unescapeName } from "./names.ts";
+import { jsonOrNothing } from "./transactions/codecs.ts";
 
 const LINE_KINDS = ["lock", "semaphore", "election"] as const;
 
@@ -64,20 +63,11 @@ export async function listServices(store: KeyValueStore, options: ListingOptions
     name,
     instances: entries.map(({ key, value, leaseId }) => ({
       id: key.slice(prefix.length),
-      value: valueOf(value),
+      value: jsonOrNothing(value),
       key,
       leaseId,
     })),
   }));
-}
-
-function valueOf(bytes: Uint8Array): unknown {
-  try {
-    return json().decode(bytes);
-  } catch (error) {
-    if (error instanceof AspenError) return undefined;
-    throw error;
-  }
 }
 
 async function groupsOf(

@@ -5,6 +5,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import { assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { throwIfAborted, type WaitOptions } from "../signals.ts";
+import { jsonOrNothing } from "../transactions/codecs.ts";
 import { findVariant, numberConflict, onlyVariant, variantConflict } from "../variants.ts";
 import { claimantsOf, type Claimants } from "./claimants.ts";
 import type { Hold } from "./hold.ts";
@@ -78,14 +79,18 @@ export function semaphoreOf(
 ): Claimants & { readonly limit: number } {
   const line = entries.filter(({ key }) => key !== prefix + LIMIT_KEY);
   const given = Number.parseInt(line[0]?.key.slice(prefix.length) ?? "", 10) || limitIfUnused;
-  const limit = storedLimitOf(entries.find(({ key }) => key === prefix + LIMIT_KEY))?.limits[0] ?? given;
+  const limit = limitIn(entries.find(({ key }) => key === prefix + LIMIT_KEY))?.limits[0] ?? given;
   return { ...claimantsOf(line, limit), limit };
 }
 
+function limitIn(entry: KeyValueEntry | undefined): StoredLimit | undefined {
+  const stored = (entry && jsonOrNothing(entry.value)) as Partial<StoredLimit> | null | undefined;
+  return Number.isInteger(stored?.line) && Number.isInteger(stored?.limits?.[0]) ? (stored as StoredLimit) : undefined;
+}
+
 function storedLimitOf(entry: KeyValueEntry | undefined): StoredLimit | undefined {
-  if (entry === undefined) return undefined;
-  const stored: Partial<StoredLimit> | null = CODEC.decode(entry.value);
-  if (Number.isInteger(stored?.line) && Number.isInteger(stored?.limits?.[0])) return stored as StoredLimit;
+  const stored = limitIn(entry);
+  if (entry === undefined || stored !== undefined) return stored;
   throw new AspenError("unsupported", `the key "${entry.key}" does not hold the limit of a semaphore; delete it`);
 }
 

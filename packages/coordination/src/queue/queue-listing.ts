@@ -1,11 +1,12 @@
 /** The state of all queues, for operators. It only reads. */
 import type { KeyValueStore } from "@aspenjs/api";
 import { environmentOf } from "@aspenjs/api/internal";
-import { json, scanAll } from "@aspenjs/api/views";
+import { entriesUnder } from "../holds/tickets.ts";
 import { escapeName, PREFIX_DEFAULT, unescapeName } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
+import { jsonOrNothing } from "../transactions/codecs.ts";
 import { estimateCounts, firstEntries } from "./queue-counts.ts";
-import { prefixRange, QueueKeys } from "./queue-keys.ts";
+import { QueueKeys } from "./queue-keys.ts";
 import type { QueueCounts } from "./queue.ts";
 import { jobOf } from "./stored-job.ts";
 
@@ -89,11 +90,10 @@ export function workSince(
 
 async function listWorkers(store: KeyValueStore, keys: QueueKeys, options: WaitOptions): Promise<WorkerListing[]> {
   const read = async (prefix: string): Promise<Map<string, Partial<WorkerListing>>> => {
-    const values = new Map<string, Partial<WorkerListing>>();
-    for await (const { key, value } of scanAll(store, { range: prefixRange(prefix) }, options)) {
-      values.set(key.slice(prefix.length), { ...json<Partial<WorkerListing>>().decode(value) });
-    }
-    return values;
+    const entries = await entriesUnder(store, prefix, options);
+    return new Map(
+      entries.map(({ key, value }) => [key.slice(prefix.length), { ...(jsonOrNothing(value) as object) }]),
+    );
   };
   const [workers, totals] = await Promise.all([read(keys.workers), read(keys.totals)]);
   return [...workers].map(([id, { label = "", concurrency = 0 }]) => {

@@ -1,5 +1,5 @@
 /** Calls a user's codec, and turns whatever it throws into an `AspenError`. */
-import type { Codec } from "@aspenjs/api/views";
+import { json, type Codec } from "@aspenjs/api/views";
 import { AspenError, type ErrorDetails } from "@aspenjs/runtime";
 
 /** @throws AspenError `invalid_request` */
@@ -27,5 +27,15 @@ export function decodeWith<Value>(codec: Codec<Value>, bytes: Uint8Array, detail
   } catch (cause) {
     const message = cause instanceof AspenError ? cause.message : "the value cannot be read";
     throw new AspenError("unsupported", message, { details, cause });
+  }
+}
+
+/** For keys that a person may have overwritten. */
+export function jsonOrNothing(bytes: Uint8Array): unknown {
+  try {
+    return json().decode(bytes);
+  } catch (error) {
+    if (error instanceof AspenError) return undefined;
+    throw error;
   }
 }

@@ -32,11 +32,11 @@ export function queueAddCommand(): AspenCommand {
     .option("--file <file>", "read the jobs from this file instead of standard input", argParser(parsePath))
     .option("--text", "each job is a string, even if it looks like JSON")
     .option("--id <id>", "add nothing while a job with this ID waits or runs")
-    .option("--delay <duration>", "do not start before this time has passed", argParser(parseDuration))
+    .option("--delay <duration>", "do not start before this time has passed", argParser(waitMsOf))
     .option("--priority <n>", "from -1000 to 1000; higher numbers start first (default: 0)", argParser(priorityOf))
     .option("--group <group>", "the jobs of a group run one at a time, in order")
     .option("--attempts <n>", "how often a job is tried (default: 3)", countParser(1))
-    .option("--backoff <duration>", "the first wait before a retry; it doubles (default: 1s)", argParser(parseDuration))
+    .option("--backoff <duration>", "the first wait before a retry; it doubles (default: 1s)", argParser(waitMsOf))
     .examples(`aspen queue add emails '{"to":"ada"}'`)
     .run(async (invocation, name: string, text: string | undefined, options: AddOptions) => {
       const { file, id, text: isText = false } = options;
@@ -57,6 +57,11 @@ export function queueAddCommand(): AspenCommand {
     });
 }
 
+/** A script that computes a wait may arrive at none. */
+function waitMsOf(text: string): number {
+  return /^0+(?:ms|[smhd])?$/.test(text) ? 0 : parseDuration(text);
+}
+
 function priorityOf(text: string): number {
   if (/^[+-]?\d+$/.test(text)) return Number(text);
   throw new UsageError(`"${text}" is not an integer`);
@@ -65,7 +70,8 @@ function priorityOf(text: string): number {
 /** Stops after the current batch at Ctrl-C. */
 function addAll(invocation: Invocation, name: string, jobs: Uint8Array[], options: AddOptions): Promise<AddedJob[]> {
   const { id, priority, group, attempts, delay: delayMs, backoff: backoffMs } = options;
-  const given = { id, priority, group, attempts, delayMs, backoff: backoffMs && { delayMs: backoffMs } };
+  const backoff = backoffMs === undefined ? undefined : { delayMs: backoffMs };
+  const given = { id, priority, group, attempts, delayMs, backoff };
   const jobOptions: JobOptions = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
   return withScope(invocation, options, async (scope) => {
     const queue = queueOf(scope, name);

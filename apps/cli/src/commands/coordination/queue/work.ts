@@ -9,7 +9,13 @@ import type { AspenCommand } from "../../../invocation/aspen-command.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";
 import { limits } from "../../../limits.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
-import { refuseSuspension, runInGroup, StartFailure, type GroupEnd } from "../../../terminal/process-group.ts";
+import {
+  exitCodeOfSignal,
+  refuseSuspension,
+  runInGroup,
+  StartFailure,
+  type GroupEnd,
+} from "../../../terminal/process-group.ts";
 import { splitAtCommand, variableText, type Words } from "../command-line.ts";
 import { timeoutOption } from "../holding.ts";
 import { graceMsOf, labelOption, scopedCommand, ttlOption, withScope } from "../scope.ts";
@@ -153,7 +159,9 @@ class CommandWorker {
     }
     const { exitCode, wasAborted } = ended;
     if (exitCode === 0 && !wasAborted) return "done";
-    if (this.#isReturning) return "return";
+    if (this.#isReturning || (exitCode === exitCodeOfSignal("SIGPIPE") && (await this.#isOutputGone()))) {
+      return "return";
+    }
     const problem = wasAborted ? `timed out after ${formatDuration(timeout ?? 0)}` : `exit code ${exitCode}`;
     // The cut may have split a character.
     const output = tail
@@ -161,6 +169,14 @@ class CommandWorker {
       .replace(/^\ufffd+/, "")
       .trim();
     throw new Error(output === "" ? problem : `${problem}: ${output}`);
+  }
+
+  /** After `| head`, every other job would fail too. Only a write shows that the reader has gone, by an interruption. */
+  async #isOutputGone(): Promise<boolean> {
+    const { host } = this.#invocation;
+    using interruption = watchForInterruption(host, () => undefined);
+    if (!host.terminal.output.isTty) await host.terminal.output.write("\n");
+    return interruption.signal.aborted || this.#stopping.signal.aborted;
   }
 
   #start(
