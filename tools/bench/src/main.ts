@@ -1,6 +1,8 @@
 import { Command, InvalidArgumentError } from "commander";
 import { setup as bundlePrograms } from "../../test-runner/bundle-programs.ts";
 import { runBeside } from "./beside.ts";
+import { compare, type CompareFlags } from "./compare/compare.ts";
+import { PEERS, ROWS } from "./compare/rows.ts";
 import { compareCoordination, ROW_NAMES, type RowName } from "./coordination/compare.ts";
 import { measureFailover } from "./failover.ts";
 import { measureFloor } from "./floor.ts";
@@ -76,15 +78,34 @@ program
   });
 
 program
+  .command("compare")
+  .description("requests, memory, recovery and large values, compared with etcd without and with TLS; prints Markdown")
+  .option("--rows <list>", `some of ${ROWS.join(", ")}`, someOf(ROWS), ROWS)
+  .option("--peers <list>", "etcd, etcd-tls or both", someOf(PEERS), PEERS)
+  .option("--runs <n>", "runs, of which the median counts", wholeNumber, 3)
+  .option("--seconds <n>", "duration of each load; warm-ups and the rest scale with it", wholeNumber, 5)
+  .option("--keys <n>", "keys of the row recovery", wholeNumber, 1_000_000)
+  .option("--mebibytes <n>", "size of the row large-value", wholeNumber, 1_024)
+  .option("--files <n>", "files of the row small-files", wholeNumber, 100_000)
+  .option("--results <file>", "keep the results in this JSON file, and show its other rows too")
+  .option("--no-measure", "only show the results of the file")
+  .option("--write", "put the tables into tools/bench/README.md, and the chart next to it", false)
+  .action(async (flags: CompareFlags) => {
+    exitOnSignals();
+    await compare(flags).catch((error: unknown) =>
+      program.error(error instanceof Error ? error.message : String(error)),
+    );
+  });
+
+program
   .command("coordination")
   .description("queues, locks and counters, compared with BullMQ, redlock and etcd; prints Markdown")
-  .option("--rows <list>", `some of ${ROW_NAMES.join(", ")}`, rowNames, ROW_NAMES)
+  .option("--rows <list>", `some of ${ROW_NAMES.join(", ")}`, someOf(ROW_NAMES), ROW_NAMES)
   .option("--warm-up <n>", "seconds of each load on Aspen before the first point", wholeNumber, 5)
   .option("--seconds <n>", "duration of each point", wholeNumber, 4)
   .option("--backlog <n>", "also measure queues with this many waiting jobs and as many delayed ones", wholeNumber)
   .action(async (flags: { rows: readonly RowName[]; warmUp: number; seconds: number; backlog?: number }) => {
-    // The servers of the peers are stopped on exit.
-    for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
+    exitOnSignals();
     const { rows, backlog } = flags;
     const durations = { warmUpMs: flags.warmUp * 1_000, durationMs: flags.seconds * 1_000 };
     for await (const table of compareCoordination({ rows, backlog, ...durations, onProgress: console.error })) {
@@ -182,12 +203,18 @@ function wholeNumbers(text: string): readonly number[] {
   return text.split(",").map(wholeNumber);
 }
 
-function rowNames(text: string): readonly RowName[] {
-  return text.split(",").map((name) => {
-    const row = ROW_NAMES.find((known) => known === name);
-    if (row === undefined) throw new InvalidArgumentError(`some of ${ROW_NAMES.join(", ")}`);
-    return row;
-  });
+function someOf<Name extends string>(names: readonly Name[]): (text: string) => readonly Name[] {
+  return (text) =>
+    text.split(",").map((given) => {
+      const name = names.find((known) => known === given);
+      if (name === undefined) throw new InvalidArgumentError(`some of ${names.join(", ")}`);
+      return name;
+    });
+}
+
+/** Servers are stopped, and their files removed, by listeners of the exit. Further signals must not cut that short. */
+function exitOnSignals(): void {
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => process.exit(1));
 }
 
 function modes(text: string): readonly Point["mode"][] {

@@ -1,4 +1,4 @@
-import { spawn, spawnSync, type ChildProcess } from "node:child_process";
+import { spawn, spawnSync, type ChildProcess, type SpawnOptions } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
@@ -7,7 +7,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 export const HOST = "127.0.0.1";
-const START_MS_MAX = 30_000;
+const START_MS_MAX = 120_000;
+const RUN_MS_MAX = 1_800_000;
 
 export function isInstalled(program: string): boolean {
   return spawnSync(program, ["--version"], { stdio: "ignore" }).error === undefined;
@@ -20,6 +21,25 @@ export async function freePorts(count: number): Promise<number[]> {
   const ports = listeners.map((listener) => (listener.address() as AddressInfo).port);
   await Promise.all(listeners.map((listener) => once(listener.close(), "close")));
   return ports;
+}
+
+/** Runs a program to its end, or until this process exits. @returns what it printed, unless that goes to `stdout` */
+export async function runProgram(
+  [program = "", ...words]: readonly string[],
+  { stdout, ...options }: Pick<SpawnOptions, "cwd" | "env"> & { readonly stdout?: number } = {},
+): Promise<string> {
+  const child = spawn(program, words, { ...options, stdio: ["ignore", stdout ?? "pipe", "pipe"], timeout: RUN_MS_MAX });
+  const kill = (): void => void child.kill("SIGKILL");
+  // Before the listeners that remove its files.
+  process.prependOnceListener("exit", kill);
+  let output = "";
+  let errors = "";
+  child.stdout?.on("data", (chunk: Buffer) => (output += chunk.toString()));
+  child.stderr?.on("data", (chunk: Buffer) => (errors = (errors + chunk.toString()).slice(-2_000)));
+  await once(child, "close").finally(() => process.off("exit", kill));
+  if (child.exitCode === 0) return output;
+  const ending = child.exitCode ?? child.signalCode;
+  throw new Error(`${[program, ...words].join(" ")} ended with ${ending}: ${errors || output.slice(-2_000)}`);
 }
 
 /** The processes of another system, with their data in a temporary folder. */
@@ -57,7 +77,7 @@ export class Servers {
       } catch (error) {
         cause = error;
       }
-      await sleep(100);
+      await sleep(50);
     }
     throw new Error(`${this.#program} did not start:\n${this.#output}`, { cause });
   }

@@ -1,10 +1,11 @@
 import { spawnSync, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createSecureContext, type SecureContext } from "node:tls";
-import { freePorts, HOST, Servers } from "../servers.ts";
+import { freePorts, HOST, runProgram, Servers } from "../servers.ts";
 import { EtcdClient } from "./client.ts";
-import { ETCD_PROGRAM, etcdVersion, isEtcdAtLeast } from "./installation.ts";
+import { ETCD_PROGRAM, etcdTool, etcdVersion, isEtcdAtLeast } from "./installation.ts";
 
 export interface EtcdMember {
   readonly name: string;
@@ -15,6 +16,7 @@ export interface EtcdMember {
 
 const CERTIFICATE = "certificate.pem";
 const KEY = "key.pem";
+const BACKUP = "backup.db";
 const STATUS_MS_MAX = 2_000;
 /** The largest that etcd recommends. The default of 2 GiB would end a long load of large values. */
 const QUOTA_BYTES = 8 * 2 ** 30;
@@ -66,11 +68,55 @@ export class EtcdCluster {
     });
   }
 
+  /** With it, another process can connect by `secureContextIn`. */
+  get certificateDirectory(): string | undefined {
+    return this.#secureContext === undefined ? undefined : this.#servers.directory;
+  }
+
+  async backUp(member: EtcdMember): Promise<void> {
+    const tls =
+      this.#secureContext === undefined ? [] : [`--cacert=${CERTIFICATE}`, `--cert=${CERTIFICATE}`, `--key=${KEY}`];
+    const endpoint = `--endpoints=${this.#urlOf(member.clientPort)}`;
+    await runProgram([etcdTool("etcdctl"), endpoint, ...tls, "snapshot", "save", BACKUP], {
+      cwd: this.#servers.directory,
+    });
+  }
+
+  async killAll(): Promise<void> {
+    for (const { process } of this.members.splice(0)) if (process.kill("SIGKILL")) await once(process, "exit");
+  }
+
+  /** Makes the data directory of a new cluster from the backup. @returns a function that starts its only member */
+  async restore(): Promise<() => EtcdMember> {
+    const ports = await freePorts(3);
+    const peerUrl = this.#urlOf(ports[0] ?? 0);
+    const flags = [
+      "--name=restored",
+      `--initial-cluster=restored=${peerUrl}`,
+      `--initial-advertise-peer-urls=${peerUrl}`,
+    ];
+    await runProgram([etcdTool("etcdutl"), "snapshot", "restore", BACKUP, ...flags], { cwd: this.#servers.directory });
+    return () => this.#startMember("restored", ports, []);
+  }
+
+  /** Announces a learner to the cluster. @returns a function that starts it */
+  async addLearner(): Promise<() => EtcdMember> {
+    const ports = await freePorts(3);
+    const learner = { name: "learner", peerUrl: this.#urlOf(ports[0] ?? 0) };
+    const client = this.connect(await this.leader());
+    await this.#servers
+      .untilReady(() => client.call("/etcdserverpb.Cluster/MemberAdd", learner.peerUrl, 1))
+      .finally(() => client.close());
+    const peers = [...this.members, learner].map(({ name, peerUrl }) => `${name}=${peerUrl}`);
+    const flags = [`--initial-cluster=${peers.join(",")}`, "--initial-cluster-state=existing"];
+    return () => this.#startMember(learner.name, ports, flags);
+  }
+
   stop(): void {
     this.#servers.stop();
   }
 
-  #startMember(name: string, ports: readonly number[], flags: readonly string[]): void {
+  #startMember(name: string, ports: readonly number[], flags: readonly string[]): EtcdMember {
     const [peerPort = 0, clientPort = 0, httpPort = 0] = ports;
     const peerUrl = this.#urlOf(peerPort);
     const tlsFlags = [
@@ -91,7 +137,9 @@ export class EtcdCluster {
       ...(this.#secureContext === undefined ? [] : tlsFlags.flatMap((flag) => [`--${flag}`, `--peer-${flag}`])),
       ...flags,
     ]);
-    this.members.push({ name, clientPort, peerUrl, process });
+    const member = { name, clientPort, peerUrl, process };
+    this.members.push(member);
+    return member;
   }
 
   #urlOf(port: number): string {
@@ -105,6 +153,10 @@ function createCertificate(directory: string): SecureContext {
   const commandLine = `${request} -addext subjectAltName=IP:${HOST} -keyout ${KEY} -out ${CERTIFICATE}`;
   const { status, error, stderr } = spawnSync("openssl", commandLine.split(" "), { cwd: directory, encoding: "utf8" });
   if (status !== 0) throw new Error(`etcd with TLS needs openssl to make a certificate: ${error?.message ?? stderr}`);
+  return secureContextIn(directory);
+}
+
+export function secureContextIn(directory: string): SecureContext {
   const cert = readFileSync(join(directory, CERTIFICATE));
   return createSecureContext({ cert, ca: cert, key: readFileSync(join(directory, KEY)) });
 }

@@ -1,6 +1,15 @@
 import { spawnSync } from "node:child_process";
+import { dirname, join, resolve } from "node:path";
 
-export const ETCD_PROGRAM = process.env["ETCD_BIN"] ?? "etcd";
+const NAMED = process.env["ETCD_BIN"] ?? "etcd";
+
+/** The servers run in another directory, where a relative path would lead nowhere. */
+export const ETCD_PROGRAM = NAMED.includes("/") ? resolve(NAMED) : NAMED;
+
+/** The tools are next to the server. */
+export function etcdTool(name: "etcdctl" | "etcdutl"): string {
+  return ETCD_PROGRAM.includes("/") ? join(dirname(ETCD_PROGRAM), name) : name;
+}
 
 let version: string | undefined;
 

@@ -1,0 +1,68 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { cpuUsOf } from "./process-usage.ts";
+import { quantile } from "./quantile.ts";
+
+export interface Loop {
+  readonly callers: number;
+  readonly warmUpMs: number;
+  readonly durationMs: number;
+  readonly serverPids: readonly number[];
+  readonly operation: (caller: number) => Promise<unknown>;
+  /** How long a caller waits after an operation that took this long. */
+  readonly pauseMs?: ((latencyMs: number) => number) | undefined;
+}
+
+export interface LoopReport {
+  readonly opsPerSecond: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+  readonly serverCpuUsPerOp: number;
+  readonly clientCpuUsPerOp: number;
+  /** Those of the warm-up too. */
+  readonly errors: number;
+  readonly firstError: string | undefined;
+}
+
+/** An operation that fails at once must not keep the event loop from everything else. */
+const PAUSE_AFTER_ERROR_MS = 20;
+
+/** Each caller sends its next operation when the last one is answered, or after a pause. */
+export async function runClosedLoop(loop: Loop): Promise<LoopReport> {
+  const startMs = performance.now() + loop.warmUpMs;
+  const endMs = startMs + loop.durationMs;
+  const latencies: number[] = [];
+  let errors = 0;
+  let firstError: string | undefined;
+  const runCaller = async (caller: number): Promise<void> => {
+    for (let sentMs = performance.now(); sentMs < endMs; sentMs = performance.now()) {
+      try {
+        await loop.operation(caller);
+      } catch (error) {
+        errors += 1;
+        firstError ??= String(error);
+        await sleep(PAUSE_AFTER_ERROR_MS);
+        continue;
+      }
+      const answeredMs = performance.now();
+      if (answeredMs >= startMs && answeredMs < endMs) latencies.push(answeredMs - sentMs);
+      if (loop.pauseMs !== undefined) await sleep(Math.max(0, loop.pauseMs(answeredMs - sentMs)));
+    }
+  };
+  const cpuAt = async (atMs: number) => {
+    await sleep(Math.max(0, atMs - performance.now()));
+    const { user, system } = process.cpuUsage();
+    return { serverUs: cpuUsOf(loop.serverPids), clientUs: user + system };
+  };
+  const callers = Array.from({ length: loop.callers }, (_, caller) => runCaller(caller));
+  const [before, after] = await Promise.all([cpuAt(startMs), cpuAt(endMs), ...callers]);
+  const sorted = Float64Array.from(latencies).sort();
+  return {
+    opsPerSecond: (latencies.length * 1_000) / loop.durationMs,
+    p50Ms: quantile(sorted, 0.5),
+    p99Ms: quantile(sorted, 0.99),
+    serverCpuUsPerOp: (after.serverUs - before.serverUs) / latencies.length,
+    clientCpuUsPerOp: (after.clientUs - before.clientUs) / latencies.length,
+    errors,
+    firstError,
+  };
+}

@@ -1,0 +1,114 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { availableParallelism, cpus, tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { bundleLightClient } from "../../../bundling/light-client.ts";
+import { etcdTool, etcdVersion } from "../etcd/installation.ts";
+import { isInstalled } from "../servers.ts";
+import { renderChart } from "./chart.ts";
+import { measureLargeValues } from "./large-values.ts";
+import { measureRecovery } from "./recovery.ts";
+import { measureLoadedClusters, measureQuietClusters } from "./requests.ts";
+import { startRows, summarize, type Results } from "./results.ts";
+import type { PEERS, Row, SystemName } from "./rows.ts";
+import type { Run } from "./run.ts";
+import { formatValue, renderResults, replaceBetweenMarks, SUBJECT_NAMES } from "./tables.ts";
+
+export interface CompareFlags {
+  readonly rows: readonly Row[];
+  readonly peers: readonly (typeof PEERS)[number][];
+  readonly runs: number;
+  readonly seconds: number;
+  readonly keys: number;
+  readonly mebibytes: number;
+  readonly files: number;
+  readonly results?: string;
+  readonly measure: boolean;
+  readonly write: boolean;
+}
+
+const README = new URL("../../README.md", import.meta.url);
+const CHART = "compare.svg";
+const STAGES = [measureQuietClusters, measureLoadedClusters, measureRecovery, measureLargeValues];
+
+/** Prints the tables. The exit code is 1 if they list a problem. */
+export async function compare(flags: CompareFlags): Promise<void> {
+  const file = flags.results;
+  const hasEarlier = file !== undefined && existsSync(file);
+  if (!flags.measure && !hasEarlier) throw new Error("--no-measure needs --results with the file of an earlier run");
+  let results: Results = { setups: {}, samples: [], problems: [] };
+  if (hasEarlier) results = JSON.parse(readFileSync(file, "utf8")) as Results;
+  if (flags.measure) {
+    results = startRows(results, flags.rows, describeSetup(flags));
+    await measure(flags, results);
+  }
+  const tables = renderResults(results);
+  console.log(tables);
+  if (results.problems.length > 0) process.exitCode = 1;
+  if (!flags.write) return;
+  writeFileSync(new URL(CHART, README), renderChart(summarize(results.samples)));
+  const section = `![The ratios of the next table](${CHART})\n\n${tables}`;
+  writeFileSync(README, replaceBetweenMarks(readFileSync(README, "utf8"), section));
+}
+
+/** Throws if a program is missing. */
+function describeSetup({ rows, runs }: CompareFlags): string {
+  if (process.platform !== "linux") throw new Error("The comparison needs Linux, because it reads /proc.");
+  const needsEtcd = rows.some((row) => row !== "large-value" && row !== "small-files");
+  const versions = [`Node.js ${process.versions.node}`, ...(needsEtcd ? [`etcd ${etcdVersion()}`] : [])];
+  const tools = rows.includes("recovery") ? [etcdTool("etcdctl"), etcdTool("etcdutl")] : [];
+  const missing = tools.find((tool) => !isInstalled(tool));
+  if (missing !== undefined) throw new Error(`The row recovery needs ${missing}. Install it, or choose other --rows.`);
+  // The path of the results means nothing to a reader.
+  const words = process.argv
+    .slice(2)
+    .join(" ")
+    .replace(/ --results[ =]\S+/, "");
+  const machine = `${availableParallelism()} cores (${cpus()[0]?.model.trim()})`;
+  return `\`pnpm bench ${words}\`: ${runs === 1 ? "one run" : `${runs} runs`} on ${machine}, ${versions.join(", ")}.`;
+}
+
+/** Adds to the results, and keeps their file up to date, so that an interruption loses nothing. */
+async function measure(flags: CompareFlags, results: Results): Promise<void> {
+  const save = (): void => {
+    if (flags.results !== undefined) writeFileSync(flags.results, JSON.stringify(results));
+  };
+  const clientUrl = await buildClient();
+  const systems: readonly SystemName[] = ["aspen", ...new Set(flags.peers)];
+  const startMs = performance.now();
+  for (let number = 1; number <= flags.runs; number += 1) {
+    const progress = (line: string): void => {
+      console.error(`${new Date(performance.now() - startMs).toISOString().slice(11, 19)} run ${number}: ${line}`);
+    };
+    const first = (number - 1) % systems.length;
+    const run: Run = {
+      number,
+      rows: flags.rows,
+      systems: [...systems.slice(first), ...systems.slice(0, first)],
+      sizes: flags,
+      clientUrl,
+      progress,
+      record: (row, subject, figure, measured) => {
+        results.samples.push({ row, subject, run: number, figure, ...measured });
+        save();
+        const cpu = measured.serverCpuUs === undefined ? "" : `, ${formatValue(measured.serverCpuUs)} µs of server CPU`;
+        progress(`${figure.title}, ${SUBJECT_NAMES[subject]}: ${formatValue(measured.value, figure.unit)}${cpu}`);
+      },
+      problem: (row, subject, message) => {
+        results.problems.push({ row, subject, run: number, message: message.replaceAll(/\s+/g, " ").trim() });
+        save();
+        progress(`${row}, ${SUBJECT_NAMES[subject]}: ${message}`);
+      },
+    };
+    for (const stage of STAGES) await stage(run);
+  }
+}
+
+/** `@aspenjs/connect` as it is shipped. @returns the URL of its module */
+async function buildClient(): Promise<string> {
+  const directory = mkdtempSync(join(tmpdir(), "aspen-bench-"));
+  process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
+  writeFileSync(join(directory, "package.json"), JSON.stringify({ type: "module" }));
+  await bundleLightClient(directory);
+  return pathToFileURL(join(directory, "index.js")).href;
+}

@@ -1,0 +1,75 @@
+/**
+ * The process that puts the load on one cluster. Each cluster has a new one, so that no system meets code that was
+ * compiled for another, or its garbage.
+ */
+import { randomBytes } from "node:crypto";
+import { runClosedLoop, type LoopReport } from "../closed-loop.ts";
+import { keys, pick, values } from "../load.ts";
+import { connectorOf, withConnection, type Connection, type Target } from "./connections.ts";
+import type { Load } from "./rows.ts";
+
+export interface LoadOrder {
+  readonly target: Target;
+  readonly serverPids: readonly number[];
+  readonly load: Load;
+  /** What a warm-up or a duration of 1 means. */
+  readonly unitMs: number;
+}
+
+export type LoadAnswer = { readonly report: LoopReport } | { readonly failure: string };
+
+const SCANNED_KEYS = 1_000;
+const prefixes = [...new Set(keys.map((key) => key.slice(0, -3)))];
+const largeKeys = Array.from({ length: 2_000 }, (_, position) => `large/${position}`);
+const largeValues = Array.from({ length: 64 }, () => randomBytes(12_000));
+
+const OPERATIONS = {
+  put: (connection) => connection.put({ key: pick(keys), value: pick(values) }),
+  "put-12kb": (connection) => connection.put({ key: pick(largeKeys), value: pick(largeValues) }),
+  get: async (connection) => {
+    if (!(await connection.has(pick(keys)))) throw new Error("a get did not find its key");
+  },
+  scan: async (connection) => {
+    const count = await connection.scan(pick(prefixes));
+    if (count !== SCANNED_KEYS) throw new Error(`a scan found ${count} of ${SCANNED_KEYS} keys`);
+  },
+} satisfies Record<string, (connection: Connection) => Promise<unknown>>;
+
+async function runLoad({ target, serverPids, load, unitMs }: LoadOrder): Promise<LoopReport> {
+  const { operation, callers, intervalMs } = load;
+  const connect = await connectorOf(target);
+  const connections: Connection[] = [];
+  try {
+    while (connections.length < load.connections) connections.push(await connect());
+    // Clients finish connecting with their first call. For many, that may take longer than the warm-up.
+    if (connections.length > 1 && operation !== "connect") await Promise.all(connections.map(OPERATIONS[operation]));
+    const ofCaller = Array.from({ length: callers }, (_, caller) => connections[caller % connections.length]);
+    return await runClosedLoop({
+      callers,
+      warmUpMs: load.warmUp * unitMs,
+      durationMs: load.duration * unitMs,
+      serverPids,
+      pauseMs: intervalMs === undefined ? undefined : (latencyMs) => intervalMs - latencyMs,
+      operation: (caller) => {
+        const connection = ofCaller[caller];
+        return operation === "connect" || connection === undefined
+          ? withConnection(connect, OPERATIONS.get)
+          : OPERATIONS[operation](connection);
+      },
+    });
+  } finally {
+    await Promise.all(connections.map((connection) => connection.close()));
+  }
+}
+
+function answer(message: LoadAnswer): void {
+  process.send?.(message);
+}
+
+process.on("message", (order: LoadOrder) => {
+  runLoad(order).then(
+    (report) => answer({ report }),
+    (error: unknown) => answer({ failure: String(error) }),
+  );
+});
+process.once("disconnect", () => process.exit());

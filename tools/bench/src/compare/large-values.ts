@@ -1,0 +1,93 @@
+/** The commands of `aspen` on three nodes. etcd has nothing like them: it takes 1.5 MiB in a request. */
+import { randomBytes } from "node:crypto";
+import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { setImmediate as yieldToSignals } from "node:timers/promises";
+import { runProgram } from "../servers.ts";
+import { AspenCluster } from "./aspen-cluster.ts";
+import type { Figure } from "./results.ts";
+import { attempt, secondsOf, untilResting, type Run } from "./run.ts";
+
+const MIB = 1_048_576;
+const FILES_IN_FOLDER = 1_000;
+const SETTLE_MS_MAX = 60_000;
+
+export async function measureLargeValues(run: Run): Promise<void> {
+  const steps = [
+    ["large-value", measureOneValue],
+    ["small-files", measureSmallFiles],
+  ] as const;
+  for (const [row, measure] of steps) {
+    if (!run.rows.includes(row)) continue;
+    run.progress(`preparing ${row}`);
+    await attempt(run, row, "aspen", async () => {
+      const cluster = await AspenCluster.start(3, run.clientUrl);
+      try {
+        await measure(run, cluster);
+      } finally {
+        await cluster.stop();
+      }
+    });
+  }
+}
+
+async function measureOneValue(run: Run, cluster: AspenCluster): Promise<void> {
+  const { mebibytes } = run.sizes;
+  const cwd = cluster.processes.directory;
+  const size = `${mebibytes.toLocaleString("en-US")} MiB`;
+  for (let written = 0; written < mebibytes; written += 1) {
+    appendFileSync(join(cwd, "source"), randomBytes(MIB));
+    await yieldToSignals();
+  }
+  const put: Figure = { title: `\`kv put --file\` of ${size}`, unit: "s", aim: { ratio: 0.5 } };
+  const copies = ["copy-1", "copy-2", "copy-3"];
+  await settle(cluster);
+  const copySeconds = await secondsOf(async () => {
+    for (const copy of copies) await runProgram(["dd", "if=source", `of=${copy}`, "bs=1M", "conv=fsync"], { cwd });
+  });
+  run.record("large-value", "disk", put, { value: copySeconds });
+  for (const copy of copies) await rm(join(cwd, copy));
+  await settle(cluster);
+  const putSeconds = await secondsOf(() => cluster.run("cli", ["kv", "put", "large", "--file", "source"]));
+  run.record("large-value", "aspen", put, { value: putSeconds });
+  await settle(cluster);
+  const output = openSync(join(cwd, "output"), "w");
+  const get = () => cluster.run("cli", ["kv", "get", "large", "-o", "raw"], { stdout: output });
+  const getSeconds = await secondsOf(get).finally(() => closeSync(output));
+  await runProgram(["cmp", "source", "output"], { cwd });
+  const figure: Figure = { title: `\`kv get\` of ${size}`, unit: "MiB/s", aim: { value: 250 } };
+  run.record("large-value", "aspen", figure, { value: mebibytes / getSeconds });
+}
+
+async function measureSmallFiles(run: Run, cluster: AspenCluster): Promise<void> {
+  const { files } = run.sizes;
+  const cwd = cluster.processes.directory;
+  for (let file = 0; file < files; file += 1) {
+    const folder = join(cwd, "source", String(Math.floor(file / FILES_IN_FOLDER)));
+    if (file % FILES_IN_FOLDER === 0) {
+      mkdirSync(folder, { recursive: true });
+      await yieldToSignals();
+    }
+    writeFileSync(join(folder, String(file)), `${file}\n`);
+  }
+  // The aim is 60 s for 100,000 files.
+  const figureOf = (command: string): Figure => ({
+    title: `\`blob ${command}\` of ${files.toLocaleString("en-US")} small files`,
+    unit: "s",
+    aim: { value: (60 * files) / 100_000 },
+  });
+  await settle(cluster);
+  const addSeconds = await secondsOf(() => cluster.run("cli", ["blob", "add", "source", "--tag", "files"]));
+  run.record("small-files", "aspen", figureOf("add"), { value: addSeconds });
+  await settle(cluster);
+  const getSeconds = await secondsOf(() => cluster.run("cli", ["blob", "get", "files", "output"]));
+  await runProgram(["diff", "--recursive", "--brief", "source", "output"], { cwd });
+  run.record("small-files", "aspen", figureOf("get"), { value: getSeconds });
+}
+
+/** No step pays for the writes or the replication of the one before. */
+async function settle(cluster: AspenCluster): Promise<void> {
+  await untilResting(cluster.pids, SETTLE_MS_MAX);
+  await runProgram(["sync", "--file-system", cluster.processes.directory]);
+}

@@ -1,0 +1,107 @@
+/** The rows on three nodes. The clusters of all systems run side by side, and get each load in turn. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { LoopReport } from "../closed-loop.ts";
+import { keys, pick, values } from "../load.ts";
+import { cpuUsOf, residentMibOf } from "../process-usage.ts";
+import { fill } from "./connections.ts";
+import { COLD, LOADED, PACED, type RequestRow } from "./rows.ts";
+import { attempt, RESTING_CORE_SHARE, secondsOf, untilResting, type Run } from "./run.ts";
+import { System } from "./system.ts";
+
+/** In multiples of `--seconds`. */
+const REST_DURATION = 12;
+const SETTLE_DURATION_MAX = 3;
+
+/** Memory at rest, and then a low rate, on clusters that have had no load. */
+export async function measureQuietClusters(run: Run): Promise<void> {
+  // Memory does not vary with the speed of the machine, so one minute of waiting is enough.
+  const hasMemory = run.rows.includes("memory") && run.number === 1;
+  const hasPaced = run.rows.includes("paced");
+  if (!hasMemory && !hasPaced) return;
+  await withSystems(run, undefined, async (systems) => {
+    if (hasMemory) {
+      const seconds = REST_DURATION * run.sizes.seconds;
+      run.progress(`resting for ${seconds} s`);
+      await sleep(seconds * 1_000);
+      for (const { name, cluster } of systems) {
+        const value = Math.max(...cluster.pids.map(residentMibOf));
+        run.record("memory", name, { title: "memory of a node at rest", unit: "MiB" }, { value });
+      }
+    }
+    if (hasPaced) for (const system of systems) await takeTurn(run, PACED, system, systems);
+  });
+}
+
+export async function measureLoadedClusters(run: Run): Promise<void> {
+  const rows = LOADED.filter(({ row }) => run.rows.includes(row));
+  const first = run.rows.includes("cold") ? COLD : undefined;
+  if (rows.length === 0 && first === undefined) return;
+  await withSystems(run, first, async (systems) => {
+    for (const { cluster } of rows.length > 0 ? systems : []) {
+      await fill(await cluster.target(), keys.length, (position) => ({
+        key: keys[position] ?? "",
+        value: pick(values),
+      }));
+    }
+    for (const row of rows) for (const system of systems) await takeTurn(run, row, system, systems);
+  });
+}
+
+/** @param first a load that each cluster gets as soon as it has started */
+async function withSystems(
+  run: Run,
+  first: RequestRow | undefined,
+  task: (systems: readonly System[]) => Promise<void>,
+): Promise<void> {
+  const systems: System[] = [];
+  try {
+    for (const name of run.systems) {
+      if (first !== undefined) await settle(run, systems);
+      run.progress(`starting ${name}`);
+      const system = await System.start(name, run.clientUrl);
+      systems.push(system);
+      if (first !== undefined) await takeTurn(run, first, system, systems);
+    }
+    await task(systems);
+  } finally {
+    for (const system of systems) await system.stop();
+  }
+}
+
+/** A cluster may do deferred work during the turn of another. That turn is then repeated, unless it needs a new cluster. */
+function takeTurn(run: Run, { row, load, figures }: RequestRow, system: System, all: readonly System[]): Promise<void> {
+  const otherPids = all.flatMap((other) => (other === system ? [] : other.cluster.pids));
+  return attempt(run, row, system.name, async () => {
+    for (let turnsLeft = row === "cold" || row === "paced" ? 0 : 2; ; turnsLeft -= 1) {
+      if (row !== "cold") await settle(run, all);
+      const beforeUs = cpuUsOf(otherPids);
+      const measured = system.measure(load, run.sizes.seconds * 1_000);
+      const seconds = await secondsOf(() => measured);
+      const report = await measured;
+      if (report.errors > 0) run.problem(row, system.name, `${report.errors} errors, first ${report.firstError}`);
+      if (report.opsPerSecond === 0) throw new Error("no operation succeeded in time");
+      const share = (cpuUsOf(otherPids) - beforeUs) / 1e6 / seconds;
+      if (share > RESTING_CORE_SHARE) {
+        const message = `the other clusters used ${Math.round(share * 100)} % of a core`;
+        if (turnsLeft > 0) {
+          run.progress(`${row}, ${system.name}: again, because ${message}`);
+          continue;
+        }
+        run.problem(row, system.name, message);
+      }
+      for (const { metric, ...figure } of figures) run.record(row, system.name, figure, measuredOf(report, metric));
+      return;
+    }
+  });
+}
+
+function measuredOf(report: LoopReport, metric: RequestRow["figures"][number]["metric"]) {
+  if (metric === "serverCpuMs") return { value: report.serverCpuUsPerOp / 1_000 };
+  if (metric !== "opsPerSecond") return { value: report[metric] };
+  return { value: report.opsPerSecond, p99Ms: report.p99Ms, serverCpuUs: report.serverCpuUsPerOp };
+}
+
+function settle(run: Run, systems: readonly System[]): Promise<void> {
+  const pids = systems.flatMap(({ cluster }) => cluster.pids);
+  return untilResting(pids, SETTLE_DURATION_MAX * run.sizes.seconds * 1_000);
+}

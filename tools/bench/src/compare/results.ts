@@ -1,0 +1,104 @@
+/** The samples of all runs, and their medians and ratios. */
+import { ROWS, type Row, type SystemName } from "./rows.ts";
+
+export interface Figure {
+  readonly title: string;
+  /** More is better for a rate, and less for all others. */
+  readonly unit: "/s" | "MiB/s" | "s" | "ms" | "MiB";
+  /** A ratio to etcd without TLS, or to the disk; or a value of Aspen itself. */
+  readonly aim?: { readonly ratio: number } | { readonly value: number };
+}
+
+/** `disk` is the same work without a cluster. */
+export type Subject = SystemName | "disk";
+
+interface Origin {
+  readonly row: Row;
+  readonly subject: Subject;
+  readonly run: number;
+}
+
+export interface Sample extends Origin {
+  readonly figure: Figure;
+  readonly value: number;
+  readonly p99Ms?: number;
+  readonly serverCpuUs?: number;
+}
+
+/** Operations that failed, or a measurement that failed or was disturbed. */
+export interface Problem extends Origin {
+  readonly message: string;
+}
+
+export interface Results {
+  /** The machine and the command of each row. */
+  readonly setups: Partial<Record<Row, string>>;
+  readonly samples: Sample[];
+  readonly problems: Problem[];
+}
+
+export interface Summary {
+  readonly figure: Figure;
+  readonly samples: readonly Sample[];
+}
+
+/** One for each figure, in the order of the rows. */
+export function summarize(samples: readonly Sample[]): Summary[] {
+  const ordered = samples.toSorted((left, right) => ROWS.indexOf(left.row) - ROWS.indexOf(right.row));
+  const summaries = new Map<string, Summary>();
+  for (const sample of ordered) {
+    const earlier = summaries.get(sample.figure.title)?.samples ?? [];
+    summaries.set(sample.figure.title, { figure: sample.figure, samples: [...earlier, sample] });
+  }
+  return [...summaries.values()];
+}
+
+export function medianOf(
+  { samples }: Summary,
+  subject: Subject,
+  metric: "value" | "p99Ms" | "serverCpuUs" = "value",
+): number | undefined {
+  return median(samples.flatMap((sample) => (sample.subject === subject ? (sample[metric] ?? []) : [])));
+}
+
+/** For each run that measured both, how many times better Aspen was. Above 1, Aspen is ahead, whatever the unit. */
+export function ratiosOf({ figure, samples }: Summary, peer: Subject): number[] {
+  return samples.flatMap((ours) => {
+    const theirs = samples.find(({ subject, run }) => subject === peer && run === ours.run);
+    if (ours.subject !== "aspen" || theirs === undefined) return [];
+    return isMoreBetter(figure) ? ours.value / theirs.value : theirs.value / ours.value;
+  });
+}
+
+/** `undefined` without an aim, or without the figures to judge it. */
+export function meetsAim(summary: Summary): boolean | undefined {
+  const { aim } = summary.figure;
+  if (aim === undefined) return undefined;
+  if ("ratio" in aim) {
+    const ratio = median([...ratiosOf(summary, "etcd"), ...ratiosOf(summary, "disk")]);
+    return ratio === undefined ? undefined : ratio >= aim.ratio;
+  }
+  const value = medianOf(summary, "aspen");
+  if (value === undefined) return undefined;
+  return isMoreBetter(summary.figure) ? value >= aim.value : value <= aim.value;
+}
+
+export function isMoreBetter({ unit }: Figure): boolean {
+  return unit.endsWith("/s");
+}
+
+export function median(values: readonly number[]): number | undefined {
+  const sorted = values.toSorted((left, right) => left - right);
+  const lower = sorted[Math.floor((sorted.length - 1) / 2)];
+  const upper = sorted[Math.floor(sorted.length / 2)];
+  return lower === undefined || upper === undefined ? undefined : (lower + upper) / 2;
+}
+
+/** Forgets the rows that are measured again. */
+export function startRows(earlier: Results, rows: readonly Row[], setup: string): Results {
+  return {
+    setups: { ...earlier.setups, ...Object.fromEntries(rows.map((row) => [row, setup])) },
+    samples: earlier.samples.filter(({ row }) => !rows.includes(row)),
+    problems: earlier.problems.filter(({ row }) => !rows.includes(row)),
+  };
+}

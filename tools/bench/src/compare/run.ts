@@ -1,0 +1,51 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { cpuUsOf } from "../process-usage.ts";
+import type { Figure, Sample, Subject } from "./results.ts";
+import type { Row, SystemName } from "./rows.ts";
+
+/** One of the runs: what it is to measure, and where its figures go. */
+export interface Run {
+  readonly number: number;
+  readonly rows: readonly Row[];
+  /** In the order of their turns, which differs from run to run. */
+  readonly systems: readonly SystemName[];
+  readonly sizes: {
+    readonly seconds: number;
+    readonly keys: number;
+    readonly mebibytes: number;
+    readonly files: number;
+  };
+  /** The build of Aspen's client. */
+  readonly clientUrl: string;
+  record(row: Row, subject: Subject, figure: Figure, measured: Pick<Sample, "value" | "p99Ms" | "serverCpuUs">): void;
+  problem(row: Row, subject: Subject, message: string): void;
+  progress(line: string): void;
+}
+
+/** Processes that together use less of one core than this are at rest. */
+export const RESTING_CORE_SHARE = 0.15;
+const REST_PROBE_MS = 400;
+
+/** A step that fails becomes a problem of its row, so that the other rows are still measured. */
+export async function attempt(run: Run, row: Row, subject: Subject, step: () => Promise<void>): Promise<void> {
+  try {
+    await step();
+  } catch (error) {
+    run.problem(row, subject, `not measured: ${String(error)}`);
+  }
+}
+
+export async function secondsOf(task: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  await task();
+  return (performance.now() - startMs) / 1_000;
+}
+
+/** Waits, for a limited time, until the work that a load has left behind is done. */
+export async function untilResting(pids: readonly number[], waitMsMax: number): Promise<void> {
+  for (const endMs = performance.now() + waitMsMax; performance.now() < endMs;) {
+    const beforeUs = cpuUsOf(pids);
+    await sleep(REST_PROBE_MS);
+    if (cpuUsOf(pids) - beforeUs < RESTING_CORE_SHARE * REST_PROBE_MS * 1_000) return;
+  }
+}

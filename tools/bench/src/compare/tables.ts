@@ -1,0 +1,90 @@
+import { isMoreBetter, median, medianOf, meetsAim, ratiosOf, summarize } from "./results.ts";
+import type { Figure, Results, Subject, Summary } from "./results.ts";
+
+export const SUBJECT_NAMES: Readonly<Record<Subject, string>> = {
+  aspen: "Aspen",
+  etcd: "etcd",
+  "etcd-tls": "etcd with TLS",
+  disk: "three synced copies",
+};
+
+const SYSTEMS = ["aspen", "etcd", "etcd-tls"] as const;
+const MISSING = "–";
+const START_MARK = "<!-- The command writes everything from here to the next comment. -->";
+const END_MARK = "<!-- End of what the command writes. -->";
+
+/** Markdown, in the layout of the formatter. */
+export function renderResults({ setups, samples, problems }: Results): string {
+  const summaries = summarize(samples);
+  const isLarge = ({ samples: [first] }: Summary) => first?.row === "large-value" || first?.row === "small-files";
+  const withEtcd = summaries.filter((summary) => !isLarge(summary));
+  const blocks = [
+    table(
+      ["load", "Aspen", "etcd", "ratio", "etcd with TLS", "ratio", "aim"],
+      withEtcd.map((summary) => comparisonRow(summary, ["etcd", "etcd-tls"])),
+    ),
+    table(
+      ["Aspen / etcd / etcd with TLS", "p99 latency in ms", "server CPU in µs for each"],
+      withEtcd.filter((summary) => summary.samples[0]?.p99Ms !== undefined).map(costRow),
+    ),
+    table(
+      ["large values", "Aspen", SUBJECT_NAMES.disk, "ratio", "aim"],
+      summaries.filter(isLarge).map((summary) => comparisonRow(summary, ["disk"])),
+    ),
+    problems
+      .map(({ row, subject, run, message }) => `- **${row}, ${SUBJECT_NAMES[subject]}, run ${run}:** ${message}`)
+      .join("\n"),
+    ...new Set(Object.values(setups)),
+  ];
+  return blocks.filter((block) => block !== "").join("\n\n");
+}
+
+export function replaceBetweenMarks(page: string, text: string): string {
+  const start = page.indexOf(START_MARK);
+  const end = page.indexOf(END_MARK, start);
+  if (start < 0 || end < 0) throw new Error(`the page needs the lines ${START_MARK} and ${END_MARK}`);
+  return `${page.slice(0, start)}${START_MARK}\n\n${text}\n\n${page.slice(end)}`;
+}
+
+export function formatValue(value: number | undefined, unit?: Figure["unit"]): string {
+  if (value === undefined) return MISSING;
+  const digits = value >= 100 ? { maximumFractionDigits: 0 } : { maximumSignificantDigits: value >= 10 ? 3 : 2 };
+  const number = value.toLocaleString("en-US", digits);
+  return unit === undefined ? number : `${number}${unit === "/s" ? "" : " "}${unit}`;
+}
+
+function comparisonRow(summary: Summary, peers: readonly Subject[]): string[] {
+  const { title, unit } = summary.figure;
+  const cells = peers.flatMap((peer) => [formatValue(medianOf(summary, peer), unit), ratioCell(summary, peer)]);
+  return [title, formatValue(medianOf(summary, "aspen"), unit), ...cells, aimCell(summary)];
+}
+
+function costRow(summary: Summary): string[] {
+  const cells = (["p99Ms", "serverCpuUs"] as const).map((metric) => {
+    return SYSTEMS.map((system) => formatValue(medianOf(summary, system, metric))).join(" / ");
+  });
+  return [summary.figure.title, ...cells];
+}
+
+function ratioCell(summary: Summary, peer: Subject): string {
+  const ratios = ratiosOf(summary, peer);
+  const middle = median(ratios)?.toFixed(2) ?? MISSING;
+  return ratios.length < 2 ? middle : `${middle} (${Math.min(...ratios).toFixed(2)}–${Math.max(...ratios).toFixed(2)})`;
+}
+
+function aimCell(summary: Summary): string {
+  const { aim, unit } = summary.figure;
+  if (aim === undefined) return "";
+  const bound = isMoreBetter(summary.figure) ? "≥" : "≤";
+  const text = "ratio" in aim ? `≥ ${aim.ratio.toFixed(2)}` : `${bound} ${formatValue(aim.value, unit)}`;
+  const isMet = meetsAim(summary);
+  return isMet === undefined ? text : `${text}, ${isMet ? "met" : "missed"}`;
+}
+
+function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  if (rows.length === 0) return "";
+  const widths = head.map((title, column) => Math.max(title.length, ...rows.map((row) => row[column]?.length ?? 0)));
+  return [head, widths.map((width) => "-".repeat(width)), ...rows]
+    .map((row) => `| ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join(" | ")} |`)
+    .join("\n");
+}
