@@ -104,9 +104,19 @@ test("a witness that no longer accepts the ticket gets a new hello", async () =>
 test("distant witnesses are tried less and less often", async () => {
   const { faults, read } = await startReader();
   faults.getTerm = { delayMs: 10 };
-  const witnessedOf = async (count) => (await read(count)).filter((kind) => kind === "getWitnessed").length;
+  const witnessedOf = async (count) => (await read(count)).filter((kind) => kind === "getTerm").length;
   expect(await witnessedOf(20 * GROUP)).toBe(4 * GROUP);
   expect(await witnessedOf(20 * GROUP)).toBe(GROUP);
+});
+
+test("CT3: while the leader refuses witnesses, the client connects to none, and asks less and less often", async () => {
+  const { cluster, faults, read } = await startReader();
+  faults.getWitnessed = { refuse: new AspenError("resource_exhausted", "too many clients") };
+  const kinds = await read(20 * GROUP);
+  expect(kinds.filter((kind) => kind === "getWitnessed")).toHaveLength(4);
+  expect(new Set(cluster.seen.map(({ nodeId }) => nodeId))).toEqual(new Set([1]));
+  faults.getWitnessed = undefined;
+  expect(await read(20 * GROUP)).toContain("getTerm");
 });
 
 test("ordinary gets are measured again now and then", async () => {

@@ -5,6 +5,7 @@
  *
  * CT1  A result is accepted only if every witness names the leader that read it, and its term.
  * CT2  Any other outcome costs a short wait at most. The read is then repeated as an ordinary one, which reports errors.
+ * CT3  The client connects to witnesses only after the leader has accepted such a read. A leader with many clients refuses it.
  */
 import { AspenError, type CallOptions, type ClusterState, type GetResult, type NodeId } from "@aspenjs/api";
 import { encodeClientCall, PROTOCOL_IDS, type ClientRequest } from "@aspenjs/protocol";
@@ -52,7 +53,8 @@ export class WitnessedReads {
     const { driver, clock } = this.#parts;
     const startMs = clock.nowMs();
     const result = await driver.request(call, "get", () => request);
-    if (this.#quorum === undefined && this.#trial.noteOrdinary(clock.nowMs() - startMs)) void this.#beginTrial();
+    const isTrialDue = this.#quorum === undefined && this.#trial.noteOrdinary(clock.nowMs() - startMs);
+    if (isTrialDue) void this.#beginTrial(request.key);
     return result;
   }
 
@@ -106,8 +108,8 @@ export class WitnessedReads {
     this.#trial.fail();
   }
 
-  /** No call waits for it, so it never rejects. */
-  async #beginTrial(): Promise<void> {
+  /** No call waits for it, so it never rejects. @param key one that the ticket may read */
+  async #beginTrial(key: string): Promise<void> {
     const { driver, logger } = this.#parts;
     try {
       const state = await driver.run(
@@ -115,7 +117,7 @@ export class WitnessedReads {
         (call) => driver.request(call, "currentState", () => ({ kind: "currentState" })),
       );
       driver.learnState(state);
-      this.#quorum = await this.#connectQuorum(state);
+      this.#quorum = await this.#connectQuorum(state, key);
       this.#trial.begin();
     } catch (error) {
       if (!(error instanceof AspenError)) logger.log("warn", "choosing witnesses failed", { error });
@@ -124,18 +126,17 @@ export class WitnessedReads {
   }
 
   /** The leader checks for each read that the witnesses are a quorum with it. @throws AspenError */
-  async #connectQuorum({ leader, membership: { voters } }: ClusterState): Promise<Quorum> {
+  async #connectQuorum({ leader, membership: { voters } }: ClusterState, key: string): Promise<Quorum> {
     const count = Math.floor(voters.length / 2);
     if (leader === undefined) throw new AspenError("unavailable", "the cluster has no leader");
     if (count === 0) throw new AspenError("unsupported", "the only voter needs no witness");
     const others = voters.filter((nodeId) => nodeId !== leader);
     const first = (this.#firstVoter ??= this.#parts.random.below(others.length)) % others.length;
     const chosen = [...others.slice(first), ...others].slice(0, count);
-    const [toLeader, ...witnesses] = await Promise.all([
-      this.#connect(leader),
-      ...chosen.map((nodeId) => this.#connect(nodeId)),
-    ]);
-    return { leader: toLeader, witnesses };
+    const toLeader = await this.#connect(leader);
+    // CT3: only a refusal matters, not the entry.
+    await this.#askQuorum({ leader: toLeader, witnesses: [] }, key, limits.refreshTimeoutMs);
+    return { leader: toLeader, witnesses: await Promise.all(chosen.map((nodeId) => this.#connect(nodeId))) };
   }
 
   /** @throws AspenError */

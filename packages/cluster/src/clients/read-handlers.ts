@@ -27,27 +27,37 @@ import { termToWitness } from "@aspenjs/raft/internal";
 import { LeaseAccess } from "../leases/lease-access.ts";
 import type { LeaseKeeper } from "../leases/lease-keeper.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
+import type { TicketChecker } from "../tickets/ticket-checker.ts";
 import type { Handlers, RequestContext } from "./request-handlers.ts";
+import { WitnessPolicy } from "./witness-policy.ts";
 
 export interface ReadHandlerDeps {
   readonly raft: { readonly view: RaftView };
   readonly state: ConsensusGateway;
   readonly leases: LeaseKeeper;
+  readonly tickets: Pick<TicketChecker, "clientCount">;
   readonly clock: Pick<Clock, "nowMs">;
 }
 
 /** Reads go to the state machine, once it is as fresh as the client asks for. */
 export function readHandlers(deps: ReadHandlerDeps): Handlers<"reads"> {
   const { raft, state, leases } = deps;
+  const witnessPolicy = new WitnessPolicy(deps.clock, deps.tickets);
   return {
-    async get({ key, consistency }) {
+    async get({ key, consistency }, { incoming }) {
       assertUserKey(key);
+      if (consistency === "linearizable") witnessPolicy.noteGet(incoming.peerId);
       const machine = await state.freshen(consistency);
       return { ...labelOf(machine, consistency), entry: machine.get(key) };
     },
     // The answer has a term if the client must confirm it by the witnesses.
-    async getWitnessed({ key, witnesses }) {
+    async getWitnessed({ key, witnesses }, { incoming }) {
       assertUserKey(key);
+      witnessPolicy.noteGet(incoming.peerId);
+      // Clients of every release then repeat the get without witnesses, and try them less and less often.
+      if (!witnessPolicy.allowsWitnesses) {
+        throw new AspenError("resource_exhausted", "this node has too many clients for reads with witnesses");
+      }
       const { machine } = state;
       const term = termToWitness(raft.view, machine.appliedState.lastApplied.index, witnesses);
       if (term === undefined) await state.freshen("linearizable");

@@ -45,6 +45,14 @@ test("only the leader leaves the confirmation to witnesses, and only to a quorum
   expect(await follower(getWitnessed("a", "peer-1", "peer-3"))).toMatchObject({ term: undefined, entry });
 });
 
+test("a leader refuses witnesses while many clients read, and still answers their gets", async () => {
+  const leader = await rawClient(1);
+  const readers = await Promise.all(Array.from({ length: 8 }, () => cluster.connect()));
+  for (let round = 0; round < 20; round += 1) await Promise.all(readers.map(({ store }) => store.get({ key: "a" })));
+  await expect(leader(getWitnessed("a", "peer-2"))).rejects.toMatchObject({ code: "resource_exhausted" });
+  expect(await leader({ kind: "get", key: "a", consistency: "linearizable" })).toMatchObject({ entry: { key: "a" } });
+});
+
 test("without witnesses, a leader that is cut off does not answer", async () => {
   const leader = await rawClient(1);
   for (const peerId of ["peer-2", "peer-3"]) {

@@ -50,6 +50,11 @@ export class TicketChecker {
     this.#deps = deps;
   }
 
+  /** The connections that have shown a valid ticket. */
+  get clientCount(): number {
+    return this.#shown.size;
+  }
+
   /** @throws AspenError `unauthorized` */
   verify(peerId: PeerId, ticketBytes: Uint8Array): ShownTicket {
     const outcome = this.#verify(ticketBytes);
