@@ -138,7 +138,6 @@ test("concurrent gets, and those that need no quorum, have no witnesses", async 
 });
 
 test.each([
-  ["one voter", { nodeCount: 1 }],
   ["nodes of an older release", { isOldRelease: true }],
   ["a pinned endpoint", { connectOptions: (cluster) => ({ endpoint: cluster.network.addressOf("peer-1") }) }],
   ["a nearest node", { connectOptions: (cluster) => ({ nearest: cluster.network.addressOf("peer-2") }) }],
@@ -147,6 +146,13 @@ test.each([
   const kinds = await read(4 * GROUP);
   expect(kinds.filter((kind) => kind === "get")).toHaveLength(4 * GROUP);
   expect(kinds).not.toContain("getWitnessed");
+});
+
+test("the only voter is asked for witnesses less and less often", async () => {
+  const { read } = await startReader({ nodeCount: 1 });
+  const kinds = await read(20 * GROUP);
+  expect(kinds.filter((kind) => kind === "get")).toHaveLength(20 * GROUP);
+  expect(kinds.filter((kind) => kind === "getWitnessed")).toHaveLength(4);
 });
 
 test("an abort ends a get that waits for a witness, and nothing more is sent for it", async () => {

@@ -14,6 +14,7 @@ import { readAnswer, type CallDriver, type CallDriverOptions } from "../calls/ca
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { NodeConnection } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
+import { FirstGets } from "./first-gets.ts";
 import { WitnessTrial } from "./witness-trial.ts";
 
 export interface WitnessedReadsParts extends Omit<CallDriverOptions, "deadlineMsDefault"> {
@@ -29,6 +30,7 @@ interface Quorum {
 
 export class WitnessedReads {
   readonly #parts: WitnessedReadsParts;
+  readonly #firstGets: FirstGets;
   readonly #trial = new WitnessTrial();
   #quorum: Quorum | undefined;
   /** Where the choice among the voters begins. It moves on after a failure. */
@@ -36,6 +38,7 @@ export class WitnessedReads {
 
   constructor(parts: WitnessedReadsParts) {
     this.#parts = parts;
+    this.#firstGets = new FirstGets(parts);
   }
 
   get(request: GetKeyRequest, options: CallOptions | undefined): Promise<GetResult> {
@@ -44,9 +47,18 @@ export class WitnessedReads {
       return driver.call(request, options);
     }
     return driver.run({ ...options, repeatability: "repeatable" }, (call) => {
+      const follower = this.#firstGets.follower();
+      if (follower !== undefined) return this.#getAtFollower(call, request, follower);
       const quorum = this.#quorum;
       return quorum === undefined ? this.#getOrdinary(call, request) : this.#getWitnessed(call, request, quorum);
     });
+  }
+
+  async #getAtFollower(call: PendingCall, request: GetKeyRequest, follower: NodeConnection): Promise<GetResult> {
+    const result = await this.#firstGets.get(call, request, follower);
+    if (result !== undefined) return result;
+    call.assertPending();
+    return this.#getOrdinary(call, request);
   }
 
   async #getOrdinary(call: PendingCall, request: GetKeyRequest): Promise<GetResult> {
@@ -112,12 +124,14 @@ export class WitnessedReads {
   async #beginTrial(key: string): Promise<void> {
     const { driver, logger } = this.#parts;
     try {
+      const asked = await this.#askPermission(key);
       const state = await driver.run(
         { repeatability: "repeatable", isInternal: true, deadlineMs: limits.refreshTimeoutMs },
         (call) => driver.request(call, "currentState", () => ({ kind: "currentState" })),
       );
       driver.learnState(state);
-      this.#quorum = await this.#connectQuorum(state, key);
+      if (state.leader !== asked) throw new AspenError("not_leader", "the cluster has another leader, or none");
+      this.#quorum = await this.#connectQuorum(asked, state);
       this.#trial.begin();
     } catch (error) {
       if (!(error instanceof AspenError)) logger.log("warn", "choosing witnesses failed", { error });
@@ -125,18 +139,26 @@ export class WitnessedReads {
     }
   }
 
+  /** (CT3) Only a refusal matters, not the entry. @returns the node that was asked @throws AspenError */
+  async #askPermission(key: string): Promise<NodeId> {
+    const open = this.#parts.driver.openConnection();
+    if (open === undefined) throw new AspenError("unavailable", "the client is not connected to the leader");
+    await this.#askQuorum({ leader: await this.#connect(open.nodeId), witnesses: [] }, key, limits.refreshTimeoutMs);
+    return open.nodeId;
+  }
+
   /** The leader checks for each read that the witnesses are a quorum with it. @throws AspenError */
-  async #connectQuorum({ leader, membership: { voters } }: ClusterState, key: string): Promise<Quorum> {
+  async #connectQuorum(leader: NodeId, { membership: { voters } }: ClusterState): Promise<Quorum> {
     const count = Math.floor(voters.length / 2);
-    if (leader === undefined) throw new AspenError("unavailable", "the cluster has no leader");
     if (count === 0) throw new AspenError("unsupported", "the only voter needs no witness");
     const others = voters.filter((nodeId) => nodeId !== leader);
     const first = (this.#firstVoter ??= this.#parts.random.below(others.length)) % others.length;
     const chosen = [...others.slice(first), ...others].slice(0, count);
-    const toLeader = await this.#connect(leader);
-    // CT3: only a refusal matters, not the entry.
-    await this.#askQuorum({ leader: toLeader, witnesses: [] }, key, limits.refreshTimeoutMs);
-    return { leader: toLeader, witnesses: await Promise.all(chosen.map((nodeId) => this.#connect(nodeId))) };
+    const [toLeader, ...witnesses] = await Promise.all([
+      this.#connect(leader),
+      ...chosen.map((nodeId) => this.#connect(nodeId)),
+    ]);
+    return { leader: toLeader, witnesses };
   }
 
   /** @throws AspenError */
