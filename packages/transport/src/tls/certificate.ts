@@ -7,8 +7,6 @@ import type { PeerId } from "@aspenjs/api";
 import { peerIdOfPublicKey } from "@aspenjs/codec/internal";
 import type { IdentityKey } from "../links/identity.ts";
 
-const KEY_BYTES = 32;
-
 // All certificates are equal but for key and signature, which have a fixed length. This is their DER encoding.
 const VERSION_3 = "a003020102";
 const SERIAL_NUMBER = "020101";
@@ -37,19 +35,24 @@ export function createTlsIdentity({ key, publicKey }: IdentityKey): TlsIdentity 
 }
 
 /** The peer that a certificate names. `undefined` if it has no Ed25519 key, or is not valid at this time. */
-export function decodeCertificate(der: Uint8Array, wallMs: number): PeerId | undefined {
-  const certificate = parse(der);
+export function decodeCertificate(given: Uint8Array | X509Certificate, wallMs: number): PeerId | undefined {
+  const certificate = parse(given);
   if (certificate?.key.asymmetricKeyType !== "ed25519") return undefined;
   const { key, firstMs, lastMs } = certificate;
   // A date that cannot be read is not a number, and fails too.
   if (!(firstMs <= wallMs && wallMs <= lastMs)) return undefined;
-  return peerIdOfPublicKey(key.export({ type: "spki", format: "der" }).subarray(-KEY_BYTES));
+  // OpenSSL takes fifteen times as long to export the key as DER.
+  return peerIdOfPublicKey(Buffer.from(key.export({ format: "jwk" }).x ?? "", "base64url"));
 }
 
-function parse(der: Uint8Array) {
+function parse(given: Uint8Array | X509Certificate) {
   try {
     // `validToDate` and `validFromDate` are arbitrary dates if the certificate's are malformed. The texts say so.
-    const { publicKey: key, validFrom, validTo } = new X509Certificate(der);
+    const {
+      publicKey: key,
+      validFrom,
+      validTo,
+    } = given instanceof X509Certificate ? given : new X509Certificate(given);
     return { key, firstMs: Date.parse(validFrom), lastMs: Date.parse(validTo) };
   } catch {
     // The bytes are not a certificate, or OpenSSL does not know this kind of key.

@@ -2,6 +2,7 @@
  * TLS 1.3 on plain TCP sockets. Both sides show a certificate, and the key in it is their peer id. A connection becomes
  * a link only after that, so nothing is read from a peer that has not proved who it is (TI1 of SPEC.md).
  */
+import { constants } from "node:crypto";
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { connect, createSecureContext, createServer, type Server, type TLSSocket } from "node:tls";
@@ -50,6 +51,8 @@ export class TlsConnections {
       // No authority issues the certificates of peers. `#peerOf` checks them.
       rejectUnauthorized: false,
       ALPNProtocols: [TLS_SESSION_PROTOCOL],
+      // No endpoint resumes a TLS session, and for each ticket OpenSSL would encode and parse the peer's certificate again.
+      secureOptions: constants.SSL_OP_NO_TICKET,
     };
     const secureContext = createSecureContext(this.#settings);
     this.#dialSettings = { ...this.#settings, secureContext };
@@ -161,7 +164,7 @@ export class TlsConnections {
   #peerOf(socket: TLSSocket): PeerId | undefined {
     const certificate = socket.getPeerX509Certificate();
     if (certificate === undefined) return undefined;
-    return decodeCertificate(certificate.raw, this.#options.clock.wallMs());
+    return decodeCertificate(certificate, this.#options.clock.wallMs());
   }
 
   #linkOver(socket: TLSSocket, peerId: PeerId, isDialer: boolean): SessionLink {
