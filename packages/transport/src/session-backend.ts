@@ -27,8 +27,11 @@ export interface SessionLink {
   /** Whether this side dialled. */
   readonly isDialer: boolean;
   attach(receiver: LinkReceiver): void;
-  /** Takes ownership of the bytes. `false`: they were accepted, but wait for `onWritable` before the next write. */
-  write(bytes: Uint8Array): boolean;
+  /**
+   * Takes ownership of the bytes. `false`: they were accepted, but wait for `onWritable` before the next write.
+   * @param mayFree nothing but this and earlier writes uses their `ArrayBuffer`, so the link may free it after sending them
+   */
+  write(bytes: Uint8Array, mayFree?: boolean): boolean;
   /** Sends what was written, as long as the peer reads, and closes. */
   close(): void;
 }

@@ -9,6 +9,9 @@ const TURNS_PER_SLAB = 4;
 /** The next turn may need a little more than the last one. */
 const SPARE_SHARE = 1 / 16;
 
+/** Smaller slabs cost less when they are left to the garbage collector. */
+const FREED_BYTES_MIN = 32 * 1_024;
+
 const NO_BYTES = new Uint8Array(0);
 const NO_FIELD = -1;
 
@@ -60,6 +63,11 @@ export class FrameBuffer {
     return head;
   }
 
+  /** Whether the bytes that `take` has just returned are the last ones of a large slab, which is worth freeing. */
+  isLastOfSlab({ byteLength, buffer }: Uint8Array): boolean {
+    return byteLength >= FREED_BYTES_MIN && buffer !== this.#slab.buffer;
+  }
+
   clear(): void {
     this.#full.length = 0;
     this.#useSlab(NO_BYTES);
@@ -77,8 +85,11 @@ export class FrameBuffer {
     }
     const grown = new Uint8Array(Math.max(neededBytes, open.byteLength * 2, this.#slabBytesNext));
     grown.set(open);
+    const openBytes = open.byteLength;
+    // Nothing of the old slab was taken.
+    if (this.#firstByte === 0 && openBytes >= FREED_BYTES_MIN) freeMemoryOf(open);
     this.#useSlab(grown);
-    this.#endByte = open.byteLength;
+    this.#endByte = openBytes;
   }
 
   #takeFilledPart(): Uint8Array | undefined {
@@ -97,6 +108,11 @@ export class FrameBuffer {
     this.#firstByte = 0;
     this.#endByte = 0;
   }
+}
+
+/** Empties all views of the same `ArrayBuffer`. V8 runs a full garbage collection for every 64 MiB of buffers that it must free. */
+export function freeMemoryOf({ buffer }: Uint8Array): void {
+  if (buffer instanceof ArrayBuffer) buffer.transfer(0);
 }
 
 /** Room that no whole turn fits in would be allocated and never used. */

@@ -161,7 +161,7 @@ export class OutgoingQueue {
     this.#fillFromLanes();
     const bytes = this.#buffer.take();
     if (bytes === undefined) return;
-    this.#isWritable = this.#link.write(bytes);
+    this.#isWritable = this.#link.write(bytes, this.#buffer.isLastOfSlab(bytes));
     // The rest waits for the next turn, so that new small frames can leave before it.
     if (this.#buffer.byteLength > 0 || this.#hasSendableFragment) this.#planFlush();
   }

@@ -78,7 +78,7 @@ export class OutgoingRequests {
       this.#cancel(id, request, queueFull("bytes received", limits.incomingBytesMax));
       return undefined;
     }
-    response.add(fragment);
+    response.add(fragment, this.#context.keepBody);
     if (!isLast) return undefined;
     this.#remove(id, request);
     request.resolve(response.body());

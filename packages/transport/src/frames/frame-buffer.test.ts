@@ -1,0 +1,38 @@
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { expect, test } from "vitest";
+import { FrameBuffer, freeMemoryOf } from "./frame-buffer.ts";
+import { FrameDecoder } from "./frame-decoder.ts";
+import { FRAME_KINDS } from "./frame-kind.ts";
+
+test("no frame is lost when a slow link frees each slab that it may", () => {
+  const [random, buffer] = [new SeededRandom(1), new FrameBuffer()];
+  const [written, received]: [string[], string[]] = [[], []];
+  const decoder = new FrameDecoder(
+    1_048_576,
+    (_kind, id, body) => void received.push(`${id} ${body.length} ${body.at(-1)}`),
+  );
+  const unsent: { bytes: Uint8Array; mayFree: boolean }[] = [];
+  let freedCount = 0;
+  const take = (): void => {
+    const bytes = buffer.take();
+    if (bytes !== undefined) unsent.push({ bytes, mayFree: buffer.isLastOfSlab(bytes) });
+  };
+  const send = (): void => {
+    for (const { bytes, mayFree } of unsent.splice(0)) {
+      expect(decoder.push(bytes)).toBeUndefined();
+      if (mayFree) freeMemoryOf(bytes);
+      freedCount += Number(mayFree);
+    }
+  };
+  for (let id = 1; id <= 1_000; id += 1) {
+    const body = new Uint8Array(random.pick([1, 300, 35_000, 65_536])).fill(id);
+    buffer.writeFrame(FRAME_KINDS.response, id, body);
+    written.push(`${id} ${body.length} ${body.at(-1)}`);
+    if (random.below(3) === 0) take();
+    if (random.below(8) === 0) send();
+  }
+  while (buffer.byteLength > 0) take();
+  send();
+  expect(received).toEqual(written);
+  expect(freedCount).toBeGreaterThan(20);
+});
