@@ -46,9 +46,11 @@ function copy(): string {
 }
 
 const READS: readonly ((machine: KeyValueStateMachine) => unknown)[] = [
-  (machine) => KEYS.map((key) => machine.get(key)),
-  (machine) => machine.scan(scanOf("")),
+  // In this order each of them reads from the file: later reads find in the cache what earlier ones have verified.
   (machine) => machine.scan(scanOf("key/", { reverse: true, keysOnly: true })),
+  (machine) => machine.scan(scanOf("key/1")),
+  (machine) => KEYS.filter((key) => key < "key/3").map((key) => machine.get(key)),
+  (machine) => machine.scan(scanOf("")),
   (machine) => ["", "key/1", "key/25"].map((prefix) => machine.scan(scanOf(prefix, { limit: 0 }))),
   (machine) => [machine.leases(0, 9), machine.leaseKeys(7, 9), machine.leaseKeys(8, 9)],
   (machine) => machine.checksum(),
@@ -103,6 +105,33 @@ test.each(["version = 3", "create_revision = 2", "mod_revision = 2"])(
     await machine.close();
   },
 );
+
+/** The table is strict, but a flipped bit can give a cell any type. */
+function changedLoosely(set: string): void {
+  const file = new BetterSqlite3(copy()).unsafeMode();
+  const replace = (from: string, to: string): string =>
+    `PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, '${from}', '${to}') WHERE name = 'entries';` +
+    "PRAGMA writable_schema = RESET;";
+  file.exec(replace(") STRICT", "/**/)"));
+  file.exec(`UPDATE entries SET ${set} WHERE key = '${KEYS[0]}'`);
+  file.exec(replace("/**/)", ") STRICT")).close();
+}
+
+test.each([
+  "value = x'01'",
+  "value = zeroblob(5000)",
+  "value = CAST(value AS TEXT)",
+  "version = x'ff00'",
+  "version = x'00'",
+  "version = 'one'",
+  "version = 2.5",
+])("MQ9: a scan refuses an entry with %s, and reads its neighbours", async (set) => {
+  changedLoosely(set);
+  const machine = await openMachine({ directory, maintenance: "inline" });
+  for (const reverse of [false, true]) expect(() => machine.scan(scanOf("key/", { reverse }))).toThrow(CORRUPT);
+  expect(machine.scan(scanOf("key/1"))).toEqual(truth.scan(scanOf("key/1")));
+  await machine.close();
+});
 
 test("MQ9: a lost key is not taken for an absent one, also after a flush has changed its neighbours", async () => {
   changed(`DELETE FROM entries WHERE key = '${KEYS[0]}'`);

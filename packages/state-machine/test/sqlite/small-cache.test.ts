@@ -1,4 +1,5 @@
 import { rm } from "node:fs/promises";
+import type { ScanPage } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
@@ -30,3 +31,37 @@ test.each([3, 5] as const)("MY3: keys that memory has no room for still exist (f
   }
   await machine.close();
 });
+
+test("scans of stored keys agree with those in memory, and put no replaced entry in the cache", async () => {
+  const [replay, random, log] = [createMemoryStateMachine(), new SeededRandom(7), new LogScript()];
+  const keyOf = () => `${random.pick(["a", "é", "\uffee", "🌲"])}/${random.below(150)}`;
+  for (let round = 0; round < 6; round += 1) {
+    // A new machine has an empty cache.
+    const machine = await openMachine({ directory, cacheBytesMax: 1, maintenance: "inline" });
+    const from = log.entries.length;
+    for (let count = 0; count < 200; count += 1) {
+      if (random.below(4) === 0) log.command({ kind: "delete", key: keyOf() });
+      else log.set(keyOf(), "\u0000é".repeat(random.pick([0, 1, 50, 682, 683, 5_000])));
+    }
+    for (const each of [machine, replay]) await applied(each, log.entries.slice(from));
+    for (const limit of [3, 70, 1_000, 1_000]) {
+      for (const keysOnly of [true, false]) {
+        const range = { kind: "prefix", prefix: "" } as const;
+        const query = {
+          range,
+          limit,
+          keysOnly,
+          reverse: random.below(2) === 0,
+          after: limit < 99 ? keyOf() : undefined,
+        };
+        expect(textOf(machine.scan(query))).toEqual(textOf(replay.scan(query)));
+      }
+      if (limit === 1_000) await machine.flush();
+    }
+    await machine.close();
+  }
+});
+
+function textOf({ entries, ...page }: ScanPage) {
+  return { ...page, entries: entries.map((entry) => ({ ...entry, value: Buffer.from(entry.value).toString("hex") })) };
+}

@@ -1,22 +1,15 @@
 import type { KeyValueEntry, LeaseId, Revision } from "@aspenjs/api";
 import type { EntryOrder, KeyBounds } from "@aspenjs/kv-rules";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Database, Statement } from "better-sqlite3";
 import { CorruptStateError, DamagedEntryError } from "../sqlite-fault.ts";
 import { CRC32_RANGE, matchesEntryChecksum, numbersChecksum, plainBytes } from "./checksums.ts";
+import { ENTRIES_BY_INDEX, EntryRows, type EntryRow } from "./entry-rows.ts";
 import { EXPIRY_SQL, indexedLeaseCount } from "./expiry-sql.ts";
 import { ABOVE_ALL_KEYS, damagedIndex, KeyBlocks, type UpperBound } from "./key-blocks.ts";
 import { formatOf, type StateFormat } from "./state-schema.ts";
 
-type Row = [
-  key: string,
-  createRevision: number,
-  modRevision: number,
-  version: number,
-  leaseId: number | null,
-  checksum: number,
-  value?: Uint8Array,
-];
-type Scan = Statement<[string, UpperBound, number], Row>;
+type Scan = Statement<[string, UpperBound, number], EntryRow>;
 
 interface ScanOrder extends EntryOrder {
   /** Entries of these keys come without their values, unchecked. */
@@ -26,8 +19,6 @@ interface ScanOrder extends EntryOrder {
 const EMPTY = new Uint8Array();
 const EVERY_KEY: KeyBounds = { lower: "", upper: undefined };
 const COLUMNS = "t.key, t.create_revision, t.mod_revision, t.version, t.lease_id, t.crc32";
-/** Without the join, SQLite would take the key from the index, and never read the one in the table. */
-const FROM = "FROM entries AS i CROSS JOIN entries AS t ON t.rowid = i.rowid";
 /** With a plain parameter in a limit, or on a partial index, SQLite compiles the statement again for each call. */
 const NUMBER = "? + 0";
 
@@ -40,7 +31,8 @@ export class EntryTable {
   /** Only format 6 has them. */
   readonly #blocks: KeyBlocks | undefined;
   readonly #statements = new Map<string, Statement>();
-  readonly #get: Statement<[string], Row>;
+  readonly #get: Statement<[string], EntryRow>;
+  #rows: EntryRows | undefined;
 
   /** The connection must not see a later commit while this table is used. */
   constructor(database: Database) {
@@ -48,7 +40,9 @@ export class EntryTable {
     this.#format = formatOf(database);
     this.#revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
     this.#blocks = this.#format === 6 ? new KeyBlocks(database, this.#revision) : undefined;
-    this.#get = database.prepare<[string], Row>(`SELECT ${COLUMNS}, t.value FROM entries AS t WHERE key = ?`).raw();
+    this.#get = database
+      .prepare<[string], EntryRow>(`SELECT ${COLUMNS}, t.value FROM entries AS t WHERE key = ?`)
+      .raw();
   }
 
   get(key: string): KeyValueEntry | undefined {
@@ -67,6 +61,34 @@ export class EntryTable {
     return count.get(bounds.lower, bounds.upper ?? ABOVE_ALL_KEYS) as number;
   }
 
+  get hasKeyBlocks(): boolean {
+    return this.#blocks !== undefined;
+  }
+
+  /** The keys within the bounds, block by block. The caller may change the lists. */
+  keysIn(bounds: KeyBounds, reverse: boolean): Iterable<string[]> {
+    assert(this.#blocks !== undefined, "the file has blocks of keys");
+    return this.#blocks.keyListsIn(bounds, reverse);
+  }
+
+  /**
+   * Reads the entries of a list from `keysIn`, or of its start, which is not empty.
+   * @returns a function that verifies the entry at a position of the list. One that is not asked for may be damaged
+   */
+  readEntries(keys: readonly string[], { reverse, keysOnly }: EntryOrder): (position: number) => KeyValueEntry {
+    const [first = "", last = ""] = reverse ? [keys.at(-1), keys[0]] : [keys[0], keys.at(-1)];
+    const rows = (this.#rows ??= new EntryRows(this.#database)).between(first, last, keysOnly);
+    if (reverse) rows.reverse();
+    return (position) => {
+      const key = keys[position] as string;
+      const small = rows[position];
+      const row = keysOnly || small?.[6] !== undefined ? small : this.#get.get(key);
+      if (row?.[0] !== key) throw damagedIndex();
+      return this.#verified(row, keysOnly);
+    };
+  }
+
+  /** Reads row by row, on the path through the index that a query of these bounds takes too. */
   *entriesIn(
     bounds: KeyBounds,
     { reverse, keysOnly, isReplaced }: ScanOrder,
@@ -77,7 +99,7 @@ export class EntryTable {
     // Short-lived keys, such as those of locks, rarely reach the file.
     if (expected?.done === true) return;
     const order = `ORDER BY i.key ${reverse ? "DESC" : "ASC"} LIMIT ${NUMBER}`;
-    const sql = `SELECT ${COLUMNS}${keysOnly ? "" : ", t.value"} ${FROM} WHERE i.key >= ? AND i.key < ? ${order}`;
+    const sql = `SELECT ${COLUMNS}${keysOnly ? "" : ", t.value"} ${ENTRIES_BY_INDEX} WHERE i.key >= ? AND i.key < ? ${order}`;
     const scan = this.#prepared(sql).raw() as Scan;
     let count = 0;
     for (const row of scan.iterate(bounds.lower, bounds.upper ?? ABOVE_ALL_KEYS, entriesMax)) {
@@ -96,7 +118,7 @@ export class EntryTable {
 
   /** The caller knows how many keys the lease has, and so notices one that is missing. */
   leaseKeys(leaseId: LeaseId, keysMax: number): readonly string[] {
-    const sql = `SELECT i.key, t.key, t.lease_id ${FROM} WHERE i.lease_id = ${NUMBER} ORDER BY i.key LIMIT ${NUMBER}`;
+    const sql = `SELECT i.key, t.key, t.lease_id ${ENTRIES_BY_INDEX} WHERE i.lease_id = ${NUMBER} ORDER BY i.key LIMIT ${NUMBER}`;
     const rows = this.#prepared(sql).raw().all(leaseId, keysMax) as [string, string, LeaseId][];
     const keys = new Set(
       rows.flatMap(([key, rowKey, rowLease]) => (key === rowKey && rowLease === leaseId ? key : [])),
@@ -105,7 +127,7 @@ export class EntryTable {
     return [...keys];
   }
 
-  #verified(row: Row, keysOnly: boolean): KeyValueEntry {
+  #verified(row: EntryRow, keysOnly: boolean): KeyValueEntry {
     const entry = entryIn(row, keysOnly ? EMPTY : plainBytes(row[6]));
     const [key, , modRevision, , , checksum] = row;
     const isIntact = keysOnly
@@ -123,14 +145,18 @@ export class EntryTable {
   }
 }
 
-function entryIn([key, createRevision, modRevision, version, leaseId]: Row, value: Uint8Array): KeyValueEntry {
+function entryIn([key, createRevision, modRevision, version, leaseId]: EntryRow, value: Uint8Array): KeyValueEntry {
   const entry = { key, value, createRevision, modRevision, version };
   return leaseId === null ? entry : { ...entry, leaseId };
 }
 
 /** A flipped bit can give a cell another type. */
 function hasNumbers({ createRevision, modRevision, version, leaseId = 1 }: KeyValueEntry): boolean {
-  return [createRevision, modRevision, version, leaseId].every((number) => Number.isSafeInteger(number) && number > 0);
+  return isPositive(createRevision) && isPositive(modRevision) && isPositive(version) && isPositive(leaseId);
+}
+
+function isPositive(number: number): boolean {
+  return Number.isSafeInteger(number) && number > 0;
 }
 
 /**

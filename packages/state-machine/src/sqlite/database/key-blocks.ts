@@ -40,8 +40,11 @@ interface RecentBlock {
   keys?: readonly string[];
 }
 
-/** One transaction often works in a few places at once, such as at both ends of a queue. */
-const RECENT_BLOCKS_MAX = 8;
+/** Verified blocks are kept, because reading their keys again takes as long as all the rest of a scan. */
+const RECENT_BYTES_MAX = 4 * 1_048_576;
+/** About what a block and a key take in memory, besides their text. */
+const BLOCK_BYTES = 1_024;
+const KEY_BYTES = 32;
 const SELECT = "SELECT lower, upper, key_count, key_sum, revision, key_filter, crc32 FROM key_blocks";
 
 export class KeyBlocks {
@@ -50,8 +53,9 @@ export class KeyBlocks {
   readonly #at: Statement<[string], BlockRow>;
   readonly #before: Statement<[UpperBound], BlockRow>;
   readonly #keys: Statement<[string, UpperBound], string>;
-  /** The blocks that were used last, the latest first. `at` and `before` bypass them, because a flush changes blocks. */
+  /** Blocks that were used, in the order of their keys. `at` and `before` bypass them, because a flush changes blocks. */
   readonly #recent: RecentBlock[] = [];
+  #recentBytes = 0;
   /** The number of keys below each block. A transaction may count 1,000 ranges, and must not visit all of their keys. */
   #ranks: ReadonlyMap<string, number> | undefined;
 
@@ -87,16 +91,21 @@ export class KeyBlocks {
 
   /** Whether a recent block shows that the file lacks the key. Reads nothing. */
   isKnownAbsent(key: string): boolean {
-    const recent = this.#recent.find(({ block }) => isWithin(key, block));
+    const recent = this.#knownAt(key);
     return recent !== undefined && !mayContain(recent.block.filter, hashOf(key));
   }
 
   *keysIn(bounds: KeyBounds, reverse: boolean): Generator<string, undefined> {
+    for (const keys of this.keyListsIn(bounds, reverse)) yield* keys;
+  }
+
+  /** A new list for each block. */
+  *keyListsIn(bounds: KeyBounds, reverse: boolean): Generator<string[], undefined> {
     const { lower, upper } = bounds;
     if (upper !== undefined && compareKeys(lower, upper) >= 0) return;
     for (let recent = reverse ? this.#recentBefore(upper) : this.#recentAt(lower); ;) {
       const keys = this.#keysWithin(recent, bounds);
-      yield* reverse ? keys.reverse() : keys;
+      yield reverse ? keys.reverse() : keys;
       const edge = reverse ? recent.block.lower : recent.block.upper;
       if (edge === undefined || edge === lower || !isWithin(edge, bounds)) return;
       recent = reverse ? this.#recentBefore(edge) : this.#recentAt(edge);
@@ -115,19 +124,35 @@ export class KeyBlocks {
   }
 
   #recentAt(key: string): RecentBlock {
-    return this.#use(this.#recent.find(({ block }) => isWithin(key, block)) ?? { block: this.at(key) });
+    return this.#knownAt(key) ?? this.#keep(this.at(key));
+  }
+
+  #knownAt(key: string): RecentBlock | undefined {
+    const recent = this.#recent[firstWhere(this.#recent, ({ block }) => compareKeys(block.lower, key) > 0) - 1];
+    return recent !== undefined && isWithin(key, recent.block) ? recent : undefined;
   }
 
   #recentBefore(upper: string | undefined): RecentBlock {
-    return this.#use(this.#recent.find(({ block }) => isLastBelow(upper, block)) ?? { block: this.before(upper) });
+    const recent = this.#recent[(upper === undefined ? this.#recent.length : this.#placeOf(upper)) - 1];
+    return recent !== undefined && isLastBelow(upper, recent.block) ? recent : this.#keep(this.before(upper));
   }
 
-  #use(recent: RecentBlock): RecentBlock {
-    const position = this.#recent.indexOf(recent);
-    if (position === 0) return recent;
-    this.#recent.splice(position < 0 ? RECENT_BLOCKS_MAX - 1 : position, 1);
-    this.#recent.unshift(recent);
+  #placeOf(lower: string): number {
+    return firstWhere(this.#recent, ({ block }) => compareKeys(block.lower, lower) >= 0);
+  }
+
+  #keep(block: KeyBlock): RecentBlock {
+    this.#makeRoom(BLOCK_BYTES + block.lower.length + (block.upper?.length ?? 0));
+    const recent = { block };
+    this.#recent.splice(this.#placeOf(block.lower), 0, recent);
     return recent;
+  }
+
+  #makeRoom(byteLength: number): void {
+    this.#recentBytes += byteLength;
+    if (this.#recentBytes <= RECENT_BYTES_MAX) return;
+    this.#recent.length = 0;
+    this.#recentBytes = byteLength;
   }
 
   #readRanks(): ReadonlyMap<string, number> {
@@ -153,9 +178,11 @@ export class KeyBlocks {
   #keysOf(recent: RecentBlock): readonly string[] {
     if (recent.keys !== undefined) return recent.keys;
     const { block } = recent;
-    const keys = JSON.parse(this.#keys.get(block.lower, block.upper ?? ABOVE_ALL_KEYS) ?? "[]") as string[];
+    const text = this.#keys.get(block.lower, block.upper ?? ABOVE_ALL_KEYS) ?? "[]";
+    const keys = JSON.parse(text) as string[];
     const keySum = keys.reduce((sum, key) => (sum + hashOf(key)) | 0, 0);
     if (keys.length !== block.keyCount || keySum !== block.keySum) throw damagedIndex();
+    this.#makeRoom(text.length + KEY_BYTES * keys.length);
     // The sum does not prove their order.
     recent.keys = keys.sort(compareKeys);
     return keys;

@@ -15,6 +15,7 @@ import { EntryCache } from "../memtable/entry-cache.ts";
 import { Memtable, type TableBelow } from "../memtable/memtable.ts";
 import { RowMemoryPool } from "../memtable/row-memory.ts";
 import { FaultError } from "../sqlite-fault.ts";
+import { cached } from "./cached-table.ts";
 import type { Backlog } from "./flush-plan.ts";
 
 export interface LiveStateOptions {
@@ -229,20 +230,4 @@ export class LiveState {
     if (outcome.kind === "fault") throw new FaultError(outcome.fault);
     return outcome.kind === "entries" ? outcome.entries : [];
   }
-}
-
-function cached(file: EntryTable, cache: EntryCache): TableBelow {
-  const read: TableBelow["get"] = (key) => {
-    // Searching the file for a new key takes several times as long as all the rest of setting it.
-    const entry = cache.isWhole ? undefined : file.get(key);
-    if (entry !== undefined) cache.put(entry);
-    return entry;
-  };
-  return {
-    get: (key) => cache.get(key) ?? read(key),
-    peek: (key) => cache.peek(key) ?? read(key),
-    count: file.count.bind(file),
-    entriesIn: file.entriesIn.bind(file),
-    leaseKeys: file.leaseKeys.bind(file),
-  };
 }

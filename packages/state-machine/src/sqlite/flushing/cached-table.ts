@@ -1,0 +1,60 @@
+import type { KeyValueEntry } from "@aspenjs/api";
+import type { KeyBounds } from "@aspenjs/kv-rules";
+import type { EntryTable } from "../database/entry-table.ts";
+import type { EntryCache } from "../memtable/entry-cache.ts";
+import type { TableBelow, TableOrder } from "../memtable/memtable.ts";
+
+const EMPTY = new Uint8Array();
+
+/** The file with the cache in front of it. An entry is verified when it is read from the file (MQ9). */
+export function cached(file: EntryTable, cache: EntryCache): TableBelow {
+  const read: TableBelow["get"] = (key) => {
+    // Searching the file for a new key takes several times as long as all the rest of setting it.
+    const entry = cache.isWhole ? undefined : file.get(key);
+    if (entry !== undefined) cache.put(entry);
+    return entry;
+  };
+  return {
+    get: (key) => cache.get(key) ?? read(key),
+    peek: (key) => cache.peek(key) ?? read(key),
+    count: file.count.bind(file),
+    entriesIn: file.hasKeyBlocks
+      ? (bounds, order, entriesMax) => entriesIn(file, cache, bounds, order, entriesMax)
+      : file.entriesIn.bind(file),
+    leaseKeys: file.leaseKeys.bind(file),
+  };
+}
+
+/** The blocks of the file prove which keys there are. Rows are read only for those that the cache lacks. */
+function* entriesIn(
+  file: EntryTable,
+  cache: EntryCache,
+  bounds: KeyBounds,
+  { reverse, keysOnly, isReplaced }: TableOrder,
+  entriesMax: number,
+): Generator<KeyValueEntry> {
+  let left = entriesMax;
+  for (const keys of file.keysIn(bounds, reverse)) {
+    if (keys.length > left) keys.length = left;
+    let stored: ((position: number) => KeyValueEntry) | undefined;
+    for (let position = 0; position < keys.length; position += 1) {
+      const key = keys[position] as string;
+      // The cache has the newer entry of such a key, which the stored one must not replace.
+      if (isReplaced?.(key) === true) {
+        yield { key, value: EMPTY, createRevision: 0, modRevision: 0, version: 0 };
+        continue;
+      }
+      const known = keysOnly ? cache.peek(key) : cache.get(key);
+      if (known !== undefined) {
+        yield keysOnly ? { ...known, value: EMPTY } : known;
+        continue;
+      }
+      stored ??= file.readEntries(keys, { reverse, keysOnly });
+      const entry = stored(position);
+      if (!keysOnly) cache.put(entry);
+      yield entry;
+    }
+    left -= keys.length;
+    if (left === 0) return;
+  }
+}
