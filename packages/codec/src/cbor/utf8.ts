@@ -5,6 +5,7 @@ import { assert } from "@aspenjs/runtime/internal";
 
 const SHORT_TEXT_MAX = 32;
 const ASCII_RANGE = 0x80;
+const UNITS_BY_LENGTH = Array.from({ length: SHORT_TEXT_MAX + 1 }, (_, length) => Array.from({ length }, () => 0));
 const encoder = new TextEncoder();
 /** Does not repair malformed text or drop a byte order mark: otherwise one text would have two encodings. */
 const strictDecoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
@@ -23,11 +24,12 @@ export function writeUtf8(target: Uint8Array, offset: number, text: string, byte
 /** @throws TypeError if the bytes are malformed */
 export function readUtf8(bytes: Uint8Array, start: number, end: number): string {
   if (end - start > SHORT_TEXT_MAX) return strictDecoder.decode(bytes.subarray(start, end));
-  let text = "";
+  // Adding one character after the other would allocate a string for each.
+  const units = UNITS_BY_LENGTH[end - start] as number[];
   for (let at = start; at < end; at += 1) {
     const byte = bytes[at] ?? 0;
     if (byte >= ASCII_RANGE) return strictDecoder.decode(bytes.subarray(start, end));
-    text += String.fromCharCode(byte);
+    units[at - start] = byte;
   }
-  return text;
+  return String.fromCharCode.apply(null, units);
 }

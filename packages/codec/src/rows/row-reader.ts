@@ -6,18 +6,25 @@ import { DecodeError } from "../cbor/cell.ts";
  * cell is left. They throw a `DecodeError` that names the cell.
  */
 export class RowReader {
-  readonly #name: string;
+  readonly #ownName: string;
+  readonly #outer: RowReader | undefined;
   readonly #cells: readonly unknown[];
   #next = 0;
 
-  private constructor(name: string, cells: readonly unknown[]) {
-    this.#name = name;
+  private constructor(name: string, cells: readonly unknown[], outer?: RowReader) {
+    this.#ownName = name;
+    this.#outer = outer;
     this.#cells = cells;
   }
 
   static of(name: string, value: unknown): RowReader {
     if (!Array.isArray(value)) throw new DecodeError(`${name}: expected a list of cells`);
     return new RowReader(name, value);
+  }
+
+  /** Only errors need it, so it is not put together for each row. */
+  get #name(): string {
+    return this.#outer === undefined ? this.#ownName : `${this.#outer.#name}.${this.#ownName}`;
   }
 
   get remaining(): number {
@@ -77,7 +84,9 @@ export class RowReader {
   }
 
   row(name: string): RowReader {
-    return RowReader.of(`${this.#name}.${name}`, this.#take(name));
+    const value = this.#take(name);
+    if (!Array.isArray(value)) throw this.#wrong(name, "a list of cells");
+    return new RowReader(name, value, this);
   }
 
   /** Returns `undefined` for `null`. Otherwise `read` reads the cell. */

@@ -3,13 +3,14 @@
  * answer to another request is refused instead of misread. Errors are not answers: the transport carries an `AspenError`
  * with its code, `retryable` and details.
  */
-import type { CommandResult } from "@aspenjs/api";
+import type { CommandResult, ScanResult } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { readEnum } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import { operationOf, REQUEST_KINDS, type AnswerOfKind, type RequestKind } from "../operations/operation-table.ts";
 import { decodePlainSetAnswer, encodePlainSetAnswer } from "./plain-set-answer.ts";
+import { encodeScanAnswer } from "./scan-answer.ts";
 
 const VERSION = 1;
 
@@ -21,7 +22,10 @@ export function encodeClientAnswer<Kind extends RequestKind>(kind: Kind, answer:
 
 function encodeAnyAnswer<Kind extends RequestKind>(kind: Kind, answer: AnswerOfKind<Kind>): Uint8Array {
   const operation = operationOf(kind);
-  const bytes = encodeRow([VERSION, operation.tag, ...operation.answer.cells(answer)]);
+  const bytes =
+    kind === "scan"
+      ? encodeScanAnswer([VERSION, operation.tag], answer as ScanResult)
+      : encodeRow([VERSION, operation.tag, ...operation.answer.cells(answer)]);
   assert(bytes.byteLength <= protocolLimits.clientAnswerBytesMax, "an encoded answer fits its bound");
   return bytes;
 }

@@ -67,14 +67,14 @@ function readLabel(row: RowReader): ReadLabel {
 }
 
 function scanCells(result: ScanResult): Row {
+  const [before, after] = scanCellsAround(result);
+  return [...before, result.entries.map(keyValueEntryRow), ...after];
+}
+
+/** The cells before and after the list of entries. */
+export function scanCellsAround(result: ScanResult): readonly [Row, Row] {
   assert(result.entries.length <= limits.scanLimitMax, "a page fits its bound");
-  return [
-    ...labelCells(result),
-    result.entries.map(keyValueEntryRow),
-    result.count,
-    result.isTruncated,
-    result.continuation ?? null,
-  ];
+  return [labelCells(result), [result.count, result.isTruncated, result.continuation ?? null]];
 }
 
 function readScan(row: RowReader): ScanResult {
