@@ -196,6 +196,25 @@ describe("failures", () => {
     await world.expectClean(/dead/);
   });
 
+  test.each([0, 700])("conflicts do not extend the time of an attempt, with commits of %i ms", async (commitMs) => {
+    const { world, client, queue } = setUp({ attempts: 1 });
+    await world.settle(queue.add(1));
+    const [startMs, startsMs, errors] = [world.clock.nowMs(), [], []];
+    const handle = async (_, { tx }) => {
+      startsMs.push(world.clock.nowMs() - startMs);
+      await tx.get("contended");
+      await sleep(world, 400);
+      await world.store.write({ kind: "set", key: "contended", value: new Uint8Array() });
+      client.intercept = (_call, apply) => sleep(world, commitMs).then(apply);
+    };
+    const worker = queue.work(handle, { timeoutMs: 1_000, onError: (error) => errors.push(error.message) });
+    await world.advance(1_100 + commitMs);
+    expect([startsMs.length, errors]).toEqual([commitMs === 0 ? 3 : 1, ["the job took longer than 1000 ms"]]);
+    await world.advance(1_000);
+    await world.settle(worker.close());
+    await world.expectClean(/dead/);
+  });
+
   test("a transaction that the cluster refuses fails its own job only", async () => {
     const { world, client, queue, drain } = setUp({ attempts: 1 });
     await client.co.transact((tx) => tx.put("text", "no number"));

@@ -2,11 +2,24 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { compareKeys } from "@aspenjs/api";
 import { restoreBackup } from "@aspenjs/data-directory/fs";
+import { AspenError } from "@aspenjs/runtime";
 import { expect, onTestFinished, test } from "vitest";
 import { coordinate, open, openMemory } from "../src/index.ts";
 
 const HOUR_MS = 3_600_000;
+
+const LARGE = "x".repeat(1_100_000);
+
+function withMethods(store, methods) {
+  return new Proxy(store, { get: (target, name) => methods[name] ?? target[name]?.bind?.(target) ?? target[name] });
+}
+
+async function queueKeys(aspen) {
+  const range = { kind: "prefix", prefix: "coordination/queue/q/" };
+  return (await aspen.store.scan({ range, keysOnly: true })).entries.map(({ key }) => key.split("/")[3]);
+}
 
 test("the primitives work under a ticket for their prefix, and reach nothing else", async () => {
   await using admin = await openMemory();
@@ -95,14 +108,49 @@ test("a large job that is claimed while its worker closes keeps its attempt", as
     if (command.success?.at(-1)?.isDueOnly === true) void closing.close();
     return result;
   };
-  const store = new Proxy(aspen.store, {
-    get: (target, name) => (name === "write" ? write : (target[name]?.bind?.(target) ?? target[name])),
-  });
-  await using other = coordinate(store);
+  await using other = coordinate(withMethods(aspen.store, { write }));
   const seen = [];
   const closing = other.queue("q").work(() => seen.push("closing"));
   await closing.closed;
   await using _worker = queue.work((_, { attempt }) => seen.push(attempt));
   await queue.untilEmpty();
   expect(seen).toEqual([1]);
+});
+
+test("a large job keeps its attempts when workers close while they read it", async () => {
+  await using aspen = await openMemory();
+  const queue = aspen.queue("q", { attempts: 1 });
+  const [removed] = await queue.addMany([LARGE, LARGE]);
+  for (let turn = 0; turn < 2; turn += 1) {
+    const readBlob = (_, { signal }) => {
+      void closing.close({ timeoutMs: 0 });
+      return new Promise((_resolve, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
+    };
+    await using other = coordinate(withMethods(aspen.store, { readBlob }));
+    const closing = other.queue("q").work(() => undefined, { concurrency: 2 });
+    await closing.closed;
+  }
+  expect(await queue.remove(removed.id)).toBe(true);
+  const seen = [];
+  const worker = queue.work((job, { attempt }) => seen.push([job === LARGE, attempt]));
+  await queue.untilEmpty();
+  await worker.close();
+  expect([seen, await queueKeys(aspen)]).toEqual([[[true, 1]], []]);
+});
+
+test("a large job whose content is lost is dead, and frees its id and its group (QK2, QK3)", async () => {
+  await using aspen = await openMemory();
+  const options = [{ id: "a/1", group: "g" }, { id: "b", group: "g" }, { group: "g" }, { id: "c" }, {}];
+  const jobs = [LARGE, LARGE, "small", LARGE, LARGE];
+  const added = await aspen.queue("q").addMany(jobs, (_, position) => options[position]);
+  const readBlob = () => Promise.reject(new AspenError("not_found", "no node has the blob"));
+  await using other = coordinate(withMethods(aspen.store, { readBlob }));
+  const queue = other.queue("q");
+  const [seen, deadIds] = [[], []];
+  const worker = queue.work((job) => seen.push(job), { onError: (_, { id }) => deadIds.push(id) });
+  await queue.untilEmpty();
+  await worker.close();
+  const ids = [added[4].id, "a/1", "b", "c"];
+  expect([seen, deadIds.toSorted(compareKeys), (await queue.dead.list()).map(({ id }) => id)]).toEqual([["small"], ids, ids]);
+  expect(await queueKeys(aspen)).toEqual(Array(4).fill("dead"));
 });

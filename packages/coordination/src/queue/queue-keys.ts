@@ -6,6 +6,7 @@
  *     jobs/blocked/GROUP/STAMP       a job that waits for the ones before it in its group
  *     job-ids/ID/STAMP               the id is taken; the stamp follows that of the job
  *     groups/GROUP                   one job of the group is waiting or active
+ *     returns/STAMP                  how often a worker has returned this large job before it could read its header
  *     dead/ID/STAMP, schedules/ID
  *     workers/WORKER, turns/WORKER/NUMBER/, totals/WORKER   bound to the worker's lease
  *
@@ -47,6 +48,12 @@ export function generatedId(key: string): string {
   return key.slice(-STAMP_LENGTH - "0000/".length).replace("/", "-");
 }
 
+/** The stamp of the key that was appended this many keys after the given one. */
+export function nearStamp(key: string, offset: 1 | -1): string | undefined {
+  const stamp = stampOf(key);
+  return stamp && formatStamp({ ...stamp, position: stamp.position + offset });
+}
+
 function laneOf(priority = 0): string {
   return `${String(PRIORITY_MAX - priority).padStart(4, "0")}/`;
 }
@@ -57,6 +64,7 @@ export class QueueKeys {
   readonly waiting: string;
   readonly active: string;
   readonly blocked: string;
+  readonly ids: string;
   readonly dead: string;
   readonly schedules: string;
   readonly workers: string;
@@ -69,6 +77,7 @@ export class QueueKeys {
     this.waiting = `${this.jobs}waiting/`;
     this.active = `${this.jobs}active/`;
     this.blocked = `${this.jobs}blocked/`;
+    this.ids = `${prefix}job-ids/`;
     this.dead = `${prefix}dead/`;
     this.schedules = `${prefix}schedules/`;
     this.workers = `${prefix}workers/`;
@@ -77,11 +86,15 @@ export class QueueKeys {
   }
 
   idPrefix(id: string): string {
-    return `${this.prefix}job-ids/${escapeName("the id of a job", id)}/`;
+    return `${this.ids}${escapeName("the id of a job", id)}/`;
   }
 
   deadPrefix(id: string): string {
     return `${this.dead}${escapeName("the id of a job", id)}/`;
+  }
+
+  returns(jobKey: string): string {
+    return `${this.prefix}returns/${jobKey.slice(-STAMP_LENGTH)}`;
   }
 
   /** Adds a new job in one step. With an id, that is a nested transaction, which fails if the id is taken. */
@@ -123,13 +136,13 @@ export class QueueKeys {
 
   /** One nested transaction for each key that the job may have while it does not run. The one that finds it succeeds. */
   remove(id: string, idKey: string | undefined, { priority, group }: Partial<JobHeader>): TransactionOperation[] {
-    const removal = (key: string, steps: TransactionOperation[]) => transaction(steps, [exists(key)]);
-    const idStamp = idKey === undefined ? undefined : stampOf(idKey);
-    if (idStamp === undefined) {
+    const removal = (key: string, steps: TransactionOperation[]) => 
+      transaction([...steps, { kind: "delete", key: this.returns(key) }], [exists(key)]);
+    const stamp = idKey === undefined ? undefined : nearStamp(idKey, -1);
+    if (stamp === undefined) {
       const key = this.waiting + id.replace("-", "/");
       return GENERATED_ID.test(id) ? [removal(key, this.takeOut(key, {}))] : [];
     }
-    const stamp = formatStamp({ ...idStamp, position: idStamp.position - 1 });
     const header = group === undefined ? { id } : { id, group };
     const steps = [laneOf(priority), UNSORTED_LANE].map((lane) => {
       const key = this.waiting + lane + stamp;

@@ -2,17 +2,18 @@
 import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
 import { STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
 import { backOff, persist } from "../../retry.ts";
 import { decodeWith } from "../../transactions/codecs.ts";
 import { hasStaleReads } from "../../transactions/transact.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
-import { isLost, readJob } from "../dead-letters.ts";
 import { messageOf } from "../problems.ts";
 import { generatedId, UNSORTED_LANE } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import type { JobContext, JobFailure } from "../queue.ts";
 import { jobOf, storedValue, type JobHeader, type StoredJob } from "../stored-job.ts";
 import { HandlerRun } from "./handler-run.ts";
+import { readLargeJob } from "./large-job.ts";
 
 const ATTEMPTS_DEFAULT = 3;
 const BACKOFF_MS_DEFAULT = 1_000;
@@ -53,6 +54,8 @@ export class Attempt<Job> {
   #job: StoredJob | undefined;
   #controller: AbortController | undefined;
   #cancelTimer: CancelTimer | undefined;
+  /** Counts from the first call of the handler, through all conflicts. */
+  #deadlineMs: number | undefined;
   #conflictCount = 0;
 
   constructor(host: AttemptHost<Job>, entry: KeyValueEntry) {
@@ -67,21 +70,26 @@ export class Attempt<Job> {
     const job = this.#job ?? (await this.#readLarge());
     if (job === undefined || this.outcome !== undefined) return;
     this.#job = job;
-    // Not earlier: only a job that has been read can be returned without counting the attempt.
     const { stopping } = this.#host;
     if (stopping.aborted) return this.abandon(stopping.reason);
     if (this.key.startsWith(UNSORTED_LANE, this.#host.prefix.length)) return this.#sortIn(job, logTimeMs);
-    if (this.#number(job) <= this.#attemptsMax(job)) return this.#run(job);
+    if (this.#number(job) <= this.#attemptsMax(job)) {
+      this.#limitTime(job);
+      return this.#run(job);
+    }
     const error = new AspenError("timeout", "its worker crashed or lost its lease during the last attempt");
     this.#end(this.#failed(job, error, this.#number(job) - 1));
   }
 
   /** The handler's transaction had a conflict. That is no failure of the job, so the attempt starts again. */
   async repeat(): Promise<void> {
+    const job = this.#job;
+    assert(job !== undefined, "a job is read before its handler runs");
     this.outcome = undefined;
+    this.#limitTime(job);
     if (this.#conflictCount > 0) await backOff(this.#host.parts.queue.context, this.#conflictCount - 1, this.#signal());
     this.#conflictCount += 1;
-    if (this.outcome === undefined && this.#job !== undefined) await this.#run(this.#job);
+    if (this.outcome === undefined) await this.#run(job);
   }
 
   /** The cluster has refused the handler's transaction. */
@@ -92,19 +100,10 @@ export class Attempt<Job> {
   /** Ends the attempt without counting it. The job keeps its place in line. */
   abandon(reason: unknown): void {
     if (this.outcome !== undefined) return;
-    const key = this.#host.parts.queue.keys.waiting + this.key.slice(this.#host.prefix.length);
     const job = this.#job;
-    if (job === undefined) this.#end({ kind: "returned", steps: [this.#moveTo(key)] });
-    else {
-      const value = storedValue({ ...job, header: { ...job.header, used: this.#number(job) - 1 } });
-      this.#end({
-        kind: "returned",
-        steps: [
-          { kind: "delete", key: this.key },
-          { kind: "set", key, value },
-        ],
-      });
-    }
+    const noteReturn = { kind: "add", key: this.#host.parts.queue.keys.returns(this.key), amount: 1 } as const;
+    const steps = job === undefined ? [this.#moveTo(this.#place()), noteReturn] : this.#putBack(job, 1);
+    this.#end({ kind: "returned", steps });
     this.#abort(reason);
   }
 
@@ -113,7 +112,6 @@ export class Attempt<Job> {
     const { group, scheduledAt: scheduledAtMs } = job.header;
     const facts = { id: this.#id(job), attempt: this.#number(job), group, scheduledAtMs };
     const run = new HandlerRun(queue.context, facts, () => this.#signal());
-    this.#limitTime(job);
     this.#host.onHandler(1);
     let thrown: { readonly error: unknown } | undefined;
     try {
@@ -141,26 +139,53 @@ export class Attempt<Job> {
   #limitTime(job: StoredJob): void {
     const { queue, timeoutMs } = this.#host.parts;
     if (timeoutMs === undefined) return;
-    this.#cancelTimer ??= queue.context.clock.setTimer(timeoutMs, () => {
+    const { clock } = queue.context;
+    const expire = (): void => {
       const error = new AspenError("timeout", `the job took longer than ${timeoutMs} ms`);
       this.#end(this.#failed(job, error, this.#number(job)));
       this.#abort(error);
-    });
+    };
+    const nowMs = clock.nowMs();
+    const leftMs = (this.#deadlineMs ??= nowMs + timeoutMs) - nowMs;
+    if (leftMs <= 0) expire();
+    else this.#cancelTimer ??= clock.setTimer(leftMs, expire);
   }
 
+  /** @returns `undefined` if the attempt has ended */
   async #readLarge(): Promise<StoredJob | undefined> {
     const { queue } = this.#host.parts;
     const signal = this.#signal();
-    try {
-      return await persist(queue.context, signal, () => readJob(queue, this.#entry, { signal }));
-    } catch (error) {
-      if (this.outcome !== undefined) return undefined;
-      if (!isLost(error)) throw error;
-      const id = generatedId(this.key);
-      const steps = [this.#moveTo(queue.keys.deadPrefix(id) + this.key.slice(-STAMP_LENGTH))];
+    const large = await persist(queue.context, signal, () => readLargeJob(queue, this.#entry, signal)).catch(
+      (error: unknown) => {
+        if (this.outcome === undefined) throw error;
+      },
+    );
+    if (large === undefined) return undefined;
+    const forget = { kind: "delete", key: queue.keys.returns(this.key) } as const;
+    if (large.kind === "lost") {
+      const { error, header } = large;
+      const id = header.id ?? generatedId(this.key);
+      const bury = this.#moveTo(queue.keys.deadPrefix(id) + this.key.slice(-STAMP_LENGTH));
+      const steps = [bury, forget, ...queue.keys.finish(this.key, header)];
       this.#end({ kind: "failed", steps, error, failure: { id, attempt: 1, isDead: true } });
-      return undefined;
-    }
+    } else if (large.returnCount > 0) {
+      this.#end({ kind: "returned", steps: [forget, ...this.#putBack(large.job, 1 + large.returnCount)] });
+    } else return large.job;
+    return undefined;
+  }
+
+  /** The key that the job had before it was claimed. */
+  #place(): string {
+    return this.#host.parts.queue.keys.waiting + this.key.slice(this.#host.prefix.length);
+  }
+
+  /** @param claimCount this many of its claims do not count as attempts */
+  #putBack(job: StoredJob, claimCount: number): TransactionOperation[] {
+    const value = storedValue({ ...job, header: { ...job.header, used: this.#number(job) - claimCount } });
+    return [
+      { kind: "delete", key: this.key },
+      { kind: "set", key: this.#place(), value },
+    ];
   }
 
   #moveTo(key: string): TransactionOperation {
