@@ -78,8 +78,12 @@ export class ChangeHistory implements ChangeRecorder {
   }
 
   record(revision: Revision, logTimeMs: number, changes: readonly KeyChange[]): void {
-    const kept = previousBytes(changes) > this.#limits.historyPreviousBytesMax ? changes.map(withoutPrevious) : changes;
-    const rowBytes = changesByteLength(kept);
+    let [kept, rowBytes] = [changes, changesByteLength(changes)];
+    if (rowBytes > this.previousBytesMax && previousBytes(changes) > this.previousBytesMax) {
+      kept = changes.map(withoutPrevious);
+      rowBytes = changesByteLength(kept);
+    }
+    assert(rowBytes <= stateMachineLimits.changeRowBytesMax, "the changes of one command fit a row");
     this.#next(revision, rowBytes).add(logTimeMs, kept, rowBytes);
     this.#prune(logTimeMs);
   }

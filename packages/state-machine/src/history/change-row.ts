@@ -30,13 +30,13 @@ export function changesByteLength(changes: readonly KeyChange[]): number {
   assert(changes.length <= stateMachineLimits.changesMax, "one command changes at most changesMax keys");
   let byteLength = headLength(changes.length);
   for (const change of changes) byteLength += changeLength(change);
-  assert(byteLength <= stateMachineLimits.changeRowBytesMax, "the changes of one command fit a row");
   return byteLength;
 }
 
 /** Writes the bytes that `encodeRow` would write. */
 export function encodeChanges(changes: readonly KeyChange[]): Uint8Array {
   const row = new Uint8Array(changesByteLength(changes));
+  assert(row.byteLength <= stateMachineLimits.changeRowBytesMax, "the changes of one command fit a row");
   const cells = new CellWriter();
   cells.moveTo(row, 0);
   writeChanges(cells, changes);

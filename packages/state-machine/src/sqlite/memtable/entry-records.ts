@@ -1,11 +1,9 @@
 /** The layout of an entry in the cache and in a memtable. It is never stored in a file. */
-import type { Buffer } from "node:buffer";
 import type { KeyValueEntry } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
 import { SlabAllocator } from "@aspenjs/codec/internal";
 import { stateMachineLimits } from "../../limits.ts";
 import { HashIndex } from "./hash-index.ts";
-import { hashOf } from "./key-hash.ts";
+import { wordCountOf, wordsOf, type KeyWords } from "./key-hash.ts";
 import { HEAD_WORDS, type RecordMemory } from "./record-memory.ts";
 
 /** In words of four bytes. */
@@ -17,7 +15,9 @@ const CREATE_REVISION = 3;
 const MOD_REVISION = 4;
 const VERSION = 5;
 export const LEASE_ID = 6;
-const RECORD_HEAD_BYTES = 56;
+const KEY_WORDS = 14;
+const RECORD_HEAD_BYTES = 4 * KEY_WORDS;
+const EMPTY = new Uint8Array();
 
 /** The record can be found. Others are not used any more. */
 export const IS_LINKED = 1;
@@ -42,10 +42,11 @@ export class EntryRecords<Memory extends RecordMemory> {
 
   /** Zero when there is none. */
   find(key: string): number {
-    const hash = hashOf(key);
+    const keyWords = wordsOf(key);
+    const { hash } = keyWords;
     let position = this.index.first(hash);
     while (position !== 0) {
-      if (this.#hasKey(position, key)) return position;
+      if (this.#hasKey(position, key.length, keyWords)) return position;
       position = this.index.next(hash);
     }
     return 0;
@@ -71,6 +72,10 @@ export class EntryRecords<Memory extends RecordMemory> {
     return this.#entryWith(position, key, this.#valueAt(position));
   }
 
+  withoutValue(position: number, key: string): KeyValueEntry {
+    return this.#entryWith(position, key, EMPTY);
+  }
+
   keyAt(position: number): string {
     const bytes = this.memory.bytesOf(position);
     const start = this.memory.byteOffsetOf(position) + RECORD_HEAD_BYTES;
@@ -90,11 +95,10 @@ export class EntryRecords<Memory extends RecordMemory> {
   add(position: number, entry: KeyValueEntry, flags = 0): void {
     const { memory } = this;
     const { key } = entry;
-    const isWide = !isNarrow(key);
+    const { words, count, isWide } = wordsOf(key);
     memory.setWord(position, KEY_LENGTH, key.length);
     memory.setWord(position, FLAGS, IS_LINKED | (isWide ? IS_WIDE : 0));
-    const start = memory.byteOffsetOf(position) + RECORD_HEAD_BYTES;
-    memory.bytesOf(position).write(key, start, isWide ? "utf16le" : "latin1");
+    memory.setWords(position, KEY_WORDS, words, count);
     this.replace(position, entry);
     if (flags !== 0) this.setFlag(position, flags);
     this.index.add(memory.hashAt(position), position);
@@ -126,14 +130,11 @@ export class EntryRecords<Memory extends RecordMemory> {
 
   #entryWith(position: number, key: string, value: Uint8Array): KeyValueEntry {
     const { memory } = this;
-    const entry = {
-      key,
-      value,
-      createRevision: memory.number(position, CREATE_REVISION),
-      modRevision: memory.number(position, MOD_REVISION),
-      version: memory.number(position, VERSION),
-    };
-    return this.hasFlag(position, HAS_LEASE) ? { ...entry, leaseId: memory.number(position, LEASE_ID) } : entry;
+    const createRevision = memory.number(position, CREATE_REVISION);
+    const modRevision = memory.number(position, MOD_REVISION);
+    const version = memory.number(position, VERSION);
+    if (!this.hasFlag(position, HAS_LEASE)) return { key, value, createRevision, modRevision, version };
+    return { key, value, createRevision, modRevision, version, leaseId: memory.number(position, LEASE_ID) };
   }
 
   #valueAt(position: number): Uint8Array {
@@ -146,31 +147,17 @@ export class EntryRecords<Memory extends RecordMemory> {
     return valueStart(memory.byteOffsetOf(position), keyLength, this.hasFlag(position, IS_WIDE));
   }
 
-  #hasKey(position: number, key: string): boolean {
+  #hasKey(position: number, keyLength: number, { words, count, isWide }: KeyWords): boolean {
     const { memory } = this;
-    if (memory.word(position, KEY_LENGTH) !== key.length) return false;
-    const bytes = memory.bytesOf(position);
-    const start = memory.byteOffsetOf(position) + RECORD_HEAD_BYTES;
-    if (this.hasFlag(position, IS_WIDE)) return hasWideKey(bytes, start, key);
-    for (let index = 0; index < key.length; index += 1) {
-      if (bytes[start + index] !== key.charCodeAt(index)) return false;
-    }
-    return true;
+    if (memory.word(position, KEY_LENGTH) !== keyLength || this.hasFlag(position, IS_WIDE) !== isWide) return false;
+    return memory.hasWords(position, KEY_WORDS, words, count);
   }
 }
 
-function hasWideKey(bytes: Buffer, start: number, key: string): boolean {
-  return bytes.toString("utf16le", start, start + 2 * key.length) === key;
-}
-
 export function recordBytes({ key, value }: KeyValueEntry): number {
-  return valueStart(0, key.length, !isNarrow(key)) + value.byteLength;
+  return valueStart(0, key.length, wordsOf(key).isWide) + value.byteLength;
 }
 
 function valueStart(recordStart: number, keyLength: number, isWide: boolean): number {
-  return recordStart + RECORD_HEAD_BYTES + (isWide ? 2 : 1) * keyLength;
-}
-
-function isNarrow(key: string): boolean {
-  return utf8ByteLength(key) === key.length;
+  return recordStart + RECORD_HEAD_BYTES + 4 * wordCountOf(keyLength, isWide);
 }

@@ -11,3 +11,10 @@ test("spreads similar keys evenly, and each process in another way", async () =>
   const other = await import("./key-hash.ts");
   expect(keys.filter((key) => other.hashOf(key) === hashOf(key)).length).toBeLessThan(3);
 });
+
+test("depends on the key alone, and tells keys with the same bytes apart", () => {
+  const keys = ["ab", "\u6261", "a\u0000b\u0000", "abc", "é", "\ud800", "\ufffd"];
+  const hashes = keys.map(hashOf);
+  expect(new Set(hashes).size).toBe(keys.length);
+  expect(keys.map((key) => (hashOf("z".repeat(2_000)), hashOf(key)))).toEqual(hashes);
+});

@@ -1,33 +1,58 @@
 /**
- * The hash by which entries in memory are found: HalfSipHash-1-3 of the characters. Its secret keeps clients from choosing
- * many keys with the same hash, each of which would have to be compared.
+ * Keys as words of four bytes, which are hashed, compared and copied several times as fast as characters. The hash is
+ * HalfSipHash-1-3. Its secret keeps clients from choosing many keys with the same hash, each of which would have to be compared.
  */
+import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
 
 const SECRET_LOW = randomBytes(4).readInt32LE();
 const SECRET_HIGH = randomBytes(4).readInt32LE();
 const FINAL_ROUNDS = 3;
+const WORD_BYTES = 4;
+const UTF8_BYTES_MAX = 3;
 
-let lastKey = "";
-let lastHash = hashAnew("");
-
-/** Several tables ask for the same key one after the other. */
-export function hashOf(key: string): number {
-  if (key !== lastKey) {
-    lastHash = hashAnew(key);
-    lastKey = key;
-  }
-  return lastHash;
+/** ASCII, or UTF-16 if the key has other characters. Zeros fill the last word. */
+export interface KeyWords {
+  readonly words: Uint32Array;
+  readonly count: number;
+  readonly isWide: boolean;
+  readonly hash: number;
 }
 
-function hashAnew(key: string): number {
+let lastKey: string | undefined;
+let bytes = Buffer.alloc(0);
+const last = { words: new Uint32Array(), count: 0, isWide: false, hash: 0 };
+
+/** The result changes with the next call for another key. Several tables ask for the same key one after the other. */
+export function wordsOf(key: string): KeyWords {
+  if (key === lastKey) return last;
+  if (bytes.byteLength < UTF8_BYTES_MAX * key.length + WORD_BYTES) {
+    last.words = new Uint32Array(key.length + 1);
+    bytes = Buffer.from(last.words.buffer);
+  }
+  last.isWide = bytes.write(key) !== key.length;
+  const end = last.isWide ? bytes.write(key, "utf16le") : key.length;
+  bytes[end] = bytes[end + 1] = bytes[end + 2] = 0;
+  last.count = wordCountOf(key.length, last.isWide);
+  last.hash = hashAnew(last, 2 * key.length + Number(last.isWide));
+  lastKey = key;
+  return last;
+}
+
+export function wordCountOf(keyLength: number, isWide: boolean): number {
+  return ((isWide ? 2 : 1) * keyLength + WORD_BYTES - 1) >>> 2;
+}
+
+export function hashOf(key: string): number {
+  return wordsOf(key).hash;
+}
+
+function hashAnew({ words, count }: KeyWords, lastWord: number): number {
   let [v0, v1, v2, v3] = [SECRET_LOW, SECRET_HIGH, SECRET_LOW ^ 0x6c796765, SECRET_HIGH ^ 0x74656462];
-  const { length } = key;
-  // One word for each two characters, one for the length, and the rounds of the end.
-  for (let index = 0, left = FINAL_ROUNDS; left > 0; index += 2) {
+  for (let index = 0, left = FINAL_ROUNDS; left > 0; index += 1) {
     let word = 0;
-    if (index < length) word = key.charCodeAt(index) | (index + 1 < length ? key.charCodeAt(index + 1) << 16 : 0);
-    else if (index < length + 2) word = length;
+    if (index < count) word = (words[index] as number) | 0;
+    else if (index === count) word = lastWord;
     else {
       if (left === FINAL_ROUNDS) v2 ^= 0xff;
       left -= 1;

@@ -105,8 +105,9 @@ export class Memtable implements KeyValueTable, TableBelow {
   }
 
   delete(key: string): void {
-    if (this.peek(key) === undefined) return;
+    if (this.#readKey !== key) this.peek(key);
     const row = this.#readRow;
+    if (row === 0 ? !this.#isReadBelow : this.#rows.hasFlag(row, IS_DELETED)) return;
     this.#cache?.delete(key);
     if (row !== 0) this.#unbind(key, row);
     if (!this.#isReadBelow) {
@@ -212,7 +213,7 @@ export class Memtable implements KeyValueTable, TableBelow {
   #held(key: string, keysOnly: boolean): KeyValueEntry {
     const row = this.#rows.find(key);
     assert(row !== 0, "MM2: an added key has a row");
-    return keysOnly ? { ...this.#rows.view(row, key), value: EMPTY } : this.#rows.read(row, key);
+    return keysOnly ? this.#rows.withoutValue(row, key) : this.#rows.read(row, key);
   }
 
   #bind(key: string, leaseId: LeaseId | undefined): void {

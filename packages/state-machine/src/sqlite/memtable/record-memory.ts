@@ -74,6 +74,20 @@ export abstract class RecordMemory {
     this.#pieceOf(position).words[this.#unitOf(position) * WORDS_PER_UNIT + index] = word;
   }
 
+  /** Copies the first `count` words to the record, from `index` on. */
+  setWords(position: number, index: number, words: Uint32Array, count: number): void {
+    const own = this.#pieceOf(position).words;
+    const start = this.#unitOf(position) * WORDS_PER_UNIT + index;
+    for (let at = 0; at < count; at += 1) own[start + at] = words[at] as number;
+  }
+
+  hasWords(position: number, index: number, words: Uint32Array, count: number): boolean {
+    const own = this.#pieceOf(position).words;
+    const start = this.#unitOf(position) * WORDS_PER_UNIT + index;
+    for (let at = 0; at < count; at += 1) if (own[start + at] !== words[at]) return false;
+    return true;
+  }
+
   number(position: number, index: number): number {
     return this.#pieceOf(position).numbers[this.#unitOf(position) + index] as number;
   }
