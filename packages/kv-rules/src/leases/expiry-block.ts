@@ -46,8 +46,12 @@ export function blockOf(leaseId: LeaseId): number {
   return Math.floor(leaseId / BLOCK_LEASES);
 }
 
+/** New leases get the same block 32 times in a row. */
+let last = { block: -1, key: "" };
+
 export function blockKey(block: number): string {
-  return EXPIRY_LAYOUT.blocks.lower + digitsOf(block);
+  if (block !== last.block) last = { block, key: EXPIRY_LAYOUT.blocks.lower + digitsOf(block) };
+  return last.key;
 }
 
 export function deadlineKey(block: number, deadlineMs: number): string {
@@ -84,17 +88,27 @@ export function earliestIn(records: Uint8Array): number {
   return earliestMs;
 }
 
-/** A copy of the records in which this lease is replaced, added or, without times, left out. */
+/** `Infinity` without records. */
+export function firstDeadlineIn(records: Uint8Array): number {
+  return records.length === 0 ? Infinity : readNumber(records, 1 + TTL_DIGITS, DIGITS);
+}
+
+/**
+ * A copy of the records in which this lease is replaced, added or, without times, left out.
+ * @param memory holds the copy; by default it gets memory of its own
+ */
 export function withRecord(
   records: Uint8Array,
   leaseId: LeaseId,
   times: Omit<StoredLease, "leaseId"> | undefined,
+  memory?: ArrayBuffer,
 ): Uint8Array {
   const at = placeOf(records, leaseId);
   const rest = records[at] === letterOf(leaseId) ? at + RECORD_BYTES : at;
   const end = times === undefined ? at : at + RECORD_BYTES;
-  const changed = new Uint8Array(end + records.length - rest);
-  changed.set(records.subarray(0, at));
+  const length = end + records.length - rest;
+  const changed = memory === undefined ? new Uint8Array(length) : new Uint8Array(memory, 0, length);
+  changed.set(at === records.length ? records : records.subarray(0, at));
   if (rest < records.length) changed.set(records.subarray(rest), end);
   if (times === undefined) return changed;
   changed[at] = letterOf(leaseId);
@@ -105,19 +119,19 @@ export function withRecord(
 
 /** The entries of an index that has these leases. @param leases by number */
 export function* expiryEntries(leases: Iterable<StoredLease>): Generator<KeyValueEntry> {
-  let [last, records]: [LeaseId, Uint8Array] = [0, NO_VALUE];
+  let [lastId, records]: [LeaseId, Uint8Array] = [0, NO_VALUE];
   const entriesOfBlock = (block: number): KeyValueEntry[] =>
     records.length === 0
       ? []
       : [systemEntry(blockKey(block), records), systemEntry(deadlineKey(block, earliestIn(records)))];
   for (const lease of leases) {
-    if (blockOf(lease.leaseId) !== blockOf(last)) {
-      yield* entriesOfBlock(blockOf(last));
+    if (blockOf(lease.leaseId) !== blockOf(lastId)) {
+      yield* entriesOfBlock(blockOf(lastId));
       records = NO_VALUE;
     }
-    [last, records] = [lease.leaseId, withRecord(records, lease.leaseId, lease)];
+    [lastId, records] = [lease.leaseId, withRecord(records, lease.leaseId, lease)];
   }
-  if (last > 0) yield* [...entriesOfBlock(blockOf(last)), nextNumberEntry(last + 1)];
+  if (lastId > 0) yield* [...entriesOfBlock(blockOf(lastId)), nextNumberEntry(lastId + 1)];
 }
 
 export function nextNumberEntry(leaseId: LeaseId): KeyValueEntry {
@@ -160,8 +174,10 @@ function digitsOf(number: number): string {
 }
 
 function writeNumber(bytes: Uint8Array, start: number, digits: number, number: number): void {
-  for (let at = start + digits - 1, rest = number; at >= start; at -= 1, rest = Math.floor(rest / 10)) {
-    bytes[at] = ZERO + (rest % 10);
+  for (let at = start + digits - 1, rest = number; at >= start; at -= 1) {
+    const digit = rest === 0 ? 0 : rest % 10;
+    bytes[at] = ZERO + digit;
+    rest = (rest - digit) / 10;
   }
 }
 

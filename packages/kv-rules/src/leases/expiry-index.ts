@@ -18,6 +18,7 @@ import {
   earliestIn,
   EXPIRY_LAYOUT,
   findRecord,
+  firstDeadlineIn,
   leasesIn,
   NEXT_NUMBER_KEY,
   nextNumberIn,
@@ -27,6 +28,7 @@ import {
 
 const { blocks, deadlines } = EXPIRY_LAYOUT;
 const NO_VALUE = new Uint8Array();
+const SCRATCH = new ArrayBuffer(EXPIRY_LAYOUT.blockLeases * EXPIRY_LAYOUT.recordBytes);
 
 type ReadTable = Pick<KeyValueTable, "get" | "peek" | "entriesIn">;
 
@@ -91,10 +93,12 @@ export class ExpiryIndex {
     const key = blockKey(block);
     const before = peek(table, key);
     const previous = findRecord(before, leaseId);
-    const beforeMs = earliestIn(before);
-    const records = withRecord(before, leaseId, lease);
-    const isEarliestKept = previous === undefined || previous.deadlineMs > beforeMs;
-    const afterMs = isEarliestKept ? Math.min(beforeMs, lease?.deadlineMs ?? Infinity) : earliestIn(records);
+    // A table with `peek` copies what it stores.
+    const records = withRecord(before, leaseId, lease, table.peek === undefined ? undefined : SCRATCH);
+    // Deadlines mostly rise with the numbers, so the first record shows that the earliest one stays.
+    const firstMs = firstDeadlineIn(before);
+    const isEarliestKept = firstMs < (previous?.deadlineMs ?? Infinity) && firstMs <= (lease?.deadlineMs ?? Infinity);
+    const [beforeMs, afterMs] = isEarliestKept ? [0, 0] : [earliestIn(before), earliestIn(records)];
     if (records.length === 0) table.delete(key);
     else table.put(systemEntry(key, records));
     if (afterMs === beforeMs) return previous;

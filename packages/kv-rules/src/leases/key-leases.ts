@@ -26,7 +26,9 @@ export class KeyLeases {
 
   /** Whether the leases of keys with a time to live go into the expiry index. */
   get isIndexed(): boolean {
-    return (this.#isIndexed ??= writeLevelIn(this.#place.table) >= WRITE_LEVELS.expiryIndex);
+    const { table } = this.#place;
+    const get = (key: string) => (table.peek === undefined ? table.get(key) : table.peek(key));
+    return (this.#isIndexed ??= writeLevelIn({ get }) >= WRITE_LEVELS.expiryIndex);
   }
 
   /** Grants a lease in the lease table. */
