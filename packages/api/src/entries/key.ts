@@ -8,13 +8,20 @@ export const SYSTEM_KEY_PREFIX = "\u0000";
 const NOT_ASCII = /[\u0080-\uffff]/;
 const SURROGATE_OR_ABOVE = /[\ud800-\uffff]/;
 
+/** Checks and encoders measure the same key, or the same prefix, many times in a row. */
+let lastAscii = "";
+
 /**
  * The length of the text in UTF-8, computed without encoding it. An unpaired surrogate counts as U+FFFD, which encoders
  * write in its place.
  */
 export function utf8ByteLength(text: string): number {
   let byteLength = text.length;
-  if (!NOT_ASCII.test(text)) return byteLength;
+  if (text === lastAscii) return byteLength;
+  if (!NOT_ASCII.test(text)) {
+    if (byteLength <= limits.keyBytesMax) lastAscii = text;
+    return byteLength;
+  }
   for (let index = 0; index < text.length; index += 1) {
     const unit = text.charCodeAt(index);
     if (unit < 0x80) continue;

@@ -260,10 +260,8 @@ export function transactionByteLength(transaction: TransactionCommand): number {
  * change a key again; watches then report what all changes make together.
  */
 export function changesKeyTwice(branch: readonly TransactionOperation[]): boolean {
-  return hasRepeatedChange(
-    branchFields,
-    branch.filter(({ kind }) => kind !== "transaction"),
-  );
+  const own = branch.filter(({ kind }) => kind === "set" || kind === "delete" || kind === "deleteRange");
+  return own.length > 1 && hasRepeatedChange(branchFields, own);
 }
 
 /** @throws AspenError `invalid_request`, `key_too_large`, `value_too_large`, `batch_too_large` */

@@ -16,21 +16,38 @@ const POSITION_LENGTH = 2;
 export const STAMP_LENGTH = TIME_LENGTH + REVISION_LENGTH + POSITION_LENGTH;
 /** Sorts behind every stamp. */
 export const BEHIND_STAMPS = "{";
-const PATTERN = /^[0-9a-z]{22}$/;
+const DIGITS = "0123456789abcdefghijklmnopqrstuvwxyz";
+const [ZERO, NINE, LETTER_A, LETTER_Z] = [0x30, 0x39, 0x61, 0x7a];
+
+/** The keys that one command appends mostly differ in their positions only. */
+let last = { dueMs: -1, revision: -1, text: "" };
 
 export function formatStamp({ dueMs, revision, position }: Stamp): string {
-  return digits(Math.ceil(dueMs), TIME_LENGTH) + digits(revision, REVISION_LENGTH) + digits(position, POSITION_LENGTH);
+  if (dueMs !== last.dueMs || revision !== last.revision) {
+    last = { dueMs, revision, text: digits(Math.ceil(dueMs), TIME_LENGTH) + digits(revision, REVISION_LENGTH) };
+  }
+  return last.text + DIGITS.charAt(Math.floor(position / RADIX)) + DIGITS.charAt(position % RADIX);
 }
 
 /** The stamp with which the key ends, if it does. */
 export function stampOf(key: string): Stamp | undefined {
-  const text = key.slice(-STAMP_LENGTH);
-  if (!PATTERN.test(text)) return undefined;
-  return {
-    dueMs: Number.parseInt(text.slice(0, TIME_LENGTH), RADIX),
-    revision: Number.parseInt(text.slice(TIME_LENGTH, -POSITION_LENGTH), RADIX),
-    position: Number.parseInt(text.slice(-POSITION_LENGTH), RADIX),
-  };
+  const start = key.length - STAMP_LENGTH;
+  const dueMs = numberAt(key, start, TIME_LENGTH);
+  const revision = numberAt(key, start + TIME_LENGTH, REVISION_LENGTH);
+  const position = numberAt(key, key.length - POSITION_LENGTH, POSITION_LENGTH);
+  return Number.isNaN(dueMs + revision + position) ? undefined : { dueMs, revision, position };
+}
+
+/** `NaN` unless all characters are digits. */
+function numberAt(text: string, start: number, length: number): number {
+  let number = 0;
+  for (let at = start; at < start + length; at += 1) {
+    const unit = text.charCodeAt(at);
+    if (unit >= ZERO && unit <= NINE) number = number * RADIX + (unit - ZERO);
+    else if (unit >= LETTER_A && unit <= LETTER_Z) number = number * RADIX + (unit - LETTER_A + 10);
+    else return Number.NaN;
+  }
+  return number;
 }
 
 function digits(number: number, length: number): string {

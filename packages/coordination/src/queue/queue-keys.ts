@@ -70,11 +70,13 @@ export class QueueKeys {
   readonly workers: string;
   readonly turns: string;
   readonly totals: string;
+  readonly #defaultLane: string;
 
   constructor(prefix: string) {
     this.prefix = prefix;
     this.jobs = `${prefix}jobs/`;
     this.waiting = `${this.jobs}waiting/`;
+    this.#defaultLane = this.waiting + laneOf();
     this.active = `${this.jobs}active/`;
     this.blocked = `${this.jobs}blocked/`;
     this.ids = `${prefix}job-ids/`;
@@ -110,7 +112,8 @@ export class QueueKeys {
 
   /** Puts a job at the end of its lane. It must have no other key, and its group, if any, must be its own. */
   putInLine(job: StoredJob): TransactionOperation[] {
-    return this.#append(this.waiting + laneOf(job.header.priority), job, job.header.delayMs ?? 0);
+    const { priority = 0, delayMs = 0 } = job.header;
+    return this.#append(priority === 0 ? this.#defaultLane : this.waiting + laneOf(priority), job, delayMs);
   }
 
   /** Deletes the keys of a job, and keeps its group for it. */
@@ -136,7 +139,7 @@ export class QueueKeys {
 
   /** One nested transaction for each key that the job may have while it does not run. The one that finds it succeeds. */
   remove(id: string, idKey: string | undefined, { priority, group }: Partial<JobHeader>): TransactionOperation[] {
-    const removal = (key: string, steps: TransactionOperation[]) => 
+    const removal = (key: string, steps: TransactionOperation[]) =>
       transaction([...steps, { kind: "delete", key: this.returns(key) }], [exists(key)]);
     const stamp = idKey === undefined ? undefined : nearStamp(idKey, -1);
     if (stamp === undefined) {

@@ -5,13 +5,14 @@ import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { escapeName } from "../names.ts";
-import { assertCodec, encodeWith } from "../transactions/codecs.ts";
+import { assertCodec, decodeWith, encodeWith } from "../transactions/codecs.ts";
 import type { JobOptions, JobTarget, RetryOptions } from "./job-options.ts";
 import { PRIORITY_MAX, QueueKeys } from "./queue-keys.ts";
 import type { QueueOptions } from "./queue.ts";
 import type { JobHeader } from "./stored-job.ts";
 
 const JOB_OPTIONS = ["id", "delayMs", "priority", "group", "attempts", "backoff", "signal"];
+const JSON_CODEC = json<unknown>();
 const ID_BYTES_MAX = 256;
 /** A worker holds its jobs in memory, and writes one again for each retry. */
 const JOB_BYTES_MAX = 64 * 1_048_576;
@@ -35,7 +36,7 @@ export class QueueParts<Job> {
   constructor(context: Context, name: string, options: QueueOptions<Job> = {}) {
     this.keys = new QueueKeys(context.prefixOf("queue", name));
     assertOptions(options, ["codec", "attempts", "backoff"]);
-    const { codec = json<Job>(), ...retry } = options;
+    const { codec = JSON_CODEC as Codec<Job>, ...retry } = options;
     assertCodec(codec);
     assertRetry(retry);
     this.context = context;
@@ -53,8 +54,8 @@ export class QueueParts<Job> {
   storeJob(settings: JobSettings, payload: Uint8Array): NewJob {
     const { context } = this;
     const id = settings.id ?? (settings.group === undefined ? undefined : context.uniqueId());
-    const header = { at: Math.floor(context.clock.wallMs()), ...settings, ...(id === undefined ? {} : { id }) };
-    return { id, steps: this.keys.add({ header, payload }) };
+    const header = { at: Math.floor(context.clock.wallMs()), ...settings };
+    return { id, steps: this.keys.add({ header: id === undefined ? header : { ...header, id }, payload }) };
   }
 
   payloadOf(job: Job, max: number): Uint8Array {
@@ -68,6 +69,11 @@ export class QueueParts<Job> {
         details: { size, max },
       },
     );
+  }
+
+  /** Any codec but the default may keep or change the bytes, which a retry stores again. So it gets a copy. */
+  decode(payload: Uint8Array, id: string): Job {
+    return decodeWith(this.codec, this.codec === JSON_CODEC ? payload : new Uint8Array(payload), { id });
   }
 
   settingsOf(options: JobOptions | undefined): JobSettings {

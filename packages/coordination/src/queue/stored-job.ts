@@ -27,9 +27,26 @@ const LINE_FEED = 10;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
+/** Small values share memory, because an `ArrayBuffer` of their own costs more than all the rest of encoding them. */
+const SLAB_BYTES = 16_384;
+let slab = new ArrayBuffer(0);
+let slabEnd = 0;
+
+function allocate(byteLength: number): Uint8Array {
+  if (byteLength > SLAB_BYTES / 4) return new Uint8Array(byteLength);
+  if (slabEnd + byteLength > slab.byteLength) [slab, slabEnd] = [new ArrayBuffer(SLAB_BYTES), 0];
+  slabEnd += byteLength;
+  return new Uint8Array(slab, slabEnd - byteLength, byteLength);
+}
+
+/** Jobs that are added together mostly have the same header. */
+let last = { text: "", line: new Uint8Array() };
+
 export function storedValue({ header, payload }: Stored<object>): Uint8Array {
-  const line = encoder.encode(`${JSON.stringify(header)}\n`);
-  const value = new Uint8Array(line.byteLength + payload.byteLength);
+  const text = JSON.stringify(header);
+  if (text !== last.text) last = { text, line: encoder.encode(`${text}\n`) };
+  const { line } = last;
+  const value = allocate(line.byteLength + payload.byteLength);
   value.set(line);
   value.set(payload, line.byteLength);
   return value;

@@ -107,30 +107,20 @@ export class KeyChanges {
   /**
    * Counts an entry into the result of the command. Every replica keeps results in its session table, so they are
    * bounded.
-   * @returns whether the result is still small enough
+   * @returns `false`, and counts nothing, if the result has no room for it
    */
   addToResult({ key, value }: KeyValuePair): boolean {
-    this.#returnedCount += 1;
-    this.#returnedBytes += utf8ByteLength(key) + value.byteLength;
-    return this.#returnedCount <= limits.resultEntriesMax && this.#returnedBytes <= limits.resultBytesMax;
-  }
-
-  /** Whether `addToResult` would accept the entry. */
-  hasRoomFor({ key, value }: KeyValuePair): boolean {
     const byteLength = this.#returnedBytes + utf8ByteLength(key) + value.byteLength;
-    return this.#returnedCount < limits.resultEntriesMax && byteLength <= limits.resultBytesMax;
+    if (this.#returnedCount >= limits.resultEntriesMax || byteLength > limits.resultBytesMax) return false;
+    this.#returnedCount += 1;
+    this.#returnedBytes = byteLength;
+    return true;
   }
 
   /** Gives an entry another key. It keeps its lease, also one of its own. Returns the new entry. */
   rename(previous: KeyValueEntry, key: string): KeyValueEntry {
     const { table, revision } = this.#context;
-    const entry = {
-      ...previous,
-      key,
-      createRevision: revision + 1,
-      modRevision: revision + 1,
-      version: previous.version + 1,
-    };
+    const entry = entryOf(key, previous.value, revision + 1, revision + 1, previous.version + 1, previous.leaseId);
     table.delete(previous.key);
     this.#steps.push({ key: previous.key, previous, entry: undefined, ended: undefined, granted: undefined });
     this.delete(key);
@@ -154,14 +144,8 @@ export class KeyChanges {
       return bound;
     }
     const { leaseId } = bound;
-    const entry: KeyValueEntry = {
-      key,
-      value,
-      createRevision: previous?.createRevision ?? revision + 1,
-      modRevision: revision + 1,
-      version: (previous?.version ?? 0) + 1,
-      ...(leaseId === undefined ? {} : { leaseId }),
-    };
+    const createRevision = previous?.createRevision ?? revision + 1;
+    const entry = entryOf(key, value, createRevision, revision + 1, (previous?.version ?? 0) + 1, leaseId);
     table.put(entry);
     if (indexed !== undefined && ttlMs !== undefined) this.leases.addToIndex(indexed, ttlMs);
     const granted = ttlMs === undefined ? undefined : leaseId;
@@ -231,24 +215,32 @@ export class KeyChanges {
   }
 }
 
-/** The difference that all steps make together: each key once, in key order. */
-export function netChanges(steps: readonly KeyStep[]): readonly KeyChange[] {
-  const [first] = steps;
-  if (first === undefined || steps.length === 1) return changesOf(first);
-  const byKey = new Map<string, KeyStep>();
-  for (const step of steps) {
-    const earlier = byKey.get(step.key);
-    byKey.set(step.key, earlier === undefined ? step : { ...step, previous: earlier.previous });
-  }
-  return [...byKey.values()].sort((left, right) => compareKeys(left.key, right.key)).flatMap(changesOf);
+function entryOf(
+  key: string,
+  value: Uint8Array,
+  createRevision: Revision,
+  modRevision: Revision,
+  version: number,
+  leaseId: LeaseId | undefined,
+): KeyValueEntry {
+  if (leaseId === undefined) return { key, value, createRevision, modRevision, version };
+  return { key, value, createRevision, modRevision, version, leaseId };
 }
 
-/** None for a key that existed neither before nor after. */
-function changesOf(step: KeyStep | undefined): readonly KeyChange[] {
-  if (step === undefined) return [];
-  const { key, previous, entry } = step;
-  if (entry !== undefined) return [{ kind: "put", entry, ...(previous === undefined ? {} : { previous }) }];
-  return previous === undefined ? [] : [{ kind: "delete", key, previous }];
+/** The difference that all steps make together: each key once, in key order. */
+export function netChanges(steps: readonly KeyStep[]): readonly KeyChange[] {
+  // The sort is stable, so the steps of one key stay in their order.
+  const sorted = steps.length === 1 ? steps : steps.toSorted((left, right) => compareKeys(left.key, right.key));
+  const changes: KeyChange[] = [];
+  for (let position = 0; position < sorted.length; position += 1) {
+    const { key, previous } = sorted[position] as KeyStep;
+    while (sorted[position + 1]?.key === key) position += 1;
+    const { entry } = sorted[position] as KeyStep;
+    if (entry !== undefined) {
+      changes.push(previous === undefined ? { kind: "put", entry } : { kind: "put", entry, previous });
+    } else if (previous !== undefined) changes.push({ kind: "delete", key, previous });
+  }
+  return changes;
 }
 
 export function changedKey(change: KeyChange): string {

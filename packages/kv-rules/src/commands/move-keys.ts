@@ -24,7 +24,7 @@ export function appendKey(
 ): AppendResult | Refused {
   const dueMs = Math.floor(logTimeMs) + delayMs;
   const key = prefix + formatStamp({ dueMs, revision: revision + 1, position: changes.appendedCount });
-  if (utf8ByteLength(key) > limits.keyBytesMax) return KEY_TOO_LARGE;
+  if (utf8ByteLength(prefix) + STAMP_LENGTH > limits.keyBytesMax) return KEY_TOO_LARGE;
   changes.appendedCount += 1;
   const outcome = changes.set(key, value, leaseId === undefined ? {} : { leaseId });
   return outcome.kind === "refused" ? outcome : { kind: "append", key };
@@ -41,13 +41,11 @@ export function moveKeys(step: MoveStep, changes: KeyChanges, context: ChangeCon
     const previous = context.table.get(key);
     assert(previous !== undefined, "a move changes no key that it has yet to take");
     // Values count even if they are not returned: the command holds them in memory until it ends.
-    const pair = { key: newKey, value: previous.value };
-    if (!changes.hasRoomFor(pair)) {
+    if (!changes.addToResult({ key: newKey, value: previous.value })) {
       // The other steps may rely on this one taking a key if there is any.
       if (entries.length === 0) return RESULT_TOO_LARGE;
       break;
     }
-    changes.addToResult(pair);
     if (to === undefined) changes.delete(key);
     const entry = to === undefined ? previous : changes.rename(previous, newKey);
     entries.push(keysOnly === true ? { ...entry, value: NO_VALUE } : entry);
@@ -58,6 +56,10 @@ export function moveKeys(step: MoveStep, changes: KeyChanges, context: ChangeCon
   const logTimeMs = Math.floor(context.logTimeMs);
   const result = { kind: "move", entries, isTruncated: entries.length < keys.length, logTimeMs } as const;
   return nextDueMs === undefined ? result : { ...result, nextDueMs };
+}
+
+function dueMsOf(key: string, from: string): number | undefined {
+  return key.length - from.length < STAMP_LENGTH ? undefined : stampOf(key)?.dueMs;
 }
 
 interface Front {
@@ -87,7 +89,7 @@ function findFront(
       { reverse: false, keysOnly: true },
       limit + 1 - keys.length,
     )) {
-      const dueMs = isDueOnly === true ? stampOf(key.slice(from.length))?.dueMs : undefined;
+      const dueMs = isDueOnly === true ? dueMsOf(key, from) : undefined;
       if (dueMs === undefined || dueMs <= context.logTimeMs) {
         keys.push(key);
         continue;

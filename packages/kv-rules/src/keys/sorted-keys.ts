@@ -28,6 +28,8 @@ export class SortedKeys {
   /** At least one block. Only a block that is alone may be empty. */
   readonly #blocks: Block[] = [{ start: "", keys: [], sortedCount: 0 }];
   #size = 0;
+  /** The block that was found last. Changes come in runs of neighbouring keys, such as at the ends of a queue. */
+  #lastBlock = 0;
 
   get size(): number {
     return this.#size;
@@ -37,7 +39,9 @@ export class SortedKeys {
   add(key: string): void {
     this.#size += 1;
     const block = this.#blockOf(key);
-    if (this.#at(block).keys.push(key) <= BLOCK_KEYS_MAX) return;
+    const { keys: held, sortedCount } = this.#at(block);
+    if (sortedCount === held.length && compareKeys(key, held.at(-1) ?? "") > 0) this.#at(block).sortedCount += 1;
+    if (held.push(key) <= BLOCK_KEYS_MAX) return;
     const keys = this.#sorted(block).splice(BLOCK_KEYS_MAX / 2);
     this.#at(block).sortedCount -= keys.length;
     this.#blocks.splice(block + 1, 0, { start: keys[0] ?? "", keys, sortedCount: keys.length });
@@ -48,7 +52,8 @@ export class SortedKeys {
     this.#size -= 1;
     const { block, offset } = this.#positionOf(key);
     const keys = this.#sorted(block);
-    keys.splice(offset, 1);
+    if (offset === 0) keys.shift();
+    else keys.splice(offset, 1);
     this.#at(block).sortedCount -= 1;
     if (keys.length === 0 && this.#blocks.length > 1) this.#blocks.splice(block, 1);
   }
@@ -92,11 +97,15 @@ export class SortedKeys {
   /** Where the key is, or would be. */
   #positionOf(key: string): Position {
     const block = this.#blockOf(key);
-    return { block, offset: offsetOf(this.#sorted(block), key) };
+    const keys = this.#sorted(block);
+    return { block, offset: keys[0] === key ? 0 : offsetOf(keys, key) };
   }
 
   #blockOf(key: string): number {
-    return lowest(this.#blocks.length - 1, (candidate) => compareKeys(this.#at(candidate + 1).start, key) > 0);
+    const [block, last] = [this.#lastBlock, this.#blocks.length - 1];
+    const isBelow = (candidate: number): boolean => compareKeys(key, this.#at(candidate + 1).start) < 0;
+    if (block <= last && (block === last || isBelow(block)) && (block === 0 || !isBelow(block - 1))) return block;
+    return (this.#lastBlock = lowest(last, isBelow));
   }
 
   #sorted(block: number): string[] {

@@ -58,6 +58,13 @@ function inOrder(_name: string, value: unknown): unknown {
     throw new AspenError("invalid_request", `${value} has no JSON form`);
   }
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+  const isPlain = Object.getPrototypeOf(value) === Object.prototype;
+  if (
+    isPlain &&
+    Object.keys(value).every((name, position, names) => position === 0 || (names[position - 1] as string) < name)
+  ) {
+    return value;
+  }
   const members = Object.entries(value);
   return Object.fromEntries(members.sort(([left], [right]) => (left < right ? -1 : 1)));
 }

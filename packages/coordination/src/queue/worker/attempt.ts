@@ -4,7 +4,6 @@ import { STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { backOff, persist } from "../../retry.ts";
-import { decodeWith } from "../../transactions/codecs.ts";
 import { hasStaleReads } from "../../transactions/transact.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { messageOf } from "../problems.ts";
@@ -116,8 +115,7 @@ export class Attempt<Job> {
     let thrown: { readonly error: unknown } | undefined;
     try {
       // A job that cannot be decoded fails like any other: its next attempt may reach a worker with a newer codec.
-      // It gets a copy, because a retry stores the payload again.
-      await handler(decodeWith(queue.codec, new Uint8Array(job.payload), { id: facts.id }), run.jobContext);
+      await handler(queue.decode(job.payload, facts.id), run.jobContext);
     } catch (error) {
       thrown = { error };
     }
