@@ -151,6 +151,10 @@ test("a large job whose content is lost is dead, and frees its id and its group 
   await queue.untilEmpty();
   await worker.close();
   const ids = [added[4].id, "a/1", "b", "c"];
-  expect([seen, deadIds.toSorted(compareKeys), (await queue.dead.list()).map(({ id }) => id)]).toEqual([["small"], ids, ids]);
+  expect([seen, deadIds.toSorted(compareKeys), (await queue.dead.list()).map(({ id }) => id)]).toEqual([
+    ["small"],
+    ids,
+    ids,
+  ]);
   expect(await queueKeys(aspen)).toEqual(Array(4).fill("dead"));
 });
