@@ -163,6 +163,6 @@ function indexOf({ request: { first, last } }: Reader): string {
   return first === last ? first : folderOf(first);
 }
 
-function folderOf(key: string): string {
+export function folderOf(key: string): string {
   return key.slice(0, key.lastIndexOf("/") + 1);
 }

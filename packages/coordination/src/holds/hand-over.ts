@@ -8,6 +8,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
 import { unlessAborted } from "../signals.ts";
 import { transaction } from "../transactions/write-batcher.ts";
+import { writeTickets } from "./ticket-writes.ts";
 import { removeWith } from "./tickets.ts";
 
 /** After this time a waiter reads and watches by itself, so that it notices tickets that others delete. */
@@ -49,7 +50,7 @@ export class HandOver {
       { kind: "scan", range, limit: 1, keysOnly: true },
     ]);
     const attempt = async (): Promise<number> => {
-      const { results, revision } = await this.#context.store.write(command);
+      const { results, revision } = await writeTickets(this.#context, { line: this.#prefix, command });
       const [deletion, front] = results;
       assert(deletion?.kind === "delete" && front?.kind === "scan", "a step has a result of its kind");
       if (front.entries[0]?.key === this.#nextKey) this.#ended.resolve(revision);

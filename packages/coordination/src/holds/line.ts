@@ -78,7 +78,13 @@ export async function enterLine(context: Context, request: LineRequest): Promise
   const stop = new AnySignal(request.signal, context.closing);
   const isBehindOwn = request.mayWait && WAITERS.get(context)?.has(prefix) === true;
   const limit = isBehindOwn ? 2 : firstPageSize(request);
-  const look = { kind: "scan", range: { kind: "prefix", prefix }, reverse: true, limit } as const;
+  const look = {
+    kind: "scan",
+    range: { kind: "prefix", prefix },
+    reverse: true,
+    limit,
+    keysOnly: isExclusive(request),
+  } as const;
   try {
     return await withTicket(
       context,
@@ -126,6 +132,11 @@ async function waitInLine(context: Context, request: LineRequest, drawn: Drawn, 
 function assertStillWanted(what: string, lease: Lease, signal: AbortSignal): void {
   throwIfAborted(signal);
   if (!lease.isAlive) throw lossOfLease(what, lease);
+}
+
+/** Any ticket ahead blocks it, so their values do not matter. */
+function isExclusive({ demand }: LineRequest): boolean {
+  return weightOf(demand) === WHOLE;
 }
 
 /** The ticket itself, and as many ahead as usually decide. */
@@ -255,7 +266,7 @@ class Waiter {
     const { prefix, limit: stored } = this.#request;
     const range = { kind: "range", start: prefix, end: `${this.#key}\u0000` } as const;
     for (let size = firstPageSize(this.#request); ; size = Math.min(size * 16, limits.scanLimitMax)) {
-      const page = await this.#scan({ range, reverse: true, limit: size });
+      const page = await this.#scan({ range, reverse: true, limit: size, keysOnly: isExclusive(this.#request) });
       // After the line, so that permits that were released after a lower limit was set count against that limit.
       const limit = stored?.of((await this.#context.store.get({ key: stored.key }, { signal: this.#signal })).entry);
       const view = this.viewOf(page, page.revision, limit ?? WHOLE);

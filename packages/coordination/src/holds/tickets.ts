@@ -10,10 +10,12 @@ import type {
 import { blobReaderOf, withWholeValues } from "@aspenjs/api/internal";
 import { json, scanAll, type JsonValue, type Lease } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
+import { folderOf } from "../changes.ts";
 import type { Context } from "../context.ts";
 import { isOutage, mayHaveApplied, persist } from "../retry.ts";
 import { settledWithin, throwIfAborted, unlessAborted } from "../signals.ts";
-import { inTurn } from "./turns.ts";
+import { transaction } from "../transactions/write-batcher.ts";
+import { writeTickets } from "./ticket-writes.ts";
 
 /** How long a call that has failed waits for the removal of its ticket. The removal goes on after that. */
 export const REMOVAL_WAIT_MS = 250;
@@ -37,6 +39,7 @@ export interface Ticket extends Demand {
 
 /** A value that is no ticket, such as one that a person has written, counts as an exclusive one. */
 export function ticketOf({ value }: KeyValueEntry): Ticket {
+  if (value.byteLength === 0) return {};
   try {
     const ticket: unknown = JSON.parse(TEXT.decode(value));
     return typeof ticket === "object" && ticket !== null ? ticket : {};
@@ -95,23 +98,26 @@ export async function withTicket<Value>(
   let removal: Promise<void> | undefined;
   // The write is not aborted with the call: only its answer tells which key to remove.
   const draw = async (lease: Lease): Promise<Drawn> => {
-    throwIfAborted(lease.signal);
-    throwIfAborted(signal);
+    let isSent = false;
+    const assertWanted = (): void => {
+      throwIfAborted(lease.signal);
+      throwIfAborted(signal);
+      isSent = true;
+    };
     try {
-      const result = await unlessAborted(
-        context.store.write(request.command({ value, leaseId: lease.id })),
-        lease.signal,
-      );
+      const command = request.command({ value, leaseId: lease.id });
+      const written = writeTickets(context, { line: request.prefix, command, assertWanted });
+      const result = await unlessAborted(written, lease.signal);
       const [appended] = result.results;
       return { lease, result, key: appended?.kind === "append" ? appended.key : undefined };
     } catch (error) {
-      if (mayHaveApplied(error)) {
+      if (isSent && mayHaveApplied(error)) {
         removal = findTicket(context, lease, request.prefix, id).then((key) => remove(lease, key));
       }
       throw error;
     }
   };
-  const drawing = context.session.withLease({ signal }, (lease) => inTurn(context.origin, () => draw(lease)));
+  const drawing = context.session.withLease({ signal }, draw);
   const remove = async (lease: Lease, key: string | undefined): Promise<void> => {
     if (key !== undefined) await removeKeys(context, lease, keysOf(key));
   };
@@ -141,10 +147,12 @@ export function removeKeys(
   guard?: Compare,
 ): Promise<number | undefined> {
   return removeWith(context, lease, async () => {
-    if (guard === undefined) return (await context.store.write({ kind: "deleteMulti", keys })).deletedCount;
-    const success = keys.map((key) => ({ kind: "delete", key }) as const);
-    const { succeeded } = await context.store.write({ kind: "transaction", compares: [guard], success, failure: [] });
-    return succeeded ? keys.length : 0;
+    const steps = keys.map((key) => ({ kind: "delete", key }) as const);
+    // A key that can be created again is deleted at once, so that no later write of it gets ahead.
+    const { results } = await (guard === undefined
+      ? writeTickets(context, { line: folderOf(keys[0] ?? ""), command: transaction(steps) })
+      : context.store.write(transaction(steps, [guard])));
+    return results.filter((result) => result.kind === "delete" && result.deletedCount > 0).length;
   });
 }
 

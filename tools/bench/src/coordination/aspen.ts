@@ -1,7 +1,7 @@
 import type { AspenClient } from "@aspenjs/client";
 import { ProcessCluster } from "@aspenjs/e2e/process-cluster";
 import { randomPut } from "../load.ts";
-import { JOB, repeat, type JobQueue, type System } from "./system.ts";
+import { JOB, repeat, type JobQueue, type Locker, type System } from "./system.ts";
 
 const REMOVED_AT_A_TIME = 5_000;
 
@@ -9,16 +9,21 @@ export async function startAspen(): Promise<System> {
   const cluster = await ProcessCluster.form(3);
   const client = await cluster.connect({ deadlineMs: 60_000 });
   const counter = client.counter("bench");
-  const locker = async (name: string) => {
-    const hold = await client.lock(name);
-    return () => hold.release();
-  };
+  const others: Promise<AspenClient>[] = [];
   return {
     queue: async (name) => queueOf(client, name),
-    locker: async () => locker,
+    locker: async () => lockerOf(client),
+    separateLocker: async (caller) => lockerOf(await (others[caller] ??= cluster.connect({ deadlineMs: 60_000 }))),
     increment: () => counter.add(),
     put: () => randomPut(client.store),
     close: () => cluster.close(),
+  };
+}
+
+function lockerOf(client: AspenClient): Locker {
+  return async (name) => {
+    const hold = await client.lock(name);
+    return () => hold.release();
   };
 }
 

@@ -5,7 +5,7 @@ import { BATCH_JOBS, call, fill, handOver, lockAndUnlock, work } from "./loads.t
 import { isInstalled } from "../servers.ts";
 import { repeat, type JobQueue, type System } from "./system.ts";
 
-export const ROW_NAMES = ["process", "add", "add-many", "lock", "hand-over", "counter"] as const;
+export const ROW_NAMES = ["process", "add", "add-many", "lock", "hand-over", "hand-over-apart", "counter"] as const;
 export type RowName = (typeof ROW_NAMES)[number];
 
 export interface ComparisonOptions {
@@ -68,6 +68,12 @@ const ROWS: Record<RowName, Row> = {
     callers: [16, 256],
     load: lockLoad(handOver),
     peers: [ETCD, REDLOCK],
+  },
+  "hand-over-apart": {
+    title: "hand-overs between clients",
+    callers: [16],
+    load: lockLoad(handOver, "separateLocker"),
+    peers: [ETCD, REDLOCK].map((peer) => ({ ...peer, load: lockLoad(handOver) })),
   },
   counter: {
     title: "additions to one counter",
@@ -174,9 +180,9 @@ function queueRow(title: string, callers: readonly number[], needsJobs: boolean,
   return { title, callers, load, queueLoad, peers: [BULLMQ] };
 }
 
-function lockLoad(run: typeof handOver): Load {
+function lockLoad(run: typeof handOver, part: "locker" | "separateLocker" = "locker"): Load {
   return async (system, { name, callers, durationMs }) =>
-    run(await Promise.all(repeat(callers, partOf(system, "locker"))), name, durationMs);
+    run(await Promise.all(repeat(callers, partOf(system, part))), name, durationMs);
 }
 
 function plainLoad(part: "increment" | "put"): Load {

@@ -2,7 +2,9 @@
 export interface System {
   readonly queue?: (name: string) => Promise<JobQueue>;
   /** A caller of its own, which waits for one lock at a time. */
-  readonly locker?: () => Promise<Locker>;
+  readonly locker?: (caller: number) => Promise<Locker>;
+  /** The same with a client and a connection for each caller. */
+  readonly separateLocker?: (caller: number) => Promise<Locker>;
   readonly increment?: () => Promise<unknown>;
   readonly put?: () => Promise<unknown>;
   close(): Promise<void>;

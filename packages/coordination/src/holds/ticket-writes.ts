@@ -1,0 +1,131 @@
+/**
+ * Sends the writes that create and remove tickets. Concurrent calls share a transaction, which costs the cluster far
+ * less than one for each.
+ *
+ * COT1  A transaction creates at most one ticket in a line, because a ticket's revision is its token.
+ * COT2  Tickets are sent in the order of their calls. Removals come first, and never wait for other writes.
+ * COT3  A call fails for its own steps only: after a refusal, the calls of a transaction are sent one by one.
+ */
+import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/api";
+import type { Clock } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
+import type { Context } from "../context.ts";
+import { isOutage, mayHaveApplied } from "../retry.ts";
+import { transaction } from "../transactions/write-batcher.ts";
+
+/**
+ * Enough to fill the batches of a node. A larger burst would take all of a client's 1,000 calls, so that the renewals of
+ * its lease would wait behind it, and on a slow cluster its writes would pass their deadlines together.
+ */
+const WRITES_AT_A_TIME_MAX = 128;
+/** A call has at most seven compares and steps, and reads at most 65 entries. */
+const CALLS_PER_WRITE_MAX = 64;
+
+export interface TicketWrite {
+  readonly line: string;
+  readonly command: TransactionCommand;
+  /** Only for a command that creates a ticket. Runs at its turn; if it throws, the call fails and sends nothing. */
+  readonly assertWanted?: (() => void) | undefined;
+}
+
+type Call = TicketWrite & PromiseWithResolvers<TransactionResult>;
+
+const WRITERS = new WeakMap<KeyValueStore, TicketWriter>();
+
+export function writeTickets(context: Context, write: TicketWrite): Promise<TransactionResult> {
+  const writer = WRITERS.get(context.origin) ?? new TicketWriter(context.origin);
+  WRITERS.set(context.origin, writer);
+  const { promise, resolve, reject } = Promise.withResolvers<TransactionResult>();
+  const { line, command, assertWanted } = write;
+  writer.add({ line, command, assertWanted, promise, resolve, reject }, context.retryClock);
+  return promise;
+}
+
+class TicketWriter {
+  readonly #store: KeyValueStore;
+  readonly #removals = new Set<Call>();
+  readonly #draws = new Set<Call>();
+  #writeCount = 0;
+  #lastLine: string | undefined;
+  #isScheduled = false;
+
+  constructor(store: KeyValueStore) {
+    this.#store = store;
+  }
+
+  add(call: Call, clock: Clock): void {
+    (call.assertWanted === undefined ? this.#removals : this.#draws).add(call);
+    // Only while several lines are in use is it worth waiting for the other calls of this turn of the event loop.
+    const isAlone = this.#writeCount === 0 || call.line === this.#lastLine;
+    this.#lastLine = call.line;
+    if (isAlone) return this.#sendWaiting();
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    clock.defer(() => {
+      this.#isScheduled = false;
+      this.#sendWaiting();
+    });
+  }
+
+  #sendWaiting(): void {
+    for (let calls = this.#take(); calls.length > 0; calls = this.#take()) void this.#send(calls);
+  }
+
+  /** COT1, COT2 */
+  #take(): Call[] {
+    const calls: Call[] = [];
+    for (const call of this.#removals) {
+      if (calls.length === CALLS_PER_WRITE_MAX) return calls;
+      this.#removals.delete(call);
+      calls.push(call);
+    }
+    if (this.#writeCount >= WRITES_AT_A_TIME_MAX) return calls;
+    const lines = new Set<string>();
+    for (const call of this.#draws) {
+      if (calls.length === CALLS_PER_WRITE_MAX || lines.has(call.line)) break;
+      this.#draws.delete(call);
+      try {
+        call.assertWanted?.();
+        lines.add(call.line);
+        calls.push(call);
+      } catch (error) {
+        call.reject(error);
+      }
+    }
+    return calls;
+  }
+
+  async #send(calls: readonly Call[]): Promise<void> {
+    this.#writeCount += 1;
+    try {
+      await sendTogether(this.#store, calls);
+    } catch (error) {
+      // COT3
+      if (calls.length > 1 && !isOutage(error) && !mayHaveApplied(error)) {
+        calls.forEach((call) => void this.#send([call]));
+      } else for (const call of calls) call.reject(error);
+    }
+    this.#writeCount -= 1;
+    this.#sendWaiting();
+  }
+}
+
+async function sendTogether(store: KeyValueStore, calls: readonly Call[]): Promise<void> {
+  const [first] = calls;
+  if (first !== undefined && calls.length === 1) return first.resolve(await store.write(first.command));
+  const steps = calls.flatMap(({ command }) => (command.compares.length === 0 ? command.success : command));
+  const { results, revision } = await store.write(transaction(steps));
+  let position = 0;
+  for (const { command, resolve } of calls) {
+    const own =
+      command.compares.length === 0
+        ? {
+            kind: "transaction" as const,
+            succeeded: true,
+            results: results.slice(position, (position += command.success.length)),
+          }
+        : results[position++];
+    assert(own?.kind === "transaction", "a step has a result of its kind");
+    resolve({ kind: "transaction", succeeded: own.succeeded, results: own.results, revision });
+  }
+}
