@@ -133,6 +133,47 @@ describe("a worker", () => {
     await world.expectClean(/dead/);
   });
 
+  test("closes on time in an outage, and returns its job afterwards", async () => {
+    const { world, client, queue } = setUp({}, { ttlMs: 3_600_000 });
+    await world.settle(queue.add("job"));
+    const worker = queue.work(() => new Promise(() => undefined));
+    await world.advance();
+    client.cutOff();
+    const startMs = world.clock.nowMs();
+    await world.settle(worker.close({ timeoutMs: 100 }), 3_600_000);
+    expect(world.clock.nowMs() - startMs).toBe(2_100);
+    client.reconnect();
+    await world.settle(worker.closed);
+    expect(await queue.counts()).toMatchObject({ waiting: 1, active: 0 });
+  });
+
+  test("keeps its job from others while the handler stops after a lost lease", async () => {
+    const { world, client, queue, drain } = setUp();
+    await world.settle(queue.add(1));
+    const events = [];
+    await drain(async (_, { attempt, signal }) => {
+      if (attempt > 1) return events.push("started again");
+      client.wallOffsetMs += 60_000;
+      await new Promise((resolve) => signal.addEventListener("abort", resolve));
+      await sleep(world, 1_000);
+      return events.push("stopped");
+    });
+    expect(events).toEqual(["stopped", "started again"]);
+  });
+
+  test("wakes for a delayed job that is due before the one that it waits for", async () => {
+    const { world, queue } = setUp();
+    const seen = [];
+    const worker = queue.work((job) => seen.push(job));
+    for (const delayMs of [60_000, 5_000]) {
+      await world.advance();
+      await world.settle(queue.add(delayMs, { delayMs }));
+    }
+    await world.advance(5_000);
+    expect(seen).toEqual([5_000]);
+    await world.settle(worker.close());
+  });
+
   test("takes a new lease when the cluster has ended its lease early", async () => {
     const { world, client, queue, drain } = setUp();
     await world.settle(queue.add(1));

@@ -60,17 +60,11 @@ async function addMany<Job>(
   });
   const any = new AnySignal(...signals);
   const added: AddedJob[] = [];
+  const stepsOf = ({ steps }: NewJob) => steps;
   try {
     while (waiting.length > 0) {
-      const batch = waiting.splice(
-        0,
-        countFitting(waiting, ({ steps }) => steps),
-      );
-      const results = await writeBatched(
-        parts.context,
-        batch.flatMap(({ steps }) => steps),
-        any.signal,
-      );
+      const batch = waiting.splice(0, countFitting(waiting, stepsOf));
+      const results = await writeBatched(parts.context, batch.flatMap(stepsOf), any.signal);
       added.push(...batch.map(({ id }, position) => addedJob(id, results[position])));
     }
   } catch (error) {

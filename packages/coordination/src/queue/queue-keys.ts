@@ -126,15 +126,9 @@ export class QueueKeys {
   finish(key: string, header: Pick<JobHeader, "id" | "group">): TransactionOperation[] {
     const steps = this.takeOut(key, header);
     if (header.group === undefined) return steps;
-    const group = this.#group(header.group);
-    const next = {
-      kind: "move",
-      from: group.blocked,
-      to: this.waiting + UNSORTED_LANE,
-      limit: 1,
-      keysOnly: true,
-    } as const;
-    return [...steps, transaction([{ kind: "delete", key: group.key }], [isEmpty(group.blocked)], [next])];
+    const { key: groupKey, blocked } = this.#group(header.group);
+    const next = { kind: "move", from: blocked, to: this.waiting + UNSORTED_LANE, limit: 1, keysOnly: true } as const;
+    return [...steps, transaction([{ kind: "delete", key: groupKey }], [isEmpty(blocked)], [next])];
   }
 
   /** One nested transaction for each key that the job may have while it does not run. The one that finds it succeeds. */

@@ -62,13 +62,8 @@ export class QueueParts<Job> {
     const payload = encodeWith(this.codec, job);
     const size = payload.byteLength;
     if (size <= max) return payload;
-    throw new AspenError(
-      "value_too_large",
-      `a job of ${size} bytes exceeds ${max}; store its data under a key instead`,
-      {
-        details: { size, max },
-      },
-    );
+    const message = `a job of ${size} bytes exceeds ${max}; store its data under a key instead`;
+    throw new AspenError("value_too_large", message, { details: { size, max } });
   }
 
   /** Any codec but the default may keep or change the bytes, which a retry stores again. So it gets a copy. */

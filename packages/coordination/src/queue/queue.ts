@@ -49,7 +49,8 @@ export interface Worker extends AsyncDisposable {
   readonly closed: Promise<void>;
   /**
    * Takes no more jobs, and waits for those that run. After `timeoutMs` it aborts them, and returns them to the queue
-   * without counting the attempt. A handler may call this, but must not wait for it: it would wait for itself.
+   * without counting the attempt. It waits at most 2 s more for that; in an outage, the return goes on until `closed`
+   * resolves. A handler may call this, but must not wait for it: it would wait for itself.
    */
   close(options?: { readonly timeoutMs?: number }): Promise<void>;
 }

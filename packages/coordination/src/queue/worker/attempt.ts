@@ -66,11 +66,11 @@ export class Attempt<Job> {
 
   /** @throws AspenError if the cluster refuses to give out a large job */
   async start(logTimeMs: number | undefined): Promise<void> {
-    const job = this.#job ?? (await this.#readLarge());
-    if (job === undefined || this.outcome !== undefined) return;
-    this.#job = job;
     const { stopping } = this.#host;
+    if (!stopping.aborted) this.#job ??= await this.#readLarge();
     if (stopping.aborted) return this.abandon(stopping.reason);
+    const job = this.#job;
+    if (job === undefined || this.outcome !== undefined) return;
     if (this.key.startsWith(UNSORTED_LANE, this.#host.prefix.length)) return this.#sortIn(job, logTimeMs);
     if (this.#number(job) <= this.#attemptsMax(job)) {
       this.#limitTime(job);

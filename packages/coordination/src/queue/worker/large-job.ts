@@ -19,12 +19,10 @@ export async function readLargeJob<Job>(
   signal: AbortSignal,
 ): Promise<LargeJob> {
   const { context, keys } = queue;
+  const { entry: returns } = await context.store.get({ key: keys.returns(entry.key) }, { signal });
+  const returnCount = returns === undefined ? 0 : (integerOf(returns.value) ?? 0);
   try {
-    const [job, { entry: returns }] = await Promise.all([
-      readJob(queue, entry, { signal }),
-      context.store.get({ key: keys.returns(entry.key) }, { signal }),
-    ]);
-    return { kind: "read", job, returnCount: returns === undefined ? 0 : (integerOf(returns.value) ?? 0) };
+    return { kind: "read", job: await readJob(queue, entry, { signal }), returnCount };
   } catch (error) {
     if (!isLost(error)) throw error;
     // The header is lost with the content, so only a search finds the key that has the job's id and group (QK2).

@@ -49,13 +49,8 @@ export function rescueJobs(subject: Subject, signal: AbortSignal): Promise<void>
 }
 
 async function rescue({ context, keys }: Subject, worker: string, signal: AbortSignal): Promise<void> {
-  const move = {
-    kind: "move",
-    from: `${keys.active}${worker}/`,
-    to: keys.waiting,
-    limit: 1_000,
-    keysOnly: true,
-  } as const;
+  const from = `${keys.active}${worker}/`;
+  const move = { kind: "move", from, to: keys.waiting, limit: 1_000, keysOnly: true } as const;
   for (;;) {
     const [result] = (await context.store.write(transaction([move], [isAbsent(keys.workers + worker)]), { signal }))
       .results;

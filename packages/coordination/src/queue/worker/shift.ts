@@ -215,12 +215,10 @@ export class Shift<Job> implements AttemptHost<Job> {
   #start(entries: readonly KeyValueEntry[], logTimeMs: number | undefined, lease: Lease): void {
     // The process may have been paused while the answer was on its way.
     if (!lease.isAlive) return;
-    const { abandoning } = this.#signals;
     for (const entry of entries) {
       const attempt = new Attempt(this, entry);
       this.#attempts.set(attempt.key, attempt);
-      if (abandoning.aborted) attempt.abandon(abandoning.reason);
-      else attempt.start(logTimeMs).catch(this.#fail);
+      attempt.start(logTimeMs).catch(this.#fail);
     }
   }
 

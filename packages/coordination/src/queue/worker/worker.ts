@@ -14,6 +14,8 @@ const CONCURRENCY_MAX = 10_000;
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 /** Half of the time that a closing client waits, so that the other half is left to return the jobs. */
 const CLIENT_CLOSE_GRACE_MS = 1_000;
+/** How long `close` waits for the return of aborted jobs. In an outage the return goes on, until the lease ends. */
+const RETURN_WAIT_MS = 2_000;
 
 export function startWorker<Job>(
   queue: QueueParts<Job>,
@@ -82,6 +84,7 @@ class QueueWorker<Job> implements Worker {
     if (timeoutMs !== undefined) {
       await settledWithin(this.#parts.queue.context.retryClock, timeoutMs, this.#ended);
       this.#abandoning.abort(new AspenError("shutting_down", "the worker was closed", { retryable: false }));
+      return settledWithin(this.#parts.queue.context.retryClock, RETURN_WAIT_MS, this.#ended);
     }
     return this.#ended;
   }
