@@ -82,38 +82,44 @@ export class CellWriter {
     this.#offset += encoded.byteLength;
   }
 
+  /** A `Uint8Array` keeps the low eight bits of a number. */
   #head(majorType: number, argument: number): void {
     const major = majorType << MAJOR_SHIFT;
+    const target = this.#target;
+    const at = this.#offset;
     if (argument < ONE_BYTE) {
-      this.#byte(major + argument);
+      target[at] = major + argument;
+      this.#offset = at + 1;
     } else if (argument < UINT8_RANGE) {
-      this.#byte(major + ONE_BYTE);
-      this.#byte(argument);
+      target[at] = major + ONE_BYTE;
+      target[at + 1] = argument;
+      this.#offset = at + 2;
     } else if (argument < UINT16_RANGE) {
-      this.#byte(major + TWO_BYTES);
-      this.#uint16(argument);
+      target[at] = major + TWO_BYTES;
+      target[at + 1] = argument >>> 8;
+      target[at + 2] = argument;
+      this.#offset = at + 3;
     } else if (argument < UINT32_RANGE) {
-      this.#byte(major + FOUR_BYTES);
-      this.#uint32(argument);
+      target[at] = major + FOUR_BYTES;
+      writeUint32(target, at + 1, argument);
+      this.#offset = at + 5;
     } else {
-      this.#byte(major + EIGHT_BYTES);
-      this.#uint32(Math.floor(argument / UINT32_RANGE));
-      this.#uint32(argument % UINT32_RANGE);
+      target[at] = major + EIGHT_BYTES;
+      writeUint32(target, at + 1, Math.floor(argument / UINT32_RANGE));
+      writeUint32(target, at + 5, argument % UINT32_RANGE);
+      this.#offset = at + 9;
     }
-  }
-
-  #uint32(value: number): void {
-    this.#uint16(value >>> 16);
-    this.#uint16(value & (UINT16_RANGE - 1));
-  }
-
-  #uint16(value: number): void {
-    this.#byte(value >>> 8);
-    this.#byte(value & (UINT8_RANGE - 1));
   }
 
   #byte(value: number): void {
     this.#target[this.#offset] = value;
     this.#offset += 1;
   }
+}
+
+function writeUint32(target: Uint8Array, at: number, value: number): void {
+  target[at] = value >>> 24;
+  target[at + 1] = value >>> 16;
+  target[at + 2] = value >>> 8;
+  target[at + 3] = value;
 }

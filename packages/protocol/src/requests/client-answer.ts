@@ -10,9 +10,10 @@ import { readEnum } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import { operationOf, REQUEST_KINDS, type AnswerOfKind, type RequestKind } from "../operations/operation-table.ts";
 import { decodePlainSetAnswer, encodePlainSetAnswer } from "./plain-set-answer.ts";
-import { encodeScanAnswer } from "./scan-answer.ts";
+import { decodeScanAnswer, encodeScanAnswer } from "./scan-answer.ts";
 
 const VERSION = 1;
+const SCAN_HEAD = [VERSION, operationOf("scan").tag];
 
 /** Encodes a node's answer. The bytes do not name the kind of request, so the decoder must know it. */
 export function encodeClientAnswer<Kind extends RequestKind>(kind: Kind, answer: AnswerOfKind<Kind>): Uint8Array {
@@ -24,7 +25,7 @@ function encodeAnyAnswer<Kind extends RequestKind>(kind: Kind, answer: AnswerOfK
   const operation = operationOf(kind);
   const bytes =
     kind === "scan"
-      ? encodeScanAnswer([VERSION, operation.tag], answer as ScanResult)
+      ? encodeScanAnswer(SCAN_HEAD, answer as ScanResult)
       : encodeRow([VERSION, operation.tag, ...operation.answer.cells(answer)]);
   assert(bytes.byteLength <= protocolLimits.clientAnswerBytesMax, "an encoded answer fits its bound");
   return bytes;
@@ -32,8 +33,12 @@ function encodeAnyAnswer<Kind extends RequestKind>(kind: Kind, answer: AnswerOfK
 
 /** The answer to a request of this kind. @throws DecodeError on anything that `encodeClientAnswer` does not write */
 export function decodeClientAnswer<Kind extends RequestKind>(kind: Kind, bytes: Uint8Array): AnswerOfKind<Kind> {
-  const plain = kind === "write" ? decodePlainSetAnswer(bytes) : undefined;
-  return (plain as AnswerOfKind<Kind> | undefined) ?? decodeAnyAnswer(kind, bytes);
+  return (decodeWithoutRow(kind, bytes) as AnswerOfKind<Kind> | undefined) ?? decodeAnyAnswer(kind, bytes);
+}
+
+function decodeWithoutRow(kind: RequestKind, bytes: Uint8Array): CommandResult | ScanResult | undefined {
+  if (kind === "write") return decodePlainSetAnswer(bytes);
+  return kind === "scan" ? decodeScanAnswer(SCAN_HEAD, bytes) : undefined;
 }
 
 function decodeAnyAnswer<Kind extends RequestKind>(kind: Kind, bytes: Uint8Array): AnswerOfKind<Kind> {

@@ -2,7 +2,7 @@ import { AssertionFailure, limits } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
 import { expect, test } from "vitest";
 import { SCAN_ANSWER } from "./read-answer.ts";
-import { encodeScanAnswer } from "./scan-answer.ts";
+import { decodeScanAnswer, encodeScanAnswer } from "./scan-answer.ts";
 
 const ENTRY = { key: "a", value: new Uint8Array(1), createRevision: 1, modRevision: 1, version: 1 };
 const pageOf = (entries, more = {}) => {
@@ -23,7 +23,31 @@ test.each([0, 1, 23, 24, 300])("a page of %i entries has the bytes of its row", 
     expect(Buffer.from(encodeScanAnswer([1, 5], page)).equals(encodeRow([1, 5, ...SCAN_ANSWER.cells(page)]))).toBe(
       true,
     );
+    expect(decodeScanAnswer([1, 5], encodeScanAnswer([1, 5], page))).toStrictEqual(page);
   }
+});
+
+test.each([
+  [0, "é".repeat(limits.keyBytesMax / 2 + 1)],
+  [0, 1],
+  [1, new Uint8Array(limits.valueBytesMax + 1)],
+  [1, "text"],
+  [2, 0],
+  [3, -1],
+  [4, null],
+  [5, 0],
+  [6, null],
+])("an entry with a wrong cell %i is not read (%#)", (position, cell) => {
+  const entry = ["a", ENTRY.value, 1, 1, 1, null];
+  const read = () => decodeScanAnswer([1, 5], encodeRow([1, 5, 0, 1, 1, [entry], 1, false, null]));
+  expect(read()?.entries).toEqual([ENTRY]);
+  entry[position] = cell;
+  expect(read()).toBeUndefined();
+});
+
+test("each value has an ArrayBuffer of its own, so a program that keeps it retains no page", () => {
+  const { entries } = decodeScanAnswer([1, 5], encodeScanAnswer([1, 5], pageOf([ENTRY, ENTRY])));
+  expect(entries.map(({ value }) => value.buffer.byteLength)).toEqual([1, 1]);
 });
 
 test.each([

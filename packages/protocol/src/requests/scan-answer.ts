@@ -1,14 +1,18 @@
-/** The answer to a scan, written without a row for each entry. It has the same bytes as `SCAN_ANSWER`, which reads it. */
+/** The answer to a scan, written and read without a row for each entry. It has the same bytes as `SCAN_ANSWER`. */
 import { limits, type KeyValueEntry, type ScanResult } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
-import { encodeRow, type Row } from "@aspenjs/codec";
-import { CellWriter, headLength } from "@aspenjs/codec/internal";
+import { encodeRow, RowReader, type Row } from "@aspenjs/codec";
+import { CellParser, CellWriter, headLength } from "@aspenjs/codec/internal";
 import { leaseIdCell } from "../fields/lease.ts";
 import { integerCell, valueCell } from "../fields/scalars.ts";
-import { scanCellsAround } from "./read-answer.ts";
+import { protocolLimits } from "../limits.ts";
+import { isInteger } from "../log-commands/plain-set.ts";
+import { SCAN_ANSWER, scanCellsAround } from "./read-answer.ts";
 
 const ENTRY_CELLS = 6;
+/** The label has three cells, and three more follow the entries. */
+const ANSWER_CELLS = 7;
 const writer = new CellWriter();
 
 /** @param head the cells before those of the answer */
@@ -55,4 +59,45 @@ function writeEntry(entry: KeyValueEntry, keyLength: number): void {
   writer.integer(entry.version);
   if (entry.leaseId === undefined) writer.nothing();
   else writer.integer(entry.leaseId);
+}
+
+/**
+ * @param head the numbers before the cells of the answer
+ * @returns `undefined` for anything else. The row decoder then says what is wrong
+ * @throws DecodeError
+ */
+export function decodeScanAnswer(head: readonly number[], bytes: Uint8Array): ScanResult | undefined {
+  if (bytes.byteLength > protocolLimits.clientAnswerBytesMax) return undefined;
+  const cells = new CellParser(bytes, protocolLimits.clientAnswerCellsMax);
+  if (!cells.skipsListHead(head.length + ANSWER_CELLS) || head.some((cell) => cells.cell() !== cell)) return undefined;
+  const label = [cells.cell(), cells.cell(), cells.cell()];
+  const entryCount = cells.listLength();
+  if (entryCount === undefined || entryCount > limits.scanLimitMax) return undefined;
+  const entries: KeyValueEntry[] = [];
+  while (entries.length < entryCount) {
+    const entry = readEntry(cells);
+    if (entry === undefined) return undefined;
+    entries.push(entry);
+  }
+  const rest = RowReader.of("row", [...label, [], cells.cell(), cells.cell(), cells.cell()]);
+  return cells.isDone ? { ...SCAN_ANSWER.read(rest, "answer"), entries } : undefined;
+}
+
+/** Checks the same bounds as `readKeyValueEntry`. */
+function readEntry(cells: CellParser): KeyValueEntry | undefined {
+  if (!cells.skipsListHead(ENTRY_CELLS)) return undefined;
+  const key = cells.cell();
+  const value = cells.cell();
+  const createRevision = cells.cell();
+  const modRevision = cells.cell();
+  const version = cells.cell();
+  const leaseId = cells.cell();
+  // A UTF-16 unit has at most three bytes, so most keys need not be measured.
+  const isKey =
+    typeof key === "string" && (key.length * 3 <= limits.keyBytesMax || utf8ByteLength(key) <= limits.keyBytesMax);
+  if (!isKey || !(value instanceof Uint8Array) || value.byteLength > limits.valueBytesMax) return undefined;
+  if (!isInteger(createRevision, 1) || !isInteger(modRevision, 1) || !isInteger(version, 1)) return undefined;
+  if (leaseId === null) return { key, value, createRevision, modRevision, version };
+  if (!isInteger(leaseId, 1, limits.leaseIdMax)) return undefined;
+  return { key, value, createRevision, modRevision, version, leaseId };
 }

@@ -55,6 +55,7 @@ export const target = defineTarget<Answered>({
   covers: [
     "decodeClientAnswer",
     "decodePlainSetAnswer",
+    "decodeScanAnswer",
     "readClusterId",
     "readClusterState",
     "readSignedDurationMs",
