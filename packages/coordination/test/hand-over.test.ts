@@ -58,3 +58,27 @@ test.each(["before", "after"] as const)(
     expect([third.state, fourth.state]).toEqual(["resolved", "pending"]);
   },
 );
+
+test("a holder that asks again shares a write with the next release", async () => {
+  const { world, client, holder, third, fourth } = await lineOfOneClient();
+  await holder.release();
+  client.calls.length = 0;
+  const again = track(client.co.lock("a"));
+  await world.advance();
+  await third.value?.release();
+  await world.advance();
+  expect(client.calls.filter(({ method }) => method === "write")).toHaveLength(1);
+  expect([fourth.state, again.state]).toEqual(["resolved", "pending"]);
+  await fourth.value?.release();
+  await world.advance();
+  await again.value?.release();
+  await world.expectClean();
+});
+
+test("a holder that asks again gets its place in the line although the next one does not release", async () => {
+  const { world, client, holder } = await lineOfOneClient();
+  await holder.release();
+  track(client.co.lock("a"));
+  await world.advance(2);
+  expect(await world.keys()).toHaveLength(3);
+});

@@ -8,7 +8,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
 import { unlessAborted } from "../signals.ts";
 import { transaction } from "../transactions/write-batcher.ts";
-import { writeTickets } from "./ticket-writes.ts";
+import { expectRelease, writeTickets } from "./ticket-writes.ts";
 import { removeWith } from "./tickets.ts";
 
 /** After this time a waiter reads and watches by itself, so that it notices tickets that others delete. */
@@ -53,7 +53,10 @@ export class HandOver {
       const { results, revision } = await writeTickets(this.#context, { line: this.#prefix, command });
       const [deletion, front] = results;
       assert(deletion?.kind === "delete" && front?.kind === "scan", "a step has a result of its kind");
-      if (front.entries[0]?.key === this.#nextKey) this.#ended.resolve(revision);
+      if (front.entries[0]?.key === this.#nextKey) {
+        expectRelease(this.#context, this.#prefix);
+        this.#ended.resolve(revision);
+      }
       return deletion.deletedCount;
     };
     return removeWith(this.#context, lease, attempt).finally(() => this.#ended.resolve(undefined));

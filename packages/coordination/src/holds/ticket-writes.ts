@@ -7,7 +7,7 @@
  * COT3  A call fails for its own steps only: after a refusal, the calls of a transaction are sent one by one.
  */
 import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/api";
-import type { Clock } from "@aspenjs/runtime";
+import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
 import { isOutage, mayHaveApplied } from "../retry.ts";
@@ -20,6 +20,8 @@ import { transaction } from "../transactions/write-batcher.ts";
 const WRITES_AT_A_TIME_MAX = 128;
 /** A call has at most seven compares and steps, and reads at most 65 entries. */
 const CALLS_PER_WRITE_MAX = 64;
+/** Less than a write takes, so other clients can hardly get ahead meanwhile. */
+const RELEASE_WAIT_MS_MAX = 2;
 
 export interface TicketWrite {
   readonly line: string;
@@ -33,21 +35,35 @@ type Call = TicketWrite & PromiseWithResolvers<TransactionResult>;
 const WRITERS = new WeakMap<KeyValueStore, TicketWriter>();
 
 export function writeTickets(context: Context, write: TicketWrite): Promise<TransactionResult> {
-  const writer = WRITERS.get(context.origin) ?? new TicketWriter(context.origin);
-  WRITERS.set(context.origin, writer);
   const { promise, resolve, reject } = Promise.withResolvers<TransactionResult>();
   const { line, command, assertWanted } = write;
-  writer.add({ line, command, assertWanted, promise, resolve, reject }, context.retryClock);
+  writerOf(context).add({ line, command, assertWanted, promise, resolve, reject }, context.retryClock);
   return promise;
 }
 
+/**
+ * Tells that the lock has passed to another call of this client. The next ticket in the line then waits a moment to share
+ * a write with the release, which would otherwise wait in the cluster until the ticket's write is complete.
+ */
+export function expectRelease(context: Context, line: string): void {
+  writerOf(context).releaseLine = line;
+}
+
+function writerOf({ origin }: Context): TicketWriter {
+  const writer = WRITERS.get(origin) ?? new TicketWriter(origin);
+  WRITERS.set(origin, writer);
+  return writer;
+}
+
 class TicketWriter {
+  releaseLine: string | undefined;
   readonly #store: KeyValueStore;
   readonly #removals = new Set<Call>();
   readonly #draws = new Set<Call>();
   #writeCount = 0;
   #lastLine: string | undefined;
   #isScheduled = false;
+  #cancelWait: CancelTimer | undefined;
 
   constructor(store: KeyValueStore) {
     this.#store = store;
@@ -55,9 +71,15 @@ class TicketWriter {
 
   add(call: Call, clock: Clock): void {
     (call.assertWanted === undefined ? this.#removals : this.#draws).add(call);
+    const mayWait = call.line === this.releaseLine && this.#removals.size === 0 && this.#draws.size === 1;
+    if (call.line === this.releaseLine) this.releaseLine = undefined;
     // Only while several lines are in use is it worth waiting for the other calls of this turn of the event loop.
     const isAlone = this.#writeCount === 0 || call.line === this.#lastLine;
     this.#lastLine = call.line;
+    if (mayWait) {
+      this.#cancelWait = clock.setTimer(RELEASE_WAIT_MS_MAX, () => this.#sendWaiting());
+      return;
+    }
     if (isAlone) return this.#sendWaiting();
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -68,6 +90,8 @@ class TicketWriter {
   }
 
   #sendWaiting(): void {
+    this.#cancelWait?.();
+    this.#cancelWait = undefined;
     for (let calls = this.#take(); calls.length > 0; calls = this.#take()) void this.#send(calls);
   }
 
