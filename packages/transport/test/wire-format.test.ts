@@ -80,7 +80,13 @@ describe("the wire format", () => {
     await reader.next();
     void reader.next();
     await clock.advance(0);
-    expect(link.takeHex()).toBe("03" + "12" + "01" + "41");
+    // TS2: the peer still has credit for the largest chunk.
+    expect(link.takeHex()).toBe("");
+    link.feed(frame(FRAME_KINDS.chunk, 1, new Uint8Array(900)));
+    await clock.advance(0);
+    void reader.next();
+    await clock.advance(0);
+    expect(link.takeHex()).toBe("04" + "12" + "01" + "8508");
   });
 
   test("open: even id of the side that did not dial; abort: an error", async () => {

@@ -6,6 +6,7 @@ import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import { errorFrom } from "../transport-error.ts";
 import { addressOfPeer, peerIdOfAddress } from "./addresses.ts";
 import { dialError } from "../links/dial-error.ts";
+import type { HandshakeQueue } from "../links/handshake-queue.ts";
 import { Libp2pLink } from "./libp2p-link.ts";
 import type { DirectDials } from "./workarounds/direct-dials.ts";
 import type { OwnAddresses } from "./workarounds/own-addresses.ts";
@@ -25,14 +26,16 @@ export class Libp2pBackend implements SessionBackend {
   readonly #node: Libp2p<OwnServices>;
   readonly #clock: Clock;
   readonly #limits: TransportLimits;
+  readonly #queue: HandshakeQueue;
   /** Incoming connections whose stream is not open yet, the oldest first, with their timers. */
   readonly #withoutStream = new Map<Connection, CancelTimer>();
 
-  constructor(node: Libp2p<OwnServices>, clock: Clock, limits: TransportLimits) {
+  constructor(node: Libp2p<OwnServices>, clock: Clock, limits: TransportLimits, queue: HandshakeQueue) {
     this.localPeerId = node.peerId.toString();
     this.#node = node;
     this.#clock = clock;
     this.#limits = limits;
+    this.#queue = queue;
   }
 
   get addresses(): readonly string[] {
@@ -64,6 +67,7 @@ export class Libp2pBackend implements SessionBackend {
   async stop(): Promise<void> {
     for (const cancelTimer of this.#withoutStream.values()) cancelTimer();
     this.#withoutStream.clear();
+    this.#queue.stop();
     await this.#node.stop();
   }
 

@@ -12,6 +12,7 @@ import type { TransportLimits } from "../limits.ts";
 import type { SessionBackend } from "../session-backend.ts";
 import { parseAddress, relaysAmong, transportKindOf } from "./addresses.ts";
 import { Libp2pBackend, connectionGater, type OwnServices } from "./libp2p-backend.ts";
+import { HandshakeQueue } from "../links/handshake-queue.ts";
 import type { LinkParts } from "../links/link-parts.ts";
 import { quicTransport } from "./quic-transport.ts";
 import type { TlsConnections } from "../tls/tls-connections.ts";
@@ -22,7 +23,7 @@ import { withInterfaceAddresses } from "./workarounds/listener-addresses.ts";
 import { OwnAddresses } from "./workarounds/own-addresses.ts";
 import { observeRawConnections, type RawConnectionObserver } from "./workarounds/raw-connections.ts";
 import { RelayTransport } from "./workarounds/relays.ts";
-import { sharePorts } from "./workarounds/shared-ports.ts";
+import { sharePorts, type AcceptSocket } from "./workarounds/shared-ports.ts";
 import { webSocketTransport } from "./workarounds/web-sockets.ts";
 
 const KIB = 1_024;
@@ -33,6 +34,7 @@ const YAMUX_WINDOW_BYTES_MIN = 256 * KIB;
  */
 const YAMUX_WINDOW_BYTES_MAX = 512 * KIB;
 const INBOUND_CONNECTIONS_PER_SECOND_MAX = 256;
+/** The system serves its queue in order. With a longer one, a busy node would get only peers that have given up. */
 const LISTEN_BACKLOG = 512;
 
 type NodeOptions = Pick<Libp2pTransportOptions, "listen" | "announce" | "isPortMapped">;
@@ -50,9 +52,17 @@ export async function createLibp2pNode(
   connections: TlsConnections,
 ): Promise<Libp2pNode> {
   const relayTransport = new RelayTransport(parts.limits.connectTimeoutMs);
-  const node = await createNode(options, parts, connections, relayTransport);
+  const queue = new HandshakeQueue(parts.clock, parts.limits);
+  const node = await createNode(options, parts, relayTransport, (socket, toLibp2p) => {
+    const resume = (): void => {
+      toLibp2p();
+      // The queue has paused the socket, so the listener of libp2p does not start it.
+      socket.resume();
+    };
+    queue.add(socket.remoteAddress ?? "", socket, () => connections.accept(socket, resume));
+  });
   return {
-    backend: new Libp2pBackend(node, parts.clock, parts.limits),
+    backend: new Libp2pBackend(node, parts.clock, parts.limits, queue),
     attach: (endpoint) => relayTransport.attach(endpoint, relaysAmong(options.listen).length > 0),
   };
 }
@@ -60,17 +70,14 @@ export async function createLibp2pNode(
 async function createNode(
   options: NodeOptions,
   parts: LinkParts,
-  connections: TlsConnections,
   relayTransport: RelayTransport,
+  accept: AcceptSocket,
 ): Promise<Libp2p<OwnServices>> {
   const { limits, interfaces } = parts;
   const announced = (options.announce ?? []).map(parseAddress);
   const hasQuic = options.listen.some((address) => transportKindOf(parseAddress(address)) === "quic");
   const observer = createConnectionObserver(parts);
-  const tcpSockets = sharePorts(
-    withInterfaceAddresses(tcp({ backlog: LISTEN_BACKLOG }), interfaces),
-    (socket, toLibp2p) => void connections.accept(socket, toLibp2p),
-  );
+  const tcpSockets = sharePorts(withInterfaceAddresses(tcp({ backlog: LISTEN_BACKLOG }), interfaces), accept);
   const webSockets = webSocketTransport({
     requestTimeoutMs: limits.handshakeTimeoutMs,
     socketsMax: socketsMaxOf(limits),

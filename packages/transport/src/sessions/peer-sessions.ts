@@ -18,8 +18,13 @@ export interface SessionWatcher {
 export class PeerSessions {
   readonly #environment: SessionEnvironment;
   readonly #emit: (event: PeerEvent) => void;
-  readonly #all = new Set<Session>();
+  readonly #dialled = new Set<Session>();
+  readonly #accepted = new Set<Session>();
+  /** Those that are not open yet, the oldest first. */
+  readonly #handshakes = new Set<Session>();
   readonly #open = new Map<PeerId, Session>();
+  /** The keys of `#open`, kept in order: with thousands of peers, sorting them for each caller would take milliseconds. */
+  readonly #peerIds: PeerId[] = [];
   readonly #refused: RefusedLinks;
   #watcher: SessionWatcher | undefined;
   #isStopped = false;
@@ -35,7 +40,7 @@ export class PeerSessions {
   }
 
   get connectedPeers(): readonly PeerId[] {
-    return [...this.#open.keys()].toSorted();
+    return this.#peerIds.slice();
   }
 
   open(peerId: PeerId): Session | undefined {
@@ -56,7 +61,8 @@ export class PeerSessions {
       return undefined;
     }
     const session = new Session(link, this.#environment, this);
-    this.#all.add(session);
+    this.#sessionsLike(link).add(session);
+    this.#handshakes.add(session);
     session.start();
     if (!gate.mayConnect(link.peerId)) {
       refusals.refused(link.peerId, "connection", "forbidden");
@@ -69,7 +75,7 @@ export class PeerSessions {
     this.#isStopped = true;
     this.#refused.stop();
     const error = new AspenError("shutting_down", "shutting down");
-    for (const session of [...this.#all]) session.end(error, "shutting_down");
+    for (const session of [...this.#dialled, ...this.#accepted]) session.end(error, "shutting_down");
   }
 
   onGreeted(session: Session, hello: Hello): void {
@@ -86,6 +92,8 @@ export class PeerSessions {
   onOpened(session: Session): void {
     const existing = this.#open.get(session.peerId);
     existing?.end(new AspenError("conflict", "replaced by a newer session"));
+    this.#handshakes.delete(session);
+    if (!this.#open.has(session.peerId)) this.#peerIds.splice(this.#positionOf(session.peerId), 0, session.peerId);
     this.#open.set(session.peerId, session);
     this.#environment.logger.log("info", "connected", { peerId: session.peerId, isDialer: session.isDialer });
     this.#watcher?.onOpened(session);
@@ -93,12 +101,31 @@ export class PeerSessions {
   }
 
   onEnded(session: Session, error: AspenError): void {
-    this.#all.delete(session);
+    this.#sessionsLike(session).delete(session);
+    this.#handshakes.delete(session);
     const wasOpen = this.#open.get(session.peerId) === session;
-    if (wasOpen) this.#open.delete(session.peerId);
+    if (wasOpen) {
+      this.#open.delete(session.peerId);
+      this.#peerIds.splice(this.#positionOf(session.peerId), 1);
+    }
     this.#environment.logger.log("info", "session ended", { peerId: session.peerId, wasOpen, reason: error.message });
     this.#watcher?.onEnded(session, error);
     if (wasOpen) this.#emit({ kind: "disconnected", peerId: session.peerId });
+  }
+
+  #sessionsLike({ isDialer }: Pick<SessionLink, "isDialer">): Set<Session> {
+    return isDialer ? this.#dialled : this.#accepted;
+  }
+
+  /** The position of the first peer id that is not less than this one. */
+  #positionOf(peerId: PeerId): number {
+    let [from, to] = [0, this.#peerIds.length];
+    while (from < to) {
+      const middle = (from + to) >> 1;
+      if ((this.#peerIds[middle] ?? peerId) < peerId) from = middle + 1;
+      else to = middle;
+    }
+    return from;
   }
 
   #isCrossing(existing: Session, session: Session, hello: Hello): boolean {
@@ -119,14 +146,14 @@ export class PeerSessions {
    */
   #makeRoom({ peerId, isDialer }: SessionLink): AspenError | undefined {
     const { isDesired, limits, refusals } = this.#environment;
-    const handshakes = [...this.#all].filter(({ kind }) => kind !== "open");
+    const handshakes = [...this.#handshakes];
     const { connectionsMax, handshakesMax, handshakesPerPeerMax } = limits;
     if (handshakes.filter((session) => session.peerId === peerId).length >= handshakesPerPeerMax) {
       return queueFull("handshakes with one peer", handshakesPerPeerMax);
     }
-    const isCounted = (one: Pick<Session, "isDialer" | "peerId">): boolean =>
-      one.isDialer === isDialer && !isDesired(one.peerId);
-    if (!isDesired(peerId) && [...this.#all].filter(isCounted).length >= connectionsMax) {
+    const sessions = this.#sessionsLike({ isDialer });
+    const mayBeFull = sessions.size >= connectionsMax && !isDesired(peerId);
+    if (mayBeFull && [...sessions].filter((session) => !isDesired(session.peerId)).length >= connectionsMax) {
       return queueFull("connections", connectionsMax);
     }
     if (handshakes.length < handshakesMax) return undefined;

@@ -28,6 +28,7 @@ export class SessionStream implements TransportStream {
   readonly #onEnded: (stream: SessionStream) => void;
   readonly #reader: StreamReader;
   readonly #writer: StreamWriter;
+  #ungrantedBytes = 0;
   #isEnded = false;
 
   constructor(context: SessionContext, init: SessionStreamInit) {
@@ -39,7 +40,7 @@ export class SessionStream implements TransportStream {
     this.isOpenedByPeer = init.isOpenedByPeer;
     this.#onEnded = init.onEnded;
     const { limits, queue, keepBody } = context;
-    this.#reader = new StreamReader(limits, keepBody, (costBytes) => this.grant(costBytes));
+    this.#reader = new StreamReader(limits, keepBody, (costBytes) => this.#grantTaken(costBytes));
     this.#writer = new StreamWriter(init.id, queue, limits, () => this.#checkEnded());
   }
 
@@ -118,6 +119,15 @@ export class SessionStream implements TransportStream {
     this.#reader.fail(error);
     this.#writer.fail(error);
     this.#checkEnded();
+  }
+
+  /** While the peer has credit for the largest chunk, more can wait (TS2). Otherwise each small chunk would cost a frame back. */
+  #grantTaken(costBytes: number): void {
+    const { streamWindowBytes, streamChunkBytesMax, streamChunkCostBytes } = this.#context.limits;
+    this.#ungrantedBytes += costBytes;
+    if (streamWindowBytes - this.#ungrantedBytes >= streamChunkBytesMax + streamChunkCostBytes) return;
+    this.grant(this.#ungrantedBytes);
+    this.#ungrantedBytes = 0;
   }
 
   #checkEnded(): void {

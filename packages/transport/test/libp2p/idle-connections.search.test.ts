@@ -6,6 +6,7 @@ import { expect, test } from "vitest";
 import { createLibp2pTransport } from "../../src/libp2p/create-libp2p-transport.ts";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { limits } from "../../src/limits.ts";
+import { waitingSocketsMaxOf } from "../../src/links/handshake-queue.ts";
 import { OPEN_GATE, PROMPT, addressOf, eventually } from "../../src/testing/transport-harness.ts";
 
 const CONNECTIONS = 10_000;
@@ -32,7 +33,7 @@ test("idle connections do not keep an honest peer out (TL5)", async () => {
       }
       await eventually(createSystemClock(), () => batch.every(({ connecting }) => !connecting));
       // If the kernel's queue overflowed, some would stay open on this side without ever reaching the endpoint.
-      await eventually(createSystemClock(), () => sockets.size <= limits.handshakesMax);
+      await eventually(createSystemClock(), () => sockets.size <= limits.handshakesMax + waitingSocketsMaxOf(limits));
     }
     expect(await honest.connect(addressOf(endpoint), PROMPT)).toBe(endpoint.localPeerId);
     for (const socket of sockets) socket.destroy();

@@ -50,7 +50,7 @@ test("silent connections do not keep an honest peer out (TL5)", async () => {
     listen: ["/ip4/127.0.0.1/tcp/0"],
     gate: OPEN_GATE,
     // The silent connections stay open for longer than the test runs.
-    limits: { handshakesMax: 16, handshakeTimeoutMs: 60_000 },
+    limits: { handshakesMax: 16, connectionsMax: 32, handshakeTimeoutMs: 60_000 },
   });
   const honest = await createLibp2pTransport({ listen: [], gate: OPEN_GATE });
   onTestFinished(async () => {
