@@ -19,6 +19,7 @@ import {
   type StoredMembership,
   type WriteCommand,
 } from "@aspenjs/api";
+import { writeLevelIn } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import {
   applyLeaseAction,
@@ -147,7 +148,7 @@ export class ReplicaState {
     this.history.expire(this.#logTimeMs);
     switch (action.kind) {
       case "openSession":
-        this.sessions.open(index, this.#logTimeMs);
+        this.sessions.open(index, this.#logTimeMs, writeLevelIn(table));
         return { kind: "sessionOpened", sessionId: index };
       case "closeSession":
         assert(session !== undefined, "closeSession names a session");

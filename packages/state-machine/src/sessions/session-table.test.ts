@@ -106,3 +106,14 @@ describe("the session table", () => {
     expect(Number.isSafeInteger(actionDigest(new Uint8Array(9 * 1_048_576).fill(255)))).toBe(true);
   });
 });
+
+test.each([
+  [0, 3],
+  [1, 15],
+  [2, 15],
+])("MS5: at write level %i, the table keeps the %i latest sessions", (writeLevel, count) => {
+  const table = new SessionTable([], LIMITS);
+  for (let sessionId = 1; sessionId <= 20; sessionId += 1) table.open(sessionId, sessionId, writeLevel);
+  use(table, reference(20, 1), 21);
+  expect([table.size, table.sessionIds()[0]]).toEqual([count, 21 - count]);
+});

@@ -12,13 +12,18 @@
  *      a client with too many unacknowledged bytes. A refused write was not applied and may be retried.
  * MS5  A session ends when no command has used it for `sessionIdleMsMax` of log time. Beyond `sessionsMax` sessions, or
  *      beyond `sessionTableBytesMax` of results, the least recently used one ends; of several, the one opened first.
+ *      From write level 1 on, the table holds `SESSIONS_GROWTH` times as many sessions.
  */
 import type { CommandResult } from "@aspenjs/api";
+import { WRITE_LEVELS } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { SessionReference } from "@aspenjs/protocol";
 import { stateMachineLimits, type SessionLimits } from "../limits.ts";
 import { ResultWindow } from "./result-window.ts";
 import { commandResultOf, keepResult, resultByteLength, storedResult, type SavedSession } from "./session-row.ts";
+
+/** Room for the clients of several nodes, and for the sessions that crashed ones leave behind. */
+const SESSIONS_GROWTH = 5;
 
 interface OpenSession {
   readonly sessionId: number;
@@ -35,6 +40,8 @@ export class SessionTable {
   readonly #sessions = new Map<number, OpenSession>();
   /** The one at the end of the map. */
   #lastUsed: OpenSession | undefined;
+  /** No session was last used earlier. To find the first one takes long in a map whose entries move all the time. */
+  #oldestUseMs = Number.NEGATIVE_INFINITY;
   #resultBytes = 0;
   #changed = new Set<number>();
 
@@ -52,13 +59,16 @@ export class SessionTable {
 
   /** Ends idle sessions (MS5). Every command calls this first. */
   expire(logTimeMs: number): void {
+    if (logTimeMs - this.#oldestUseMs < this.#limits.sessionIdleMsMax) return;
     for (const session of this.#sessions.values()) {
+      this.#oldestUseMs = session.lastUsedMs;
       if (logTimeMs - session.lastUsedMs < this.#limits.sessionIdleMsMax) return;
       this.#remove(session);
     }
   }
 
-  open(sessionId: number, logTimeMs: number): void {
+  /** @param writeLevel of the state. Nodes of earlier releases are members only at level 0, and have the smaller limit. */
+  open(sessionId: number, logTimeMs: number, writeLevel: number = WRITE_LEVELS.first): void {
     assert(!this.#sessions.has(sessionId), "a log entry opens one session");
     const session = {
       sessionId,
@@ -70,6 +80,8 @@ export class SessionTable {
     this.#sessions.set(sessionId, session);
     this.#lastUsed = session;
     this.#changed.add(sessionId);
+    const sessionsMax = this.#limits.sessionsMax * (writeLevel === WRITE_LEVELS.first ? 1 : SESSIONS_GROWTH);
+    while (this.#sessions.size > sessionsMax) this.#remove(this.#leastRecentlyUsed(sessionId));
     this.#evict(sessionId);
   }
 
@@ -174,10 +186,7 @@ export class SessionTable {
   }
 
   #evict(sessionInUse: number): void {
-    while (
-      this.#sessions.size > this.#limits.sessionsMax ||
-      (this.#resultBytes > this.#limits.sessionTableBytesMax && this.#sessions.size > 1)
-    ) {
+    while (this.#resultBytes > this.#limits.sessionTableBytesMax && this.#sessions.size > 1) {
       this.#remove(this.#leastRecentlyUsed(sessionInUse));
     }
   }

@@ -241,6 +241,21 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
     },
   },
   {
+    name: "MS5: from write level 1 on, there is room for more sessions",
+    async run(subject) {
+      const { machine, log } = await openEmpty(subject);
+      const first = await openSession(machine, log);
+      await applied(machine, [log.command({ kind: "raiseWriteLevel", level: 1 })]);
+      for (let count = 0; count < stateMachineLimits.sessionsMax; count += 1_000) {
+        await applied(
+          machine,
+          Array.from({ length: 1_000 }, () => log.command({ kind: "openSession" })),
+        );
+      }
+      assert.equal((await resultOf(machine, log.command(setTo("x"), sequence(first, 1)))).kind, "written");
+    },
+  },
+  {
     name: "a retry returns the first result after a restart and on a replica that installed a snapshot",
     async run(subject) {
       const first = await subject.openReplica();
