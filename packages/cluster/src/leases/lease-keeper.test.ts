@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";
 import { LeaderTerms } from "../replication/leader-terms.ts";
 import { LeaseKeeper } from "./lease-keeper.ts";
-import { RECONNECT_GRACE_MS, UNRECORDED_MS_MAX } from "./lease-timing.ts";
+import { RECONNECT_GRACE_MS, RETURN_GAP_MS, RETURN_GRACE_MS_MAX, UNRECORDED_MS_MAX } from "./lease-timing.ts";
 
 let clock: VirtualClock;
 let consensus: LoneConsensus;
@@ -127,6 +127,29 @@ describe("a new leader", () => {
       expect(clock.nowMs()).toBeLessThan(1.5 * (ttlMs + RECONNECT_GRACE_MS));
     },
   );
+
+  /** Holders of long leases return in groups, ten times a second. @returns when the lease of an absent holder has ended */
+  async function absentLeaseEndMs(holderCount: number, groupSize: number): Promise<number> {
+    for (let leaseId = 2; leaseId < 2 + holderCount; leaseId += 1) await grant(leaseId, 600_000);
+    await grant(1, 1_000);
+    await changeLeader();
+    const startMs = clock.nowMs();
+    for (let next = 2; remainingMs(1) !== undefined; next += groupSize) {
+      const group = Array.from({ length: groupSize }, (_, position) => 2 + ((next + position) % holderCount));
+      const kept = Promise.all(group.map((leaseId) => keeper.keepAlive(leaseId)));
+      await clock.advance(100);
+      await kept;
+    }
+    return clock.nowMs() - startMs;
+  }
+
+  test.each([
+    ["goes on until many holders have returned", 1_000, 10, 10_000 + RETURN_GAP_MS],
+    ["hardly grows for a few holders, however often they renew", 5, 5, 1_200],
+    ["has a maximum", 4_500, 7, RETURN_GRACE_MS_MAX],
+  ])("KL6: gives a grace that %s", async (_name, holderCount, groupSize, endMs) => {
+    expect(Math.abs((await absentLeaseEndMs(holderCount, groupSize)) - endMs)).toBeLessThanOrEqual(200);
+  });
 
   test("KL1, KT1: begins the grace only when it can serve keep-alives", async () => {
     await grant(1, 1_000);

@@ -9,6 +9,8 @@
  *      so one that was renewed in the meantime stays.
  * KL4  While there are leases, the leader of an idle cluster records log time, from which the next leader continues.
  * KL5  Leases that are due together end in batches, one at a time, so that other writes get their turn in between.
+ * KL6  The grace goes on while other holders return to the new leader, because many of them have to wait for each other. It
+ *      grows with their number, so a few holders do not keep the lease of a dead one.
  */
 import {
   AspenError,
@@ -27,7 +29,14 @@ import { limits } from "../limits.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
 import type { LogClock } from "../replication/log-clock.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
-import { graceEndMs, shouldRecordTime, type TermStart } from "./lease-timing.ts";
+import {
+  graceEndMs,
+  isInherited,
+  NO_RETURNS,
+  RETURN_GRACE_MS_MAX,
+  shouldRecordTime,
+  type TermStart,
+} from "./lease-timing.ts";
 
 /**
  * (KL4) Carries a log time and changes nothing, because the key never exists. Every release can apply it, and watches and
@@ -54,6 +63,8 @@ export class LeaseKeeper {
   #term: LeaderTerm | undefined;
   /** Log times before which leases must not end in this term, because a keep-alive was answered (KL2). */
   #keptUntilMs = new Map<LeaseId, number>();
+  #start: TermStart | undefined;
+  #returns = NO_RETURNS;
   /** Keep-alives of the next batch. */
   #waiting = new Map<LeaseId, Waiter[]>();
   #cancelBatch: CancelTimer | undefined;
@@ -68,7 +79,9 @@ export class LeaseKeeper {
   beginTerm(term: LeaderTerm): void {
     this.#keptUntilMs = new Map();
     this.#term = term;
-    this.#pollLater(term, { readyMs: this.#nowMs(), recordedMs: this.#deps.state.machine.logTimeMs });
+    this.#start = { readyMs: this.#nowMs(), recordedMs: this.#deps.state.machine.logTimeMs };
+    this.#returns = NO_RETURNS;
+    this.#pollLater(term, this.#start);
   }
 
   /** Keep-alives that wait fail with `shutting_down`. */
@@ -80,6 +93,7 @@ export class LeaseKeeper {
 
   /** @throws AspenError `not_found`, `shutting_down`; as `RaftNode.propose` */
   keepAlive(leaseId: LeaseId): Promise<LeaseStatus> {
+    this.#noteReturn(leaseId);
     const { promise, resolve, reject } = Promise.withResolvers<LeaseStatus>();
     const waiters = this.#waiting.get(leaseId);
     if (waiters === undefined) this.#waiting.set(leaseId, [{ resolve, reject }]);
@@ -146,6 +160,17 @@ export class LeaseKeeper {
       );
   }
 
+  /** (KL6) */
+  #noteReturn(leaseId: LeaseId): void {
+    const start = this.#start;
+    const nowMs = this.#nowMs();
+    if (start === undefined || nowMs > start.readyMs + RETURN_GRACE_MS_MAX) return;
+    const lease = this.#deps.state.machine.lease(leaseId);
+    if (lease !== undefined && isInherited(lease, start)) {
+      this.#returns = { count: this.#returns.count + 1, lastMs: nowMs };
+    }
+  }
+
   #answer(batch: ReadonlyMap<LeaseId, readonly Waiter[]>, renewed: ReadonlySet<LeaseId>): void {
     const { machine } = this.#deps.state;
     for (const [leaseId, waiters] of batch) {
@@ -199,7 +224,7 @@ export class LeaseKeeper {
   #endMs(leaseId: LeaseId, start: TermStart): number {
     const lease = this.#deps.state.machine.lease(leaseId);
     if (lease === undefined) return Infinity;
-    const dueMs = Math.max(lease.deadlineMs, graceEndMs(lease, start));
+    const dueMs = Math.max(lease.deadlineMs, graceEndMs(lease, start, this.#returns));
     return Math.max(dueMs + limits.leaseGraceMs, this.#keptUntilMs.get(leaseId) ?? 0);
   }
 

@@ -4,6 +4,11 @@ import type { StoredLease } from "@aspenjs/api";
 /** How long holders have to reconnect to a new leader. A lease with a shorter time to live gets that instead. */
 export const RECONNECT_GRACE_MS = 5_000;
 
+/** Holders count as still returning for this long after the last one. Each adds to the grace, up to the maximum. */
+export const RETURN_GAP_MS = 2_000;
+const GRACE_PER_RETURN_MS = 20;
+export const RETURN_GRACE_MS_MAX = 60_000;
+
 /** While there are leases, a change of leader loses about this much of the time that has passed. */
 export const UNRECORDED_MS_MAX = 1_000;
 
@@ -14,13 +19,30 @@ export interface TermStart {
   readonly recordedMs: number;
 }
 
+/** The leases of earlier terms that were renewed in this one. */
+export interface Returns {
+  readonly count: number;
+  readonly lastMs: number;
+}
+
+export const NO_RETURNS: Returns = { count: 0, lastMs: Number.NEGATIVE_INFINITY };
+
+/** Whether the lease was neither granted nor renewed under this leader. */
+export function isInherited({ ttlMs, deadlineMs }: StoredLease, { recordedMs }: TermStart): boolean {
+  return deadlineMs - ttlMs <= recordedMs;
+}
+
 /**
- * (KL1) The time for which a lease was overdue under earlier leaders counts against its grace. Otherwise leaders that
+ * (KL1, KL6) The time for which a lease was overdue under earlier leaders counts against its grace. Otherwise leaders that
  * change every few seconds would keep it for ever.
  */
-export function graceEndMs({ ttlMs, deadlineMs }: StoredLease, { readyMs, recordedMs }: TermStart): number {
-  const overdueMs = Math.max(0, recordedMs - deadlineMs);
-  return readyMs + Math.min(ttlMs, RECONNECT_GRACE_MS) - overdueMs;
+export function graceEndMs(lease: StoredLease, start: TermStart, returns: Returns): number {
+  const { readyMs, recordedMs } = start;
+  const overdueMs = Math.max(0, recordedMs - lease.deadlineMs);
+  const graceMs = Math.min(lease.ttlMs, RECONNECT_GRACE_MS);
+  const { count, lastMs } = isInherited(lease, start) ? returns : NO_RETURNS;
+  const earnedMs = Math.min(RETURN_GRACE_MS_MAX, graceMs + count * GRACE_PER_RETURN_MS);
+  return readyMs + Math.max(graceMs, Math.min(earnedMs, lastMs + RETURN_GAP_MS - readyMs)) - overdueMs;
 }
 
 /** (KL4) Early in a term the intervals are shorter, so that short terms count too. */
