@@ -115,6 +115,8 @@ quota-bytes = 200000000
 membership-cooldown-ms = 15
 promote-learners = true
 [limits]
+clients-max = 151
+watches-max = 152
 proposals-max = 16
 reads-max = 17
 value-bytes-max = 171
@@ -136,6 +138,8 @@ watch-queue-bytes-max = 18`;
     cacheBytesMax: 145,
     membershipCooldownMs: 15,
     isPromotingLearners: true,
+    clientsMax: 151,
+    watchesMax: 152,
     proposalsMax: 16,
     readsMax: 17,
     watchQueueBytesMax: 18,

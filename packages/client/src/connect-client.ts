@@ -102,7 +102,15 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
   if (addresses.length === 0) throw new AspenError("invalid_request", "the ticket names no address");
   const endpoints = new EndpointSelector({ addresses, nearest, isPinned: endpoint !== undefined, random });
   const ticketBytes = () => (typeof ticket === "string" ? first.bytes : readTicket(ticket()).bytes);
-  const connections = new NodeConnections({ transport, clock, logger, endpoints, ticket: ticketBytes, clusterId });
+  const connections = new NodeConnections({
+    transport,
+    clock,
+    random,
+    logger,
+    endpoints,
+    ticket: ticketBytes,
+    clusterId,
+  });
   const shared = { transport, clock, random, logger, endpoints, connections, deadlineMsDefault };
   const driver = new CallDriver(shared);
   const { failure } = options;

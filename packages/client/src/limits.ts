@@ -54,6 +54,16 @@ export const limits = {
   /** A read waits for its witnesses this many times as long as an ordinary read takes, and at least the minimum. */
   witnessPatienceShare: 4,
   witnessPatienceMsMin: 20,
+  /** One of many clients connects to a further member after the minimum and a random part of the spread. */
+  standbyDelayMsMin: 1_000,
+  standbySpreadMs: 15_000,
+  /** The same before it moves a stream whose node has failed, so that the election and the renewals of leases go first. */
+  streamMoveDelayMsMin: 250,
+  streamMoveSpreadMs: 2_000,
+  /** After a full leader has refused the client, calls ask only that node for this long, and so fail at once. */
+  fullLeaderMs: 1_000,
+  /** A stream without watches ends at this many progress notices. Until then the next watch needs no new one. */
+  idleStreamNoticesMax: 3,
   /** For opening a stream of watches or of the log on a node. */
   streamOpenMs: 2_000,
   /** A node that has served a stream for this long has a leader. Nodes without one end streams sooner. */

@@ -22,8 +22,14 @@ const bounds = {
   featuresPeriodMs: 10_000,
   /** How often a leader asks the members whether the write level can rise, until it has. */
   writeLevelPeriodMs: 2_000,
+  /** Default of the clients of a node. */
+  clientsMax: 10_000,
+  /** The part of the clients, and of the watches, that one ticket may have. */
+  ticketShareMax: 0.9,
+  /** A node with more clients tells new ones to connect to the other members in advance, and reports progress less often. */
+  fewClientsMax: 256,
   /** Session numbers that a node keeps decrypted. */
-  sessionNumbersMax: 10_000,
+  sessionNumbersMax: 50_000,
   /** What a leader that stops spends on transferring its leadership. */
   handOverMs: 2_000,
   /** What each service of a node may take to stop, before the next one is stopped. */
@@ -83,8 +89,10 @@ const bounds = {
   leaseGraceMs: 20,
   /** The latest answers to clients whose latencies are summarized. */
   answerSamplesMax: 1_024,
-  /** Watches of all clients together. */
-  watchersMax: 1_000,
+  /** Default of the watches of all clients together. */
+  watchersMax: 100_000,
+  /** Watch streams that are written to in one turn of the event loop. */
+  watchStreamsPerTurn: 256,
   /** History that is read at once. */
   watchPageBytes: 256 * 1_024,
   /** Default of what may be queued for one client. Beyond it the client's watches read the history later. */

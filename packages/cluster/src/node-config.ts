@@ -33,6 +33,13 @@ export interface NodeConfig extends LogRetention {
   readonly membershipCooldownMs: number;
   /** The leader promotes learners that have caught up. */
   readonly isPromotingLearners: boolean;
+  /**
+   * Clients that may be connected to this node; one ticket gets nine tenths of them. Default 10,000. A node with a data
+   * directory lowers it if the process may not open enough files.
+   */
+  readonly clientsMax?: number | undefined;
+  /** Watches of all clients of this node; one ticket gets nine tenths of them. Default 100,000. */
+  readonly watchesMax?: number | undefined;
   /** Changes that may be queued for one client. Beyond it the client's watches read the history later. */
   readonly watchQueueBytesMax: number;
   /** Larger values are stored as blobs. At most 1 MiB. */
@@ -72,6 +79,8 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
   readsMax: 65_536,
   membershipCooldownMs: 0,
   isPromotingLearners: false,
+  clientsMax: limits.clientsMax,
+  watchesMax: limits.watchersMax,
   watchQueueBytesMax: limits.watchQueueBytesMax,
   inlineValueBytesMax: apiLimits.valueBytesMax,
   valueBytesMax: limits.valueBytesMax,
@@ -84,8 +93,8 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
 /** The defaults with these overrides. @throws AspenError `invalid_request`: the values are inconsistent */
 export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>): NodeConfig {
   const config = { ...NODE_CONFIG_DEFAULTS, ...overrides };
-  const spaceProblem = spaceSettingsProblem(config);
-  if (spaceProblem !== undefined) throw new AspenError("invalid_request", spaceProblem);
+  const limitProblem = spaceSettingsProblem(config) ?? clientProblem(config);
+  if (limitProblem !== undefined) throw new AspenError("invalid_request", limitProblem);
   const problem = raftOptionsProblem(raftOptions(nodeId, config)) ?? watchProblem(config) ?? blobProblem(config);
   if (problem === undefined) return config;
   const timing = `heartbeat ${config.heartbeatMs} ms, election timeout ${config.electionMsMin} to ${config.electionMsMax} ms`;
@@ -93,7 +102,8 @@ export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>
 }
 
 export function raftOptions(nodeId: NodeId, config: NodeConfig): RaftNodeOptions {
-  const { watchQueueBytesMax: _watching, membershipCooldownMs: _cooldown, ...others } = config;
+  const { watchQueueBytesMax: _watching, membershipCooldownMs: _cooldown, ...most } = config;
+  const { clientsMax: _clients, watchesMax: _watches, ...others } = most;
   const { inlineValueBytesMax: _inline, valueBytesMax: _bytes, valueReplicas: _replicas, ...more } = others;
   const { blobGraceMs: _grace, cacheBytesMax: _cache, reserveBytes: _reserve, quotaBytes: _quota, ...rest } = more;
   const { leaseDriftMs, retainedBytesMax, isPromotingLearners: _promoting, ...timing } = rest;
@@ -103,6 +113,11 @@ export function raftOptions(nodeId: NodeId, config: NodeConfig): RaftNodeOptions
     ...(leaseDriftMs === undefined ? {} : { leaseDriftMs }),
     ...(retainedBytesMax === undefined ? {} : { retainedBytesMax }),
   };
+}
+
+export function clientProblem({ clientsMax = 1, watchesMax = 1 }: Partial<NodeConfig>): string | undefined {
+  const areValid = [clientsMax, watchesMax].every((max) => Number.isSafeInteger(max) && max >= 1);
+  return areValid ? undefined : "clientsMax and watchesMax must be integers of at least 1";
 }
 
 function watchProblem({ watchQueueBytesMax }: NodeConfig): string | undefined {

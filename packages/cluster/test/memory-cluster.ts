@@ -1,4 +1,4 @@
-import type { LogFields, Logger, NodeId, NodeRecord, NodeSoftware } from "@aspenjs/api";
+import type { LogFields, Logger, NodeId, NodeRecord, NodeSoftware, Transport } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { BlobStore } from "@aspenjs/blobs";
@@ -197,6 +197,13 @@ export class MemoryCluster {
   }
 
   async connect(ticket = this.ticket(), endpoint?: string): Promise<AspenClient> {
+    return (await this.connectWithTransport(ticket, endpoint)).client;
+  }
+
+  async connectWithTransport(
+    ticket: string,
+    endpoint?: string,
+  ): Promise<{ client: AspenClient; transport: Transport }> {
     this.#letTimePass();
     this.#clientCount += 1;
     const transport = this.network.createTransport(`client-${this.#clientCount}`, { gate: OPEN_GATE });
@@ -210,7 +217,7 @@ export class MemoryCluster {
       ...(endpoint === undefined ? {} : { endpoint }),
     });
     this.#clients.push(client);
-    return client;
+    return { client, transport };
   }
 
   blobStoreOf(nodeId: NodeId): BlobStore {

@@ -113,7 +113,7 @@ function dockerfile({ version }: ProgramPlace): string {
 # npm pack git+file:///path/to/aspen    # writes ${tarball}
 # docker build --tag ${imageName(version)} .
 # docker run --detach --name aspen --publish ${PORT}:${PORT} --volume aspen:/var/lib/aspen --stop-timeout ${STOP_SECONDS} \\
-#   --read-only --tmpfs /tmp --cap-drop ALL --security-opt no-new-privileges --restart on-failure:3 \\
+#   --read-only --tmpfs /tmp --cap-drop ALL --security-opt no-new-privileges --restart on-failure:3 --ulimit nofile=65536 \\
 #   --env ASPEN_SECRET --env ASPEN_ANNOUNCE=/ip4/ADDRESS-OF-THIS-MACHINE/tcp/${PORT} ${imageName(version)}
 # ASPEN_SECRET is the secret of the cluster, the same for all nodes. Every setting has such a variable.
 # "docker cp aspen:/var/lib/aspen/node.json 1.json" copies what "aspen cluster init" needs to know of a new node.

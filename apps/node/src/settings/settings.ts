@@ -347,6 +347,20 @@ export const SETTINGS = {
     default: false,
     help: "send small changes of documents to members by gossipsub, over the connections of the DHT; requires dht",
   },
+  clientsMax: {
+    ...COUNT,
+    section: "limits",
+    unit: "clients",
+    default: defaults.clientsMax,
+    help: "maximum connected clients, nine tenths of them with one ticket; lowered if file descriptors are too few",
+  },
+  watchesMax: {
+    ...COUNT,
+    section: "limits",
+    unit: "watches",
+    default: defaults.watchesMax,
+    help: "maximum watches of all clients, nine tenths of them with one ticket",
+  },
   proposalsMax: {
     ...COUNT,
     section: "limits",

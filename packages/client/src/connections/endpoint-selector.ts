@@ -11,6 +11,8 @@
  * CE5  What any node can answer goes to the node at the nearest address first, if there is one and it responds.
  * CE6  Copies of documents become equal only soon after a change. Requests about entries therefore go to the node that
  *      answered the last one, as long as it responds: a client reads what it has written.
+ * CE7  Only the leader can serve writes. When it has no room for this client, it is the only endpoint for a while, so that a
+ *      call ends with its refusal, and does not follow the hints of other nodes until the deadline.
  */
 import type { NodeId, NodeRecord, PeerId, Random } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
@@ -55,6 +57,7 @@ export class EndpointSelector {
   #nodes = new Map<NodeId, Endpoint>();
   #leader: NodeId | undefined;
   #documentNode: NodeId | undefined;
+  #fullLeader: { readonly endpoint: Endpoint; readonly untilMs: number } | undefined;
 
   constructor({ addresses, nearest, isPinned, random }: EndpointSelectorOptions) {
     assert(addresses.length > 0, "there is an address to connect to");
@@ -67,6 +70,10 @@ export class EndpointSelector {
 
   get leader(): NodeId | undefined {
     return this.#leader;
+  }
+
+  get members(): readonly Endpoint[] {
+    return [...this.#nodes.values()];
   }
 
   /** @param records all members, as a node named them. An empty list is ignored. */
@@ -100,6 +107,7 @@ export class EndpointSelector {
     this.#unresponsiveUntilMs.delete(keyOfNode(nodeId));
     if (endpoint.node === undefined) this.#seedNodes.set(endpoint.key, nodeId);
     this.#connected.add(nodeId);
+    this.#fullLeader = undefined;
   }
 
   markDisconnected(nodeId: NodeId, nowMs: number): void {
@@ -115,6 +123,12 @@ export class EndpointSelector {
     const delayMs = Math.min(limits.coolDownMsMax, limits.coolDownMsMin * 2 ** Math.min(failureCount - 1, 16));
     this.#coolDowns.set(endpoint.key, { untilMs: nowMs + delayMs, failureCount });
     if (endpoint.node !== undefined) this.forgetLeader(endpoint.node.nodeId);
+  }
+
+  /** The node has reached its limit of clients (CE7). */
+  markFull(endpoint: Endpoint, nowMs: number): void {
+    if (this.#leader === undefined || this.nodeIdOf(endpoint) !== this.#leader) return;
+    this.#fullLeader = { endpoint, untilMs: nowMs + limits.fullLeaderMs };
   }
 
   /** The node is connected but does not respond. Other nodes may still name it as the leader. */
@@ -186,6 +200,7 @@ export class EndpointSelector {
 
   /** CE3. An attempt at an unresponsive node costs its whole timeout. */
   #candidates(nowMs: number, candidates: Candidates): readonly Endpoint[] {
+    if (this.#fullLeader !== undefined && nowMs < this.#fullLeader.untilMs) return [this.#fullLeader.endpoint];
     const seeds = this.#seeds.filter((seed) => !this.#leadsToMember(seed));
     const endpoints = [...this.#nodes.values(), ...seeds];
     if (candidates === "all") return endpoints;

@@ -22,6 +22,7 @@ test.each([
   const connections = new NodeConnections({
     transport: transport as ClientTransport,
     clock: createSystemClock(),
+    random: createSystemRandom(),
     logger: SILENT_LOGGER,
     endpoints: new EndpointSelector({ addresses, isPinned: false, random: createSystemRandom() }),
     ticket: () => new Uint8Array(),

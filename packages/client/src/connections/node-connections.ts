@@ -6,7 +6,15 @@
  *      address in the ticket.
  * CC3  A node of another cluster gets no further request.
  */
-import { AspenError, limits as apiLimits, type Clock, type Logger, type NodeId, type PeerId } from "@aspenjs/api";
+import {
+  AspenError,
+  limits as apiLimits,
+  type Clock,
+  type Logger,
+  type NodeId,
+  type PeerId,
+  type Random,
+} from "@aspenjs/api";
 import { WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
@@ -15,6 +23,7 @@ import type { ClientTransport } from "../client-transport.ts";
 import { isUndialable } from "../calls/retry-policy.ts";
 import { limits } from "../limits.ts";
 import type { Endpoint, EndpointSelector } from "./endpoint-selector.ts";
+import { MANY_CLIENTS, StandbyConnections } from "./standby-connections.ts";
 
 export interface NodeConnection {
   readonly kind: "open";
@@ -30,6 +39,7 @@ export type DialOutcome = NodeConnection | DialFailure;
 export interface NodeConnectionsOptions {
   readonly transport: ClientTransport;
   readonly clock: Clock;
+  readonly random: Random;
   readonly logger: Logger;
   readonly endpoints: EndpointSelector;
   /** The ticket for a new connection. */
@@ -47,15 +57,29 @@ export class NodeConnections {
   /** Peers that were not connected before this client dialed them. */
   readonly #ownPeers = new Set<PeerId>();
   readonly #stopListening: () => void;
+  readonly #standby: StandbyConnections;
+  #isOneOfMany = false;
   #isClosed = false;
   /** Larger values are stored as blobs. */
   inlineValueBytesMax: number = apiLimits.valueBytesMax;
 
   constructor(options: NodeConnectionsOptions) {
     this.#options = options;
+    this.#standby = new StandbyConnections({
+      ...options,
+      missing: () => options.endpoints.members.filter((member) => this.find(member) === undefined),
+      // A call would get the same error, for example from the function that gives the ticket.
+      dial: (endpoint) =>
+        this.dial(endpoint).catch((error: unknown) => options.logger.log("warn", "connecting failed", { error })),
+    });
     this.#stopListening = options.transport.onPeerEvent((event) => {
       if (event.kind === "disconnected") this.#onDisconnected(event.peerId);
     });
+  }
+
+  /** Whether a node has said that it has many clients, which would all do the same at the same time. */
+  get isOneOfMany(): boolean {
+    return this.#isOneOfMany;
   }
 
   find(endpoint: Endpoint): NodeConnection | undefined {
@@ -81,7 +105,10 @@ export class NodeConnections {
   dial(endpoint: Endpoint): Promise<DialOutcome> {
     const pending = this.#dials.get(endpoint.key);
     if (pending !== undefined) return pending;
-    const dial = this.#dial(endpoint).finally(() => this.#dials.delete(endpoint.key));
+    const dial = this.#dial(endpoint).finally(() => {
+      this.#dials.delete(endpoint.key);
+      this.#planStandby();
+    });
     this.#dials.set(endpoint.key, dial);
     return dial;
   }
@@ -98,6 +125,7 @@ export class NodeConnections {
     this.#stopListening();
     this.#byPeer.clear();
     this.#byNode.clear();
+    this.#standby.cancel();
     await Promise.all([...this.#ownPeers].map((peerId) => this.#options.transport.disconnect(peerId)));
     this.#ownPeers.clear();
   }
@@ -113,6 +141,7 @@ export class NodeConnections {
       if (failure === undefined || !isUndialable(outcome.error)) failure = outcome;
       if (outcome.kind === "ticketRefused") break;
     }
+    if (failure?.kind === "ticketRefused" && isNodeFull(failure.error)) endpoints.markFull(endpoint, clock.nowMs());
     endpoints.markUnreachable(endpoint, clock.nowMs());
     return failure ?? unreachable("the node has no address");
   }
@@ -186,6 +215,8 @@ export class NodeConnections {
       const answer = await this.#options.transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
       const { features, inlineValueBytesMax } = decodeClientAnswer("exchangeFeatures", answer);
       this.inlineValueBytesMax = inlineValueBytesMax;
+      this.#isOneOfMany ||= features.includes(MANY_CLIENTS);
+      this.#planStandby();
       return features;
     } catch (error) {
       const isRefusal = error instanceof AspenError && !error.retryable;
@@ -202,7 +233,19 @@ export class NodeConnections {
     this.forget(connection);
     endpoints.markDisconnected(connection.nodeId, clock.nowMs());
     logger.log("debug", "disconnected", { peerId, nodeId: connection.nodeId });
+    this.#planStandby();
   }
+
+  /** Without any connection, the timer must not keep the process alive. */
+  #planStandby(): void {
+    if (this.#isOneOfMany && !this.#isClosed && this.#byNode.size > 0) this.#standby.plan();
+    else this.#standby.cancel();
+  }
+}
+
+/** Whether the node has refused the hello because of its limit of clients. */
+export function isNodeFull({ code, details }: AspenError): boolean {
+  return code === "resource_exhausted" && details["setting"] !== undefined;
 }
 
 function readHello(body: Uint8Array): HelloAnswer {
@@ -220,9 +263,9 @@ function unreachable(message: string): DialOutcome {
   return { kind: "unreachable", error: new AspenError("unavailable", message) };
 }
 
-/** The node refused the ticket, or the connection failed. Retrying helps only in the second case. */
+/** The node refused the ticket or has no room, or the connection failed. A call retries only in the second case. */
 function dialFailureOf(error: unknown): DialOutcome {
   if (!(error instanceof AspenError)) throw error;
-  const isRefused = error.code === "unauthorized" || error.code === "forbidden";
+  const isRefused = error.code === "unauthorized" || error.code === "forbidden" || isNodeFull(error);
   return { kind: isRefused ? "ticketRefused" : "unreachable", error };
 }

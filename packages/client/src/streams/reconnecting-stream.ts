@@ -16,7 +16,7 @@ import { FrameAssembly, type ProtocolId } from "@aspenjs/protocol/internal";
 import { backOffMs, isOutsideCluster } from "../calls/retry-policy.ts";
 import type { ClientTransport } from "../client-transport.ts";
 import type { Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
-import type { NodeConnection, NodeConnections } from "../connections/node-connections.ts";
+import { isNodeFull, type NodeConnection, type NodeConnections } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
 
 export interface StreamOptions {
@@ -46,6 +46,8 @@ export interface StreamUser {
   readonly waitForRoom?: () => Promise<void>;
   /** The stream has ended. Another one may follow. */
   readonly onLost: () => void;
+  /** No node has served the stream, and one had no room for this client. The attempts go on while it is wanted. */
+  readonly onFull?: (error: AspenError) => void;
   /** No other stream will follow. */
   readonly onFailed: (error: AspenError) => void;
 }
@@ -69,6 +71,7 @@ export class ReconnectingStream {
   /** Whether each failure of this round came from a node that does not belong to the cluster. */
   #areAllOutside = true;
   #lastError: AspenError | undefined;
+  #isServed = false;
   #endBackOff: () => void = () => {};
 
   constructor(options: StreamOptions, user: StreamUser) {
@@ -95,6 +98,7 @@ export class ReconnectingStream {
    */
   noteServed(): void {
     if (this.#options.clock.nowMs() - this.#openedMs >= limits.streamProvenMs) this.#tried.clear();
+    this.#isServed = true;
     this.#failures = 0;
     this.#refusal = undefined;
     this.#lastError = undefined;
@@ -195,22 +199,34 @@ export class ReconnectingStream {
   }
 
   async #afterFailure(error: AspenError): Promise<void> {
-    const { endpoints, clock, random, logger } = this.#options;
+    const { endpoints, connections, clock, random, logger } = this.#options;
     logger.log("debug", `${this.#user.name} continue on another node`, { code: error.code });
     if (this.#lastError === undefined || !WITHOUT_REASON.has(error.code)) this.#lastError = error;
     const isOutside = isOutsideCluster(error);
     if (!error.retryable && error.code !== "internal" && !isOutside) this.#refusal ??= error;
     this.#areAllOutside &&= isOutside;
+    const wasServed = this.#isServed;
+    this.#isServed = false;
+    if (wasServed && connections.isOneOfMany) {
+      await this.#pause(limits.streamMoveDelayMsMin + random.below(limits.streamMoveSpreadMs));
+    }
     if (endpoints.hasUntried(this.#tried, clock.nowMs())) return;
     this.#tried.clear();
     // Only an operator can make these nodes members again.
     const refusal = this.#refusal ?? (this.#areAllOutside ? error : undefined);
     this.#areAllOutside = true;
     if (refusal !== undefined) return this.#fail(refusal);
+    if (this.#lastError !== undefined && isNodeFull(this.#lastError)) this.#user.onFull?.(this.#lastError);
+    if (!this.#user.isWanted()) return;
+    this.#failures += 1;
+    await this.#pause(backOffMs(this.#failures - 1, random));
+  }
+
+  /** `stop` ends it early. */
+  async #pause(delayMs: number): Promise<void> {
     if (!this.#user.isWanted()) return;
     const waited = Promise.withResolvers<void>();
-    const cancelTimer = clock.setTimer(backOffMs(this.#failures, random), waited.resolve);
-    this.#failures += 1;
+    const cancelTimer = this.#options.clock.setTimer(delayMs, waited.resolve);
     this.#endBackOff = waited.resolve;
     await waited.promise;
     cancelTimer();

@@ -81,6 +81,11 @@ export class RemoteWatch implements Watch {
     return this.#nextRevision;
   }
 
+  /** Whether the program still waits for `opened`. */
+  get isOpening(): boolean {
+    return this.#queue.phase === "opening";
+  }
+
   get isPaused(): boolean {
     return this.#isPaused;
   }
@@ -118,7 +123,7 @@ export class RemoteWatch implements Watch {
     this.#parts = [];
   }
 
-  /** The node ended the watch with an error that is not retryable. */
+  /** The node has ended the watch, and no other node is asked. */
   onEnded(error: AspenError): void {
     if (this.#queue.phase === "opening") return this.fail(error);
     if (error.code !== "compacted" && error.code !== "lagged") return this.fail(error);

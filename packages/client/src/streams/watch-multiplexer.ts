@@ -1,6 +1,9 @@
 /**
  * Carries all watches of a client on one stream. When the stream ends or the node sends nothing for too long, every watch
  * continues from its position on another node.
+ *
+ * CW4  A watch for which the node has no room fails alone, and at once. Only watches that come from another node, and of
+ *      which this one has opened none, move on together.
  */
 import { AspenError, isRetryable, type CallOptions, type Clock, type Watch, type WatchRequest } from "@aspenjs/api";
 import { assertWatchRequest } from "@aspenjs/api/internal";
@@ -36,6 +39,10 @@ export class WatchMultiplexer {
   /** Frames that were not written to the stream yet. */
   #outbox: Uint8Array[] = [];
   #isWriting = false;
+  /** Whether the node has opened a watch on the current stream. */
+  #hasOpenedWatch = false;
+  /** Progress notices since the client last had a watch. */
+  #idleNotices = 0;
   #isClosed = false;
 
   constructor(options: WatchMultiplexerOptions) {
@@ -50,6 +57,9 @@ export class WatchMultiplexer {
       onOpened: () => this.#onStreamOpened(),
       onFrame: (frame) => this.#onEvent(decodeWatchStreamEvent(frame)),
       onLost: () => this.#onStreamLost(),
+      onFull: (error) => {
+        for (const watch of [...this.#watches]) if (watch.isOpening) watch.fail(error);
+      },
       onFailed: (error) => this.#failAll(error),
     });
   }
@@ -74,6 +84,7 @@ export class WatchMultiplexer {
       onDrained: (drained) => this.#openOnNode(drained),
     });
     this.#watches.add(watch);
+    this.#idleNotices = 0;
     if (signal?.aborted === true) watch.fail(abandonedError(signal));
     else if (this.#stream.stream === undefined) this.#stream.start();
     else this.#openOnNode(watch);
@@ -83,9 +94,10 @@ export class WatchMultiplexer {
   close(): void {
     this.#isClosed = true;
     this.#failAll(new AspenError("shutting_down", "the client was closed"));
+    this.#stream.stop();
   }
 
-  /** Nodes accept no more either. If a node refused one watch, all of them would change to another node, repeatedly. */
+  /** Nodes accept no more either. */
   #assertRoom(): void {
     const { watchesMax: max } = protocolLimits;
     if (this.#watches.size < max) return;
@@ -94,6 +106,7 @@ export class WatchMultiplexer {
 
   #onStreamOpened(): void {
     this.#outbox = [];
+    this.#hasOpenedWatch = false;
     for (const watch of this.#watches) if (!watch.isPaused) this.#openOnNode(watch);
   }
 
@@ -107,6 +120,8 @@ export class WatchMultiplexer {
     if (event.kind === "progress") {
       this.#stream.noteServed();
       for (const watch of this.#byId.values()) watch.onProgress(event.revision);
+      if (this.#watches.size === 0) this.#idleNotices += 1;
+      if (this.#idleNotices >= limits.idleStreamNoticesMax) this.#stream.stop();
       return;
     }
     const watch = this.#byId.get(event.watchId);
@@ -115,6 +130,7 @@ export class WatchMultiplexer {
     switch (event.kind) {
       case "opened":
         this.#stream.noteServed();
+        this.#hasOpenedWatch = true;
         watch.onOpened(event.fromRevision);
         return;
       case "changes":
@@ -129,7 +145,9 @@ export class WatchMultiplexer {
   #onEndedByNode(watch: RemoteWatch, { code, message, firstRevision }: WatchEnded): void {
     const details = firstRevision === undefined ? {} : { firstRevision };
     const error = new AspenError(code, message, { details });
-    if (isRetryable(code)) {
+    // CW4
+    const failsAlone = code === "resource_exhausted" && (watch.isOpening || this.#hasOpenedWatch);
+    if (isRetryable(code) && !failsAlone) {
       // Another node may be able to serve the watch.
       watch.lastRefusal = error;
       throw error;
@@ -171,7 +189,8 @@ export class WatchMultiplexer {
   #onWatchEnded(watch: RemoteWatch): void {
     this.#watches.delete(watch);
     if (this.#stream.stream !== undefined) this.#closeOnNode(watch);
-    if (this.#watches.size === 0) this.#stream.stop();
+    // An open stream stays for a while, because programs that wait for locks open one watch after another.
+    else if (this.#watches.size === 0) this.#stream.stop();
   }
 
   #send(frame: Uint8Array): void {

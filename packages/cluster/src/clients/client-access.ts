@@ -4,8 +4,10 @@ import { removedNodeError, type HelloAnswer, type Permission, type Routing } fro
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { assertInScope } from "../tickets/key-scope.ts";
 import type { ShownTicket, TicketChecker } from "../tickets/ticket-checker.ts";
+import type { ConnectedClients } from "./client-limits.ts";
 
 export interface ClientAccessDeps {
+  readonly clients: Pick<ConnectedClients, "add">;
   readonly tickets: TicketChecker;
   readonly directory: PeerDirectory;
   readonly identity: NodeIdentity;
@@ -30,9 +32,10 @@ export class ClientAccess {
   }
 
   greet(peerId: PeerId, ticketBytes: Uint8Array): HelloAnswer {
-    const { identity, directory, tickets, leader, onGreeted } = this.#deps;
+    const { identity, directory, tickets, clients, leader, onGreeted } = this.#deps;
     const ticket = tickets.verify(peerId, ticketBytes);
     this.assertReady("member");
+    clients.add(peerId, ticket.id);
     tickets.remember(peerId, ticket);
     onGreeted(peerId);
     return { clusterId: identity.clusterId, nodeId: identity.nodeId, leader: leader(), nodes: directory.members };

@@ -30,7 +30,8 @@ import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport, relaysAmong } from "@aspenjs/transport/libp2p";
 import { PeerDirectory } from "../admission/peer-directory.ts";
-import { NODE_CONFIG_DEFAULTS, type NodeConfig } from "../node-config.ts";
+import { limits } from "../limits.ts";
+import { clientProblem, NODE_CONFIG_DEFAULTS, type NodeConfig } from "../node-config.ts";
 import type { AspenNode } from "../node/aspen-node.ts";
 import { createAspenNode } from "../node/create-aspen-node.ts";
 import { DRIFT_BOUNDS_DEFAULT, type DriftBounds } from "../observation/clock-estimate.ts";
@@ -39,6 +40,7 @@ import type { ObservationParts } from "../observation/node-observer.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
 import { withIpAddress } from "./listen-host.ts";
 import { measureDataDirectory } from "./disk-usage.ts";
+import { clientsWithin, readFilesMax } from "./file-limit.ts";
 import { DocumentDirectory } from "./documents/document-directory.ts";
 import { openDiscovery, type DiscoveryContext, type DiscoveryOptions } from "./discovery.ts";
 
@@ -113,6 +115,8 @@ export interface TransportContext {
   readonly announce: readonly string[];
   readonly isRelay: boolean;
   readonly isPortMapped: boolean;
+  /** The incoming connections that the transport should accept: those of all clients, and of unauthenticated peers. */
+  readonly limits?: { readonly connectionsMax: number };
   readonly gate: PeerGate;
   readonly clock: Clock;
   readonly random: Random;
@@ -175,7 +179,8 @@ export class NodeBuilder {
   }
 
   async #open(closers: Closer[]): Promise<AspenNode> {
-    const { dataDirectory, secret, listen = [], nodeId, config, onFailed } = this.#options;
+    const { dataDirectory, secret, listen = [], nodeId, onFailed } = this.#options;
+    const config = await this.#config();
     const { clusterId = clusterIdOf(secret) } = this.#options;
     const logger = this.#logger;
     const clock = createSystemClock();
@@ -193,14 +198,14 @@ export class NodeBuilder {
     }
     const blobStore = await openBlobStore({
       directory: dataPaths(dataDirectory).blobs,
-      graceMs: config?.blobGraceMs ?? NODE_CONFIG_DEFAULTS.blobGraceMs,
+      graceMs: config.blobGraceMs ?? NODE_CONFIG_DEFAULTS.blobGraceMs,
     });
     closers.push(() => blobStore.close());
     const documentFiles = new DocumentDirectory(dataPaths(dataDirectory).documents);
     await documentFiles.removeTemporaryFiles();
     const { identity, privateKey } = identityStore;
     const directory = new PeerDirectory();
-    const transport = await this.#openTransport({ privateKey, gate: directory, clock, random });
+    const transport = await this.#openTransport({ privateKey, gate: directory, clock, random }, config.clientsMax);
     const ports = { transport, directory, clock, random, logger };
     // The given secret may have been retired while the node was away.
     const [present = secret] = secrets.held.secrets;
@@ -232,6 +237,14 @@ export class NodeBuilder {
     return this.#options.logger ?? SILENT_LOGGER;
   }
 
+  async #config(): Promise<Partial<NodeConfig> & { readonly clientsMax: number }> {
+    const { config = {} } = this.#options;
+    const problem = clientProblem(config);
+    if (problem !== undefined) throw new AspenError("invalid_request", problem);
+    const wanted = config.clientsMax ?? limits.clientsMax;
+    return { ...config, clientsMax: clientsWithin(await readFilesMax(), wanted, this.#logger) };
+  }
+
   async #openStores(identityStore: IdentityFile, closers: Closer[]) {
     const { dataDirectory, config } = this.#options;
     const { compactionBytes } = { ...NODE_CONFIG_DEFAULTS, ...config };
@@ -250,10 +263,16 @@ export class NodeBuilder {
     return { logStore, stateMachine };
   }
 
-  #openTransport(context: Pick<TransportContext, "privateKey" | "gate" | "clock" | "random">): Promise<Transport> {
+  #openTransport(
+    context: Pick<TransportContext, "privateKey" | "gate" | "clock" | "random">,
+    clientsMax: number,
+  ): Promise<Transport> {
     const { listen = [], announce = [], isRelay = false, isPortMapped = false } = this.#options;
     const logger = this.#logger.child({ part: "transport" });
-    return this.#createTransport({ ...context, listen, announce, isRelay, isPortMapped, logger });
+    // A client beyond the limit still gets as far as its hello, whose refusal names the setting.
+    const connectionsMax = Math.min(Number.MAX_SAFE_INTEGER, clientsMax + 2 * limits.unauthenticatedPeersMax);
+    const reach = { listen, announce, isRelay, isPortMapped };
+    return this.#createTransport({ ...context, ...reach, limits: { connectionsMax }, logger });
   }
 
   #observationParts(): ObservationParts {

@@ -45,7 +45,7 @@ export class LocalTransport implements ClientTransport {
     this.nodeAddress = network.addressOf(transport.localPeerId);
     this.#server = network.createTransport(transport.localPeerId, { gate });
     for (const [protocol, served] of handlers) this.#server.handle(protocol, served);
-    this.#client = network.createTransport(`client-of-${transport.localPeerId}`, { gate: OPEN_GATE });
+    this.#client = network.createTransport(localClientIdOf(transport.localPeerId), { gate: OPEN_GATE });
     this.#started = Promise.all([this.#server.start(), this.#client.start()]);
   }
 
@@ -87,6 +87,11 @@ export class LocalTransport implements ClientTransport {
   #to(peerId: PeerId): Transport {
     return peerId === this.#server.localPeerId ? this.#client : this.#options.transport;
   }
+}
+
+/** No peer of the network can have it, because their ids are keys. */
+export function localClientIdOf(nodePeerId: PeerId): PeerId {
+  return `client-of-${nodePeerId}`;
 }
 
 const OPEN_GATE: PeerGate = { mayConnect: () => true, mayUse: () => true };

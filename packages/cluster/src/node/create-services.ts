@@ -3,6 +3,8 @@ import { BackgroundFaults } from "../background-faults.ts";
 import { LargeValues, type LargeValuesDeps } from "../blobs/large-values.ts";
 import { ClusterBootstrap } from "../bootstrap/cluster-bootstrap.ts";
 import { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
+import { Places } from "../clients/client-limits.ts";
+import { limits } from "../limits.ts";
 import { LeaseKeeper } from "../leases/lease-keeper.ts";
 import { NodeDocuments } from "../documents/node-documents.ts";
 import { LearnerPromoter } from "../membership/learner-promoter.ts";
@@ -22,7 +24,7 @@ export type BasicServices = ReturnType<typeof createServices>;
 /** Creates all services but those that speak to clients and peers. */
 export function createServices(foundation: NodeFoundation) {
   const authentication = createAuthentication(foundation);
-  const observation = createObservation(foundation);
+  const observation = createObservation(foundation, authentication);
   const content = createContentServices(foundation, authentication, observation.registry);
   const writeLevel = new WriteLevelKeeper({
     ...foundation,
@@ -104,7 +106,7 @@ function createLeaderServices(
   return { leases, rotator, leaderTerms: new LeaderTerms({ state, clock, logger, duties }) };
 }
 
-function createObservation(foundation: NodeFoundation) {
+function createObservation(foundation: NodeFoundation, { peerLogger }: Authentication) {
   const { raft, transport, directory, state, software, observation, clock, logger, identityStore } = foundation;
   const { nodeId } = identityStore.identity;
   const registry = new RegistryKeeper({
@@ -133,7 +135,7 @@ function createObservation(foundation: NodeFoundation) {
     const space = foundation.space.describe();
     return space === undefined ? seen : { ...seen, space };
   };
-  const openWatches = { count: 0 };
+  const openWatches = new Places("watches", foundation.config.watchesMax ?? limits.watchersMax, peerLogger);
   const memoryBytes = observation?.memoryBytes ?? (() => undefined);
   const activity = new ActivityRecorder({ nodeId, clock, memoryBytes, openWatches });
   return { registry, observer, observe, activity, openWatches };

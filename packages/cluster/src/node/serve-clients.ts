@@ -1,17 +1,21 @@
 /** Connects the services of a node to the protocols that clients speak. */
-import type { PeerId } from "@aspenjs/api";
+import type { Logger, PeerId } from "@aspenjs/api";
 import { LOG_STREAM, WATCH_STREAM } from "@aspenjs/protocol/internal";
 import { serveBackups } from "../backup/backup-service.ts";
 import { blobHandlers } from "../blobs/blob-handlers.ts";
 import { ClientAccess } from "../clients/client-access.ts";
+import { ConnectedClients, Places } from "../clients/client-limits.ts";
 import { serveRequests } from "../clients/client-service.ts";
 import { readHandlers } from "../clients/read-handlers.ts";
 import type { Handlers } from "../clients/request-handlers.ts";
 import { writeHandlers } from "../clients/write-handlers.ts";
 import { documentHandlers } from "../documents/document-handlers.ts";
+import { limits } from "../limits.ts";
+import { localClientIdOf } from "../local-client/local-transport.ts";
 import { LocalClient } from "../local-client/local-client.ts";
 import { clusterHandlers } from "../membership/cluster-handlers.ts";
 import { nodeHandlers } from "../observation/node-handlers.ts";
+import { MANY_CLIENTS } from "../peers/features.ts";
 import { SessionNumbers } from "../sessions/session-numbers.ts";
 import { LogFeed } from "../streams/log/log-feed.ts";
 import { serveLog } from "../streams/log/log-service.ts";
@@ -32,7 +36,9 @@ export function serveClients(foundation: NodeFoundation, services: BasicServices
   const sessions = new SessionNumbers({ state, listFeatures, clock, random });
   const logger = services.peerLogger.child({ part: "client" });
   const localClient = new LocalClient({ transport, directory, issuer, clock, random, logger });
+  const clients = countClients(foundation, logger);
   const access = new ClientAccess({
+    clients,
     tickets,
     directory,
     identity,
@@ -54,8 +60,29 @@ export function serveClients(foundation: NodeFoundation, services: BasicServices
     ...blobHandlers(services.largeValues),
     ...documentHandlers(services.documents && { ...foundation, documents: services.documents }),
   };
-  serveRequests({ transport: localClient, access, handlers, activity, clock });
+  serveRequests({ transport: localClient, access, handlers: withAdvice(handlers, clients), activity, clock });
   return { issuer, localClient, ...serveStreams(foundation, services, localClient, access) };
+}
+
+function countClients({ transport, directory, config }: NodeFoundation, logger: Logger): ConnectedClients {
+  const places = new Places("clients", config.clientsMax ?? limits.clientsMax, logger);
+  const localClientId = localClientIdOf(transport.localPeerId);
+  const clients = new ConnectedClients(places, (peerId) => peerId === localClientId || directory.isNode(peerId));
+  transport.onPeerEvent(({ kind, peerId }) => {
+    if (kind === "disconnected") clients.remove(peerId);
+  });
+  return clients;
+}
+
+function withAdvice(handlers: Handlers, clients: ConnectedClients): Handlers {
+  return {
+    ...handlers,
+    async exchangeFeatures(request, context) {
+      const answer = await handlers.exchangeFeatures(request, context);
+      if (!clients.isOneOfMany(context.incoming.peerId)) return answer;
+      return { ...answer, features: [...answer.features, MANY_CLIENTS] };
+    },
+  };
 }
 
 function serveStreams(
@@ -81,7 +108,7 @@ function serveStreams(
     clock,
     logger: peerLogger.child({ part: "backup" }),
   });
-  const watches = new WatchHub(state.machine);
+  const watches = new WatchHub(state.machine, clock);
   const log = new LogFeed(raft);
   const hasLeader = () => raft.view.leader !== undefined;
   const knowsLargeValues = (peerId: PeerId) => tickets.ticketWith("read", peerId).knowsLargeValues === true;
@@ -91,7 +118,7 @@ function serveStreams(
     openWatches,
     clock,
     logger: peerLogger.child({ part: "watch" }),
-    authorize: (peerId, filter) => void access.authorizeStream(WATCH_STREAM, peerId, filter),
+    authorize: (peerId, filter) => access.authorizeStream(WATCH_STREAM, peerId, filter).id,
     knowsLargeValues,
     freshRevision: async () => (await state.freshen("linearizable")).revision,
     hasLeader,

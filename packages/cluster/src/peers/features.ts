@@ -10,6 +10,9 @@ export const DOCUMENTS = "documents";
 /** The node's data directory has format 1, so that release 0.1.0 can still use it; see `write-level-keeper.ts`. */
 export const FIRST_DATA_FORMAT = "firstDataFormat";
 
+/** Told to a client: this node has so many that each should connect to the other members in advance. */
+export const MANY_CLIENTS = "manyClients";
+
 /** What this release understands, and earlier ones may not. `LARGE_VALUES` and `DOCUMENTS` are added by nodes that store them. */
 export const FEATURES: readonly string[] = [SESSION_NUMBERS];
 

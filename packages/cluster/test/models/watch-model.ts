@@ -1,4 +1,5 @@
 import type { AspenError, ChangePage, Revision, RevisionChanges, WatchFilter } from "@aspenjs/api";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { isWatched } from "@aspenjs/api/internal";
 import fc from "fast-check";
 import { expect } from "vitest";
@@ -101,7 +102,7 @@ export function checkWatchHub(parameters: fc.Parameters<[readonly Step[], boolea
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), fc.boolean(), (steps, losesHistory) => {
       const source = new ListedChanges();
-      const hub = new WatchHub(source);
+      const hub = new WatchHub(source, createVirtualClock());
       const listeners: Listener[] = [];
       for (const next of steps) {
         runStep(next, { source, hub, listeners, losesHistory });

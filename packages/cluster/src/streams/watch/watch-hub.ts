@@ -13,6 +13,7 @@ import {
   AspenError,
   SYSTEM_KEY_PREFIX,
   type ChangePage,
+  type Clock,
   type KeyChange,
   type Revision,
   type RevisionChanges,
@@ -21,6 +22,7 @@ import {
 import { isWatched } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
+import { SharedHistory } from "./shared-history.ts";
 import { WatchIndex } from "./watch-index.ts";
 
 /** The part of the state machine that knows the history. */
@@ -49,10 +51,12 @@ export interface Watcher {
 
 export class WatchHub {
   readonly #source: ChangeSource;
+  readonly #history: SharedHistory;
   readonly #live = new WatchIndex<Watcher>();
   #offered: Revision;
 
-  constructor(source: ChangeSource) {
+  constructor(source: ChangeSource, clock: Pick<Clock, "nowMs">) {
+    this.#history = new SharedHistory(source, clock);
     this.#source = source;
     this.#offered = source.revision;
   }
@@ -82,6 +86,7 @@ export class WatchHub {
   noteApplied(): void {
     // A repair may have replaced a wrong state that had a higher revision.
     this.#offered = Math.min(this.#offered, this.#source.revision);
+    this.#history.prune(this.#source.revision);
     while (this.#offered < this.#source.revision) {
       if (this.#live.size === 0) {
         this.#offered = this.#source.revision;
@@ -104,11 +109,9 @@ export class WatchHub {
     const waiting = behind.filter((watcher) => watcher.state === "behind");
     const first = Math.min(...waiting.map((watcher) => watcher.nextRevision));
     if (first > this.#offered) return this.#goLive(waiting);
-    const page = this.#source.changesFrom(first, limits.watchPageBytes);
+    const page = this.#history.changesFrom(first, limits.watchPageBytes);
     assert(page.kind === "changes", "the history was not compacted in this turn");
-    for (const revision of page.revisions) {
-      if (!waiting.every((watcher) => offerHistory(watcher, revision))) return "done";
-    }
+    if (!offerPage(waiting, page.revisions)) return "done";
     const read = page.revisions.at(-1)?.revision ?? this.#offered;
     return read < this.#offered ? "more" : this.#goLive(waiting);
   }
@@ -168,6 +171,19 @@ export class WatchHub {
     const message = `changes after revision ${lastRevision} are no longer kept`;
     watcher.init.end(new AspenError("lagged", message, { details: { lastRevision } }));
   }
+}
+
+/** Most revisions concern none of the watchers, and cost one look-up for each key. @returns whether all accept more */
+function offerPage(watchers: readonly Watcher[], revisions: readonly RevisionChanges[]): boolean {
+  const index = new WatchIndex<Watcher>();
+  for (const watcher of watchers) index.add(watcher.init.filter, watcher);
+  const isWanted = (change: KeyChange): boolean => index.hasMatch(keyOf(change));
+  const refused = revisions.find(
+    (revision) => revision.changes.some(isWanted) && !watchers.every((watcher) => offerHistory(watcher, revision)),
+  );
+  const nextRevision = refused?.revision ?? (revisions.at(-1)?.revision ?? 0) + 1;
+  for (const watcher of watchers) watcher.nextRevision = Math.max(watcher.nextRevision, nextRevision);
+  return refused === undefined;
 }
 
 /** @returns whether the watcher accepts more */

@@ -10,6 +10,8 @@ import { decodeWatchTell, encodeWatchAsk, FrameAssembly, joinFrames } from "@asp
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { describe, expect, test } from "vitest";
+import { Places } from "../../clients/client-limits.ts";
+import { WriteTurns } from "./write-turns.ts";
 import { WatchHub, type ChangeSource } from "./watch-hub.ts";
 import { WatchSession } from "./watch-session.ts";
 
@@ -86,18 +88,20 @@ function sessionOf(stream: SlowReader, source: Puts, hub: WatchHub, clock = crea
     hub,
     clock,
     logger: SILENT_LOGGER,
-    authorize: () => {},
+    authorize: () => "ticket",
     freshRevision: async () => source.revision,
     hasLeader: () => true,
     knowsLargeValues: () => true,
     queueBytesMax: QUEUE_BYTES_MAX,
-    openWatches: { count: 0 },
+    openWatches: new Places("watches", 10, SILENT_LOGGER),
+    turns: new WriteTurns(clock),
+    isOneOfMany: () => false,
   });
 }
 
 async function readSlowly(prune: (source: Puts) => void, isOver: (reader: SlowReader) => boolean): Promise<SlowReader> {
   const source = new Puts();
-  const hub = new WatchHub(source);
+  const hub = new WatchHub(source, createVirtualClock());
   const stream = new SlowReader();
   const running = sessionOf(stream, source, hub).run();
   await expect.poll(() => hub.offered).toBe(0);
@@ -145,7 +149,7 @@ test("a watch of an empty range gets a progress notice without delay, but after 
   stream.laterRequests.push(joinFrames([encodeWatchAsk(request)]));
   stream.read();
   const clock = createVirtualClock();
-  const running = sessionOf(stream, source, new WatchHub(source), clock).run();
+  const running = sessionOf(stream, source, new WatchHub(source, createVirtualClock()), clock).run();
   await clock.advance(0);
   expect(revisionsOf(stream)).toHaveLength(WRITES);
   expect(stream.received.at(-1)).toEqual({ kind: "progress", revision: WRITES });

@@ -26,19 +26,24 @@ import {
   type WatchTell,
 } from "@aspenjs/protocol/internal";
 import { hasBlob, largeValueError } from "../../blobs/old-clients.ts";
+import type { Places } from "../../clients/client-limits.ts";
 import { limits } from "../../limits.ts";
 import { isForeignPosition } from "../foreign-position.ts";
 import { LeaderWatchdog } from "../leader-watchdog.ts";
 import { writeFrames } from "../write-frames.ts";
 import type { WatchHub, Watcher } from "./watch-hub.ts";
+import type { WriteTurns } from "./write-turns.ts";
 
 export interface WatchSessionDeps {
   readonly stream: TransportStream;
   readonly hub: WatchHub;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Throws if the client may not watch, or not these keys. Called regularly, since a ticket can become invalid. */
-  readonly authorize: (peerId: PeerId, filter?: WatchFilter) => void;
+  /**
+   * Throws if the client may not watch, or not these keys. Called regularly, since a ticket can become invalid.
+   * @returns the id of the ticket
+   */
+  readonly authorize: (peerId: PeerId, filter?: WatchFilter) => string;
   /** Whether the client can read references to blobs. Clients of release 0.1.0 would take them for values. */
   readonly knowsLargeValues: (peerId: PeerId) => boolean;
   /** The store's revision, once this node has applied everything that was acknowledged before. */
@@ -47,23 +52,30 @@ export interface WatchSessionDeps {
   /** No changes are queued beyond it. The last revision may exceed it. */
   readonly queueBytesMax: number;
   /** Shared by all sessions of the node. */
-  readonly openWatches: { count: number };
+  readonly openWatches: Places;
+  readonly turns: WriteTurns;
+  /** Whether the node has so many streams that their progress notices are a load. */
+  readonly isOneOfMany: () => boolean;
 }
 
-type WatchState = { readonly kind: "opening" } | { readonly kind: "open"; readonly watcher: Watcher };
-
-const OPENING: WatchState = { kind: "opening" };
+/** A watch that has a place, which counts for this ticket. */
+type WatchState =
+  | { readonly kind: "opening"; readonly ticketId: string }
+  | { readonly kind: "open"; readonly ticketId: string; readonly watcher: Watcher };
 
 export class WatchSession {
   readonly #deps: WatchSessionDeps;
   readonly #leaderWatchdog: LeaderWatchdog;
   readonly #watches = new Map<number, WatchState>();
+  /** The watchers that have to read the history. */
+  readonly #behind = new Set<Watcher>();
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
   #isWriting = false;
   #hasBehind = false;
   #isCatchUpDue = false;
   #isProgressDue = false;
+  #wasProgressSkipped = false;
   #isEnded = false;
 
   constructor(deps: WatchSessionDeps) {
@@ -103,31 +115,41 @@ export class WatchSession {
       return;
     }
     if (this.#watches.has(watchId)) throw new AspenError("invalid_request", `watch ${watchId} is open already`);
-    this.#watches.set(watchId, OPENING);
-    this.#deps.openWatches.count += 1;
-    this.#open(request).catch((error: unknown) => this.#refuse(watchId, error));
+    const { openWatches, authorize, stream } = this.#deps;
+    try {
+      assertWatchFilter(request.filter);
+      const opening = { kind: "opening", ticketId: authorize(stream.peerId, request.filter) } as const;
+      if (this.#watches.size >= protocolLimits.watchesMax) {
+        throw new AspenError("resource_exhausted", `a client has at most ${protocolLimits.watchesMax} watches`);
+      }
+      openWatches.take(opening.ticketId);
+      this.#watches.set(watchId, opening);
+      this.#open(request, opening).catch((error: unknown) => this.#refuse(watchId, error));
+    } catch (error) {
+      this.#sendEnd(watchId, error);
+    }
   }
 
-  async #open(request: OpenWatch): Promise<void> {
-    const { hub, openWatches, authorize, freshRevision, stream } = this.#deps;
+  async #open(request: OpenWatch, opening: WatchState): Promise<void> {
+    const { hub, freshRevision } = this.#deps;
     const { watchId, filter, withPrevious } = request;
-    if (openWatches.count > limits.watchersMax) {
-      throw new AspenError("resource_exhausted", `a node serves at most ${limits.watchersMax} watches`);
-    }
-    assertWatchFilter(filter);
-    authorize(stream.peerId, filter);
     const fromRevision = request.fromRevision ?? (await freshRevision()) + 1;
     // This node may only lag, so it asks the leader before it refuses.
     if (isForeignPosition(fromRevision, hub.offered)) assertOwnRevision(fromRevision, await freshRevision());
     // The client may have closed it in the meantime.
-    if (this.#watches.get(watchId) !== OPENING) return;
-    const watcher = hub.open({
+    if (this.#watches.get(watchId) !== opening) return;
+    const watcher: Watcher = hub.open({
       filter,
       fromRevision,
-      accept: (revision, changes) => this.#accept(watchId, revision, withPrevious ? changes : withoutPrevious(changes)),
+      accept: (revision, changes) => {
+        const isAccepted = this.#accept(watchId, revision, withPrevious ? changes : withoutPrevious(changes));
+        if (!isAccepted) this.#behind.add(watcher);
+        return isAccepted;
+      },
       end: (error) => this.#refuse(watchId, error),
     });
-    this.#watches.set(watchId, { kind: "open", watcher });
+    this.#watches.set(watchId, { kind: "open", ticketId: opening.ticketId, watcher });
+    this.#behind.add(watcher);
     this.#send({ kind: "opened", watchId, fromRevision });
     this.#isProgressDue ||= isProgressRequest(filter);
     this.#hasBehind = true;
@@ -137,14 +159,21 @@ export class WatchSession {
   #close(watchId: number): void {
     const state = this.#watches.get(watchId);
     if (state === undefined) return;
-    if (state.kind === "open") this.#deps.hub.close(state.watcher);
+    if (state.kind === "open") {
+      this.#deps.hub.close(state.watcher);
+      this.#behind.delete(state.watcher);
+    }
     this.#watches.delete(watchId);
-    this.#deps.openWatches.count -= 1;
+    this.#deps.openWatches.release(state.ticketId);
   }
 
   #refuse(watchId: number, error: unknown): void {
     if (!this.#watches.has(watchId)) return;
     this.#close(watchId);
+    this.#sendEnd(watchId, error);
+  }
+
+  #sendEnd(watchId: number, error: unknown): void {
     if (!(error instanceof AspenError)) this.#deps.logger.log("error", "a watch failed", { reason: String(error) });
     const { code, message, details } = error instanceof AspenError ? error : new AspenError("internal", "a bug");
     const firstRevision = details["firstRevision"];
@@ -181,8 +210,7 @@ export class WatchSession {
     this.#queuedBytes += frame.byteLength;
     if (this.#isWriting) return;
     this.#isWriting = true;
-    // The frames of one turn are written together.
-    queueMicrotask(() => void this.#write());
+    this.#deps.turns.add(() => void this.#write());
   }
 
   async #write(): Promise<void> {
@@ -213,17 +241,14 @@ export class WatchSession {
       if (this.#isEnded) return;
       this.#hasBehind = false;
       this.#orAbort(() => {
-        if (this.#deps.hub.catchUp(this.#watchers()) === "more") this.#hasBehind = true;
+        if (this.#deps.hub.catchUp(this.#behind) === "more") this.#hasBehind = true;
+        for (const watcher of this.#behind) if (watcher.state !== "behind") this.#behind.delete(watcher);
         if (!this.#isProgressDue || this.#hasBehind) return;
         this.#isProgressDue = false;
         this.#send({ kind: "progress", revision: this.#deps.hub.offered });
       });
       this.#planCatchUp();
     });
-  }
-
-  #watchers(): Watcher[] {
-    return [...this.#watches.values()].flatMap((state) => (state.kind === "open" ? [state.watcher] : []));
   }
 
   #armTick(timer: () => { cancel: CancelTimer }): CancelTimer {
@@ -234,12 +259,15 @@ export class WatchSession {
   }
 
   #tick(): void {
-    const { hub, authorize, stream } = this.#deps;
+    const { hub, authorize, stream, isOneOfMany } = this.#deps;
     this.#orAbort(() => {
       authorize(stream.peerId);
       this.#leaderWatchdog.check();
       // Consensus does not report a snapshot that was installed.
       hub.noteApplied();
+      // Clients wait for four periods before they leave a silent node.
+      this.#wasProgressSkipped = isOneOfMany() && !this.#wasProgressSkipped;
+      if (this.#wasProgressSkipped) return;
       if (!this.#hasBehind && this.#queuedBytes === 0) this.#send({ kind: "progress", revision: hub.offered });
     });
   }

@@ -1,0 +1,44 @@
+/**
+ * CC4  A client that a node has called one of many connects to all members in advance, at random times. When the leader fails,
+ *      the next one then needs no handshakes, of which thousands would take longer than a lease lives.
+ */
+import type { CancelTimer, Clock, Random } from "@aspenjs/api";
+import { limits } from "../limits.ts";
+import type { Endpoint } from "./endpoint-selector.ts";
+
+/** The feature that a node with many clients names to each new one. */
+export const MANY_CLIENTS = "manyClients";
+
+export interface StandbyOptions {
+  readonly clock: Pick<Clock, "setTimer">;
+  readonly random: Random;
+  /** The members without a connection. */
+  readonly missing: () => readonly Endpoint[];
+  readonly dial: (endpoint: Endpoint) => Promise<unknown>;
+}
+
+export class StandbyConnections {
+  readonly #options: StandbyOptions;
+  #cancelTimer: CancelTimer | undefined;
+
+  constructor(options: StandbyOptions) {
+    this.#options = options;
+  }
+
+  /** Dials one missing member after a while, unless that is planned already. */
+  plan(): void {
+    const { clock, random, missing, dial } = this.#options;
+    if (this.#cancelTimer !== undefined || missing().length === 0) return;
+    this.#cancelTimer = clock.setTimer(limits.standbyDelayMsMin + random.below(limits.standbySpreadMs), () => {
+      this.#cancelTimer = undefined;
+      const endpoints = missing();
+      const endpoint = endpoints[random.below(Math.max(1, endpoints.length))];
+      if (endpoint !== undefined) void dial(endpoint);
+    });
+  }
+
+  cancel(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+  }
+}

@@ -1,0 +1,86 @@
+/**
+ * How many clients and watches a node serves.
+ *
+ * Invariants
+ * KCL1  Beyond a limit, the refusal is immediate and names the setting.
+ * KCL2  One ticket gets at most nine tenths of a limit, so that an operator with another one can still use the node.
+ * KCL3  Members, and the program that runs the node, do not count as clients.
+ */
+import { AspenError, type Logger, type PeerId } from "@aspenjs/api";
+import { limits } from "../limits.ts";
+
+/** The places for clients, or those for watches. */
+export class Places {
+  readonly #what: "clients" | "watches";
+  readonly #max: number;
+  readonly #logger: Logger;
+  readonly #byTicket = new Map<string, number>();
+  #count = 0;
+
+  constructor(what: "clients" | "watches", max: number, logger: Logger) {
+    this.#what = what;
+    this.#max = max;
+    this.#logger = logger;
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** (KCL1, KCL2) @throws AspenError `resource_exhausted` */
+  take(ticketId: string): void {
+    const taken = this.#byTicket.get(ticketId) ?? 0;
+    const ticketMax = Math.max(1, Math.floor(this.#max * limits.ticketShareMax));
+    if (this.#count >= this.#max) throw this.#refusal(this.#max, "");
+    if (taken >= ticketMax) throw this.#refusal(ticketMax, ` with one ticket, of ${this.#max} in all`);
+    this.#byTicket.set(ticketId, taken + 1);
+    this.#count += 1;
+  }
+
+  release(ticketId: string): void {
+    const taken = this.#byTicket.get(ticketId) ?? 0;
+    if (taken > 1) this.#byTicket.set(ticketId, taken - 1);
+    else this.#byTicket.delete(ticketId);
+    this.#count -= 1;
+  }
+
+  #refusal(max: number, scope: string): AspenError {
+    const setting = `${this.#what}-max`;
+    const descriptors = this.#what === "clients" ? ", and if needed its limit of file descriptors" : "";
+    const message = `the node serves at most ${max} ${this.#what}${scope}; raise its setting ${setting}${descriptors}`;
+    this.#logger.log("warn", "a limit of the node is reached", { reason: message });
+    return new AspenError("resource_exhausted", message, { details: { max, setting, outcome: "not_applied" } });
+  }
+}
+
+/** The clients that have a place. */
+export class ConnectedClients {
+  readonly #places: Places;
+  readonly #isExempt: (peerId: PeerId) => boolean;
+  readonly #ticketIds = new Map<PeerId, string>();
+
+  /** @param isExempt (KCL3) */
+  constructor(places: Places, isExempt: (peerId: PeerId) => boolean) {
+    this.#places = places;
+    this.#isExempt = isExempt;
+  }
+
+  /** A client may send its hello again, also with another ticket. @throws AspenError `resource_exhausted` */
+  add(peerId: PeerId, ticketId: string): void {
+    if (this.#isExempt(peerId) || this.#ticketIds.get(peerId) === ticketId) return;
+    this.#places.take(ticketId);
+    this.remove(peerId);
+    this.#ticketIds.set(peerId, ticketId);
+  }
+
+  remove(peerId: PeerId): void {
+    const ticketId = this.#ticketIds.get(peerId);
+    if (ticketId !== undefined) this.#places.release(ticketId);
+    this.#ticketIds.delete(peerId);
+  }
+
+  /** Whether the peer is one of so many clients that another node would need long to accept all of them. */
+  isOneOfMany(peerId: PeerId): boolean {
+    return this.#ticketIds.size > limits.fewClientsMax && this.#ticketIds.has(peerId);
+  }
+}
