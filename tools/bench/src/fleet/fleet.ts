@@ -1,0 +1,161 @@
+/** Thousands of clients on three nodes: their cost at rest, one write to all of them, and the death of the leader. */
+import { readFile } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ProcessCluster } from "@aspenjs/e2e/process-cluster";
+import { EtcdCluster } from "../etcd/cluster.ts";
+import { quantile } from "../quantile.ts";
+import { MEMBER_PREFIX, SHARED_PREFIX, type Target } from "./members.ts";
+import type { Report } from "./worker.ts";
+import { Workers, type FleetShape } from "./workers.ts";
+
+export interface FleetOptions extends FleetShape {
+  readonly restSeconds: number;
+  readonly writes: number;
+  readonly onProgress: (text: string) => void;
+}
+
+export interface Usage {
+  readonly residentMib: number;
+  /** Of one core. */
+  readonly cpuPercent: number;
+}
+
+export interface FleetReport {
+  readonly joinMs: number;
+  /** The leader first. */
+  readonly atRest: readonly Usage[];
+  /** From the call of a write to the median watcher, and to the last one. Medians of all writes. */
+  readonly medianDelayMs: number;
+  readonly lastDelayMs: number;
+  readonly faults: Report["faults"];
+  readonly failover?: {
+    /** From the kill until every client has written its key, and has got a change. */
+    readonly recoveryMs: number;
+    readonly elections: number;
+    /** Clients whose key has gone with their lease, one time to live after that. */
+    readonly missingKeys: number;
+  };
+}
+
+interface System {
+  readonly target: Target;
+  /** The leader first. */
+  readonly pids: readonly number[];
+  readonly write: (value: string) => Promise<unknown>;
+  readonly settle: () => Promise<void>;
+}
+
+const SHARED_KEY = `${SHARED_PREFIX}key`;
+const WRITE_PAUSE_MS = 500;
+const SETTLE_STEP_MS = 3_000;
+const SETTLE_STEPS_MAX = 20;
+
+const nowMs = (): number => Number(process.hrtime.bigint()) / 1e6;
+const median = (values: readonly number[]): number => quantile(Float64Array.from(values).sort(), 0.5);
+
+export async function measureAspen(options: FleetOptions): Promise<FleetReport> {
+  const cluster = await ProcessCluster.form(3);
+  const workers = new Workers(options);
+  try {
+    const client = await cluster.connect({ deadlineMs: 60_000 });
+    const leader = await cluster.leader(client);
+    const followers = [...cluster.nodes.values()].filter((node) => node !== leader);
+    const termOf = async (): Promise<number> => (await client.cluster.getMetrics()).term;
+    const termBefore = await termOf();
+    const system: System = {
+      target: { system: "aspen", ticket: cluster.ticket() },
+      pids: [leader, ...followers].map(({ pid }) => pid),
+      write: (value) => client.put(SHARED_KEY, value),
+      // Clients connect to the followers in advance, at random times.
+      settle: () => untilStable(async () => (await Promise.all(followers.map((node) => node.socketCount()))).join()),
+    };
+    const report = await measureFleet(system, workers, options);
+    const killedMs = nowMs();
+    await leader.kill();
+    await Promise.all([workers.order({ kind: "register" }), system.write("failover")]);
+    await awaitChange(workers, "failover", options);
+    const recoveryMs = nowMs() - killedMs;
+    options.onProgress(`all work again after ${Math.round(recoveryMs)} ms`);
+    await sleep(options.ttlSeconds * 1_000);
+    let missingKeys = options.clients;
+    for await (const _entry of client.scanAll({ range: { kind: "prefix", prefix: MEMBER_PREFIX } })) missingKeys -= 1;
+    const failover = { recoveryMs, elections: (await termOf()) - termBefore, missingKeys };
+    return { ...report, faults: (await workers.order({ kind: "report" })).faults, failover };
+  } finally {
+    await workers.stop();
+    await cluster.close();
+  }
+}
+
+/** Without TLS, and with all clients at the leader, where those of Aspen are. */
+export async function measureEtcd(options: FleetOptions): Promise<FleetReport> {
+  const cluster = await EtcdCluster.start();
+  const leader = await cluster.leader();
+  const client = cluster.connect(leader);
+  const workers = new Workers(options);
+  try {
+    const system: System = {
+      target: { system: "etcd", port: leader.clientPort },
+      pids: [leader, ...cluster.members.filter((member) => member !== leader)].map(({ process }) => process.pid ?? 0),
+      write: (value) => client.put({ key: SHARED_KEY, value: Buffer.from(value) }),
+      settle: () => sleep(SETTLE_STEP_MS),
+    };
+    return await measureFleet(system, workers, options);
+  } finally {
+    await workers.stop();
+    client.close();
+    cluster.stop();
+  }
+}
+
+async function measureFleet(system: System, workers: Workers, options: FleetOptions): Promise<FleetReport> {
+  const { onProgress } = options;
+  const startMs = nowMs();
+  await workers.join(system.target);
+  const joinMs = nowMs() - startMs;
+  onProgress(`${system.target.system}: all clients have joined after ${Math.round(joinMs)} ms`);
+  await system.settle();
+  const atRest = await Promise.all(system.pids.map((pid) => usageOf(pid, options.restSeconds * 1_000)));
+  onProgress(`at rest: ${JSON.stringify(atRest)}`);
+  const delays: (readonly number[])[] = [];
+  for (let write = 0; write < options.writes; write += 1) {
+    const calledMs = nowMs();
+    await system.write(String(write));
+    const delaysMs = (await awaitChange(workers, String(write), options)).map((arrivalMs) => arrivalMs - calledMs);
+    delays.push(delaysMs);
+    await sleep(WRITE_PAUSE_MS);
+  }
+  const lastDelaysMs = delays.map((delaysMs) => Math.round(Math.max(...delaysMs)));
+  const { faults } = await workers.order({ kind: "report" });
+  onProgress(`ms to the last watcher: ${lastDelaysMs.join(", ")}; faults so far: ${faults.length}`);
+  return { joinMs, atRest, medianDelayMs: median(delays.map(median)), lastDelayMs: median(lastDelaysMs), faults };
+}
+
+async function awaitChange(workers: Workers, value: string, { clients }: FleetShape): Promise<readonly number[]> {
+  const { arrivalsMs } = await workers.order({ kind: "awaitChange", value });
+  if (arrivalsMs.length === clients) return arrivalsMs;
+  throw new Error(`a change has arrived ${arrivalsMs.length} times at ${clients} clients`);
+}
+
+async function untilStable(read: () => Promise<string>): Promise<void> {
+  let before = await read();
+  for (let step = 0; step < SETTLE_STEPS_MAX; step += 1) {
+    await sleep(SETTLE_STEP_MS);
+    const after = await read();
+    if (after === before) return;
+    before = after;
+  }
+}
+
+async function usageOf(pid: number, durationMs: number): Promise<Usage> {
+  const cpuMs = async (): Promise<number> => {
+    const fields = (await readFile(`/proc/${pid}/stat`, "utf8")).split(") ")[1]?.split(" ") ?? [];
+    // User and system time, in hundredths of a second.
+    return (Number(fields[11]) + Number(fields[12])) * 10;
+  };
+  const beforeMs = await cpuMs();
+  await sleep(durationMs);
+  const cpuPercent = Math.round((100 * ((await cpuMs()) - beforeMs)) / durationMs);
+  const residentKib = Number(/VmRSS:\s+(\d+)/.exec(await readFile(`/proc/${pid}/status`, "utf8"))?.[1]);
+  return { residentMib: Math.round(residentKib / 1_024), cpuPercent };
+}
