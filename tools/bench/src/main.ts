@@ -5,6 +5,7 @@ import { compare, type CompareFlags } from "./compare/compare.ts";
 import { PEERS, ROWS } from "./compare/rows.ts";
 import { compareCoordination, ROW_NAMES, type RowName } from "./coordination/compare.ts";
 import { measureFailover } from "./failover.ts";
+import { addFleetCommand } from "./fleet/command.ts";
 import { measureFloor } from "./floor.ts";
 import { measureGrowth, type GrowthReport } from "./growth/growth.ts";
 import type { Point } from "./point.ts";
@@ -188,6 +189,8 @@ program
     const options = { ...flags, keys: 1_000, phaseMs: seconds * 1_000 };
     console.log(renderStrangersBesideWriter(await measureStrangersBesideWriter(options)));
   });
+
+addFleetCommand(program, wholeNumber);
 
 // Users run a build. From the sources, a node needs 30 MiB more, and twice the time to start.
 program.hook("preAction", bundlePrograms);
