@@ -1,8 +1,8 @@
 /** Thousands of clients on three nodes: their cost at rest, one write to all of them, and the death of the leader. */
-import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ProcessCluster } from "@aspenjs/e2e/process-cluster";
 import { EtcdCluster } from "../etcd/cluster.ts";
+import { cpuUsOf, residentMibOf } from "../process-usage.ts";
 import { quantile } from "../quantile.ts";
 import { MEMBER_PREFIX, SHARED_PREFIX, type Target } from "./members.ts";
 import type { Report } from "./worker.ts";
@@ -148,14 +148,8 @@ async function untilStable(read: () => Promise<string>): Promise<void> {
 }
 
 async function usageOf(pid: number, durationMs: number): Promise<Usage> {
-  const cpuMs = async (): Promise<number> => {
-    const fields = (await readFile(`/proc/${pid}/stat`, "utf8")).split(") ")[1]?.split(" ") ?? [];
-    // User and system time, in hundredths of a second.
-    return (Number(fields[11]) + Number(fields[12])) * 10;
-  };
-  const beforeMs = await cpuMs();
+  const beforeUs = cpuUsOf([pid]);
   await sleep(durationMs);
-  const cpuPercent = Math.round((100 * ((await cpuMs()) - beforeMs)) / durationMs);
-  const residentKib = Number(/VmRSS:\s+(\d+)/.exec(await readFile(`/proc/${pid}/status`, "utf8"))?.[1]);
-  return { residentMib: Math.round(residentKib / 1_024), cpuPercent };
+  const cpuMs = (cpuUsOf([pid]) - beforeUs) / 1_000;
+  return { residentMib: Math.round(residentMibOf(pid)), cpuPercent: Math.round((100 * cpuMs) / durationMs) };
 }
