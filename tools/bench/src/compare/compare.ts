@@ -29,6 +29,8 @@ export interface CompareFlags {
 
 const README = new URL("../../README.md", import.meta.url);
 const CHART = "compare.svg";
+/** For the list below the tables. The progress shows the whole message. */
+const PROBLEM_LENGTH_MAX = 300;
 const STAGES = [measureQuietClusters, measureLoadedClusters, measureRecovery, measureLargeValues];
 
 /** Prints the tables. The exit code is 1 if they list a problem. */
@@ -95,7 +97,8 @@ async function measure(flags: CompareFlags, results: Results): Promise<void> {
         progress(`${figure.title}, ${SUBJECT_NAMES[subject]}: ${formatValue(measured.value, figure.unit)}${cpu}`);
       },
       problem: (row, subject, message) => {
-        results.problems.push({ row, subject, run: number, message: message.replaceAll(/\s+/g, " ").trim() });
+        const line = message.replaceAll(/\s+/g, " ").slice(0, PROBLEM_LENGTH_MAX).trim();
+        results.problems.push({ row, subject, run: number, message: line });
         save();
         progress(`${row}, ${SUBJECT_NAMES[subject]}: ${message}`);
       },

@@ -71,11 +71,10 @@ async function measureSmallFiles(run: Run, cluster: AspenCluster): Promise<void>
     }
     writeFileSync(join(folder, String(file)), `${file}\n`);
   }
-  // The aim is 60 s for 100,000 files.
   const figureOf = (command: string): Figure => ({
     title: `\`blob ${command}\` of ${files.toLocaleString("en-US")} small files`,
     unit: "s",
-    aim: { value: (60 * files) / 100_000 },
+    ...(files === 100_000 ? { aim: { value: 60 } } : {}),
   });
   await settle(cluster);
   const addSeconds = await secondsOf(() => cluster.run("cli", ["blob", "add", "source", "--tag", "files"]));

@@ -92,6 +92,7 @@ export class EtcdCluster {
     const peerUrl = this.#urlOf(ports[0] ?? 0);
     const flags = [
       "--name=restored",
+      "--data-dir=restored.etcd",
       `--initial-cluster=restored=${peerUrl}`,
       `--initial-advertise-peer-urls=${peerUrl}`,
     ];
