@@ -4,6 +4,7 @@ import type { ScanPage, ScanQuery } from "../reads/read.ts";
 import type { RevisionChanges } from "../watches/watch.ts";
 import type { WriteResult } from "../writes/write-command.ts";
 import type { WriteRefusal } from "../writes/write-refusal.ts";
+import type { SnapshotReader } from "./snapshot.ts";
 import type { SqlReader } from "./sql-reader.ts";
 import type { FlushOutcome, StateMachine } from "./state-machine.ts";
 
@@ -83,6 +84,12 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
     | undefined;
   /** As `flush`. Also frees the disk space of the WAL, and of a snapshot that is older than the state. */
   reclaimSpace?(): Promise<FlushOutcome>;
+  /**
+   * Reads the state for a backup, without taking a snapshot. The reader has all that was applied before the call, as of one
+   * log entry, and may outlive the machine. Without this method, a backup reads a snapshot.
+   * @throws AspenError `corrupt`, `disk_full`, `unavailable`
+   */
+  openReader?(): Promise<SnapshotReader>;
   /** Only with a backend that supports SQL. */
   readonly sql?: SqlReader | undefined;
   /**

@@ -34,9 +34,10 @@ export function encodeBackupEntries(entries: readonly KeyValueEntry[]): Uint8Arr
   return encodeRow(entries.map(keyValueEntryRow));
 }
 
-/** @throws DecodeError */
+/** The values share one copy of the content: a buffer for each would take longer than all the rest. @throws DecodeError */
 export function decodeBackupEntries(content: Uint8Array): readonly KeyValueEntry[] {
-  const row = decodeRow(content, protocolLimits.backupPartBytesMax, protocolLimits.backupPartCellsMax);
+  const { backupPartBytesMax, backupPartCellsMax } = protocolLimits;
+  const row = decodeRow(new Uint8Array(content), backupPartBytesMax, backupPartCellsMax, true);
   const entries: KeyValueEntry[] = [];
   while (row.remaining > 0) entries.push(readKeyValueEntry(row.row("entry")));
   return entries;

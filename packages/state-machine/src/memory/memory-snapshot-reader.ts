@@ -1,17 +1,11 @@
 import { compareKeys, decodeValueBlob, SYSTEM_KEY_PREFIX, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
-import { utf8ByteLength, WRITE_LEVEL_KEY } from "@aspenjs/api/internal";
+import { utf8ByteLength } from "@aspenjs/api/internal";
 import { LeaseTable, MemoryTable } from "@aspenjs/kv-rules";
-import { EXPIRY_LAYOUT } from "@aspenjs/kv-rules/internal";
 import { protocolLimits } from "@aspenjs/protocol";
-import { encodeBackupEntries, KEYS_WITHOUT_BACKUP } from "@aspenjs/protocol/internal";
+import { encodeBackupEntries } from "@aspenjs/protocol/internal";
 import { firstWhere } from "@aspenjs/runtime/internal";
+import { isBackedUp } from "../snapshots/backed-up-keys.ts";
 import { readCanonicalState } from "../snapshots/canonical-state.ts";
-
-/** A backup has the expiry index as leases, and no write level. */
-function isBackedUp(key: string): boolean {
-  const { lower, upper } = EXPIRY_LAYOUT.all;
-  return !KEYS_WITHOUT_BACKUP.includes(key) && key !== WRITE_LEVEL_KEY && !(key >= lower && key < upper);
-}
 
 /** Reads a snapshot of the memory backend, as backups need it. */
 export function memorySnapshotReader(bytes: Uint8Array): SnapshotReader {

@@ -1,9 +1,16 @@
-import { AspenError, type SqlReading, type SqlReadResult, type StorageFault } from "@aspenjs/api";
+import { dirname, join } from "node:path";
+import { AspenError, type SnapshotReader, type SqlReading, type SqlReadResult, type StorageFault } from "@aspenjs/api";
 import { stateMachineLimits } from "../limits.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
 import type { Flusher } from "./flushing/flusher.ts";
-import type { Maintenance } from "./maintenance/maintenance.ts";
+import type { Maintenance, MaintenanceResults, MaintenanceTask } from "./maintenance/maintenance.ts";
 import { FILE_NOT_VERIFIED, type SqlProcessPool } from "./queries/sql-process-pool.ts";
+import { SerialQueue } from "./serial-queue.ts";
+import { ExportReader } from "./snapshots/export-reader.ts";
+import { SNAPSHOTS_FOLDER } from "./state-directory.ts";
+
+type PinnedKind = "checksum" | "export";
+type PinnedTask<Kind extends PinnedKind> = Extract<MaintenanceTask, { kind: Kind }>;
 
 export interface FileReadersParts {
   readonly databasePath: string;
@@ -15,11 +22,16 @@ export interface FileReadersParts {
   readonly onDamage: (fault: StorageFault) => void;
 }
 
-/** Checksums and queries in SQL. They read the file on connections of their own, and keep its WAL from being emptied. */
+/**
+ * Checksums, exports and queries in SQL. They read the file on connections of their own, and keep its WAL from being
+ * emptied.
+ */
 export class FileReaders {
   readonly #parts: FileReadersParts;
-  /** The running checksums, each with the flag that stops it. */
-  readonly #checksums = new Map<Promise<string>, Int32Array>();
+  /** The running checksums and exports. */
+  readonly #pinned = new Map<Promise<unknown>, { readonly kind: PinnedKind; readonly stop: Int32Array }>();
+  /** One at a time, so that each sees how much disk space the others have left. */
+  readonly #exports = new SerialQueue();
   /** A query that cannot verify all that it reads waits until this process has written or verified the whole file. */
   #isVerified: boolean;
   /** Checkpoints that readers have kept from finishing, since queries last had to wait for one. */
@@ -32,10 +44,18 @@ export class FileReaders {
 
   /** Describes the state at the moment of the call, and verifies all of it. */
   checksum(): Promise<string> {
-    const stop = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-    const checksum = this.#checksum(stop).finally(() => this.#checksums.delete(checksum));
-    this.#checksums.set(checksum, stop);
-    return checksum;
+    return this.#start("checksum", (stop) => ({ kind: "checksum", stop }));
+  }
+
+  /** Copies the entries and leases of the state, as it is now or later, and verifies them. */
+  export(): Promise<SnapshotReader> {
+    const folder = join(dirname(this.#parts.databasePath), SNAPSHOTS_FOLDER);
+    return this.#exports.run(async () => {
+      this.#parts.assertUsable();
+      return ExportReader.open(folder, (descriptor) =>
+        this.#start("export", (stop) => ({ kind: "export", descriptor, stop })),
+      );
+    });
   }
 
   async query(processes: SqlProcessPool, reading: SqlReading): Promise<SqlReadResult> {
@@ -59,21 +79,22 @@ export class FileReaders {
       return await readAfter(this.#parts.flusher.flush(), "storing recent changes for queries");
     } catch (error) {
       if (error !== FILE_NOT_VERIFIED) throw error;
-      const verified = this.#isVerified ? undefined : (this.#checksums.keys().next().value ?? this.checksum());
+      const running = [...this.#pinned].find(([, { kind }]) => kind === "checksum")?.[0];
+      const verified = this.#isVerified ? undefined : (running ?? this.checksum());
       return readAfter(Promise.resolve(verified), "verifying its state after its start");
     }
   }
 
-  /** Resolves when the checksums have let go of the file. They reject with `unavailable`. */
-  async cancelChecksums(): Promise<void> {
-    for (const stop of this.#checksums.values()) Atomics.store(stop, 0, 1);
-    await Promise.allSettled(this.#checksums.keys());
+  /** Resolves when the checksums and exports have let go of the file. They reject with `unavailable`. */
+  async cancelPinned(): Promise<void> {
+    for (const { stop } of this.#pinned.values()) Atomics.store(stop, 0, 1);
+    await Promise.allSettled(this.#pinned.keys());
   }
 
   /** A reader has kept a checkpoint from finishing. Overlapping queries would do so for ever (MQ6). */
   async makeWayForCheckpoint(walBytes: number, stateBytes: number): Promise<void> {
     const { sqlProcesses, flusher } = this.#parts;
-    if (walBytes > 2 * stateBytes + stateMachineLimits.pinnedWalBytesMax) void this.cancelChecksums();
+    if (walBytes > 2 * stateBytes + stateMachineLimits.pinnedWalBytesMax) void this.cancelPinned();
     this.#heldUpCount += 1;
     if (this.#heldUpCount !== stateMachineLimits.checkpointsHeldUpMax) return;
     await sqlProcesses?.hold();
@@ -86,7 +107,17 @@ export class FileReaders {
     this.#isVerified = true;
   }
 
-  async #checksum(stop: Int32Array): Promise<string> {
+  #start<Kind extends PinnedKind>(
+    kind: Kind,
+    taskOf: (stop: Int32Array) => PinnedTask<Kind>,
+  ): Promise<MaintenanceResults[Kind]> {
+    const stop = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+    const result = this.#readPinned(kind, taskOf(stop)).finally(() => this.#pinned.delete(result));
+    this.#pinned.set(result, { kind, stop });
+    return result;
+  }
+
+  async #readPinned<Kind extends PinnedKind>(kind: Kind, task: PinnedTask<Kind>): Promise<MaintenanceResults[Kind]> {
     const { databasePath, flusher, newMaintenance, assertUsable, onDamage } = this.#parts;
     assertUsable();
     const thread = newMaintenance();
@@ -95,9 +126,9 @@ export class FileReaders {
         assertUsable();
         return thread.run({ kind: "pin", databasePath });
       });
-      const outcome = pinned.kind === "fault" ? pinned : await thread.run({ kind: "checksum", stop });
+      const outcome = pinned.kind === "fault" ? pinned : await thread.run<Kind>(task);
       if (outcome.kind === "done") {
-        this.#isVerified = true;
+        if (kind === "checksum") this.#isVerified = true;
         return outcome.result;
       }
       if (outcome.fault.code === "closed") throw new AspenError("unavailable", outcome.fault.message);

@@ -18,7 +18,7 @@ export interface MachineParts extends Pick<
   readonly snapshots: SnapshotDirectory;
   /** Runs large flushes and checkpoints, which must not wait for other work. */
   readonly writing: Maintenance;
-  /** Makes one thread for the snapshots, and one for each checksum. */
+  /** Makes one thread for the snapshots, and one for each checksum, export and installation. */
   readonly newMaintenance: () => Maintenance;
   readonly damage: DamageRecord;
   /** Without them the machine answers no queries in SQL. */

@@ -1,17 +1,27 @@
+import { open, type FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import type { KeyValueEntry, LeaseId, LogId, Membership, Revision } from "@aspenjs/api";
 import { WRITE_LEVELS } from "@aspenjs/api/internal";
 import { expiryEntries, writeLevelEntry } from "@aspenjs/kv-rules/internal";
-import { makeDirectory, syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
+import { makeDirectory, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { EarlySyncs } from "@aspenjs/runtime/internal/output";
 import { encodeRow } from "@aspenjs/codec";
-import type { Database } from "better-sqlite3";
 import { storageFaultError } from "../storage-fault-error.ts";
 import { insertEntries } from "./database/entry-writer.ts";
 import { createPrivateFile, openBuilder } from "./database/open-database.ts";
+import { withDatabase } from "./database/state-files.ts";
+import { completeFormat } from "./database/state-format.ts";
 import { createSchema } from "./database/state-schema.ts";
-import { insertState, loadState } from "./database/state-tables.ts";
+import { insertState } from "./database/state-tables.ts";
+import { EntryBatch, insertPacked } from "./maintenance/entry-batch.ts";
+import type { MaintenanceOutcome } from "./maintenance/maintenance.ts";
+import { MaintenanceThread } from "./maintenance/maintenance-thread.ts";
+import { FaultError } from "./sqlite-fault.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { STATE_FILE } from "./state-directory.ts";
+
+/** Batches that the thread has and has not inserted yet. */
+const INSERTING_MAX = 3;
 
 /** What the state of a new cluster has besides its entries. */
 export interface FoundingState {
@@ -31,14 +41,19 @@ export interface FoundingState {
 export class SqliteStateBuilder {
   readonly #directory: string;
   readonly #path: string;
-  readonly #database: Database;
+  /** Only syncs the file. */
+  readonly #file: FileHandle;
+  readonly #syncs: EarlySyncs;
+  /** Inserts full batches while the caller decodes the next entries. A small state never starts it. */
+  readonly #thread = new MaintenanceThread("maintenance-worker");
+  readonly #inserting: Promise<MaintenanceOutcome<"insert">>[] = [];
+  #batch = new EntryBatch();
 
-  private constructor(directory: string, path: string) {
+  private constructor(directory: string, path: string, file: FileHandle) {
     this.#directory = directory;
     this.#path = path;
-    this.#database = openBuilder(path);
-    this.#database.exec("BEGIN");
-    createSchema(this.#database);
+    this.#file = file;
+    this.#syncs = new EarlySyncs(file);
   }
 
   /** @param directory without a state @throws AspenError `disk_full`, `internal` */
@@ -47,20 +62,42 @@ export class SqliteStateBuilder {
     return guarded(async () => {
       await makeDirectory(directory);
       await createPrivateFile(path);
-      return new SqliteStateBuilder(directory, path);
+      withDatabase(openBuilder(path), createSchema);
+      return new SqliteStateBuilder(directory, path, await open(path, "r+"));
     });
   }
 
-  /** @throws AspenError */
+  /** A later call may report that they could not be stored. @throws AspenError */
   add(entries: readonly KeyValueEntry[]): Promise<void> {
-    return guarded(async () => insertEntries(this.#database, entries, 3));
+    return guarded(async () => {
+      for (const entry of entries) {
+        if (!this.#batch.hasRoomFor(entry)) {
+          this.#syncs.noteWritten(this.#batch.byteLength);
+          this.#inserting.push(this.#thread.run({ kind: "insert", path: this.#path, entries: this.#batch.packed }));
+          this.#batch = new EntryBatch(entry.value.byteLength);
+          await this.#awaitInserts(INSERTING_MAX);
+        }
+        this.#batch.add(entry);
+      }
+    });
   }
 
   /** Makes the state durable, and checks that keys and leases belong together. @throws AspenError */
-  finish({ lastApplied, membership, revision, logTimeMs, leases }: FoundingState): Promise<void> {
-    return guarded(async () => {
-      insertEntries(this.#database, expiryIndexOf(leases.filter(isIndexed), logTimeMs), 3);
-      insertState(this.#database, {
+  async finish(state: FoundingState): Promise<void> {
+    try {
+      await guarded(() => this.#complete(state));
+    } finally {
+      await this.discard();
+    }
+  }
+
+  async #complete({ lastApplied, membership, revision, logTimeMs, leases }: FoundingState): Promise<void> {
+    await this.#awaitInserts(0);
+    insertPacked(this.#path, this.#batch.packed);
+    withDatabase(openBuilder(this.#path), (database) => {
+      database.exec("BEGIN");
+      insertEntries(database, expiryIndexOf(leases.filter(isIndexed), logTimeMs), 6);
+      insertState(database, {
         ...{ lastApplied, revision, logTimeMs },
         membership: { logId: lastApplied, membership },
         leases: {
@@ -72,17 +109,25 @@ export class SqliteStateBuilder {
         // The newest revision is always in the history. This one has changed no key.
         changes: [{ revision, logTimeMs, content: encodeRow([]) }],
       });
-      this.#database.exec("COMMIT");
-      loadState(this.#database);
-      this.#database.close();
-      await syncFile(this.#path);
-      await syncDirectory(this.#directory);
+      database.exec("COMMIT");
+      completeFormat(database);
     });
+    await this.#syncs.finish();
+    await this.#file.sync();
+    await syncDirectory(this.#directory);
   }
 
-  /** Abandons the build instead of finishing it. The caller removes the directory. */
-  discard(): void {
-    this.#database.close();
+  /** Abandons the build instead of finishing it. When it has resolved, the caller removes the directory. */
+  async discard(): Promise<void> {
+    await this.#thread.close();
+    await this.#file.close();
+  }
+
+  async #awaitInserts(leftCount: number): Promise<void> {
+    while (this.#inserting.length > leftCount) {
+      const outcome = await this.#inserting.shift();
+      if (outcome?.kind === "fault") throw new FaultError(outcome.fault);
+    }
   }
 }
 

@@ -21,6 +21,7 @@ import {
   type ScanQuery,
   type SnapshotInstallOutcome,
   type SnapshotMeta,
+  type SnapshotReader,
   type SnapshotSink,
   type SnapshotSource,
   type SqlReader,
@@ -283,6 +284,14 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     });
   }
 
+  openReader(): Promise<SnapshotReader> {
+    return this.#readers.export().catch(async (error: unknown) => {
+      // The next attempt may fit without an old snapshot.
+      if (AspenError.isCode(error, "disk_full")) await this.reclaimSpace();
+      throw error;
+    });
+  }
+
   async openSnapshot(): Promise<SnapshotSource | undefined> {
     this.#assertOpen();
     if (this.#parts.damage.isTotal) return undefined;
@@ -329,7 +338,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
       }
       const phase = this.#phase;
       this.#phase = { kind: "closed" };
-      await this.#readers.cancelChecksums();
+      await this.#readers.cancelPinned();
       await this.#flusher.settled();
       const { sqlProcesses, writing, damage, lock } = this.#parts;
       for (const part of [sqlProcesses, this.#maintenance, writing, damage]) await part?.close();
@@ -339,16 +348,22 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   }
 
   async #install(meta: SnapshotMeta): Promise<SnapshotInstallOutcome> {
-    const { snapshots, databasePath, logger } = this.#parts;
+    const { snapshots, databasePath, logger, newMaintenance } = this.#parts;
     const path = snapshots.incomingPath;
     const early = snapshotOrderProblem(meta, this.#committed.lastApplied);
     if (early !== undefined) return this.#reject(early);
-    const verified = await this.#maintain({ kind: "verify", path, meta });
-    if (verified.kind === "fault") return verified;
-    if (verified.result.problem !== undefined) return this.#reject(verified.result.problem);
     if (this.#phase.kind !== "open") return this.#refusal();
-    const staged = await this.#maintain({ kind: "stage", path, databasePath, format: this.#phase.live.format });
+    const second = newMaintenance();
+    const [staged, verified] = await Promise.all([
+      this.#maintain({ kind: "stage", path, meta, databasePath, format: this.#phase.live.format }),
+      second.run({ kind: "verify", path, meta }),
+    ]);
+    await second.close();
     if (staged.kind === "fault") return staged.fault.code === "disk_full" ? this.#reject(staged.fault.message) : staged;
+    // With a wrong digest, anything may have gone wrong with the rows.
+    if (staged.result.problem !== undefined) return this.#reject(staged.result.problem);
+    if (verified.kind === "fault") return this.#endWith(verified.fault);
+    if (verified.result.problem !== undefined) return this.#reject(verified.result.problem);
     try {
       const problem = await this.#flusher.afterCheckpoint(() => this.#replaceState(meta));
       if (problem !== undefined) return await this.#reject(problem);
@@ -370,7 +385,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     // Before the swap: when a state is opened that is ahead of the log, its snapshot must explain why.
     await snapshots.promote(snapshots.incomingPath, meta);
     this.#phase = { kind: "installing" };
-    await Promise.all([this.#readers.cancelChecksums(), this.#flusher.reset()]);
+    await Promise.all([this.#readers.cancelPinned(), this.#flusher.reset()]);
     const details = { outcome: "not_applied" };
     await sqlProcesses?.suspend(new AspenError("unavailable", "a snapshot is being installed", { details }));
     live.emptyWal();

@@ -19,6 +19,7 @@ import {
   type SnapshotReader,
 } from "@aspenjs/api";
 import { leasePagesOf } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { replaceFile } from "@aspenjs/runtime/internal/fs";
 import { decodeBackupEntries, decodeNodeRegistry, NODE_REGISTRY_KEY } from "@aspenjs/protocol/internal";
 import { stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
@@ -121,8 +122,8 @@ async function prepare(options: PrepareRecoveryOptions, stopped: StoppedDirector
     ...{ directory, clusterId: next.clusterId, nodeId: Number(record.nodeId), random, logger },
     prepare: (staging) => replaceFile(dataPaths(staging).identity, formatIdentityRecord(next)),
   });
-  const fail = (error: unknown): Promise<never> => {
-    node.state.discard();
+  const fail = async (error: unknown): Promise<never> => {
+    await node.state.discard();
     return stopped.closeAfter(error);
   };
   const { old, preview } = await takeOldState(options, record, node).catch(fail);
@@ -138,7 +139,7 @@ async function prepare(options: PrepareRecoveryOptions, stopped: StoppedDirector
     return { ...founded, oldFiles };
   };
   const discard = async (): Promise<void> => {
-    node.state.discard();
+    await node.state.discard();
     await stopped.close();
   };
   return { preview, commit: () => commit().catch(fail), discard };
@@ -206,7 +207,8 @@ async function snapshotOldState(
     try {
       await applyRest(log, machine, signal);
       const documents = await findDocuments(paths.documents, machine);
-      const reader = await openReader(machine);
+      assert(machine.openReader !== undefined, "a state in SQLite can be read for a backup");
+      const reader = await machine.openReader();
       return { reader, preview: { ...previewOf(record, log, machine, reader.contents), ...documents } };
     } finally {
       await machine.close();
@@ -238,16 +240,6 @@ async function applyRest(log: LogStore, machine: KeyValueStateMachine, signal?: 
     if (outcome.kind !== "applied") throw faultError(outcome.fault);
     next += read.entries.length;
   }
-}
-
-async function openReader(machine: KeyValueStateMachine): Promise<SnapshotReader> {
-  const taken = await machine.takeSnapshot();
-  if (taken.kind === "fault") throw faultError(taken.fault);
-  const source = await machine.openSnapshot();
-  const reader = await source?.openReader?.();
-  await source?.close();
-  if (reader === undefined) throw new AspenError("internal", "the snapshot just taken is gone");
-  return reader;
 }
 
 async function takeEntries(

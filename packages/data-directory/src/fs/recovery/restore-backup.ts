@@ -127,7 +127,7 @@ async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
     await upgradeDirectory(directory, logger);
     return { ...founded, head, digest, isClusterIdOfSecret: secret !== undefined };
   } catch (error) {
-    node.state.discard();
+    await node.state.discard();
     throw error;
   }
 }

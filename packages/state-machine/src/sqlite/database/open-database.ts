@@ -68,7 +68,9 @@ export function openBeside(path: string): Database {
 export function openBuilder(path: string): Database {
   const database = openAny(path, {});
   database.pragma(`page_size = ${PAGE_BYTES}`);
-  database.pragma("journal_mode = OFF");
+  // In the defensive mode of the driver, SQLite ignores this pragma and copies every page that changes to a journal.
+  database.unsafeMode(true).pragma("journal_mode = OFF");
+  database.unsafeMode(false);
   database.pragma("synchronous = OFF");
   database.pragma(`cache_size = -${CACHE_KIBIBYTES}`);
   return database;

@@ -136,7 +136,10 @@ export function spaceOf(database: Database): FileSpace {
   return { pageBytes, usedBytes: readNumber(database, "page_count") * pageBytes - reusableBytes, reusableBytes };
 }
 
-export function assertIntact(database: Database, pragma: "integrity_check" | "quick_check"): void {
-  const report = database.pragma(pragma, { simple: true });
+/** @param table the only one to check, with its indexes */
+export function assertIntact(database: Database, pragma: "integrity_check" | "quick_check", table?: string): void {
+  const report = database.pragma(table === undefined ? pragma : `${pragma}(${JSON.stringify(table)})`, {
+    simple: true,
+  });
   if (report !== "ok") throw new CorruptStateError(`${pragma}: ${String(report)}`);
 }

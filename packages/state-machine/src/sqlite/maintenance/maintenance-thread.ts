@@ -3,15 +3,15 @@ import type { StorageFault } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { threadCode } from "@aspenjs/runtime/internal/fs";
 import type { AnyMaintenanceOutcome, Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance.ts";
-import { buffersOf, type WriteTask } from "./writing-work.ts";
+import { buffersOf } from "./writing-work.ts";
 
 type Script = "maintenance-worker" | "writing-worker";
 
 /**
  * The garbage of the batches that the thread gets. Left to itself, V8 lets it grow to more than 100 MiB, and the thread
- * is no faster for it.
+ * is no faster for it. Reading a whole state needs room for the rows of one part of a backup.
  */
-const YOUNG_GENERATION_MIB_MAX = 3;
+const YOUNG_GENERATION_MIB_MAX: Readonly<Record<Script, number>> = { "writing-worker": 3, "maintenance-worker": 12 };
 
 type Settle = (outcome: AnyMaintenanceOutcome) => void;
 
@@ -35,7 +35,7 @@ export class MaintenanceThread implements Maintenance {
       // The thread answers in order, so this outcome belongs to this task.
       this.#waiting.push((outcome) => resolve(outcome as MaintenanceOutcome<Kind>));
       worker.ref();
-      worker.postMessage(task, task.kind === "write" ? buffersOf(task as WriteTask) : []);
+      worker.postMessage(task, movedBuffersOf(task));
     });
   }
 
@@ -51,7 +51,7 @@ export class MaintenanceThread implements Maintenance {
     const worker = new Worker(threadCode(this.#script, import.meta.url), {
       eval: true,
       name: `aspen-state-${this.#script}`,
-      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB_MAX },
+      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB_MAX[this.#script] },
     });
     worker.unref();
     worker.on("message", (outcome: AnyMaintenanceOutcome) => {
@@ -77,4 +77,9 @@ export class MaintenanceThread implements Maintenance {
     this.#waiting = [];
     for (const settle of waiting) settle({ kind: "fault", fault });
   }
+}
+
+function movedBuffersOf(task: MaintenanceTask): ArrayBuffer[] {
+  if (task.kind === "insert") return [task.entries.numbers.buffer, task.entries.values.buffer];
+  return task.kind === "write" ? buffersOf(task) : [];
 }

@@ -4,15 +4,16 @@
  *
  * No task opens `state.sqlite` through the file system: closing such a handle would drop the locks of SQLite on it.
  */
-import type { SnapshotContents, SnapshotMeta, StorageFault } from "@aspenjs/api";
+import type { SnapshotMeta, StorageFault } from "@aspenjs/api";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import type { Database } from "better-sqlite3";
 import { openBeside } from "../database/open-database.ts";
 import type { StateFormat } from "../database/state-schema.ts";
 import { withoutCause } from "../sqlite-fault.ts";
 import { storageFaultOf } from "../state-fault.ts";
-import { entryPageAfter, leasePageAfter, snapshotContents, type EntryPage } from "./snapshot-contents.ts";
-import { copyState, digestFile, stageState, verifySnapshot } from "./snapshot-tasks.ts";
+import { insertPacked, type PackedEntries } from "./entry-batch.ts";
+import { exportState, type StateExport } from "./export-state.ts";
+import { copyState, digestFile, stageState, verifyContent, type SnapshotVerdict } from "./snapshot-tasks.ts";
 import { verifyState } from "./verify-state.ts";
 import { WritingWork, type WritingResults, type WritingTask } from "./writing-work.ts";
 
@@ -20,29 +21,35 @@ export type MaintenanceTask =
   | WritingTask
   /** Writes a compact copy of the state at one position, checks and syncs it. */
   | { readonly kind: "copy"; readonly databasePath: string; readonly targetPath: string; readonly historyBytes: number }
-  /** Checks the file of a received snapshot against its meta. */
+  /** Checks the rows of a received snapshot. */
   | { readonly kind: "verify"; readonly path: string; readonly meta: SnapshotMeta }
+  /** Checks the digest of a received snapshot, and makes the next state file of it. */
+  | {
+      readonly kind: "stage";
+      readonly path: string;
+      readonly meta: SnapshotMeta;
+      readonly databasePath: string;
+      readonly format: StateFormat;
+    }
   | { readonly kind: "digest"; readonly path: string }
-  /** Reads a snapshot for a backup. */
-  | { readonly kind: "contents"; readonly path: string }
-  | { readonly kind: "entries"; readonly path: string; readonly after: string }
-  | { readonly kind: "leases"; readonly path: string; readonly after: number; readonly limit: number }
-  | { readonly kind: "stage"; readonly path: string; readonly databasePath: string; readonly format: StateFormat }
-  /** Begins the read transaction of the next checksum, so that later flushes do not change what it reads. */
+  /** Adds entries to a state file that is being built. */
+  | { readonly kind: "insert"; readonly path: string; readonly entries: PackedEntries }
+  /** Begins the read transaction of the next checksum or export, so that later flushes do not change what it reads. */
   | { readonly kind: "pin"; readonly databasePath: string }
-  /** Verifies the pinned state. It gives up when another thread sets `stop[0]`. */
-  | { readonly kind: "checksum"; readonly stop: Int32Array };
+  /** Verifies the pinned state. It gives up when another thread sets `stop[0]`, as an export does. */
+  | { readonly kind: "checksum"; readonly stop: Int32Array }
+  /** Writes the pinned state to an open file, for a backup. */
+  | { readonly kind: "export"; readonly descriptor: number; readonly stop: Int32Array };
 
 export interface MaintenanceResults extends WritingResults {
   readonly copy: SnapshotMeta;
-  readonly verify: { readonly problem: string | undefined };
+  readonly verify: SnapshotVerdict;
+  readonly stage: SnapshotVerdict;
   readonly digest: Uint8Array;
-  readonly contents: SnapshotContents;
-  readonly entries: EntryPage | undefined;
-  readonly leases: SnapshotContents["leases"];
-  readonly stage: undefined;
+  readonly insert: undefined;
   readonly pin: undefined;
   readonly checksum: string;
+  readonly export: StateExport;
 }
 
 export type MaintenanceOutcome<Kind extends MaintenanceTask["kind"]> =
@@ -85,23 +92,22 @@ export class MaintenanceWork {
       case "copy":
         return copyState(task.databasePath, task.targetPath, task.historyBytes);
       case "verify":
-        return verifySnapshot(task.path, task.meta);
+        return verifyContent(task.path, task.meta);
+      case "stage":
+        return stageState(task.path, task.meta, task.databasePath, task.format);
       case "digest":
         return digestFile(task.path);
-      case "contents":
-        return snapshotContents(task.path);
-      case "entries":
-        return entryPageAfter(task.path, task.after);
-      case "leases":
-        return leasePageAfter(task.path, task.after, task.limit);
-      case "stage":
-        return stageState(task.path, task.databasePath, task.format);
+      case "insert":
+        return insertPacked(task.path, task.entries);
       case "pin":
         this.#pinned = openBeside(task.databasePath);
         return void this.#pinned.exec("BEGIN; SELECT log_index FROM applied");
       case "checksum":
         assert(this.#pinned !== undefined, "a checksum follows a pin");
         return (await verifyState(this.#pinned, task.stop).finally(() => this.#pinned?.close())).checksum;
+      case "export":
+        assert(this.#pinned !== undefined, "an export follows a pin");
+        return exportState(this.#pinned, task.descriptor, task.stop).finally(() => this.#pinned?.close());
       default:
         return unreachable(task);
     }

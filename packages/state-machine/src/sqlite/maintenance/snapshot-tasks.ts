@@ -12,42 +12,73 @@ import { stateMachineLimits } from "../../limits.ts";
 import type { SavedState } from "../../replica-state.ts";
 import { Blake3 } from "../../snapshots/blake3.ts";
 import { isSameSnapshot } from "../../snapshots/snapshot-meta.ts";
-import { EntryTable } from "../database/entry-table.ts";
 import { createPrivateFile, openBeside, openBuilder, openFinished } from "../database/open-database.ts";
 import { removeDatabase, stagedPath, withDatabase } from "../database/state-files.ts";
-import { downgradeFormat, upgradeFormat } from "../database/state-format.ts";
+import { downgradeFormat, upgradeCopy } from "../database/state-format.ts";
 import { assertIntact, checkSchema, formatOf, spaceOf, type StateFormat } from "../database/state-schema.ts";
 import { loadState } from "../database/state-tables.ts";
+import { verifiedEntries, verifyLeaseIndex } from "../database/verified-entries.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
+
+/** Why a received snapshot must be refused; `undefined` if the task has found no reason. */
+export interface SnapshotVerdict {
+  readonly problem: string | undefined;
+}
 
 export function copyState(databasePath: string, targetPath: string, historyBytes: number): Promise<SnapshotMeta> {
   return writeAnew(targetPath, async () => {
-    await assertRoom(withDatabase(openBeside(databasePath), spaceOf).usedBytes, historyBytes, targetPath);
+    await assertRoom(withDatabase(openBeside(databasePath), spaceOf).usedBytes, historyBytes, dirname(targetPath));
     await createPrivateFile(targetPath);
-    // One statement is one read transaction, so entries, sessions and position belong to the same commit (MQ4).
-    withDatabase(openBeside(databasePath), (database) => database.prepare("VACUUM INTO ?").run(targetPath));
+    withDatabase(openFinished(databasePath), (database) => {
+      // The copy is synced below, after its conversion. This connection cannot write to the state.
+      database.pragma("synchronous = OFF");
+      // One statement is one read transaction, so entries, sessions and position belong to the same commit (MQ4).
+      database.prepare("VACUUM INTO ?").run(targetPath);
+    });
     const { lastApplied, membership } = withDatabase(openBuilder(targetPath), (copy) => {
-      assertIntact(copy, "integrity_check");
+      checkStructure(copy);
       // Before the downgrade, which drops checksums.
       const state = checkRows(copy);
       downgradeFormat(copy);
       return state;
     });
-    await syncFile(targetPath);
-    const { size } = await stat(targetPath);
-    return { lastIncluded: lastApplied, membership, byteLength: size, digest: await digestFile(targetPath) };
+    const [digest, { size }] = await Promise.all([digestFile(targetPath), stat(targetPath), syncFile(targetPath)]);
+    return { lastIncluded: lastApplied, membership, byteLength: size, digest };
   });
 }
 
-/** Copies a verified snapshot next to the state that it will replace. File systems that can share the blocks do. */
-export function stageState(snapshotPath: string, databasePath: string, format: StateFormat): Promise<undefined> {
+/** In format 6, `checkRows` proves that the table of entries and the index of keys agree, and need not be repeated. */
+function checkStructure(database: Database): void {
+  if (formatOf(database) === 3) return assertIntact(database, "integrity_check");
+  verifyLeaseIndex(database);
+  const others = database.prepare<[], string>(
+    "SELECT name FROM sqlite_schema WHERE type = 'table' AND name != 'entries'",
+  );
+  for (const table of others.pluck().all()) assertIntact(database, "integrity_check", table);
+}
+
+/**
+ * Compares a received snapshot with its digest, and copies it next to the state that it will replace. File systems that can
+ * share the blocks do. The copy must not be used unless `verifyContent` has also found no problem.
+ */
+export async function stageState(
+  path: string,
+  meta: SnapshotMeta,
+  databasePath: string,
+  format: StateFormat,
+): Promise<SnapshotVerdict> {
+  const { size } = await stat(path);
+  if (size !== meta.byteLength) return { problem: `${size} of ${meta.byteLength} bytes were received` };
+  if (Buffer.compare(await digestFile(path), meta.digest) !== 0) return { problem: "its digest does not match" };
   const staged = stagedPath(databasePath);
-  return writeAnew(staged, async () => {
-    await copyFile(snapshotPath, staged, constants.COPYFILE_FICLONE);
-    if (format > 3) withDatabase(openBuilder(staged), upgradeFormat);
-    await syncFile(staged);
-    return undefined;
-  });
+  return judge(path, () =>
+    writeAnew(staged, async () => {
+      await copyFile(path, staged, constants.COPYFILE_FICLONE);
+      if (format > 3) withDatabase(openBuilder(staged), upgradeCopy);
+      await syncFile(staged);
+      return undefined;
+    }),
+  );
 }
 
 /** Removes the file after a failure, because it may fill the disk. */
@@ -62,44 +93,44 @@ async function writeAnew<Result>(path: string, write: () => Promise<Result>): Pr
 }
 
 /** A copy that fills the disk would stop the node, because its log finds no room then. */
-async function assertRoom(usedBytes: number, historyBytes: number, targetPath: string): Promise<void> {
+export async function assertRoom(usedBytes: number, historyBytes: number, directory: string): Promise<void> {
   const { snapshotReserveBytes } = stateMachineLimits;
   // The copy may hold the history twice while it gets the format of snapshots. Half of the reserve stays free even then.
   const neededBytes = usedBytes + Math.max(snapshotReserveBytes, historyBytes + snapshotReserveBytes / 2);
-  const leftBytes = await availableBytes(dirname(targetPath));
+  const leftBytes = await availableBytes(directory);
   if (leftBytes >= neededBytes) return;
   const message = `a snapshot needs ${neededBytes} bytes of free disk space, and there are ${leftBytes}`;
   throw new SqliteError(message, "SQLITE_FULL");
 }
 
-export async function verifySnapshot(
-  path: string,
-  meta: SnapshotMeta,
-): Promise<{ readonly problem: string | undefined }> {
-  const { size } = await stat(path);
-  if (size !== meta.byteLength) return { problem: `${size} of ${meta.byteLength} bytes were received` };
-  if (Buffer.compare(await digestFile(path), meta.digest) !== 0) return { problem: "its digest does not match" };
+/** Checks every row of a received snapshot, and that it is the one that its meta describes. */
+export function verifyContent(path: string, meta: SnapshotMeta): Promise<SnapshotVerdict> {
+  return judge(path, async () =>
+    withDatabase(openFinished(path), (database) => {
+      assertIntact(database, "quick_check");
+      const { lastApplied, membership } = checkRows(database);
+      if (!isSameLogId(lastApplied, meta.lastIncluded)) return "it ends at another log entry than its meta says";
+      const held = { ...meta, membership };
+      return isSameSnapshot(held, meta) ? undefined : "it holds another membership than its meta says";
+    }),
+  );
+}
+
+/** Runs the work only on a file with the schema of snapshots. */
+async function judge(path: string, work: () => Promise<string | undefined>): Promise<SnapshotVerdict> {
   try {
-    return { problem: await contentProblem(path, meta) };
+    if (!(await isWithoutWriteAhead(path))) return { problem: "its file is in write-ahead mode" };
+    const format = withDatabase(openFinished(path), (database) => {
+      checkSchema(database);
+      return formatOf(database);
+    });
+    return { problem: format === 3 ? await work() : "it does not have the format of snapshots" };
   } catch (error) {
-    // The bytes match the digest, so the sender made them this way: this is not a fault of the local disk.
+    // The sender or the network made the bytes this way: this is not a fault of the local disk.
     const isContent = error instanceof CorruptStateError || error instanceof DecodeError || isUnreadable(error);
     if (isContent) return { problem: `it cannot be decoded: ${error.message}` };
     throw error;
   }
-}
-
-async function contentProblem(path: string, meta: SnapshotMeta): Promise<string | undefined> {
-  if (!(await isWithoutWriteAhead(path))) return "its file is in write-ahead mode";
-  return withDatabase(openFinished(path), (database) => {
-    checkSchema(database);
-    if (formatOf(database) !== 3) return "it does not have the format of snapshots";
-    assertIntact(database, "quick_check");
-    const { lastApplied, membership } = checkRows(database);
-    if (!isSameLogId(lastApplied, meta.lastIncluded)) return "it ends at another log entry than its meta says";
-    const held = { ...meta, membership };
-    return isSameSnapshot(held, meta) ? undefined : "it holds another membership than its meta says";
-  });
 }
 
 const DATABASE_HEADER_BYTES = 100;
@@ -130,12 +161,12 @@ export async function digestFile(path: string): Promise<Uint8Array> {
 
 /** Checks every row: a flipped bit must not reach another replica in a valid snapshot. */
 function checkRows(database: Database): SavedState {
-  for (const entry of new EntryTable(database).all()) void entry;
+  for (const entry of verifiedEntries(database)) void entry;
   const state = loadState(database);
   for (const changes of state.changes) void decodeChanges(changes);
   return state;
 }
 
 function isUnreadable(error: unknown): error is Error {
-  return error instanceof SqliteError && /^SQLITE_(CORRUPT|NOTADB|ERROR)/.test(error.code);
+  return error instanceof SqliteError && /^SQLITE_(CORRUPT|CONSTRAINT|NOTADB|ERROR)/.test(error.code);
 }

@@ -6,6 +6,7 @@ import { stateChecksum } from "../../snapshots/state-checksum.ts";
 import { EntryTable, leaseKeyCounts } from "../database/entry-table.ts";
 import { damagedIndex } from "../database/key-blocks.ts";
 import { loadState } from "../database/state-tables.ts";
+import { verifiedEntries } from "../database/verified-entries.ts";
 import { CorruptStateError, FaultError } from "../sqlite-fault.ts";
 import { yieldToEventLoop } from "./thread-priority.ts";
 
@@ -29,7 +30,7 @@ export async function verifyState(database: Database, stop: Int32Array = new Int
   const audit = new ExpiryAudit((leaseId) => listed.has(leaseId));
   let [rowCount, entryCount] = [0, 0];
   const counted = function* (): Generator<KeyValueEntry> {
-    for (const entry of table.all()) {
+    for (const entry of verifiedEntries(database)) {
       if (Atomics.load(stop, 0) !== 0) throw new FaultError({ code: "closed", message: "the checksum was cancelled" });
       rowCount += 1;
       if (rowCount === URGENT_ROWS_MAX) yieldToEventLoop();
@@ -41,8 +42,6 @@ export async function verifyState(database: Database, stop: Int32Array = new Int
     }
   };
   const checksum = await stateChecksum(counted(), state);
-  // A query in SQL would also see rows that the index does not name.
-  if (database.prepare("SELECT count(*) FROM entries NOT INDEXED").pluck().get() !== rowCount) throw damagedIndex();
   for (const [leaseId, count] of keyCounts) if (table.leaseKeys(leaseId, count).length !== count) throw damagedIndex();
   if (audit.problem !== undefined) throw new CorruptStateError(audit.problem);
   return { state, entryCount, leaseCount: listed.size + audit.leaseCount, checksum };

@@ -7,6 +7,7 @@ import {
   type StorageFault,
   type StorageOutcome,
 } from "@aspenjs/api";
+import { EarlySyncs } from "@aspenjs/runtime/internal/output";
 import { SerialQueue } from "../serial-queue.ts";
 
 /** The machine that receives the snapshot. */
@@ -27,6 +28,7 @@ const CLOSED: StorageFault = { code: "closed", message: "the snapshot sink is cl
 export class SnapshotFileSink implements SnapshotSink {
   readonly meta: SnapshotMeta;
   readonly #handle: FileHandle;
+  readonly #syncs: EarlySyncs;
   readonly #installer: SnapshotInstaller;
   readonly #calls = new SerialQueue();
   #receivedBytes: number;
@@ -35,6 +37,7 @@ export class SnapshotFileSink implements SnapshotSink {
   private constructor(meta: SnapshotMeta, handle: FileHandle, receivedBytes: number, installer: SnapshotInstaller) {
     this.meta = meta;
     this.#handle = handle;
+    this.#syncs = new EarlySyncs(handle);
     this.#receivedBytes = receivedBytes;
     this.#installer = installer;
   }
@@ -85,12 +88,14 @@ export class SnapshotFileSink implements SnapshotSink {
     return this.#calls.run(async () => {
       if (!this.#isOpen) return;
       this.#isOpen = false;
+      await this.#syncs.finish().catch((error: unknown) => this.#installer.fail(error));
       await this.#handle.close();
     });
   }
 
   async #finish(): Promise<void> {
     try {
+      await this.#syncs.finish();
       await this.#handle.sync();
     } finally {
       await this.#handle.close();
@@ -106,6 +111,7 @@ export class SnapshotFileSink implements SnapshotSink {
       written += bytesWritten;
     }
     this.#receivedBytes += bytes.byteLength;
+    this.#syncs.noteWritten(written);
   }
 
   #fault(): StorageFault | undefined {

@@ -1,10 +1,20 @@
 import { open, type FileHandle } from "node:fs/promises";
-import type { SnapshotMeta, SnapshotReader, SnapshotReadOutcome, SnapshotSource } from "@aspenjs/api";
+import { dirname } from "node:path";
+import {
+  AspenError,
+  type SnapshotMeta,
+  type SnapshotReader,
+  type SnapshotReadOutcome,
+  type SnapshotSource,
+} from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
+import { isPresent } from "@aspenjs/runtime/internal/fs";
 import { stateMachineLimits } from "../../limits.ts";
+import { storageFaultError } from "../../storage-fault-error.ts";
+import { MaintenanceThread } from "../maintenance/maintenance-thread.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 import { storageFaultOf } from "../state-fault.ts";
-import { SnapshotFileReader } from "./snapshot-file-reader.ts";
+import { ExportReader } from "./export-reader.ts";
 import type { StoredSnapshot } from "./snapshot-inventory.ts";
 
 /** Reads through one open handle, so the snapshot stays readable after its file was removed. */
@@ -38,7 +48,19 @@ export class SnapshotFileSource implements SnapshotSource {
   }
 
   openReader(): Promise<SnapshotReader> {
-    return SnapshotFileReader.open(this.#path);
+    return ExportReader.open(dirname(this.#path), async (descriptor) => {
+      const thread = new MaintenanceThread("maintenance-worker");
+      try {
+        const pinned = await thread.run({ kind: "pin", databasePath: this.#path });
+        const stop = new Int32Array(1);
+        const outcome = pinned.kind === "fault" ? pinned : await thread.run({ kind: "export", descriptor, stop });
+        if (outcome.kind === "done") return outcome.result;
+        if (await isPresent(this.#path)) throw storageFaultError(outcome.fault);
+        throw new AspenError("unavailable", "a newer snapshot has replaced this one");
+      } finally {
+        await thread.close();
+      }
+    });
   }
 
   async close(): Promise<void> {

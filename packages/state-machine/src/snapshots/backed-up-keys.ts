@@ -1,0 +1,11 @@
+import { SYSTEM_KEY_PREFIX } from "@aspenjs/api";
+import { WRITE_LEVEL_KEY } from "@aspenjs/api/internal";
+import { EXPIRY_LAYOUT } from "@aspenjs/kv-rules/internal";
+import { KEYS_WITHOUT_BACKUP } from "@aspenjs/protocol/internal";
+
+/** A backup has the expiry index as leases, and no write level. So every release with backups can restore it. */
+export function isBackedUp(key: string): boolean {
+  if (!key.startsWith(SYSTEM_KEY_PREFIX)) return true;
+  const { lower, upper } = EXPIRY_LAYOUT.all;
+  return !KEYS_WITHOUT_BACKUP.includes(key) && key !== WRITE_LEVEL_KEY && !(key >= lower && key < upper);
+}

@@ -1,0 +1,143 @@
+/**
+ * Reads and verifies all entries of a file, for snapshots, backups and checksums. For a small row, the call of the driver and
+ * the buffer of the value cost more than finding the row, so SQLite joins the cells of many rows.
+ */
+import { compareKeys, type KeyValueEntry, type Revision } from "@aspenjs/api";
+import { SqliteError, type Database } from "better-sqlite3";
+import { DamagedEntryError } from "../sqlite-fault.ts";
+import { matchesEntryChecksum, plainBytes } from "./checksums.ts";
+import { ABOVE_ALL_KEYS, damagedIndex, hashOf, KeyBlocks, type KeyBlock, type UpperBound } from "./key-blocks.ts";
+import { formatOf } from "./state-schema.ts";
+
+const PAGE_ROWS = 512;
+/** A larger value is read by itself, which bounds the memory of a page. */
+const JOINED_BYTES_MAX = 2_048;
+const CELLS = ["t.key", "t.create_revision", "t.mod_revision", "t.version", "t.lease_id", "t.crc32", "length(t.value)"];
+/** A row is left out if the index has another key for it than the table. The counts then show that. */
+const PAGE_SQL =
+  `SELECT ${CELLS.map((cell) => `json_group_array(${cell})`).join(", ")}, ` +
+  `CAST(group_concat(t.value, '') FILTER (WHERE length(t.value) <= ${JOINED_BYTES_MAX}) AS BLOB) ` +
+  "FROM entries AS i CROSS JOIN entries AS t NOT INDEXED ON t.rowid = i.rowid " +
+  "WHERE i.key >= ? AND i.key < ? AND +i.key = +t.key AND typeof(t.value) = 'blob'";
+const PAGE_END_SQL = `SELECT key FROM entries WHERE key >= ? ORDER BY key LIMIT 1 OFFSET ${PAGE_ROWS}`;
+
+type Columns = [string[], number[], number[], number[], (number | null)[], number[], number[]];
+
+interface Page {
+  readonly columns: Columns;
+  readonly values: Uint8Array;
+}
+
+/**
+ * Every entry, system keys included, in key order. Each has passed its checksum. Only the end proves that none is missing, and
+ * that the table has no other rows. The connection must not see a later commit meanwhile.
+ * @throws DamagedEntryError, SqliteError
+ */
+export function* verifiedEntries(database: Database): Generator<KeyValueEntry> {
+  const format = formatOf(database);
+  const revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
+  const audit = format === 6 ? new BlockAudit(new KeyBlocks(database, revision)) : undefined;
+  const largeValue = database.prepare<[string]>("SELECT value FROM entries WHERE key = ?").pluck();
+  let [lastKey, rowCount] = ["", 0];
+  for (const { columns, values } of pagesOf(database)) {
+    const [keys, createRevisions, modRevisions, versions, leaseIds, checksums, lengths] = columns;
+    for (let at = 0, start = 0; at < keys.length; at += 1) {
+      const [key, length, leaseId] = [keys[at] as string, lengths[at] as number, leaseIds[at] ?? null];
+      if (typeof key !== "string" || compareKeys(lastKey, key) >= 0) throw damagedIndex();
+      const isJoined = length <= JOINED_BYTES_MAX;
+      const unbound = {
+        key,
+        value: isJoined ? values.subarray(start, start + length) : plainBytes(largeValue.get(key)),
+        createRevision: createRevisions[at] as number,
+        modRevision: modRevisions[at] as number,
+        version: versions[at] as number,
+      };
+      const entry = leaseId === null ? unbound : { ...unbound, leaseId };
+      if (!hasValidNumbers(entry, revision) || !matchesEntryChecksum(entry, format, checksums[at] as number)) {
+        throw new DamagedEntryError(`the entry at revision ${entry.modRevision} does not match its checksum`);
+      }
+      audit?.note(key);
+      if (isJoined) start += length;
+      lastKey = key;
+      yield entry;
+    }
+    rowCount += keys.length;
+  }
+  audit?.end();
+  if (database.prepare("SELECT count(*) FROM entries NOT INDEXED").pluck().get() !== rowCount) throw damagedIndex();
+}
+
+/** Checks that the index of leases names exactly the rows that have a lease. @throws DamagedEntryError, SqliteError */
+export function verifyLeaseIndex(database: Database): void {
+  const indexed = "entries AS i INDEXED BY entries_by_lease";
+  const sql =
+    `SELECT (SELECT count(*) FROM ${indexed} WHERE lease_id IS NOT NULL), count(*), ` +
+    `total(EXISTS (SELECT 1 FROM ${indexed} WHERE i.lease_id = t.lease_id AND i.key = t.key AND i.rowid = t.rowid)) ` +
+    "FROM entries AS t NOT INDEXED WHERE t.lease_id IS NOT NULL";
+  if (new Set(database.prepare<[], number[]>(sql).raw().get()).size !== 1) throw damagedIndex();
+}
+
+function* pagesOf(database: Database): Generator<Page> {
+  const pageEnd = database.prepare<[string], string>(PAGE_END_SQL).pluck();
+  const page = database.prepare<[string, UpperBound], unknown[]>(PAGE_SQL).raw();
+  for (let lower: string | undefined = ""; lower !== undefined;) {
+    const upper: string | undefined = pageEnd.get(lower);
+    if (upper !== undefined && (typeof upper !== "string" || compareKeys(lower, upper) >= 0)) throw damagedIndex();
+    try {
+      const cells = page.get(lower, upper ?? ABOVE_ALL_KEYS) ?? [];
+      const values = plainBytes(cells.pop() ?? new Uint8Array());
+      yield { columns: cells.map((column) => JSON.parse(column as string) as unknown) as Columns, values };
+    } catch (error) {
+      // A flipped bit can turn a cell into a blob, which JSON cannot hold.
+      const isJson = error instanceof SyntaxError || (error instanceof SqliteError && error.message.includes("JSON"));
+      throw isJson ? new DamagedEntryError("a stored entry has a cell of the wrong type", { cause: error }) : error;
+    }
+    lower = upper;
+  }
+}
+
+/** An entry that is newer than the file shows that SQLite has lost a part of the WAL. */
+function hasValidNumbers(
+  { createRevision, modRevision, version, leaseId = 1 }: KeyValueEntry,
+  last: Revision,
+): boolean {
+  const areCounts = isCount(createRevision) && isCount(modRevision) && isCount(version) && isCount(leaseId);
+  // The write level has revision 1 even in a store that has none yet.
+  return areCounts && modRevision <= Math.max(1, last);
+}
+
+function isCount(number: number): boolean {
+  return Number.isSafeInteger(number) && number > 0;
+}
+
+/** Compares all keys of a file, in their order, with its blocks of keys. */
+class BlockAudit {
+  readonly #blocks: KeyBlocks;
+  #block: KeyBlock;
+  #keyCount = 0;
+  #keySum = 0;
+
+  constructor(blocks: KeyBlocks) {
+    this.#blocks = blocks;
+    this.#block = blocks.at("");
+  }
+
+  note(key: string): void {
+    while (this.#block.upper !== undefined && compareKeys(key, this.#block.upper) >= 0) this.#endBlock();
+    this.#keyCount += 1;
+    this.#keySum = (this.#keySum + hashOf(key)) | 0;
+  }
+
+  end(): void {
+    while (this.#block.upper !== undefined) this.#endBlock();
+    this.#endBlock();
+  }
+
+  #endBlock(): void {
+    const { upper, keyCount, keySum } = this.#block;
+    if (keyCount !== this.#keyCount || keySum !== this.#keySum) throw damagedIndex();
+    this.#keyCount = 0;
+    this.#keySum = 0;
+    if (upper !== undefined) this.#block = this.#blocks.at(upper);
+  }
+}

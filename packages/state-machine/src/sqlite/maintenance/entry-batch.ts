@@ -1,0 +1,75 @@
+/** Entries for a new state file, in a form that is cheap to send to the thread that inserts them. */
+import type { KeyValueEntry } from "@aspenjs/api";
+import { insertEntries } from "../database/entry-writer.ts";
+import { openBuilder } from "../database/open-database.ts";
+import { withDatabase } from "../database/state-files.ts";
+
+const ENTRIES_MAX = 16_384;
+const BYTES_MAX = 4 * 1_048_576;
+/** The two revisions, the version, the lease or 0, and the end of the value. */
+const NUMBERS = 5;
+
+export interface PackedEntries {
+  readonly keys: readonly string[];
+  readonly numbers: Float64Array<ArrayBuffer>;
+  readonly values: Uint8Array<ArrayBuffer>;
+}
+
+export class EntryBatch {
+  readonly #keys: string[] = [];
+  readonly #numbers = new Float64Array(NUMBERS * ENTRIES_MAX);
+  readonly #values: Uint8Array<ArrayBuffer>;
+  #keyUnits = 0;
+  #valueBytes = 0;
+
+  /** @param bytesMin what the first entry needs */
+  constructor(bytesMin = 0) {
+    this.#values = new Uint8Array(Math.max(BYTES_MAX, bytesMin));
+  }
+
+  get byteLength(): number {
+    return this.#keyUnits + this.#valueBytes;
+  }
+
+  get packed(): PackedEntries {
+    return { keys: this.#keys, numbers: this.#numbers, values: this.#values };
+  }
+
+  hasRoomFor({ key, value }: KeyValueEntry): boolean {
+    const byteLength = this.byteLength + key.length + value.byteLength;
+    return this.#keys.length < ENTRIES_MAX && byteLength <= this.#values.byteLength;
+  }
+
+  add(entry: KeyValueEntry): void {
+    const [numbers, at] = [this.#numbers, NUMBERS * this.#keys.length];
+    this.#keys.push(entry.key);
+    this.#values.set(entry.value, this.#valueBytes);
+    this.#keyUnits += entry.key.length;
+    this.#valueBytes += entry.value.byteLength;
+    numbers[at] = entry.createRevision;
+    numbers[at + 1] = entry.modRevision;
+    numbers[at + 2] = entry.version;
+    numbers[at + 3] = entry.leaseId ?? 0;
+    numbers[at + 4] = this.#valueBytes;
+  }
+}
+
+/** After an error the file is of no use. */
+export function insertPacked(path: string, { keys, numbers, values }: PackedEntries): undefined {
+  const entries = function* (): Generator<KeyValueEntry> {
+    for (let at = 0, start = 0; at < NUMBERS * keys.length; at += NUMBERS) {
+      const [leaseId, end] = [numbers[at + 3] as number, numbers[at + 4] as number];
+      const unbound = {
+        key: keys[at / NUMBERS] as string,
+        value: values.subarray(start, end),
+        createRevision: numbers[at] as number,
+        modRevision: numbers[at + 1] as number,
+        version: numbers[at + 2] as number,
+      };
+      yield leaseId === 0 ? unbound : { ...unbound, leaseId };
+      start = end;
+    }
+  };
+  withDatabase(openBuilder(path), (database) => database.transaction(() => insertEntries(database, entries(), 6))());
+  return undefined;
+}

@@ -1,0 +1,84 @@
+import { open, rm, type FileHandle } from "node:fs/promises";
+import { join } from "node:path";
+import { AspenError, compareKeys, type LeaseId, type SnapshotContents, type SnapshotReader } from "@aspenjs/api";
+import { decodeBackupEntries, encodeBackupEntries } from "@aspenjs/protocol/internal";
+import { firstWhere } from "@aspenjs/runtime/internal";
+import { PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
+import { storageFaultError } from "../../storage-fault-error.ts";
+import { contentCrc } from "../database/checksums.ts";
+import type { ExportedPart, StateExport } from "../maintenance/export-state.ts";
+import { storageFaultOf } from "../state-fault.ts";
+
+let readerCount = 0;
+
+/**
+ * Reads what `exportState` has written. The file has no name, so its space is free again when the reader is closed or the
+ * process ends. The reader does not need the machine any more.
+ */
+export class ExportReader implements SnapshotReader {
+  readonly contents: SnapshotContents;
+  readonly #file: FileHandle;
+  readonly #exported: StateExport;
+
+  private constructor(file: FileHandle, exported: StateExport) {
+    this.#file = file;
+    this.#exported = exported;
+    this.contents = exported.contents;
+  }
+
+  /** @param folder of the snapshots, where the next start removes a file that still has its name @throws AspenError */
+  static async open(folder: string, fill: (descriptor: number) => Promise<StateExport>): Promise<ExportReader> {
+    readerCount += 1;
+    const path = join(folder, `reading-${readerCount}`);
+    const file = await open(path, "w+", PRIVATE_FILE_MODE).catch(throwDiskError);
+    try {
+      await rm(path).catch(throwDiskError);
+      return new ExportReader(file, await fill(file.fd));
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
+  }
+
+  async entriesAfter(key: string): ReturnType<SnapshotReader["entriesAfter"]> {
+    const { entryParts } = this.#exported;
+    const next = entryParts[firstWhere(entryParts, ({ last }) => compareKeys(last, key) > 0)];
+    if (next === undefined) return undefined;
+    const whole = await this.#read(next);
+    if (compareKeys(next.first, key) > 0) return { part: whole, lastKey: next.last };
+    const rest = decodeBackupEntries(whole).filter((entry) => compareKeys(entry.key, key) > 0);
+    return { part: encodeBackupEntries(rest), lastKey: next.last };
+  }
+
+  async leasesAfter(after: LeaseId, limit: number): Promise<SnapshotContents["leases"]> {
+    const { leaseParts } = this.#exported;
+    let leases: SnapshotContents["leases"] = [];
+    for (const part of leaseParts.slice(firstWhere(leaseParts, ({ last }) => last > after))) {
+      if (leases.length >= limit) break;
+      const page = JSON.parse(new TextDecoder().decode(await this.#read(part))) as typeof leases;
+      leases = leases.concat(page.filter(({ leaseId }) => leaseId > after));
+    }
+    return leases.slice(0, limit);
+  }
+
+  /** Waits for a read that is running. */
+  close(): Promise<void> {
+    return this.#file.close();
+  }
+
+  async #read({ offset, byteLength, crc }: ExportedPart<unknown>): Promise<Uint8Array> {
+    const bytes = new Uint8Array(byteLength);
+    // The system may return fewer bytes than requested.
+    for (let filled = 0, bytesRead = 1; filled < byteLength && bytesRead > 0; filled += bytesRead) {
+      ({ bytesRead } = await this.#file
+        .read(bytes, filled, byteLength - filled, offset + filled)
+        .catch(throwDiskError));
+    }
+    if (contentCrc(bytes) === crc) return bytes;
+    throw new AspenError("corrupt", "the temporary copy of the state has changed on the disk");
+  }
+}
+
+function throwDiskError(error: unknown): never {
+  throw storageFaultError(storageFaultOf(error));
+}
