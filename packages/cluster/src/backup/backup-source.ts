@@ -1,5 +1,5 @@
 /**
- * Makes a backup from a snapshot of this node. SPEC.md of `@aspenjs/protocol`, section 11.
+ * Makes a backup from the state of this node. SPEC.md of `@aspenjs/protocol`, section 11.
  *
  * Invariants
  * KK1  A backup has everything that was acknowledged before it was asked for, and is the state as of one log entry.
@@ -19,7 +19,7 @@ import {
   encodeBackupLeases,
 } from "@aspenjs/protocol/internal";
 import { isLostError, lostError, type LostValues } from "../blobs/lost-values.ts";
-import { DocumentCopies, type CopiedDocuments } from "./document-copies.ts";
+import { DocumentCopies, type CopiedDocuments, type DocumentContent } from "./document-copies.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 
 /** The blobs of this node. */
@@ -63,8 +63,10 @@ export async function* backupBytes(deps: BackupSourceDeps): AsyncGenerator<Uint8
   try {
     held = deps.blobs?.hold(reader.contents.blobs);
     const fetched = await fetchBlobs(reader.contents.blobs, deps);
-    copies = await DocumentCopies.make(deps.documents, reader, (hash) => deps.blobs?.find(hash) !== undefined);
-    const named = await withDocumentBlobs(fetched, copies, deps);
+    const content = documentContentOf(deps.blobs);
+    copies = await DocumentCopies.make(deps.documents, reader, content);
+    for (const blob of copies?.missingBlobs ?? []) await content.fetch(blob);
+    const named = withDocumentBlobs(fetched, copies, deps);
     const contents = { ...reader.contents, blobs: (await deps.blobs?.withChildren(named)) ?? named };
     const heldAll = deps.blobs?.hold(contents.blobs);
     held?.release();
@@ -110,19 +112,29 @@ async function fetchBlobs(
   throw lostError(blobs.lost.keysOf([...lost]), '; "aspen cluster backup --skip-lost-values" backs up the rest');
 }
 
+/** Asks the members only once for content that none of them has. */
+function documentContentOf(blobs: BackupBlobs | undefined): DocumentContent {
+  const absent = new Set<string>();
+  return {
+    isHere: (hash) => blobs?.find(hash) !== undefined,
+    async fetch(blob) {
+      if (absent.has(blob.hash)) return;
+      await blobs?.fetch(blob).catch((error: unknown) => {
+        const isAbsent = AspenError.isCode(error, "not_found") || AspenError.isCode(error, "unavailable");
+        if (!isAbsent && !isLostError(error)) throw error;
+        absent.add(blob.hash);
+      });
+    },
+  };
+}
+
 /** What no member has is left out and reported: the document gets it when the peer that has it connects again. */
-async function withDocumentBlobs(
+function withDocumentBlobs(
   named: readonly ValueBlob[],
   copies: DocumentCopies | undefined,
   { blobs, onOmitted }: BackupSourceDeps,
-): Promise<readonly ValueBlob[]> {
+): readonly ValueBlob[] {
   const all = new Map(named.map((blob) => [blob.hash, blob]));
-  for (const blob of copies?.missingBlobs ?? []) {
-    await blobs?.fetch(blob).catch((error: unknown) => {
-      const isAbsent = AspenError.isCode(error, "not_found") || AspenError.isCode(error, "unavailable");
-      if (!isAbsent && !isLostError(error)) throw error;
-    });
-  }
   for (const hash of copies?.blobHashes ?? []) {
     const blob = all.get(hash) ?? blobs?.find(hash);
     if (blob !== undefined) all.set(hash, blob);
@@ -135,12 +147,14 @@ async function withDocumentBlobs(
 /** (KK1) */
 async function openSnapshotReader({ state }: BackupSourceDeps): Promise<SnapshotReader> {
   const machine = await state.freshen("linearizable");
+  if (machine.openReader !== undefined) {
+    return machine.openReader().catch((error: unknown) => {
+      throw error instanceof AspenError ? noSnapshotError(error) : error;
+    });
+  }
   for (let attempt = 1; ; attempt += 1) {
     const taken = await machine.takeSnapshot();
-    if (taken.kind === "fault") {
-      const code = taken.fault.code === "disk_full" ? "disk_full" : "unavailable";
-      throw new AspenError(code, `this node cannot take a snapshot for the backup: ${taken.fault.message}`);
-    }
+    if (taken.kind === "fault") throw noSnapshotError(taken.fault);
     const source = await machine.openSnapshot();
     try {
       if (source === undefined) throw new AspenError("unavailable", "the snapshot was removed");
@@ -152,6 +166,12 @@ async function openSnapshotReader({ state }: BackupSourceDeps): Promise<Snapshot
       await source?.close();
     }
   }
+}
+
+/** After `unavailable` the client asks another node. */
+function noSnapshotError({ code, message }: { readonly code: string; readonly message: string }): AspenError {
+  const reason = `this node cannot take a snapshot for the backup: ${message}`;
+  return new AspenError(code === "disk_full" ? "disk_full" : "unavailable", reason);
 }
 
 function headOf(

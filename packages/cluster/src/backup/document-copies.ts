@@ -20,6 +20,13 @@ interface MissingKey {
   readonly hash: string;
 }
 
+/** The content of the large values of documents. */
+export interface DocumentContent {
+  isHere(hash: string): boolean;
+  /** Resolves also if no reachable member has it. @throws AspenError */
+  fetch(blob: ValueBlob): Promise<void>;
+}
+
 const READ_BYTES = 1_048_576;
 
 /** Copies of the documents that a snapshot lists, as files for temporary use. */
@@ -49,7 +56,7 @@ export class DocumentCopies {
   static async make(
     source: CopiedDocuments | undefined,
     snapshot: SnapshotReader,
-    isHere: (hash: string) => boolean,
+    content: DocumentContent,
   ): Promise<DocumentCopies | undefined> {
     const open = (await source?.gather()) ?? [];
     const listed = await documentsIn(snapshot);
@@ -58,13 +65,14 @@ export class DocumentCopies {
     const directory = await source.createTemporaryDirectory();
     try {
       const documents: BackupDocument[] = [];
-      const values = new NamedValues(isHere);
+      const values = new NamedValues((hash) => content.isHere(hash));
       for (const { name, documentId } of listed) {
         const document = open.find(({ row }) => row.documentId === documentId)?.document;
         if (document === undefined) {
           throw new AspenError("unavailable", `the document "${name}" has just been removed; make the backup again`);
         }
         const path = pathOf(directory, documentId);
+        await fetchAwaited(document, content);
         // Values may be replaced while the file is written.
         values.add(name, document);
         await document.copyTo(path);
@@ -84,6 +92,16 @@ export class DocumentCopies {
 
   remove(): Promise<void> {
     return rm(this.#directory, { recursive: true });
+  }
+}
+
+/** The copy lists the content that its document still waits for. A restored node has no peer that could end the wait. */
+async function fetchAwaited({ replica }: SharedDocument, content: DocumentContent): Promise<void> {
+  for (const position of Array.from(replica.set.blobs.missingPositions())) {
+    const value = replica.set.readAt(position)?.entry.content;
+    if (value?.kind !== "blob") continue;
+    await content.fetch({ hash: value.hash, byteLength: value.byteLength });
+    if (content.isHere(value.hash)) replica.setMissing(position, false);
   }
 }
 
