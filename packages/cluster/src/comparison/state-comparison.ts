@@ -106,8 +106,9 @@ export class StateComparison {
 
   /** @returns whether this node takes part */
   expect(comparisonId: number): boolean {
-    const { comparisonPoint, clock } = this.#deps;
-    if (this.#isBusy || this.#stopping.signal.aborted) return false;
+    const { comparisonPoint, clock, raft } = this.#deps;
+    // A new member has nothing to compare yet, and the checksum of the leader would delay the snapshot that it waits for.
+    if (this.#isBusy || this.#stopping.signal.aborted || raft.view.last.index === 0) return false;
     this.#isBusy = true;
     const round: Round = {
       comparisonId,
