@@ -32,6 +32,8 @@ const SETTING_INITIAL_WINDOW = 4;
 const FRAME_HEADER_BYTES = 9;
 const MESSAGE_HEADER_BYTES = 5;
 const FRAME_BYTES_MAX = 16_384;
+const OUTPUT_BYTES_MIN = 1_024;
+const OUTPUT_BYTES_MAX = 262_144;
 const DEFAULT_WINDOW_BYTES = 65_535;
 const RECEIVE_WINDOW_BYTES = 2 ** 30;
 /** The first index of the dynamic table of HPACK. */
@@ -46,7 +48,9 @@ export class GrpcConnection {
   readonly #headerBlocks = new Map<string, Buffer>();
   /** Messages that wait for the flow control of the server, in order. */
   readonly #blocked: { readonly stream: Stream; rest: Buffer }[] = [];
-  #output: Buffer[] = [];
+  #output = Buffer.allocUnsafe(OUTPUT_BYTES_MIN);
+  #outputStart = 0;
+  #outputEnd = 0;
   #input = EMPTY;
   #nextStreamId = 1;
   #sendWindow = DEFAULT_WINDOW_BYTES;
@@ -59,7 +63,8 @@ export class GrpcConnection {
     socket.on("data", (chunk: Buffer) => this.#onData(chunk));
     socket.on("error", (error) => this.#fail(error));
     socket.on("close", () => this.#fail(new Error("the connection to etcd has closed")));
-    this.#write(PREFACE);
+    const start = this.#reserve(PREFACE.length);
+    this.#output.set(PREFACE, start);
     this.#writeFrame(FRAME.settings, 0, 0, Buffer.from([0, SETTING_INITIAL_WINDOW, ...uint32(RECEIVE_WINDOW_BYTES)]));
     this.#writeFrame(FRAME.windowUpdate, 0, 0, uint32(RECEIVE_WINDOW_BYTES));
   }
@@ -112,11 +117,14 @@ export class GrpcConnection {
 
   #send(stream: Stream, fields: readonly Field[]): void {
     const size = sizeOf(fields);
-    const message = Buffer.allocUnsafe(MESSAGE_HEADER_BYTES + size);
-    message[0] = 0;
-    message.writeUInt32BE(size, 1);
-    writeFields(message, MESSAGE_HEADER_BYTES, fields);
-    this.#blocked.push({ stream, rest: message });
+    const length = MESSAGE_HEADER_BYTES + size;
+    if (this.#blocked.length === 0 && length <= this.#roomOf(stream)) {
+      const start = this.#beginData(stream, length, true);
+      return writeMessage(this.#output, start, size, fields);
+    }
+    const rest = Buffer.allocUnsafe(length);
+    writeMessage(rest, 0, size, fields);
+    this.#blocked.push({ stream, rest });
     this.#sendBlocked();
   }
 
@@ -127,66 +135,89 @@ export class GrpcConnection {
         this.#blocked.shift();
         continue;
       }
-      const size = Math.min(rest.length, FRAME_BYTES_MAX, this.#sendWindow, stream.sendWindow);
+      const size = Math.min(rest.length, this.#roomOf(stream));
       if (size <= 0) return;
-      this.#sendWindow -= size;
-      stream.sendWindow -= size;
-      if (size === rest.length) {
-        this.#writeFrame(FRAME.data, stream.isCall ? FLAG.endStream : 0, stream.id, rest);
-        this.#blocked.shift();
-      } else {
-        this.#writeFrame(FRAME.data, 0, stream.id, rest.subarray(0, size));
-        next.rest = rest.subarray(size);
-      }
+      const start = this.#beginData(stream, size, size === rest.length);
+      rest.copy(this.#output, start, 0, size);
+      if (size === rest.length) this.#blocked.shift();
+      else next.rest = rest.subarray(size);
     }
   }
 
-  #writeFrame(type: number, flags: number, streamId: number, payload: Buffer): void {
-    const header = Buffer.allocUnsafe(FRAME_HEADER_BYTES);
-    header.writeUInt32BE(payload.length * 0x100 + type, 0);
-    header[4] = flags;
-    header.writeUInt32BE(streamId, 5);
-    this.#write(header);
-    this.#write(payload);
+  #roomOf(stream: Stream): number {
+    return Math.min(FRAME_BYTES_MAX, this.#sendWindow, stream.sendWindow);
   }
 
-  /** All frames of one turn of the event loop share a system call. */
-  #write(bytes: Buffer): void {
-    if (this.#output.push(bytes) === 1) process.nextTick(this.#flush);
+  #beginData(stream: Stream, length: number, endsMessage: boolean): number {
+    this.#sendWindow -= length;
+    stream.sendWindow -= length;
+    return this.#beginFrame(FRAME.data, endsMessage && stream.isCall ? FLAG.endStream : 0, stream.id, length);
+  }
+
+  #writeFrame(type: number, flags: number, streamId: number, payload: Buffer): void {
+    const start = this.#beginFrame(type, flags, streamId, payload.length);
+    this.#output.set(payload, start);
+  }
+
+  /** It may replace the output buffer. @returns the offset of the payload */
+  #beginFrame(type: number, flags: number, streamId: number, length: number): number {
+    const start = this.#reserve(FRAME_HEADER_BYTES + length);
+    this.#output.writeInt32BE((length << 8) | type, start);
+    this.#output[start + 4] = flags;
+    this.#output.writeInt32BE(streamId, start + 5);
+    return start + FRAME_HEADER_BYTES;
+  }
+
+  /** All frames of one turn of the event loop share a system call, as far as they fit. @returns the offset to write at */
+  #reserve(byteLength: number): number {
+    if (this.#outputEnd + byteLength > this.#output.length) {
+      this.#flush();
+      // Thousands of quiet connections take little memory.
+      this.#output = Buffer.allocUnsafe(Math.max(byteLength, Math.min(OUTPUT_BYTES_MAX, 2 * this.#output.length)));
+      this.#outputStart = this.#outputEnd = 0;
+    }
+    if (this.#outputStart === this.#outputEnd) process.nextTick(this.#flush);
+    this.#outputEnd += byteLength;
+    return this.#outputEnd - byteLength;
   }
 
   readonly #flush = (): void => {
-    const bytes = Buffer.concat(this.#output);
-    this.#output = [];
-    if (this.#failure === undefined) this.#socket.write(bytes);
+    if (this.#outputStart === this.#outputEnd || this.#failure !== undefined) return;
+    this.#socket.write(this.#output.subarray(this.#outputStart, this.#outputEnd));
+    this.#outputStart = this.#outputEnd;
   };
 
   #onData(chunk: Buffer): void {
     const input = this.#input.length === 0 ? chunk : Buffer.concat([this.#input, chunk]);
     let offset = 0;
     while (input.length - offset >= FRAME_HEADER_BYTES) {
-      const lengthAndType = input.readUInt32BE(offset);
+      const lengthAndType = input.readInt32BE(offset);
       const end = offset + FRAME_HEADER_BYTES + (lengthAndType >>> 8);
       if (end > input.length) break;
       const type = lengthAndType & 0xff;
       const flags = input[offset + 4] ?? 0;
-      const payload = type === FRAME.headers ? EMPTY : input.subarray(offset + FRAME_HEADER_BYTES, end);
-      this.#onFrame(type, flags, input.readUInt32BE(offset + 5), payload);
+      const streamId = input.readInt32BE(offset + 5);
+      const start = offset + FRAME_HEADER_BYTES;
+      if (type === FRAME.data) this.#onStreamData(streamId, input, start, end);
+      else if (type !== FRAME.headers) this.#onControl(type, flags, streamId, input.subarray(start, end));
+      else if ((flags & FLAG.endStream) !== 0) this.#onStreamEnd(streamId);
       offset = end;
     }
     this.#input = offset === input.length ? EMPTY : input.subarray(offset);
   }
 
-  #onFrame(type: number, flags: number, streamId: number, payload: Buffer): void {
+  #onStreamEnd(streamId: number): void {
     const stream = this.#streams.get(streamId);
-    if (type === FRAME.data) {
-      this.#receivedBytes = this.#renewWindow(0, this.#receivedBytes + payload.length);
-      if (stream !== undefined) this.#onStreamData(stream, payload);
-    } else if (type === FRAME.reset || (type === FRAME.headers && (flags & FLAG.endStream) !== 0)) {
-      if (stream === undefined) return;
-      this.#streams.delete(streamId);
-      stream.listener.onEnd(new Error(`etcd ${stream.isCall ? "refused" : "ended"} ${stream.path}`));
-      this.#sendBlocked();
+    if (stream === undefined) return;
+    this.#streams.delete(streamId);
+    stream.listener.onEnd(new Error(`etcd ${stream.isCall ? "refused" : "ended"} ${stream.path}`));
+    this.#sendBlocked();
+  }
+
+  #onControl(type: number, flags: number, streamId: number, payload: Buffer): void {
+    const stream = this.#streams.get(streamId);
+    if (type === FRAME.reset) {
+      this.#onStreamEnd(streamId);
     } else if (type === FRAME.windowUpdate) {
       if (streamId === 0) this.#sendWindow += payload.readUInt32BE(0);
       else if (stream !== undefined) stream.sendWindow += payload.readUInt32BE(0);
@@ -209,26 +240,31 @@ export class GrpcConnection {
     this.#sendBlocked();
   }
 
-  #onStreamData(stream: Stream, payload: Buffer): void {
-    stream.receivedBytes = this.#renewWindow(stream.id, stream.receivedBytes + payload.length);
-    let rest = payload;
-    if (stream.parts.length > 0) {
-      stream.parts.push(payload);
-      stream.missingBytes -= payload.length;
-      if (stream.missingBytes > 0) return;
-      rest = Buffer.concat(stream.parts);
-      stream.parts = [];
-    }
-    while (rest.length > 0) {
-      const end = MESSAGE_HEADER_BYTES + (rest.length < MESSAGE_HEADER_BYTES ? 0 : rest.readUInt32BE(1));
-      if (end > rest.length) {
-        stream.parts.push(rest);
-        stream.missingBytes = end - rest.length;
+  #onStreamData(streamId: number, input: Buffer, start: number, end: number): void {
+    this.#receivedBytes = this.#renewWindow(0, this.#receivedBytes + end - start);
+    const stream = this.#streams.get(streamId);
+    if (stream === undefined) return;
+    stream.receivedBytes = this.#renewWindow(streamId, stream.receivedBytes + end - start);
+    if (stream.parts.length === 0) return this.#readMessages(stream, input, start, end);
+    stream.parts.push(input.subarray(start, end));
+    stream.missingBytes -= end - start;
+    if (stream.missingBytes > 0) return;
+    const whole = Buffer.concat(stream.parts.splice(0));
+    this.#readMessages(stream, whole, 0, whole.length);
+  }
+
+  #readMessages(stream: Stream, input: Buffer, start: number, end: number): void {
+    for (let offset = start; offset < end;) {
+      const body = offset + MESSAGE_HEADER_BYTES;
+      const next = body + (body > end ? 0 : input.readInt32BE(offset + 1));
+      if (next > end) {
+        stream.parts.push(input.subarray(offset, end));
+        stream.missingBytes = next - end;
         return;
       }
       if (stream.isCall) this.#streams.delete(stream.id);
-      stream.listener.onMessage(rest.subarray(MESSAGE_HEADER_BYTES, end));
-      rest = end === rest.length ? EMPTY : rest.subarray(end);
+      stream.listener.onMessage(input.subarray(body, next));
+      offset = next;
     }
   }
 
@@ -247,6 +283,12 @@ export class GrpcConnection {
     this.#streams.clear();
     for (const stream of streams) stream.listener.onEnd(error);
   }
+}
+
+function writeMessage(target: Buffer, start: number, size: number, fields: readonly Field[]): void {
+  target[start] = 0;
+  target.writeInt32BE(size, start + 1);
+  writeFields(target, start + MESSAGE_HEADER_BYTES, fields);
 }
 
 function uint32(value: number): Buffer {

@@ -6,9 +6,10 @@ export type Field = readonly [number, number | string | Uint8Array | readonly Fi
 const VARINT = 0;
 const LENGTH_DELIMITED = 2;
 
+// Fields are destructured by index here, which is cheaper than by their iterator.
 export function sizeOf(fields: readonly Field[]): number {
   let size = 0;
-  for (const [, value] of fields) {
+  for (const { 1: value } of fields) {
     if (typeof value === "number") {
       size += 1 + varintSize(value);
     } else {
@@ -22,7 +23,7 @@ export function sizeOf(fields: readonly Field[]): number {
 /** @returns the offset after the message */
 export function writeFields(target: Buffer, start: number, fields: readonly Field[]): number {
   let offset = start;
-  for (const [number, value] of fields) {
+  for (const { 0: number, 1: value } of fields) {
     if (typeof value === "number") {
       target[offset] = number * 8 + VARINT;
       offset = writeVarint(target, offset + 1, value);
@@ -57,7 +58,7 @@ export class FieldReader {
   next(): number {
     if (this.#offset >= this.#end) return 0;
     const tag = this.#varint();
-    const type = tag % 8;
+    const type = tag & 7;
     if (type !== VARINT && type !== LENGTH_DELIMITED) throw new Error(`etcd sent a field of the wire type ${type}`);
     this.integer = this.#varint();
     if (type === LENGTH_DELIMITED) this.#offset += this.integer;
@@ -80,8 +81,10 @@ export class FieldReader {
   }
 
   #varint(): number {
-    let value = 0;
-    for (let weight = 1; ; weight *= 0x80) {
+    const first = this.#message[this.#offset++] ?? 0;
+    if (first < 0x80) return first;
+    let value = first & 0x7f;
+    for (let weight = 0x80; ; weight *= 0x80) {
       const byte = this.#message[this.#offset++] ?? 0;
       value += (byte & 0x7f) * weight;
       if (byte < 0x80) return value;
