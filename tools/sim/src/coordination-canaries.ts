@@ -1,4 +1,4 @@
-/** One bug for each primitive of coordination. Its name starts with that of the checker that finds it. */
+/** At least one bug for each primitive of coordination. A name starts with that of the checker that finds it. */
 import type { Canary } from "@aspenjs/canary";
 
 const SOURCES = "packages/coordination/src";
@@ -10,6 +10,13 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
     file: `${SOURCES}/holds/hold.ts`,
     find: 'operator: "=", number: token }',
     replace: 'operator: key.startsWith("lock/") ? "<" : "=", number: token + Number(key.startsWith("lock/")) }',
+  },
+  {
+    name: "semaphore-guard-outlives-the-hold",
+    why: "a holder that was paused writes with its guard after it has lost its permits",
+    file: `${SOURCES}/holds/hold.ts`,
+    find: 'operator: "=", number: token }',
+    replace: 'operator: key.startsWith("sem") ? "<" : "=", number: token + Number(key.startsWith("sem")) }',
   },
   {
     name: "semaphore-counts-holders",
@@ -60,6 +67,13 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
     file: `${SOURCES}/transactions/draft.ts`,
     find: "this.compares.push(...compares);",
     replace: 'this.compares.push(...compares.filter((compare) => !("range" in compare)));',
+  },
+  {
+    name: "transact-misses-a-deletion",
+    why: "a transaction commits although a key was deleted from a range that it has scanned",
+    file: `${SOURCES}/transactions/draft.ts`,
+    find: '{ range, target: "count", operator: "=", number: entries.length },',
+    replace: "",
   },
   {
     name: "service-forgets-an-update",

@@ -1,5 +1,6 @@
 import { traceText } from "@aspenjs/simulation";
 import { simulateCoordination } from "@aspenjs/simulation/internal";
+import { Tally } from "./tally.ts";
 import { crashText, simulateSeeds, type SimulateSeedsOptions } from "./worker-pool.ts";
 
 /** Simulates one seed in this process. @returns whether it passed */
@@ -7,17 +8,17 @@ export async function showCoordination(seed: number, isTraced: boolean): Promise
   const { violation, counts, traceHash } = await simulateCoordination(seed, (line) => {
     if (isTraced) console.log(traceText(line));
   });
-  printCounts(counts);
+  for (const name of Object.keys(counts).toSorted()) console.log(`${String(counts[name]).padStart(9)} ${name}`);
   const verdict = violation === undefined ? "passed" : `${violation.checker}: ${violation.message}`;
   console.log(`seed ${seed}: ${verdict}\n${violation?.stack ?? `trace ${traceHash}`}`);
   return violation === undefined;
 }
 
-/** Simulates all seeds, also after a violation. @returns whether all passed */
+/** Simulates all seeds, also after a violation. @returns whether all passed, and reached all situations */
 export async function searchCoordination(
   options: Pick<SimulateSeedsOptions, "seeds" | "workerCount" | "isTwice" | "signal">,
 ): Promise<boolean> {
-  const totals: Record<string, number> = {};
+  const tally = new Tally();
   let [doneCount, failedCount, cpuMs] = [0, 0, 0];
   await simulateSeeds({
     ...options,
@@ -26,7 +27,7 @@ export async function searchCoordination(
     onResult: ({ seed, violation, counts = {}, ...result }) => {
       doneCount += 1;
       cpuMs += result.cpuMs;
-      for (const [name, count] of Object.entries(counts)) totals[name] = (totals[name] ?? 0) + count;
+      tally.add(counts);
       if (doneCount % 100 === 0) console.error(`${doneCount} seeds`);
       if (violation === undefined) return true;
       failedCount += 1;
@@ -34,12 +35,10 @@ export async function searchCoordination(
       return true;
     },
   });
-  printCounts(totals);
+  console.log(tally.table());
+  const { missed } = tally;
+  for (const name of missed) console.log(`never happened: ${name}`);
   const seedCount = options.seeds.length;
   console.log(`${doneCount} of ${seedCount} seeds in ${Math.round(cpuMs / 1_000)} s of CPU, ${failedCount} violations`);
-  return failedCount === 0 && doneCount === seedCount;
-}
-
-function printCounts(counts: Readonly<Record<string, number>>): void {
-  for (const name of Object.keys(counts).toSorted()) console.log(`${String(counts[name]).padStart(9)} ${name}`);
+  return failedCount === 0 && doneCount === seedCount && missed.length === 0;
 }

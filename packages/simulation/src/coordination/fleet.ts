@@ -3,14 +3,21 @@ import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SimulatedClient } from "../cluster/simulated-client.ts";
 import type { World } from "../cluster/world.ts";
 import type { Undo } from "../faults/fault.ts";
-import type { Model } from "./model.ts";
+import { TURN_US_MAX } from "../machine/simulated-process.ts";
+import { PROGRAM_FAULTS, type Model, type ProgramFault } from "./model.ts";
 import { Program, TTL_MS } from "./program.ts";
 
 const PROGRAM_COUNT = 3;
 const SKEW_MS_MAX = 3_000;
 const RETRY_MS_MAX = 200;
+const FIRST_ROUND_MS_MAX = 3_000;
 /** Each run uses a few primitives hard and the others now and then, which keeps it short. */
-const THINK_MS_MAX = [300, 2_000, 6_000, 6_000, 6_000, 6_000, 6_000, 6_000];
+const THINK_MS_MAX = { busy: 200, others: [300, 2_000, ...Array.from({ length: 14 }, () => 8_000)] };
+/** Among this many consecutive seeds, each primitive is busy once. */
+const ROTATION = 6;
+const RISKS_PER_FAULT = { busy: 3, others: 30 };
+/** Long enough for the lease to end, and for another program to take over. */
+const OUTAGE_MS_MIN = TTL_MS + 300;
 
 interface Member {
   readonly host: SimulatedClient;
@@ -30,14 +37,21 @@ export class Fleet {
   readonly #calm = Promise.withResolvers<void>();
   #isCalm = false;
   #startCount = 0;
+  #riskEndUs = 0;
+  #isRiskTaken = false;
 
-  constructor(world: World, models: ReadonlyMap<string, Model>, count: (event: string, detail?: string) => void) {
+  constructor(
+    world: World,
+    seed: number,
+    models: ReadonlyMap<string, Model>,
+    count: (event: string, detail?: string) => void,
+  ) {
     this.#world = world;
     this.#random = world.random.child("fleet");
-    this.#models = Array.from(models, ([name, model]) => ({
+    this.#models = Array.from(models, ([name, model], position) => ({
       name,
       model,
-      thinkMsMax: this.#random.pick(THINK_MS_MAX),
+      thinkMsMax: position % ROTATION === seed % ROTATION ? THINK_MS_MAX.busy : this.#random.pick(THINK_MS_MAX.others),
     }));
     this.#count = count;
   }
@@ -56,31 +70,37 @@ export class Fleet {
     while (this.#members.size < PROGRAM_COUNT) this.#startProgram();
   }
 
-  /** Pauses, cuts off, disconnects or replaces a program, or sets its wall clock ahead. */
-  strike(): void {
-    const { network, nodes, time } = this.#world;
+  /** Strikes random programs at random times, and from now on also those that risk a fault. */
+  scheduleFaults(durationMs: number): void {
+    const { time } = this.#world;
     const random = this.#random;
-    const member = random.pick([...this.#members]);
-    const { host } = member;
-    const peers = [...nodes.values()].map(({ peerId }) => peerId);
-    const answers = peers.map((peerId) => [peerId, host.peerId] as const);
-    const both = [...answers, ...peers.map((peerId) => [host.peerId, peerId] as const)];
-    const faults: readonly (readonly [string, () => Undo | void])[] = [
-      ["pause", () => host.process.pause()],
-      ["pause", () => host.process.pause()],
-      ["cut", () => network.cut(both)],
-      ["lose-answers", () => network.cut(answers)],
-      ["disconnect", () => network.sever(both)],
-      ["clock-jump", () => host.machineClock.jumpWall(random.below(SKEW_MS_MAX))],
-      ["kill", () => this.#replace(member)],
-    ];
-    const [name, inject] = random.pick(faults);
-    const durationMs = random.between(TTL_MS / 3, 3 * TTL_MS);
-    this.#count(`program faults: ${name}`, `${host.name} for ${durationMs} ms`);
-    const undo = inject();
-    if (undo === undefined) return;
-    this.#undos.add(undo);
-    time.after(durationMs * 1_000, () => this.#undos.delete(undo) && undo());
+    this.#riskEndUs = time.nowUs + (durationMs - OUTAGE_MS_MIN) * 1_000;
+    for (let left = random.between(0, 2); left > 0; left -= 1) {
+      time.after(random.below(durationMs - TTL_MS) * 1_000, () => {
+        const name = random.pick(PROGRAM_FAULTS);
+        this.#strike(random.pick([...this.#members]), name, random.between(TTL_MS / 3, 3 * TTL_MS));
+      });
+    }
+  }
+
+  /** Strikes one program at a time, so that the others can take over from it. */
+  riskFault(modelName: string, program: Program, faults: readonly ProgramFault[]): void {
+    const { time } = this.#world;
+    const random = this.#random;
+    const member = [...this.#members].find((each) => each.program === program);
+    if (member === undefined || time.nowUs >= this.#riskEndUs || this.#isRiskTaken) return;
+    const isBusy = this.#thinkMsMaxOf(modelName) === THINK_MS_MAX.busy;
+    if (random.below(isBusy ? RISKS_PER_FAULT.busy : RISKS_PER_FAULT.others) > 0) return;
+    const durationMs = random.between(OUTAGE_MS_MIN, 2 * TTL_MS);
+    this.#isRiskTaken = true;
+    // Within the next turns of its event loop: before or after it has sent what it is about to send.
+    time.after(random.below(2 * TURN_US_MAX), () => this.#strike(member, random.pick(faults), durationMs));
+    time.after(durationMs * 1_000, () => (this.#isRiskTaken = false));
+  }
+
+  /** Waits for a random time that suits the model, at most until the faults end. */
+  think(modelName: string, program: Program, delayMsMax = Infinity): Promise<void> {
+    return Promise.race([program.idle(Math.min(this.#thinkMsMaxOf(modelName), delayMsMax)), this.#calm.promise]);
   }
 
   heal(): void {
@@ -88,6 +108,31 @@ export class Fleet {
     this.#undos.clear();
     this.#isCalm = true;
     this.#calm.resolve();
+  }
+
+  #thinkMsMaxOf(modelName: string): number {
+    return this.#models.find(({ name }) => name === modelName)?.thinkMsMax ?? 0;
+  }
+
+  #strike(member: Member, name: ProgramFault, durationMs: number): void {
+    const { network, nodes, time } = this.#world;
+    const { host } = member;
+    const peers = [...nodes.values()].map(({ peerId }) => peerId);
+    const answers = peers.map((peerId) => [peerId, host.peerId] as const);
+    const both = [...answers, ...peers.map((peerId) => [host.peerId, peerId] as const)];
+    const faults: Readonly<Record<ProgramFault, () => Undo | void>> = {
+      pause: () => host.process.pause(),
+      cut: () => network.cut(both),
+      "lose-answers": () => network.cut(answers),
+      disconnect: () => network.sever(both),
+      "clock-jump": () => host.machineClock.jumpWall(this.#random.below(SKEW_MS_MAX)),
+      kill: () => this.#replace(member),
+    };
+    this.#count(`program faults: ${name}`, `${host.name} for ${durationMs} ms`);
+    const undo = faults[name]();
+    if (undo === undefined) return;
+    this.#undos.add(undo);
+    time.after(durationMs * 1_000, () => this.#undos.delete(undo) && undo());
   }
 
   #replace(member: Member): void {
@@ -108,8 +153,8 @@ export class Fleet {
       const onError = (error: unknown): void => world.failWith("uncaught", error, `${host.name} is told of: `);
       const program = await Program.connect(host, deadlineMs, onError);
       member.program = program;
-      const uses = this.#models.map(async ({ name, model, thinkMsMax }) => {
-        await this.#use(program, name, model, thinkMsMax);
+      const uses = this.#models.map(async ({ name, model }) => {
+        await this.#use(program, name, model);
         member.unfinished.delete(name);
       });
       await Promise.all(uses);
@@ -117,9 +162,9 @@ export class Fleet {
   }
 
   /** Ends with the first successful round that has started after the faults. */
-  async #use(program: Program, name: string, model: Model, thinkMsMax: number): Promise<void> {
-    for (let delayMsMax = Math.min(thinkMsMax, 3_000); ; delayMsMax = thinkMsMax) {
-      await Promise.race([program.idle(delayMsMax), this.#calm.promise]);
+  async #use(program: Program, name: string, model: Model): Promise<void> {
+    for (let delayMsMax = FIRST_ROUND_MS_MAX; ; delayMsMax = Infinity) {
+      await this.think(name, program, delayMsMax);
       const isLast = this.#isCalm;
       if (isLast && model.pending === undefined && program !== this.programs[0]) return;
       if (isLast) await program.idle(RETRY_MS_MAX);

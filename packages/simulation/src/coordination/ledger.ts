@@ -1,4 +1,13 @@
-import type { KeyValueEntry, KeyValueStateMachine, LeaseId, LogEntry, NodeId, Revision } from "@aspenjs/api";
+import type {
+  CommandResult,
+  TransactionCommand,
+  KeyValueEntry,
+  KeyValueStateMachine,
+  LeaseId,
+  LogEntry,
+  NodeId,
+  Revision,
+} from "@aspenjs/api";
 import type { AppliedHistory } from "../checkers/state/applied-history.ts";
 import type { ClusterObserver } from "../observation/cluster-observer.ts";
 
@@ -7,6 +16,11 @@ export interface Change {
   readonly key: string;
   readonly before: KeyValueEntry | undefined;
   readonly after: KeyValueEntry | undefined;
+}
+
+interface LedgerListener {
+  onCommit(changes: readonly Change[]): void;
+  onFailedTransaction(command: TransactionCommand): void;
 }
 
 const LEASES_MAX = 1_000;
@@ -23,12 +37,12 @@ export class Ledger implements ClusterObserver {
   readonly entries = new Map<string, KeyValueEntry>();
   leaseIds: readonly LeaseId[] = [];
   logTimeMs = 0;
-  readonly #onCommit: (changes: readonly Change[]) => void;
+  readonly #listener: LedgerListener;
   #index = 0;
 
-  constructor(history: AppliedHistory, onCommit: (changes: readonly Change[]) => void) {
+  constructor(history: AppliedHistory, listener: LedgerListener) {
     this.history = history;
-    this.#onCommit = onCommit;
+    this.#listener = listener;
   }
 
   get revision(): Revision {
@@ -47,12 +61,20 @@ export class Ledger implements ClusterObserver {
     return false;
   }
 
-  onApplied(_nodeId: NodeId, { index }: LogEntry, _result: unknown, machine: KeyValueStateMachine): void {
+  onApplied(
+    _nodeId: NodeId,
+    { index }: LogEntry,
+    result: CommandResult | undefined,
+    machine: KeyValueStateMachine,
+  ): void {
     const applied = this.history.at(index);
     if (index <= this.#index || applied === undefined) return;
     this.#index = index;
     this.logTimeMs = Math.max(this.logTimeMs, applied.command?.logTimeMs ?? 0);
     this.leaseIds = machine.leases(0, LEASES_MAX).map(({ leaseId }) => leaseId);
+    const action = applied.command?.action;
+    const isFailed = result?.kind === "written" && result.result.kind === "transaction" && !result.result.succeeded;
+    if (isFailed && action?.kind === "transaction") this.#listener.onFailedTransaction(action);
     if (applied.revision === applied.revisionBefore) return;
     const changes = this.history
       .changesAt(applied.revision)
@@ -61,6 +83,6 @@ export class Ledger implements ClusterObserver {
       if (after === undefined) this.entries.delete(key);
       else this.entries.set(key, after);
     }
-    this.#onCommit(changes);
+    this.#listener.onCommit(changes);
   }
 }

@@ -58,13 +58,25 @@ export class Program {
   /** Gives the call a signal that aborts at a random time: at once, while it is sent, or while it waits. */
   async impatiently<Value>(call: (options: { readonly signal: AbortSignal }) => Promise<Value>): Promise<Value> {
     const controller = new AbortController();
-    const delayMs = this.random.below(this.random.pick([20, 400, 3_000, 3_000]));
+    const delayMs = this.random.below(this.random.pick([20, 400, 3_000, 3_000, 3_000, 3_000]));
     const cancel = this.host.process.clock.setTimer(delayMs, () => controller.abort(IMPATIENT));
     try {
       return await call({ signal: controller.signal });
     } finally {
       cancel();
     }
+  }
+
+  /**
+   * Makes one of these numbers of calls at once, since calls of one process share reads, writes and watches.
+   * @returns whether one of them got something done
+   */
+  async several(counts: readonly number[], call: () => Promise<boolean>): Promise<boolean> {
+    const outcomes = await Promise.allSettled(Array.from({ length: this.random.pick(counts) }, call));
+    const errors = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason as unknown] : []));
+    // An error that is allowed must not hide one that is a bug.
+    if (errors.length > 0) throw errors.find((error) => !(error instanceof AspenError)) ?? errors[0];
+    return outcomes.some((outcome) => outcome.status === "fulfilled" && outcome.value);
   }
 
   /** Opens something on the first call, and keeps it until `dispose`. */

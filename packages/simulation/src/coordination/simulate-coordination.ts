@@ -12,7 +12,7 @@ import { KeySpace } from "../workload/key-space.ts";
 import { Workload } from "../workload/workload.ts";
 import { Fleet } from "./fleet.ts";
 import { Ledger, type Change } from "./ledger.ts";
-import type { Model, ModelTools } from "./model.ts";
+import { PROGRAM_FAULTS, type Model, type ModelTools } from "./model.ts";
 import { barrierModel } from "./models/barrier.ts";
 import { electionModel, lockModel, semaphoreModel } from "./models/lines.ts";
 import { partitionsModel, serviceModel } from "./models/members.ts";
@@ -26,11 +26,11 @@ import type { Program } from "./program.ts";
 export interface CoordinationReport {
   readonly violation: Violation | undefined;
   readonly traceHash: string;
-  /** How often each event and fault has happened. */
+  /** How often each event and fault has happened. Those that a search must reach are there even with 0. */
   readonly counts: Readonly<Record<string, number>>;
 }
 
-/** By the name that a violation has. */
+/** By the name that a violation has. Models six places apart are busy together, so at most one of them risks faults. */
 const MODELS: Readonly<Record<string, (tools: ModelTools) => Model>> = {
   lock: lockModel,
   semaphore: semaphoreModel,
@@ -42,12 +42,14 @@ const MODELS: Readonly<Record<string, (tools: ModelTools) => Model>> = {
   transact: transactModel,
   service: serviceModel,
   partitions: partitionsModel,
-  queue: (tools) => new QueueModel(tools),
   schedule: scheduleModel,
+  queue: (tools) => new QueueModel(tools),
 };
 
 const NODE_IDS = [1, 2, 3];
-const CHAOS_MS = 3_000;
+const CHAOS_MS = 4_000;
+/** Leases hardly end while the cluster is in trouble, so in some runs the faults of nodes start later. */
+const NODE_FAULT_DELAYS_MS = [0, 2_000, 2_000];
 const FAULT_PAUSE_MS = 1_400;
 const FAULT_MS_MAX = 2_000;
 const RECOVERY_MS = 60_000;
@@ -104,7 +106,10 @@ class CoordinationRun {
       sessionIdleMsMax: stateMachineLimits.sessionIdleMsMax,
       nowUs: () => this.world.time.nowUs,
     });
-    const ledger = new Ledger(checkers.history, (changes) => this.#onCommit(changes));
+    const ledger = new Ledger(checkers.history, {
+      onCommit: (changes) => this.#onCommit(changes),
+      onFailedTransaction: (command) => this.#models.forEach((model) => model.onFailedTransaction?.(command)),
+    });
     // The checkers of consensus would cost time, and have runs of their own.
     const observers = [checkers.history, checkers.exactlyOnce, ledger];
     // With a short history, a watch that was cut off has to read again.
@@ -114,9 +119,16 @@ class CoordinationRun {
     for (const [name, create] of Object.entries(MODELS)) {
       const expect = (holds: boolean, problem: string): void => void (holds || this.world.fail(name, problem));
       const count: ModelTools["count"] = (event, detail) => this.#count(`${name}: ${event}`, detail);
-      this.#models.set(name, create({ ledger, expect, count }));
+      const riskFault: ModelTools["riskFault"] = (program, faults) => this.#fleet.riskFault(name, program, faults);
+      const linger: ModelTools["linger"] = (program) => this.#fleet.think(name, program, CHAOS_MS);
+      const model = create({ ledger, expect, count, riskFault, linger });
+      this.#models.set(name, model);
+      for (const situation of model.situations) this.counts[`${name}: ${situation}`] = 0;
     }
-    this.#fleet = new Fleet(this.world, this.#models, (event, detail) => this.#count(event, detail));
+    for (const name of PROGRAM_FAULTS) this.counts[`program faults: ${name}`] = 0;
+    for (const name of NODE_FAULTS) this.counts[`node faults: ${name}`] = 0;
+    this.counts["leaders elected"] = 0;
+    this.#fleet = new Fleet(this.world, seed, this.#models, (event, detail) => this.#count(event, detail));
   }
 
   async run(): Promise<void> {
@@ -151,12 +163,13 @@ class CoordinationRun {
       ...fault,
       durationMsMax: Math.min(fault.durationMsMax, FAULT_MS_MAX),
     }));
-    const startMs = Math.ceil(time.nowUs / 1_000);
-    const endMs = startMs + CHAOS_MS;
+    const nowMs = Math.ceil(time.nowUs / 1_000);
+    const [startMs, endMs] = [nowMs + random.pick(NODE_FAULT_DELAYS_MS), nowMs + CHAOS_MS];
     injector.schedule(drawFaultPlan(random, { faults, startMs, endMs, pauseMs: FAULT_PAUSE_MS }));
-    for (let left = random.between(1, 3); left > 0; left -= 1) {
-      time.after(random.below(CHAOS_MS - 1_000) * 1_000, () => this.#fleet.strike());
-    }
+    // Few of those faults hit the leader.
+    const transfers = faults.filter(({ name }) => name === "transfer-leadership");
+    injector.schedule(drawFaultPlan(random, { faults: transfers, startMs, endMs, pauseMs: CHAOS_MS / 2 }));
+    this.#fleet.scheduleFaults(CHAOS_MS);
     await time.runUntil(() => world.violation !== undefined, endMs * 1_000);
     operator.stop();
     injector.healAll();

@@ -9,7 +9,7 @@ const PASSED = "barrier/a/passed/";
 export function barrierModel({ ledger, expect, count }: ModelTools): Model {
   /** For each round, the programs whose calls have not returned it yet. */
   const rounds = new Map<number, string[]>();
-  const arrive = async (program: Program): Promise<void> => {
+  const arrive = async (program: Program): Promise<boolean> => {
     const before = ledger.revision;
     const round = await program.impatiently((how) => program.co.barrier("a", { parties: PARTIES }).arrive(how));
     const parties = rounds.get(round) ?? [];
@@ -17,21 +17,19 @@ export function barrierModel({ ledger, expect, count }: ModelTools): Model {
     expect(round > before && position >= 0, `${program.name} passes in round ${round}, of which it is no party`);
     parties.splice(position, 1);
     count("passed", round);
+    return true;
   };
   return {
     prefixes: [PASSED],
+    situations: ["passed", "parties of several processes"],
     onCommit(changes) {
       const tickets = changes.flatMap(({ after }) => after ?? []);
       if (tickets.length === 0) return;
       expect(tickets.length === PARTIES, `${tickets.length} of ${PARTIES} parties pass`);
       const labels = tickets.map((entry) => (JSON.parse(textOf(entry)) as { label: string }).label);
+      if (new Set(labels).size > 1) count("parties of several processes");
       rounds.set(ledger.revision, labels);
     },
-    async round(program) {
-      const calls = Array.from({ length: program.random.pick([1, PARTIES, PARTIES]) }, () => arrive(program));
-      await Promise.allSettled(calls);
-      for (const call of calls) await call;
-      return true;
-    },
+    round: (program) => program.several([1, PARTIES, PARTIES], () => arrive(program)),
   };
 }

@@ -1,14 +1,32 @@
 /** Locks, semaphores and elections. Their model is a line: a ticket may hold once all earlier tickets leave room for it. */
-import type { KeyValueEntry } from "@aspenjs/api";
+import { AspenError, type KeyValueEntry } from "@aspenjs/api";
 import type { Hold } from "@aspenjs/coordination";
 import { textOf, type Change } from "../ledger.ts";
 import type { Model, ModelTools } from "../model.ts";
 import type { Program } from "../program.ts";
 
-const WORK_MS_MAX = 150;
+const WORK_MS_MAX = 100;
 const PERMITS = 3;
 /** More than there are ever shared holders. */
 const EXCLUSIVE = 1_000;
+const LOCK_NAMES = ["a", "b"];
+
+const SITUATIONS = [
+  "granted",
+  "waits behind another process",
+  "lost while it waits",
+  "guarded write committed",
+  "guarded write refused",
+  "guarded write refused after that of a later holder",
+];
+const CONCURRENT_SITUATIONS = [...SITUATIONS, "waits behind its own process", "held twice in one process"];
+
+interface Ticket {
+  readonly weight: number;
+  /** The name of its program. */
+  readonly label: string;
+  readonly leaseId: number | undefined;
+}
 
 class Line {
   readonly prefixes: readonly string[];
@@ -18,38 +36,46 @@ class Line {
   readonly #fence: string;
   readonly #limit: number;
   /** By token, in the order of arrival. */
-  readonly #weights = new Map<number, number>();
+  readonly #tickets = new Map<number, Ticket>();
+  readonly #granted = new Set<number>();
+  /** The tokens whose guarded writes are committed. */
+  readonly #written = new Set<number>();
 
-  constructor(tools: ModelTools, kind: string, limit: number) {
+  constructor(tools: ModelTools, path: string, limit: number) {
     this.#tools = tools;
-    this.#fence = `fenced/${kind}`;
+    this.#fence = `fenced/${path}`;
     this.#limit = limit;
-    this.prefixes = [`${kind}/`, this.#fence];
+    this.prefixes = [`${path}/`, this.#fence];
   }
 
   readonly onCommit = (changes: readonly Change[]): void => {
-    for (const { key, before, after } of changes) {
-      if (key === this.#fence) {
-        const token = Number(textOf(after));
-        const holds = this.#weights.has(token) && this.entitled.has(token);
-        this.#tools.expect(holds, `a write with the guard of token ${token} is committed, which does not hold`);
-      } else if (after !== undefined) this.#weights.set(after.createRevision, weightOf(after));
-      else this.#weights.delete(before?.createRevision ?? 0);
+    const own = changes.filter(({ key }) => this.prefixes.some((prefix) => key.startsWith(prefix)));
+    for (const { key, before, after } of own) {
+      if (key === this.#fence) this.#noteWrite(Number(textOf(after)));
+      else if (after === undefined) this.#noteRemoval(before?.createRevision ?? 0);
+      else if (before === undefined) this.#noteArrival(after);
     }
     let room = this.#limit;
-    for (const [token, weight] of this.#weights) if ((room -= weight) >= 0) this.entitled.add(token);
+    for (const [token, { weight }] of this.#tickets) if ((room -= weight) >= 0) this.entitled.add(token);
+    if (!this.entitled.has(this.#tools.ledger.revision)) this.#countWaiter();
   };
 
   /** Works as a careless holder does: it writes even if it has lost the hold. */
   async use(program: Program, hold: Hold): Promise<void> {
-    const { expect, count } = this.#tools;
-    const { token, guard } = hold;
+    const { expect, count, riskFault, linger } = this.#tools;
+    const { token } = hold;
     count("granted", token);
     expect(this.entitled.has(token), `${program.name} holds with token ${token}, but earlier tickets leave no room`);
+    expect(!this.#granted.has(token), `token ${token} is granted twice`);
+    if (this.#holders().includes(program.name)) count("held twice in one process", token);
+    this.#granted.add(token);
+    // Only a hold that ends at once is handed over within its process.
+    if (program.random.below(4) === 0) return;
+    riskFault(program, ["pause", "pause", "pause", "cut"]);
+    if (program.random.below(3) > 0) await linger(program);
     await program.idle(WORK_MS_MAX);
-    if (hold.isHeld) expect(this.#weights.has(token), `token ${token} is reported as held, but its ticket is gone`);
-    else count("lost", token);
-    await program.co.transact((tx) => tx.put(this.#fence, String(token)), { guard });
+    if (hold.isHeld) expect(this.#tickets.has(token), `token ${token} is reported as held, but its ticket is gone`);
+    await this.#write(program, hold);
   }
 
   async useAndRelease(program: Program, hold: Hold | undefined): Promise<boolean> {
@@ -61,47 +87,94 @@ class Line {
     }
     return true;
   }
-}
 
-function weightOf(entry: KeyValueEntry): number {
-  const { isShared, permits } = JSON.parse(textOf(entry)) as { isShared?: true; permits?: number };
-  return isShared === true ? 1 : (permits ?? EXCLUSIVE);
-}
+  async #write(program: Program, { token, guard }: Hold): Promise<void> {
+    const { expect, count } = this.#tools;
+    try {
+      await program.co.transact((tx) => tx.put(this.#fence, String(token)), { guard });
+    } catch (error) {
+      if (!AspenError.isCode(error, "conflict")) throw error;
+      const isRight = !this.#tickets.has(token) && !this.#written.has(token);
+      expect(isRight, `the guard of token ${token} is refused, but its ticket exists or its write is committed`);
+      count("guarded write refused", token);
+      if (Math.max(...this.#written) > token) count("guarded write refused after that of a later holder", token);
+      throw error;
+    }
+    expect(this.#written.has(token), `the write with the guard of token ${token} has returned, but is not committed`);
+  }
 
-/** Calls of one process share their reads and watches, so some rounds make several. */
-async function several(program: Program, call: () => Promise<boolean>): Promise<boolean> {
-  const calls = Array.from({ length: program.random.pick([1, 1, 1, 3]) }, call);
-  await Promise.allSettled(calls);
-  for (const each of calls) await each;
-  return (await Promise.all(calls)).includes(true);
+  #noteWrite(token: number): void {
+    const holds = this.#tickets.has(token) && this.entitled.has(token);
+    this.#tools.expect(holds, `a write with the guard of token ${token} is committed, which does not hold`);
+    this.#tools.count("guarded write committed", token);
+    this.#written.add(token);
+  }
+
+  #noteArrival(entry: KeyValueEntry): void {
+    const { createRevision: token, leaseId } = entry;
+    const { isShared, permits, label } = JSON.parse(textOf(entry)) as { isShared?: true; permits?: number } & Ticket;
+    this.#tools.expect(!this.#tickets.has(token), `two tickets have the token ${token}`);
+    this.#tickets.set(token, { weight: isShared === true ? 1 : (permits ?? EXCLUSIVE), label, leaseId });
+  }
+
+  #noteRemoval(token: number): void {
+    const { ledger, count } = this.#tools;
+    const hasLease = ledger.leaseIds.includes(this.#tickets.get(token)?.leaseId ?? 0);
+    if (!hasLease && !this.entitled.has(token)) count("lost while it waits", token);
+    this.#tickets.delete(token);
+  }
+
+  /** Counts whom the ticket of this revision waits for. */
+  #countWaiter(): void {
+    const { ledger, count } = this.#tools;
+    const ticket = this.#tickets.get(ledger.revision);
+    if (ticket === undefined) return;
+    const isOwn = [...this.#tickets.values()].at(-2)?.label === ticket.label;
+    count(isOwn ? "waits behind its own process" : "waits behind another process", ledger.revision);
+  }
+
+  /** The programs that were granted a ticket which still exists. */
+  #holders(): string[] {
+    return [...this.#tickets].flatMap(([token, { label }]) => (this.#granted.has(token) ? label : []));
+  }
 }
 
 export function lockModel(tools: ModelTools): Model {
-  const line = new Line(tools, "lock", EXCLUSIVE);
+  const lines = LOCK_NAMES.map((name) => ({ name, line: new Line(tools, `lock/${name}`, EXCLUSIVE) }));
   const round = (program: Program): Promise<boolean> =>
-    several(program, async () => {
+    program.several([1, 1, 3, 4], async () => {
       const { co, random } = program;
-      const mode = random.pick(["exclusive", "shared"] as const);
-      const method = random.pick(["lock", "lock", "tryLock"] as const);
-      return line.useAndRelease(program, await program.impatiently((how) => co[method]("a", { ...how, mode })));
+      const { name, line } = random.pick(lines);
+      const mode = random.pick(["exclusive", "exclusive", "shared"] as const);
+      const method = random.pick(["lock", "lock", "lock", "tryLock"] as const);
+      return line.useAndRelease(program, await program.impatiently((how) => co[method](name, { ...how, mode })));
     });
-  return { prefixes: line.prefixes, onCommit: line.onCommit, round };
+  return {
+    prefixes: lines.flatMap(({ line }) => line.prefixes),
+    situations: [...CONCURRENT_SITUATIONS, "calls share a transaction"],
+    onCommit(changes) {
+      const isDraw = changes.some(({ key, after }) => key.startsWith("lock/") && after !== undefined);
+      if (isDraw && changes.length > 1) tools.count("calls share a transaction");
+      for (const { line } of lines) line.onCommit(changes);
+    },
+    round,
+  };
 }
 
 export function semaphoreModel(tools: ModelTools): Model {
-  const line = new Line(tools, "semaphore", PERMITS);
+  const line = new Line(tools, "semaphore/a", PERMITS);
   const round = (program: Program): Promise<boolean> =>
-    several(program, async () => {
+    program.several([1, 1, 3], async () => {
       const semaphore = program.co.semaphore("a", { limit: PERMITS });
       const permits = program.random.pick([1, 1, 2, PERMITS]);
       const method = program.random.pick(["acquire", "acquire", "tryAcquire"] as const);
       return line.useAndRelease(program, await program.impatiently((how) => semaphore[method]({ ...how, permits })));
     });
-  return { prefixes: line.prefixes, onCommit: line.onCommit, round };
+  return { prefixes: line.prefixes, situations: CONCURRENT_SITUATIONS, onCommit: line.onCommit, round };
 }
 
 export function electionModel(tools: ModelTools): Model {
-  const line = new Line(tools, "election", EXCLUSIVE);
+  const line = new Line(tools, "election/a", EXCLUSIVE);
   /** The token of the leader that each program has seen last; `undefined` for none. */
   const seen = new Map<Program, number | undefined>();
   const observe = (program: Program): AsyncDisposable => {
@@ -114,6 +187,7 @@ export function electionModel(tools: ModelTools): Model {
         const { token, value, label } = leader;
         const isRight = token > highest && line.entitled.has(token) && value === label;
         tools.expect(isRight, `${program.name} observes the leader with token ${token} after ${highest}`);
+        tools.count("observed", token);
         highest = token;
       }
     });
@@ -121,6 +195,7 @@ export function electionModel(tools: ModelTools): Model {
   };
   return {
     prefixes: line.prefixes,
+    situations: [...SITUATIONS, "observed"],
     onCommit: line.onCommit,
     async round(program) {
       await program.keep("observer", () => observe(program));

@@ -14,7 +14,7 @@ function listed(pairs: Iterable<readonly [string, unknown]>): string {
 }
 
 /** A mirror is the committed state at its revision. In the end it lists the live programs with their latest values. */
-export function serviceModel({ ledger, expect, count }: ModelTools): Model {
+export function serviceModel({ ledger, expect, count, riskFault }: ModelTools): Model {
   const mirrors = new Map<Program, Mirror<number>>();
   const values = new Map<Program, number>();
   const stored = new Map<string, number>();
@@ -36,11 +36,13 @@ export function serviceModel({ ledger, expect, count }: ModelTools): Model {
   };
   return {
     prefixes: [SERVICE],
+    situations: ["mirrored", "registered again"],
     onCommit(changes) {
-      for (const { key, after } of changes) {
+      for (const { key, before, after } of changes) {
         if (after === undefined) continue;
         const value = Number(textOf(after));
         expect(value >= (stored.get(key) ?? 0), `${key} gets the older value ${value}`);
+        if (before === undefined && stored.has(key)) count("registered again", key);
         stored.set(key, value);
       }
     },
@@ -51,6 +53,7 @@ export function serviceModel({ ledger, expect, count }: ModelTools): Model {
       const value = (values.get(program) ?? 0) + 1;
       values.set(program, value);
       await registration.update(value);
+      riskFault(program, ["pause", "cut"]);
       return true;
     },
     pending(programs) {
@@ -62,7 +65,7 @@ export function serviceModel({ ledger, expect, count }: ModelTools): Model {
 }
 
 /** Two handlers of a partition overlap only if the lease of the first has ended. In the end the shares are even. */
-export function partitionsModel({ ledger, expect, count }: ModelTools): Model {
+export function partitionsModel({ ledger, expect, count, riskFault }: ModelTools): Model {
   const members = new Map<Program, PartitionMember>();
   const running = new Set<{ readonly partition: number; readonly leaseId: number }>();
   const tokens = new Map<number, number>();
@@ -72,16 +75,19 @@ export function partitionsModel({ ledger, expect, count }: ModelTools): Model {
     expect(isOwner, `${program.name} handles partition ${partition} with token ${token}, which does not own it`);
     const isBusy = [...running].some((run) => run.partition === partition && ledger.leaseIds.includes(run.leaseId));
     expect(!isBusy, `${program.name} starts partition ${partition} while a live member still handles it`);
+    if ([...running].some((run) => run.partition === partition)) count("taken from a member without a lease", token);
     const run = { partition, leaseId: entry?.leaseId ?? 0 };
     tokens.set(partition, token);
     running.add(run);
     count("started", token);
+    riskFault(program, ["pause", "cut"]);
     if (!signal.aborted) await new Promise((resolve) => signal.addEventListener("abort", resolve));
     await program.idle(WIND_DOWN_MS_MAX);
     running.delete(run);
   };
   return {
     prefixes: [],
+    situations: ["started", "taken from a member without a lease"],
     async round(program) {
       const { co, random, onError } = program;
       if (random.below(8) === 0) await program.dispose("member");

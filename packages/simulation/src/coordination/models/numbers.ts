@@ -7,6 +7,7 @@ const COUNTER = "counter/a/value";
 const BOUNDS = { min: 0, max: 4 };
 const RATE = { limit: 2, perMs: 1_000, burst: 2 };
 const CALL_MS = RATE.perMs / RATE.limit;
+const SITUATIONS = ["counted", "refused", "outcome unknown"];
 
 /** Pairs committed changes with calls: each answer has a change of its own, and each change has a call. */
 class Effects {
@@ -30,6 +31,7 @@ class Effects {
     this.#openCount += 1;
     const told = await call().catch((error: unknown) => {
       if (isNotApplied(error)) this.#openCount -= 1;
+      else count("outcome unknown");
       throw error;
     });
     this.#openCount -= 1;
@@ -53,6 +55,7 @@ export function counterModel(tools: ModelTools): Model {
   const isInBounds = (value: number): boolean => value >= BOUNDS.min && value <= BOUNDS.max;
   return {
     prefixes: [COUNTER],
+    situations: SITUATIONS,
     finish: effects.finish,
     onCommit([change]) {
       const value = Number(textOf(change?.after));
@@ -62,6 +65,7 @@ export function counterModel(tools: ModelTools): Model {
     round: (program) =>
       effects.match(async () => {
         const first = ledger.revision;
+        tools.riskFault(program, ["lose-answers"]);
         const amount = program.random.pick([-2, -1, 1, 2, 3]);
         const value = await program.impatiently((how) => program.co.counter("a").add(amount, { ...how, ...BOUNDS }));
         if (value !== undefined) return `${value - amount} to ${value}`;
@@ -78,6 +82,7 @@ export function sequenceModel({ expect, count }: ModelTools): Model {
   let highest = 0;
   return {
     prefixes: [],
+    situations: ["taken"],
     async round(program) {
       const block = program.random.pick([1, 2]);
       const sequence = program.co.sequence(`block of ${block}`, { block });
@@ -105,6 +110,7 @@ export function rateLimitModel(tools: ModelTools): Model {
   const hasToken = (atMs: number): boolean => fullAtMs - atMs <= (RATE.burst - 1) * CALL_MS;
   return {
     prefixes: ["rate-limit/"],
+    situations: SITUATIONS,
     finish: effects.finish,
     onCommit([change]) {
       if (change?.after === undefined) return;

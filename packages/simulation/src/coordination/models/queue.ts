@@ -1,6 +1,7 @@
 /** Follows every job through the committed history, from its first key to its effect or its dead letter. */
-import type { KeyValueEntry } from "@aspenjs/api";
-import type { JobContext } from "@aspenjs/coordination";
+import type { KeyValueEntry, TransactionCommand, TransactionOperation } from "@aspenjs/api";
+import { stampOf } from "@aspenjs/api/internal";
+import type { JobContext, Queue } from "@aspenjs/coordination";
 import { textOf, type Change } from "../ledger.ts";
 import type { Model, ModelTools } from "../model.ts";
 import { isNotApplied, type Program } from "../program.ts";
@@ -10,7 +11,7 @@ const DEAD = "queue/a/dead/";
 const EFFECTS = "effects/";
 const ATTEMPTS = 2;
 const QUEUE_OPTIONS = { attempts: ATTEMPTS, backoff: { delayMs: 50 } };
-const WORK_MS_MAX = 150;
+const WORK_MS_MAX = 100;
 
 interface Job {
   readonly number: number;
@@ -23,6 +24,8 @@ interface Life {
   readonly job: Job;
   readonly addedAtMs: number;
   claimCount: number;
+  /** How many of its handlers have started and not ended. */
+  handlerCount: number;
   state: "live" | "done" | "dead";
 }
 
@@ -30,8 +33,32 @@ function jobOf(entry: KeyValueEntry): Job {
   return JSON.parse(textOf(entry).split("\n")[1] ?? "") as Job;
 }
 
+/**
+ * The order within a revision. Dead letters come first, because they free an id or a group for the other changes. New
+ * jobs follow in the order of their steps.
+ */
+function rankOf({ key }: KeyValueEntry): number {
+  return key.startsWith(DEAD) ? -1 : (stampOf(key)?.position ?? 0);
+}
+
+/** The numbers of the jobs whose effects are among the steps. */
+function effectsIn(steps: readonly TransactionOperation[]): number[] {
+  return steps.flatMap((step) => {
+    if (step.kind === "transaction") return effectsIn(step.success);
+    return step.kind === "add" && step.key.startsWith(EFFECTS) ? Number(step.key.slice(EFFECTS.length)) : [];
+  });
+}
+
 export class QueueModel implements Model {
   readonly prefixes = [JOBS, DEAD, EFFECTS];
+  readonly situations = [
+    "claimed",
+    "done",
+    "dead",
+    "id is taken",
+    "runs while an earlier handler of it still runs",
+    "acknowledgement refused after the job has ended",
+  ];
   readonly #tools: ModelTools;
   /** By number, in the order of their commits. */
   readonly #lives = new Map<number, Life>();
@@ -50,9 +77,14 @@ export class QueueModel implements Model {
     await program.keep("worker", () =>
       queue.work((job, context) => this.#handle(program, job, context), { concurrency: 2, onError }),
     );
+    return program.several([1, 1, 3], () => this.#add(program, queue));
+  }
+
+  async #add(program: Program, queue: Queue<Job>): Promise<boolean> {
+    const { co, random } = program;
     const options = {
       ...random.pick([{}, {}, { id: "x" }]),
-      ...random.pick([{}, { group: "g" }, { group: "h" }]),
+      ...random.pick([{}, {}, { group: "g" }, { group: "h" }]),
       delayMs: random.pick([0, 0, 300]),
       priority: random.below(2),
     };
@@ -64,7 +96,10 @@ export class QueueModel implements Model {
         return true;
       });
       if (isAdded) this.#tools.expect(this.#lives.has(job.number), `job ${job.number} is acknowledged, but not stored`);
-      else this.#refused.push(job.number);
+      else {
+        this.#tools.count("id is taken", job.number);
+        this.#refused.push(job.number);
+      }
     } catch (error) {
       if (isNotApplied(error)) this.#refused.push(job.number);
       throw error;
@@ -83,8 +118,7 @@ export class QueueModel implements Model {
       this.#end(number, "done");
     }
     const entries = ofJobs.flatMap(({ after }) => after ?? []);
-    // Dead letters come first, because they free an id or a group for the other changes of their revision.
-    for (const entry of entries.toSorted((a, b) => Number(b.key.startsWith(DEAD)) - Number(a.key.startsWith(DEAD)))) {
+    for (const entry of entries.toSorted((a, b) => rankOf(a) - rankOf(b))) {
       const job = jobOf(entry);
       const { number, options } = job;
       const known = this.#lives.get(number);
@@ -92,7 +126,7 @@ export class QueueModel implements Model {
       if (known === undefined && options.id !== undefined) {
         expect(this.#firstLive("id", job) === undefined, `job ${number} is added with an id that is taken`);
       }
-      const life = known ?? { job, addedAtMs: ledger.logTimeMs, claimCount: 0, state: "live" };
+      const life = known ?? { job, addedAtMs: ledger.logTimeMs, claimCount: 0, handlerCount: 0, state: "live" };
       this.#lives.set(number, life);
       if (entry.key.startsWith(DEAD)) this.#end(number, "dead");
       if (!entry.key.startsWith(`${JOBS}active/`)) continue;
@@ -102,6 +136,11 @@ export class QueueModel implements Model {
       expect(isNext, `job ${number} is claimed before an earlier job of its group has ended`);
     }
     expect(left.size === 0, `job ${[...left].join()} is gone without its effect`);
+  }
+
+  onFailedTransaction({ success }: TransactionCommand): void {
+    const ended = effectsIn(success).filter((number) => this.#lives.get(number)?.state !== "live");
+    for (const number of ended) this.#tools.count("acknowledgement refused after the job has ended", number);
   }
 
   pending(): string | undefined {
@@ -116,14 +155,21 @@ export class QueueModel implements Model {
   }
 
   async #handle(program: Program, { number, failures, options }: Job, { attempt, tx }: JobContext): Promise<void> {
-    const { expect, ledger } = this.#tools;
-    const { addedAtMs = Infinity, claimCount = 0 } = this.#lives.get(number) ?? {};
+    const { expect, count, ledger, riskFault } = this.#tools;
+    const life = this.#lives.get(number);
+    if (life === undefined) return expect(false, `job ${number} starts, but was never stored`);
+    const { addedAtMs, claimCount } = life;
     expect(ledger.logTimeMs >= addedAtMs + options.delayMs, `job ${number} starts before its delay has passed`);
     expect(attempt <= Math.min(ATTEMPTS, claimCount), `job ${number} is in attempt ${attempt}`);
     // The effect of the job before it may cause a conflict, after which the handler runs again.
     if (number % 2 === 0) await tx.get(EFFECTS + (number - 1));
     tx.add(EFFECTS + number, 1);
+    if ((life.handlerCount += 1) > 1) count("runs while an earlier handler of it still runs", number);
+    if (program.random.below(2) === 0) riskFault(program, ["pause"]);
     await program.idle(WORK_MS_MAX);
+    life.handlerCount -= 1;
+    // The worker sends the acknowledgement next, and the network may deliver it after the lease has ended.
+    riskFault(program, ["cut", "cut", "cut", "pause", "lose-answers"]);
     if (attempt <= failures) throw new Error("the job fails");
   }
 

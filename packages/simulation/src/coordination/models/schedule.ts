@@ -13,6 +13,7 @@ export function scheduleModel({ expect, count }: ModelTools): Model {
     Math.max(...Array.from(programs, ({ host }) => host.process.clock.wallMs()));
   return {
     prefixes: ["queue/ticks/jobs/"],
+    situations: ["added"],
     onCommit(changes) {
       for (const { after } of changes) {
         const { scheduledAt } = JSON.parse(textOf(after).split("\n")[0] ?? "") as { scheduledAt: number };

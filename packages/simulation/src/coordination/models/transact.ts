@@ -9,9 +9,18 @@ import { isNotApplied, type Program } from "../program.ts";
 
 const ACCOUNTS = ["accounts/a", "accounts/b", "accounts/c"];
 const ON_CALL = "on-call/";
-const ON_CALL_MAX = 2;
+/** In reads, the first key of the range alone. */
+const FIRST_ON_CALL = "first on call";
+const ON_CALL_MAX = 3;
 const RECEIPT = "receipt";
 const THINK_MS_MAX = 80;
+const SITUATIONS = [
+  "committed",
+  "audited",
+  "conflict with a changed key",
+  "conflict with a deletion in its range",
+  "conflict with a new key in its range",
+];
 
 /** Values by key or prefix. The value of a prefix lists its keys. */
 type Reads = Record<string, string>;
@@ -34,11 +43,20 @@ async function transfer(program: Program, tx: Transaction): Promise<Reads> {
 
 /** Write skew: two such transactions change different keys, so only the scanned range tells of their conflict. */
 async function changeShift(program: Program, tx: Transaction): Promise<Reads> {
-  const keys = (await tx.scan(ON_CALL)).map(({ key }) => key);
-  await program.idle(2 * THINK_MS_MAX);
-  if (keys.length < ON_CALL_MAX) tx.put(ON_CALL + program.random.below(1_000), "");
-  else tx.delete(program.random.pick(keys));
-  return { [ON_CALL]: keys.join() };
+  const { random } = program;
+  const isWhole = random.below(4) > 0;
+  const keys = (await tx.scan(ON_CALL, isWhole ? {} : { limit: 1 })).map(({ key }) => key);
+  await program.idle(THINK_MS_MAX);
+  if (random.below(ON_CALL_MAX) >= keys.length) tx.put(ON_CALL + random.below(1_000), "");
+  else tx.delete(random.pick(keys));
+  return { [isWhole ? ON_CALL : FIRST_ON_CALL]: keys.join() };
+}
+
+/** How a read has become stale. */
+function conflictOf(key: string, read: string, current: string): string {
+  if (key !== ON_CALL && key !== FIRST_ON_CALL) return "conflict with a changed key";
+  const isSubset = current === "" || current.split(",").every((each) => read.split(",").includes(each));
+  return isSubset ? "conflict with a deletion in its range" : "conflict with a new key in its range";
 }
 
 export function transactModel({ ledger, expect, count }: ModelTools): Model {
@@ -46,8 +64,9 @@ export function transactModel({ ledger, expect, count }: ModelTools): Model {
   const refused: number[] = [];
   let callCount = 0;
   const valueAt = (key: string, revision: number): string => {
-    if (key !== ON_CALL) return textOf(ledger.history.versionOf(key, revision));
-    return String(ledger.under(key, revision).map((entry) => entry.key));
+    if (key !== ON_CALL && key !== FIRST_ON_CALL) return textOf(ledger.history.versionOf(key, revision));
+    const keys = ledger.under(ON_CALL, revision).map((entry) => entry.key);
+    return String(key === ON_CALL ? keys : keys.slice(0, 1));
   };
   const isStateAt = (reads: Reads, revision: number): boolean =>
     Object.entries(reads).every(([key, value]) => valueAt(key, revision) === value);
@@ -63,8 +82,12 @@ export function transactModel({ ledger, expect, count }: ModelTools): Model {
   const write = async (program: Program, change: typeof transfer): Promise<void> => {
     const id = (callCount += 1);
     const run = async (tx: Transaction): Promise<void> => {
-      count("run", id);
-      tx.put(RECEIPT, JSON.stringify({ id, reads: await change(program, tx) }));
+      const reads = await change(program, tx);
+      for (const [key, read] of Object.entries(reads)) {
+        const current = valueAt(key, ledger.revision);
+        if (current !== read) count(conflictOf(key, read, current), id);
+      }
+      tx.put(RECEIPT, JSON.stringify({ id, reads }));
     };
     try {
       await program.impatiently((how) => program.co.transact(run, how));
@@ -76,6 +99,7 @@ export function transactModel({ ledger, expect, count }: ModelTools): Model {
   };
   return {
     prefixes: [RECEIPT],
+    situations: SITUATIONS,
     onCommit([change]) {
       const { id, reads } = JSON.parse(textOf(change?.after)) as { id: number; reads: Reads };
       expect(!committed.has(id), `transaction ${id} is committed twice`);
@@ -83,11 +107,12 @@ export function transactModel({ ledger, expect, count }: ModelTools): Model {
       committed.add(id);
       count("committed", id);
     },
-    async round(program) {
-      const change = program.random.pick([transfer, changeShift, changeShift, undefined]);
-      await (change === undefined ? audit(program) : write(program, change));
-      return true;
-    },
+    round: (program) =>
+      program.several([1, 1, 2], async () => {
+        const change = program.random.pick([transfer, changeShift, changeShift, undefined]);
+        await (change === undefined ? audit(program) : write(program, change));
+        return true;
+      }),
     finish() {
       for (const id of refused) expect(!committed.has(id), `transaction ${id} was reported as not applied, but is`);
     },
