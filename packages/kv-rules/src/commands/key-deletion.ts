@@ -1,5 +1,6 @@
 import { compareKeys, limits, type DeleteRangeCommand, type KeyValueEntry } from "@aspenjs/api";
 import { userKeyBounds } from "../keys/key-bounds.ts";
+import { NAMES_ASCENDING } from "../keys/key-value-table.ts";
 import type { ChangeContext, KeyChanges, Refused } from "./key-changes.ts";
 
 export type DeleteOutcome =
@@ -36,7 +37,7 @@ export function deleteRange(
   const bounds = userKeyBounds(range);
   if (bounds === undefined) return deleteKeys([], returnPrevious, changes);
   const room = limits.changedKeysMax - changes.rangedKeyCount;
-  const keys = Array.from(table.entriesIn(bounds, { reverse: false, keysOnly: true }, room + 1), ({ key }) => key);
+  const keys = Array.from(table.entriesIn(bounds, NAMES_ASCENDING, room + 1), ({ key }) => key);
   if (keys.length > room) return { kind: "refused", reason: "tooManyKeys" };
   changes.rangedKeyCount += keys.length;
   return deleteKeys(keys, returnPrevious, changes);

@@ -10,6 +10,7 @@ import {
 import { BEHIND_STAMPS, formatStamp, STAMP_LENGTH, stampOf, utf8ByteLength } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { userKeyBounds } from "../keys/key-bounds.ts";
+import { NAMES_ASCENDING } from "../keys/key-value-table.ts";
 import type { ChangeContext, KeyChanges, Refused } from "./key-changes.ts";
 import { RESULT_TOO_LARGE } from "./key-deletion.ts";
 
@@ -84,11 +85,7 @@ function findFront(
   while (bounds !== undefined) {
     const searched = bounds;
     bounds = undefined;
-    for (const { key } of context.table.entriesIn(
-      searched,
-      { reverse: false, keysOnly: true },
-      limit + 1 - keys.length,
-    )) {
+    for (const { key } of context.table.entriesIn(searched, NAMES_ASCENDING, limit + 1 - keys.length)) {
       const dueMs = isDueOnly === true ? dueMsOf(key, from) : undefined;
       if (dueMs === undefined || dueMs <= context.logTimeMs) {
         keys.push(key);

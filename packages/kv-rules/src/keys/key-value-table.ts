@@ -6,7 +6,11 @@ export interface EntryOrder {
   readonly reverse: boolean;
   /** Entries come with empty values. */
   readonly keysOnly: boolean;
+  /** With `keysOnly`: the caller uses only the keys, so the table may return 0 for the revisions and the version. */
+  readonly namesOnly?: boolean;
 }
+
+export const NAMES_ASCENDING: EntryOrder = { reverse: false, keysOnly: true, namesOnly: true };
 
 /** What commands need of a backend. Each call sees the changes of all earlier calls. */
 export interface KeyValueTable {

@@ -46,6 +46,9 @@ function expectSame(table: KeyValueTable, expected: KeyValueTable, random: Seede
   const order = { reverse: random.below(2) === 0, keysOnly: random.below(2) === 0 };
   const entriesMax = random.between(0, 40);
   expect([...table.entriesIn(bounds, order, entriesMax)]).toEqual([...expected.entriesIn(bounds, order, entriesMax)]);
+  const names = { ...order, keysOnly: true, namesOnly: true };
+  const namesIn = (each: KeyValueTable) => Array.from(each.entriesIn(bounds, names, entriesMax), (entry) => entry.key);
+  expect(namesIn(table)).toEqual(namesIn(expected));
   for (const leaseId of [1, 2]) {
     const keysMax = random.between(0, 40);
     expect(table.leaseKeys(leaseId, keysMax)).toEqual(expected.leaseKeys(leaseId, keysMax));

@@ -114,7 +114,7 @@ export class Memtable implements KeyValueTable, TableBelow {
       this.#removeRow(row);
       return this.#added.delete(key);
     }
-    if (row === 0) this.#addRow({ key, value: EMPTY, createRevision: 0, modRevision: 0, version: 0 }, 1);
+    if (row === 0) this.#addRow(nameOf(key), 1);
     this.#rows.setFlag(this.#readRow, IS_DELETED);
     this.#deleted.add(key);
   }
@@ -162,13 +162,14 @@ export class Memtable implements KeyValueTable, TableBelow {
   *entriesIn(bounds: KeyBounds, order: TableOrder, entriesMax: number): Generator<KeyValueEntry> {
     let left = entriesMax;
     if (left === 0) return;
-    const { reverse, keysOnly, isReplaced } = order;
+    const { reverse, keysOnly, namesOnly = false, isReplaced } = order;
     const added = reverse ? this.#added.descending(bounds) : this.#added.ascending(bounds);
     let next = added.next();
     const orderBelow = {
       reverse,
       keysOnly,
-      isReplaced: (key: string) => this.#has(key) || isReplaced?.(key) === true,
+      namesOnly,
+      isReplaced: (key: string) => namesOnly || this.#has(key) || isReplaced?.(key) === true,
     };
     const deletedCount = this.#deleted.count(bounds);
     const belowMax = Math.min(Number.MAX_SAFE_INTEGER, entriesMax + deletedCount);
@@ -177,17 +178,17 @@ export class Memtable implements KeyValueTable, TableBelow {
     const remaining = deletedCount === 0 ? read(bounds) : this.#deletedRuns.remaining(bounds, reverse, read, isDeleted);
     for (const below of remaining) {
       while (next.done !== true && compareKeys(next.value, below.key) < 0 !== reverse) {
-        yield this.#held(next.value, keysOnly);
+        yield this.#held(next.value, order);
         left -= 1;
         if (left === 0) return;
         next = added.next();
       }
-      yield this.#has(below.key) ? this.#held(below.key, keysOnly) : below;
+      yield !namesOnly && this.#has(below.key) ? this.#held(below.key, order) : below;
       left -= 1;
       if (left === 0) return;
     }
     for (; next.done !== true && left > 0; next = added.next()) {
-      yield this.#held(next.value, keysOnly);
+      yield this.#held(next.value, order);
       left -= 1;
     }
   }
@@ -210,7 +211,8 @@ export class Memtable implements KeyValueTable, TableBelow {
     this.#rows.memory.release();
   }
 
-  #held(key: string, keysOnly: boolean): KeyValueEntry {
+  #held(key: string, { keysOnly, namesOnly }: EntryOrder): KeyValueEntry {
+    if (namesOnly === true) return nameOf(key);
     const row = this.#rows.find(key);
     assert(row !== 0, "MM2: an added key has a row");
     return keysOnly ? this.#rows.withoutValue(row, key) : this.#rows.read(row, key);
@@ -231,4 +233,8 @@ export class Memtable implements KeyValueTable, TableBelow {
     if (typeof keys === "object") keys.delete(key);
     if (typeof keys === "string" || keys?.size === 0) this.#keysByLease.delete(leaseId);
   }
+}
+
+function nameOf(key: string): KeyValueEntry {
+  return { key, value: EMPTY, createRevision: 0, modRevision: 0, version: 0 };
 }
