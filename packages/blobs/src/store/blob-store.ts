@@ -156,15 +156,19 @@ export class BlobStore {
   async open(hash: BlobHash): Promise<BlobReader> {
     const parsed = parseBlobHash(hash);
     const record = this.catalog.find(parsed);
-    if (record?.place.kind !== "partial") return new BlobReader(this.blake3, parsed, await this.openContent(parsed));
+    if (record?.place.kind !== "partial")
+      return new BlobReader(this.blake3, parsed, await this.#openFound(parsed, record));
     const { file, synced } = record.place;
     return new BlobReader(this.blake3, parsed, await this.files.openPartial(file, record.byteLength), synced);
   }
 
   /** The content as it lies on the disk, unverified, for peers that verify it themselves. @internal */
   async openContent(hash: BlobHash): Promise<OpenContent> {
-    for (;;) {
-      const record = this.catalog.find(hash);
+    return await this.#openFound(hash, this.catalog.find(hash));
+  }
+
+  async #openFound(hash: BlobHash, found: BlobRecord | undefined): Promise<OpenContent> {
+    for (let record = found; ; record = this.catalog.find(hash)) {
       if (record === undefined) throw new AspenError("not_found", `blob ${hash} is not in this store`);
       if (record.place.kind === "partial") {
         throw new AspenError("not_found", `blob ${hash} is not complete. Fetch it again to continue`);
@@ -185,7 +189,7 @@ export class BlobStore {
   async openShared(hash: BlobHash): Promise<SharedContent> {
     const record = this.catalog.find(hash);
     if (record?.place.kind !== "partial") {
-      return { content: await this.openContent(hash), parts: () => undefined, isReplaced: () => false };
+      return { content: await this.#openFound(hash, record), parts: () => undefined, isReplaced: () => false };
     }
     const { file } = record.place;
     return {

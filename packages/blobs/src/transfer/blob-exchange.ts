@@ -17,8 +17,8 @@ import { decodeQuestion, decodeStatuses, encodeQuestion, encodeStatuses } from "
 import { BLOBS_PROTOCOL } from "./wire.ts";
 
 const NO_BYTES = new Uint8Array(0);
-/** Children that are looked up in one turn of the event loop. */
-const CHECKED_CHILDREN = 256;
+/** Children that each of the concurrent fetches looks up in one turn of the event loop. */
+const CHECKED_CHILDREN = 32;
 const PUSH_DEADLINE_MS = 86_400_000;
 const SAMPLE_RUNS = 16;
 const SAMPLE_RUN_GROUPS = 16;
@@ -142,17 +142,15 @@ export class BlobExchange {
 
   async #fetchChildren(session: FetchSession, hash: BlobHash, hold: BlobHold): Promise<void> {
     const { store, clock } = this.#deps;
-    const children: BlobHash[] = [];
-    for (const [position, child] of [...new Set(decodeSequence(await store.read(hash)))].entries()) {
-      hold.protect({ hash: child, format: "raw" });
-      if (store.status(child).kind !== "complete") children.push(child);
-      if (position % CHECKED_CHILDREN === 0) await new Promise<void>((resolve) => clock.defer(resolve));
-    }
+    const children = [...new Set(decodeSequence(await store.read(hash)))];
+    for (const child of children) hold.protect({ hash: child, format: "raw" });
     const pending = new PendingAdditions(PENDING_INLINE_MAX);
     let next = 0;
     const fetchNext = async (): Promise<void> => {
-      for (let position = next; position < children.length; position = next) {
+      for (let count = 1; next < children.length; count += 1) {
+        const position = next;
         next += 1;
+        if (count % CHECKED_CHILDREN === 0) await new Promise<void>((resolve) => clock.defer(resolve));
         await this.#fetchOne(session, { hash: children[position] ?? "", position, pending });
       }
     };

@@ -200,12 +200,15 @@ export class Transfer {
   end(error: AspenError): void {
     this.#endError ??= error;
     this.interrupt(error);
-    this.#release(error);
+    this.#drop(error);
+    this.#release();
   }
 
   /** Call it in the end, however the transfer ended. A stream that has not ended is aborted. */
   close(): void {
-    this.#release(new AspenError("shutting_down", "the client needs no more"));
+    // An error captures its stack, which is a noticeable part of a short transfer.
+    if (this.#stream !== undefined) this.#drop(new AspenError("shutting_down", "the client needs no more"));
+    this.#release();
   }
 
   /** Call it when the node has sent or taken everything. */
@@ -218,11 +221,11 @@ export class Transfer {
   }
 
   /** (CV5) */
-  #release(error: AspenError): void {
+  #release(): void {
     this.#cancelTimer();
     this.#cancelBackOff();
     this.#signal?.removeEventListener("abort", this.#onAbort);
-    this.#drop(error);
+    this.#chunks = undefined;
     this.#onClosed();
   }
 

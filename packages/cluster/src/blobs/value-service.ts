@@ -111,13 +111,13 @@ export class ValueService {
     working: WorkingSigns,
   ): Promise<void> {
     const { store, lost, mayRead } = this.#deps;
-    const missing = new AspenError("not_found", `blob ${blob.hash} is not in this cluster, or was removed`);
+    const missing = () => new AspenError("not_found", `blob ${blob.hash} is not in this cluster, or was removed`);
     // To a client that may not read it, the blob does not exist.
-    if (!(await mayRead(blob.hash, ticket))) throw missing;
+    if (!(await mayRead(blob.hash, ticket))) throw missing();
     try {
       await lost.fetch(blob, { keyPrefixes: ticket.keyPrefixes });
     } catch (error) {
-      throw lost.isNamed(blob.hash) ? error : missing;
+      throw lost.isNamed(blob.hash) ? error : missing();
     }
     const content = await store.openContent(blob.hash);
     try {
