@@ -5,13 +5,16 @@
  * addresses count until the interfaces can be listed again.
  */
 import { networkInterfaces } from "node:os";
-import type { Logger } from "@aspenjs/api";
+import type { Clock, Logger } from "@aspenjs/api";
 
 /** What every machine has. */
 const LOOPBACK = ["127.0.0.1", "::1"];
 const ADVICE =
   "cannot list the network interfaces, so new IP addresses of this machine are not noticed; " +
   "in a systemd service, add AF_NETLINK to RestrictAddressFamilies";
+
+/** A process may have thousands of clients, each of which checks the addresses every second. */
+let latest: { readonly atMs: number; readonly addresses: readonly string[] } | undefined;
 
 export class InterfaceAddresses {
   readonly #logger: Logger;
@@ -20,6 +23,16 @@ export class InterfaceAddresses {
 
   constructor(logger: Logger) {
     this.#logger = logger;
+  }
+
+  /** As `all`, or what any endpoint of this process has listed within this time. */
+  recent(clock: Pick<Clock, "nowMs">, ageMsMax: number): readonly string[] {
+    const atMs = clock.nowMs();
+    // Endpoints may have different clocks.
+    if (latest !== undefined && Math.abs(atMs - latest.atMs) < ageMsMax) return latest.addresses;
+    const addresses = this.all;
+    latest = this.#isHidden ? undefined : { atMs, addresses };
+    return addresses;
   }
 
   /** The IP addresses of this machine. Logs once that they cannot be listed, and once that they can be again. */

@@ -44,19 +44,23 @@ export class StrandedSockets {
   }
 
   #check(): void {
-    const { addresses, clock, limits, logger } = this.#options;
-    const present = new Set(addresses());
-    for (const [address, absences] of this.#absences) this.#absences.set(address, absences + 1);
+    const { addresses, clock, limits } = this.#options;
+    const present = addresses();
+    for (const [address, absences] of this.#absences) {
+      if (present.includes(address)) continue;
+      this.#absences.set(address, absences + 1);
+      if (absences + 1 >= limits.addressAbsencesMax) this.#closeAt(address);
+    }
     for (const address of present) this.#absences.set(address, 0);
+    this.#cancelTimer = clock.setTimer(limits.addressPollMs, () => this.#check());
+  }
+
+  #closeAt(address: string): void {
+    this.#absences.delete(address);
     for (const socket of this.#sockets) {
-      const address = socket.localAddress?.replace(IPV4_MAPPED, "") ?? "";
-      if ((this.#absences.get(address) ?? 0) < limits.addressAbsencesMax) continue;
-      logger.log("info", "closed a connection whose local address is gone", { address });
+      if (socket.localAddress?.replace(IPV4_MAPPED, "") !== address) continue;
+      this.#options.logger.log("info", "closed a connection whose local address is gone", { address });
       socket.destroy(new Error(`${address} is no longer an address of this machine`));
     }
-    for (const [address, absences] of this.#absences) {
-      if (absences >= limits.addressAbsencesMax) this.#absences.delete(address);
-    }
-    this.#cancelTimer = clock.setTimer(limits.addressPollMs, () => this.#check());
   }
 }

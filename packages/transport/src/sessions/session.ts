@@ -54,7 +54,7 @@ type SessionState =
   | { readonly kind: "greeted"; readonly cancelTimer: CancelTimer; readonly hello: Hello }
   | {
       readonly kind: "open";
-      readonly cancelTick: CancelTimer;
+      cancelTick: CancelTimer;
       readonly hello: Hello;
       readonly openedAtMs: number;
       readonly traffic: SessionTraffic;
@@ -269,7 +269,8 @@ export class Session {
       return;
     }
     if (silentMs >= limits.pingAfterMs) this.#queue.writeControl(FRAME_KINDS.ping, this.#silentTicks);
-    this.#state = { ...this.#state, cancelTick: this.#startTick() };
+    // The ping may have ended the session.
+    if (this.kind === "open") this.#state.cancelTick = this.#startTick();
   }
 
   /** TL1: whether one frame has been incomplete for too many ticks, even if some of its bytes still arrive. */

@@ -41,6 +41,13 @@ test("the last known addresses count while the interfaces cannot be listed, whic
   expect(logged).toEqual(["warn", "info"]);
 });
 
+test("the endpoints of a process share a recent listing", () => {
+  const at = (nowMs: number) => new InterfaceAddresses(logger).recent({ nowMs: () => nowMs }, 500);
+  const known = at(-2_000);
+  setListing(() => ({}));
+  expect([at(-1_501), at(-1_500)]).toEqual([known, []]);
+});
+
 test("an endpoint that can never list them listens on all interfaces, reports loopback and answers", async () => {
   hide();
   const limits = { addressPollMs: 20 };
