@@ -66,6 +66,8 @@ export interface RemoteKeyValueStoreParts {
 }
 
 const NO_BYTES = new Uint8Array(0);
+/** Renewals that take no slot. Behind a burst of other calls, they would come too late and cost the program its locks. */
+const PREFERRED_RENEWALS_MAX = 256;
 
 export class RemoteKeyValueStore implements LargeValueStore {
   readonly #driver: CallDriver;
@@ -74,6 +76,7 @@ export class RemoteKeyValueStore implements LargeValueStore {
   readonly #watches: WatchMultiplexer;
   readonly #streams: ValueStreams;
   readonly #references: ValueReferences;
+  #renewalCount = 0;
 
   constructor({ driver, reads, session, watches, streams, references }: RemoteKeyValueStoreParts) {
     this.#driver = driver;
@@ -165,7 +168,16 @@ export class RemoteKeyValueStore implements LargeValueStore {
   async keepLeaseAlive(leaseId: LeaseId, options?: CallOptions): Promise<LeaseStatus> {
     STORE_SIGNATURES.keepLeaseAlive(leaseId, options);
     assertLeaseId(leaseId);
-    return this.#driver.call({ kind: "keepLeaseAlive", leaseId }, options);
+    const request = { kind: "keepLeaseAlive", leaseId } as const;
+    const isInternal = this.#renewalCount < PREFERRED_RENEWALS_MAX;
+    this.#renewalCount += 1;
+    try {
+      return await this.#driver.run({ ...options, repeatability: "repeatable", isInternal }, (call) =>
+        this.#driver.request(call, request.kind, () => request),
+      );
+    } finally {
+      this.#renewalCount -= 1;
+    }
   }
 
   async getLease(request: GetLeaseRequest, options?: CallOptions): Promise<GetLeaseResult> {
