@@ -158,6 +158,7 @@ class Member implements PartitionMember {
     const following = this.#follow();
     for (let failureCount = 0; !stop.signal.aborted;) {
       if (!this.#isChanged) await new Promise<void>((resolve) => (this.#wake = resolve));
+      await this.#nextTurn();
       this.#isChanged = false;
       try {
         await this.#adjust();
@@ -183,11 +184,17 @@ class Member implements PartitionMember {
         seenRevision = mirror.revision;
         this.#dropLost();
         this.#noteChange();
+        await this.#nextTurn();
       }
     } catch (error) {
       // The mirror has reported its failure, and its signal stops the member.
       if (!mirror.signal.aborted) throw error;
     }
+  }
+
+  /** A look at all partitions is too costly for each change, so the changes of one turn of the event loop share one. */
+  #nextTurn(): Promise<void> {
+    return new Promise((resolve) => this.#setup.context.retryClock.defer(resolve));
   }
 
   #noteChange(): void {
