@@ -36,7 +36,12 @@ export function createLinkParts(options: ClientTransportOptions): LinkParts {
     limits,
     interfaces,
     incomingHandshakes: new IncomingHandshakes(limits.handshakesMax),
-    strandedSockets: new StrandedSockets({ clock, logger, limits, addresses: () => interfaces.recent(clock, limits.addressPollMs / 2) }),
+    strandedSockets: new StrandedSockets({
+      clock,
+      logger,
+      limits,
+      addresses: () => interfaces.recent(clock, limits.addressPollMs / 2),
+    }),
     isRefused: (peerId) => {
       if (gate.mayConnect(peerId)) return false;
       refusals.refused(peerId, "connection", "forbidden");
