@@ -97,6 +97,13 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
     replace: "transaction(first, [],",
   },
   {
+    name: "queue-acknowledges-without-its-guard",
+    why: "a worker that has lost its lease commits the effect of a job that another worker has taken",
+    file: `${SOURCES}/queue/worker/shift.ts`,
+    find: "this.#own.guard,",
+    replace: 'batch.length > 0 && batch.every(({ outcome }) => outcome?.kind === "committed") ? [] : this.#own.guard,',
+  },
+  {
     name: "schedule-adds-without-comparing",
     why: "two processes both add the job of an occurrence",
     file: `${SOURCES}/queue/schedules/scheduler.ts`,

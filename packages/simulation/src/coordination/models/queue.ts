@@ -165,11 +165,12 @@ export class QueueModel implements Model {
     if (number % 2 === 0) await tx.get(EFFECTS + (number - 1));
     tx.add(EFFECTS + number, 1);
     if ((life.handlerCount += 1) > 1) count("runs while an earlier handler of it still runs", number);
-    if (program.random.below(2) === 0) riskFault(program, ["pause"]);
+    if (program.random.below(6) === 0) riskFault(program, ["pause"]);
     await program.idle(WORK_MS_MAX);
     life.handlerCount -= 1;
     // The worker sends the acknowledgement next, and the network may deliver it after the lease has ended.
-    riskFault(program, ["cut", "cut", "cut", "pause", "lose-answers"]);
+    if (attempt > failures) riskFault(program, ["cut"]);
+    if (program.random.below(6) === 0) riskFault(program, ["cut", "pause", "lose-answers"]);
     if (attempt <= failures) throw new Error("the job fails");
   }
 
