@@ -1,5 +1,5 @@
 /**
- * Waits for changes of keys. A node has 1,000 watches for all its clients, so a store gets only a few narrow watches,
+ * Waits for changes of keys. A client has at most 1,000 watches, so a store gets only a few narrow ones,
  * which wake nobody else. All further waits of one kind of primitive share one wide watch.
  */
 import type { KeyChange, KeyValueStore, Revision, WatchBatch, WatchFilter } from "@aspenjs/api";
