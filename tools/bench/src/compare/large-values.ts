@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setImmediate as yieldToSignals } from "node:timers/promises";
 import { runProgram } from "../servers.ts";
 import { AspenCluster } from "./aspen-cluster.ts";
-import type { Figure } from "./results.ts";
+import type { Figure } from "./rows.ts";
 import { attempt, secondsOf, untilResting, type Run } from "./run.ts";
 
 const MIB = 1_048_576;

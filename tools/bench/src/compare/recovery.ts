@@ -7,7 +7,7 @@ import { NodeProcess } from "@aspenjs/e2e/process-cluster";
 import { EtcdCluster, type EtcdMember } from "../etcd/cluster.ts";
 import { AspenCluster } from "./aspen-cluster.ts";
 import { connectorOf, fill, withConnection, type Pair, type Target } from "./connections.ts";
-import type { Figure } from "./results.ts";
+import type { Figure } from "./rows.ts";
 import { attempt, secondsOf, type Run } from "./run.ts";
 import { etcdTarget } from "./system.ts";
 

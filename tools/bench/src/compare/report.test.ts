@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { renderChart } from "./chart.ts";
 import { median, meetsAim, ratiosOf, startRows, summarize } from "./results.ts";
-import type { Figure, Results, Sample, Subject, Summary } from "./results.ts";
-import type { Row } from "./rows.ts";
+import type { Results, Sample, Subject, Summary } from "./results.ts";
+import type { Figure, Row } from "./rows.ts";
 import { formatValue, renderResults, replaceBetweenMarks } from "./tables.ts";
 
 const RATE: Figure = { title: "puts", unit: "/s", aim: { ratio: 1.5 } };

@@ -1,13 +1,5 @@
 /** The samples of all runs, and their medians and ratios. */
-import { ROWS, type Row, type SystemName } from "./rows.ts";
-
-export interface Figure {
-  readonly title: string;
-  /** More is better for a rate, and less for all others. */
-  readonly unit: "/s" | "MiB/s" | "s" | "ms" | "MiB";
-  /** A ratio to etcd without TLS, or to the disk; or a value of Aspen itself. */
-  readonly aim?: { readonly ratio: number } | { readonly value: number };
-}
+import { ROWS, type Figure, type Row, type SystemName } from "./rows.ts";
 
 /** `disk` is the same work without a cluster. */
 export type Subject = SystemName | "disk";

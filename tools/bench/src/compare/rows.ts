@@ -1,5 +1,4 @@
 /** The rows of the comparison, and the loads of those that are made of requests. */
-import type { Figure } from "./results.ts";
 
 export const PEERS = ["etcd", "etcd-tls"] as const;
 export type SystemName = "aspen" | (typeof PEERS)[number];
@@ -23,6 +22,14 @@ export const ROWS = [
   "small-files",
 ] as const;
 export type Row = (typeof ROWS)[number];
+
+export interface Figure {
+  readonly title: string;
+  /** More is better for a rate, and less for all others. */
+  readonly unit: "/s" | "MiB/s" | "s" | "ms" | "MiB";
+  /** A ratio to etcd without TLS, or to the disk; or a value of Aspen itself. */
+  readonly aim?: { readonly ratio: number } | { readonly value: number };
+}
 
 export interface Load {
   readonly operation: "put" | "get" | "scan" | "put-12kb" | "connect";

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { cpuUsOf } from "../process-usage.ts";
-import type { Figure, Sample, Subject } from "./results.ts";
-import type { Row, SystemName } from "./rows.ts";
+import type { Sample, Subject } from "./results.ts";
+import type { Figure, Row, SystemName } from "./rows.ts";
 
 /** One of the runs: what it is to measure, and where its figures go. */
 export interface Run {

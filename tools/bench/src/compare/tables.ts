@@ -1,5 +1,6 @@
 import { isMoreBetter, median, medianOf, meetsAim, ratiosOf, summarize } from "./results.ts";
-import type { Figure, Results, Subject, Summary } from "./results.ts";
+import type { Results, Subject, Summary } from "./results.ts";
+import type { Figure } from "./rows.ts";
 
 export const SUBJECT_NAMES: Readonly<Record<Subject, string>> = {
   aspen: "Aspen",
