@@ -44,14 +44,18 @@ export function countFitting<Item>(
   spareItems = 0,
 ): number {
   let itemCount = spareItems;
-  let byteLength = 0;
-  for (const [position, item] of items.entries()) {
+  const commands: TransactionCommand[] = [];
+  for (const item of items) {
     const command = transaction(stepsOf(item));
     itemCount += transactionShape(command).itemCount;
-    byteLength += transactionByteLength(command);
-    if (position > 0 && (itemCount > limits.transactionItemsMax || byteLength > BATCH_BYTES_MAX)) return position;
+    if (commands.length > 0 && itemCount > limits.transactionItemsMax) break;
+    commands.push(command);
   }
-  return items.length;
+  // Measuring the bytes takes much longer than counting the steps.
+  if (commands.length <= 1) return commands.length;
+  let byteLength = 0;
+  const position = commands.findIndex((command) => (byteLength += transactionByteLength(command)) > BATCH_BYTES_MAX);
+  return position < 0 ? commands.length : Math.max(1, position);
 }
 
 const BATCHERS = new WeakMap<Context, WriteBatcher>();
