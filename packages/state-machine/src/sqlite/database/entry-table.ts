@@ -17,7 +17,6 @@ interface ScanOrder extends EntryOrder {
 }
 
 const EMPTY = new Uint8Array();
-const EVERY_KEY: KeyBounds = { lower: "", upper: undefined };
 const COLUMNS = "t.key, t.create_revision, t.mod_revision, t.version, t.lease_id, t.crc32";
 /** With a plain parameter in a limit, or on a partial index, SQLite compiles the statement again for each call. */
 const NUMBER = "? + 0";
@@ -109,11 +108,6 @@ export class EntryTable {
       yield isReplaced?.(row[0]) === true ? entryIn(row, EMPTY) : this.#verified(row, keysOnly);
     }
     if (count < entriesMax && (expected ?? keys?.next())?.done === false) throw damagedIndex();
-  }
-
-  /** Every entry, system keys included, in key order. */
-  all(): Iterable<KeyValueEntry> {
-    return this.entriesIn(EVERY_KEY, { reverse: false, keysOnly: false }, Number.MAX_SAFE_INTEGER);
   }
 
   /** The caller knows how many keys the lease has, and so notices one that is missing. */
