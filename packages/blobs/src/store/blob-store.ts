@@ -156,8 +156,9 @@ export class BlobStore {
   async open(hash: BlobHash): Promise<BlobReader> {
     const parsed = parseBlobHash(hash);
     const record = this.catalog.find(parsed);
-    if (record?.place.kind !== "partial")
+    if (record?.place.kind !== "partial") {
       return new BlobReader(this.blake3, parsed, await this.#openFound(parsed, record));
+    }
     const { file, synced } = record.place;
     return new BlobReader(this.blake3, parsed, await this.files.openPartial(file, record.byteLength), synced);
   }
