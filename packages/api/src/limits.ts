@@ -19,7 +19,7 @@ export const limits = {
   transactionItemsMax: 1_000,
   /** Transactions inside each other, the outermost included. */
   transactionDepthMax: 5,
-  /** Keys that the range compares of one command may read together. */
+  /** Keys that the `newestModRevision` compares of one command may read together. */
   comparedKeysMax: 100_000,
   /**
    * Keys that one command may delete by range or by lease. Bounded because a log entry is applied in one transaction.

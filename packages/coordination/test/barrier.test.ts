@@ -54,22 +54,10 @@ test("a party that has missed its round, and the next one, learns its own", asyn
   await world.expectClean();
 });
 
-test("the parties of one client arrive at a large barrier a few at a time, also after an abort", async () => {
+test("the largest barrier lets all its parties pass in one round", async () => {
   const world = new World();
-  const client = world.client();
-  const barrier = client.co.barrier("b", { parties: 300 });
-  await world.settle(client.co.withLock("grants the lease", () => undefined));
-  client.cutOff();
-  client.calls.length = 0;
-  const stop = new AbortController();
-  const first = Array.from({ length: 299 }, () => barrier.arrive());
-  const aborted = track(barrier.arrive({ signal: stop.signal }));
-  const last = barrier.arrive();
-  await world.advance();
-  expect(client.calls).toHaveLength(8);
-  stop.abort();
-  client.reconnect();
-  const rounds = await world.settle(Promise.all([...first, last]));
-  expect([new Set(rounds).size, aborted.state]).toEqual([1, "rejected"]);
+  const barrier = world.client().co.barrier("b", { parties: 4_096 });
+  const rounds = await world.settle(Promise.all(Array.from({ length: 4_096 }, () => barrier.arrive())));
+  expect(new Set(rounds).size).toBe(1);
   await world.expectClean();
 });

@@ -37,8 +37,8 @@ export type Compare = ValueCompare | NumberCompare;
 
 /**
  * A condition on all keys of a range: their number, or their highest `modRevision`, which is 0 without keys. The two
- * together detect every change in the range. The range compares of a command read at most 100,000 keys; a `count`
- * stops reading when it has passed its `number`.
+ * together detect every change in the range. The `newestModRevision` compares of a command read at most
+ * 100,000 keys together. A `count` reads none.
  */
 export interface RangeCompare {
   readonly range: KeyRange;

@@ -3,21 +3,13 @@ import { assertInteger, assertOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
 import { persist } from "../retry.ts";
-import { AnySignal, onAbort, unlessAborted, type WaitOptions } from "../signals.ts";
+import { AnySignal, onAbort, type WaitOptions } from "../signals.ts";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
 import { lossOfKey, lossOfLease } from "./hold.ts";
 import { removeKeys, withTicket, type Drawn } from "./tickets.ts";
 
 /** One `move` lets all parties pass, and its result has room for this many of the longest keys. */
 const PARTIES_MAX = Math.floor(limits.resultBytesMax / limits.keyBytesMax);
-/**
- * Each arrival makes the nodes count those that wait. At a large barrier, a burst of arrivals would keep the nodes busy
- * for seconds, and leases would end meanwhile.
- */
-const SMALL_PARTIES_MAX = 256;
-const LARGE_ARRIVALS_AT_A_TIME = 8;
-/** The latest arrivals of each context at large barriers. They resolve when their writes have ended. */
-const ARRIVALS = new WeakMap<Context, Promise<void>[]>();
 
 /** How many parties a barrier waits for. */
 export interface BarrierOptions {
@@ -79,25 +71,9 @@ export function barrier(context: Context, name: string, options: BarrierOptions)
       assertOptions(how, ["signal"]);
       const stop = new AnySignal(how?.signal, context.closing);
       const request = { demand: {}, prefix, command, keysOf, signal: stop.signal };
-      const written = Promise.withResolvers<void>();
-      try {
-        if (parties > SMALL_PARTIES_MAX) await unlessAborted(turnOf(context, written.promise), stop.signal);
-        return await withTicket(context, request, (drawn) => {
-          written.resolve();
-          return pass(drawn, stop);
-        });
-      } finally {
-        written.resolve();
-        stop.detach();
-      }
+      return withTicket(context, request, (drawn) => pass(drawn, stop)).finally(() => stop.detach());
     },
   };
-}
-
-async function turnOf(context: Context, written: Promise<void>): Promise<void> {
-  const arrivals = ARRIVALS.get(context) ?? [];
-  ARRIVALS.set(context, arrivals);
-  if (arrivals.push(written) > LARGE_ARRIVALS_AT_A_TIME) await arrivals.shift();
 }
 
 /** @returns the revision at which the ticket was moved, or `undefined` if it was deleted */

@@ -180,9 +180,9 @@ function changed(key: string, stored: Uint8Array | undefined, change: Change | u
   throw new AspenError("conflict", "the value to add to is not an integer in decimal digits", { details: { key } });
 }
 
-/** The commit reads each key twice. */
+/** The commit reads each key again. */
 function assertScanSize(count: number): void {
-  const max = limits.comparedKeysMax / 2;
+  const max = limits.comparedKeysMax;
   if (count <= max) return;
   throw new AspenError("batch_too_large", `a transaction scans at most ${max} keys; pass a limit`, {
     details: { max },

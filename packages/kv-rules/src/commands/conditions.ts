@@ -46,25 +46,22 @@ export function allHold(
   return true;
 }
 
-/** A count ends at the first key beyond the compared number, which decides every operator. */
+/** A table counts without reading the keys, so a count has no limit. */
 function measureRange(
-  { range, target, number }: RangeCompare,
+  { range, target }: RangeCompare,
   changes: KeyChanges,
   { table }: ChangeContext,
 ): number | undefined {
   const bounds = userKeyBounds(range);
   if (bounds === undefined) return 0;
+  if (target === "count") return table.count(bounds);
   const room = limits.comparedKeysMax - changes.comparedKeyCount;
-  const keysMax = 1 + (target === "count" ? Math.min(number, room) : room);
-  let count = 0;
   let newest = 0;
-  for (const { modRevision } of table.entriesIn(bounds, { reverse: false, keysOnly: true }, keysMax)) {
-    count += 1;
+  for (const { modRevision } of table.entriesIn(bounds, { reverse: false, keysOnly: true }, room + 1)) {
+    changes.comparedKeyCount += 1;
     newest = Math.max(newest, modRevision);
   }
-  changes.comparedKeyCount += count;
-  if (count > room) return undefined;
-  return target === "count" ? count : newest;
+  return changes.comparedKeyCount > limits.comparedKeysMax ? undefined : newest;
 }
 
 /** Reads each key once: a thousand compares may name the same large value. */
