@@ -100,6 +100,20 @@ describe("from one provider", () => {
     });
     await refused(receiver.exchange.fetch(collection, { providers: [network.addressOf(source)] }), "disk_full");
   });
+
+  test("WS1: the fetch of a blob that another call has recorded waits for its sync", async () => {
+    const blob = await source.store.add(sampleContent(100));
+    const sync = Promise.withResolvers<void>();
+    vi.spyOn(receiver.store.catalog, "flush").mockReturnValue(sync.promise);
+    const added = receiver.store.add(sampleContent(100));
+    await vi.waitFor(() => expect(receiver.store.status(blob.hash).kind).toBe("complete"));
+    const onFetched = vi.fn<() => void>();
+    const fetched = receiver.exchange.fetch(blob, { providers: [network.addressOf(source)] }).then(onFetched);
+    await network.clock.advance(1_000);
+    expect(onFetched).not.toHaveBeenCalled();
+    sync.resolve();
+    await network.clock.settle(Promise.all([added, fetched]));
+  });
 });
 
 describe("from several providers", () => {

@@ -82,3 +82,11 @@ test("a holder that asks again gets its place in the line although the next one 
   await world.advance(2);
   expect(await world.keys()).toHaveLength(3);
 });
+
+test("tryLock does not wait for the next release", async () => {
+  const { world, client, holder } = await lineOfOneClient();
+  await holder.release();
+  const tried = track(client.co.tryLock("a"));
+  await world.advance();
+  expect(tried).toEqual({ state: "resolved", value: undefined });
+});

@@ -102,3 +102,16 @@ test("a call that is aborted before its turn sends nothing", async () => {
   expect(JSON.stringify(client.calls).includes("lock/b/")).toBe(false);
   await world.expectClean();
 });
+
+test("the calls of refused writes are sent again a limited number at a time (COT3)", async () => {
+  const { world, client } = await clientWithLease();
+  let singleCount = 0;
+  client.intercept = async ({ command }) => {
+    if (command?.kind === "transaction" && command.success.length > 2) throw new AspenError("forbidden", "no");
+    singleCount += 1;
+    return new Promise(() => {});
+  };
+  for (const name of namesOf(1_000)) track(client.co.lock(name));
+  await world.advance();
+  expect(singleCount).toBe(128);
+});

@@ -67,6 +67,8 @@ export class BlobExchange {
       try {
         await this.#fetchOne(session, { hash: reference.hash, ranges: options.ranges });
         if (format === "sequence") await this.#fetchChildren(session, reference.hash, ownHold);
+        // Another call may have recorded content that it has not synced yet (WS1).
+        await this.#deps.store.catalog.flush();
         if (tag !== undefined) await this.#deps.store.tags.set(tag, reference);
         hold?.protect(reference);
         return { ...reference, ...session.report(this.#byteLengthOf(reference.hash)) };

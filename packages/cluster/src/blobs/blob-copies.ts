@@ -144,7 +144,8 @@ export class BlobCopies {
   /** Fetches what this node lacks of a blob, first from these members. @throws AspenError `disk_full`, `unavailable` */
   async fetchHere(blob: ValueBlob, first: readonly PeerId[] = [], signal?: AbortSignal): Promise<void> {
     const { exchange, directory, transport, nodeId } = this.#deps;
-    if (await this.isHere(blob)) return;
+    // Another call may have recorded the blob, and not synced it yet.
+    if (await this.isHere(blob)) return this.#deps.store.catalog.flush();
     await this.assertRoom(blob.byteLength);
     const connected = new Set(transport.connectedPeers);
     const others = directory.members.filter((member) => member.nodeId !== nodeId && connected.has(member.peerId));

@@ -100,8 +100,11 @@ export class TicketChecker {
     revoked.refresh();
     keyring.refresh();
     this.#checkedList = revoked.list;
+    // Thousands of clients may share a ticket, and `covers` reads the state.
+    const ticketIds = new Set(Array.from(this.#shown.values(), ({ id }) => id));
+    const revokedIds = new Set([...ticketIds].filter((id) => revoked.covers(id)));
     for (const [peerId, ticket] of this.#shown) {
-      const reason = this.#refusalOf(ticket) ?? (revoked.covers(ticket.id) ? "revoked" : undefined);
+      const reason = this.#refusalOf(ticket) ?? (revokedIds.has(ticket.id) ? "revoked" : undefined);
       if (reason === undefined) continue;
       this.#shown.delete(peerId);
       logger.log("info", "a client is disconnected: its ticket is no longer valid", {

@@ -92,6 +92,7 @@ export async function enterLine(context: Context, request: LineRequest): Promise
         demand,
         prefix,
         signal: stop.signal,
+        waitsForHolder: request.mayWait && isExclusive(request),
         command: (ticket) => ({
           kind: "transaction",
           compares,

@@ -3,7 +3,7 @@
  * less than one for each.
  *
  * COT1  A transaction creates at most one ticket in a line, because a ticket's revision is its token.
- * COT2  Tickets are sent in the order of their calls. Removals come first, and never wait for other writes.
+ * COT2  Tickets are first sent in the order of their calls. Removals come before them, and never wait for other writes.
  * COT3  A call fails for its own steps only: after a refusal, the calls of a transaction are sent one by one.
  */
 import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/api";
@@ -28,6 +28,8 @@ export interface TicketWrite {
   readonly command: TransactionCommand;
   /** Only for a command that creates a ticket. Runs at its turn; if it throws, the call fails and sends nothing. */
   readonly assertWanted?: (() => void) | undefined;
+  /** The new ticket cannot hold, and its call cannot end, before the current holder has released. */
+  readonly waitsForHolder?: boolean | undefined;
 }
 
 type Call = TicketWrite & PromiseWithResolvers<TransactionResult>;
@@ -36,8 +38,8 @@ const WRITERS = new WeakMap<KeyValueStore, TicketWriter>();
 
 export function writeTickets(context: Context, write: TicketWrite): Promise<TransactionResult> {
   const { promise, resolve, reject } = Promise.withResolvers<TransactionResult>();
-  const { line, command, assertWanted } = write;
-  writerOf(context).add({ line, command, assertWanted, promise, resolve, reject }, context.retryClock);
+  const { line, command, assertWanted, waitsForHolder } = write;
+  writerOf(context).add({ line, command, assertWanted, waitsForHolder, promise, resolve, reject }, context.retryClock);
   return promise;
 }
 
@@ -60,6 +62,7 @@ class TicketWriter {
   readonly #store: KeyValueStore;
   readonly #removals = new Set<Call>();
   readonly #draws = new Set<Call>();
+  readonly #refusedDraws = new Set<Call>();
   #writeCount = 0;
   #lastLine: string | undefined;
   #isScheduled = false;
@@ -71,7 +74,8 @@ class TicketWriter {
 
   add(call: Call, clock: Clock): void {
     (call.assertWanted === undefined ? this.#removals : this.#draws).add(call);
-    const mayWait = call.line === this.releaseLine && this.#removals.size === 0 && this.#draws.size === 1;
+    const mayWait =
+      call.waitsForHolder === true && call.line === this.releaseLine && this.#removals.size + this.#draws.size === 1;
     if (call.line === this.releaseLine) this.releaseLine = undefined;
     // Only while several lines are in use is it worth waiting for the other calls of this turn of the event loop.
     const isAlone = this.#writeCount === 0 || call.line === this.#lastLine;
@@ -104,6 +108,8 @@ class TicketWriter {
       calls.push(call);
     }
     if (this.#writeCount >= WRITES_AT_A_TIME_MAX) return calls;
+    const [refused] = this.#refusedDraws;
+    if (refused !== undefined) return calls.length === 0 && this.#refusedDraws.delete(refused) ? [refused] : calls;
     const lines = new Set<string>();
     for (const call of this.#draws) {
       if (calls.length === CALLS_PER_WRITE_MAX || lines.has(call.line)) break;
@@ -126,7 +132,10 @@ class TicketWriter {
     } catch (error) {
       // COT3
       if (calls.length > 1 && !isOutage(error) && !mayHaveApplied(error)) {
-        calls.forEach((call) => void this.#send([call]));
+        for (const call of calls) {
+          if (call.assertWanted === undefined) void this.#send([call]);
+          else this.#refusedDraws.add(call);
+        }
       } else for (const call of calls) call.reject(error);
     }
     this.#writeCount -= 1;

@@ -15,7 +15,7 @@ import type { Context } from "../context.ts";
 import { isOutage, mayHaveApplied, persist } from "../retry.ts";
 import { settledWithin, throwIfAborted, unlessAborted } from "../signals.ts";
 import { transaction } from "../transactions/write-batcher.ts";
-import { writeTickets } from "./ticket-writes.ts";
+import { writeTickets, type TicketWrite } from "./ticket-writes.ts";
 
 /** How long a call that has failed waits for the removal of its ticket. The removal goes on after that. */
 export const REMOVAL_WAIT_MS = 250;
@@ -67,7 +67,7 @@ export async function entriesUnder(
   return whole(store, entries, options);
 }
 
-export interface TicketRequest {
+export interface TicketRequest extends Pick<TicketWrite, "waitsForHolder"> {
   readonly demand: Demand;
   /** All keys that the ticket can have start with this. */
   readonly prefix: string;
@@ -91,7 +91,7 @@ export async function withTicket<Value>(
   request: TicketRequest,
   use: (drawn: Drawn) => Promise<Value> | Value,
 ): Promise<Value> {
-  const { signal, keysOf = (key) => [key] } = request;
+  const { signal, waitsForHolder, keysOf = (key) => [key] } = request;
   const id = context.uniqueId();
   const ticket = { ...request.demand, id, label: context.label, joinedAtMs: Math.floor(context.clock.wallMs()) };
   const value = CODEC.encode(ticket as JsonValue);
@@ -106,7 +106,7 @@ export async function withTicket<Value>(
     };
     try {
       const command = request.command({ value, leaseId: lease.id });
-      const written = writeTickets(context, { line: request.prefix, command, assertWanted });
+      const written = writeTickets(context, { line: request.prefix, command, assertWanted, waitsForHolder });
       const result = await unlessAborted(written, lease.signal);
       const [appended] = result.results;
       return { lease, result, key: appended?.kind === "append" ? appended.key : undefined };
