@@ -80,6 +80,7 @@ async function createNode(
   const tcpSockets = sharePorts(withInterfaceAddresses(tcp({ backlog: LISTEN_BACKLOG }), interfaces), accept);
   const webSockets = webSocketTransport({
     requestTimeoutMs: limits.handshakeTimeoutMs,
+    requestsMax: limits.handshakesMax,
     socketsMax: socketsMaxOf(limits),
     interfaces,
   });

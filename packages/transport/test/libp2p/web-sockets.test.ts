@@ -44,6 +44,19 @@ describe("a port for WebSockets", () => {
     expect(await once(webSocket, "close")).toContain(code);
   });
 
+  test("TL5: keeps only the newest silent connections, and a WebSocket that is open", async () => {
+    const webSocket = new WebSocket(`ws://${host}`);
+    await once(webSocket, "open");
+    const sockets = [];
+    for (let count = 0; count < 130; count += 1) {
+      const socket = connect(Number(host.split(":")[1]), "127.0.0.1").resume();
+      sockets.push(socket.on("error", () => {}));
+      await once(socket, "connect");
+    }
+    await expect.poll(() => sockets.filter(({ destroyed }) => destroyed).length, { timeout: HANDSHAKE_MS / 2 }).toBe(2);
+    expect([sockets[1].destroyed, webSocket.readyState]).toEqual([true, WebSocket.OPEN]);
+  });
+
   test("closes at once, even with silent connections", async () => {
     const socket = connect(Number(host.split(":")[1]), "127.0.0.1");
     const webSocket = new WebSocket(`ws://${host}`);

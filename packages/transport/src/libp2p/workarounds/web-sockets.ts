@@ -27,6 +27,7 @@ import type { Multiaddr } from "@multiformats/multiaddr";
 import { WebSocket, WebSocketServer } from "ws";
 import { errorFrom } from "../../transport-error.ts";
 import { transportKindOf } from "../addresses.ts";
+import { IncomingHandshakes } from "../../links/incoming-handshakes.ts";
 import type { InterfaceAddresses } from "../../links/interface-addresses.ts";
 import { reachableAt } from "./listener-addresses.ts";
 
@@ -43,6 +44,8 @@ const CHECKS_PER_TIMEOUT = 4;
 export interface WebSocketTransportOptions {
   /** From an open socket to a complete request for a WebSocket. */
   readonly requestTimeoutMs: number;
+  /** Sockets without a complete request. Those of `socketsMax` could take all file descriptors. */
+  readonly requestsMax: number;
   readonly socketsMax: number;
   readonly interfaces: InterfaceAddresses;
 }
@@ -122,7 +125,7 @@ class WebSocketListener extends TypedEventEmitter<ListenerEvents> implements Lis
 
   constructor(upgrader: Upgrader, log: Logger, options: WebSocketTransportOptions) {
     super();
-    const { interfaces, requestTimeoutMs, socketsMax } = options;
+    const { interfaces, requestTimeoutMs, requestsMax, socketsMax } = options;
     this.#interfaces = interfaces;
     this.#upgrader = upgrader;
     this.#log = log;
@@ -135,7 +138,16 @@ class WebSocketListener extends TypedEventEmitter<ListenerEvents> implements Lis
       refuseRequest,
     );
     this.#server.maxConnections = socketsMax;
+    const requests = new IncomingHandshakes(requestsMax);
+    const onUpgraded = new WeakMap<object, () => void>();
+    this.#server.on("connection", (socket: Socket) => {
+      const over = Promise.withResolvers<void>();
+      onUpgraded.set(socket, over.resolve);
+      socket.once("close", () => over.resolve());
+      void requests.limit(socket.remoteAddress ?? "", { abort: () => void socket.destroy() }, () => over.promise);
+    });
     this.#server.on("upgrade", (request, socket, head) => {
+      onUpgraded.get(socket)?.();
       this.#webSockets.handleUpgrade(request, socket, head, (webSocket) => void this.#accept(webSocket, request));
     });
   }
