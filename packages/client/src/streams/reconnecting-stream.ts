@@ -114,6 +114,9 @@ export class ReconnectingStream {
 
   async #run(): Promise<void> {
     this.#isRunning = true;
+    // What an earlier stream met does not concern the next user.
+    this.#isServed = false;
+    this.#refusal = undefined;
     while (this.#user.isWanted()) {
       try {
         await this.#serve();
@@ -238,12 +241,19 @@ export class ReconnectingStream {
   }
 
   /** Ends the stream when the node has sent nothing for `streamSilenceMs`. */
-  #armSilenceTimer(stream: TransportStream, endpoint: Endpoint, timer: () => { cancel: CancelTimer }): CancelTimer {
+  #armSilenceTimer(
+    stream: TransportStream,
+    endpoint: Endpoint,
+    timer: () => { cancel: CancelTimer },
+    isAfterBlock = false,
+  ): CancelTimer {
     const { clock, endpoints } = this.#options;
+    const dueMs = clock.nowMs() + limits.streamSilenceMs / 2;
     return clock.setTimer(limits.streamSilenceMs / 2, () => {
-      // While the user has no room, the client does not read what the node sends.
-      if (this.#isWaitingForRoom || clock.nowMs() - this.#heardMs < limits.streamSilenceMs) {
-        timer().cancel = this.#armSilenceTimer(stream, endpoint, timer);
+      // A process that was blocked, or whose user has no room, has not read what the node sent.
+      const wasBlocked = !isAfterBlock && clock.nowMs() - dueMs > limits.streamSilenceMs / 8;
+      if (wasBlocked || this.#isWaitingForRoom || clock.nowMs() - this.#heardMs < limits.streamSilenceMs) {
+        timer().cancel = this.#armSilenceTimer(stream, endpoint, timer, wasBlocked);
         return;
       }
       endpoints.markUnresponsive(endpoint, clock.nowMs());
