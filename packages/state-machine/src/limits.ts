@@ -66,7 +66,7 @@ export const stateMachineLimits = {
   quietEntriesMax: 1_000,
   /** With more changed keys, closing leaves them to the log. Supervisors kill a process that takes 10 s to stop. */
   flushedAtCloseKeysMax: 100_000,
-  /** A checksum is cancelled when it has made the WAL this much longer than twice the state. */
+  /** A checksum or the copy for a backup is cancelled when it has made the WAL this much longer than twice the state. */
   pinnedWalBytesMax: 1_073_741_824,
   /** Entries in memory take at most this part of what the process may use, or the least bound. */
   cacheMemoryShare: 1 / 8,

@@ -5,6 +5,7 @@ import {
   type RevisionChanges,
   type TransportStream,
 } from "@aspenjs/api";
+import { encodeValueBlob } from "@aspenjs/api/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { decodeWatchTell, encodeWatchAsk, FrameAssembly, joinFrames } from "@aspenjs/protocol/internal";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
@@ -82,7 +83,13 @@ function revisionsOf({ received }: SlowReader): readonly Revision[] {
   return received.flatMap((message) => (message.kind === "changes" ? [message.revision] : []));
 }
 
-function sessionOf(stream: SlowReader, source: Puts, hub: WatchHub, clock = createSystemClock()): WatchSession {
+function sessionOf(
+  stream: SlowReader,
+  source: Puts,
+  hub: WatchHub,
+  clock = createSystemClock(),
+  knowsLargeValues = true,
+): WatchSession {
   return new WatchSession({
     stream,
     hub,
@@ -91,7 +98,7 @@ function sessionOf(stream: SlowReader, source: Puts, hub: WatchHub, clock = crea
     authorize: () => "ticket",
     freshRevision: async () => source.revision,
     hasLeader: () => true,
-    knowsLargeValues: () => true,
+    knowsLargeValues: () => knowsLargeValues,
     queueBytesMax: QUEUE_BYTES_MAX,
     openWatches: new Places("watches", 10, SILENT_LOGGER),
     turns: new WriteTurns(clock),
@@ -153,6 +160,27 @@ test("a watch of an empty range gets a progress notice without delay, but after 
   await clock.advance(0);
   expect(revisionsOf(stream)).toHaveLength(WRITES);
   expect(stream.received.at(-1)).toEqual({ kind: "progress", revision: WRITES });
+  stream.leave();
+  await running;
+});
+
+test("when an old client's watch ends at a large value, its other watches still catch up", async () => {
+  const source = new Puts();
+  const revisions = { createRevision: 1, modRevision: 1, version: 1 };
+  const value = encodeValueBlob({ hash: "ab".repeat(32), byteLength: 5_000_000 });
+  source.all.push({ revision: 1, changes: [{ kind: "put", entry: { key: "large", value, ...revisions } }] });
+  source.append();
+  const stream = new SlowReader();
+  const filter = { kind: "key", key: "key" } as const;
+  stream.laterRequests.push(
+    joinFrames([encodeWatchAsk({ kind: "open", watchId: 2, filter, fromRevision: 1, withPrevious: false })]),
+  );
+  stream.read();
+  const clock = createVirtualClock();
+  const running = sessionOf(stream, source, new WatchHub(source, createVirtualClock()), clock, false).run();
+  await clock.advance(0);
+  expect(stream.received).toContainEqual(expect.objectContaining({ kind: "ended", watchId: 1 }));
+  expect(revisionsOf(stream)).toEqual([2]);
   stream.leave();
   await running;
 });

@@ -193,6 +193,9 @@ export class WatchSession {
     }
     if (changes.some(hasBlob) && !this.#deps.knowsLargeValues(this.#deps.stream.peerId)) {
       this.#refuse(watchId, largeValueError());
+      // This ends a page of history for the other watches too.
+      this.#hasBehind = true;
+      this.#planCatchUp();
       return false;
     }
     const parts = partsOf(changes);

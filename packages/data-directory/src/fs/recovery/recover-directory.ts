@@ -189,7 +189,7 @@ interface OldSnapshot {
 }
 
 /**
- * Applies the rest of the log to a copy of the state. Only a snapshot remains of the copies, since the next one needs
+ * Applies the rest of the log to a copy of the state. Only the reader's temporary file remains of the copies, since the next one needs
  * space.
  */
 async function snapshotOldState(
