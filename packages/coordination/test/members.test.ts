@@ -179,3 +179,22 @@ test("an id that the list of instances would hide is refused", async () => {
   const { co } = new World().client();
   await expect(co.service("api").register("\0a", 1)).rejects.toMatchObject({ code: "invalid_request" });
 });
+
+test("an update that was under way when the lease was lost does not arrive after a later one", async () => {
+  const world = new World();
+  const client = world.client();
+  const registration = await client.co.service("a").register("one", 0);
+  const lostLeaseId = (await world.store.listLeases()).leases[0]?.leaseId;
+  const leaseIds = new Set<unknown>();
+  client.intercept = ({ command }, apply) => {
+    if (command?.kind === "transaction" && command.success[0]?.kind === "set") leaseIds.add(command.success[0].leaseId);
+    return apply();
+  };
+  client.cutOff();
+  const first = track(registration.update(1));
+  await world.advance(8_000);
+  expect(first.state).toBe("rejected");
+  client.reconnect();
+  await world.settle(registration.update(2));
+  expect([leaseIds.size, leaseIds.has(lostLeaseId)]).toEqual([1, false]);
+});

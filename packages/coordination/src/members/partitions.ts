@@ -246,7 +246,8 @@ class Member implements PartitionMember {
     });
     const command = { kind: "transaction", compares: [], success, failure: [] } as const;
     const attempt = async (): Promise<{ revision: number; tokens: (number | undefined)[] }> => {
-      const { results, revision } = await unlessAborted(context.store.write(command), lease.signal);
+      const writing = context.store.write(command, { signal: lease.signal });
+      const { results, revision } = await unlessAborted(writing, lease.signal);
       const found = await whole(
         context.store,
         results.map((result) => ownEntryIn(result, lease)),

@@ -96,8 +96,10 @@ export class Presence {
     throwIfAborted(this.#stop.signal);
     this.#lease = lease;
     const success = [{ kind: "set", key, value: this.#value, leaseId: lease.id } as const];
-    const writing = this.#context.store.write({ kind: "transaction", compares, success, failure });
-    const result = await unlessAborted(writing, lease.signal);
+    const { signal } = lease;
+    // Without the signal the client would go on sending it, and it could replace a later value.
+    const writing = this.#context.store.write({ kind: "transaction", compares, success, failure }, { signal });
+    const result = await unlessAborted(writing, signal);
     if (condition !== undefined && !result.succeeded) throw condition.refusal(result);
     return result.revision;
   }
