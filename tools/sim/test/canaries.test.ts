@@ -16,7 +16,8 @@ test("every planted bug fits its file", () => {
 });
 
 test("a search finds a planted bug, and names the checker", async () => {
-  const chosen = CANARIES.filter(({ name }) => name === "vote-sent-before-durable");
-  const [search] = await searchCanaries(chosen, { seedsMax: 5, workerCount: 1 });
-  expect(search?.found?.violation?.checker).toBe("election-safety");
+  // Nearly every seed finds it, so the test does not depend on what a particular seed does.
+  const chosen = CANARIES.filter(({ name }) => name === "barrier-opens-early");
+  const [search] = await searchCanaries(chosen, { seedsMax: 20, workerCount: 1 });
+  expect(search?.found?.violation?.checker).toBe("barrier");
 });
