@@ -6,3 +6,8 @@ test("the primitives keep their guarantees under faults, and a seed repeats exac
   expect(first.violation).toBeUndefined();
   expect(await simulateCoordination(1)).toEqual(first);
 });
+
+// In both, a registration's update under a lost lease arrived after a later one.
+test.each([206, 374])("seed %i, which once failed, passes", async (seed) => {
+  expect((await simulateCoordination(seed)).violation).toBeUndefined();
+});
