@@ -16,7 +16,7 @@ export interface FleetOptions extends FleetShape {
 
 export interface Usage {
   readonly residentMib: number;
-  /** Of one core. */
+  /** 100 is one whole core. */
   readonly cpuPercent: number;
 }
 
