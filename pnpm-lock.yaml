@@ -905,6 +905,46 @@ importers:
         specifier: 5.0.0-beta.2
         version: 5.0.0-beta.2
 
+  tools/browser:
+    dependencies:
+      '@aspenjs/api':
+        specifier: workspace:^
+        version: link:../../packages/api
+      '@aspenjs/e2e':
+        specifier: workspace:^
+        version: link:../e2e
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
+      playwright-core:
+        specifier: 1.64.1
+        version: 1.64.1
+    devDependencies:
+      '@aspenjs/blobs':
+        specifier: workspace:^
+        version: link:../../packages/blobs
+      '@aspenjs/client':
+        specifier: workspace:^
+        version: link:../../packages/client
+      '@aspenjs/docs-crdt':
+        specifier: workspace:^
+        version: link:../../packages/docs-crdt
+      '@aspenjs/embedded':
+        specifier: workspace:^
+        version: link:../../packages/embedded
+      '@aspenjs/protocol':
+        specifier: workspace:^
+        version: link:../../packages/protocol
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../../packages/runtime
+      '@aspenjs/transport':
+        specifier: workspace:^
+        version: link:../../packages/transport
+      yjs:
+        specifier: 13.6.33
+        version: 13.6.33
+
   tools/canary: {}
 
   tools/compatibility:
@@ -3529,6 +3569,11 @@ packages:
 
   pkg-types@1.3.1:
     resolution: {integrity: sha512-/Jm5M4RvtBFVkKWRu2BLUTNP8/M2a+UwuAX+ae4770q1qVGtfjG+WTCupoZixokjmHiry8uI+dlY8KXYV5HVVQ==}
+
+  playwright-core@1.64.1:
+    resolution: {integrity: sha512-BC4s8y6SEVA6Q1rSxZTto8hI1KUI3xXlHGZgvGqP4IqPdI/a6FX9H29IDNz7vKo9l21b6LfYosScPL6M3xxyDQ==}
+    engines: {node: '>=20'}
+    hasBin: true
 
   postcss-load-config@6.0.1:
     resolution: {integrity: sha512-oPtTM4oerL+UXmx+93ytZVN82RrlY/wPUV8IeDxFrzIjXOLF1pN+EmKPLbubvKHT2HC20xXsCAH2Z+CKV6Oz/g==}
@@ -6374,6 +6419,8 @@ snapshots:
       confbox: 0.1.8
       mlly: 1.8.2
       pathe: 2.0.3
+
+  playwright-core@1.64.1: {}
 
   postcss-load-config@6.0.1(jiti@2.7.0)(postcss@8.5.33)(yaml@2.9.1):
     dependencies:

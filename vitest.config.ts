@@ -14,6 +14,9 @@ const foreign = ["**/node_modules/**", "**/dist/**"];
 /** Suites that try new seeds for as long as they are given, and networks of many nodes: `pnpm test:search`. */
 const searches = [`${everywhere}/*.search.test.ts`];
 
+/** The part of `pnpm test:search` that runs in Chromium. It comes first, and no time limit skips it. */
+const browser = ["tools/browser/test/*.search.test.ts"];
+
 /** Suites that start processes, open sockets or kill what they test. */
 const system = [
   `${everywhere}/libp2p/**/*.test.ts`,
@@ -67,14 +70,19 @@ export default defineConfig({
       },
       {
         extends: true,
+        test: { name: "search-browser", globalSetup, include: browser, sequence: { groupOrder: 2 } },
+      },
+      {
+        extends: true,
         plugins: [startLimit(Number(process.env[START_LIMIT_VARIABLE] ?? Infinity), Date.now)],
         test: {
           name: "search",
           globalSetup,
           maxWorkers: 4,
           include: searches,
+          exclude: [...foreign, ...browser],
           testTimeout: 1_200_000,
-          sequence: { groupOrder: 2 },
+          sequence: { groupOrder: 3 },
         },
       },
     ],

@@ -27,7 +27,7 @@ const FOLDER = join(ROOT_DIRECTORY, "node_modules/.cache/programs");
 /** The longest run of tests uses its build for less. */
 const UNUSED_MS_MAX = 2 * 3_600_000;
 
-/** Two projects name this file; one build serves all of a run. */
+/** Several projects name this file; one build serves all of a run. */
 export async function setup(): Promise<void> {
   const nodeOptions = process.env["NODE_OPTIONS"] ?? "";
   if (nodeOptions.includes(PRELOAD)) return;

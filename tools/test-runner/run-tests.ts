@@ -41,7 +41,7 @@ async function runVitest(given: readonly string[], limit: Readonly<Record<string
       "run",
       "--reporter=default",
       "--reporter=./tools/test-runner/test-count-reporter.ts",
-      `--project=${isSearch ? "" : "!"}search`,
+      `--project=${isSearch ? "" : "!"}search*`,
       ...given,
     ],
     {
@@ -112,10 +112,13 @@ function readArguments(given: readonly string[]): TestArguments {
   };
 }
 
-/** Every file holds one search. Paths among vitest's arguments choose files by a part of their name. */
+/** Every file holds one search, except the tests in a browser. Paths among vitest's arguments choose files by a part of their name. */
 function timeOfEachSearch(seconds: number, vitestArguments: readonly string[]): number {
   const filters = vitestArguments.filter((argument) => !argument.startsWith("-"));
-  const files = globSync("{packages,apps,tools}/*/{src,test}/**/*.search.test.ts", { cwd: ROOT_DIRECTORY });
+  const files = globSync("{packages,apps,tools}/*/{src,test}/**/*.search.test.ts", {
+    cwd: ROOT_DIRECTORY,
+    exclude: ["tools/browser/**"],
+  });
   const chosen = files.filter((file) => filters.length === 0 || filters.some((filter) => file.includes(filter)));
   const rounds = Math.ceil(Math.max(1, chosen.length) / SEARCH_WORKERS);
   return Math.floor((seconds * 1_000) / rounds);

@@ -1,0 +1,35 @@
+import { accessSync, constants } from "node:fs";
+import { delimiter, join } from "node:path";
+
+/** The variable that names the browser, where it is not on the `PATH`. */
+const CHROMIUM_VARIABLE = "ASPEN_CHROMIUM";
+const NAMES = ["chromium", "chromium-browser", "google-chrome"];
+
+export const NO_CHROMIUM = `Chromium is not on the PATH, and ${CHROMIUM_VARIABLE} is not set`;
+
+/** Without these, Chromium contacts its vendor's services at every start. */
+export const QUIET_FLAGS = [
+  "--disable-gpu",
+  "--disable-quic",
+  "--no-first-run",
+  "--disable-background-networking",
+  "--disable-component-update",
+  "--disable-sync",
+];
+
+/** A path in the variable is not checked, so that a wrong one fails the tests instead of skipping them. */
+export function findChromium(): string | undefined {
+  const named = process.env[CHROMIUM_VARIABLE] ?? "";
+  if (named !== "") return named;
+  const folders = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
+  return NAMES.flatMap((name) => folders.map((folder) => join(folder, name))).find(isExecutable);
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

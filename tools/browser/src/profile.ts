@@ -1,0 +1,103 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { chromium, type BrowserContext } from "playwright-core";
+import { findChromium, NO_CHROMIUM, QUIET_FLAGS } from "./chromium.ts";
+import { ProfileNetwork } from "./profile-network.ts";
+import type { Site } from "./site.ts";
+import { Tab } from "./tab.ts";
+
+/** For what hangs: a busy machine may take many times what an idle one does. */
+const STEP_MS_MAX = 90_000;
+
+export interface ProfileOptions {
+  /** More flags for Chromium. */
+  readonly flags?: readonly string[];
+}
+
+/** One user's browser: a Chromium process with its own storage on disk and its own network. */
+export class Profile {
+  /** Uncaught errors and unhandled rejections of all tabs. A test that expects one removes it. */
+  readonly errors: Error[] = [];
+  readonly directory: string;
+  readonly #network: ProfileNetwork;
+  readonly #options: ProfileOptions;
+  #context: Promise<BrowserContext> | undefined;
+
+  private constructor(directory: string, network: ProfileNetwork, options: ProfileOptions) {
+    this.directory = directory;
+    this.#network = network;
+    this.#options = options;
+  }
+
+  /** Chromium starts with the first tab. */
+  static async create(options: ProfileOptions = {}): Promise<Profile> {
+    return new Profile(await mkdtemp(join(tmpdir(), "aspen-profile-")), await ProfileNetwork.start(), options);
+  }
+
+  /** Playwright's context, for example for a session of the DevTools protocol. */
+  context(): Promise<BrowserContext> {
+    this.#context ??= this.#launch();
+    return this.#context;
+  }
+
+  /** Opens a tab at a site, or at any address on loopback. */
+  async open<Exports>(site: Site<Exports> | string): Promise<Tab<Exports>> {
+    const page = await (await this.context()).newPage();
+    page.on("pageerror", (error) => this.errors.push(error));
+    page.on("crash", () => this.errors.push(new Error("a tab crashed")));
+    page.on("console", (message) => {
+      // Chromium logs every failed attempt to connect.
+      if (!message.text().startsWith("WebSocket connection to")) console.log(`page: ${message.text()}`);
+    });
+    await page.goto(typeof site === "string" ? site : site.url);
+    return new Tab(page);
+  }
+
+  /** Breaks all WebSockets and refuses new ones, also after `quit`. Pages still load, as they would from a cache. */
+  goOffline(): void {
+    this.#network.cut();
+  }
+
+  /** Allows WebSockets again. Open tabs get the browser's `online` event, unless `isSilent` is set. */
+  async goOnline({ isSilent = false } = {}): Promise<void> {
+    const context = isSilent ? undefined : await this.#context;
+    await context?.setOffline(true);
+    this.#network.restore();
+    await context?.setOffline(false);
+  }
+
+  /** The open WebSockets carry nothing more and stay open, as after a sleep or a change of network. New ones work. */
+  stallConnections(): void {
+    this.#network.stall();
+  }
+
+  /** Ends Chromium and keeps its storage. The next `open` starts it again. */
+  async quit(): Promise<void> {
+    const context = this.#context;
+    this.#context = undefined;
+    await (await context)?.close();
+  }
+
+  async close(): Promise<void> {
+    try {
+      await this.quit();
+    } finally {
+      this.#network.close();
+      await rm(this.directory, { recursive: true, force: true, maxRetries: 5 });
+    }
+  }
+
+  async #launch(): Promise<BrowserContext> {
+    const executablePath = findChromium();
+    if (executablePath === undefined) throw new Error(NO_CHROMIUM);
+    const context = await chromium.launchPersistentContext(this.directory, {
+      executablePath,
+      headless: true,
+      args: [...QUIET_FLAGS, ...this.#network.flags, ...(this.#options.flags ?? [])],
+      timeout: STEP_MS_MAX,
+    });
+    context.setDefaultTimeout(STEP_MS_MAX);
+    return context;
+  }
+}

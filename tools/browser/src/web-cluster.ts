@@ -1,0 +1,65 @@
+import { createServer } from "node:net";
+import { ProcessCluster, type NodeProcess } from "@aspenjs/e2e/process-cluster";
+import { listenOnLoopback } from "./loopback-server.ts";
+
+type Client = Awaited<ReturnType<ProcessCluster["connect"]>>;
+
+/** Node processes that talk to each other over TCP, and listen for WebSockets too. A node keeps its ports when it restarts. */
+export class WebCluster {
+  readonly processes: ProcessCluster;
+  /** An administrator's client in the test's process. */
+  readonly client: Client;
+
+  private constructor(processes: ProcessCluster, client: Client) {
+    this.processes = processes;
+    this.client = client;
+  }
+
+  /** @param flags for each `aspen-node` */
+  static async form(count: number, flags: readonly string[] = []): Promise<WebCluster> {
+    const processes = await ProcessCluster.create();
+    try {
+      const nodes = await Promise.all(
+        Array.from({ length: count }, async (_, position) =>
+          processes.startNode(position + 1, ["--listen", `/ip4/127.0.0.1/tcp/${await freePort()}/ws`, ...flags]),
+        ),
+      );
+      const founder = await processes.connect({ endpoint: processes.node(1).address, deadlineMs: 60_000 });
+      await founder.cluster.init(nodes.map((node) => node.record));
+      await processes.disconnect(founder);
+      return new WebCluster(processes, await processes.connect({ deadlineMs: 60_000 }));
+    } catch (error) {
+      await processes.close();
+      throw error;
+    }
+  }
+
+  /** The WebSocket address of each node, with its peer id. */
+  get addresses(): string[] {
+    const all = [...this.processes.nodes.values()].flatMap((node) => node.record.addresses);
+    return all.filter((address) => address.includes("/ws/"));
+  }
+
+  /** An administrator's ticket with the WebSocket addresses only. */
+  ticket(): string {
+    return this.processes.ticket(this.addresses);
+  }
+
+  /** Ends the leader with SIGKILL. Its `start` brings it back. */
+  async killLeader(): Promise<NodeProcess> {
+    const leader = await this.processes.leader(this.client);
+    await leader.kill();
+    return leader;
+  }
+
+  close(): Promise<void> {
+    return this.processes.close();
+  }
+}
+
+async function freePort(): Promise<number> {
+  const server = createServer();
+  const port = await listenOnLoopback(server);
+  await new Promise((resolve) => server.close(resolve));
+  return port;
+}
