@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import ts from "typescript";
 import { requireCommand } from "../workspace/run-command.ts";
-import { ROOT_DIRECTORY, SOURCE_CONDITION, type WorkspacePackage } from "../workspace/workspace.ts";
+import { BROWSER_CONDITION, entrySources, ROOT_DIRECTORY, type WorkspacePackage } from "../workspace/workspace.ts";
 
 export interface Declared {
   readonly name: string;
@@ -24,7 +24,7 @@ export interface ExportedName {
 }
 
 export interface Entry {
-  /** `@aspenjs/api/views`. */
+  /** `@aspenjs/api/views`. What pages get in place of an entry point ends with `FOR_BROWSERS`. */
   readonly specifier: string;
   readonly folder: string;
   /** Relative to the root. */
@@ -32,15 +32,17 @@ export interface Entry {
   readonly names: readonly ExportedName[];
 }
 
+export const FOR_BROWSERS = " in a browser";
+
 const printer = ts.createPrinter({ removeComments: true, newLine: ts.NewLineKind.LineFeed });
 
 export async function readEntries(root: string, packages: readonly WorkspacePackage[]): Promise<Entry[]> {
-  const sources = packages.flatMap(({ folder, manifest }) =>
-    Object.entries(manifest.exports ?? {}).flatMap(([subpath, target]) => {
-      const source = typeof target === "string" ? undefined : target[SOURCE_CONDITION];
-      const specifier = `${manifest.name}${subpath.slice(1)}`;
-      return source === undefined ? [] : [{ specifier, folder, source: `${folder}${source.slice(1)}` }];
-    }),
+  const sources = packages.flatMap((each) =>
+    ([undefined, BROWSER_CONDITION] as const).flatMap((platform) =>
+      [...entrySources(each, platform)].map(([name, source]) => {
+        return { specifier: platform === undefined ? name : name + FOR_BROWSERS, folder: each.folder, source };
+      }),
+    ),
   );
   const output = realpathSync(mkdtempSync(join(tmpdir(), "aspen-api-")));
   try {
@@ -169,7 +171,7 @@ export function byName(left: { readonly name: string }, right: { readonly name: 
 }
 
 export function isInternal({ specifier }: Pick<Entry, "specifier">): boolean {
-  return specifier.split("/")[2] === "internal";
+  return specifier.split(/[/ ]/)[2] === "internal";
 }
 
 export function publicNames(entry: Entry): ExportedName[] {

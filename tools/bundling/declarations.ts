@@ -5,7 +5,7 @@
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { requireCommand } from "../workspace/run-command.ts";
-import { entrySources, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { allEntrySources, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { copyDeclarations, ownEntrySources } from "./inlined-declarations.ts";
 
 const target = readWorkspace().find(({ directory }) => directory === process.cwd());
@@ -23,7 +23,7 @@ const compilerOptions = {
     [...ownEntrySources(target.manifest)].map(([specifier, source]) => [specifier, [join(ROOT_DIRECTORY, source)]]),
   ),
 };
-const files = [...entrySources(target).values()].map((source) => join(ROOT_DIRECTORY, source));
+const files = allEntrySources(target).map((source) => join(ROOT_DIRECTORY, source));
 const project = join(compiled, "tsconfig.json");
 rmSync(compiled, { recursive: true, force: true });
 mkdirSync(compiled, { recursive: true });

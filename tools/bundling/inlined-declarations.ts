@@ -5,7 +5,13 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, posix } from "node:path";
-import { entrySources, readWorkspace, type Manifest, type WorkspacePackage } from "../workspace/workspace.ts";
+import {
+  allEntrySources,
+  entrySources,
+  readWorkspace,
+  type Manifest,
+  type WorkspacePackage,
+} from "../workspace/workspace.ts";
 
 /** A comment matches as a whole, so that the imports of its examples stay as they are. */
 const COMMENT_OR_IMPORT = /\/\*[\s\S]*?\*\/|(?<=\bfrom |\bimport[( ])"(?<specifier>[^"]+)"/g;
@@ -27,7 +33,7 @@ export function copyDeclarations(target: WorkspacePackage, compiled: string, out
     source.startsWith(`${target.folder}/`)
       ? posix.relative(`${target.folder}/src`, source)
       : source.replace(/^[^/]+\/([^/]+)\/src\//, "inlined/$1/");
-  const reached = new Set(entrySources(target).values());
+  const reached = new Set(allEntrySources(target));
   for (const source of reached) {
     const place = placeOf(source);
     const link = (match: string, specifier: string | undefined): string => {

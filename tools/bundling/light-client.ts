@@ -6,7 +6,7 @@ import { writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join } from "node:path";
 import { build, type Metafile, type Plugin } from "esbuild";
-import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { BROWSER_CONDITION, entrySources, readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
 import { licenseTexts } from "./license-texts.ts";
@@ -25,9 +25,24 @@ export async function bundleLightClient(output: string): Promise<void> {
     splitting: true,
     plugins: [withoutLibp2p],
   });
-  const problems = [...bundleProblems(metafile, []), ...lightnessProblems(metafile)];
+  const metafiles = [metafile, await bundleForPages(output)];
+  const problems = metafiles.flatMap((each) => [...bundleProblems(each, []), ...lightnessProblems(each)]);
   if (problems.length > 0) throw new Error(`${LIGHT_CLIENT_FOLDER} cannot be bundled:\n${problems.join("\n")}`);
-  writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts([metafile]));
+  writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts(metafiles));
+}
+
+/** With this platform, an import of a module of Node.js is an error. */
+async function bundleForPages(output: string): Promise<Metafile> {
+  const manifest = readManifest(join(ROOT_DIRECTORY, LIGHT_CLIENT_FOLDER));
+  const { metafile } = await build({
+    ...BUNDLE_OPTIONS,
+    entryPoints: [...entrySources({ folder: LIGHT_CLIENT_FOLDER, manifest }, BROWSER_CONDITION).values()],
+    platform: "browser",
+    target: "es2023",
+    outdir: output,
+    format: "esm",
+  });
+  return metafile;
 }
 
 function lightnessProblems({ inputs, outputs }: Metafile): string[] {

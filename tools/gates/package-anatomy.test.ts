@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import type { ExportsMap } from "../workspace/workspace.ts";
 import { anatomyProblems, isNamedExportsOnly, type PackageView } from "./package-anatomy.ts";
 
 const rules = { license: "Apache-2.0 OR MIT", nodeRange: ">=22.18.0" };
@@ -36,6 +37,9 @@ const withManifest = (changes: Partial<PackageView["manifest"]>): PackageView =>
   manifest: { ...wellFormed.manifest, ...changes },
 });
 
+const SOURCE = { "@aspenjs/source": "./src/index.ts" };
+const withEntry = (entry: ExportsMap): PackageView => withManifest({ exports: { ".": entry } });
+
 test("a well-formed package has no problem", () => {
   expect(anatomyProblems(wellFormed, rules)).toEqual([]);
 });
@@ -52,6 +56,12 @@ test.each<[string, PackageView, string]>([
   ["no ./package.json", withManifest({ exports: {} }), "exports must offer ./package.json"],
   ["a published map that differs", withManifest({ publishConfig: { access: "public" } }), "publishConfig.exports"],
   ["an entry without source", { ...wellFormed, files: ["tsconfig.json", "tsup.config.ts"] }, "which is not there"],
+  ["an entry for pages that never matches", withEntry({ ...SOURCE, browser: SOURCE }), "must have browser first"],
+  [
+    "an entry for pages without source",
+    withEntry({ browser: { default: "./a.js" }, ...SOURCE }),
+    ".browser must start",
+  ],
   ["no README", { ...wellFormed, readme: undefined }, "README.md is missing"],
   ["no example", { ...wellFormed, readme: `# @aspenjs/queue${"\n".repeat(20)}` }, "```ts block"],
   ["a utils folder", { ...wellFormed, files: [...wellFormed.files, "src/utils/x.ts"] }, "src/utils/x.ts: "],

@@ -1,5 +1,5 @@
 import { readmeExample } from "../workspace/readme-example.ts";
-import { SOURCE_CONDITION, type ExportsMap, type Manifest } from "../workspace/workspace.ts";
+import { BROWSER_CONDITION, SOURCE_CONDITION, type ExportsMap, type Manifest } from "../workspace/workspace.ts";
 
 /** The files and manifest of one package, read by the caller so that the rules below stay pure. */
 export interface PackageView {
@@ -59,13 +59,7 @@ function exportsProblems({ manifest, files }: PackageView): string[] {
   const problems: string[] = [];
   if (exports["./package.json"] === undefined) problems.push("package.json: exports must offer ./package.json");
   for (const [subpath, target] of Object.entries(exports)) {
-    if (typeof target === "string") continue;
-    const source = target[SOURCE_CONDITION];
-    if (source === undefined || Object.keys(target)[0] !== SOURCE_CONDITION) {
-      problems.push(`package.json: exports["${subpath}"] must start with the condition ${SOURCE_CONDITION}`);
-    } else if (!files.includes(source.slice(2))) {
-      problems.push(`package.json: exports["${subpath}"] names ${source}, which is not there`);
-    }
+    if (typeof target !== "string") problems.push(...conditionProblems(`exports["${subpath}"]`, target, files));
   }
   if (!isSame(withoutSource(exports), manifest.publishConfig?.exports ?? {})) {
     problems.push(`package.json: publishConfig.exports must be exports without ${SOURCE_CONDITION}`);
@@ -73,16 +67,28 @@ function exportsProblems({ manifest, files }: PackageView): string[] {
   return problems;
 }
 
-function withoutSource(exports: ExportsMap): ExportsMap {
-  const published: Record<string, string | Record<string, string>> = {};
-  for (const [subpath, target] of Object.entries(exports)) {
-    if (typeof target === "string") published[subpath] = target;
-    else {
-      const conditions = Object.entries(target).filter(([condition]) => condition !== SOURCE_CONDITION);
-      published[subpath] = Object.fromEntries(conditions);
+/** The first condition that matches wins, so the one for pages must come before all others. */
+function conditionProblems(name: string, target: ExportsMap, files: readonly string[]): string[] {
+  const { [BROWSER_CONDITION]: forPages, ...others } = target;
+  if (forPages !== undefined) {
+    if (typeof forPages === "string" || Object.keys(target)[0] !== BROWSER_CONDITION) {
+      return [`package.json: ${name} must have ${BROWSER_CONDITION} first, with conditions of its own`];
     }
+    const inner = conditionProblems(`${name}.${BROWSER_CONDITION}`, forPages, files);
+    return [...inner, ...conditionProblems(name, others, files)];
   }
-  return published;
+  const source = target[SOURCE_CONDITION];
+  if (typeof source !== "string" || Object.keys(target)[0] !== SOURCE_CONDITION) {
+    return [`package.json: ${name} must start with the condition ${SOURCE_CONDITION}`];
+  }
+  return files.includes(source.slice(2)) ? [] : [`package.json: ${name} names ${source}, which is not there`];
+}
+
+function withoutSource(map: ExportsMap): ExportsMap {
+  const kept = Object.entries(map).filter(([key]) => key !== SOURCE_CONDITION);
+  return Object.fromEntries(
+    kept.map(([key, target]) => [key, typeof target === "string" ? target : withoutSource(target)]),
+  );
 }
 
 function isSame(left: unknown, right: unknown): boolean {

@@ -8,7 +8,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Application, TSConfigReader, type ProjectReflection } from "typedoc";
-import { publicNames, readEntries } from "../api-report/surface.ts";
+import { FOR_BROWSERS, publicNames, readEntries } from "../api-report/surface.ts";
 import { installedName } from "../workspace/installed-names.ts";
 import { readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
@@ -16,7 +16,7 @@ const OUTPUT = join(ROOT_DIRECTORY, "docs/api");
 
 // A name is described in the first entry that exports it, so `aspen` comes first.
 const entries = (await readEntries(ROOT_DIRECTORY, readWorkspace()))
-  .filter((entry) => publicNames(entry).length > 0)
+  .filter((entry) => publicNames(entry).length > 0 && !entry.specifier.endsWith(FOR_BROWSERS))
   .map((entry) => ({ ...entry, name: installedName(entry.specifier), file: join(ROOT_DIRECTORY, entry.source) }))
   .toSorted((left, right) => left.name.localeCompare(right.name, "en"));
 

@@ -23,7 +23,10 @@ export interface Manifest {
   readonly peerDependencies?: Readonly<Record<string, string>>;
 }
 
-export type ExportsMap = Readonly<Record<string, string | Readonly<Record<string, string>>>>;
+/** Files by subpath, or by condition. */
+export interface ExportsMap {
+  readonly [key: string]: string | ExportsMap;
+}
 
 export interface WorkspacePackage {
   /** Relative to the root, with forward slashes: `packages/api`. */
@@ -35,6 +38,8 @@ export interface WorkspacePackage {
 export const ROOT_DIRECTORY = dirname(dirname(import.meta.dirname));
 
 export const SOURCE_CONDITION = "@aspenjs/source";
+/** Bundlers set it for pages and workers. An entry point has it first, with the usual conditions inside. */
+export const BROWSER_CONDITION = "browser";
 
 export function readManifest(directory: string): Manifest {
   return JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as Manifest;
@@ -73,13 +78,30 @@ export function entryPoints(manifest: Manifest): string[] {
     .map((subpath) => name + subpath.slice(1));
 }
 
-/** The source of each entry point, relative to the root: `packages/api/src/index.ts` for `@aspenjs/api`. */
-export function entrySources({ folder, manifest }: WorkspacePackage): ReadonlyMap<string, string> {
+/**
+ * The source of each entry point, relative to the root: `packages/api/src/index.ts` for `@aspenjs/api`.
+ * @param platform with `browser`, only the entry points that have a source of their own for pages
+ */
+export function entrySources(
+  { folder, manifest }: Pick<WorkspacePackage, "folder" | "manifest">,
+  platform?: typeof BROWSER_CONDITION,
+): ReadonlyMap<string, string> {
   const sources = Object.entries(manifest.exports ?? {}).flatMap(([subpath, target]) => {
-    const source = typeof target === "string" ? undefined : target[SOURCE_CONDITION];
-    return source === undefined ? [] : [[`${manifest.name}${subpath.slice(1)}`, folder + source.slice(1)] as const];
+    const source = targetOf(platform === undefined ? target : targetOf(target, platform), SOURCE_CONDITION);
+    return typeof source === "string"
+      ? [[`${manifest.name}${subpath.slice(1)}`, folder + source.slice(1)] as const]
+      : [];
   });
   return new Map(sources);
+}
+
+/** The sources of the entry points for all platforms, relative to the root. */
+export function allEntrySources(target: WorkspacePackage): string[] {
+  return [...entrySources(target).values(), ...entrySources(target, BROWSER_CONDITION).values()];
+}
+
+function targetOf(target: string | ExportsMap | undefined, condition: string): string | ExportsMap | undefined {
+  return typeof target === "object" ? target[condition] : undefined;
 }
 
 /** What Node.js reads of the manifest of a built package. */

@@ -49,7 +49,7 @@ function sourcesOfEntryPoints(root: string): ReadonlyMap<string, string> {
     const { name, exports = {} } = JSON.parse(readFileSync(join(root, "packages", file), "utf8")) as Manifest;
     for (const [subpath, paths] of Object.entries(exports)) {
       const source = typeof paths === "string" ? undefined : paths[SOURCE_CONDITION];
-      if (source !== undefined) sources.set(`${name}${subpath.slice(1)}`, join(dirname(file), source));
+      if (typeof source === "string") sources.set(`${name}${subpath.slice(1)}`, join(dirname(file), source));
     }
   }
   return sources;
