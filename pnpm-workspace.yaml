@@ -2,6 +2,7 @@ packages:
   - packages/*
   - apps/*
   - tools/*
+  - examples/notes
 catalog:
   fast-check: 4.10.2
   hash-wasm: 4.13.0

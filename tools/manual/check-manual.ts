@@ -1,5 +1,5 @@
 /** Type-checks and runs the programs of all pages, and those in `examples`. */
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { allOf, check, PROGRAM_TIMEOUT_MS, record } from "../packaging/checks.ts";
 import { requireCommand } from "../workspace/run-command.ts";
@@ -7,14 +7,15 @@ import { startTrialCluster } from "../workspace/trial-cluster.ts";
 import { ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/workspace.ts";
 import { checkExamples } from "./example-failovers.ts";
 import { onFreePorts } from "./free-ports.ts";
-import { NODE_WITH_SOURCES, type Command, type Installation } from "./installation.ts";
+import { copyExamples, NODE_WITH_SOURCES, type Command, type Installation } from "./installation.ts";
 import { pagePrograms } from "./page-programs.ts";
 
 interface Program {
   /** The page and the line. */
   readonly title: string;
   readonly file: string;
-  readonly node: Command;
+  /** `undefined` for a program of a web page, which is not run. */
+  readonly node: Command | undefined;
 }
 
 const RUNNING_MAX = 2;
@@ -29,7 +30,7 @@ export async function checkManual(installation: Installation, chosen: readonly s
   const hasExamples = isChosen("examples/");
   mkdirSync(directory);
   writeFileSync(join(directory, "package.json"), JSON.stringify({ type: "module" }));
-  if (hasExamples) cpSync(join(ROOT_DIRECTORY, "examples"), join(directory, "examples"), { recursive: true });
+  if (hasExamples) copyExamples("examples", join(directory, "examples"));
   const waiting = await writePrograms((await listPages()).filter(isChosen), directory, installation);
   if (waiting.length === 0 && !hasExamples) throw new Error(`there is no program in ${chosen.join(" or ")}`);
   await checkTypes(directory, waiting.length, installation);
@@ -57,12 +58,15 @@ async function writePrograms(pages: readonly string[], directory: string, { node
   const programs: Program[] = [];
   for (const page of pages) {
     try {
-      for (const { line, language, code } of pagePrograms(readFileSync(join(ROOT_DIRECTORY, page), "utf8"))) {
+      for (const { line, language, code, isForBrowser } of pagePrograms(
+        readFileSync(join(ROOT_DIRECTORY, page), "utf8"),
+      )) {
         const file = join(directory, `${page}.${line}.${language}`);
         mkdirSync(dirname(file), { recursive: true });
         writeFileSync(file, await onFreePorts(code));
         const needsCurrentNode = FOR_CONTRIBUTORS.test(page) || NEEDS_NODE_24.test(code);
-        programs.push({ title: `${page}:${line}`, file, node: needsCurrentNode ? NODE_WITH_SOURCES : node });
+        const runner = needsCurrentNode ? NODE_WITH_SOURCES : node;
+        programs.push({ title: `${page}:${line}`, file, node: isForBrowser === true ? undefined : runner });
       }
     } catch (error) {
       record(page, [String(error)]);
@@ -84,7 +88,9 @@ async function checkTypes(directory: string, programCount: number, installation:
 }
 
 /** It has to end by itself. */
-async function run({ title, file, node: [node, ...flags] }: Program, ticket: string): Promise<void> {
+async function run({ title, file, node: command }: Program, ticket: string): Promise<void> {
+  if (command === undefined) return;
+  const [node, ...flags] = command;
   const cwd = `${file}.directory`;
   mkdirSync(cwd);
   await check(title, node, [...flags, file], { cwd, env: { ASPEN_TICKET: ticket }, timeoutMs: PROGRAM_TIMEOUT_MS });

@@ -1,6 +1,6 @@
 /** The project in which the manual's programs run. */
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { oldestNodeDirectory } from "../walk/src/oldest-node.ts";
 import { installedName } from "../workspace/installed-names.ts";
 import { entryPoints, readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/workspace.ts";
@@ -23,6 +23,8 @@ export const NODE_WITH_SOURCES: Command = [process.execPath, `--conditions=${SOU
 /** What the pages tell readers to install besides, and the tools of a checkout, with the folder that has each. */
 const ADDITIONS = {
   yjs: "packages/docs-crdt",
+  "y-protocols": "examples/notes",
+  vite: "examples/notes",
   "@opentelemetry/exporter-trace-otlp-http": ".",
   "@opentelemetry/sdk-trace-node": ".",
   "fast-check": ".",
@@ -70,6 +72,12 @@ export function linkSources(directory: string): Installation {
     node: NODE_WITH_SOURCES,
     compilerOptions: { exactOptionalPropertyTypes: true },
   };
+}
+
+/** Copies a folder of the checkout as a user would, without what was installed or built in it. */
+export function copyExamples(folder: string, target: string): void {
+  const filter = (path: string): boolean => !["node_modules", "dist", ".aspen"].includes(basename(path));
+  cpSync(join(ROOT_DIRECTORY, folder), target, { recursive: true, filter });
 }
 
 function linkAdditions(project: string, lightClient: string): void {

@@ -1,11 +1,13 @@
 /**
  * The programs that a Markdown page shows. Each `ts` or `js` block starts one, and a block marked `ts continued` adds to
- * the one before it. There is no mark that exempts a block.
+ * the one before it. A block marked `ts browser` starts a program for a web page, which is type-checked but not run. There
+ * is no mark that exempts a block.
  */
 export interface PageProgram {
   /** The line of the page on which its first block starts. */
   readonly line: number;
   readonly language: "ts" | "js";
+  readonly isForBrowser?: true;
   /** Empty lines stand for the rest of the page, so that errors have the line numbers of the page. */
   readonly code: string;
 }
@@ -28,10 +30,14 @@ export function pagePrograms(page: string): PageProgram[] {
     const append = (code: string): string => code + "\n".repeat(line + 1 - code.split("\n").length) + lines.join("\n");
     if (info === "ts" || info === "js") {
       programs.push({ line, language: info, code: append("") });
+    } else if (info === "ts browser") {
+      programs.push({ line, language: "ts", isForBrowser: true, code: append("") });
     } else if (previous !== undefined && info === `${previous.language} continued`) {
       programs[programs.length - 1] = { ...previous, code: append(previous.code) };
     } else {
-      throw new Error(`line ${line}: write "ts", "js", or "ts continued" after a ts block, instead of "${info}"`);
+      throw new Error(
+        `line ${line}: write "ts", "js", "ts browser", or "ts continued" after a ts block, instead of "${info}"`,
+      );
     }
   }
   return programs;
