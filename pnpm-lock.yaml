@@ -763,7 +763,14 @@ importers:
         specifier: workspace:^
         version: link:../transport
 
-  packages/runtime: {}
+  packages/runtime:
+    dependencies:
+      '@noble/curves':
+        specifier: 2.4.0
+        version: 2.4.0
+      '@noble/hashes':
+        specifier: 2.4.0
+        version: 2.4.0
 
   packages/simulation:
     dependencies:

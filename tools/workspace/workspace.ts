@@ -16,7 +16,7 @@ export interface Manifest {
   readonly engines?: Readonly<Record<string, string>>;
   readonly repository?: { readonly directory?: string };
   readonly exports?: ExportsMap;
-  readonly publishConfig?: { readonly access?: string; readonly exports?: ExportsMap };
+  readonly publishConfig?: { readonly access?: string; readonly exports?: ExportsMap; readonly imports?: ExportsMap };
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
   /** What users install themselves for some entry points. */
@@ -106,5 +106,5 @@ function targetOf(target: string | ExportsMap | undefined, condition: string): s
 
 /** What Node.js reads of the manifest of a built package. */
 export function installedManifest({ name, version, type, bin, exports, publishConfig }: Manifest): object {
-  return { name, version, type, bin, exports: publishConfig?.exports ?? exports };
+  return { name, version, type, bin, exports: publishConfig?.exports ?? exports, imports: publishConfig?.imports };
 }

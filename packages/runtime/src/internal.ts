@@ -1,4 +1,18 @@
 // For the other packages of Aspen. Any release may change or remove these names.
+export {
+  base64UrlToBytes,
+  bytesToBase64Url,
+  bytesToHex,
+  bytesToLatin1,
+  bytesToText,
+  compareBytes,
+  equalBytes,
+  hexToBytes,
+  joinBytes,
+  latin1ToBytes,
+  textByteLength,
+  textToBytes,
+} from "./collections/bytes.ts";
 export { concatBytes } from "./collections/concat-bytes.ts";
 export { firstWhere } from "./collections/first-where.ts";
 export { freeBytes } from "./collections/free-bytes.ts";

@@ -1,5 +1,5 @@
 /**
- * The clock and the random numbers of the machine, for programs on Node.js.
+ * The clock and the random numbers of the machine, on Node.js and in browsers.
  * @packageDocumentation
  */
 export { createSystemClock, createSystemRandom } from "./system-environment.ts";

@@ -1,31 +1,25 @@
-import { randomBytes, randomInt } from "node:crypto";
+import { randomBelow, randomBytes } from "#platform/crypto";
+import { defer, nowMs, setTimer } from "#platform/time";
 import type { Clock } from "../ports/clock.ts";
 import type { Random } from "../ports/random.ts";
 
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
- * The time of this machine. `defer` runs after all the input of the current turn of the event loop (`setImmediate`).
+ * The time of this machine. `defer` runs after all the input of the current turn of the event loop. In a browser,
+ * `nowMs` includes the time that the device slept.
  */
 export function createSystemClock(): Clock {
   return {
-    nowMs: () => performance.now(),
+    nowMs,
     wallMs: () => Date.now(),
-    setTimer: (delayMs, callback) => {
-      const timer = setTimeout(callback, Math.min(TIMER_MS_MAX, Math.ceil(delayMs)));
-      return () => clearTimeout(timer);
-    },
-    defer: (callback) => {
-      setImmediate(callback);
-    },
+    setTimer: (delayMs, callback) => setTimer(Math.min(TIMER_MS_MAX, Math.ceil(delayMs)), callback),
+    defer,
     soon: (callback) => queueMicrotask(callback),
   };
 }
 
 /** Cryptographically secure random numbers. */
 export function createSystemRandom(): Random {
-  return {
-    below: (bound) => randomInt(bound),
-    bytes: (byteLength) => new Uint8Array(randomBytes(byteLength)),
-  };
+  return { below: randomBelow, bytes: randomBytes };
 }

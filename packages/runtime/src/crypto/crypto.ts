@@ -1,0 +1,58 @@
+/** Cryptography with the same results on every platform. On Node.js, a hash is a `Buffer`: never use its `slice`. */
+import * as platform from "#platform/crypto";
+import { assert } from "../errors/assert.ts";
+import type { KeyObject } from "./key-object.ts";
+import type { Ed25519Signer, Ed25519Verifier, Sha256 } from "./primitives.ts";
+
+const ED25519_KEY_BYTES = 32;
+
+/** Text is hashed in UTF-8. */
+export function sha256(data: Uint8Array | string): Uint8Array {
+  return platform.sha256(data);
+}
+
+export function createSha256(): Sha256 {
+  return platform.createSha256();
+}
+
+/** The result has memory of its own. */
+export function shake128(bytes: Uint8Array, byteLength: number): Uint8Array {
+  return platform.shake128(bytes, byteLength);
+}
+
+export function createSecretKey(bytes: Uint8Array): KeyObject {
+  return platform.createSecretKey(bytes);
+}
+
+export function hmacSha256(key: KeyObject | Uint8Array, message: Uint8Array): Uint8Array {
+  return platform.hmacSha256(key, message);
+}
+
+/** RFC 5869. */
+export function hkdfSha256(secret: Uint8Array, salt: Uint8Array, info: Uint8Array, byteLength: number): Uint8Array {
+  return platform.hkdfSha256(secret, salt, info, byteLength);
+}
+
+/** Takes a time that depends on the lengths alone. */
+export function equalSecrets(left: Uint8Array, right: Uint8Array): boolean {
+  return left.byteLength === right.byteLength && platform.equalSecrets(left, right);
+}
+
+/** For keys that must stay secret even in a test. Everything else takes its random numbers from the port `Random`. */
+export function randomBytes(byteLength: number): Uint8Array {
+  return platform.randomBytes(byteLength);
+}
+
+export function ed25519Signer(seed: Uint8Array): Ed25519Signer {
+  assert(seed.byteLength === ED25519_KEY_BYTES, "the seed of an Ed25519 key has 32 bytes");
+  return platform.ed25519Signer(seed);
+}
+
+/**
+ * Keep the result for several signatures: preparing a key is slow. All platforms accept exactly the same signatures,
+ * because copies of a document that disagree about one would never become equal.
+ */
+export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
+  assert(publicKey.byteLength === ED25519_KEY_BYTES, "a public Ed25519 key has 32 bytes");
+  return platform.ed25519Verifier(publicKey);
+}

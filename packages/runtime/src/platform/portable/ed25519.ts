@@ -1,0 +1,68 @@
+/**
+ * Ed25519 (RFC 8032) on the curve arithmetic of noble, with the rules of OpenSSL for what the RFC leaves open. Neither mode
+ * of noble's own `verify` has these rules: both multiply by the cofactor, and so accept signatures that Node.js refuses.
+ */
+import { ed25519 } from "@noble/curves/ed25519.js";
+import { bytesToNumberLE, equalBytes } from "@noble/curves/utils.js";
+import { sha512 } from "@noble/hashes/sha2.js";
+import { concatBytes } from "../../collections/concat-bytes.ts";
+import type { Ed25519Signer, Ed25519Verifier } from "../../crypto/primitives.ts";
+
+type Point = typeof ed25519.Point.BASE;
+
+const POINT_BYTES = 32;
+const SIGNATURE_BYTES = 64;
+/** A table of multiples of a key costs about as much as ten checks without it, and makes each further one much faster. */
+const CHECKS_BEFORE_TABLE = 16;
+const TABLE_WINDOW_BITS = 6;
+
+/** The `sign` of noble derives the public key again for each message, which doubles its time. */
+export function ed25519Signer(seed: Uint8Array): Ed25519Signer {
+  const { BASE, Fn } = ed25519.Point;
+  const { prefix, scalar, pointBytes } = ed25519.utils.getExtendedPublicKey(seed);
+  return {
+    // A copy, because two signatures of one message with different public keys would disclose the private key.
+    publicKey: pointBytes.slice(),
+    sign: (message) => {
+      const nonce = scalarOf(prefix, message);
+      const commitment = BASE.multiply(nonce).toBytes();
+      const response = Fn.create(nonce + scalarOf(commitment, pointBytes, message) * scalar);
+      return concatBytes([commitment, Fn.toBytes(response)]);
+    },
+  };
+}
+
+export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
+  const { BASE, Fn } = ed25519.Point;
+  const keyBytes = new Uint8Array(publicKey);
+  const key = pointOf(keyBytes);
+  let validCount = 0;
+  return (message, signature) => {
+    if (key === undefined || signature.byteLength !== SIGNATURE_BYTES) return false;
+    const commitment = signature.subarray(0, POINT_BYTES);
+    const response = bytesToNumberLE(signature.subarray(POINT_BYTES));
+    if (response >= Fn.ORDER) return false;
+    const expected = BASE.multiplyUnsafe(response).subtract(
+      key.multiplyUnsafe(scalarOf(commitment, keyBytes, message)),
+    );
+    if (!equalBytes(expected.toBytes(), commitment)) return false;
+    validCount += 1;
+    if (validCount === CHECKS_BEFORE_TABLE) key.precompute(TABLE_WINDOW_BITS);
+    return true;
+  };
+}
+
+function scalarOf(...pieces: readonly Uint8Array[]): bigint {
+  const hash = sha512.create();
+  for (const piece of pieces) hash.update(piece);
+  return ed25519.Point.Fn.create(bytesToNumberLE(hash.digest()));
+}
+
+/** Accepts encodings that are not canonical, as OpenSSL does. Returns `undefined` for bytes that are not on the curve. */
+function pointOf(bytes: Uint8Array): Point | undefined {
+  try {
+    return ed25519.Point.fromBytes(bytes, true);
+  } catch {
+    return undefined;
+  }
+}
