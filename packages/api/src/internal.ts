@@ -76,3 +76,6 @@ export {
 } from "./writes/write-level.ts";
 export { writeRefusalError } from "./writes/write-refusal.ts";
 export { assertKnownOptions } from "./views/environment/known-options.ts";
+export { PLATFORM_CLOCK, warn } from "./views/environment/platform.ts";
+export { frozenMap } from "./views/subscriptions/frozen-map.ts";
+export { Notifier } from "./views/subscriptions/notifier.ts";

@@ -11,6 +11,7 @@ export { DocumentSync } from "./sync/document-sync.ts";
 export { OnDemandSync } from "./sync/on-demand-sync.ts";
 export { DOCUMENTS_PROTOCOL } from "./sync/peer-copy.ts";
 export { decodeDocumentTicket } from "./tickets/document-ticket.ts";
+export { viewKey, viewPrefix } from "./views/document-views.ts";
 
 export type { EntryQuery, ValueQuery } from "./document/queries.ts";
 export type {
@@ -34,4 +35,5 @@ export type { PeerStatus } from "./sync/copy-queue.ts";
 export type { DocumentSyncDeps, SharingOptions } from "./sync/document-sync.ts";
 export type { DocumentTicket } from "./tickets/document-ticket.ts";
 export type { OnDemandSyncDeps } from "./sync/on-demand-sync.ts";
+export type { DocumentViewOptions, KeySnapshot, PrefixSnapshot } from "./views/document-views.ts";
 export * from "./deprecated.ts";

@@ -27,6 +27,7 @@ export type {
   UpdateOptions,
   WatchOptions,
 } from "./short-forms/short-forms.ts";
+export type { MapSnapshot, Subscribable } from "./subscriptions/subscribable.ts";
 export type { TextStore } from "./text-store.ts";
 export type {
   TypedCompareAndDeleteRequest,

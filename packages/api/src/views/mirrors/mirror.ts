@@ -1,6 +1,7 @@
 import type { AspenError } from "@aspenjs/runtime";
 import type { CallOptions } from "../../call-options.ts";
 import type { Revision } from "../../entries/key-value-entry.ts";
+import type { MapSnapshot, Subscribable } from "../subscriptions/subscribable.ts";
 
 /** Options of a mirror. The deadline applies to each page that it reads; the signal closes it at any time. */
 export interface MirrorOptions extends CallOptions {
@@ -24,7 +25,7 @@ export type MirrorChange<Value> = { readonly key: string; readonly revision: Rev
  * A key whose value cannot be read is reported to `onError`, and is absent until it gets a readable value. Keys include
  * the prefix. They are iterated in the order in which they arrived. Values are shared, so do not modify them.
  */
-export interface Mirror<Value> extends ReadonlyMap<string, Value>, AsyncDisposable {
+export interface Mirror<Value> extends ReadonlyMap<string, Value>, Subscribable<MapSnapshot<Value>>, AsyncDisposable {
   /** The revision of the content. */
   readonly revision: Revision;
   /**

@@ -15,6 +15,9 @@ import { warn } from "../environment/platform.ts";
 import { isOutage, pauseMs } from "../environment/retries.ts";
 import { waitFor } from "../environment/waiting.ts";
 import { isHistoryGone } from "../one-revision/change-feed.ts";
+import { frozenMap } from "../subscriptions/frozen-map.ts";
+import { Notifier } from "../subscriptions/notifier.ts";
+import type { MapSnapshot, Subscribable } from "../subscriptions/subscribable.ts";
 import { ChangeReader } from "./change-reader.ts";
 import { MirrorSource, type KeyUpdate, type Step } from "./mirror-source.ts";
 import type { Mirror, MirrorChange, MirrorOptions } from "./mirror.ts";
@@ -58,6 +61,11 @@ class LiveMap<Value> extends Map<string, Value> implements Mirror<Value> {
   readonly #readers = new Set<ChangeReader<Value>>();
   readonly #waiters = new Set<Waiter>();
   readonly #release: () => void;
+  readonly #notifier: Notifier;
+  readonly #subscribable: Subscribable<MapSnapshot<Value>>;
+  /** Made when it is asked for, and dropped at the next change. */
+  #snapshot: MapSnapshot<Value> | undefined;
+  #stopReason: AspenError | undefined;
   #revision: Revision = 0;
   #failure: AspenError | undefined;
   #following: Promise<void> | undefined;
@@ -87,6 +95,10 @@ class LiveMap<Value> extends Map<string, Value> implements Mirror<Value> {
     this.#source = new MirrorSource(store, codec, { kind: "prefix", prefix }, calls);
     this.#environment = environmentOf(store);
     this.#onError = onError;
+    this.#notifier = new Notifier(this.#environment.retryClock);
+    this.#subscribable = this.#notifier.subscribable(
+      () => (this.#snapshot ??= frozenMap(this, { error: this.#stopReason })),
+    );
     const unregister = this.#environment.onClose(() => this.#stop(closed("its client")));
     const onAbort = (): void => this.#stop(closed("it"));
     signal?.addEventListener("abort", onAbort);
@@ -102,6 +114,14 @@ class LiveMap<Value> extends Map<string, Value> implements Mirror<Value> {
 
   get signal(): AbortSignal {
     return this.#running.signal;
+  }
+
+  get subscribe(): Mirror<Value>["subscribe"] {
+    return this.#subscribable.subscribe;
+  }
+
+  get getSnapshot(): Mirror<Value>["getSnapshot"] {
+    return this.#subscribable.getSnapshot;
   }
 
   changes(options: { readonly signal?: AbortSignal } = {}): ChangeReader<Value> {
@@ -204,6 +224,7 @@ class LiveMap<Value> extends Map<string, Value> implements Mirror<Value> {
     const previous = this.get(key);
     if (update.kind === "put") super.set(key, update.value);
     else if (!super.delete(key)) return;
+    this.#noteChange();
     for (const reader of this.#readers) {
       const change: MirrorChange<Value> =
         update.kind === "put"
@@ -211,6 +232,11 @@ class LiveMap<Value> extends Map<string, Value> implements Mirror<Value> {
           : { kind: "delete", key, previous: previous as Value, revision };
       reader.push({ change, isNew, bytes: update.kind === "put" ? update.bytes : 0 });
     }
+  }
+
+  #noteChange(): void {
+    this.#snapshot = undefined;
+    this.#notifier.changed();
   }
 
   #fail(cause: unknown): void {
@@ -225,6 +251,8 @@ class LiveMap<Value> extends Map<string, Value> implements Mirror<Value> {
   #stop(reason: AspenError): void {
     if (this.signal.aborted) return;
     this.#release();
+    this.#stopReason = reason;
+    this.#noteChange();
     for (const waiter of this.#waiters) waiter.reject(reason);
     for (const reader of this.#readers) reader.end(this.#failure ?? "closed");
     this.#running.abort(reason);

@@ -1,0 +1,124 @@
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
+import { warn } from "../environment/platform.ts";
+import type { Subscribable } from "./subscribable.ts";
+
+/** About one frame of a display. */
+const PERIOD_MS = 16;
+/** Rounds that may follow each other without a pause. */
+const PROMPT_ROUNDS = 8;
+/** Slow listeners get longer pauses, so that they take at most a third of the time. */
+const PERIODS_PER_COST = 3;
+
+interface Followed {
+  readonly read: () => object;
+  readonly listeners: Set<() => void>;
+  /** The snapshot at the last call of the listeners. */
+  told: object | undefined;
+  /** The last snapshot that was taken while there were no listeners. */
+  taken: WeakRef<object> | undefined;
+}
+
+/**
+ * Calls the listeners of all views of one source in the same round, so that they show the same moment. A listener
+ * usually takes a snapshot, which copies the view. The rate of rounds is limited for that reason.
+ */
+export class Notifier {
+  readonly #clock: Clock;
+  /** Only views with listeners. */
+  readonly #followed = new Set<Followed>();
+  /** When the rounds so far would have ended if each had taken its period. */
+  #paidUntilMs = Number.NEGATIVE_INFINITY;
+  #isQueued = false;
+  #cancelTimer: CancelTimer | undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** @param read returns the same object until the state changes, and does not throw */
+  subscribable<Snapshot extends object>(read: () => Snapshot): Subscribable<Snapshot> {
+    const view: Followed = { read, listeners: new Set(), told: undefined, taken: undefined };
+    return {
+      subscribe: (listener) => this.#subscribe(view, listener),
+      getSnapshot: () => {
+        const snapshot = read();
+        if (view.listeners.size === 0) {
+          view.taken = new WeakRef(snapshot);
+        } else if (snapshot !== view.told) {
+          // The caller is about to show what the listeners do not know yet. They must follow before the next frame.
+          this.#schedule(2 * PROMPT_ROUNDS);
+        }
+        return snapshot;
+      },
+    };
+  }
+
+  /** Call it when a snapshot may have changed. It runs no listener before it returns. */
+  changed(): void {
+    if (this.#followed.size > 0 && this.#cancelTimer === undefined) this.#schedule(PROMPT_ROUNDS);
+  }
+
+  #subscribe(view: Followed, listener: () => void): () => void {
+    if (typeof listener !== "function") {
+      throw new AspenError("invalid_request", "the listener is not a function. Call it like this: subscribe(() => …)");
+    }
+    if (view.listeners.size === 0) {
+      const snapshot = view.read();
+      // React renders first and subscribes later. It does not always look for a change in between.
+      view.told = view.taken?.deref() ?? snapshot;
+      view.taken = undefined;
+      if (view.told !== snapshot) this.#schedule(2 * PROMPT_ROUNDS);
+    }
+    // The same function may be subscribed twice.
+    const subscribed = (): void => listener();
+    view.listeners.add(subscribed);
+    this.#followed.add(view);
+    return () => {
+      if (!view.listeners.delete(subscribed) || view.listeners.size > 0) return;
+      view.told = undefined;
+      this.#followed.delete(view);
+      if (this.#followed.size === 0) this.#stopTimer();
+    };
+  }
+
+  #schedule(promptRounds: number): void {
+    if (this.#isQueued) return;
+    const delayMs = this.#paidUntilMs - promptRounds * PERIOD_MS - this.#clock.nowMs();
+    if (delayMs > 0) {
+      this.#cancelTimer ??= this.#clock.setTimer(delayMs, () => this.#runRound());
+      return;
+    }
+    this.#isQueued = true;
+    queueMicrotask(() => this.#runRound());
+  }
+
+  #stopTimer(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+  }
+
+  #runRound(): void {
+    this.#isQueued = false;
+    this.#stopTimer();
+    const startMs = this.#clock.nowMs();
+    const changed = [...this.#followed].filter((view) => {
+      const { told } = view;
+      view.told = view.read();
+      return view.told !== told;
+    });
+    if (changed.length === 0) return;
+    for (const { listeners } of changed) {
+      for (const listener of [...listeners]) if (listeners.has(listener)) void call(listener);
+    }
+    const costMs = this.#clock.nowMs() - startMs;
+    this.#paidUntilMs = Math.max(this.#paidUntilMs, startMs) + Math.max(PERIOD_MS, PERIODS_PER_COST * costMs);
+  }
+}
+
+async function call(listener: () => unknown): Promise<void> {
+  try {
+    await listener();
+  } catch (cause) {
+    warn(new AspenError("internal", `a listener of subscribe() failed with ${String(cause)}`, { cause }));
+  }
+}

@@ -1,0 +1,125 @@
+/** Keys of a document in the shape that user interfaces subscribe to. */
+import { AspenError } from "@aspenjs/api";
+import { assertKnownOptions, frozenMap, Notifier, PLATFORM_CLOCK, warn } from "@aspenjs/api/internal";
+import { text, type Codec, type MapSnapshot, type Subscribable } from "@aspenjs/api/views";
+import type { News } from "../document/news.ts";
+import type { SharedDocument } from "../document/shared-document.ts";
+import { ViewedValues, type ViewedKeys } from "./viewed-values.ts";
+
+/** How a view of a document reads values. */
+export interface DocumentViewOptions<Value> {
+  /** Default: text. */
+  readonly codec?: Codec<Value>;
+  /** Called once for each value that cannot be read, with its key in `details.key`. Default: prints a warning. */
+  readonly onError?: (error: AspenError) => void;
+}
+
+/** The values below a prefix at one moment, in key order. Keys include the prefix. */
+export interface PrefixSnapshot<Value> extends MapSnapshot<Value> {
+  /** A large value has not been read yet. Until then its key keeps the value that it had. */
+  readonly isLoading: boolean;
+}
+
+/** The value of one key at one moment. */
+export interface KeySnapshot<Value> {
+  readonly value: Value | undefined;
+  /** A large value has not been read yet. Until then `value` is the one before it. */
+  readonly isLoading: boolean;
+  /** Why the value follows the document no longer: `shutting_down` after a close, or the failure. */
+  readonly error: AspenError | undefined;
+}
+
+type Status = Pick<KeySnapshot<unknown>, "isLoading" | "error">;
+
+const NOTIFIERS = new WeakMap<SharedDocument, Notifier>();
+
+/**
+ * The values of all keys that start with the prefix. The view needs no closing.
+ * @example
+ * const view = viewPrefix(notes, "todos/", { codec: json<Todo>() });
+ * const todos = useSyncExternalStore(view.subscribe, view.getSnapshot);
+ */
+export function viewPrefix<Value = string>(
+  document: SharedDocument,
+  prefix: string,
+  options: DocumentViewOptions<Value> = {},
+): Subscribable<PrefixSnapshot<Value>> {
+  assertArguments(document, prefix, options, 'viewPrefix(document, "todos/", { codec: json() })');
+  return view(document, { prefix }, options, (values, status) => frozenMap(values, status));
+}
+
+/**
+ * The value of one key. The view needs no closing.
+ * @example
+ * const view = viewKey(notes, "title");
+ * const { value } = useSyncExternalStore(view.subscribe, view.getSnapshot);
+ */
+export function viewKey<Value = string>(
+  document: SharedDocument,
+  key: string,
+  options: DocumentViewOptions<Value> = {},
+): Subscribable<KeySnapshot<Value>> {
+  assertArguments(document, key, options, 'viewKey(document, "title", { codec: json() })');
+  return view(document, { key }, options, (values, status) => Object.freeze({ value: values.get(key), ...status }));
+}
+
+function view<Value, Snapshot extends Status>(
+  document: SharedDocument,
+  keys: ViewedKeys,
+  { codec = text() as Codec<unknown> as Codec<Value>, onError = warn }: DocumentViewOptions<Value>,
+  snapshotOf: (values: ReadonlyMap<string, Value>, status: Status) => Snapshot,
+): Subscribable<Snapshot> {
+  const notifier = notifierOf(document);
+  const onUnreadable = (error: AspenError): void => void report(onError, error);
+  const viewed = new ViewedValues({ document, keys, codec, onUnreadable, onLoaded: () => notifier.changed() });
+  let snapshot: Snapshot | undefined;
+  let shownVersion = 0;
+  return notifier.subscribable(() => {
+    viewed.refresh();
+    const { version, isLoading, error } = viewed;
+    if (snapshot?.isLoading !== isLoading || snapshot.error !== error || shownVersion !== version) {
+      snapshot = snapshotOf(viewed.values, { isLoading, error });
+      shownVersion = version;
+    }
+    return snapshot;
+  });
+}
+
+function notifierOf(document: SharedDocument): Notifier {
+  const known = NOTIFIERS.get(document);
+  if (known !== undefined) return known;
+  const notifier = new Notifier(PLATFORM_CLOCK);
+  NOTIFIERS.set(document, notifier);
+  void follow(document.replica.news, notifier);
+  void follow(document.replica.arrivals, notifier);
+  return notifier;
+}
+
+async function follow(news: News, notifier: Notifier): Promise<void> {
+  while (!news.isOver) {
+    await news.next;
+    notifier.changed();
+  }
+}
+
+async function report(onError: (error: AspenError) => unknown, error: AspenError): Promise<void> {
+  // Snapshots are taken while a component renders, where the program must not change its state.
+  await Promise.resolve();
+  try {
+    await onError(error);
+  } catch (failure) {
+    warn(new AspenError("internal", `onError of a view failed with ${String(failure)}, for: ${error.message}`));
+  }
+}
+
+/** For callers without type checks. */
+function assertArguments(document: unknown, keys: unknown, options: unknown, example: string): void {
+  const refuse = (problem: string): never => {
+    throw new AspenError("invalid_request", `${problem}. Call it like this: ${example}`);
+  };
+  if ((document as Partial<SharedDocument> | undefined)?.replica === undefined) refuse("a view needs an open document");
+  if (typeof keys !== "string") refuse("the key or prefix must be a string");
+  assertKnownOptions(options, ["codec", "onError"], example);
+  const { codec } = options as { readonly codec?: Partial<Codec<unknown>> | null };
+  if (codec !== undefined && typeof codec?.decode !== "function") refuse("the codec has no function decode");
+}

@@ -1,0 +1,204 @@
+/** The decoded values of some keys of a document. It reads the changes of the document only when it is asked to. */
+import { AspenError, compareKeys } from "@aspenjs/api";
+import type { Codec } from "@aspenjs/api/views";
+import { AssertionFailure } from "@aspenjs/runtime";
+import type { SharedDocument } from "../document/shared-document.ts";
+import type { Entry, EntryContent } from "../entries/entry.ts";
+import { limits } from "../limits.ts";
+import { compareBytes } from "../rows/byte-order.ts";
+
+export type ViewedKeys = { readonly key: string } | { readonly prefix: string };
+
+export interface ViewedValuesDeps<Value> {
+  readonly document: SharedDocument;
+  readonly keys: ViewedKeys;
+  readonly codec: Codec<Value>;
+  readonly onUnreadable: (error: AspenError) => void;
+  /** The reading of a large value has ended. */
+  readonly onLoaded: () => void;
+}
+
+/** Below this many new entries, reading them costs less than listing even an empty view. */
+const FEW_ENTRIES = 16;
+
+export class ViewedValues<Value> {
+  readonly #deps: ViewedValuesDeps<Value>;
+  /** What each key has in the document, unreadable and large values too. */
+  readonly #contents = new Map<string, EntryContent>();
+  readonly #values = new Map<string, Value>();
+  /** Large values pass through these in turn: not in this copy yet, ready to be read, being read. */
+  readonly #missing = new Set<string>();
+  readonly #ready = new Set<string>();
+  readonly #reading = new Set<EntryContent>();
+  #position: number | undefined;
+  #nextArrival: Promise<void> | undefined;
+  #isSorted = true;
+  #lastKey = "";
+  #version = 0;
+  #error: AspenError | undefined;
+
+  constructor(deps: ViewedValuesDeps<Value>) {
+    this.#deps = deps;
+  }
+
+  /** Grows when a value changes. */
+  get version(): number {
+    return this.#version;
+  }
+
+  get error(): AspenError | undefined {
+    return this.#error;
+  }
+
+  get isLoading(): boolean {
+    return this.#error === undefined && this.#missing.size + this.#ready.size + this.#reading.size > 0;
+  }
+
+  /** In key order. */
+  get values(): ReadonlyMap<string, Value> {
+    if (this.#isSorted) return this.#values;
+    const sorted = [...this.#values].sort(([left], [right]) => compareKeys(left, right));
+    this.#values.clear();
+    for (const [key, value] of sorted) this.#values.set(key, value);
+    this.#isSorted = true;
+    return this.#values;
+  }
+
+  /** Catches up with the document. A failure ends the view, and is in `error`. */
+  refresh(): void {
+    if (this.#error !== undefined) return;
+    const { replica } = this.#deps.document;
+    try {
+      replica.assertUsable();
+      const { durablePosition, arrivals } = replica;
+      if (this.#position !== durablePosition) {
+        // A read that fails must not leave half of a write in the view, so all of them come first.
+        for (const [key, entry] of this.#readChanges()) this.#note(key, entry?.content);
+        this.#position = durablePosition;
+      }
+      if (this.#nextArrival !== arrivals.next) for (const key of this.#missing) this.#place(key);
+      this.#nextArrival = arrivals.next;
+      this.#startReading();
+    } catch (error) {
+      this.#error =
+        error instanceof AspenError ? error : new AspenError("internal", "the view has failed", { cause: error });
+    }
+  }
+
+  /** The current entry of each key that may have changed. */
+  #readChanges(): ReadonlyMap<string, Entry | undefined> {
+    const { document, keys } = this.#deps;
+    if ("key" in keys) return new Map([[keys.key, document.get(keys.key)]]);
+    const { prefix } = keys;
+    const { set } = document.replica;
+    const after = this.#position;
+    if (after === undefined || set.lastPosition - after > this.#contents.size + FEW_ENTRIES) return this.#list(prefix);
+    const changed = new Set<string>();
+    for (const { signed } of set.entriesAfter(after)) {
+      const { key, content } = signed.entry;
+      const isInside = key.startsWith(prefix);
+      // These hide or remove entries, and may show older ones again.
+      const isSweeping =
+        content.kind === "revoke" || (content.kind === "deletePrefix" && (isInside || prefix.startsWith(key)));
+      if (isSweeping) return this.#list(prefix);
+      if (isInside) changed.add(key);
+    }
+    return new Map(Array.from(changed, (key) => [key, document.get(key)]));
+  }
+
+  #list(prefix: string): ReadonlyMap<string, Entry | undefined> {
+    const { document } = this.#deps;
+    const entries = new Map<string, Entry | undefined>(Array.from(this.#contents.keys(), (key) => [key, undefined]));
+    for (let page = document.list({ prefix }); ;) {
+      for (const entry of page) entries.set(entry.key, entry);
+      const last = page[limits.pageEntriesMax - 1];
+      if (last === undefined) return entries;
+      page = document.list({ prefix, after: last.key });
+    }
+  }
+
+  #note(key: string, content: EntryContent | undefined): void {
+    const known = this.#contents.get(key);
+    if (isSame(known, content)) return;
+    this.#missing.delete(key);
+    this.#ready.delete(key);
+    if (content === undefined) {
+      this.#contents.delete(key);
+      this.#remove(key);
+      return;
+    }
+    this.#contents.set(key, content);
+    if (content.kind === "put") this.#decode(key, content.value);
+    else this.#place(key);
+  }
+
+  #place(key: string): void {
+    const { set } = this.#deps.document.replica;
+    const isMissing = set.blobs.isMissing(set.deciding(key)?.position ?? 0);
+    (isMissing ? this.#missing : this.#ready).add(key);
+    if (!isMissing) this.#missing.delete(key);
+  }
+
+  #startReading(): void {
+    for (const key of this.#ready) {
+      if (this.#reading.size >= limits.contentFetchesMax) return;
+      this.#ready.delete(key);
+      const content = this.#contents.get(key);
+      if (content !== undefined) void this.#read(key, content);
+    }
+  }
+
+  async #read(key: string, content: EntryContent): Promise<void> {
+    this.#reading.add(content);
+    const [outcome] = await Promise.allSettled([this.#deps.document.read(key)]);
+    this.#reading.delete(content);
+    this.refresh();
+    if (this.#error === undefined && this.#contents.get(key) === content) {
+      if (outcome.status === "fulfilled") {
+        if (outcome.value !== undefined) this.#decode(key, outcome.value);
+      } else if (AspenError.isCode(outcome.reason, "not_found")) {
+        // The document now counts the content as missing, and gets it from peers again.
+        this.#missing.add(key);
+      } else {
+        this.#leaveOut(key, outcome.reason);
+      }
+    }
+    this.#deps.onLoaded();
+  }
+
+  #decode(key: string, bytes: Uint8Array): void {
+    let value: Value;
+    try {
+      value = this.#deps.codec.decode(bytes);
+    } catch (error) {
+      if (error instanceof AssertionFailure) throw error;
+      this.#leaveOut(key, error);
+      return;
+    }
+    if (!this.#values.has(key)) {
+      if (compareKeys(key, this.#lastKey) > 0) this.#lastKey = key;
+      else this.#isSorted = false;
+    }
+    this.#values.set(key, value);
+    this.#version += 1;
+  }
+
+  #remove(key: string): void {
+    if (this.#values.delete(key)) this.#version += 1;
+  }
+
+  #leaveOut(key: string, cause: unknown): void {
+    this.#remove(key);
+    const known = cause instanceof AspenError ? cause : undefined;
+    const reason = cause instanceof Error ? `: ${cause.message}` : "";
+    const message = `the view leaves out key ${JSON.stringify(key)}, because its value cannot be read${reason}`;
+    const details = { ...known?.details, key };
+    this.#deps.onUnreadable(new AspenError(known?.code ?? "unsupported", message, { details, cause }));
+  }
+}
+
+function isSame(left: EntryContent | undefined, right: EntryContent | undefined): boolean {
+  if (left?.kind === "put" && right?.kind === "put") return compareBytes(left.value, right.value) === 0;
+  if (left?.kind === "blob" && right?.kind === "blob") return left.hash === right.hash;
+  return left === right;
+}
