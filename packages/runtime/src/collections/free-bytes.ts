@@ -6,9 +6,9 @@ const HEAD_BYTES_MAX = 64;
 /**
  * Frees the memory of a long array now, which empties all views of it. Only its owner may call this. V8 runs a full garbage
  * collection after every 64 MiB of buffers, and for bulk content these cost more than hashing and encryption together.
- * A short array, and one that is a part of something larger, stay as they are.
+ * A short array, and one that is a part of something larger, stay as they are, and so does any in a browser without `transfer`.
  */
 export function freeBytes({ buffer, byteLength }: Uint8Array): void {
   if (byteLength < FREED_BYTES_MIN || buffer.byteLength - byteLength > HEAD_BYTES_MAX) return;
-  if (buffer instanceof ArrayBuffer) buffer.transfer(0);
+  if (buffer instanceof ArrayBuffer) buffer.transfer?.(0);
 }

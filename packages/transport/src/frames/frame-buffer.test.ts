@@ -1,6 +1,7 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
-import { FrameBuffer, freeMemoryOf } from "./frame-buffer.ts";
+import { freeBytes } from "@aspenjs/runtime/internal";
+import { FrameBuffer } from "./frame-buffer.ts";
 import { FrameDecoder } from "./frame-decoder.ts";
 import { FRAME_KINDS } from "./frame-kind.ts";
 
@@ -20,7 +21,7 @@ test("no frame is lost when a slow link frees each slab that it may", () => {
   const send = (): void => {
     for (const { bytes, mayFree } of unsent.splice(0)) {
       expect(decoder.push(bytes)).toBeUndefined();
-      if (mayFree) freeMemoryOf(bytes);
+      if (mayFree) freeBytes(new Uint8Array(bytes.buffer));
       freedCount += Number(mayFree);
     }
   };

@@ -1,3 +1,4 @@
+import { freeBytes } from "@aspenjs/runtime/internal";
 import type { FrameKind } from "./frame-kind.ts";
 import { varintByteLength, writeVarint } from "./varint.ts";
 
@@ -87,7 +88,7 @@ export class FrameBuffer {
     grown.set(open);
     const openBytes = open.byteLength;
     // Nothing of the old slab was taken.
-    if (this.#firstByte === 0 && openBytes >= FREED_BYTES_MIN) freeMemoryOf(open);
+    if (this.#firstByte === 0 && openBytes >= FREED_BYTES_MIN) freeBytes(this.#slab);
     this.#useSlab(grown);
     this.#endByte = openBytes;
   }
@@ -108,11 +109,6 @@ export class FrameBuffer {
     this.#firstByte = 0;
     this.#endByte = 0;
   }
-}
-
-/** Empties all views of the same `ArrayBuffer`. V8 runs a full garbage collection for every 64 MiB of buffers that it must free. */
-export function freeMemoryOf({ buffer }: Uint8Array): void {
-  if (buffer instanceof ArrayBuffer) buffer.transfer(0);
 }
 
 /** Room that no whole turn fits in would be allocated and never used. */

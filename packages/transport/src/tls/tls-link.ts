@@ -1,7 +1,6 @@
 import type { TLSSocket } from "node:tls";
+import { freeBytes, assert } from "@aspenjs/runtime/internal";
 import type { PeerId } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
-import { freeMemoryOf } from "../frames/frame-buffer.ts";
 import type { LinkReceiver, SessionLink } from "../session-backend.ts";
 import { CLOSE_TIMEOUT_MS, LINK_CLOSED, type LinkState } from "../links/link-state.ts";
 
@@ -32,7 +31,9 @@ export class TlsLink implements SessionLink {
   write(bytes: Uint8Array, mayFree = false): boolean {
     // A socket that has just ended reports that by an event, so the bytes can be dropped here.
     if (this.#state.kind === "closed" || !this.#socket.writable) return false;
-    return mayFree ? this.#socket.write(bytes, () => freeMemoryOf(bytes)) : this.#socket.write(bytes);
+    return mayFree
+      ? this.#socket.write(bytes, () => freeBytes(new Uint8Array(bytes.buffer)))
+      : this.#socket.write(bytes);
   }
 
   /** Lets the peer read the goodbye, and closes by force after `CLOSE_TIMEOUT_MS`. */
