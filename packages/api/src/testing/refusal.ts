@@ -1,9 +1,5 @@
-import { fail, ok } from "node:assert/strict";
-import { inspect } from "node:util";
 import { AspenError, type ErrorCode } from "@aspenjs/runtime";
-
-/** Keeps the message short when the result holds megabytes. */
-const SHOWN_RESULT = { maxArrayLength: 10, maxStringLength: 200 };
+import { fail, ok, show } from "@aspenjs/runtime/internal/assertions";
 
 /** Requires that the call fails with an `AspenError` of this code, and returns the error. */
 export async function refusal(call: Promise<unknown>, code: ErrorCode): Promise<AspenError> {
@@ -15,5 +11,5 @@ export async function refusal(call: Promise<unknown>, code: ErrorCode): Promise<
     ok(error.code === code, `expected ${code}, got ${error.code}: ${error.message}`);
     return error;
   }
-  return fail(`expected ${code}, but the call returned ${inspect(result, SHOWN_RESULT)}`);
+  return fail(`expected ${code}, but the call returned ${show(result)}`);
 }

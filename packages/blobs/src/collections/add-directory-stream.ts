@@ -3,6 +3,7 @@ import { limits } from "../limits.ts";
 import type { StagedContent } from "../ports/content-files.ts";
 import type { AddedBlob, AddOptions, BlobStore } from "../store/blob-store.ts";
 import { PENDING_INLINE_MAX, PendingAdditions } from "../store/pending-additions.ts";
+import type { BlobHold } from "../store/protections.ts";
 import { encodeFiles } from "./collection-names.ts";
 import { DirectorySplitter } from "./directory-stream.ts";
 import { encodeSequence } from "./hash-sequence.ts";
@@ -16,7 +17,20 @@ export async function addDirectoryStream(
   source: AsyncIterable<Uint8Array>,
   options: AddOptions = {},
 ): Promise<AddedBlob> {
-  using hold = store.hold();
+  const hold = store.hold();
+  try {
+    return await addWithHold(store, source, options, hold);
+  } finally {
+    hold.release();
+  }
+}
+
+async function addWithHold(
+  store: BlobStore,
+  source: AsyncIterable<Uint8Array>,
+  options: AddOptions,
+  hold: BlobHold,
+): Promise<AddedBlob> {
   const splitter = new DirectorySplitter();
   const hashes: BlobHash[] = [];
   const inline = new PendingAdditions(PENDING_INLINE_MAX);

@@ -7,7 +7,7 @@
  */
 import { AspenError } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, concatBytes } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { IndexedFile } from "./indexed-file.ts";
 
@@ -28,13 +28,13 @@ export function encodeNames(names: readonly string[]): Uint8Array {
     const bytes = new TextEncoder().encode(name);
     parts.push(varint(bytes.byteLength), bytes);
   }
-  return new Uint8Array(Buffer.concat(parts));
+  return concatBytes(parts);
 }
 
 export function encodeFiles(files: readonly IndexedFile[]): Uint8Array {
   const sizes = files.map(({ byteLength, isExecutable }) => varint(2 * byteLength + Number(isExecutable)));
   const names = encodeNames(files.map(({ name }) => name));
-  return new Uint8Array(Buffer.concat([names, Uint8Array.of(FILES), ...sizes]));
+  return concatBytes([names, Uint8Array.of(FILES), ...sizes]);
 }
 
 /** @throws AspenError `corrupt` */

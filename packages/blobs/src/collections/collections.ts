@@ -25,9 +25,13 @@ export async function addCollection(
     names.add(name);
     hashes.push(parseBlobHash(hash));
   }
-  using hold = store.hold();
-  const meta = await store.add(encodeNames([...names]), { hold });
-  return await store.add(encodeSequence([meta.hash, ...hashes]), { ...options, format: "sequence" });
+  const hold = store.hold();
+  try {
+    const meta = await store.add(encodeNames([...names]), { hold });
+    return await store.add(encodeSequence([meta.hash, ...hashes]), { ...options, format: "sequence" });
+  } finally {
+    hold.release();
+  }
 }
 
 /**

@@ -3,6 +3,7 @@
  * children are the files.
  */
 import { AspenError } from "@aspenjs/api";
+import { joinBytes } from "@aspenjs/runtime/internal";
 import type { Blake3 } from "../blake3/blake3.ts";
 import { hashBytes, hashText, type BlobHash } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
@@ -65,7 +66,7 @@ export class DirectorySplitter {
     this.#lineBytes += end;
     if (this.#lineBytes > limits.directoryIndexBytesMax) throw tooLarge(`an index of ${this.#lineBytes} bytes`);
     if (piece[end - 1] !== LINE_FEED) return piece.subarray(end);
-    const index = decodeDirectoryIndex(Buffer.concat(this.#line));
+    const index = decodeDirectoryIndex(joinBytes(this.#line));
     if (index === undefined) throw malformed("its index cannot be read");
     if (index.files.length > limits.directoryFilesMax) throw tooLarge(`${index.files.length} files`);
     this.#files = index.files;

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, bytesToHex, hexToBytes } from "@aspenjs/runtime/internal";
 import { base32 } from "multiformats/bases/base32";
 import { CID } from "multiformats/cid";
 import { create as createDigest } from "multiformats/hashes/digest";
@@ -26,11 +26,11 @@ const BASE32_DIGITS = 52;
 
 export function hashText(bytes: Uint8Array): BlobHash {
   assert(bytes.byteLength === HASH_BYTES, "a hash has 32 bytes");
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("hex");
+  return bytesToHex(bytes);
 }
 
 export function hashBytes(hash: BlobHash): Uint8Array {
-  return new Uint8Array(Buffer.from(hash, "hex"));
+  return new Uint8Array(hexToBytes(hash));
 }
 
 /**

@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/api";
+import { compareBytes, textToBytes } from "@aspenjs/runtime/internal";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { BlobCatalog, BlobRecord, BlobTag, CatalogChange, CatalogPage } from "../ports/catalog.ts";
 
@@ -59,5 +60,5 @@ export class MemoryCatalog implements BlobCatalog {
 }
 
 function compareUtf8(left: string, right: string): number {
-  return Buffer.compare(Buffer.from(left), Buffer.from(right));
+  return compareBytes(textToBytes(left), textToBytes(right));
 }

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, concatBytes } from "@aspenjs/runtime/internal";
 import { Blake3, GROUP_BYTES, PAIR_BYTES } from "../blake3/blake3.ts";
 import { limits } from "../limits.ts";
 import type { BlobRecord } from "../ports/catalog.ts";
@@ -31,7 +31,7 @@ export class MemoryContentFiles implements ContentFiles {
       },
       finish: () => {
         const { hash, byteLength, outboard } = hasher.finish();
-        const bytes = new Uint8Array(Buffer.concat(pieces));
+        const bytes = concatBytes(pieces);
         if (byteLength <= limits.inlineBytesMax) {
           return Promise.resolve({ hash, byteLength, place: { kind: "inline" }, content: bytes });
         }

@@ -204,13 +204,21 @@ export class BlobStore {
   }
 
   async read(hash: BlobHash, range: RequestedRange = {}): Promise<Uint8Array> {
-    await using reader = await this.open(hash);
-    return await reader.read(range);
+    const reader = await this.open(hash);
+    try {
+      return await reader.read(range);
+    } finally {
+      await reader.close();
+    }
   }
 
   async *stream(hash: BlobHash, range: RequestedRange = {}): AsyncGenerator<Uint8Array, undefined> {
-    await using reader = await this.open(hash);
-    yield* reader.stream(range);
+    const reader = await this.open(hash);
+    try {
+      yield* reader.stream(range);
+    } finally {
+      await reader.close();
+    }
   }
 
   status(hash: BlobHash): BlobStatus {

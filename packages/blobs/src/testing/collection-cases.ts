@@ -1,4 +1,5 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { equalBytes, joinBytes } from "@aspenjs/runtime/internal";
+import { deepEqual, equal, ok } from "@aspenjs/runtime/internal/assertions";
 import { Blake3, PIECE_BYTES } from "../blake3/blake3.ts";
 import { addDirectoryStream } from "../collections/add-directory-stream.ts";
 import { addCollection, readCollection } from "../collections/collections.ts";
@@ -36,7 +37,7 @@ export const collectionCases = [
     const files = contents.map(({ byteLength }, position) => {
       return { name: `d/${position}`, byteLength, isExecutable: position === 3 };
     });
-    const stream = Buffer.concat([encodeDirectoryIndex(files), ...contents]);
+    const stream = joinBytes([encodeDirectoryIndex(files), ...contents]);
     const pieces = async function* (pieceBytes: number) {
       for (let offset = 0; offset < stream.byteLength; offset += pieceBytes) {
         yield stream.subarray(offset, offset + pieceBytes);
@@ -62,7 +63,7 @@ export const collectionCases = [
     for (const start of [0, 20, stream.byteLength - 12, stream.byteLength]) {
       const read: Uint8Array[] = [];
       for await (const piece of (await openDirectory(reads, added.hash, start)) ?? []) read.push(piece);
-      ok(Buffer.concat(read).equals(stream.subarray(start)), `the stream from byte ${start} on`);
+      ok(equalBytes(joinBytes(read), stream.subarray(start)), `the stream from byte ${start} on`);
     }
     equal(await openDirectory(reads, children[0]?.hash ?? ""), undefined);
     const names = await store.add(encodeNames(["../escaped"]));
@@ -70,7 +71,7 @@ export const collectionCases = [
     await refusal(openDirectory(reads, escaping.hash), "invalid_request");
     const tooShort = stream.subarray(0, -1);
     await refusal(addDirectoryStream(store, toAsync(tooShort)), "invalid_request");
-    await refusal(addDirectoryStream(store, toAsync(Buffer.concat([stream, tooShort]))), "invalid_request");
+    await refusal(addDirectoryStream(store, toAsync(joinBytes([stream, tooShort]))), "invalid_request");
     await refusal(addDirectoryStream(store, toAsync(sampleContent(100))), "invalid_request");
   }),
   test("names that lead out of a directory, or appear twice, are refused", async (subject) => {

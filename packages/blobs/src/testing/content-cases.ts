@@ -1,4 +1,5 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { equalBytes, joinBytes } from "@aspenjs/runtime/internal";
+import { deepEqual, equal, ok } from "@aspenjs/runtime/internal/assertions";
 import { Blake3, GROUP_BYTES, PIECE_BYTES } from "../blake3/blake3.ts";
 import { hashText } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
@@ -20,7 +21,7 @@ export const contentCases = [
       hasher.update(bytes);
       deepEqual(added, { hash: hashText(hasher.finish().hash), format: "raw", byteLength });
       deepEqual(store.status(added.hash), { kind: "complete", byteLength });
-      ok(Buffer.compare(await store.read(added.hash), bytes) === 0, `${byteLength} bytes read as they were added`);
+      ok(equalBytes(await store.read(added.hash), bytes), `${byteLength} bytes read as they were added`);
     }
     equal((await store.add(new Uint8Array(0))).hash, EMPTY_HASH);
   }),
@@ -49,11 +50,11 @@ export const contentCases = [
     ];
     const reader = await store.open(hash);
     for (const range of ranges) {
-      const expected = Buffer.from(bytes.subarray(range.start, range.end));
+      const expected = bytes.subarray(range.start, range.end);
       const streamed: Uint8Array[] = [];
       for await (const piece of store.stream(hash, range)) streamed.push(piece);
-      for (const found of [await store.read(hash, range), await reader.read(range), Buffer.concat(streamed)]) {
-        ok(expected.equals(found), `range ${JSON.stringify(range)}`);
+      for (const found of [await store.read(hash, range), await reader.read(range), joinBytes(streamed)]) {
+        ok(equalBytes(expected, found), `range ${JSON.stringify(range)}`);
       }
     }
     await reader.close();

@@ -4,9 +4,8 @@
  * WK1  A blob that was added, and acknowledged, is there with its tag, and its content is whole (WS1 of SPEC.md).
  * WK2  A tag whose deletion was acknowledged is gone.
  */
+/** @ts-ignore The types of a page need not include those of Node.js. */
 import type { ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { createInterface } from "node:readline";
 import { assert } from "@aspenjs/runtime/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { BlobWriterMessage } from "./crash-writer.ts";
@@ -74,11 +73,19 @@ async function messagesUntilKilled(
 ): Promise<readonly BlobWriterMessage[]> {
   assert(writer.stdout !== null, "the messages come on standard output");
   const messages: BlobWriterMessage[] = [];
-  const closed = once(writer, "close");
-  for await (const line of createInterface({ input: writer.stdout })) {
-    messages.push(JSON.parse(line) as BlobWriterMessage);
-    if (messages.length === count) setTimeout(() => writer.kill("SIGKILL"), delayMs);
-  }
-  await closed;
+  // Without `node:readline` and `node:events`, so that a page can load this entry for the acceptance suite.
+  const read = async (output: AsyncIterable<string>): Promise<void> => {
+    let rest = "";
+    for await (const text of output) {
+      const lines = (rest + text).split("\n");
+      rest = lines.pop() ?? "";
+      for (const line of lines) {
+        messages.push(JSON.parse(line) as BlobWriterMessage);
+        if (messages.length === count) setTimeout(() => writer.kill("SIGKILL"), delayMs);
+      }
+    }
+  };
+  const closed = new Promise((resolve, reject) => writer.once("close", resolve).once("error", reject));
+  await Promise.all([read(writer.stdout.setEncoding("utf8")), closed]);
   return messages;
 }

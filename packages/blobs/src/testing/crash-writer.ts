@@ -1,5 +1,6 @@
-import { ok } from "node:assert/strict";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { equalBytes } from "@aspenjs/runtime/internal";
+import { ok } from "@aspenjs/runtime/internal/assertions";
 import { GROUP_BYTES, PIECE_BYTES } from "../blake3/blake3.ts";
 import type { BlobStore } from "../store/blob-store.ts";
 import { sampleContent } from "./sample-content.ts";
@@ -49,7 +50,7 @@ export async function runBlobCrashWriter({ seed, open, say }: BlobCrashWriterOpt
 async function compareContent(store: BlobStore, tag: string): Promise<void> {
   const reference = store.tags.get(tag);
   ok(reference !== undefined, `${tag} is listed`);
-  ok(Buffer.compare(await store.read(reference.hash), contentOf(tag)) === 0, `the content of ${tag} is whole`);
+  ok(equalBytes(await store.read(reference.hash), contentOf(tag)), `the content of ${tag} is whole`);
 }
 
 function contentOf(tag: string): Uint8Array {

@@ -1,4 +1,4 @@
-import { ok } from "node:assert/strict";
+import { ok } from "@aspenjs/runtime/internal/assertions";
 import { GROUP_BYTES } from "../blake3/blake3.ts";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { BlobStore } from "../store/blob-store.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepEqual, equal } from "@aspenjs/runtime/internal/assertions";
 import { GROUP_BYTES } from "../blake3/blake3.ts";
 import { addCollection } from "../collections/collections.ts";
 import type { BlobStore } from "../store/blob-store.ts";

@@ -1,4 +1,5 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { equalBytes } from "@aspenjs/runtime/internal";
+import { deepEqual, equal, ok } from "@aspenjs/runtime/internal/assertions";
 import { Blake3, GROUP_BYTES } from "../blake3/blake3.ts";
 import { hashText, type BlobHash } from "../hash/blob-hash.ts";
 import { BlobHasher } from "../tree/blob-hasher.ts";
@@ -56,7 +57,7 @@ export const receptionCases = [
     deepEqual(second.missing, [{ start: 0, end: 10 }]);
     for (const frame of await framesOf({ start: 0, end: 10 })) await second.write(frame);
     await store.endReceiving(second, { tag: "received" });
-    ok(Buffer.compare(await store.read(hash), bytes) === 0, "the content is complete");
+    ok(equalBytes(await store.read(hash), bytes), "the content is complete");
     await store.collectGarbage();
     equal(store.status(hash).kind, "complete");
   }),
@@ -78,7 +79,7 @@ export const receptionCases = [
     ]);
     for (const range of incoming.missing) for (const frame of await framesOf(range)) await incoming.write(frame);
     await store.endReceiving(incoming);
-    ok(Buffer.compare(await store.read(hash), bytes) === 0, "the content is whole again");
+    ok(equalBytes(await store.read(hash), bytes), "the content is whole again");
   }),
   test("WS6: content that is added again, or removed, while it is verified is not damaged", async (subject) => {
     const store = await subject.open({ graceMs: 0 });
@@ -87,7 +88,7 @@ export const receptionCases = [
       const { hash } = await store.add(bytes);
       await damageContent(store, hash, 0);
       equal(await store.verify(hash, { onVerified: async () => void (await store.add(bytes)) }), 0);
-      ok(Buffer.compare(await store.read(hash), bytes) === 0, "the added content stays");
+      ok(equalBytes(await store.read(hash), bytes), "the added content stays");
       await damageContent(store, hash, 0);
       equal(await store.verify(hash, { onVerified: () => store.delete(hash) }), 0);
     }
@@ -100,6 +101,6 @@ export const receptionCases = [
     await store.add(bytes);
     for (const frame of await framesOf({ start: 0, end: 2 })) await incoming.write(frame);
     await store.endReceiving(incoming);
-    ok(Buffer.compare(await store.read(hash), bytes) === 0, "the added content stays");
+    ok(equalBytes(await store.read(hash), bytes), "the added content stays");
   }),
 ];

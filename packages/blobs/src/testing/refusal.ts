@@ -1,5 +1,5 @@
-import { rejects } from "node:assert/strict";
 import { AspenError, type ErrorCode } from "@aspenjs/api";
+import { rejects } from "@aspenjs/runtime/internal/assertions";
 
 /** Requires that the call fails with an `AspenError` of this code. */
 export async function refusal(call: Promise<unknown>, code: ErrorCode): Promise<void> {

@@ -60,22 +60,26 @@ export class BlobExchange {
         `${providers.length} providers exceed the maximum of ${limits.providersMax}`,
       );
     }
-    using ownHold = this.#deps.store.hold();
-    ownHold.protect(reference);
-    const session = new FetchSession(this.#deps, options);
-    return await this.#queue.run(priority, signal, async () => {
-      try {
-        await this.#fetchOne(session, { hash: reference.hash, ranges: options.ranges });
-        if (format === "sequence") await this.#fetchChildren(session, reference.hash, ownHold);
-        // Another call may have recorded content that it has not synced yet (WS1).
-        await this.#deps.store.catalog.flush();
-        if (tag !== undefined) await this.#deps.store.tags.set(tag, reference);
-        hold?.protect(reference);
-        return { ...reference, ...session.report(this.#byteLengthOf(reference.hash)) };
-      } finally {
-        session.close();
-      }
-    });
+    const ownHold = this.#deps.store.hold();
+    try {
+      ownHold.protect(reference);
+      const session = new FetchSession(this.#deps, options);
+      return await this.#queue.run(priority, signal, async () => {
+        try {
+          await this.#fetchOne(session, { hash: reference.hash, ranges: options.ranges });
+          if (format === "sequence") await this.#fetchChildren(session, reference.hash, ownHold);
+          // Another call may have recorded content that it has not synced yet (WS1).
+          await this.#deps.store.catalog.flush();
+          if (tag !== undefined) await this.#deps.store.tags.set(tag, reference);
+          hold?.protect(reference);
+          return { ...reference, ...session.report(this.#byteLengthOf(reference.hash)) };
+        } finally {
+          session.close();
+        }
+      });
+    } finally {
+      ownHold.release();
+    }
   }
 
   /**

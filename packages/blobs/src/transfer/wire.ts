@@ -3,6 +3,7 @@
  */
 import { AspenError, ERROR_CODES } from "@aspenjs/api";
 import { decodeRow, DecodeError, encodeRow } from "@aspenjs/codec";
+import { concatBytes } from "@aspenjs/runtime/internal";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 import { hashBytes, hashText, type BlobHash } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
@@ -69,7 +70,7 @@ export function encodeRefusal({ code, message }: AspenError): Uint8Array {
 }
 
 function withKind(kind: number, row: Uint8Array): Uint8Array {
-  return new Uint8Array(Buffer.concat([Uint8Array.of(kind), row]));
+  return concatBytes([Uint8Array.of(kind), row]);
 }
 
 /** @throws DecodeError */

@@ -27,6 +27,7 @@ import {
   type ValueUse,
 } from "@aspenjs/api/internal";
 import { Blake3, BlobHasher } from "@aspenjs/blobs/internal";
+import { bytesToHex } from "@aspenjs/runtime/internal";
 
 interface KeyUse {
   readonly use: ValueUse;
@@ -107,7 +108,7 @@ function assertNoOrder(command: WriteCommand, values: ReadonlyMap<Uint8Array, un
 function blobOf(value: Uint8Array): ValueBlob {
   const hasher = new BlobHasher(new Blake3());
   hasher.update(value);
-  return { hash: Buffer.from(hasher.finish().hash).toString("hex"), byteLength: value.byteLength };
+  return { hash: bytesToHex(hasher.finish().hash), byteLength: value.byteLength };
 }
 
 /** The same list if no entry has a large value. */

@@ -2,6 +2,7 @@ import { AspenError, type TransferOptions, type ValueBlob } from "@aspenjs/api";
 import { Blake3, GROUP_BYTES, GroupRanges, SliceVerifier } from "@aspenjs/blobs/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { decodeBlobStreamEvent } from "@aspenjs/protocol/internal";
+import { hexToBytes } from "@aspenjs/runtime/internal";
 import type { BlobRange } from "./blob-client.ts";
 import type { Transfer, ValueStreams } from "./value-streams.ts";
 
@@ -58,7 +59,7 @@ async function* verifiedGroups(
   { hash, byteLength }: ValueBlob,
   groups: { readonly start: number; readonly end: number },
 ): AsyncGenerator<PlacedBytes, undefined> {
-  const hashBytes = Uint8Array.from(Buffer.from(hash, "hex"));
+  const hashBytes = Uint8Array.from(hexToBytes(hash));
   const verifier = new SliceVerifier(new Blake3(), hashBytes, byteLength, GroupRanges.of(groups));
   while (!verifier.isComplete) {
     const chunk = await transfer.next();

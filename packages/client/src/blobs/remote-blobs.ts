@@ -15,6 +15,7 @@ import {
 import { assertUserKey, encodeContinuation } from "@aspenjs/api/internal";
 import { openDirectory, parseBlobHash, type BlobReads } from "@aspenjs/blobs";
 import { decodeClientTicket, protocolLimits } from "@aspenjs/protocol";
+import { bytesToHex } from "@aspenjs/runtime/internal";
 import type { CallDriver } from "../calls/call-driver.ts";
 import { issueTicketRequest } from "../calls/request-validation.ts";
 import type {
@@ -136,7 +137,7 @@ export class RemoteBlobs implements BlobClient {
   async ticket(hash: string, { ttlMs, ...options }: CallOptions & { readonly ttlMs?: number } = {}): Promise<string> {
     const blob = await this.#nameable(hash, options);
     // Each ticket has a key of its own, which ends with it. Its length is fixed, so no other key begins with it.
-    const key = `${SHARED_PREFIX}${blob.hash}/${Buffer.from(this.#random.bytes(SHARE_ID_BYTES)).toString("hex")}`;
+    const key = `${SHARED_PREFIX}${blob.hash}/${bytesToHex(this.#random.bytes(SHARE_ID_BYTES))}`;
     const request = issueTicketRequest({
       access: "read",
       keyPrefixes: [key],

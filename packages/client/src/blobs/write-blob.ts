@@ -1,5 +1,6 @@
 import { AspenError, type TransferOptions, type ValueBlob, type ValueSource } from "@aspenjs/api";
 import { Blake3, BlobHasher, DirectoryHasher } from "@aspenjs/blobs/internal";
+import { bytesToHex } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { readEvent } from "./read-blob.ts";
 import { UploadSource } from "./upload-source.ts";
@@ -82,7 +83,7 @@ class Upload {
     }
     await transfer.endWriting();
     const blob = await stored;
-    this.#hash ??= Buffer.from(this.#hasher.finish().hash).toString("hex");
+    this.#hash ??= bytesToHex(this.#hasher.finish().hash);
     if (blob.hash === this.#hash && this.#isDirectory) return { ...blob, format: "sequence" };
     if (blob.hash === this.#hash && blob.byteLength === position) return blob;
     throw new AspenError("corrupt", "the node stored different content than was sent, or the source has changed");

@@ -1,3 +1,4 @@
+import { bytesToHex, hexToBytes, joinBytes } from "@aspenjs/runtime/internal";
 import { ALL_IDS, type IdRange } from "../entries/entry-id.ts";
 import { HASH_BYTES } from "../entries/entry.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
@@ -5,7 +6,7 @@ import { LAST, NO_BYTES } from "../rows/byte-order.ts";
 import { numberAt, numberBytes, Table } from "../rows/table.ts";
 
 /** Ids begin with text, which sorts below this. */
-const BEHIND_HASHES = Buffer.alloc(HASH_BYTES + 1, 0xff);
+const BEHIND_HASHES = new Uint8Array(HASH_BYTES + 1).fill(0xff);
 
 /** The entries whose values lie in a blob store, and those of them whose content this copy lacks: DS3 of SPEC.md. */
 export class BlobReferences {
@@ -31,9 +32,9 @@ export class BlobReferences {
   }
 
   add(id: Uint8Array, hash: string): void {
-    const bytes = Buffer.from(hash, "hex");
+    const bytes = hexToBytes(hash);
     this.#hashes.put(id, bytes);
-    this.#ids.put(Buffer.concat([bytes, id]));
+    this.#ids.put(joinBytes([bytes, id]));
   }
 
   remove(id: Uint8Array, position: number): void {
@@ -41,7 +42,7 @@ export class BlobReferences {
     if (hash === undefined) return;
     this.removedCount += 1;
     this.#hashes.delete(id);
-    this.#ids.delete(Buffer.concat([hash, id]));
+    this.#ids.delete(joinBytes([hash, id]));
     this.setMissing(position, false);
   }
 
@@ -76,7 +77,7 @@ export class BlobReferences {
   *hashes(): Generator<string> {
     let last = "";
     for (const { key } of this.#ids.rows({ from: NO_BYTES, before: BEHIND_HASHES })) {
-      const hash = Buffer.from(key.subarray(0, HASH_BYTES)).toString("hex");
+      const hash = bytesToHex(key.subarray(0, HASH_BYTES));
       if (hash !== last) yield hash;
       last = hash;
     }
@@ -84,10 +85,10 @@ export class BlobReferences {
 
   /** The ids of the entries with this value. */
   *idsOf(hash: string): Generator<Uint8Array> {
-    for (const { key } of this.#ids.rows(idsBehind(Buffer.from(hash, "hex")))) yield key.subarray(HASH_BYTES);
+    for (const { key } of this.#ids.rows(idsBehind(hexToBytes(hash)))) yield key.subarray(HASH_BYTES);
   }
 }
 
 function idsBehind(hash: Uint8Array): IdRange {
-  return { from: hash, before: Buffer.concat([hash, LAST]) };
+  return { from: hash, before: joinBytes([hash, LAST]) };
 }

@@ -1,4 +1,5 @@
 /** Compares the entries of a copy with the rows that are derived from them. Most damage makes the two disagree. */
+import { hexToBytes, joinBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { headBytes } from "../entries/entry-head.ts";
 import { entryId, isValueId, ALL_IDS } from "../entries/entry-id.ts";
 import { SetHash } from "../fingerprints/set-hash.ts";
@@ -17,7 +18,7 @@ export function findInconsistency(store: SortedStore): string | undefined {
 }
 
 function membershipProblem(store: SortedStore): string | undefined {
-  const stored = new Table(store, "m").get(Buffer.from("membership"));
+  const stored = new Table(store, "m").get(textToBytes("membership"));
   if (stored === undefined) return countRows(store, "m") === 0 ? undefined : "its keys are missing";
   const { document, owner, grants } = decodeMembership(stored);
   const checker = new SignatureChecker();
@@ -36,12 +37,12 @@ function entriesProblem(store: SortedStore): string | undefined {
   for (const { position, signed } of set.entriesAfter(0)) {
     const { entry, hash } = signed;
     const id = entryId(entry);
-    const blob = entry.content.kind === "blob" ? Buffer.from(entry.content.hash, "hex") : undefined;
+    const blob = entry.content.kind === "blob" ? hexToBytes(entry.content.hash) : undefined;
     const isWhole =
       has("e", id, headBytes({ hash, timeUs: entry.timeUs, position })) &&
-      has("a", Buffer.concat([keyBytes(entry.author), id])) &&
+      has("a", joinBytes([keyBytes(entry.author), id])) &&
       (isValueId(id) || has("d", id)) &&
-      (blob === undefined || (has("v", id, blob) && has("h", Buffer.concat([blob, id]))));
+      (blob === undefined || (has("v", id, blob) && has("h", joinBytes([blob, id]))));
     if (!isWhole) return `the entry for ${JSON.stringify(entry.key)} has changed`;
   }
   const isComplete = Object.entries(counts).every(([table, count]) => countRows(store, table) === count);

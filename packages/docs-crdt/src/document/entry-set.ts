@@ -3,6 +3,7 @@
  * in which they came: DE3 to DE5 and DG2 of SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
+import { joinBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { storedEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
 import { compareAge, headBytes, headOf, type EntryHead } from "../entries/entry-head.ts";
 import {
@@ -60,7 +61,7 @@ export class EntrySet {
     this.fingerprints = new FingerprintIndex(this.#heads, new Table(store, "b"));
     for (const { key: id } of this.#rules.rows(ALL_IDS)) this.#readRule(id);
     // One row, not a page: an open must not depend on the entries before it.
-    const [newest] = store.range({ from: Buffer.from("c"), before: Buffer.from("d"), isDescending: true, limit: 1 });
+    const [newest] = store.range({ from: textToBytes("c"), before: textToBytes("d"), isDescending: true, limit: 1 });
     // A change never removes the newest entry without adding a newer one.
     this.#lastPosition = newest === undefined ? 0 : numberAt(newest.key, 1);
   }
@@ -102,7 +103,7 @@ export class EntrySet {
     this.#lastPosition = head.position;
     this.#heads.put(id, headBytes(head));
     this.#entries.put(numberBytes(head.position), bytes);
-    this.#authors.put(Buffer.concat([keyBytes(entry.author), id]));
+    this.#authors.put(joinBytes([keyBytes(entry.author), id]));
     if (entry.content.kind === "blob") {
       this.blobs.add(id, entry.content.hash);
       this.blobs.setMissing(head.position, !hasContent);
@@ -153,7 +154,7 @@ export class EntrySet {
   *headsOf(author: KeyId, range: IdRange, isDescending = false): Generator<FoundHead> {
     const start = keyBytes(author);
     const rows = this.#authors.rows(
-      { from: Buffer.concat([start, range.from]), before: Buffer.concat([start, range.before]) },
+      { from: joinBytes([start, range.from]), before: joinBytes([start, range.before]) },
       isDescending,
     );
     for (const { key } of rows) {
@@ -216,7 +217,7 @@ export class EntrySet {
   #remove(id: Uint8Array, { position, hash }: EntryHead, author: KeyId): void {
     this.#heads.delete(id);
     this.#entries.delete(numberBytes(position));
-    this.#authors.delete(Buffer.concat([keyBytes(author), id]));
+    this.#authors.delete(joinBytes([keyBytes(author), id]));
     this.fingerprints.remove(id, hash);
     if (isValueId(id)) return this.blobs.remove(id, position);
     this.#rules.delete(id);

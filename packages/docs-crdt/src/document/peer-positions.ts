@@ -1,4 +1,5 @@
 /** Up to which position others had all of this copy when both were last equal: DX6 of SPEC.md. */
+import { bytesToText, textToBytes } from "@aspenjs/runtime/internal";
 import { ALL_IDS } from "../entries/entry-id.ts";
 import { limits } from "../limits.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
@@ -14,7 +15,7 @@ export class PeerPositions {
     this.#rows = new Table(store, "p");
     const stored = Array.from(
       this.#rows.rows(ALL_IDS),
-      ({ key, value }) => [Buffer.from(key).toString(), numberAt(value, 0)] as const,
+      ({ key, value }) => [bytesToText(key), numberAt(value, 0)] as const,
     );
     this.#positions = new Map(stored.toSorted(([, left], [, right]) => left - right));
   }
@@ -43,8 +44,8 @@ export class PeerPositions {
   save(): void {
     for (const peer of this.#unsaved) {
       const position = this.#positions.get(peer);
-      if (position === undefined) this.#rows.delete(Buffer.from(peer));
-      else this.#rows.put(Buffer.from(peer), numberBytes(position));
+      if (position === undefined) this.#rows.delete(textToBytes(peer));
+      else this.#rows.put(textToBytes(peer), numberBytes(position));
     }
     this.#unsaved.clear();
   }

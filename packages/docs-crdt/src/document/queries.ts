@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/api";
+import { compareBytes, joinBytes } from "@aspenjs/runtime/internal";
 import { isValueId, keyOfId, keyRange, prefixRange, type IdRange } from "../entries/entry-id.ts";
 import type { Entry } from "../entries/entry.ts";
 import { assertKeyId, type KeyId } from "../keys/key-id.ts";
@@ -74,13 +75,13 @@ function rangeOf({ prefix = "", after, isDescending = false }: ValueQuery): IdRa
   const { from } = keyRange(after);
   const start = from.subarray(0, -1);
   if (isDescending) return { from: range.from, before: smaller(range.before, start) };
-  return { from: larger(range.from, Buffer.concat([start, Uint8Array.of(0xff)])), before: range.before };
+  return { from: larger(range.from, joinBytes([start, Uint8Array.of(0xff)])), before: range.before };
 }
 
 function smaller(left: Uint8Array, right: Uint8Array): Uint8Array {
-  return Buffer.compare(left, right) < 0 ? left : right;
+  return compareBytes(left, right) < 0 ? left : right;
 }
 
 function larger(left: Uint8Array, right: Uint8Array): Uint8Array {
-  return Buffer.compare(left, right) > 0 ? left : right;
+  return compareBytes(left, right) > 0 ? left : right;
 }

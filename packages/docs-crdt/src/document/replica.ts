@@ -1,4 +1,5 @@
 import { AspenError, type PeerAddress, type Random } from "@aspenjs/api";
+import { textToBytes } from "@aspenjs/runtime/internal";
 import { entryProblem } from "../entries/entry-check.ts";
 import type { SignedEntry } from "../entries/entry.ts";
 import { SignatureChecker } from "../keys/signature-checker.ts";
@@ -32,11 +33,11 @@ export interface ReplicaOptions {
   readonly random?: Pick<Random, "bytes">;
 }
 
-const MEMBERSHIP = Buffer.from("membership");
-const CLOCK = Buffer.from("clock");
-const PEERS = Buffer.from("peers");
-const LISTENER = Buffer.from("listener");
-const LISTENER_KEY = Buffer.from("listener key");
+const MEMBERSHIP = textToBytes("membership");
+const CLOCK = textToBytes("clock");
+const PEERS = textToBytes("peers");
+const LISTENER = textToBytes("listener");
+const LISTENER_KEY = textToBytes("listener key");
 
 /** Where a copy outside of a cluster has last listened for peers, and the private key of its transport. */
 interface Listener {

@@ -1,3 +1,4 @@
+import { joinBytes } from "@aspenjs/runtime/internal";
 import { shortName } from "../entries/entry-head.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
 import { storedEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
@@ -57,7 +58,7 @@ export class WaitingEntries {
       if (last === undefined || numberAt(last.key, 0) <= entry.timeUs) return false;
       this.#remove(last.key);
     }
-    const rowKey = Buffer.concat([numberBytes(entry.timeUs), hash]);
+    const rowKey = joinBytes([numberBytes(entry.timeUs), hash]);
     this.#rows.put(rowKey, bytes);
     this.#note(rowKey, entry);
     return true;

@@ -1,3 +1,4 @@
+import { joinBytes } from "@aspenjs/runtime/internal";
 import { compareBytes, nameOfBytes } from "../rows/byte-order.ts";
 import { NUMBER_BYTES, numberAt, numberBytes } from "../rows/table.ts";
 import { HASH_BYTES } from "./entry.ts";
@@ -11,7 +12,7 @@ export interface EntryHead {
 }
 
 export function headBytes({ hash, timeUs, position }: EntryHead): Uint8Array {
-  return Buffer.concat([hash, numberBytes(timeUs, position)]);
+  return joinBytes([hash, numberBytes(timeUs, position)]);
 }
 
 export function headOf(value: Uint8Array): EntryHead {

@@ -3,6 +3,7 @@
  * range. The entries of an author for one key share a place, and the newest has it. A U+0000 in a key becomes 0, 255, which
  * sorts after the kinds of places and before all other text.
  */
+import { bytesToLatin1, bytesToText, joinBytes, latin1ToBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { LAST } from "../rows/byte-order.ts";
 import type { EntryBody } from "./entry.ts";
@@ -19,15 +20,15 @@ const MARK_BYTES = 2;
 const ESCAPED_ZERO = "\0\u00ff";
 
 export function entryId({ author, key, content }: Pick<EntryBody, "author" | "key" | "content">): Uint8Array {
-  if (content.kind === "revoke") return Buffer.concat([mark(REVOCATION), Buffer.from(key)]);
+  if (content.kind === "revoke") return joinBytes([mark(REVOCATION), textToBytes(key)]);
   const place = content.kind === "deletePrefix" ? PREFIX_DELETION : VALUE;
-  return Buffer.concat([startOf(key), mark(place), keyBytes(author)]);
+  return joinBytes([startOf(key), mark(place), keyBytes(author)]);
 }
 
 /** With what the ids of a key, and of all keys that start with it, begin. */
-function startOf(key: string): Buffer {
-  const bytes = Buffer.from(key);
-  return key.includes("\0") ? Buffer.from(bytes.toString("latin1").replaceAll("\0", ESCAPED_ZERO), "latin1") : bytes;
+function startOf(key: string): Uint8Array {
+  const bytes = textToBytes(key);
+  return key.includes("\0") ? latin1ToBytes(bytesToLatin1(bytes).replaceAll("\0", ESCAPED_ZERO)) : bytes;
 }
 
 function mark(place: number): Uint8Array {
@@ -43,9 +44,9 @@ export function isRevocationId(id: Uint8Array): boolean {
 }
 
 export function keyOfId(id: Uint8Array): string {
-  const start = Buffer.from(id.buffer, id.byteOffset, id.byteLength - KEY_BYTES - MARK_BYTES);
-  if (!start.includes(0)) return start.toString();
-  return Buffer.from(start.toString("latin1").replaceAll(ESCAPED_ZERO, "\0"), "latin1").toString();
+  const start = id.subarray(0, id.byteLength - KEY_BYTES - MARK_BYTES);
+  if (!start.includes(0)) return bytesToText(start);
+  return bytesToText(latin1ToBytes(bytesToLatin1(start).replaceAll(ESCAPED_ZERO, "\0")));
 }
 
 export function authorOfId(id: Uint8Array): KeyId {
@@ -63,7 +64,7 @@ export function keyRange(key: string): IdRange {
 /** Everything below a prefix. Without revocations. */
 export function prefixRange(prefix: string): IdRange {
   if (prefix === "") return { from: mark(PREFIX_DELETION), before: LAST };
-  return { from: startOf(prefix), before: Buffer.concat([startOf(prefix), LAST]) };
+  return { from: startOf(prefix), before: joinBytes([startOf(prefix), LAST]) };
 }
 
 /** The deletions of exactly this prefix. */
@@ -73,7 +74,7 @@ export function deletionRange(prefix: string): IdRange {
 
 function placeRange(key: string, place: number): IdRange {
   return {
-    from: Buffer.concat([startOf(key), mark(place)]),
-    before: Buffer.concat([startOf(key), mark(place + 1)]),
+    from: joinBytes([startOf(key), mark(place)]),
+    before: joinBytes([startOf(key), mark(place + 1)]),
   };
 }

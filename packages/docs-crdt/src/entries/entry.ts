@@ -1,11 +1,12 @@
 /** Signed entries and their bytes. Keeps the invariants DE1 and DE2 of SPEC.md. */
-import { hash } from "node:crypto";
 import { AspenError } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
 import type { SigningKey } from "@aspenjs/protocol";
 import { SIGNATURE_BYTES } from "@aspenjs/protocol/internal";
+import { bytesToHex, hexToBytes } from "@aspenjs/runtime/internal";
+import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { grantCell, readGrant, type Grant } from "../grants/grant.ts";
 import { isKeyId, KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
@@ -63,7 +64,7 @@ export function toSigned(entry: Entry): SignedEntry {
 }
 
 export function hashEntry(bytes: Uint8Array): Uint8Array {
-  return hash("sha256", bytes, "buffer");
+  return sha256(bytes);
 }
 
 export function encodeEntry(entry: Entry): Uint8Array {
@@ -83,7 +84,7 @@ function bodyCells({ author, key, timeUs, content, grant }: EntryBody): Row {
 
 function contentCell(content: EntryContent): Cell {
   if (content.kind === "put") return content.value;
-  if (content.kind === "blob") return [Buffer.from(content.hash, "hex"), content.byteLength];
+  if (content.kind === "blob") return [hexToBytes(content.hash), content.byteLength];
   return content.kind === "revoke" ? content.keepUntilUs : null;
 }
 
@@ -114,7 +115,7 @@ function readContent(row: RowReader, kind: EntryKind): EntryContent {
   if (kind === "revoke") return { kind, keepUntilUs: row.integer("keepUntilUs") };
   if (kind === "blob") {
     const blob = row.row("blob");
-    const name = Buffer.from(blob.fixedBytes("hash", HASH_BYTES)).toString("hex");
+    const name = bytesToHex(blob.fixedBytes("hash", HASH_BYTES));
     const byteLength = blob.integer("byteLength", limits.inlineBytesMax + 1, limits.blobBytesMax);
     blob.end();
     return { kind, hash: name, byteLength };

@@ -3,8 +3,8 @@
  * keeps its count and its set hash, which every change updates. Only the two blocks at the ends of a range are read.
  * Keeps the invariant DX2 of SPEC.md.
  */
-import { hash } from "node:crypto";
-import { assert, firstWhere } from "@aspenjs/runtime/internal";
+import { assert, bytesToHex, firstWhere, joinBytes } from "@aspenjs/runtime/internal";
+import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { headOf } from "../entries/entry-head.ts";
 import { ALL_IDS, type IdRange } from "../entries/entry-id.ts";
 import { compareBytes, LAST, nameOfBytes, NO_BYTES, sharedLength } from "../rows/byte-order.ts";
@@ -97,7 +97,7 @@ export class FingerprintIndex {
   /** Writes the blocks that have changed, in the transaction of the change. */
   save(): void {
     for (const block of this.#changed) {
-      this.#stored.put(block.start, Buffer.concat([numberBytes(block.count), block.sum.bytes]));
+      this.#stored.put(block.start, joinBytes([numberBytes(block.count), block.sum.bytes]));
     }
     this.#changed.clear();
   }
@@ -202,7 +202,7 @@ export class FingerprintIndex {
 function fingerprintOf({ count, sum }: Sum): Uint8Array {
   fingerprinted.set(numberBytes(count));
   fingerprinted.set(sum.bytes, NUMBER_BYTES);
-  return hash("sha256", fingerprinted, "buffer");
+  return sha256(fingerprinted);
 }
 
 /** The hash sum of the first entries of a block. Adds up the smaller side. */
@@ -236,5 +236,5 @@ function cutOf(ids: readonly Uint8Array[]): { readonly index: number; readonly s
 }
 
 function orderOf(start: Uint8Array): string {
-  return hash("sha256", start);
+  return bytesToHex(sha256(start));
 }

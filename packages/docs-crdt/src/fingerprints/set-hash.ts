@@ -3,8 +3,8 @@
  * vector for each element. Elements are added and removed in any order, and no other set with the same sum can be found.
  * Sums of short hashes, and their XOR, can be forged: DX1 of SPEC.md.
  */
-import { createHash } from "node:crypto";
 import { assert } from "@aspenjs/runtime/internal";
+import { shake128 } from "@aspenjs/runtime/internal/crypto";
 
 const LANES = 1_024;
 export const SET_HASH_BYTES = LANES * 2;
@@ -24,7 +24,7 @@ export class SetHash {
   }
 
   static ofElement(element: Uint8Array): SetHash {
-    const { buffer, byteOffset } = createHash("shake128", { outputLength: SET_HASH_BYTES }).update(element).digest();
+    const { buffer, byteOffset } = shake128(element, SET_HASH_BYTES);
     assert(byteOffset % 2 === 0, "the bytes of a hash have memory of their own");
     return new SetHash(new Uint16Array(buffer, byteOffset, LANES));
   }

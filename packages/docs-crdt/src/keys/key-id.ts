@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/api";
+import { bytesToHex, hexToBytes } from "@aspenjs/runtime/internal";
 
 /** A public Ed25519 key in 64 hexadecimal digits. */
 export type KeyId = string;
@@ -6,11 +7,11 @@ export type KeyId = string;
 export const KEY_BYTES = 32;
 
 export function keyBytes(id: KeyId): Uint8Array {
-  return Buffer.from(id, "hex");
+  return hexToBytes(id);
 }
 
 export function keyText(bytes: Uint8Array): KeyId {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("hex");
+  return bytesToHex(bytes);
 }
 
 export function isKeyId(text: string): boolean {

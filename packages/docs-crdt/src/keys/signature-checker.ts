@@ -1,6 +1,7 @@
-import { hash } from "node:crypto";
 import { encodeRow, type Row } from "@aspenjs/codec";
 import { verifierOf } from "@aspenjs/protocol/internal";
+import { bytesToLatin1, joinBytes } from "@aspenjs/runtime/internal";
+import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { keyBytes, type KeyId } from "./key-id.ts";
 
 const KEYS_MAX = 1_000;
@@ -18,7 +19,7 @@ export class SignatureChecker {
   /** For signatures that come with every entry of an author or every message of a peer. */
   isValidAgain(signer: KeyId, row: Row, signature: Uint8Array): boolean {
     const message = encodeRow(row);
-    const name = hash("sha256", Buffer.concat([keyBytes(signer), signature, message]), "base64");
+    const name = bytesToLatin1(sha256(joinBytes([keyBytes(signer), signature, message])));
     if (this.#repeated.has(name)) return true;
     if (!this.#verifierOf(signer)(message, signature)) return false;
     if (this.#repeated.size >= REPEATED_MAX) this.#repeated.clear();

@@ -1,5 +1,6 @@
 /** What two copies send each other. Keeps the invariant DX5 of SPEC.md. */
 import { decodeRow, DecodeError, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
+import { joinBytes } from "@aspenjs/runtime/internal";
 import { SHORT_HASH_BYTES } from "../entries/entry-head.ts";
 import type { IdRange } from "../entries/entry-id.ts";
 import { KEY_BYTES } from "../keys/key-id.ts";
@@ -96,7 +97,7 @@ function readPart(items: RowReader, last: Uint8Array): RangePart {
 function readId(cells: RowReader, last: Uint8Array): Uint8Array {
   const length = cells.integer("sharedLength", 0, last.byteLength);
   const rest = cells.bytes("rest", ID_BYTES_MAX - length);
-  const id = Buffer.concat([last.subarray(0, length), rest]);
+  const id = joinBytes([last.subarray(0, length), rest]);
   if (compareBytes(last, id) >= 0) throw new DecodeError("message.parts: the ranges are not in order");
   if (sharedLength(last, id) !== length) throw new DecodeError("message.parts: an id repeats what it shares");
   return id;

@@ -4,7 +4,7 @@
  * Copies that were equal before first send what has come since. Keeps the invariants DX3 to DX6 of SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
-import { firstWhere } from "@aspenjs/runtime/internal";
+import { firstWhere, joinBytes, latin1ToBytes } from "@aspenjs/runtime/internal";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { Replica } from "../document/replica.ts";
 import { scopeRanges } from "../document/scope.ts";
@@ -129,7 +129,7 @@ export class Reconciler {
     const lacked = names.filter((name) => !ownNames.has(name));
     for (const name of lacked) this.#differences?.noteNamed(this.#replica, name);
     const missing = lacked.filter((name) => !this.#replica.incoming.isUnwanted(name));
-    if (missing.length > 0) reply.addPart({ kind: "wanted", range, hashes: Buffer.from(missing.join(""), "latin1") });
+    if (missing.length > 0) reply.addPart({ kind: "wanted", range, hashes: latin1ToBytes(missing.join("")) });
     return this.#sendAll(range, own, ({ head }) => !known.has(shortName(head.hash)), reply);
   }
 
@@ -151,7 +151,7 @@ export class Reconciler {
       return;
     }
     const hashes = Array.from(this.#replica.set.headsIn(range), ({ head }) => head.hash.subarray(0, SHORT_HASH_BYTES));
-    reply.addPart({ kind: "hashes", range, hashes: Buffer.concat(hashes) });
+    reply.addPart({ kind: "hashes", range, hashes: joinBytes(hashes) });
   }
 
   #send(range: IdRange, reply: Reply): void {

@@ -1,4 +1,5 @@
 /** The rows of a document: each table has keys that begin with its own byte. */
+import { joinBytes, textToBytes } from "@aspenjs/runtime/internal";
 import type { IdRange } from "../entries/entry-id.ts";
 import type { SortedRow, SortedStore } from "../ports/sorted-store.ts";
 import { compareBytes, NO_BYTES } from "./byte-order.ts";
@@ -12,7 +13,7 @@ export class Table {
 
   constructor(store: SortedStore, name: string) {
     this.#store = store;
-    this.#tag = Buffer.from(name);
+    this.#tag = textToBytes(name);
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
@@ -41,12 +42,12 @@ export class Table {
       const last = page.at(-1)?.key.subarray(1);
       if (last === undefined || page.length < PAGE_ROWS) return;
       if (isDescending) before = last;
-      else from = Buffer.concat([last, Uint8Array.of(0)]);
+      else from = joinBytes([last, Uint8Array.of(0)]);
     }
   }
 
   #tagged(key: Uint8Array): Uint8Array {
-    return Buffer.concat([this.#tag, key]);
+    return joinBytes([this.#tag, key]);
   }
 }
 

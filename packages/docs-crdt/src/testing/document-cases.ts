@@ -1,5 +1,5 @@
-import { deepEqual, equal, notEqual } from "node:assert/strict";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { deepEqual, equal, notEqual } from "@aspenjs/runtime/internal/assertions";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import { limits } from "../limits.ts";
 import { synchronize } from "../reconciliation/reconciliation.ts";

@@ -1,5 +1,5 @@
-import { deepEqual } from "node:assert/strict";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
+import { deepEqual } from "@aspenjs/runtime/internal/assertions";
 import type { SortedStore } from "../ports/sorted-store.ts";
 import type { DocumentStoreSubject } from "./document-store-subject.ts";
 

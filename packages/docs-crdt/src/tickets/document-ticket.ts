@@ -2,6 +2,7 @@
 import { AspenError, limits as apiLimits, type PeerAddress } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
 import { SigningKey } from "@aspenjs/protocol";
+import { base64UrlToBytes, bytesToBase64Url } from "@aspenjs/runtime/internal";
 import { grantCell, readGrant, type Grant } from "../grants/grant.ts";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
@@ -20,7 +21,7 @@ const VERSION = 1;
 
 export function encodeDocumentTicket({ document, author, grants, peers }: DocumentTicket): string {
   const row: Row = [VERSION, keyBytes(document), author.seed, grants.map(grantCell), peersCell(peers)];
-  return KIND + Buffer.from(encodeRow(row)).toString("base64url");
+  return KIND + bytesToBase64Url(encodeRow(row));
 }
 
 /**
@@ -29,9 +30,8 @@ export function encodeDocumentTicket({ document, author, grants, peers }: Docume
  */
 export function decodeDocumentTicket(text: string): DocumentTicket {
   if (!text.startsWith(KIND) || text.length > 2 * limits.ticketBytesMax) throw refused(`it begins with ${KIND}`);
-  const bytes = Buffer.from(text.slice(KIND.length), "base64url");
-  // The decoder skips characters that base64 does not have.
-  if (KIND + bytes.toString("base64url") !== text) throw refused("some of its characters were changed");
+  const bytes = base64UrlToBytes(text.slice(KIND.length));
+  if (bytes === undefined) throw refused("some of its characters were changed");
   try {
     const row = decodeRow(bytes, limits.ticketBytesMax);
     if (row.integer("version") !== VERSION) {

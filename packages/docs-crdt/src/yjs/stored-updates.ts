@@ -1,4 +1,5 @@
 import { tryDecode } from "@aspenjs/codec/internal";
+import { joinBytes } from "@aspenjs/runtime/internal";
 import type { Entry } from "../entries/entry.ts";
 import { decodeSegment } from "./update-segment.ts";
 
@@ -20,6 +21,6 @@ export class StoredUpdates {
     this.#parts.set(name, parts.set(part, bytes));
     if (parts.size < partCount) return undefined;
     this.#parts.delete(name);
-    return Buffer.concat(Array.from({ length: partCount }, (_, index) => parts.get(index) ?? new Uint8Array(0)));
+    return joinBytes(Array.from({ length: partCount }, (_, index) => parts.get(index) ?? new Uint8Array(0)));
   }
 }

@@ -8,10 +8,10 @@
  *
  * The transport has authenticated both peer ids. PA1 to PA3 of SPEC.md hold for proofs.
  */
-import { createHmac, timingSafeEqual, type KeyObject } from "node:crypto";
 import type { PeerId } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { encodeRow } from "@aspenjs/codec";
+import { equalSecrets, hmacSha256, type KeyObject } from "@aspenjs/runtime/internal/crypto";
 import { protocolLimits } from "../limits.ts";
 
 export type AdmissionRole = "dialer" | "responder";
@@ -35,7 +35,7 @@ export function admissionProof(
   assert(dialerNonce.byteLength === protocolLimits.nonceBytes, "the dialer's nonce has its full length");
   assert(responderNonce.byteLength === protocolLimits.nonceBytes, "the responder's nonce has its full length");
   const statement = encodeRow([LABEL, role, dialerPeerId, responderPeerId, dialerNonce, responderNonce]);
-  return new Uint8Array(createHmac("sha256", admissionKey).update(statement).digest());
+  return hmacSha256(admissionKey, statement);
 }
 
 /** Whether a peer that holds the key made this proof, in this role and for this exchange. */
@@ -45,6 +45,5 @@ export function isAdmissionProof(
   role: AdmissionRole,
   transcript: AdmissionTranscript,
 ): boolean {
-  const expected = admissionProof(admissionKey, role, transcript);
-  return proof.byteLength === expected.byteLength && timingSafeEqual(proof, expected);
+  return equalSecrets(proof, admissionProof(admissionKey, role, transcript));
 }

@@ -1,6 +1,7 @@
 /** The document content that a backup leaves out, as a chunk of `/aspen/backup/1`. SPEC.md, section 11. */
 import { limits } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+import { joinBytes } from "@aspenjs/runtime/internal";
 import { readDocumentName } from "../documents/document-cells.ts";
 import { protocolLimits } from "../limits.ts";
 
@@ -16,7 +17,7 @@ const KEYS_MAX = 100;
 
 export function encodeBackupOmissions({ keyCount, keys }: BackupOmissions): Uint8Array {
   const named = keys.slice(0, KEYS_MAX).map(({ document, key }) => [document, key]);
-  return Buffer.concat([Uint8Array.of(OMISSIONS), encodeRow([keyCount, named])]);
+  return joinBytes([Uint8Array.of(OMISSIONS), encodeRow([keyCount, named])]);
 }
 
 /** `undefined` for a chunk of another kind. @throws DecodeError */

@@ -2,9 +2,9 @@
  * A backup as bytes: a line that names the format, and parts. The checksum of each part covers all bytes before it. SPEC.md,
  * section 11.
  */
-import { createHash, type Hash } from "node:crypto";
 import { AspenError } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, bytesToHex, equalBytes, joinBytes } from "@aspenjs/runtime/internal";
+import { createSha256, type Sha256 } from "@aspenjs/runtime/internal/crypto";
 import { protocolLimits } from "../limits.ts";
 
 const FORMAT_VERSION = 1;
@@ -28,7 +28,7 @@ export interface BackupPart {
 
 /** Writes the parts of one backup. */
 export class BackupWriter {
-  readonly #hash = createHash("sha256");
+  readonly #hash = createSha256();
   #isStarted = false;
 
   /** The bytes of the next part. */
@@ -45,7 +45,7 @@ export class BackupWriter {
   }
 }
 
-function sealedPart(hash: Hash, kind: BackupPartKind, content: Uint8Array, before = new Uint8Array()): Uint8Array {
+function sealedPart(hash: Sha256, kind: BackupPartKind, content: Uint8Array, before = new Uint8Array()): Uint8Array {
   assert(content.byteLength <= protocolLimits.backupPartBytesMax, "a part fits its bound");
   const start = before.byteLength;
   const end = start + PART_HEAD_BYTES + content.byteLength;
@@ -59,7 +59,7 @@ function sealedPart(hash: Hash, kind: BackupPartKind, content: Uint8Array, befor
 }
 
 /** Adds the bytes to the hash, and the checksum that follows them. */
-function checksumWith(hash: Hash, bytes: Uint8Array): Uint8Array {
+function checksumWith(hash: Sha256, bytes: Uint8Array): Uint8Array {
   const checksum = hash.update(bytes).copy().digest().subarray(0, CHECKSUM_BYTES);
   hash.update(checksum);
   return checksum;
@@ -67,7 +67,7 @@ function checksumWith(hash: Hash, bytes: Uint8Array): Uint8Array {
 
 /** Splits the bytes of a backup into its parts, and checks them (PB2). Holds at most one incomplete part. */
 export class BackupParts {
-  readonly #hash = createHash("sha256");
+  readonly #hash = createSha256();
   #rest: Uint8Array[] = [];
   #restBytes = 0;
   /** The bytes needed next: the size of the first line, then that of the next part, as far as it is known. */
@@ -101,7 +101,7 @@ export class BackupParts {
     const parts: BackupPart[] = [];
     while (this.#restBytes >= this.#neededBytes) {
       const [bytes = chunk] = this.#rest;
-      const joined = this.#rest.length === 1 ? bytes : Buffer.concat(this.#rest, this.#restBytes);
+      const joined = this.#rest.length === 1 ? bytes : joinBytes(this.#rest);
       this.#rest = [joined];
       const part = this.#take(joined);
       if (part !== undefined) parts.push(part);
@@ -129,14 +129,14 @@ export class BackupParts {
     }
     const digestBefore = this.#hash.copy();
     const checksum = bytes.subarray(end, end + CHECKSUM_BYTES);
-    if (Buffer.compare(checksumWith(this.#hash, bytes.subarray(0, end)), checksum) !== 0) {
+    if (!equalBytes(checksumWith(this.#hash, bytes.subarray(0, end)), checksum)) {
       throw this.#damage("a part does not match its checksum, or parts before it are missing");
     }
     const kind = this.#kindOf(view.getUint8(0));
     const content = bytes.subarray(PART_HEAD_BYTES, end);
     if (kind === "end") {
-      if (!digestBefore.digest().equals(content)) throw this.#damage("its last part has another checksum");
-      this.#digest = this.#hash.digest("hex");
+      if (!equalBytes(digestBefore.digest(), content)) throw this.#damage("its last part has another checksum");
+      this.#digest = bytesToHex(this.#hash.digest());
     }
     this.#last = kind;
     this.#advance(bytes, end + CHECKSUM_BYTES);

@@ -1,5 +1,6 @@
 import { AspenError, compareKeys, SYSTEM_KEY_PREFIX, type KeyValueEntry, type ValueBlob } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import { textByteLength } from "@aspenjs/runtime/internal";
 import {
   decodeBackupBlob,
   decodeBackupDocument,
@@ -98,7 +99,7 @@ class ContentCheck {
       this.#lastKey = key;
       this.#counts.entryCount += 1;
       if (!key.startsWith(SYSTEM_KEY_PREFIX)) this.#counts.keyCount += 1;
-      this.#counts.entryBytes += Buffer.byteLength(key) + value.byteLength;
+      this.#counts.entryBytes += textByteLength(key) + value.byteLength;
     }
     return entries;
   }

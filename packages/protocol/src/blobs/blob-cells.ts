@@ -1,6 +1,6 @@
 /** The cells that messages about blobs have in common. */
 import { limits, type ValueBlob } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, hexToBytes } from "@aspenjs/runtime/internal";
 import type { RowReader } from "@aspenjs/codec";
 import { integerCell } from "../fields/scalars.ts";
 import { encodeHex } from "../text/hex.ts";
@@ -9,7 +9,7 @@ const HASH_BYTES = 32;
 
 /** BLAKE3, as 32 bytes. */
 export function blobHashCell(hash: string): Uint8Array {
-  const bytes = Uint8Array.from(Buffer.from(hash, "hex"));
+  const bytes = Uint8Array.from(hexToBytes(hash));
   assert(bytes.byteLength === HASH_BYTES, "the hash of a blob has 64 hexadecimal digits");
   return bytes;
 }

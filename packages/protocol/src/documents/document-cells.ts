@@ -2,6 +2,7 @@
 import { limits, type DocumentImport } from "@aspenjs/api";
 import { DOCUMENT_NAME_BYTES_MAX, documentNameProblem } from "@aspenjs/api/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
+import { hexToBytes } from "@aspenjs/runtime/internal";
 import { integerCell } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import { encodeHex } from "../text/hex.ts";
@@ -10,7 +11,7 @@ const KEY_BYTES = 32;
 
 /** Ids of documents and authors are public keys. */
 export function keyIdCell(id: string): Uint8Array {
-  return Uint8Array.from(Buffer.from(id, "hex"));
+  return Uint8Array.from(hexToBytes(id));
 }
 
 /** @throws DecodeError */

@@ -12,6 +12,7 @@ import {
   type KeyTransfer,
 } from "@aspenjs/api";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
+import { textByteLength } from "@aspenjs/runtime/internal";
 import { emptyMessage } from "../fields/message-codec.ts";
 import { readPeerId } from "../fields/node-identity.ts";
 import { errorMessageCell, integerCell, readErrorMessage, readValue, valueCell } from "../fields/scalars.ts";
@@ -109,7 +110,7 @@ function readChange(row: RowReader): DocumentChange {
 
 function reasonsCell(reasons: readonly string[]): Row {
   return reasons.slice(0, REASONS_MAX).map((reason) => {
-    const isShort = Buffer.byteLength(reason) <= 3 * REASON_CHARACTERS_MAX;
+    const isShort = textByteLength(reason) <= 3 * REASON_CHARACTERS_MAX;
     return (isShort ? reason : reason.slice(0, REASON_CHARACTERS_MAX)).toWellFormed();
   });
 }

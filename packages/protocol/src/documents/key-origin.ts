@@ -2,16 +2,17 @@
  * Which document a key was imported from: one entry in the replicated state for each imported key. Both are written
  * together, so their revisions are equal until the key is changed in this cluster.
  */
-import { hash } from "node:crypto";
 import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { bytesToHex } from "@aspenjs/runtime/internal";
+import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { keyIdCell, readKeyId } from "./document-cells.ts";
 
 const VERSION = 1;
 
 /** The hash makes room for the longest keys. */
 export function keyOriginKey(key: string): string {
-  return `${SYSTEM_KEY_PREFIX}key-origins/${hash("sha256", key, "hex")}`;
+  return `${SYSTEM_KEY_PREFIX}key-origins/${bytesToHex(sha256(key))}`;
 }
 
 export function encodeKeyOrigin(documentId: string): Uint8Array {

@@ -1,18 +1,16 @@
 /** Ed25519 keys of nodes, documents and authors, and their signatures. */
-import { createPrivateKey, createPublicKey, generateKeyPairSync, sign, verify, type KeyObject } from "node:crypto";
 import { AspenError, type PeerId, type Random } from "@aspenjs/api";
 import { encodeRow, type Row } from "@aspenjs/codec";
 import { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "@aspenjs/codec/internal";
+import { bytesToHex, equalBytes } from "@aspenjs/runtime/internal";
+import { ed25519Signer, ed25519Verifier, randomBytes, type Ed25519Signer } from "@aspenjs/runtime/internal/crypto";
 
 export const SIGNATURE_BYTES = 64;
 const SEED_BYTES = 32;
 
 /** libp2p's protobuf form of a private key: its type, then 64 bytes, which are seed and public key. */
-const IDENTITY_HEAD = Buffer.from("08011240", "hex");
+const IDENTITY_HEAD = Uint8Array.of(0x08, 0x01, 0x12, 0x40);
 const IDENTITY_BYTES = IDENTITY_HEAD.byteLength + SEED_BYTES + PUBLIC_KEY_BYTES;
-/** The constant beginnings of Ed25519 keys in DER (RFC 8410). */
-const PRIVATE_KEY_HEAD = Buffer.from("302e020100300506032b657004220420", "hex");
-const PUBLIC_KEY_HEAD = Buffer.from("302a300506032b6570032100", "hex");
 
 /** A private Ed25519 key. */
 export class SigningKey {
@@ -22,17 +20,16 @@ export class SigningKey {
   /** The libp2p peer id of a node with this key. */
   readonly peerId: PeerId;
   readonly #seed: Uint8Array;
-  readonly #key: KeyObject;
+  readonly #signer: Ed25519Signer;
 
   /** @throws AspenError `corrupt` unless the seed has 32 bytes */
   constructor(seed: Uint8Array) {
     if (seed.byteLength !== SEED_BYTES) throw new AspenError("corrupt", "the seed of an Ed25519 key has 32 bytes");
     this.#seed = seed;
-    this.#key = createPrivateKey({ key: Buffer.concat([PRIVATE_KEY_HEAD, seed]), format: "der", type: "pkcs8" });
-    const publicKey = createPublicKey(this.#key).export({ format: "der", type: "spki" }).subarray(-PUBLIC_KEY_BYTES);
-    this.publicKey = Uint8Array.from(publicKey);
-    this.id = publicKey.toString("hex");
-    this.peerId = peerIdOfPublicKey(publicKey);
+    this.#signer = ed25519Signer(seed);
+    this.publicKey = this.#signer.publicKey;
+    this.id = bytesToHex(this.publicKey);
+    this.peerId = peerIdOfPublicKey(this.publicKey);
   }
 
   /** The key for 32 random bytes. @throws AspenError `corrupt` for any other length */
@@ -42,9 +39,7 @@ export class SigningKey {
 
   /** A new key. @param random for tests and simulations; without it, the key is a secret */
   static generate(random?: Pick<Random, "bytes">): SigningKey {
-    if (random !== undefined) return new SigningKey(random.bytes(SEED_BYTES));
-    const { privateKey } = generateKeyPairSync("ed25519");
-    return new SigningKey(privateKey.export({ format: "der", type: "pkcs8" }).subarray(-SEED_BYTES));
+    return new SigningKey(random?.bytes(SEED_BYTES) ?? randomBytes(SEED_BYTES));
   }
 
   /**
@@ -52,13 +47,16 @@ export class SigningKey {
    * @throws AspenError `corrupt`
    */
   static fromIdentity(identity: Uint8Array): SigningKey {
-    const bytes = Buffer.from(identity);
-    if (bytes.byteLength !== IDENTITY_BYTES || !bytes.subarray(0, IDENTITY_HEAD.byteLength).equals(IDENTITY_HEAD)) {
+    const bytes = new Uint8Array(identity);
+    if (
+      bytes.byteLength !== IDENTITY_BYTES ||
+      !equalBytes(bytes.subarray(0, IDENTITY_HEAD.byteLength), IDENTITY_HEAD)
+    ) {
       throw new AspenError("corrupt", "not an Ed25519 private key");
     }
     const key = new SigningKey(bytes.subarray(IDENTITY_HEAD.byteLength, -PUBLIC_KEY_BYTES));
     // With another public key next to its seed, it would make signatures that no peer accepts.
-    if (bytes.subarray(-PUBLIC_KEY_BYTES).equals(key.publicKey)) return key;
+    if (equalBytes(bytes.subarray(-PUBLIC_KEY_BYTES), key.publicKey)) return key;
     throw new AspenError("corrupt", "the private key does not match its public key");
   }
 
@@ -69,12 +67,11 @@ export class SigningKey {
 
   /** Signs bytes, or a row whose first cell says what is signed, so that the signature is valid for nothing else. */
   sign(statement: Uint8Array | Row): Uint8Array {
-    return new Uint8Array(sign(null, statement instanceof Uint8Array ? statement : encodeRow(statement), this.#key));
+    return this.#signer.sign(statement instanceof Uint8Array ? statement : encodeRow(statement));
   }
 }
 
 /** Returns a function that checks signatures of this key. Keep it for several of them: importing the key is slow. */
 export function verifierOf(publicKey: Uint8Array): (statement: Uint8Array, signature: Uint8Array) => boolean {
-  const key = createPublicKey({ key: Buffer.concat([PUBLIC_KEY_HEAD, publicKey]), format: "der", type: "spki" });
-  return (statement, signature) => verify(null, statement, key, signature);
+  return ed25519Verifier(publicKey);
 }

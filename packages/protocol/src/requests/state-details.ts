@@ -1,6 +1,7 @@
 /** `checkStateDetails`: what the checks of a node have found. SPEC.md, section 2. */
 import { limits, type NodeId, type NodeSpace, type StateDetails } from "@aspenjs/api";
 import type { Row, RowReader } from "@aspenjs/codec";
+import { textByteLength } from "@aspenjs/runtime/internal";
 import type { MessageCodec } from "../fields/message-codec.ts";
 import { keyCell, readKey } from "../fields/scalars.ts";
 
@@ -43,7 +44,7 @@ function taskRow({ task, reason }: FailingTask): Row {
 }
 
 function shortened(text: string): string {
-  return (Buffer.byteLength(text) <= TEXT_BYTES_MAX ? text : text.slice(0, TEXT_CHARACTERS_MAX)).toWellFormed();
+  return (textByteLength(text) <= TEXT_BYTES_MAX ? text : text.slice(0, TEXT_CHARACTERS_MAX)).toWellFormed();
 }
 
 function readTask(items: RowReader): FailingTask {

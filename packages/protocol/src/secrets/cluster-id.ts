@@ -1,4 +1,5 @@
-import { createHash } from "node:crypto";
+import { bytesToHex } from "@aspenjs/runtime/internal";
+import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import type { ClusterSecret } from "./cluster-secret.ts";
 
 /**
@@ -6,5 +7,5 @@ import type { ClusterSecret } from "./cluster-secret.ts";
  * first node runs, so that tickets can be issued. The cluster keeps it when its secret is replaced.
  */
 export function clusterIdOf(secret: ClusterSecret): string {
-  return createHash("sha256").update(secret.gossipTopic()).update("/cluster-id").digest("hex").slice(0, 32);
+  return bytesToHex(sha256(`${secret.gossipTopic()}/cluster-id`)).slice(0, 32);
 }

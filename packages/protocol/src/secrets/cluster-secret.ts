@@ -2,9 +2,9 @@
  * The secret that all nodes of a cluster share, and the keys derived from it with HKDF-SHA256 (RFC 5869). A holder of
  * the secret can join the cluster and sign tickets. PS1 and PS2 of SPEC.md hold.
  */
-import { createSecretKey, hkdfSync, type KeyObject } from "node:crypto";
 import { AspenError, type Random } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
+import { createSecretKey, hkdfSha256, type KeyObject } from "@aspenjs/runtime/internal/crypto";
 import { protocolLimits } from "../limits.ts";
 import { decodeBase32 } from "../text/base32.ts";
 import { decodeHex, encodeHex } from "../text/hex.ts";
@@ -100,7 +100,7 @@ export class ClusterSecret {
   }
 
   #derive(label: string): Uint8Array {
-    const key = new Uint8Array(hkdfSync("sha256", this.#bytes, NO_SALT, textEncoder.encode(label), KEY_BYTES));
+    const key = hkdfSha256(this.#bytes, NO_SALT, textEncoder.encode(label), KEY_BYTES);
     assert(key.byteLength === KEY_BYTES, "a derived key has its full length");
     return key;
   }

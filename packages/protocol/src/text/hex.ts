@@ -1,11 +1,11 @@
-const HEX = /^(?:[0-9a-f]{2})*$/;
+import { hexToBytes } from "@aspenjs/runtime/internal";
 
-export function encodeHex(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("hex");
-}
+export { bytesToHex as encodeHex } from "@aspenjs/runtime/internal";
+
+const HEX = /^(?:[0-9a-f]{2})*$/;
 
 /** `undefined` for text that `encodeHex` does not write. */
 export function decodeHex(text: string): Uint8Array | undefined {
   if (!HEX.test(text)) return undefined;
-  return Uint8Array.from(Buffer.from(text, "hex"));
+  return Uint8Array.from(hexToBytes(text));
 }

@@ -2,11 +2,11 @@
  * A client ticket says which keys its bearer may read and change, and is signed with the cluster's ticket key. A client
  * can read its own ticket but not verify it. Nodes verify it in `ticket-check.ts`.
  */
-import { createHmac, type KeyObject } from "node:crypto";
 import { limits } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import { hmacSha256, type KeyObject } from "@aspenjs/runtime/internal/crypto";
 import { readClusterId } from "../fields/node-identity.ts";
 import { protocolLimits } from "../limits.ts";
 import { decodeHex, encodeHex } from "../text/hex.ts";
@@ -103,7 +103,7 @@ export function readKeyPrefixes(row: RowReader): string[] {
 /** Covers every field, and the kind and version of the ticket (PT1). */
 export function ticketSignature(ticket: ClientTicket, ticketKey: KeyObject): Uint8Array {
   const statement = encodeRow([KIND, TICKET_VERSION, ...ticketCells(ticket)]);
-  return new Uint8Array(createHmac("sha256", ticketKey).update(statement).digest());
+  return hmacSha256(ticketKey, statement);
 }
 
 function ticketCells({ id, clusterId, addresses, access, keyPrefixes, expiresAtMs }: ClientTicket): Row {

@@ -3,9 +3,9 @@
  * The check at its end detects a damaged ticket. It is made with a key derived from the secret in the ticket, so it
  * does not authenticate the ticket.
  */
-import { createHmac, timingSafeEqual } from "node:crypto";
 import { assert } from "@aspenjs/runtime/internal";
 import { encodeRow } from "@aspenjs/codec";
+import { equalSecrets, hmacSha256 } from "@aspenjs/runtime/internal/crypto";
 import { readClusterId } from "../fields/node-identity.ts";
 import { protocolLimits } from "../limits.ts";
 import { ClusterSecret } from "../secrets/cluster-secret.ts";
@@ -48,13 +48,13 @@ export function decodeJoinTicket(text: string): TicketOutcome<JoinTicket> {
     const check = row.fixedBytes("check", CHECK_BYTES);
     if (secret.byteLength < protocolLimits.secretBytesMin) return { kind: "refused", reason: "malformed" };
     const ticket = { clusterId, addresses, secret: ClusterSecret.fromBytes(secret) };
-    if (!timingSafeEqual(check, checkOf(ticket))) return { kind: "refused", reason: "badSignature" };
+    if (!equalSecrets(check, checkOf(ticket))) return { kind: "refused", reason: "badSignature" };
     return { kind: "accepted", ticket };
   });
 }
 
 function checkOf({ clusterId, addresses, secret }: JoinTicket): Uint8Array {
   const statement = encodeRow([KIND, TICKET_VERSION, clusterId, addresses]);
-  const check = createHmac("sha256", secret.ticketKey()).update(statement).digest();
-  return Uint8Array.from(check.subarray(0, CHECK_BYTES));
+  const check = hmacSha256(secret.ticketKey(), statement);
+  return check.slice(0, CHECK_BYTES);
 }

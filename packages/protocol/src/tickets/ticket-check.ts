@@ -2,7 +2,7 @@
  * Where a node checks the ticket that a client presents: first the signature, then the cluster, the expiry and the list
  * of revoked tickets. PT1 to PT3 of SPEC.md hold.
  */
-import { timingSafeEqual, type KeyObject } from "node:crypto";
+import { equalSecrets, type KeyObject } from "@aspenjs/runtime/internal/crypto";
 import { readSignedTicket, ticketSignature, type ClientTicket } from "./client-ticket.ts";
 import type { TicketOutcome } from "./ticket-text.ts";
 
@@ -25,7 +25,7 @@ export function verifyClientTicket(bytes: Uint8Array, check: TicketCheck): Ticke
   if (signed.kind === "refused") return signed;
   const { ticket, signature } = signed.ticket;
   const expected = ticketSignature(ticket, check.ticketKey);
-  if (!timingSafeEqual(signature, expected)) return { kind: "refused", reason: "badSignature" };
+  if (!equalSecrets(signature, expected)) return { kind: "refused", reason: "badSignature" };
   if (check.clusterId !== undefined && ticket.clusterId !== check.clusterId) {
     return { kind: "refused", reason: "otherCluster" };
   }

@@ -1,3 +1,4 @@
+import { defer } from "#platform/time";
 import { assert } from "../errors/assert.ts";
 import type { CancelTimer, Clock } from "../ports/clock.ts";
 import { TimerQueue, type VirtualTimer } from "../timers/timer-queue.ts";
@@ -90,6 +91,6 @@ export function createVirtualClock(options: VirtualClockOptions = {}): VirtualCl
 /** Waits for a turn of the real event loop, which runs all continuations of settled promises first. */
 function promisesSettled(): Promise<void> {
   return new Promise((resolve) => {
-    setImmediate(resolve);
+    defer(resolve);
   });
 }

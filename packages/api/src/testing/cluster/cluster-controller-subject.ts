@@ -1,5 +1,5 @@
-import { ok } from "node:assert/strict";
 import { AspenError } from "@aspenjs/runtime";
+import { ok } from "@aspenjs/runtime/internal/assertions";
 import type { ClusterController, PromoteLearnerOptions } from "../../cluster/cluster-controller.ts";
 import type { ClusterState } from "../../cluster/cluster-state.ts";
 import { isMember, type Membership } from "../../membership/membership.ts";

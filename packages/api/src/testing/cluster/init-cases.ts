@@ -1,4 +1,4 @@
-import { deepEqual, equal, notEqual, ok } from "node:assert/strict";
+import { deepEqual, equal, notEqual, ok } from "@aspenjs/runtime/internal/assertions";
 import { membershipProblem } from "../../membership/membership.ts";
 import { compareNodeIds } from "../../membership/node-record.ts";
 import type { AcceptanceCase } from "../acceptance-case.ts";

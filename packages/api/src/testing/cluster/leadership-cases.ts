@@ -1,5 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
-import { isDeepStrictEqual } from "node:util";
+import { deepEqual, equal, isDeepEqual, ok } from "@aspenjs/runtime/internal/assertions";
 import { NODE_ROLES } from "../../cluster/cluster-state.ts";
 import { compareLogIds } from "../../log/log-id.ts";
 import { isMember, memberIds } from "../../membership/membership.ts";
@@ -103,7 +102,7 @@ export const leadershipCases: readonly AcceptanceCase<ClusterControllerSubject>[
         }
         equal(metrics.leader, metrics.nodeId);
         const nodeIds = [...metrics.peers.map((peer) => peer.nodeId), metrics.nodeId];
-        return isDeepStrictEqual(nodeIds.sort(compareNodeIds), memberIds(membership)) ? true : undefined;
+        return isDeepEqual(nodeIds.sort(compareNodeIds), memberIds(membership)) ? true : undefined;
       });
     },
   },

@@ -1,4 +1,4 @@
-import { deepEqual, equal, notEqual, ok } from "node:assert/strict";
+import { deepEqual, equal, notEqual, ok } from "@aspenjs/runtime/internal/assertions";
 import type { TransactionCommand } from "../../writes/transaction.ts";
 import type { WriteCommand } from "../../writes/write-command.ts";
 import { bytes, presentKeys, setAll, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepEqual, equal, ok } from "@aspenjs/runtime/internal/assertions";
 import { limits } from "../../limits.ts";
 import {
   bytes,

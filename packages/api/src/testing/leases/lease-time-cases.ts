@@ -1,4 +1,4 @@
-import { deepEqual, equal, fail, ok } from "node:assert/strict";
+import { deepEqual, equal, fail, ok } from "@aspenjs/runtime/internal/assertions";
 import {
   bytes,
   presentKeys,

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepEqual, equal, ok } from "@aspenjs/runtime/internal/assertions";
 import type { LeaseBinding } from "../../leases/lease.ts";
 import type { WriteCommand } from "../../writes/write-command.ts";
 import { bytes, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepEqual, equal, ok } from "@aspenjs/runtime/internal/assertions";
 import { limits } from "../../limits.ts";
 import { bytes, countedLength, described, setAll, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";
 import { refusal } from "../refusal.ts";

@@ -1,4 +1,5 @@
-import { deepEqual, equal, notEqual, ok } from "node:assert/strict";
+import { equalBytes } from "@aspenjs/runtime/internal";
+import { deepEqual, equal, notEqual, ok } from "@aspenjs/runtime/internal/assertions";
 import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
 import { utf8ByteLength } from "../../entries/key.ts";
 import { limits } from "../../limits.ts";
@@ -143,7 +144,7 @@ export const pageCases: readonly KeyValueStoreCase[] = [
       sizes,
     );
     const isIntact = ({ value }: KeyValueEntry, item: number): boolean => {
-      return Buffer.compare(value, new Uint8Array(value.byteLength).fill(item)) === 0;
+      return equalBytes(value, new Uint8Array(value.byteLength).fill(item));
     };
     ok(entries.every(isIntact));
     await store.write({ kind: "deleteMulti", keys: pageKeys(pages) });

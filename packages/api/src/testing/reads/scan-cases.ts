@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepEqual, equal, ok } from "@aspenjs/runtime/internal/assertions";
 import { SYSTEM_KEY_PREFIX } from "../../entries/key.ts";
 import { bytes, described, setAll, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";
 

@@ -1,5 +1,6 @@
-import { deepEqual, equal, ok, rejects } from "node:assert/strict";
 import { AspenError } from "@aspenjs/runtime";
+import { equalBytes } from "@aspenjs/runtime/internal";
+import { deepEqual, equal, ok, rejects } from "@aspenjs/runtime/internal/assertions";
 import { limits } from "../../limits.ts";
 import type { KeyChange, Watch, WatchBatch, WatchFilter } from "../../watches/watch.ts";
 import { bytes, setAll, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";
@@ -153,7 +154,7 @@ export const watchCases: readonly KeyValueStoreCase[] = [
     for (const [position, value] of values.entries()) {
       const change = changes[position];
       ok(change?.kind === "put" && change.entry.version === position + 1);
-      ok(Buffer.compare(change.entry.value, value) === 0, "the value is the one that was written");
+      ok(equalBytes(change.entry.value, value), "the value is the one that was written");
     }
     equal(keyOf(changes[values.length] ?? { kind: "delete", key: "" }), `${prefix}last`);
   }),

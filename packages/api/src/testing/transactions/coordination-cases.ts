@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepEqual, equal, ok } from "@aspenjs/runtime/internal/assertions";
 import { limits } from "../../limits.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import type { AddStep, MoveResult, MoveStep } from "../../writes/coordination-steps.ts";

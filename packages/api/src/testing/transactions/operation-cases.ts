@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepEqual, equal } from "@aspenjs/runtime/internal/assertions";
 import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
 import { limits } from "../../limits.ts";
 import type { OperationResult, TransactionOperation } from "../../writes/transaction.ts";

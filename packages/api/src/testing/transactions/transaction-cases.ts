@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepEqual, equal } from "@aspenjs/runtime/internal/assertions";
 import type { Compare, CompareOperator, NumberTarget } from "../../writes/transaction.ts";
 import { bytes, setAll, test, type KeyValueStoreCase, type KeyValueStoreSubject } from "../key-value-store-subject.ts";
 

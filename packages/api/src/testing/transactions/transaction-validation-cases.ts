@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepEqual, equal } from "@aspenjs/runtime/internal/assertions";
 import type { KeyRange } from "../../entries/key-range.ts";
 import { limits } from "../../limits.ts";
 import type { Compare, TransactionCommand, TransactionOperation } from "../../writes/transaction.ts";

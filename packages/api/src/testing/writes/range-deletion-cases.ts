@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepEqual, equal } from "@aspenjs/runtime/internal/assertions";
 import { keysOf, setAll, test, type KeyValueStoreCase, type KeyValueStoreSubject } from "../key-value-store-subject.ts";
 
 /** More keys than a page holds by default. The last ones sort differently in UTF-16 and UTF-8. */

@@ -1,4 +1,4 @@
-import { deepEqual, equal, notEqual, ok } from "node:assert/strict";
+import { deepEqual, equal, notEqual, ok } from "@aspenjs/runtime/internal/assertions";
 import { bytes, setAll, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";
 
 const RIVALS = 8;

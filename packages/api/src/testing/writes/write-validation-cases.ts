@@ -1,4 +1,4 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepEqual, equal } from "@aspenjs/runtime/internal/assertions";
 import { limits } from "../../limits.ts";
 import type { WriteCommand } from "../../writes/write-command.ts";
 import { bytes, countedLength, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";

@@ -8,8 +8,8 @@ let lastOriginMs = Number.POSITIVE_INFINITY;
 let sleptMs = 0;
 
 /**
- * `performance.now()` stands still while most devices sleep, but a lease runs out at the cluster meanwhile. So the time by
- * which the wall clock jumps ahead counts too. If someone has only set that clock, a holder gives up early, which is safe.
+ * `performance.now()` stands still while most devices sleep, but connections and deadlines end at the other side meanwhile.
+ * So the time by which the wall clock jumps ahead counts too. If a user has only set that clock, they end early here.
  */
 export function nowMs(): number {
   const awakeMs = performance.now();
