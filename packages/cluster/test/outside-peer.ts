@@ -1,20 +1,25 @@
 import { BlobExchange } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
-import { DocumentSync } from "@aspenjs/docs-crdt";
-import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
+import { MemoryStore } from "@aspenjs/docs-crdt/memory";
 import type { MemoryCluster } from "./memory-cluster.ts";
 
 export type OutsidePeer = Awaited<ReturnType<typeof startOutsidePeer>>;
 
 /** A program with a copy of a document, which belongs to no cluster. Without a ticket it creates the document. */
-export async function startOutsidePeer(cluster: MemoryCluster, name: string, ticket?: string) {
+export async function startOutsidePeer(
+  cluster: MemoryCluster,
+  name: string,
+  ticket?: string,
+  rows = new MemoryStore(),
+) {
   const { clock } = cluster;
   const transport = cluster.network.createTransport(name, { gate: { mayConnect: () => true, mayUse: () => true } });
   const store = createMemoryBlobStore({ clock });
   const exchange = new BlobExchange({ store, transport, clock });
   const sync = new DocumentSync({ transport, clock, exchange, random: cluster.random.child(name) });
   const wallMs = () => clock.wallMs();
-  const document = createMemoryDocument({ values: store, wallMs, ...(ticket === undefined ? {} : { ticket }) });
+  const document = new SharedDocument(rows, { values: store, wallMs, ...(ticket === undefined ? {} : { ticket }) });
   await transport.start();
   sync.add(document);
   return {

@@ -23,6 +23,12 @@ export interface DocumentTicketsDeps {
 
 type Issuers = ReturnType<typeof decodeDocumentIssuers>;
 
+interface Addition {
+  readonly added: Issuers[number];
+  readonly isOver: (author: string) => boolean;
+  readonly written: PromiseWithResolvers<void>;
+}
+
 export const REPLACE_TICKET =
   'get a new one, and give it to "aspen peer-cluster add" or "aspen doc join" under the same name';
 
@@ -32,6 +38,8 @@ export class DocumentTickets {
   readonly #checked = new WeakMap<SharedDocument, object>();
   /** Copies whose own ticket came from a client ticket that is revoked. */
   readonly #withdrawn = new WeakSet<SharedDocument>();
+  /** By document, while a write of its rows is under way. */
+  readonly #waiting = new Map<string, Addition[]>();
 
   constructor(deps: DocumentTicketsDeps) {
     this.#deps = deps;
@@ -43,22 +51,50 @@ export class DocumentTickets {
    * @throws AspenError `resource_exhausted`; `unauthorized` if the issuer is revoked by now; as `RaftNode.propose`
    */
   async record(documentId: string, added: Issuers[number], isOver: (author: string) => boolean): Promise<void> {
-    const { state, revoked, clock } = this.#deps;
+    const { revoked } = this.#deps;
+    const written = Promise.withResolvers<void>();
+    const addition = { added, isOver, written };
+    const waiting = this.#waiting.get(documentId);
+    if (waiting === undefined) void this.#writeAll(documentId, [addition]);
+    else waiting.push(addition);
+    await written.promise;
+    // A revocation that came first in the log has not seen this row.
+    revoked.refresh();
+    if (revoked.covers(added.issuerId)) throw ticketError("revoked");
+  }
+
+  /** A server may ask for hundreds of tickets at once. They share writes, since each would make those of the others fail. */
+  async #writeAll(documentId: string, waiting: Addition[]): Promise<void> {
+    this.#waiting.set(documentId, waiting);
+    while (waiting.length > 0) {
+      const batch = waiting.splice(0);
+      await this.#write(documentId, batch).catch((error: unknown) => {
+        for (const { written } of batch) written.reject(error);
+      });
+    }
+    this.#waiting.delete(documentId);
+  }
+
+  async #write(documentId: string, batch: readonly Addition[]): Promise<void> {
+    const { state, clock } = this.#deps;
+    const max = protocolLimits.documentTicketsMax;
     const issuers = this.#issuersOf(documentId);
+    const authors = new Set(batch.map(({ added }) => added.author));
+    let fitting = 0;
     await state.freshen("linearizable");
     await issuers.update(() => {
       const nowMs = clock.wallMs();
       const kept = (issuers.value ?? []).filter(({ author, expiresAtMs = Infinity }) => {
-        return author !== added.author && expiresAtMs >= nowMs && !isOver(author);
+        return !authors.has(author) && expiresAtMs >= nowMs && !batch.every(({ isOver }) => isOver(author));
       });
-      const max = protocolLimits.documentTicketsMax;
-      if (kept.length < max) return [...kept, added];
-      const message = `a document has at most ${max} valid tickets; revoke some, or wait until they expire`;
-      throw new AspenError("resource_exhausted", message, { details: { max } });
+      fitting = max - kept.length;
+      return fitting > 0 ? [...kept, ...batch.slice(0, fitting).map(({ added }) => added)] : undefined;
     });
-    // A revocation that came first in the log has not seen this row.
-    revoked.refresh();
-    if (revoked.covers(added.issuerId)) throw ticketError("revoked");
+    const message = `a document has at most ${max} valid tickets; revoke some, or wait until they expire`;
+    for (const [position, { written }] of batch.entries()) {
+      if (position < fitting) written.resolve();
+      else written.reject(new AspenError("resource_exhausted", message, { details: { max } }));
+    }
   }
 
   /** After the document was removed. @throws AspenError as `RaftNode.propose` */

@@ -19,7 +19,8 @@ export interface DocumentIssuer {
 }
 
 const VERSION = 1;
-const CELLS_MAX = 4 * protocolLimits.documentTicketsMax + 3;
+/** A row, a number, and two byte strings, which count as four cells each. */
+const CELLS_MAX = 10 * protocolLimits.documentTicketsMax + 3;
 
 export function documentIssuersKey(documentId: string): string {
   return `${SYSTEM_KEY_PREFIX}document-issuers/${documentId}`;
