@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { selectAddresses } from "@aspenjs/api/internal";
 import {
   clusterIdOf,
   encodeClientTicket,
@@ -32,7 +33,7 @@ export function mintTicket({ secret, addresses, clusterId, access, keyPrefixes, 
     {
       id: randomBytes(protocolLimits.ticketIdBytes).toString("hex"),
       clusterId: clusterId ?? clusterIdOf(secret),
-      addresses: addresses.slice(0, protocolLimits.ticketAddressesMax),
+      addresses: selectAddresses(addresses, protocolLimits.ticketAddressesMax),
       access,
       keyPrefixes,
       expiresAtMs,

@@ -24,6 +24,7 @@ export {
   withVoters,
 } from "./membership/membership-change.ts";
 export { assertMembership, membershipProblem } from "./membership/membership.ts";
+export { isWebSocketAddress, selectAddresses, selectAddressesOfNodes } from "./membership/node-addresses.ts";
 export { assertNodeRecord, compareNodeIds, isNodeId } from "./membership/node-record.ts";
 export { leasePagesOf } from "./ports/snapshot-leases.ts";
 export { encodeContinuation } from "./reads/continuation.ts";

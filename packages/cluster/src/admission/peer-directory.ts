@@ -1,6 +1,5 @@
 import {
   findNodeRecord,
-  limits as apiLimits,
   MEMBERSHIP_EMPTY,
   type Membership,
   type NodeId,
@@ -9,6 +8,7 @@ import {
   type PeerGate,
   type PeerId,
 } from "@aspenjs/api";
+import { selectAddresses } from "@aspenjs/api/internal";
 import { BLOBS_PROTOCOL } from "@aspenjs/blobs";
 import { ANNOUNCEMENT_PROTOCOL } from "@aspenjs/discovery";
 import { DOCUMENTS_PROTOCOL } from "@aspenjs/docs-crdt";
@@ -123,8 +123,8 @@ export class PeerDirectory implements RaftPeers, PeerGate {
   /** The membership with the latest address of each node first, then those that it records. */
   withLatestAddresses(membership: Membership): Membership {
     const nodes = membership.nodes.map((record) => {
-      const addresses = new Set([...(this.#latestAddresses.get(record.peerId) ?? []), ...record.addresses]);
-      return { ...record, addresses: [...addresses].slice(0, apiLimits.nodeAddressesMax) };
+      const addresses = [...(this.#latestAddresses.get(record.peerId) ?? []), ...record.addresses];
+      return { ...record, addresses: selectAddresses(addresses) };
     });
     return { ...membership, nodes };
   }

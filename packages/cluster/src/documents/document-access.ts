@@ -13,6 +13,7 @@ import type { ShownTicket } from "../tickets/ticket-checker.ts";
 import { assertEndsInTime } from "../tickets/ticket-lineage.ts";
 import { endOfGrants } from "./document-tickets.ts";
 import type { NodeDocuments } from "./node-documents.ts";
+import { ticketPeersOf } from "./ticket-peers.ts";
 import { assertMayTransfer, isTransferred } from "./transfer-scope.ts";
 
 export interface DocumentAccessDeps {
@@ -20,10 +21,6 @@ export interface DocumentAccessDeps {
   readonly directory: Pick<PeerDirectory, "members">;
   readonly clock: Clock;
 }
-
-/** Enough to find the others: members and addresses in a ticket. */
-const TICKET_PEERS = 5;
-const TICKET_ADDRESSES = 3;
 
 /** Creates a document, joins one of others, or replaces the cluster's ticket for one. @throws AspenError */
 export async function addDocument(
@@ -94,11 +91,7 @@ export async function shareDocument(
   assertEndsInTime(shown, expiresAtMs);
   const ticket = document.createTicket({
     grants: grants.map((grant) => (expiresAtMs === undefined ? grant : { ...grant, expiresAtMs })),
-    peers: directory.members.slice(0, TICKET_PEERS).map(({ peerId, addresses }) => {
-      // The peer is named already, and a QR code needs a short ticket.
-      const short = addresses.map((address) => address.replace(new RegExp(`(?<!p2p-circuit)/p2p/${peerId}$`), ""));
-      return { peerId, addresses: short.slice(0, TICKET_ADDRESSES) };
-    }),
+    peers: ticketPeersOf(directory.members),
   });
   const issued = { author: decodeDocumentTicket(ticket).author.id, issuerId: shown.id, expiresAtMs };
   await documents.tickets.record(document.id, issued, (author) => document.replica.set.isRevoked(author));

@@ -27,6 +27,7 @@ import {
   withoutNode,
   withPromoted,
   withVoters,
+  selectAddresses,
 } from "@aspenjs/api/internal";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { RaftNode } from "@aspenjs/raft";
@@ -169,7 +170,7 @@ export class LocalController implements ClusterController {
   /** A node that founded its cluster while it listened nowhere is recorded without an address, and others need one. */
   #withOwnAddresses(membership: Membership): Membership {
     const { identity, transport } = this.#deps;
-    const addresses = transport?.addresses.slice(0, apiLimits.nodeAddressesMax) ?? [];
+    const addresses = selectAddresses(transport?.addresses ?? []);
     const isUnaddressed = (record: NodeRecord) => record.nodeId === identity.nodeId && record.addresses.length === 0;
     const nodes = membership.nodes.map((record) => (isUnaddressed(record) ? { ...record, addresses } : record));
     return { ...membership, nodes };

@@ -1,4 +1,5 @@
-import { limits as apiLimits, type CommandResult, type NodeRecord } from "@aspenjs/api";
+import type { CommandResult, NodeRecord } from "@aspenjs/api";
+import { selectAddresses } from "@aspenjs/api/internal";
 import type { RaftNode } from "@aspenjs/raft";
 import type { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
 import type { StateComparison } from "../comparison/state-comparison.ts";
@@ -34,5 +35,5 @@ export function recordOf({
 }: Pick<NodeFoundation, "identityStore" | "transport">): NodeRecord {
   const { nodeId, peerId } = identityStore.identity;
   // A node that listens on all interfaces of a host for containers has more addresses than a record holds.
-  return { nodeId, peerId, addresses: transport.addresses.slice(0, apiLimits.nodeAddressesMax) };
+  return { nodeId, peerId, addresses: selectAddresses(transport.addresses) };
 }

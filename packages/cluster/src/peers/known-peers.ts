@@ -1,6 +1,5 @@
 import {
   AspenError,
-  limits as apiLimits,
   type CancelTimer,
   type Clock,
   type FoundPeer,
@@ -11,6 +10,7 @@ import {
   type PeerId,
   type Transport,
 } from "@aspenjs/api";
+import { selectAddresses } from "@aspenjs/api/internal";
 import type { ContentProviders, PeerBook } from "@aspenjs/discovery";
 import type { EntryGossip } from "@aspenjs/docs-crdt";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
@@ -148,7 +148,7 @@ export class KnownPeers {
   /** (KH2) Network interfaces come and go without an event. */
   #announceAddresses(): void {
     const { transport, sources, clock } = this.#deps;
-    const addresses = transport.addresses.slice(0, apiLimits.nodeAddressesMax);
+    const addresses = selectAddresses(transport.addresses);
     const text = addresses.join("\n");
     if (text !== this.#announcedAddresses) {
       this.#announcedAddresses = text;

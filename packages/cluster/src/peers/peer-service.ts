@@ -1,12 +1,12 @@
 import {
   AspenError,
-  limits as apiLimits,
   type Clock,
   type ClusterController,
   type IncomingRequest,
   type Logger,
   type Transport,
 } from "@aspenjs/api";
+import { selectAddresses } from "@aspenjs/api/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
@@ -76,7 +76,7 @@ class PeerService {
       case "describe": {
         const { nodeId, clusterId } = identity;
         const { localPeerId } = transport;
-        const addresses = transport.addresses.slice(0, apiLimits.nodeAddressesMax);
+        const addresses = selectAddresses(transport.addresses);
         const description = { nodeId, peerId: localPeerId, addresses, isInitialized: isInitialized(), clusterId };
         return encodeClusterMessageAnswer("describe", description);
       }

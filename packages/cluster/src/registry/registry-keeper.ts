@@ -18,7 +18,6 @@
 import {
   AspenError,
   findNodeRecord,
-  limits as apiLimits,
   type CancelTimer,
   type Clock,
   type Logger,
@@ -30,6 +29,7 @@ import {
   type Term,
   type Transport,
 } from "@aspenjs/api";
+import { selectAddresses } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import {
@@ -213,7 +213,7 @@ export class RegistryKeeper {
   }
 
   #ownReport(software: NodeSoftware): NodeReport {
-    const addresses = this.#deps.transport.addresses.slice(0, apiLimits.nodeAddressesMax);
+    const addresses = selectAddresses(this.#deps.transport.addresses);
     return { addresses, software, isStopping: false };
   }
 

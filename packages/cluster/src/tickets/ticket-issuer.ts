@@ -1,4 +1,5 @@
 import type { Clock, Random, Transport } from "@aspenjs/api";
+import { selectAddressesOfNodes } from "@aspenjs/api/internal";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import { encodeClientTicket, encodeJoinTicket, protocolLimits, type TicketAccess } from "@aspenjs/protocol";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
@@ -73,9 +74,9 @@ export class TicketIssuer {
     const members = directory.members.map(({ nodeId, addresses }) => {
       return nodeId === identity.nodeId ? [...new Set([...transport.addresses, ...addresses])] : addresses;
     });
-    const lists = members.length > 0 ? members : [transport.addresses];
-    const longest = Math.max(...lists.map((list) => list.length));
-    const ranks = Array.from({ length: longest }, (_, rank) => lists.flatMap((list) => list.slice(rank, rank + 1)));
-    return ranks.flat().slice(0, protocolLimits.ticketAddressesMax);
+    return selectAddressesOfNodes(
+      members.length > 0 ? members : [transport.addresses],
+      protocolLimits.ticketAddressesMax,
+    );
   }
 }
