@@ -138,7 +138,14 @@ function parseFormat(text: string): PrintFormat {
   throw new InvalidArgumentError("Use toml or json.");
 }
 
-const PLACEHOLDERS = { choice: "word", addresses: "multiaddr...", names: "name...", word: "text", path: "path" };
+const PLACEHOLDERS = {
+  choice: "word",
+  addresses: "multiaddr...",
+  names: "name...",
+  origins: "origin...",
+  word: "text",
+  path: "path",
+};
 
 function placeholderOf(setting: Setting): string {
   if (setting.kind === "switch" || setting.kind === "secret") return "";

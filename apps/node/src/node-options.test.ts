@@ -45,6 +45,12 @@ test("any multiaddr with a peer id is a peer, as in earlier releases", () => {
   expect(optionsOf({ ASPEN_PEERS: peers.join() }).discovery.peers).toEqual(peers);
 });
 
+test("allowed origins are checked before the node starts", () => {
+  const { allowedOrigins } = optionsOf({ ASPEN_ALLOWED_ORIGINS: "https://a.test,http://localhost:*" });
+  expect(allowedOrigins).toEqual(["https://a.test", "http://localhost:*"]);
+  expect(() => optionsOf({ ASPEN_ALLOWED_ORIGINS: "null" })).toThrow(/^ASPEN_ALLOWED_ORIGINS: "null" cannot be/);
+});
+
 test("by default a node listens on the loopback interface", () => {
   expect(optionsOf({})).toEqual({
     dataDirectory: "./aspen-data",

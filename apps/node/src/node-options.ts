@@ -4,6 +4,7 @@ import { driftBoundsProblem, resolveNodeConfig } from "@aspenjs/cluster/internal
 import type { DiscoveryOptions } from "@aspenjs/cluster/default";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { parseListenAddress, parseNodeAddress } from "@aspenjs/protocol/internal";
+import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 import { assertListenAddresses, peerIdOfAddress } from "@aspenjs/transport/libp2p";
 import type { Configuration } from "./configuration/configuration.ts";
 import { originText } from "./configuration/parsed-settings.ts";
@@ -12,7 +13,10 @@ import { SETTING_NAMES, settingOf, type SettingName, type SettingValues } from "
 
 /** The node takes some settings as they are. */
 type FileSettings = Pick<SettingValues, "secretFile" | "joinTicketFile" | "readyFile">;
-type PlainSettings = Pick<SettingValues, "announce" | "clusterId" | "nodeId" | "logStore" | "logLevel">;
+type PlainSettings = Pick<
+  SettingValues,
+  "announce" | "allowedOrigins" | "clusterId" | "nodeId" | "logStore" | "logLevel"
+>;
 
 export interface NodeOptions extends FileSettings, PlainSettings {
   readonly dataDirectory: string;
@@ -39,6 +43,9 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
   const listen = withOrigin(configuration, "listen", () => values.listen.map(listenAddressOf));
   const peers = withOrigin(configuration, "peers", () => values.peers?.flatMap(peerAddressesOf));
   withOrigin(configuration, "listen", () => assertListenAddresses(listen));
+  // One flag may have the whole list, as a variable does.
+  const allowedOrigins = values.allowedOrigins?.flatMap((text) => text.split(","));
+  withOrigin(configuration, "allowedOrigins", () => parseAllowedOrigins(allowedOrigins ?? []));
   for (const name of ["announce", "dht", "dhtPeers"] as const) {
     for (const address of values[name] ?? []) withOrigin(configuration, name, () => peerIdOfAddress(address));
   }
@@ -49,6 +56,7 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
   return {
     dataDirectory: values.dataDir,
     listen,
+    allowedOrigins,
     ...{ announce, secretFile, joinTicketFile, clusterId, nodeId, logStore, logLevel, readyFile },
     isRelay: values.relay,
     isPortMapped: values.upnp,

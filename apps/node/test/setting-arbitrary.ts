@@ -16,6 +16,7 @@ export function anyValueOf(setting: Setting): fc.Arbitrary<SettingValue> {
       return fc.constantFrom(...setting.choices);
     case "addresses":
     case "names":
+    case "origins":
       return fc.array(word, { minLength: 1, maxLength: 3 });
     case "path":
     case "word":

@@ -37,3 +37,11 @@ test("a port alone is opened for IPv6 too if a peer has such an address", () => 
   expect(checkOptions(MEMBER).listen).toEqual(["/ip4/0.0.0.0/tcp/7600"]);
   expect(checkOptions({ ...MEMBER, peers: ["[::1]:1"] }).listen).toEqual(["/ip4/0.0.0.0/tcp/7600", "/ip6/::/tcp/7600"]);
 });
+
+test("a port and a WebSocket address can be combined, and origins are checked", () => {
+  const listen = [7_600, "/ip4/0.0.0.0/tcp/8600/ws"];
+  expect(checkOptions({ directory: "data", listen }).listen).toEqual(["/ip4/0.0.0.0/tcp/7600", listen[1]]);
+  expect(() => checkOptions({ directory: "data", listen, allowedOrigins: ["a.test"] })).toThrow(
+    'options.allowedOrigins: "a.test" cannot be',
+  );
+});

@@ -2,6 +2,7 @@ import { AspenError, type Logger } from "@aspenjs/api";
 import type { NodeConfig } from "@aspenjs/cluster";
 import { protocolLimits, type ClusterSecret } from "@aspenjs/protocol";
 import { parseListenAddress, parseNodeAddress, SECRET_ADVICE, secretOf } from "@aspenjs/protocol/internal";
+import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 
 /** Where an embedded node keeps its data, and which other nodes it forms a cluster with. */
 export interface OpenOptions {
@@ -9,9 +10,9 @@ export interface OpenOptions {
   readonly directory: string;
   /**
    * Where other nodes and clients reach this node: `7600` or `":7600"` for all interfaces, `"host:7600"`, or a multiaddr.
-   * Without it the node opens no port.
+   * Pages need one with `/ws`, as in `[7600, "/ip4/0.0.0.0/tcp/8600/ws"]`. Without it the node opens no port.
    */
-  readonly listen?: string | number | readonly string[] | undefined;
+  readonly listen?: string | number | readonly (string | number)[] | undefined;
   /**
    * The addresses of all nodes of the cluster, such as `["a:7600", "b:7600", "c:7600"]`. The node's own address may be
    * among them. Needs `listen` and `secret`.
@@ -21,6 +22,11 @@ export interface OpenOptions {
   readonly secret?: string | Uint8Array | undefined;
   /** The addresses that tickets and other nodes get, if not those of `listen`: a forwarded port, for example. */
   readonly announce?: string | readonly string[] | undefined;
+  /**
+   * The origins whose pages may connect over WebSockets, such as `https://app.example.org`, `https://*.example.org` or
+   * `http://localhost:*`. By default all may. Programs that send no `Origin` header are not affected.
+   */
+  readonly allowedOrigins?: readonly string[] | undefined;
   /** How long `open` waits for the cluster. By default it waits for as long as it takes. */
   readonly deadlineMs?: number | undefined;
   /** For every call of the client that has no deadline of its own. Default 10,000. */
@@ -55,6 +61,7 @@ const PEERS_MAX = 64;
 type Rule = readonly [wanted: string, test: (value: unknown) => boolean];
 
 const isText = (value: unknown): value is string => typeof value === "string";
+const isPortOrText = (value: unknown): boolean => typeof value === "number" || isText(value);
 const isTextList = (value: unknown): boolean => Array.isArray(value) && Array.from(value).every(isText);
 const isObject = (value: unknown): value is object =>
   typeof value === "object" && value !== null && !Array.isArray(value);
@@ -66,13 +73,14 @@ const duration = (maxMs: number): Rule => [
 
 const RULES: Readonly<Record<keyof OpenOptions, Rule>> = {
   directory: ["a path", (value) => isText(value) && value !== "" && !value.includes("\0")],
-  listen: ["a port or an address", (value) => typeof value === "number" || isText(value) || isTextList(value)],
+  listen: ["a port or an address", (value) => (Array.isArray(value) ? Array.from(value) : [value]).every(isPortOrText)],
   peers: [
     `an array of at most ${PEERS_MAX} addresses`,
     (value) => isTextList(value) && (value as []).length <= PEERS_MAX,
   ],
   secret: ["a string or a Uint8Array", (value) => isText(value) || value instanceof Uint8Array],
   announce: ["an address or an array of them", (value) => isText(value) || isTextList(value)],
+  allowedOrigins: ['an array such as ["https://app.example.org"]', isTextList],
   deadlineMs: duration(Infinity),
   callDeadlineMs: duration(protocolLimits.deadlineMsMax),
   signal: ["an AbortSignal", (value) => isObject(value) && "aborted" in value && "addEventListener" in value],
@@ -91,6 +99,7 @@ export function checkOptions(options: OpenOptions): CheckedOptions {
   const listen = addressesOf("listen", options.listen, parseListenAddress);
   const peers = addressesOf("peers", options.peers, parseNodeAddress);
   const announce = addressesOf("announce", options.announce, parseNodeAddress);
+  within("allowedOrigins", () => parseAllowedOrigins(options.allowedOrigins ?? []));
   if (listen.length === 0 && peers.length + announce.length > 0) {
     throw wrongCall(`options.listen is missing: ${peers.length > 0 ? "peers" : "announce"} needs it`);
   }
@@ -126,8 +135,9 @@ function addressesOf(name: string, given: OpenOptions["listen"], parse: (text: s
 
 /** A port without a host must be reachable at the addresses in `peers`. Not every machine has IPv6, so only if needed. */
 function withIp6(listen: readonly string[], peers: readonly string[], given: OpenOptions["listen"]): readonly string[] {
-  const isNeeded = /^:?\d+$/.test(String(given)) && peers.some((address) => address.startsWith("/ip6/"));
-  return isNeeded ? [...listen, ...listen.map((address) => address.replace("/ip4/0.0.0.0/", "/ip6/::/"))] : listen;
+  if (!peers.some((address) => address.startsWith("/ip6/"))) return listen;
+  const ports = [given ?? []].flat().flatMap((address) => /^:?(\d+)$/.exec(String(address))?.[1] ?? []);
+  return [...new Set([...listen, ...ports.map((port) => `/ip6/::/tcp/${Number(port)}`)])];
 }
 
 function within<Value>(name: string, read: () => Value): Value {

@@ -40,3 +40,4 @@ export {
 } from "./text/value-text.ts";
 export { UsageError } from "./usage-error.ts";
 export type { Checked, CheckedEntry, CheckedStore } from "./values/checked-store.ts";
+export { attemptAddresses } from "./members/web-socket-turn.ts";

@@ -1,5 +1,12 @@
 import { AspenError, type CallOptions, type DocumentStatus, type NodeId, type NodeObservation } from "@aspenjs/api";
-import { unreachableAfter, type Probe, type StuckDocument, type Unreachable } from "@aspenjs/operator/internal";
+import {
+  attemptAddresses,
+  unreachableAfter,
+  type Probe,
+  type StuckDocument,
+  type Unreachable,
+} from "@aspenjs/operator/internal";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import type { Host, ClusterClient } from "../terminal/host.ts";
 
 export interface ProbeOptions {
@@ -12,18 +19,21 @@ export interface ProbedMember {
   readonly addresses: readonly string[];
 }
 
-/** Probes all addresses of a member at once, since some may not be reachable from here. The first answer wins. */
+/** Probes all addresses of a member, since some may not be reachable from here. The first answer wins. */
 export function probeMember(host: Host, { nodeId, addresses }: ProbedMember, options: ProbeOptions): Promise<Probe> {
   if (addresses.length === 0) return Promise.resolve(unreachable("it has no known address"));
   const failures: Unreachable[] = [];
-  return new Promise((resolve, reject) => {
-    const settle = (probe: Probe): void => {
-      // Another node may have taken the address of one that is gone.
-      if (probe.kind === "answered" && probe.metrics.nodeId === nodeId) return resolve(probe);
-      failures.push(probe.kind === "answered" ? unreachable("another node answers at its address") : probe);
-      if (failures.length === addresses.length) resolve(mostSpecific(failures));
-    };
-    for (const endpoint of addresses) probeEndpoint(host, endpoint, options).then(settle, reject);
+  const attempt = async (endpoint: string, deadlineMs: number): Promise<Probe> => {
+    const probe = await probeEndpoint(host, endpoint, { ...options, deadlineMs });
+    // Another node may have taken the address of one that is gone.
+    if (probe.kind === "answered" && probe.metrics.nodeId === nodeId) return probe;
+    failures.push(probe.kind === "answered" ? unreachable("another node answers at its address") : probe);
+    throw new AspenError("unavailable", "the member does not answer at this address");
+  };
+  const attempts = attemptAddresses({ addresses, clock: createSystemClock(), deadlineMs: options.deadlineMs }, attempt);
+  return Promise.any(attempts).catch(({ errors }: AggregateError) => {
+    for (const error of errors as readonly unknown[]) ignoreRefusal(error);
+    return mostSpecific(failures);
   });
 }
 

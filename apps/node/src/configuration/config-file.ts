@@ -12,6 +12,7 @@ import { parseToml, type Position, type TomlContent, type TomlPair } from "./tom
 const LIST_EXAMPLES: Partial<Record<Setting["kind"], string>> = {
   addresses: 'a list such as ["/ip4/0.0.0.0/tcp/7600"]',
   names: 'a list such as ["cluster.example.org"]',
+  origins: 'a list such as ["https://app.example.org"]',
 };
 
 const KEYS = PUBLIC_SETTING_NAMES.map(keyOf);

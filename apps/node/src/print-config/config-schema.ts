@@ -47,6 +47,7 @@ function typeOf(setting: Setting): Schema {
       return { enum: setting.choices };
     case "addresses":
     case "names":
+    case "origins":
       return { type: "array", minItems: 1, items: word };
     case "path":
     case "word":

@@ -13,6 +13,7 @@ export function isValueOf(setting: Setting, value: unknown): value is SettingVal
       return typeof value === "string" && setting.choices.includes(value);
     case "addresses":
     case "names":
+    case "origins":
       return Array.isArray(value) && value.length > 0 && value.every(isWord);
     case "path":
     case "word":
@@ -38,6 +39,7 @@ export function valueOfText(setting: Setting, text: string): SettingValue {
       return text === "true" || text === "false" ? text === "true" : text;
     case "addresses":
     case "names":
+    case "origins":
       return text.split(",");
     case "choice":
     case "path":
@@ -62,6 +64,8 @@ export function expectedValue(setting: Setting): string {
       return "multiaddrs such as /ip4/0.0.0.0/tcp/7600";
     case "names":
       return "names such as cluster.example.org";
+    case "origins":
+      return "origins such as https://app.example.org";
     case "path":
       return "a path";
     case "word":

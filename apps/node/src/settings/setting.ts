@@ -48,9 +48,9 @@ export interface TextSetting extends Described {
   readonly default: string | undefined;
 }
 
-/** A list of multiaddrs, or of DNS names. */
+/** A list of multiaddrs, DNS names or web origins. */
 export interface ListSetting extends Described {
-  readonly kind: "addresses" | "names";
+  readonly kind: "addresses" | "names" | "origins";
   readonly default: readonly string[] | undefined;
 }
 
@@ -66,7 +66,7 @@ export type ValueOf<Of extends Setting> =
         ? boolean
         : Of extends ChoiceSetting
           ? Of["choices"][number]
-          : Of extends { readonly kind: "addresses" | "names" }
+          : Of extends ListSetting
             ? readonly string[]
             : string)
   | Extract<Of["default"], "off" | undefined>;

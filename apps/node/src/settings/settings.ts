@@ -329,6 +329,13 @@ export const SETTINGS = {
     default: false,
     help: "make OpenTelemetry spans of writes; an SDK that NODE_OPTIONS loads receives them",
   },
+  allowedOrigins: {
+    kind: "origins",
+    section: "network",
+    default: undefined,
+    unset: "all",
+    help: "origins whose pages may connect over WebSockets, such as https://app.example.org or http://localhost:5173, or none",
+  },
   relay: {
     kind: "switch",
     section: "network",

@@ -11,7 +11,7 @@ import {
   type NodeObservation,
   type StateCheck,
 } from "@aspenjs/api";
-import { unreachableAfter, type Member, type Unreachable } from "@aspenjs/operator/internal";
+import { unreachableAfter, type Member, type Unreachable, attemptAddresses } from "@aspenjs/operator/internal";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { NodeAnswer } from "../state/cluster-view.ts";
@@ -79,11 +79,14 @@ export class NodePoller {
     }
   }
 
-  /** Tries all addresses at once. @throws AspenError of the first address */
+  /** Tries all addresses. @throws AspenError of the first address */
   async #connect(): Promise<ClusterClient> {
     const { addresses } = this.member;
     if (addresses.length === 0) throw new AspenError("unavailable", "it has no known address");
-    const attempts = addresses.map((endpoint) => this.#connectTo(endpoint));
+    const attempts = attemptAddresses(
+      { addresses, clock: this.#deps.clock, deadlineMs: limits.pollDeadlineMs },
+      (endpoint, deadlineMs) => this.#connectTo(endpoint, deadlineMs),
+    );
     try {
       const client = await Promise.any(attempts);
       for (const attempt of attempts) void closeUnless(client, attempt);
@@ -94,9 +97,8 @@ export class NodePoller {
     }
   }
 
-  async #connectTo(endpoint: string): Promise<ClusterClient> {
+  async #connectTo(endpoint: string, deadlineMs: number): Promise<ClusterClient> {
     const { signal } = this.#stopping;
-    const deadlineMs = limits.pollDeadlineMs;
     const client = await this.#deps.connect({ endpoint, deadlineMs, signal });
     try {
       const { nodeId } = await client.cluster.getMetrics({ deadlineMs, signal });

@@ -15,6 +15,7 @@
  *      call ends with its refusal, and does not follow the hints of other nodes until the deadline.
  */
 import type { NodeId, NodeRecord, PeerId, Random } from "@aspenjs/api";
+import { isWebSocketAddress } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
@@ -64,7 +65,10 @@ export class EndpointSelector {
     this.isPinned = isPinned;
     this.#random = random;
     const seeds = [...new Set(addresses)].map((address) => ({ key: address, node: undefined, addresses: [address] }));
-    this.#seeds = shuffled(seeds, random);
+    // On Node.js, WebSockets are for networks that allow nothing else.
+    this.#seeds = shuffled(seeds, random).toSorted(
+      (left, right) => Number(isWebSocketAddress(left.key)) - Number(isWebSocketAddress(right.key)),
+    );
     this.#nearestSeed = seeds.find(({ key }) => key === nearest);
   }
 

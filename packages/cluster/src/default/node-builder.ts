@@ -62,6 +62,11 @@ export interface DefaultNodeOptions {
   readonly listen: readonly string[];
   /** The addresses at which others reach this node. Left out: those it listens on. */
   readonly announce?: readonly string[] | undefined;
+  /**
+   * The origins whose pages may connect over WebSockets, such as `https://app.example.org`, `https://*.example.org` or
+   * `http://localhost:*`. By default all may. Programs that send no `Origin` header are not affected.
+   */
+  readonly allowedOrigins?: readonly string[] | undefined;
   /** Lets members that cannot reach each other connect through this node. */
   readonly isRelay?: boolean;
   /** Asks the router of this network, by UPnP, to forward the ports to this node. */
@@ -113,6 +118,8 @@ export interface TransportContext {
   readonly listen: readonly string[];
   /** The transport's `addresses`, instead of those that it listens on; empty: those it listens on. */
   readonly announce: readonly string[];
+  /** The origins whose pages the transport should accept; left out: all. */
+  readonly allowedOrigins?: readonly string[] | undefined;
   readonly isRelay: boolean;
   readonly isPortMapped: boolean;
   /** The incoming connections that the transport should accept: those of all clients, and of unauthenticated peers. */
@@ -267,11 +274,11 @@ export class NodeBuilder {
     context: Pick<TransportContext, "privateKey" | "gate" | "clock" | "random">,
     clientsMax: number,
   ): Promise<Transport> {
-    const { listen = [], announce = [], isRelay = false, isPortMapped = false } = this.#options;
+    const { listen = [], announce = [], isRelay = false, isPortMapped = false, allowedOrigins } = this.#options;
     const logger = this.#logger.child({ part: "transport" });
     // A client beyond the limit still gets as far as its hello, whose refusal names the setting.
     const connectionsMax = Math.min(Number.MAX_SAFE_INTEGER, clientsMax + 2 * limits.unauthenticatedPeersMax);
-    const reach = { listen, announce, isRelay, isPortMapped };
+    const reach = { listen, announce, isRelay, isPortMapped, ...(allowedOrigins && { allowedOrigins }) };
     return this.#createTransport({ ...context, ...reach, limits: { connectionsMax }, logger });
   }
 

@@ -63,10 +63,10 @@ async function buildNode(
   options: CheckedOptions & { config: NodeConfig },
   failure: AbortController,
 ): Promise<AspenNode> {
-  const { directory, listen, announce, peers, config, logger = SILENT_LOGGER } = options;
+  const { directory, listen, announce, allowedOrigins, peers, config, logger = SILENT_LOGGER } = options;
   await makeDirectory(directory);
   const builder = new NodeBuilder({
-    ...{ dataDirectory: directory, listen, announce, config, logger },
+    ...{ dataDirectory: directory, listen, announce, allowedOrigins, config, logger },
     secret: options.secret ?? (await readOrCreateOwnSecret(directory, createSystemRandom())),
     discovery: { members: peers },
     onFailed: (cause) => {

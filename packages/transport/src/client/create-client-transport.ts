@@ -2,6 +2,7 @@ import { Endpoint } from "../endpoint.ts";
 import { DeferredBackend } from "./deferred-backend.ts";
 import { createLinkParts } from "../links/link-parts.ts";
 import { DirectBackend } from "../tls/direct-backend.ts";
+import { TcpPreference } from "../tls/tcp-preference.ts";
 import { TlsConnections } from "../tls/tls-connections.ts";
 import type { ClientTransportOptions } from "../links/transport-options.ts";
 
@@ -19,7 +20,7 @@ export async function createClientTransport(options: ClientTransportOptions): Pr
     node.attach(endpoint);
     return node.backend;
   });
-  const endpoint = new Endpoint(new DirectBackend(libp2p, connections), {
+  const endpoint = new Endpoint(new TcpPreference(new DirectBackend(libp2p, connections), parts), {
     gate: options.gate,
     clock,
     random,

@@ -7,6 +7,9 @@ import type { Session } from "../sessions/session.ts";
 import { callerGaveUp, deadlinePassed, queueFull } from "../transport-error.ts";
 import { AddressRace } from "./address-race.ts";
 
+/** A backend whose `dial` may answer with a link to a better address of the peer has `probe` for the exact one (TD7). */
+type ProbingBackend = SessionBackend & { readonly probe?: SessionBackend["dial"] };
+
 /** A dial whose link is open. It waits until its session, or another one with the same peer, is open. */
 interface WaitingDial {
   readonly session: Session;
@@ -19,7 +22,7 @@ interface WaitingDial {
  * addresses of one peer are in one `AddressRace`, even when different callers gave them.
  */
 export class PeerDialer {
-  readonly #backend: SessionBackend;
+  readonly #backend: ProbingBackend;
   readonly #sessions: PeerSessions;
   readonly #clock: Clock;
   readonly #limits: TransportLimits;
@@ -81,7 +84,7 @@ export class PeerDialer {
     const cancelTimer = this.#clock.setTimer(timeoutMs, () => controller.abort(deadlinePassed()));
     try {
       const signals = signal === undefined ? controller.signal : AbortSignal.any([controller.signal, signal]);
-      const link = await this.#dial(address, expected, signals);
+      const link = await this.#dial(address, expected, signals, "probe");
       link.close();
       return link.peerId;
     } finally {
@@ -123,12 +126,18 @@ export class PeerDialer {
     });
   }
 
-  async #dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
+  async #dial(
+    address: string,
+    expected: PeerId | undefined,
+    signal: AbortSignal,
+    purpose: "session" | "probe" = "session",
+  ): Promise<SessionLink> {
     const { dialsMax } = this.#limits;
     if (this.#dials >= dialsMax) throw queueFull("dials", dialsMax);
     this.#dials += 1;
     try {
-      const link = await this.#backend.dial(address, expected, signal);
+      const probed = purpose === "probe" ? this.#backend.probe?.(address, expected, signal) : undefined;
+      const link = await (probed ?? this.#backend.dial(address, expected, signal));
       assert(expected === undefined || link.peerId === expected, "a backend connects to the expected peer or rejects");
       return link;
     } finally {

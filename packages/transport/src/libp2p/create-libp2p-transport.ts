@@ -4,12 +4,13 @@ import { assertListenAddresses, relaysAmong } from "./addresses.ts";
 import { createClientTransport } from "../client/create-client-transport.ts";
 import { createLinkParts } from "../links/link-parts.ts";
 import { DirectBackend } from "../tls/direct-backend.ts";
+import { TcpPreference } from "../tls/tcp-preference.ts";
 import { TlsConnections } from "../tls/tls-connections.ts";
 import type { Libp2pTransportOptions } from "../links/transport-options.ts";
 
 /**
  * An endpoint over TCP, WebSockets and QUIC. It listens after `start`.
- * @throws AspenError `invalid_request` for an address to listen on, `corrupt` for the private key
+ * @throws AspenError `invalid_request` for an address to listen on or an origin, `corrupt` for the private key
  * @example
  * const transport = await createLibp2pTransport({ listen: ["/ip4/127.0.0.1/tcp/0"], gate });
  * await transport.start();
@@ -23,7 +24,7 @@ export async function createLibp2pTransport(options: Libp2pTransportOptions): Pr
   const connections = new TlsConnections(parts);
   const { createLibp2pNode } = await import("./libp2p-node.ts");
   const libp2p = await createLibp2pNode(options, parts, connections);
-  const endpoint = new Endpoint(new DirectBackend(libp2p.backend, connections), {
+  const endpoint = new Endpoint(new TcpPreference(new DirectBackend(libp2p.backend, connections), parts), {
     gate: options.gate,
     clock,
     random,

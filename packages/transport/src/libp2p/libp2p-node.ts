@@ -12,8 +12,10 @@ import type { TransportLimits } from "../limits.ts";
 import type { SessionBackend } from "../session-backend.ts";
 import { parseAddress, relaysAmong, transportKindOf } from "./addresses.ts";
 import { Libp2pBackend, connectionGater, type OwnServices } from "./libp2p-backend.ts";
-import { HandshakeQueue } from "../links/handshake-queue.ts";
+import { HandshakeQueue, waitingSocketsMaxOf } from "../links/handshake-queue.ts";
 import type { LinkParts } from "../links/link-parts.ts";
+import { parseAllowedOrigins } from "../origins/allowed-origins.ts";
+import { WebSocketGate } from "./web-socket-gate.ts";
 import { quicTransport } from "./quic-transport.ts";
 import type { TlsConnections } from "../tls/tls-connections.ts";
 import type { Libp2pTransportOptions } from "../links/transport-options.ts";
@@ -33,11 +35,10 @@ const YAMUX_WINDOW_BYTES_MIN = 256 * KIB;
  * stream that exceeds that is reset. At a round trip of 50 ms it still allows 10 MiB/s.
  */
 const YAMUX_WINDOW_BYTES_MAX = 512 * KIB;
-const INBOUND_CONNECTIONS_PER_SECOND_MAX = 256;
 /** The system serves its queue in order. With a longer one, a busy node would get only peers that have given up. */
 const LISTEN_BACKLOG = 512;
 
-type NodeOptions = Pick<Libp2pTransportOptions, "listen" | "announce" | "isPortMapped">;
+type NodeOptions = Pick<Libp2pTransportOptions, "listen" | "announce" | "allowedOrigins" | "isPortMapped">;
 
 export interface Libp2pNode {
   readonly backend: SessionBackend;
@@ -53,7 +54,7 @@ export async function createLibp2pNode(
 ): Promise<Libp2pNode> {
   const relayTransport = new RelayTransport(parts.limits.connectTimeoutMs);
   const queue = new HandshakeQueue(parts.clock, parts.limits);
-  const node = await createNode(options, parts, relayTransport, (socket, toLibp2p) => {
+  const node = await createNode(options, parts, relayTransport, queue, (socket, toLibp2p) => {
     const resume = (): void => {
       toLibp2p();
       // The queue has paused the socket, so the listener of libp2p does not start it.
@@ -71,6 +72,7 @@ async function createNode(
   options: NodeOptions,
   parts: LinkParts,
   relayTransport: RelayTransport,
+  queue: HandshakeQueue,
   accept: AcceptSocket,
 ): Promise<Libp2p<OwnServices>> {
   const { limits, interfaces } = parts;
@@ -79,9 +81,8 @@ async function createNode(
   const observer = createConnectionObserver(parts);
   const tcpSockets = sharePorts(withInterfaceAddresses(tcp({ backlog: LISTEN_BACKLOG }), interfaces), accept);
   const webSockets = webSocketTransport({
-    requestTimeoutMs: limits.handshakeTimeoutMs,
-    requestsMax: limits.handshakesMax,
-    socketsMax: socketsMaxOf(limits),
+    gate: new WebSocketGate(parts, queue, parseAllowedOrigins(options.allowedOrigins ?? ["*"])),
+    socketsMax: socketsMaxOf(limits) + waitingSocketsMaxOf(limits),
     interfaces,
   });
   return createLibp2p<OwnServices>({
@@ -124,7 +125,8 @@ function connectionManagerSettings(limits: TransportLimits): NonNullable<Libp2pO
     maxConnections: 2 * socketsMaxOf(limits),
     // `IncomingHandshakes` keeps to `handshakesMax`. The connections that it closes still count here for a moment.
     maxIncomingPendingConnections: 2 * limits.handshakesMax,
-    inboundConnectionThreshold: INBOUND_CONNECTIONS_PER_SECOND_MAX,
+    // Per host and second. All pages may come through one proxy, and `HandshakeQueue` sets their pace.
+    inboundConnectionThreshold: socketsMaxOf(limits),
     inboundUpgradeTimeout: limits.handshakeTimeoutMs,
     inboundStreamProtocolNegotiationTimeout: limits.handshakeTimeoutMs,
     outboundStreamProtocolNegotiationTimeout: limits.handshakeTimeoutMs,

@@ -21,6 +21,11 @@ export interface Libp2pTransportOptions extends ClientTransportOptions {
   readonly listen: readonly string[];
   /** Addresses to report to others instead of those in `listen`, for example a forwarded port. */
   readonly announce?: readonly string[];
+  /**
+   * The origins whose pages may connect over WebSockets, such as `https://app.example.org`, `https://*.example.org` or
+   * `http://localhost:*`. By default all may. Programs that send no `Origin` header are not affected.
+   */
+  readonly allowedOrigins?: readonly string[] | undefined;
   /** Forwards links between peers that cannot reach each other, if the gate allows it. Off by default. */
   readonly isRelay?: boolean;
   /** Asks the router of this network to forward the ports, by UPnP. Off by default. */

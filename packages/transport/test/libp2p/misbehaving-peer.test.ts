@@ -30,7 +30,7 @@ const utf8 = (text: string) => new TextEncoder().encode(text);
 /** A node that completes libp2p's handshake and can then send any bytes. */
 function createMisbehavingPeer(): Promise<Libp2p> {
   return createLibp2p({
-    transports: [tcp(), webSocketTransport({ requestTimeoutMs: HANDSHAKE_MS, socketsMax: 1, interfaces })],
+    transports: [tcp(), webSocketTransport({ socketsMax: 1, interfaces })],
     connectionEncrypters: [noise()],
     streamMuxers: [yamux()],
     connectionMonitor: { enabled: false },

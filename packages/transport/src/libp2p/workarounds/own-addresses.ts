@@ -6,6 +6,7 @@
  */
 import { loopbackAddressLast } from "@libp2p/utils";
 import { CODE_P2P, type Component, type Multiaddr } from "@multiformats/multiaddr";
+import { selectAddresses } from "@aspenjs/api/internal";
 
 interface AddressComponents {
   readonly peerId: { toString(): string };
@@ -34,11 +35,14 @@ export class OwnAddresses {
     this.#announced = announced;
   }
 
-  /** Addresses that other nodes can dial, with this node's peer id. */
+  /** Addresses that other nodes can dial, with this node's peer id. Those of WebSockets, the slowest, come last. */
   get all(): readonly string[] {
     const own = (this.#announced.length > 0 ? this.#announced : this.#listening()).map(String);
     const suffix = `/p2p/${this.#components.peerId.toString()}`;
-    return [...new Set(own.map((address) => (address.endsWith(suffix) ? address : `${address}${suffix}`)))];
+    return selectAddresses(
+      own.map((address) => (address.endsWith(suffix) ? address : `${address}${suffix}`)),
+      own.length,
+    );
   }
 
   /** Addresses that the node should listen on and does not. */

@@ -4,7 +4,7 @@
  * stop a node from closing it. This is a transport of our own over `ws`, which carries the same Noise and Yamux, with
  * limits on time, sockets and messages.
  */
-import { once } from "node:events";
+import { once, setMaxListeners } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import {
@@ -27,7 +27,7 @@ import type { Multiaddr } from "@multiformats/multiaddr";
 import { WebSocket, WebSocketServer } from "ws";
 import { errorFrom } from "../../transport-error.ts";
 import { transportKindOf } from "../addresses.ts";
-import { IncomingHandshakes } from "../../links/incoming-handshakes.ts";
+import type { WebSocketGate } from "../web-socket-gate.ts";
 import type { InterfaceAddresses } from "../../links/interface-addresses.ts";
 import { reachableAt } from "./listener-addresses.ts";
 
@@ -38,14 +38,12 @@ const BUFFERED_BYTES_MAX = 512 * 1_024;
 /** The close code that a WebSocket reports when its connection broke without a closing handshake. */
 const ABNORMAL_CLOSURE = 1_006;
 const UPGRADE_REQUIRED = 426;
-/** How often the server looks for late sockets within `requestTimeoutMs`. */
-const CHECKS_PER_TIMEOUT = 4;
+
+/** `ws` would answer pings without limit, also to a peer that reads nothing. */
+const SOCKET_OPTIONS = { maxPayload: MESSAGE_BYTES_MAX, perMessageDeflate: false, autoPong: false };
 
 export interface WebSocketTransportOptions {
-  /** From an open socket to a complete request for a WebSocket. */
-  readonly requestTimeoutMs: number;
-  /** Sockets without a complete request. Those of `socketsMax` could take all file descriptors. */
-  readonly requestsMax: number;
+  readonly gate: WebSocketGate;
   readonly socketsMax: number;
   readonly interfaces: InterfaceAddresses;
 }
@@ -91,7 +89,7 @@ class WebSocketTransport implements Transport {
 
   async #open(address: Multiaddr, signal: AbortSignal): Promise<WebSocketConnection> {
     signal.throwIfAborted();
-    const webSocket = new WebSocket(urlOf(address), { maxPayload: MESSAGE_BYTES_MAX, perMessageDeflate: false });
+    const webSocket = new WebSocket(urlOf(address), SOCKET_OPTIONS);
     try {
       // The connection is created within the event, so that it receives what the peer sends at once.
       const connected = Promise.withResolvers<WebSocketConnection>();
@@ -114,41 +112,35 @@ class WebSocketListener extends TypedEventEmitter<ListenerEvents> implements Lis
   readonly #upgrader: Upgrader;
   readonly #log: Logger;
   readonly #server: Server;
-  readonly #webSockets = new WebSocketServer({
-    noServer: true,
-    maxPayload: MESSAGE_BYTES_MAX,
-    perMessageDeflate: false,
-  });
+  readonly #webSockets = new WebSocketServer({ ...SOCKET_OPTIONS, noServer: true, clientTracking: false });
+  readonly #sockets = new Set<Socket>();
   readonly #closing = new AbortController();
   readonly #interfaces: InterfaceAddresses;
   #address: Multiaddr | undefined;
 
   constructor(upgrader: Upgrader, log: Logger, options: WebSocketTransportOptions) {
     super();
-    const { interfaces, requestTimeoutMs, requestsMax, socketsMax } = options;
+    const { interfaces, gate, socketsMax } = options;
     this.#interfaces = interfaces;
+    // Each handshake listens to this signal.
+    setMaxListeners(0, this.#closing.signal);
     this.#upgrader = upgrader;
     this.#log = log;
-    this.#server = createServer(
-      {
-        headersTimeout: requestTimeoutMs,
-        requestTimeout: requestTimeoutMs,
-        connectionsCheckingInterval: Math.ceil(requestTimeoutMs / CHECKS_PER_TIMEOUT),
-      },
-      refuseRequest,
-    );
-    this.#server.maxConnections = socketsMax;
-    const requests = new IncomingHandshakes(requestsMax);
-    const onUpgraded = new WeakMap<object, () => void>();
-    this.#server.on("connection", (socket: Socket) => {
-      const over = Promise.withResolvers<void>();
-      onUpgraded.set(socket, over.resolve);
-      socket.once("close", () => over.resolve());
-      void requests.limit(socket.remoteAddress ?? "", { abort: () => void socket.destroy() }, () => over.promise);
+    const server = createServer(refuseRequest);
+    this.#server = server;
+    server.maxConnections = socketsMax;
+    const httpListeners = server.listeners("connection");
+    server.removeAllListeners("connection");
+    server.on("connection", (socket: Socket) => {
+      this.#sockets.add(socket.once("close", () => this.#sockets.delete(socket)));
+      gate.onSocket(socket, () => {
+        for (const readRequest of httpListeners) readRequest.call(server, socket);
+      });
     });
-    this.#server.on("upgrade", (request, socket, head) => {
-      onUpgraded.get(socket)?.();
-      this.#webSockets.handleUpgrade(request, socket, head, (webSocket) => void this.#accept(webSocket, request));
+    server.on("upgrade", (request, socket, head) => {
+      this.#webSockets.handleUpgrade(request, socket, head, (webSocket) => {
+        gate.onWebSocket(webSocket, request, () => this.#accept(webSocket, request));
+      });
     });
   }
 
@@ -178,8 +170,7 @@ class WebSocketListener extends TypedEventEmitter<ListenerEvents> implements Lis
     if (this.#server.listening) {
       const closed = once(this.#server, "close");
       this.#server.close();
-      this.#server.closeAllConnections();
-      for (const webSocket of this.#webSockets.clients) webSocket.terminate();
+      for (const socket of this.#sockets) socket.destroy();
       await closed;
     }
     this.safeDispatchEvent("close");
@@ -223,6 +214,9 @@ class WebSocketConnection extends AbstractMultiaddrConnection {
     webSocket.on("message", (data, isBinary) => {
       if (isBinary && Buffer.isBuffer(data)) this.onData(data);
       else this.abort(new Error("messages must be binary"));
+    });
+    webSocket.on("ping", (data) => {
+      if (webSocket.bufferedAmount < BUFFERED_BYTES_MAX) webSocket.pong(data, undefined, this.#onSent);
     });
     webSocket.on("close", (code) => {
       if (code === ABNORMAL_CLOSURE && this.status === "open") this.onRemoteReset();

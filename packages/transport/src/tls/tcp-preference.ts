@@ -1,0 +1,135 @@
+/**
+ * Nodes have WebSocket addresses for pages. On Node.js such a link needs libp2p, which is slow to load, and costs more for
+ * each request as long as it lasts. So it is only for networks that let no TCP link through (TD7 of SPEC.md), and not for a
+ * peer that was down or cut off at the moment of its TCP dial.
+ */
+import { once } from "node:events";
+import { connect as connectTcp, isIP } from "node:net";
+import { connect as connectTls } from "node:tls";
+import { AspenError, type PeerId } from "@aspenjs/api";
+import { isWebSocketAddress } from "@aspenjs/api/internal";
+import { dialError } from "../links/dial-error.ts";
+import type { LinkParts } from "../links/link-parts.ts";
+import { tcpAddressOf, type TcpAddress } from "../links/tcp-address.ts";
+import type { SessionBackend, SessionLink } from "../session-backend.ts";
+import { deadlinePassed } from "../transport-error.ts";
+
+const WEB_SOCKET_PART = /(\/tcp\/\d+)\/(wss?|tls\/ws)/;
+/** A TLS link takes about twice the round trips of an upgrade, and some computing. */
+const PATIENCE_PER_UPGRADE = 4;
+
+export class TcpPreference implements SessionBackend {
+  readonly #backend: SessionBackend;
+  readonly #parts: Pick<LinkParts, "clock" | "random" | "limits">;
+  /** The TCP address of each peer that worked last, or else was dialled first. The peer dialled longest ago is first. */
+  readonly #tcpAddresses = new Map<PeerId, string>();
+  #hasDialledWebSocket = false;
+
+  constructor(backend: SessionBackend, parts: Pick<LinkParts, "clock" | "random" | "limits">) {
+    this.#backend = backend;
+    this.#parts = parts;
+  }
+
+  get localPeerId(): PeerId {
+    return this.#backend.localPeerId;
+  }
+
+  get addresses(): readonly string[] {
+    return this.#backend.addresses;
+  }
+
+  start(onLink: (link: SessionLink) => void): Promise<void> {
+    return this.#backend.start(onLink);
+  }
+
+  stop(): Promise<void> {
+    return this.#backend.stop();
+  }
+
+  peerIdOf(address: string): PeerId | undefined {
+    return this.#backend.peerIdOf(address);
+  }
+
+  probe(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
+    return this.#backend.dial(address, expected, signal);
+  }
+
+  async dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
+    if (isWebSocketAddress(address)) return this.#dialWebSocket(address, expected, signal);
+    if (tcpAddressOf(address) === undefined) return this.#backend.dial(address, expected, signal);
+    if (expected !== undefined) this.#remember(expected, this.#tcpAddresses.get(expected) ?? address);
+    const link = await this.#backend.dial(address, expected, signal);
+    this.#remember(link.peerId, address);
+    return link;
+  }
+
+  async #dialWebSocket(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
+    const { clock, limits } = this.#parts;
+    const tcpAddress = expected === undefined ? undefined : this.#tcpAddresses.get(expected);
+    const target = tcpAddressOf(address.replace(WEB_SOCKET_PART, "$1"));
+    if (target !== undefined && (tcpAddress !== undefined || !this.#hasDialledWebSocket)) {
+      const startMs = clock.nowMs();
+      await this.#requireUpgrade(target, WEB_SOCKET_PART.exec(address)?.[2] !== "ws", signal);
+      const patienceMs = limits.addressHeadStartMs + PATIENCE_PER_UPGRADE * (clock.nowMs() - startMs);
+      const link = tcpAddress === undefined ? undefined : await this.#tryTcp(tcpAddress, expected, patienceMs, signal);
+      if (link !== undefined) return link;
+    }
+    this.#hasDialledWebSocket = true;
+    return this.#backend.dial(address, expected, signal);
+  }
+
+  /** `undefined` if TCP fails again although the peer is there. The caller has had the error of this address before. */
+  async #tryTcp(
+    address: string,
+    expected: PeerId | undefined,
+    patienceMs: number,
+    signal: AbortSignal,
+  ): Promise<SessionLink | undefined> {
+    const { clock, limits } = this.#parts;
+    const patience = new AbortController();
+    const timeoutMs = Math.min(patienceMs, limits.connectTimeoutMs / 4);
+    const cancelTimer = clock.setTimer(timeoutMs, () => patience.abort(deadlinePassed()));
+    try {
+      return await this.#backend.dial(address, expected, AbortSignal.any([signal, patience.signal]));
+    } catch (error) {
+      if (signal.aborted || !(error instanceof AspenError)) throw error;
+      return undefined;
+    } finally {
+      cancelTimer();
+    }
+  }
+
+  /** Asks for a WebSocket and closes it. An open port is not enough: a proxy accepts connections for a node that is down. */
+  async #requireUpgrade({ host, port }: TcpAddress, isSecure: boolean, signal: AbortSignal): Promise<void> {
+    const socket = isSecure
+      ? connectTls({ host, port, ...(isIP(host) === 0 && { servername: host }) })
+      : connectTcp({ host, port });
+    // `once` reports an error, and another may follow while the socket closes.
+    socket.on("error", () => {}).on("end", () => socket.destroy(new Error("the connection was closed")));
+    const authority = `${isIP(host) === 6 ? `[${host}]` : host}${port === (isSecure ? 443 : 80) ? "" : `:${port}`}`;
+    const key = btoa(String.fromCharCode(...this.#parts.random.bytes(16)));
+    const headers = ["Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13"];
+    socket.write(
+      ["GET / HTTP/1.1", `Host: ${authority}`, ...headers, `Sec-WebSocket-Key: ${key}`, "", ""].join("\r\n"),
+    );
+    try {
+      const [bytes] = (await once(socket, "data", { signal })) as unknown[];
+      // Whatever is not clearly a refusal is left to the real dial.
+      const status = /^HTTP\/1\.[01] ([2-5]\d\d)/.exec(String(bytes))?.[1];
+      if (status !== undefined) throw new Error(`the request for a WebSocket got HTTP status ${status}`);
+    } catch (error) {
+      throw dialError(error, signal);
+    } finally {
+      socket.destroy();
+    }
+  }
+
+  #remember(peerId: PeerId, address: string): void {
+    this.#tcpAddresses.delete(peerId);
+    this.#tcpAddresses.set(peerId, address);
+    const [oldest] = this.#tcpAddresses.keys();
+    if (oldest !== undefined && this.#tcpAddresses.size > this.#parts.limits.dialsMax) {
+      this.#tcpAddresses.delete(oldest);
+    }
+  }
+}
