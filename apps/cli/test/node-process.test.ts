@@ -25,7 +25,16 @@ function createNode(nodeProgram = program): NodeProcess {
     states.push(state);
     if (state.kind === "restarting") restarting.resolve(state);
   };
-  return new NodeProcess({ nodeId: 7, port: 7_607, directory, program: nodeProgram, onChange, stopMs: 200 });
+  return new NodeProcess({
+    nodeId: 7,
+    port: 7_607,
+    webSocketPort: 8_607,
+    allowedOrigins: ["*"],
+    directory,
+    program: nodeProgram,
+    onChange,
+    stopMs: 200,
+  });
 }
 
 beforeEach(async () => {
@@ -51,7 +60,7 @@ describe("a node as a child process", { timeout: 60_000 }, () => {
     );
     node.start();
     const file = await node.running();
-    expect(file).toMatchObject({ nodeId: 7, addresses: ["/ip4/127.0.0.1/tcp/7607"] });
+    expect(file).toMatchObject({ nodeId: 7, addresses: ["/ip4/127.0.0.1/tcp/7607", "/ip4/127.0.0.1/tcp/8607/ws"] });
     expect(isProcessAlive(file.pid)).toBe(true);
     expect(processGroupOf(file.pid)).toBe(file.pid);
   });

@@ -1,6 +1,9 @@
 /** `aspen up` and `aspen doctor` with real nodes. The tests share one cluster, and run in their order. */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
+import { once } from "node:events";
+import { get } from "node:http";
+import type { Socket } from "node:net";
 import { readFile, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -39,6 +42,47 @@ test("the commands that it prints work in a new terminal and any folder", async 
   const terminal = { cwd: "/", env: { PATH: "/usr/bin:/bin" }, encoding: "utf8" } as const;
   const output = execFileSync("sh", { ...terminal, input: `set -e\n${commands}\n` });
   expect(output).toMatch(/ hello$/m);
+});
+
+/** The addresses for browsers that the last start has printed. */
+async function browserUrls(): Promise<string[]> {
+  return (await up.printed(/(?<=^browsers connect at ).*/m)).split(" ");
+}
+
+/** Resolves with the first bytes that a page gets: the start of libp2p's handshake, or the reason of a refusal. */
+async function visit(url: string, origin: string): Promise<string> {
+  const headers = { origin, connection: "Upgrade", upgrade: "websocket", "sec-websocket-version": "13" };
+  const request = get(url.replace("ws:", "http:"), {
+    headers: { ...headers, "sec-websocket-key": btoa("k".repeat(16)) },
+  });
+  const [, socket, head] = (await once(request, "upgrade")) as [unknown, Socket, Buffer];
+  // A binary frame, masked with zeros.
+  socket.write(Buffer.from("\u0082\u0094\0\0\0\0\u0013/multistream/1.0.0\n", "latin1"));
+  const bytes = head.byteLength > 0 ? head : ((await once(socket, "data"))[0] as Buffer);
+  socket.destroy();
+  return bytes.toString("latin1");
+}
+
+test("every node listens for pages of this machine, at an address that tickets have", async () => {
+  const urls = await browserUrls();
+  expect(urls).toHaveLength(3);
+  await directory.run("doc", "create", "notes");
+  const tickets = [
+    await readFile(join(directory.path, ".aspen/ticket"), "utf8"),
+    (await directory.run("cluster", "ticket", "--prefix", "app/", "--ttl", "5m", "-o", "raw")).output,
+    (await directory.run("doc", "share", "notes", "--ttl", "5m", "-o", "raw")).output,
+  ];
+  const decoded = await Promise.all(tickets.map((text) => directory.run("cluster", "ticket", "--decode", text.trim())));
+  for (const url of urls) {
+    for (const { output } of decoded) expect(output).toContain(`/ip4/127.0.0.1/tcp/${new URL(url).port}/ws`);
+    expect(await visit(url, "http://localhost:5173")).toContain("multistream");
+    expect(await visit(url, "https://example.org")).toContain("origin not allowed");
+  }
+});
+
+test("an origin with a path is refused before anything starts", async () => {
+  const refused = await directory.run("up", "--allowed-origins", "https://example.org/app");
+  expect(refused).toMatchObject({ exitCode: 2, errors: expect.stringMatching(/--allowed-origins: .* no path/) });
 });
 
 test("an imported file is exported unchanged by every node", async () => {
@@ -114,7 +158,11 @@ test("doctor finds a damaged log, and the next start resumes the cluster with th
   const doctor = await directory.run("doctor", "--data", ".aspen/2");
   expect(doctor).toMatchObject({ exitCode: 1 });
   expect(doctor.output).toMatch(/^node 2 in \.aspen\/2: damaged\n[^]*the log in .*\/\.aspen\/2\/log is damaged/);
-  await directory.start();
+  const urls = await browserUrls();
+  up = await directory.start("--allowed-origins", "https://example.org");
+  expect(await browserUrls()).toEqual(urls);
+  expect(await visit(urls[0] ?? "", "https://example.org")).toContain("multistream");
+  expect(await visit(urls[0] ?? "", "http://localhost:5173")).toContain("origin not allowed");
   const greeting = await directory.run("kv", "get", "greeting", "-o", "raw");
   expect(greeting).toMatchObject({ exitCode: 0, output: "hello" });
 });

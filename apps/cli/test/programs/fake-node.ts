@@ -7,13 +7,14 @@ const { values } = parseArgs({
   options: {
     "data-dir": { type: "string" },
     "node-id": { type: "string" },
-    listen: { type: "string" },
+    listen: { type: "string", multiple: true },
+    "allowed-origins": { type: "string" },
     "secret-file": { type: "string" },
     "exit-with-parent": { type: "boolean" },
   },
 });
 const directory = values["data-dir"] ?? "";
-const record = { nodeId: values["node-id"], peerId: "p", clusterId: "c", addresses: [values.listen], pid: process.pid };
+const record = { nodeId: values["node-id"], peerId: "p", clusterId: "c", addresses: values.listen, pid: process.pid };
 process.on("SIGTERM", () => {
   if (!existsSync(join(directory, "ignores-sigterm"))) process.exit();
 });

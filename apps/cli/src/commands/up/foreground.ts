@@ -15,21 +15,21 @@ export interface ForegroundOptions {
   readonly directory: ClusterDirectory;
   readonly nodeCount: number | undefined;
   readonly portBase: number | undefined;
+  readonly allowedOrigins: readonly string[] | undefined;
 }
 
 /** In a narrower terminal the lines of the node table wrap, and cannot be redrawn in place. */
 const TABLE_COLUMNS_MIN = 72;
 
 /** Resolves when the user has stopped the cluster and all nodes have exited. */
-export async function runInForeground({ host, directory, nodeCount, portBase }: ForegroundOptions): Promise<void> {
+export async function runInForeground(options: ForegroundOptions): Promise<void> {
+  const { host, directory } = options;
   const { output } = host.terminal;
   const canRedraw = output.isTty && output.columns >= TABLE_COLUMNS_MIN;
   const display: Display = canRedraw ? new TerminalDisplay(output) : new PlainDisplay(output);
   const cluster = await LocalCluster.open({
-    host,
-    directory,
-    nodeCount,
-    portBase,
+    ...options,
+    onNotice: (text) => display.line(text),
     onNodeChange: ({ nodeId, address, state }) => {
       const text = stateChangeText(nodeId, address, state);
       if (text !== undefined) display.line(text);
@@ -39,7 +39,7 @@ export async function runInForeground({ host, directory, nodeCount, portBase }: 
   try {
     display.line(`starting ${cluster.nodes.length} nodes with data in ${displayPath(host, directory.root)}`);
     const started = await interruption.guard(cluster.start());
-    display.line(welcomeText(host, directory, started));
+    display.line(welcomeText(options, cluster, started));
     await monitorUntil(interruption.interrupted, host, cluster, started.ticket, display);
   } catch (error) {
     if (!(error instanceof Interruption)) throw error;
@@ -85,8 +85,8 @@ async function monitorUntil(
 }
 
 function welcomeText(
-  host: Host,
-  directory: ClusterDirectory,
+  { host, directory, allowedOrigins }: ForegroundOptions,
+  { nodes }: LocalCluster,
   { ticket, clusterId, isResumed }: StartedCluster,
 ): string {
   const path = displayPath(host, directory.ticketPath);
@@ -97,6 +97,10 @@ function welcomeText(
     "",
     `admin ticket (keep it secret; also in ${path}):`,
     ticket,
+    "",
+    `browsers connect at ${nodes.map(({ webSocketUrl }) => webSocketUrl).join(" ")}`,
+    `allowed origins: ${allowedOrigins?.join(" ") ?? "localhost, on any port (change with --allowed-origins)"}`,
+    'give a page a ticket of its own: "aspen cluster ticket --access write --prefix app/ --ttl 1h"',
     "",
     "try in another terminal:",
     ...(alias === undefined ? [] : [`  ${alias}`]),

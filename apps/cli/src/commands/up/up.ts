@@ -13,6 +13,7 @@ interface UpOptions {
   readonly nodes?: number;
   readonly data: string;
   readonly port?: number;
+  readonly allowedOrigins?: readonly string[];
   readonly once?: boolean;
 }
 
@@ -21,6 +22,7 @@ export function upCommand(): AspenCommand {
     .summary("run a local cluster")
     .description(
       "Runs a cluster of nodes on this machine, in the foreground. The first start creates the cluster, later ones resume it.\n" +
+        "Each node also listens for browsers, on a WebSocket port of the loopback interface.\n" +
         "Nodes that exit are restarted. Ctrl-C stops all nodes; a second Ctrl-C kills them.",
     )
     .option(
@@ -34,15 +36,20 @@ export function upCommand(): AspenCommand {
       `first port to try for a new cluster (default: ${limits.upPortDefault})`,
       countParser(1_024, 65_000),
     )
+    .option(
+      "--allowed-origins <origin...>",
+      "origins whose pages may connect, such as https://app.example.org, * or none (default: localhost, on any port)",
+    )
     .addOption(
       new Option(
         "--once",
         "run a self-test in a temporary directory: import data, kill the leader meanwhile, and compare the data of all nodes",
-      ).conflicts("data"),
+      ).conflicts(["data", "allowedOrigins"]),
     )
     .examples(
       ["aspen up", "three nodes, with their data in .aspen"],
       "aspen up --nodes 5 --data /tmp/five --port 7700",
+      ["aspen up --allowed-origins http://app.test:5173", "for pages that are not served from localhost"],
       ["aspen up --once", "exits with 0 if all nodes have the same data"],
     )
     .run((invocation, options: UpOptions) =>
@@ -51,13 +58,13 @@ export function upCommand(): AspenCommand {
 }
 
 /** Loads the code that runs nodes only when it is needed, because it is large. */
-async function run({ host }: Invocation, { nodes, data, port }: UpOptions): Promise<ExitCode> {
+async function run({ host }: Invocation, { nodes, data, port, allowedOrigins }: UpOptions): Promise<ExitCode> {
   const [{ runInForeground }, { ClusterDirectory }] = await Promise.all([
     import("./foreground.ts"),
     import("./local-cluster/cluster-directory.ts"),
   ]);
   const directory = new ClusterDirectory(resolve(host.workingDirectory, data));
-  await runInForeground({ host, directory, nodeCount: nodes, portBase: port });
+  await runInForeground({ host, directory, nodeCount: nodes, portBase: port, allowedOrigins });
   return EXIT_CODES.ok;
 }
 

@@ -20,7 +20,7 @@ afterEach(async () => {
 test("the plan is stored; a damaged one is an error, not a missing one", async () => {
   expect(await directory.readPlan()).toBeUndefined();
   const plan = [
-    { nodeId: 1, port: 7_600 },
+    { nodeId: 1, port: 7_600, webSocketPort: 8_600 },
     { nodeId: Number.MAX_SAFE_INTEGER, port: 7_601 },
   ];
   await directory.writePlan(plan);

@@ -13,6 +13,8 @@ export const NODE_DATA_NAMES: readonly string[] = ["identity.json", "log", "stat
 export interface PlannedNode {
   readonly nodeId: NodeId;
   readonly port: number;
+  /** For browsers. It changes only if another program has taken it. Releases before 0.3.0 have stored none. */
+  readonly webSocketPort?: number;
 }
 
 /**
@@ -69,7 +71,7 @@ export class ClusterDirectory {
 
   /** Must be called before the first start of a node. */
   async writePlan(plan: readonly PlannedNode[]): Promise<void> {
-    const nodes = plan.map(({ nodeId, port }) => ({ nodeId: String(nodeId), port }));
+    const nodes = plan.map((node) => ({ ...node, nodeId: String(node.nodeId) }));
     await replaceFile(this.#planPath, `${JSON.stringify({ version: 1, nodes }, undefined, 2)}\n`);
   }
 
@@ -127,7 +129,11 @@ function parsePlannedNode(value: unknown): PlannedNode | undefined {
   if (!hasField(value, "nodeId") || !hasField(value, "port")) return undefined;
   const nodeId = Number(value.nodeId);
   if (!isNodeId(nodeId) || typeof value.port !== "number" || !Number.isInteger(value.port)) return undefined;
-  return { nodeId, port: value.port };
+  if (!hasField(value, "webSocketPort")) return { nodeId, port: value.port };
+  const { port, webSocketPort } = value;
+  return typeof webSocketPort === "number" && Number.isInteger(webSocketPort)
+    ? { nodeId, port, webSocketPort }
+    : undefined;
 }
 
 function parseJson(text: string): unknown {

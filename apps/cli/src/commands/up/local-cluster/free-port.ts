@@ -9,11 +9,11 @@ const PORT_MAX = 65_535;
 const PORT_TAKEN_ERRORS = ["EADDRINUSE", "EACCES"];
 
 /** Returns the first free ports from the base on, in ascending order. @throws AspenError `unavailable` */
-export async function findFreePorts(count: number, base: number): Promise<number[]> {
+export async function findFreePorts(count: number, base: number, skipped: readonly number[] = []): Promise<number[]> {
   const ports: number[] = [];
   const last = Math.min(PORT_MAX, base + limits.upPortsTriedMax);
   for (let port = base; port <= last && ports.length < count; port += 1) {
-    if (await isFree(port)) ports.push(port);
+    if (!skipped.includes(port) && (await isFree(port))) ports.push(port);
   }
   if (ports.length === count) return ports;
   throw new AspenError(
@@ -22,7 +22,7 @@ export async function findFreePorts(count: number, base: number): Promise<number
   );
 }
 
-async function isFree(port: number): Promise<boolean> {
+export async function isFree(port: number): Promise<boolean> {
   const server = createServer();
   try {
     server.listen({ port, host: LOCAL_HOST, exclusive: true });

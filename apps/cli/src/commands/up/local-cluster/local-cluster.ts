@@ -1,11 +1,13 @@
 /** Creates or resumes a cluster of `aspen-node` processes on this machine. */
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type NodeId, type NodeRecord } from "@aspenjs/api";
+import { selectAddressesOfNodes } from "@aspenjs/api/internal";
 import { readOrCreateSecretFile } from "@aspenjs/data-directory/fs";
 import {
   clientTicketBytes,
   clusterIdOf,
   decodeClientTicket,
+  protocolLimits,
   verifyClientTicket,
   type ClusterSecret,
 } from "@aspenjs/protocol";
@@ -13,12 +15,14 @@ import { UsageError } from "@aspenjs/operator/internal";
 import { recordOf, type NodeFile } from "@aspenjs/operator/internal/fs";
 import { lockCommand } from "@aspenjs/runtime/internal/locks";
 import { createSystemRandom } from "@aspenjs/runtime/system";
+import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 import { mintAdminTicket } from "../../../admin-ticket.ts";
 import { limits } from "../../../limits.ts";
 import type { Host } from "../../../terminal/host.ts";
 import type { ClusterDirectory, PlannedNode } from "./cluster-directory.ts";
 import { findFreePorts } from "./free-port.ts";
 import { findNodeProgram, NodeProcess } from "./node-process.ts";
+import { withWebSocketPorts } from "./web-socket-ports.ts";
 
 export interface LocalClusterOptions {
   readonly host: Host;
@@ -27,6 +31,9 @@ export interface LocalClusterOptions {
   readonly nodeCount: number | undefined;
   /** For the first start: the first port to try. */
   readonly portBase: number | undefined;
+  /** By default, pages of this machine. */
+  readonly allowedOrigins?: readonly string[] | undefined;
+  readonly onNotice?: (text: string) => void;
   readonly onNodeChange: (node: NodeProcess) => void;
 }
 
@@ -39,6 +46,10 @@ export interface StartedCluster {
 }
 
 const LEADER_POLL_MS = 100;
+/** Any site that the user visits could otherwise open connections to the loopback interface. */
+const LOCAL_ORIGINS = ["http", "https"].flatMap((scheme) =>
+  ["localhost", "*.localhost", "127.0.0.1", "[::1]"].map((host) => `${scheme}://${host}:*`),
+);
 
 export class LocalCluster {
   readonly nodes: readonly NodeProcess[];
@@ -50,29 +61,30 @@ export class LocalCluster {
 
   private constructor(
     options: LocalClusterOptions,
-    plan: readonly PlannedNode[],
+    plan: readonly Required<PlannedNode>[],
     secret: ClusterSecret,
     unlock: () => Promise<void>,
   ) {
     const program = findNodeProgram();
-    const { directory, onNodeChange } = options;
+    const { directory, onNodeChange: onChange, allowedOrigins = LOCAL_ORIGINS } = options;
     this.#options = options;
     this.#secret = secret;
     this.#plan = plan;
     this.#unlock = unlock;
-    this.nodes = plan.map((node) => new NodeProcess({ ...node, directory, program, onChange: onNodeChange }));
+    this.nodes = plan.map((node) => new NodeProcess({ ...node, directory, program, allowedOrigins, onChange }));
   }
 
   /** Does not start the nodes. @throws UsageError, AspenError `conflict` when another process runs this cluster */
   static async open(options: LocalClusterOptions): Promise<LocalCluster> {
     const { directory } = options;
+    assertOrigins(options.allowedOrigins);
     await directory.make();
     const unlock = await lockCommand(directory.root, "up", (pid, path) => {
       const message = `the cluster is already running in process ${pid}; if that is another program, remove ${path}`;
       return new AspenError("conflict", message);
     });
     try {
-      const plan = await readOrCreatePlan(options);
+      const plan = await updatePlan(options);
       const stored = await readOrCreateSecretFile(directory.secretPath, createSystemRandom());
       const secret = await directory.presentSecret(stored, plan);
       return new LocalCluster(options, plan, secret, unlock);
@@ -157,7 +169,10 @@ export class LocalCluster {
   /** Keeps the existing ticket if it has the addresses of all nodes, because users may have copied it. */
   async #writeTicket(records: readonly NodeRecord[]): Promise<string> {
     const { directory } = this.#options;
-    const addresses = records.flatMap((record) => record.addresses);
+    const addresses = selectAddressesOfNodes(
+      records.map((record) => record.addresses),
+      protocolLimits.ticketAddressesMax,
+    );
     const existing = await directory.readTicket();
     const decoded = existing === undefined ? undefined : decodeClientTicket(existing);
     if (existing !== undefined && decoded?.kind === "accepted") {
@@ -236,6 +251,34 @@ function startError(failures: readonly unknown[]): AspenError {
   return new AspenError("unavailable", `${nodes} could not be started`, { cause: failures[0] });
 }
 
+function assertOrigins(origins: readonly string[] = []): void {
+  try {
+    parseAllowedOrigins(origins.flatMap((text) => text.split(",")));
+  } catch (error) {
+    throw error instanceof AspenError ? new UsageError(`--allowed-origins: ${error.message}`) : error;
+  }
+}
+
+/** Stores the plan if it is new, or if a node has a new port for browsers. */
+async function updatePlan(options: LocalClusterOptions): Promise<readonly Required<PlannedNode>[]> {
+  const before = await readOrCreatePlan(options);
+  const plan = await withWebSocketPorts(before);
+  const changes = plan
+    .map(({ nodeId, webSocketPort }, position) => ({
+      nodeId,
+      from: before[position]?.webSocketPort,
+      to: webSocketPort,
+    }))
+    .filter(({ from, to }) => from !== to);
+  if (changes.length > 0) await options.directory.writePlan(plan);
+  for (const { nodeId, from, to } of changes.filter((change) => change.from !== undefined)) {
+    options.onNotice?.(
+      `port ${from} is taken: node ${nodeId} now listens for browsers on ${to}; give pages new tickets`,
+    );
+  }
+  return plan;
+}
+
 async function readOrCreatePlan(options: LocalClusterOptions): Promise<readonly PlannedNode[]> {
   const { directory, nodeCount, portBase } = options;
   const existing = await directory.readPlan();
@@ -244,9 +287,7 @@ async function readOrCreatePlan(options: LocalClusterOptions): Promise<readonly 
       throw new UsageError(`${directory.root} is the data directory of a node; use another --data directory`);
     }
     const ports = await findFreePorts(nodeCount ?? limits.upNodesDefault, portBase ?? limits.upPortDefault);
-    const plan = ports.map((port, position) => ({ nodeId: position + 1, port }));
-    await directory.writePlan(plan);
-    return plan;
+    return ports.map((port, position) => ({ nodeId: position + 1, port }));
   }
   if (nodeCount !== undefined && nodeCount !== existing.length) {
     throw new UsageError(

@@ -42,6 +42,8 @@ export interface NodeProgram {
 export interface NodeProcessOptions {
   readonly nodeId: NodeId;
   readonly port: number;
+  readonly webSocketPort: number;
+  readonly allowedOrigins: readonly string[];
   readonly directory: ClusterDirectory;
   readonly program: NodeProgram;
   readonly onChange: (node: NodeProcess) => void;
@@ -74,6 +76,10 @@ export class NodeProcess {
 
   get address(): string {
     return `/ip4/${LOCAL_HOST}/tcp/${this.#options.port}`;
+  }
+
+  get webSocketUrl(): string {
+    return `ws://${LOCAL_HOST}:${this.#options.webSocketPort}`;
   }
 
   start(): void {
@@ -183,7 +189,7 @@ export class NodeProcess {
   }
 
   #nodeArguments(): readonly string[] {
-    const { nodeId, directory } = this.#options;
+    const { nodeId, directory, webSocketPort, allowedOrigins } = this.#options;
     return [
       "--data-dir",
       directory.nodeDirectory(nodeId),
@@ -191,6 +197,10 @@ export class NodeProcess {
       String(nodeId),
       "--listen",
       this.address,
+      "--listen",
+      `/ip4/${LOCAL_HOST}/tcp/${webSocketPort}/ws`,
+      "--allowed-origins",
+      allowedOrigins.join(","),
       "--secret-file",
       directory.secretPath,
       "--exit-with-parent",

@@ -1,0 +1,30 @@
+import { once } from "node:events";
+import { createServer, type AddressInfo } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
+import { findFreePorts, LOCAL_HOST } from "./free-port.ts";
+import { withWebSocketPorts } from "./web-socket-ports.ts";
+
+async function takePort(): Promise<number> {
+  const server = createServer().listen(0, LOCAL_HOST);
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  return (server.address() as AddressInfo).port;
+}
+
+test("nodes of an earlier release get ports of their own that browsers accept, and keep them", async () => {
+  const plan = await withWebSocketPorts(
+    [5_665, 5_666, 6_670].map((port, position) => ({ nodeId: position + 1, port })),
+  );
+  const ports = plan.map(({ webSocketPort }) => webSocketPort);
+  expect(new Set(ports).size).toBe(3);
+  expect(Math.min(...ports)).toBeGreaterThan(6_670);
+  expect(await withWebSocketPorts(plan)).toEqual(plan);
+});
+
+test("a port that another program has taken is replaced, unless the node itself is still stopping", async () => {
+  const [[port = 0], webSocketPort] = await Promise.all([findFreePorts(1, 15_000), takePort()]);
+  const [moved] = await withWebSocketPorts([{ nodeId: 1, port, webSocketPort }]);
+  expect(moved?.webSocketPort).not.toBe(webSocketPort);
+  const stopping = [{ nodeId: 1, port: await takePort(), webSocketPort }];
+  expect(await withWebSocketPorts(stopping)).toEqual(stopping);
+});
