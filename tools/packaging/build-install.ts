@@ -82,11 +82,11 @@ async function replaceWithBundle(program: Program): Promise<void> {
 async function buildLightClient(): Promise<void> {
   const source = packages.find(({ folder }) => folder === LIGHT_CLIENT_FOLDER);
   if (source === undefined) throw new Error(`${LIGHT_CLIENT_FOLDER} is missing`);
-  const { name = "", description, license, engines, sideEffects } = source.manifest;
+  const { name = "", description, license, engines } = source.manifest;
   const directory = join(DIST, "node_modules", name);
   await bundleLightClient(join(directory, "dist"));
   copyDeclarations(source, COMPILED, join(directory, "dist"));
-  const manifest = { ...installedManifest(source.manifest), description, license, engines, sideEffects };
+  const manifest = { ...installedManifest(source.manifest), description, license, engines };
   write(join(directory, "package.json"), JSON.stringify(manifest, undefined, 2));
   copyFileSync(join(source.directory, "README.md"), join(directory, "README.md"));
   for (const file of ["LICENSE", "LICENSE.apache", "LICENSE.mit"]) {

@@ -104,7 +104,8 @@ function targetOf(target: string | ExportsMap | undefined, condition: string): s
   return typeof target === "object" ? target[condition] : undefined;
 }
 
-/** What Node.js reads of the manifest of a built package. */
-export function installedManifest({ name, version, type, bin, exports, publishConfig }: Manifest): object {
-  return { name, version, type, bin, exports: publishConfig?.exports ?? exports, imports: publishConfig?.imports };
+/** What Node.js and bundlers read of the manifest of a built package. */
+export function installedManifest({ name, version, type, sideEffects, bin, exports, publishConfig }: Manifest): object {
+  const { exports: published = exports, imports } = publishConfig ?? {};
+  return { name, version, type, sideEffects, bin, exports: published, imports };
 }
