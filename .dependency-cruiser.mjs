@@ -120,6 +120,13 @@ const adapters = {
 const ADAPTER_FOLDERS = `(${Object.keys(adapters).join("|")}|dns|fs|http|segments|system|tls|links)`;
 const NATIVE_PACKAGE = "node_modules/(lmdb|better-sqlite3|libp2p|@libp2p/[^/]+|@chainsafe/libp2p-[^/]+)/";
 const NETWORK_MODULE = "^(node:)?(child_process|cluster|dgram|dns|http|http2|https|net|tls|worker_threads)(/|$)";
+const PORTABLE_PACKAGES =
+  "^packages/(runtime|api|kv-rules|codec|protocol|transport|client|coordination|blobs|docs-crdt)/src/";
+/** The parts of those packages that only Node.js loads. `.oxlintrc.json` has the same list for the globals of Node.js. */
+const NODE_FOLDERS =
+  "^packages/([^/]+/src/(fs|libp2p|sqlite)|runtime/src/platform/node|transport/src/(links|testing|tls))/";
+/** The build of runtime contains noble, so that it stays without dependencies. */
+const USERS_OF_NOBLE = "^packages/runtime/src/platform/portable/(crypto|ed25519)\\.ts$";
 const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/(test|bench)/)";
 const CONFIG_FILES = "/tsup\\.config\\.ts$";
 /** Entries for programs, which need adapters. The tests of `connect` and `embedded` check what those load at once. */
@@ -279,38 +286,31 @@ export default {
       to: { path: "^packages/raft/src/(?!core/)[^/]+/" },
     },
     {
-      name: "runtime-runs-anywhere",
-      comment:
-        "the plain and deterministic entries of runtime load no module of Node.js, so that browsers can load them",
+      name: "cores-run-anywhere",
+      comment: "a page loads these: take bytes and cryptography from runtime, and keep the rest in an adapter's folder",
       severity: "error",
-      from: { path: "^packages/runtime/src/", pathNot: [TEST_FILES, "/src/(fs|system)/"] },
-      to: { dependencyTypes: ["core"] },
+      from: { path: PORTABLE_PACKAGES, pathNot: [TEST_FILES, NODE_FOLDERS] },
+      to: { dependencyTypes: ["core"], dependencyTypesNot: ["type-only"] },
     },
     {
       name: "contracts-are-pure",
-      comment: "contracts and bytes do no I/O; protocol may hash and sign, and acceptance suites may assert",
+      comment: "contracts and bytes do no I/O",
       severity: "error",
-      from: {
-        path: "^packages/(api|codec|coordination|kv-rules|protocol|linearizability)/src/",
-        pathNot: [TEST_FILES, "/src/testing/"],
-      },
-      to: { dependencyTypes: ["core"], pathNot: "^(node:)?crypto$" },
+      from: { path: "^packages/(api|codec|coordination|kv-rules|protocol|linearizability)/src/", pathNot: TEST_FILES },
+      to: { dependencyTypes: ["core"] },
     },
     {
       name: "contracts-hash-nothing",
       comment: "of the contracts and bytes only protocol knows of keys and signatures",
       severity: "error",
-      from: {
-        path: "^packages/(api|codec|coordination|kv-rules|linearizability)/src/",
-        pathNot: [TEST_FILES, "/src/testing/"],
-      },
-      to: { path: "^(node:)?crypto$" },
+      from: { path: "^packages/(api|codec|coordination|kv-rules|linearizability)/src/", pathNot: TEST_FILES },
+      to: { path: "^packages/runtime/src/crypto/" },
     },
     {
       name: "no-development-dependency-in-sources",
       comment: "what published code imports must be a dependency, or one that its user installs",
       severity: "error",
-      from: { path: "^(packages|apps)/[^/]+/src/", pathNot: TEST_FILES },
+      from: { path: "^(packages|apps)/[^/]+/src/", pathNot: [TEST_FILES, USERS_OF_NOBLE] },
       to: { dependencyTypes: ["npm-dev", "npm-no-pkg"], dependencyTypesNot: ["npm", "npm-peer", "type-only"] },
     },
     {

@@ -22,7 +22,7 @@ export default defineConfig({
     "platform/portable/crypto": "src/platform/portable/crypto.ts",
     "platform/portable/time": "src/platform/portable/time.ts",
   },
-  // The user's runtime or bundler chooses the platform.
+  // The user's runtime or bundler chooses the platform. The build contains what it uses of noble.
   external: [/^#platform\//],
   format: ["esm"],
   onSuccess: "node ../../tools/bundling/declarations.ts",

@@ -70,9 +70,10 @@ const LAYER_BREACHES: readonly (readonly [rule: string, path: string, statement:
   ["tls-knows-no-libp2p", "transport/src/tls/link.ts", 'import "../libp2p/node.ts";'],
   ["raft-core-is-pure", "raft/src/core/impure.ts", 'import "node:fs";'],
   ["raft-core-knows-no-shell", "raft/src/core/step.ts", 'import "../node/shell.ts";'],
-  ["runtime-runs-anywhere", "runtime/src/files.ts", 'import "node:fs";'],
+  ["cores-run-anywhere", "runtime/src/files.ts", 'import "node:fs";'],
+  ["cores-run-anywhere", "docs-crdt/src/testing/cases.ts", 'import "node:assert/strict";'],
   ["contracts-are-pure", "api/src/files.ts", 'import "node:fs";'],
-  ["contracts-hash-nothing", "api/src/hash.ts", 'import "node:crypto";'],
+  ["contracts-hash-nothing", "api/src/hash.ts", 'import "../../runtime/src/crypto/index.ts";'],
   ["no-development-dependency-in-sources", "raft/src/development.ts", 'import "fast-check";'],
   ["resolvable", "raft/src/unresolved.ts", 'import "@aspenjs/api/src/noun.ts";'],
 ];
@@ -84,6 +85,7 @@ describe("layers", () => {
     write("packages/raft/src/verb.ts", 'import type { Noun } from "./cycle.ts";\nexport type Verb = Noun;\n');
     write("packages/raft/src/noun.test.ts", "export {};\n");
     write("packages/transport/src/libp2p/node.ts", "export {};\n");
+    write("packages/runtime/src/crypto/index.ts", "export {};\n");
     write("packages/raft/src/node/shell.ts", "export {};\n");
     write("packages/log-store/src/lmdb/store.ts", 'import { open } from "lmdb";\nexport const store = open;\n');
     write("packages/log-store/src/lmdb/index.ts", 'export { store } from "./store.ts";\n');
@@ -123,6 +125,7 @@ const LINT_BREACHES: readonly (readonly [rule: string, code: string])[] = [
   ["no-restricted-properties", "export const { random } = Math;"],
   ["no-restricted-properties", "export const signal = AbortSignal.timeout(1);"],
   ["no-restricted-imports", 'import { randomBytes } from "node:crypto";\nexport { randomBytes };'],
+  ["no-restricted-imports", 'export { randomBytes } from "@aspenjs/runtime/internal/crypto";'],
   ["no-restricted-imports", 'import "node:timers/promises";'],
   ["no-explicit-any", "export const value: any = 1;"],
   ["no-default-export", "export default 1;"],
@@ -152,6 +155,9 @@ describe("lint", () => {
     write("packages/raft/src/RaftNode.ts", "export const one = 1;\n");
     write("packages/raft/src/mock.test.ts", 'import { vi } from "vitest";\nvi.mock("node:fs");\n');
     write("packages/raft/src/testing/wait.ts", "setTimeout(() => {}, 1);\nexport const drawn = Math.random();\n");
+    for (const path of ["codec/src/hex.ts", "codec/src/fs/hex.ts"]) {
+      write(`packages/${path}`, 'export const bytes = Buffer.from("00", "hex");\n');
+    }
     for (const path of FREE_TO_USE_TIME) {
       write(`packages/${path}`, "export const now = Date.now() + performance.now();\n");
     }
@@ -182,6 +188,10 @@ describe("lint", () => {
 
   test("an acceptance suite may wait for real time, but draws no random numbers of its own", () => {
     expect(rulesBrokenBy("raft/src/testing/wait.ts")).toEqual(["no-restricted-properties"]);
+  });
+
+  test("what a page loads uses no global of Node.js", () => {
+    expect(["codec/src/hex.ts", "codec/src/fs/hex.ts"].map(rulesBrokenBy)).toEqual([["no-undef"], []]);
   });
 
   test.each(FREE_TO_USE_TIME)("time is free to use in %s", (path) => {
