@@ -773,7 +773,7 @@ importers:
         version: link:../transport
 
   packages/runtime:
-    dependencies:
+    devDependencies:
       '@noble/curves':
         specifier: 2.4.0
         version: 2.4.0
@@ -960,6 +960,9 @@ importers:
       '@aspenjs/embedded':
         specifier: workspace:^
         version: link:../../packages/embedded
+      '@aspenjs/kv-rules':
+        specifier: workspace:^
+        version: link:../../packages/kv-rules
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol

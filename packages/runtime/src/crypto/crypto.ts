@@ -3,6 +3,7 @@ import * as platform from "#platform/crypto";
 import { assert } from "../errors/assert.ts";
 import type { KeyObject } from "./key-object.ts";
 import type { Ed25519Signer, Ed25519Verifier, Sha256 } from "./primitives.ts";
+import { startsWithSmallOrder } from "./small-order.ts";
 
 const ED25519_KEY_BYTES = 32;
 
@@ -54,5 +55,8 @@ export function ed25519Signer(seed: Uint8Array): Ed25519Signer {
  */
 export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
   assert(publicKey.byteLength === ED25519_KEY_BYTES, "a public Ed25519 key has 32 bytes");
-  return platform.ed25519Verifier(publicKey);
+  // Node.js 22 accepts points of small order, and later versions refuse them.
+  if (startsWithSmallOrder(publicKey)) return () => false;
+  const verify = platform.ed25519Verifier(publicKey);
+  return (message, signature) => !startsWithSmallOrder(signature) && verify(message, signature);
 }

@@ -12,9 +12,14 @@ type Point = typeof ed25519.Point.BASE;
 
 const POINT_BYTES = 32;
 const SIGNATURE_BYTES = 64;
-/** A table of multiples of a key costs about as much as ten checks without it, and makes each further one much faster. */
-const CHECKS_BEFORE_TABLE = 16;
+/** A table of multiples of a key costs as much as several checks without it, and makes each further one much faster. */
+export const CHECKS_BEFORE_TABLE = 16;
 const TABLE_WINDOW_BITS = 6;
+/** Each table takes about 300 kB. */
+export const TABLES_MAX = 16;
+
+/** Drops the table of a key, the oldest first. */
+const tableDrops: (() => void)[] = [];
 
 /** The `sign` of noble derives the public key again for each message, which doubles its time. */
 export function ed25519Signer(seed: Uint8Array): Ed25519Signer {
@@ -35,10 +40,21 @@ export function ed25519Signer(seed: Uint8Array): Ed25519Signer {
 export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
   const { BASE, Fn } = ed25519.Point;
   const keyBytes = new Uint8Array(publicKey);
-  const key = pointOf(keyBytes);
+  const plainKey = pointOf(keyBytes);
+  if (plainKey === undefined) return () => false;
+  let key = plainKey;
   let validCount = 0;
+  const addTable = (): void => {
+    // noble keeps a table for as long as its point exists.
+    key = ed25519.Point.fromAffine(plainKey.toAffine()).precompute(TABLE_WINDOW_BITS);
+    if (tableDrops.length === TABLES_MAX) tableDrops.shift()?.();
+    tableDrops.push(() => {
+      key = plainKey;
+      validCount = 0;
+    });
+  };
   return (message, signature) => {
-    if (key === undefined || signature.byteLength !== SIGNATURE_BYTES) return false;
+    if (signature.byteLength !== SIGNATURE_BYTES) return false;
     const commitment = signature.subarray(0, POINT_BYTES);
     const response = bytesToNumberLE(signature.subarray(POINT_BYTES));
     if (response >= Fn.ORDER) return false;
@@ -47,7 +63,7 @@ export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
     );
     if (!equalBytes(expected.toBytes(), commitment)) return false;
     validCount += 1;
-    if (validCount === CHECKS_BEFORE_TABLE) key.precompute(TABLE_WINDOW_BITS);
+    if (validCount === CHECKS_BEFORE_TABLE) addTable();
     return true;
   };
 }
