@@ -1,7 +1,7 @@
 import { defineConfig } from "tsup";
 
 export default defineConfig({
-  entry: { index: "src/index.ts", "libp2p/index": "src/libp2p/index.ts" },
+  entry: { index: "src/index.ts", "libp2p/index": "src/libp2p/index.ts", "libp2p/browser": "src/libp2p/browser.ts" },
   format: ["esm"],
   onSuccess: "node ../../tools/bundling/declarations.ts",
   sourcemap: true,

@@ -5,6 +5,7 @@ export default defineConfig({
     index: "src/index.ts",
     internal: "src/internal.ts",
     "client/index": "src/client/index.ts",
+    "client/browser": "src/client/browser.ts",
     "libp2p/index": "src/libp2p/index.ts",
     "memory/index": "src/memory/index.ts",
     "testing/index": "src/testing/index.ts",

@@ -1,7 +1,10 @@
-import type { Transport } from "@aspenjs/api";
+import type { AspenError, Transport } from "@aspenjs/api";
 
 /** What a client needs of a transport. */
 export type ClientTransport = Pick<
   Transport,
   "connect" | "connectedPeers" | "disconnect" | "onPeerEvent" | "openStream" | "request" | "stop"
->;
+> & {
+  /** Why the transport can never dial an address, as that of a page cannot dial TCP. @internal */
+  readonly refusalOf?: (address: string) => AspenError | undefined;
+};

@@ -98,9 +98,9 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
   const first = readTicket(typeof ticket === "string" ? ticket : ticket());
   const { clusterId } = first.ticket;
   const known = nearest === undefined ? first.ticket.addresses : [nearest, ...first.ticket.addresses];
-  const addresses = endpoint === undefined ? known : [endpoint];
-  if (addresses.length === 0) throw new AspenError("invalid_request", "the ticket names no address");
-  const endpoints = new EndpointSelector({ addresses, nearest, isPinned: endpoint !== undefined, random });
+  const addresses = dialableAmong(endpoint === undefined ? known : [endpoint], transport);
+  const canDial = (address: string): boolean => transport.refusalOf?.(address) === undefined;
+  const endpoints = new EndpointSelector({ addresses, nearest, isPinned: endpoint !== undefined, random, canDial });
   const ticketBytes = () => (typeof ticket === "string" ? first.bytes : readTicket(ticket()).bytes);
   const connections = new NodeConnections({
     transport,
@@ -135,6 +135,16 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
     ownsTransport: options.ownsTransport ?? false,
   });
   return { driver, client };
+}
+
+/** @throws AspenError if no address is left */
+function dialableAmong(addresses: readonly string[], transport: ClientTransport): readonly string[] {
+  const refusals = addresses.map((address) => transport.refusalOf?.(address));
+  const dialable = addresses.filter((_, position) => refusals[position] === undefined);
+  if (dialable.length > 0) return dialable;
+  // A WebSocket that lacks only TLS is nearer to the remedy than an address of another kind.
+  const refusal = refusals.find((error) => error?.details["url"] !== undefined) ?? refusals[0];
+  throw refusal ?? new AspenError("invalid_request", "the ticket names no address");
 }
 
 function logFailure(closed: Promise<void>, logger: Logger): void {

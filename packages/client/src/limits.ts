@@ -15,6 +15,11 @@ export const limits = {
   dialTimeoutMs: 5_000,
   dialPatienceMs: 1_000,
   helloTimeoutMs: 2_000,
+  /** How long a hello waits for the function that renews the ticket: after the old one has expired, and before. */
+  ticketFetchMs: 5_000,
+  ticketPatienceMs: 500,
+  /** For this long after an answer of that function, hellos do not call it again. */
+  ticketReuseMs: 1_000,
   /** For telling each other what client and node understand, which nothing waits for but large values. */
   featuresTimeoutMs: 10_000,
   /** How long one attempt waits for an answer. Doubles with every attempt of the call that times out. */

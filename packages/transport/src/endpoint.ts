@@ -40,11 +40,15 @@ export interface EndpointOptions {
   readonly limits?: Partial<TransportLimits> | undefined;
   /** Relays through which others reach this endpoint. It stays connected to them besides its desired peers. */
   readonly relays?: readonly PeerAddress[] | undefined;
+  /** For a backend that can dial only some kinds of addresses. @internal */
+  readonly refusalOf?: (address: string) => AspenError | undefined;
 }
 
 /** Implements `Transport` over any {@link SessionBackend}, which only has to make links between peers. */
 export class Endpoint implements Transport {
   readonly localPeerId: PeerId;
+  /** Why this endpoint can never dial an address. @internal */
+  readonly refusalOf: (address: string) => AspenError | undefined;
   readonly #backend: SessionBackend;
   readonly #limits: TransportLimits;
   readonly #logger: Logger;
@@ -60,6 +64,7 @@ export class Endpoint implements Transport {
   constructor(backend: SessionBackend, options: EndpointOptions) {
     const { gate, clock, random, logger = SILENT_LOGGER } = options;
     this.localPeerId = backend.localPeerId;
+    this.refusalOf = options.refusalOf ?? (() => undefined);
     this.#backend = backend;
     this.#limits = resolveLimits(options.limits);
     this.#logger = logger;

@@ -1,3 +1,4 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { RELAY_PROTOCOL, RELAYED_PROTOCOL } from "./relay.ts";
 export { parseAllowedOrigins } from "./origins/allowed-origins.ts";
+export { onWake } from "./websocket/page-events.ts";

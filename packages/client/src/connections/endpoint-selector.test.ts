@@ -25,6 +25,13 @@ function endpoint(of: EndpointSelector, nodeId: number): Endpoint {
 }
 
 describe("EndpointSelector", () => {
+  test("CE8: leaves out the addresses of members that cannot be dialed", () => {
+    const canDial = (address: string): boolean => address.endsWith("/ws");
+    const some = new EndpointSelector({ addresses: ["/s1/ws"], isPinned: false, random: unshuffled, canDial });
+    some.learnNodes([{ ...record(1), addresses: ["/n1", "/n1/ws"] }, record(2)]);
+    expect(some.members.map(({ addresses }) => addresses)).toEqual([["/n1/ws"], []]);
+  });
+
   test("CE1: offers every endpoint once, then nothing", () => {
     const some = book();
     expect(round(some)).toEqual(["/s1", "/s2"]);

@@ -13,6 +13,8 @@
  *      answered the last one, as long as it responds: a client reads what it has written.
  * CE7  Only the leader can serve writes. When it has no room for this client, it is the only endpoint for a while, so that a
  *      call ends with its refusal, and does not follow the hints of other nodes until the deadline.
+ * CE8  An endpoint has only addresses that the transport can dial. A member without one can still answer at an address
+ *      from the ticket.
  */
 import type { NodeId, NodeRecord, PeerId, Random } from "@aspenjs/api";
 import { isWebSocketAddress } from "@aspenjs/api/internal";
@@ -41,11 +43,14 @@ export interface EndpointSelectorOptions {
   readonly nearest?: string | undefined;
   readonly isPinned: boolean;
   readonly random: Random;
+  /** Asked about the addresses of members (CE8). By default, all can be dialed. */
+  readonly canDial?: (address: string) => boolean;
 }
 
 export class EndpointSelector {
   readonly isPinned: boolean;
   readonly #random: Random;
+  readonly #canDial: (address: string) => boolean;
   /** The addresses from the ticket. */
   readonly #seeds: readonly Endpoint[];
   readonly #nearestSeed: Endpoint | undefined;
@@ -60,8 +65,9 @@ export class EndpointSelector {
   #documentNode: NodeId | undefined;
   #fullLeader: { readonly endpoint: Endpoint; readonly untilMs: number } | undefined;
 
-  constructor({ addresses, nearest, isPinned, random }: EndpointSelectorOptions) {
+  constructor({ addresses, nearest, isPinned, random, canDial = () => true }: EndpointSelectorOptions) {
     assert(addresses.length > 0, "there is an address to connect to");
+    this.#canDial = canDial;
     this.isPinned = isPinned;
     this.#random = random;
     const seeds = [...new Set(addresses)].map((address) => ({ key: address, node: undefined, addresses: [address] }));
@@ -80,9 +86,10 @@ export class EndpointSelector {
     return [...this.#nodes.values()];
   }
 
-  /** @param records all members, as a node named them. An empty list is ignored. */
-  learnNodes(records: readonly NodeRecord[]): void {
-    if (this.isPinned || records.length === 0) return;
+  /** @param members all members, as a node named them. An empty list is ignored. */
+  learnNodes(members: readonly NodeRecord[]): void {
+    if (this.isPinned || members.length === 0) return;
+    const records = members.map((member) => ({ ...member, addresses: member.addresses.filter(this.#canDial) }));
     const isSame = records.length === this.#nodes.size && records.every((record) => this.#knows(record));
     if (isSame) return;
     const endpoints = shuffled(records, this.#random).map((record): [NodeId, Endpoint] => {

@@ -1,0 +1,84 @@
+/** The arguments of `connect`, which are the same on Node.js and in a page. */
+import { AspenError, type Logger } from "@aspenjs/api";
+import { parseNodeAddress, plainTicket } from "@aspenjs/protocol/internal";
+import type { TicketSource } from "./renewed-ticket.ts";
+
+/** Which nodes a client uses, and how long it waits for them. */
+export interface ConnectOptions {
+  /** For connecting, and for every call that has no deadline of its own. Default 10,000. */
+  readonly deadlineMs?: number;
+  /** Aborts connecting. Later calls have their own signals. */
+  readonly signal?: AbortSignal;
+  /**
+   * The only address to use: `host:port` or a multiaddr. The node there answers reads itself, and hints about a leader
+   * elsewhere are not followed.
+   */
+  readonly endpoint?: string;
+  /** The address of a node that answers reads and serves watches as long as it can, even while another one leads. */
+  readonly nearest?: string;
+  readonly logger?: Logger;
+}
+
+export type OptionsWithTicket = ConnectOptions & { readonly ticket?: string | TicketSource | undefined };
+
+export type ConnectParameters = [
+  (string | TicketSource | OptionsWithTicket | undefined)?,
+  (ConnectOptions | undefined)?,
+];
+
+const FIELDS = ["ticket", "endpoint", "nearest", "deadlineMs", "signal", "logger"];
+const EXAMPLE = 'Example: connect(), connect(ticket) or connect({ ticket, endpoint: "localhost:7600" })';
+
+/** The options of either form of the call, with their addresses as multiaddrs. */
+export function readOptions(parameters: readonly unknown[]): OptionsWithTicket {
+  const options = optionsOf(parameters);
+  return { ...options, ...addressOf("endpoint", options), ...addressOf("nearest", options) };
+}
+
+/** @param remedy what to do without a ticket on this platform */
+export function givenTicket(given: unknown, remedy: string): string | TicketSource {
+  if (typeof given !== "function") return ticketText(given, remedy);
+  return async () => ticketText(await (given as TicketSource)(), "the function has returned none");
+}
+
+function ticketText(given: unknown = "", remedy: string): string {
+  if (typeof given !== "string") throw wrongCall("the ticket must be a string, or a function that returns one");
+  const ticket = plainTicket(given);
+  if (ticket === "") throw new AspenError("invalid_request", `there is no ticket; ${remedy}`);
+  if (/:\d+$|[/\\]/.test(ticket)) {
+    throw wrongCall(
+      'connect takes the text of a ticket, not an address or a path; read a file with readFile(path, "utf8")',
+    );
+  }
+  return ticket;
+}
+
+function optionsOf(parameters: readonly unknown[]): OptionsWithTicket {
+  if (parameters.length === 0) return {};
+  const [first, second] = parameters;
+  if (first === undefined || typeof first === "string" || typeof first === "function") {
+    if (second !== undefined && !isOptions(second)) throw wrongCall("options must be an object");
+    return { ...second, ticket: first as OptionsWithTicket["ticket"] };
+  }
+  if (!isOptions(first) || second !== undefined) throw wrongCall("give a ticket and options, or only options");
+  const unknown = Object.keys(first).find((name) => !FIELDS.includes(name));
+  if (unknown !== undefined) {
+    throw wrongCall(`options.${unknown} is not supported: the fields are ${FIELDS.join(", ")}`);
+  }
+  return first;
+}
+
+function isOptions(value: unknown): value is ConnectOptions {
+  return Object.prototype.toString.call(value) === "[object Object]";
+}
+
+function addressOf(name: "endpoint" | "nearest", options: ConnectOptions): ConnectOptions {
+  const text: unknown = options[name];
+  if (text === undefined) return {};
+  if (typeof text !== "string") throw wrongCall(`options.${name} must be a string`);
+  return { [name]: parseNodeAddress(text) };
+}
+
+function wrongCall(problem: string): AspenError {
+  return new AspenError("invalid_request", `${problem}. ${EXAMPLE}`);
+}

@@ -1,0 +1,36 @@
+import { AspenError } from "@aspenjs/api";
+import type { AspenClient } from "../aspen-client.ts";
+import { givenTicket, readOptions, type ConnectOptions, type ConnectParameters } from "./connect-arguments.ts";
+import { connectWith } from "./connect-with.ts";
+import type { TicketSource } from "./renewed-ticket.ts";
+
+const REMEDY = "a page has no default ticket, so let your server issue one and call connect(ticket)";
+const RENEWAL = "let your server issue a new one; connect(() => fetchTicket()) asks for one whenever it is needed";
+
+/**
+ * Connects to a running cluster over WebSockets. A page has no default ticket, so `ticket` must be given. `close` ends all
+ * connections.
+ * @throws AspenError as `connect(ticket)` does
+ */
+export function connect(
+  options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
+): Promise<AspenClient>;
+/**
+ * Connects to the cluster of a client ticket, at its WebSocket addresses.
+ * @param ticket a function is asked for a new ticket whenever the client needs one
+ * @throws AspenError `unsupported` if the page can dial none of the addresses, `forbidden` if the nodes refuse its origin,
+ * and as `connectClient` does
+ * @example
+ * const aspen = await connect(async () => (await fetch("/ticket")).text());
+ */
+export function connect(ticket: string | TicketSource | undefined, options?: ConnectOptions): Promise<AspenClient>;
+export async function connect(...parameters: ConnectParameters): Promise<AspenClient> {
+  const options = readOptions(parameters);
+  try {
+    return await connectWith(givenTicket(options.ticket, REMEDY), options);
+  } catch (error) {
+    if (!(error instanceof AspenError) || error.details["reason"] !== "expired") throw error;
+    const { code, message, retryable, details } = error;
+    throw new AspenError(code, `${message}: ${RENEWAL}`, { retryable, details, cause: error });
+  }
+}

@@ -1,0 +1,120 @@
+/**
+ * A ticket that the program renews. It is fetched when a hello needs it, and not by a timer: after a sleep, the timer would
+ * come later than the hello with the expired ticket.
+ */
+import { AspenError, SILENT_LOGGER, type CallOptions, type Clock, type Logger } from "@aspenjs/api";
+import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
+import { abandonedError } from "@aspenjs/runtime/internal";
+import { deadlineOf } from "../calls/pending-call.ts";
+import type { ClientTransport } from "../client-transport.ts";
+import { limits } from "../limits.ts";
+
+/** Gives a client ticket that is valid now, for example from the server of a web application. */
+export type TicketSource = () => string | Promise<string>;
+
+export class RenewedTicket {
+  readonly #source: TicketSource;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  #text = "";
+  #expiresAtMs = Number.POSITIVE_INFINITY;
+  #askedAtMs = 0;
+  /** Why the latest renewal has failed. */
+  #failure: AspenError | undefined;
+  #renewal: Promise<void> | undefined;
+
+  private constructor(source: TicketSource, clock: Clock, logger: Logger) {
+    this.#source = source;
+    this.#clock = clock;
+    this.#logger = logger;
+  }
+
+  /** Rejects with the error of the source. */
+  static async fetch(
+    source: TicketSource,
+    clock: Clock,
+    options: CallOptions & { readonly logger?: Logger },
+  ): Promise<RenewedTicket> {
+    const ticket = new RenewedTicket(source, clock, options.logger ?? SILENT_LOGGER);
+    await ticket.#fetch(deadlineOf(options, limits.deadlineMsDefault), options.signal ?? undefined);
+    return ticket;
+  }
+
+  get text(): string {
+    return this.#text;
+  }
+
+  /** A client calls `connect` before each hello, also on an open connection. While no node answers, nothing is fetched. */
+  renewingOn(transport: ClientTransport): ClientTransport {
+    return {
+      connect: async (address, options) => {
+        const peerId = await transport.connect(address, options);
+        await this.#renew();
+        return peerId;
+      },
+      get connectedPeers() {
+        return transport.connectedPeers;
+      },
+      refusalOf: (address) => transport.refusalOf?.(address),
+      disconnect: (peerId) => transport.disconnect(peerId),
+      onPeerEvent: (listener) => transport.onPeerEvent(listener),
+      openStream: (...parameters) => transport.openStream(...parameters),
+      request: (...parameters) => transport.request(...parameters),
+      stop: () => transport.stop(),
+    };
+  }
+
+  /** While the source fails, the old ticket serves until it expires. Then calls and watches wait as for a node that is down. */
+  async #renew(): Promise<void> {
+    if (Math.abs(this.#clock.wallMs() - this.#askedAtMs) >= limits.ticketReuseMs) {
+      this.#renewal ??= this.#tryToFetch().finally(() => (this.#renewal = undefined));
+    }
+    if (this.#renewal !== undefined && !this.#isExpired) {
+      // A slow source must not delay a failover. The short wait is for a device whose clock is behind.
+      const patience = Promise.withResolvers<void>();
+      const cancelTimer = this.#clock.setTimer(limits.ticketPatienceMs, patience.resolve);
+      await Promise.race([this.#renewal, patience.promise]);
+      cancelTimer();
+    }
+    if (this.#isExpired) await this.#renewal;
+    if (this.#isExpired && this.#failure !== undefined) throw this.#failure;
+  }
+
+  get #isExpired(): boolean {
+    return this.#clock.wallMs() >= this.#expiresAtMs;
+  }
+
+  async #tryToFetch(): Promise<void> {
+    try {
+      await this.#fetch(limits.ticketFetchMs, undefined);
+      this.#failure = undefined;
+    } catch (cause) {
+      this.#logger.log("warn", "renewing the ticket failed", { error: cause });
+      const reason = cause instanceof Error ? cause.message : String(cause);
+      this.#failure = new AspenError("unavailable", `the ticket has expired, and renewing it failed: ${reason}`, {
+        cause,
+      });
+    }
+  }
+
+  async #fetch(deadlineMs: number, signal: AbortSignal | undefined): Promise<void> {
+    const ended = Promise.withResolvers<never>();
+    const onAbort = (): void => signal && ended.reject(abandonedError(signal, { outcome: "not_applied" }));
+    if (signal?.aborted === true) onAbort();
+    signal?.addEventListener("abort", onAbort, { once: true });
+    const cancelTimer = this.#clock.setTimer(deadlineMs, () =>
+      ended.reject(new AspenError("timeout", `the function has not returned a ticket within ${deadlineMs} ms`)),
+    );
+    try {
+      const text = await Promise.race([ended.promise, (async () => this.#source())()]);
+      const decoded = decodeClientTicket(text);
+      if (decoded.kind === "refused") throw ticketError(decoded.reason);
+      this.#text = text;
+      this.#expiresAtMs = decoded.ticket.expiresAtMs ?? Number.POSITIVE_INFINITY;
+    } finally {
+      this.#askedAtMs = this.#clock.wallMs();
+      cancelTimer();
+      signal?.removeEventListener("abort", onAbort);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+/**
+ * Browsers delay the WebSockets of a page that has failed often, Chromium by up to 5 s and Firefox by up to a minute, and
+ * log each failure. So the callers of an address that has just failed get the same error for a while (TW7).
+ */
+import type { AspenError, Clock, Random } from "@aspenjs/api";
+
+const PAUSE_MS_MIN = 200;
+export const PAUSE_MS_MAX = 2_000;
+/** Browsers are sometimes wrong about being offline, for example with a VPN, so dials do not stop altogether. */
+export const OFFLINE_PAUSE_MS = 15_000;
+const ADDRESSES_MAX = 256;
+
+interface Pause {
+  readonly failures: number;
+  readonly untilMs: number;
+  readonly error: AspenError;
+}
+
+export class DialPauses {
+  readonly #clock: Pick<Clock, "nowMs">;
+  readonly #random: Random;
+  /** The oldest failure first. */
+  readonly #pauses = new Map<string, Pause>();
+
+  constructor(clock: Pick<Clock, "nowMs">, random: Random) {
+    this.#clock = clock;
+    this.#random = random;
+  }
+
+  /** The last error of an address that must not be dialled yet. */
+  errorOf(address: string): AspenError | undefined {
+    const pause = this.#pauses.get(address);
+    return pause !== undefined && this.#clock.nowMs() < pause.untilMs ? pause.error : undefined;
+  }
+
+  onFailed(address: string, error: AspenError, isOffline: boolean): void {
+    const failures = (this.#pauses.get(address)?.failures ?? 0) + 1;
+    const longestMs = isOffline ? OFFLINE_PAUSE_MS : Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** (failures - 1));
+    // The pages of one node do not all return at the same time.
+    const untilMs = this.#clock.nowMs() + longestMs - this.#random.below(longestMs / 4);
+    this.#pauses.delete(address);
+    this.#pauses.set(address, { failures, untilMs, error });
+    const [oldest] = this.#pauses.keys();
+    if (oldest !== undefined && this.#pauses.size > ADDRESSES_MAX) this.#pauses.delete(oldest);
+  }
+
+  onConnected(address: string): void {
+    this.#pauses.delete(address);
+  }
+
+  clear(): void {
+    this.#pauses.clear();
+  }
+}

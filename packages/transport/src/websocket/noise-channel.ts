@@ -1,0 +1,107 @@
+/**
+ * The dialling side of libp2p's Noise over a byte stream: it selects the protocol, authenticates the peer, and then
+ * encrypts records. It does no I/O. Keeps the invariants TW1 to TW3 of SPEC.md.
+ */
+import { AspenError, type PeerId } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { ByteReader, viewOf } from "./byte-reader.ts";
+import { provenPeerOf, type Credentials } from "./identity-proof.ts";
+import { NoiseInitiator, TAG_BYTES, type Ciphers, type KeyPair } from "./noise.ts";
+import { ProtocolSelection } from "./protocol-selection.ts";
+
+const LENGTH_BYTES = 2;
+export const PLAINTEXT_BYTES_MAX = 65_535 - TAG_BYTES;
+
+export interface NoiseChannelInit {
+  readonly credentials: Credentials;
+  /** New for each channel. */
+  readonly ephemeralKeys: KeyPair;
+  readonly send: (bytes: Uint8Array<ArrayBuffer>) => void;
+  /** Asked when the peer has authenticated, and before it learns who this side is. */
+  readonly refusalOf: (peerId: PeerId) => AspenError | undefined;
+  /** From now on, the channel takes writes. */
+  readonly onSecured: (peerId: PeerId) => void;
+  /** An error ends the channel. */
+  readonly onPlaintext: (bytes: Uint8Array) => AspenError | undefined;
+}
+
+export class NoiseChannel {
+  readonly #init: NoiseChannelInit;
+  readonly #reader = new ByteReader();
+  readonly #selection = new ProtocolSelection("/noise");
+  readonly #handshake: NoiseInitiator;
+  #ciphers: Ciphers | undefined;
+  /** The length of the record that is arriving. */
+  #recordBytes: number | undefined;
+  #fault: AspenError | undefined;
+
+  constructor(init: NoiseChannelInit) {
+    this.#init = init;
+    this.#handshake = new NoiseInitiator(init.credentials.staticKeys, init.ephemeralKeys);
+  }
+
+  /** Nodes offer no other encryption, so the handshake begins without waiting for the answer to the proposal. */
+  start(): void {
+    this.#init.send(Uint8Array.of(...this.#selection.proposal, ...recordOf(this.#handshake.writeFirst())));
+  }
+
+  /** After the first error, nothing more is read. */
+  push(bytes: Uint8Array): AspenError | undefined {
+    this.#fault ??= this.#read(bytes);
+    return this.#fault;
+  }
+
+  write(plaintext: Uint8Array): void {
+    assert(this.#ciphers !== undefined, "nothing is sent before the peer has authenticated");
+    assert(plaintext.byteLength <= PLAINTEXT_BYTES_MAX, "a write fits one record");
+    this.#init.send(recordOf(this.#ciphers.outgoing.encrypt(plaintext)));
+  }
+
+  #read(bytes: Uint8Array): AspenError | undefined {
+    this.#reader.push(bytes);
+    if (!this.#selection.read(this.#reader)) return new AspenError("unavailable", "the server is not an Aspen node");
+    for (let record = this.#nextRecord(); record !== undefined; record = this.#nextRecord()) {
+      const fault = this.#ciphers === undefined ? this.#authenticate(record) : this.#decrypt(this.#ciphers, record);
+      if (fault !== undefined) return fault;
+    }
+    return undefined;
+  }
+
+  #nextRecord(): Uint8Array | undefined {
+    if (this.#recordBytes === undefined) {
+      const length = this.#reader.read(LENGTH_BYTES);
+      if (length === undefined) return undefined;
+      this.#recordBytes = viewOf(length).getUint16(0);
+    }
+    const record = this.#reader.read(this.#recordBytes);
+    if (record !== undefined) this.#recordBytes = undefined;
+    return record;
+  }
+
+  #authenticate(record: Uint8Array): AspenError | undefined {
+    const { credentials, send, refusalOf, onSecured } = this.#init;
+    const second = this.#handshake.readSecond(record);
+    const peerId = second && provenPeerOf(second);
+    if (peerId === undefined) return new AspenError("unavailable", "the server has not proved its identity");
+    const refusal = refusalOf(peerId);
+    if (refusal !== undefined) return refusal;
+    const { message, ...ciphers } = this.#handshake.writeThird(credentials.payload);
+    this.#ciphers = ciphers;
+    send(recordOf(message));
+    onSecured(peerId);
+    return undefined;
+  }
+
+  #decrypt({ incoming }: Ciphers, record: Uint8Array): AspenError | undefined {
+    const plaintext = incoming.decrypt(record);
+    if (plaintext === undefined) return new AspenError("unavailable", "a record was changed on its way");
+    return this.#init.onPlaintext(plaintext);
+  }
+}
+
+function recordOf(message: Uint8Array): Uint8Array<ArrayBuffer> {
+  const record = new Uint8Array(LENGTH_BYTES + message.byteLength);
+  viewOf(record).setUint16(0, message.byteLength);
+  record.set(message, LENGTH_BYTES);
+  return record;
+}

@@ -1,0 +1,48 @@
+import { AspenError, type PeerId } from "@aspenjs/api";
+
+/** A WebSocket that a peer can be dialled at. */
+export interface WebSocketTarget {
+  readonly url: string;
+  readonly isSecure: boolean;
+  /** Browsers trust these addresses without TLS, and reach them without a network. */
+  readonly isLoopback: boolean;
+  readonly peerId: PeerId | undefined;
+}
+
+const PEER_ID = "12D3KooW[1-9A-HJ-NP-Za-km-z]{44}";
+const HOST = "(?:(?:ip4|dns|dns4|dns6)/([\\p{L}\\p{N}_.-]+)|ip6/([\\da-fA-F:.]+))";
+const ADDRESS = new RegExp(`^/${HOST}/tcp/(\\d{1,5})/(ws|wss|tls/ws)(?:/p2p/(${PEER_ID}))?$`, "u");
+const LOOPBACK = /^(?:127(?:\.\d+){3}|\[::1\]|(?:.+\.)?localhost)$/;
+
+/** `undefined` for text that is not the multiaddr of a WebSocket. */
+export function webSocketTargetOf(address: string): WebSocketTarget | undefined {
+  const [, name, ip6, port, protocol, peerId] = ADDRESS.exec(address) ?? [];
+  if (protocol === undefined) return undefined;
+  const isSecure = protocol !== "ws";
+  const text = `${isSecure ? "wss" : "ws"}://${name ?? `[${ip6}]`}:${port}`;
+  if (!URL.canParse(text)) return undefined;
+  const { origin, hostname } = new URL(text);
+  return { url: origin, isSecure, isLoopback: LOOPBACK.test(hostname), peerId };
+}
+
+/** The target of an address, or why a page of this origin cannot dial it (TW6). */
+export function dialableTargetOf(address: string, origin: string | undefined): WebSocketTarget | AspenError {
+  const target = webSocketTargetOf(address);
+  if (target === undefined) {
+    const remedy = "let the nodes listen on an address such as /ip4/0.0.0.0/tcp/7601/ws, and issue a new ticket";
+    return undialable(address, `a page connects only over WebSockets, and ${address} is not one: ${remedy}`);
+  }
+  if (target.isSecure || target.isLoopback || origin?.startsWith("https:") !== true) return target;
+  return insecure(address, target);
+}
+
+export function insecure(address: string, { url }: WebSocketTarget, cause?: unknown): AspenError {
+  const remedy =
+    "put a proxy with TLS in front of each node, let the node announce it as /dns4/HOST/tcp/443/tls/ws, " +
+    "and issue a new ticket";
+  return undialable(address, `the browser does not let this page connect to ${url}: ${remedy}`, { url }, cause);
+}
+
+function undialable(address: string, message: string, details = {}, cause?: unknown): AspenError {
+  return new AspenError("unsupported", message, { details: { address, ...details }, cause });
+}
