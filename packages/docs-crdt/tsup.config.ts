@@ -4,6 +4,7 @@ export default defineConfig({
   entry: {
     index: "src/index.ts",
     internal: "src/internal.ts",
+    "indexeddb/index": "src/indexeddb/index.ts",
     "libp2p/index": "src/libp2p/index.ts",
     "memory/index": "src/memory/index.ts",
     "sqlite/index": "src/sqlite/index.ts",

@@ -2,6 +2,7 @@ import { bytesToHex, hexToBytes, joinBytes } from "@aspenjs/runtime/internal";
 import { ALL_IDS, type IdRange } from "../entries/entry-id.ts";
 import { HASH_BYTES } from "../entries/entry.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
+import { sharingOf, type ChangedRows } from "../ports/store-sharing.ts";
 import { LAST, NO_BYTES } from "../rows/byte-order.ts";
 import { numberAt, numberBytes, Table } from "../rows/table.ts";
 
@@ -16,7 +17,8 @@ export class BlobReferences {
   readonly #ids: Table;
   /** The positions of entries without their content, in the order in which they came. */
   readonly #missing: Table;
-  #missingCount = 0;
+  /** `undefined` until it is counted again. */
+  #missingCount: number | undefined;
   /** How many entries with a large value were removed since the copy was opened. Their content may be garbage. */
   removedCount = 0;
 
@@ -24,11 +26,18 @@ export class BlobReferences {
     this.#hashes = new Table(store, "v");
     this.#ids = new Table(store, "h");
     this.#missing = new Table(store, "f");
-    for (const _ of this.#missing.rows(ALL_IDS)) this.#missingCount += 1;
+    if (sharingOf(store) === undefined) this.#missingCount = this.#countMissing();
   }
 
   get missingCount(): number {
-    return this.#missingCount;
+    return (this.#missingCount ??= this.#countMissing());
+  }
+
+  /** After changes that this object has not written. @returns whether they concern missing content */
+  reload(changed: ChangedRows): boolean {
+    const isChanged = this.#missing.isAmong(changed);
+    if (isChanged) this.#missingCount = undefined;
+    return isChanged;
   }
 
   add(id: Uint8Array, hash: string): void {
@@ -47,12 +56,12 @@ export class BlobReferences {
   }
 
   isMissing(position: number): boolean {
-    return this.#missingCount > 0 && this.#missing.get(numberBytes(position)) !== undefined;
+    return this.#missingCount !== 0 && this.#missing.get(numberBytes(position)) !== undefined;
   }
 
   setMissing(position: number, isMissing: boolean): void {
     if (this.isMissing(position) === isMissing) return;
-    this.#missingCount += isMissing ? 1 : -1;
+    if (this.#missingCount !== undefined) this.#missingCount += isMissing ? 1 : -1;
     if (isMissing) this.#missing.put(numberBytes(position));
     else this.#missing.delete(numberBytes(position));
   }
@@ -86,6 +95,12 @@ export class BlobReferences {
   /** The ids of the entries with this value. */
   *idsOf(hash: string): Generator<Uint8Array> {
     for (const { key } of this.#ids.rows(idsBehind(hexToBytes(hash)))) yield key.subarray(HASH_BYTES);
+  }
+
+  #countMissing(): number {
+    let count = 0;
+    for (const _ of this.#missing.rows(ALL_IDS)) count += 1;
+    return count;
   }
 }
 

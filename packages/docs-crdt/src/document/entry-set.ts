@@ -18,6 +18,7 @@ import {
 import { FingerprintIndex } from "../fingerprints/fingerprint-index.ts";
 import { KEY_BYTES, keyBytes, type KeyId } from "../keys/key-id.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
+import { sharingOf, type ChangedRows } from "../ports/store-sharing.ts";
 import { LAST } from "../rows/byte-order.ts";
 import { numberAt, numberBytes, Table } from "../rows/table.ts";
 import { BlobReferences } from "./blob-references.ts";
@@ -39,31 +40,53 @@ interface LargeValue {
 }
 
 export class EntrySet {
-  readonly fingerprints: FingerprintIndex;
   readonly blobs: BlobReferences;
+  readonly #store: SortedStore;
+  readonly #sums: Table;
+  #fingerprints: FingerprintIndex | undefined;
   readonly #heads: Table;
   /** Entries by position, so that changes are read in their order. */
   readonly #entries: Table;
   readonly #authors: Table;
   /** The ids of deletions of prefixes and of revocations, which are few and also kept in memory. */
   readonly #rules: Table;
-  readonly #deletions = new PrefixDeletions();
+  #deletions = new PrefixDeletions();
   /** The last time of which entries are kept, by revoked author. */
   readonly #revocations = new Map<KeyId, number>();
   #lastPosition: number;
 
   constructor(store: SortedStore) {
+    this.#store = store;
+    this.#sums = new Table(store, "b");
     this.#heads = new Table(store, "e");
     this.#entries = new Table(store, "c");
     this.#authors = new Table(store, "a");
     this.#rules = new Table(store, "d");
     this.blobs = new BlobReferences(store);
-    this.fingerprints = new FingerprintIndex(this.#heads, new Table(store, "b"));
-    for (const { key: id } of this.#rules.rows(ALL_IDS)) this.#readRule(id);
-    // One row, not a page: an open must not depend on the entries before it.
-    const [newest] = store.range({ from: textToBytes("c"), before: textToBytes("d"), isDescending: true, limit: 1 });
-    // A change never removes the newest entry without adding a newer one.
-    this.#lastPosition = newest === undefined ? 0 : numberAt(newest.key, 1);
+    // A file shows damage to its sums when it is opened. A page should not read them all before it shows one key.
+    if (sharingOf(store) === undefined) this.#fingerprints = new FingerprintIndex(this.#heads, this.#sums);
+    this.#readRules();
+    this.#lastPosition = this.#readLastPosition();
+  }
+
+  get fingerprints(): FingerprintIndex {
+    return (this.#fingerprints ??= new FingerprintIndex(this.#heads, this.#sums));
+  }
+
+  /** Writes what is only in memory, at the end of a transaction. */
+  save(): void {
+    this.#fingerprints?.save();
+  }
+
+  /** Brings the memory up to date with rows that this object has not written. @returns whether rules have changed */
+  reload(changed: ChangedRows): boolean {
+    const sums = this.#sums.among(changed);
+    if (sums === "all") this.#fingerprints = undefined;
+    else this.#fingerprints?.reload(sums);
+    if (this.#entries.isAmong(changed)) this.#lastPosition = this.#readLastPosition();
+    if (!this.#rules.isAmong(changed)) return false;
+    this.#readRules();
+    return true;
   }
 
   get lastPosition(): number {
@@ -223,6 +246,24 @@ export class EntrySet {
     this.#rules.delete(id);
     if (!isRevocationId(id)) this.#deletions.delete(id);
     return undefined;
+  }
+
+  #readLastPosition(): number {
+    // One row, not a page: an open must not depend on the entries before it.
+    const [newest] = this.#store.range({
+      from: textToBytes("c"),
+      before: textToBytes("d"),
+      isDescending: true,
+      limit: 1,
+    });
+    // A change never removes the newest entry without adding a newer one.
+    return newest === undefined ? 0 : numberAt(newest.key, 1);
+  }
+
+  #readRules(): void {
+    this.#deletions = new PrefixDeletions();
+    this.#revocations.clear();
+    for (const { key: id } of this.#rules.rows(ALL_IDS)) this.#readRule(id);
   }
 
   #readRule(id: Uint8Array): void {

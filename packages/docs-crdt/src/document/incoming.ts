@@ -5,6 +5,7 @@ import { decodeEntry, hashEntry, type Entry, type SignedEntry } from "../entries
 import { shortName } from "../entries/entry-head.ts";
 import { entryId } from "../entries/entry-id.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
+import type { ChangedRows } from "../ports/store-sharing.ts";
 import { compareBytes } from "../rows/byte-order.ts";
 import type { EntrySet } from "./entry-set.ts";
 import type { HybridClock } from "./hybrid-clock.ts";
@@ -29,6 +30,12 @@ export class Incoming {
   constructor(deps: IncomingDeps) {
     this.#deps = deps;
     this.#waiting = new WaitingEntries(deps.store);
+  }
+
+  /** After changes that this object has not written. */
+  reload(changed: ChangedRows, hasNewRules: boolean): void {
+    this.#waiting.reload(changed);
+    if (hasNewRules) this.#refused.clear();
   }
 
   get waitingCount(): number {

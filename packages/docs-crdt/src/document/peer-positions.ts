@@ -8,11 +8,17 @@ import { numberAt, numberBytes, Table } from "../rows/table.ts";
 export class PeerPositions {
   readonly #rows: Table;
   /** Ordered by the time of the last update, the oldest first. */
-  readonly #positions: Map<string, number>;
+  #positions = new Map<string, number>();
   readonly #unsaved = new Set<string>();
 
   constructor(store: SortedStore) {
     this.#rows = new Table(store, "p");
+    this.reload();
+  }
+
+  /** Forgets the positions that are not saved. */
+  reload(): void {
+    this.#unsaved.clear();
     const stored = Array.from(
       this.#rows.rows(ALL_IDS),
       ({ key, value }) => [bytesToText(key), numberAt(value, 0)] as const,

@@ -1,9 +1,10 @@
 import { AspenError, type PeerAddress, type Random } from "@aspenjs/api";
-import { textToBytes } from "@aspenjs/runtime/internal";
+import { equalBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { entryProblem } from "../entries/entry-check.ts";
 import type { SignedEntry } from "../entries/entry.ts";
 import { SignatureChecker } from "../keys/signature-checker.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
+import { sharingOf, type ChangedRows } from "../ports/store-sharing.ts";
 import { numberAt, numberBytes, Table } from "../rows/table.ts";
 import { decodeDocumentTicket } from "../tickets/document-ticket.ts";
 import { EntrySet } from "./entry-set.ts";
@@ -57,12 +58,14 @@ export class Replica {
   readonly incoming: Incoming;
   readonly peerPositions: PeerPositions;
   readonly news = new News();
-  /** Signals that the content of an existing entry has arrived. */
+  /** Signals that the content of an existing entry has arrived, or was found to be missing. */
   readonly arrivals = new News();
   readonly checker = new SignatureChecker();
   readonly #store: SortedStore;
   readonly #settings: Table;
   #durablePosition: number;
+  #storedClockUs = 0;
+  #undoCount = 0;
   #fault: AspenError | undefined;
 
   constructor(store: SortedStore, { ticket, keys, wallMs, random }: ReplicaOptions) {
@@ -73,8 +76,7 @@ export class Replica {
     const peers = this.#settings.get(PEERS) ?? encodePeers([]);
     this.peers = ticket === undefined ? (decodePeers(peers) ?? []) : decodeDocumentTicket(ticket).peers;
     this.prefixes = coveringPrefixes(this.membership.grants.map(({ prefix }) => prefix));
-    const clock = this.#settings.get(CLOCK);
-    this.clock = new HybridClock(wallMs, clock === undefined ? 0 : numberAt(clock, 0));
+    this.clock = new HybridClock(wallMs, this.#readClock());
     this.set = new EntrySet(store);
     this.incoming = new Incoming({
       store,
@@ -86,9 +88,24 @@ export class Replica {
     this.peerPositions = new PeerPositions(store);
     this.#durablePosition = this.set.lastPosition;
     this.change(() => {
-      this.#settings.put(MEMBERSHIP, encodeMembership(this.membership));
-      this.#settings.put(PEERS, encodePeers(this.peers));
+      this.#setSetting(MEMBERSHIP, encodeMembership(this.membership));
+      this.#setSetting(PEERS, encodePeers(this.peers));
     });
+    sharingOf(store)?.follow({
+      onChange: (rows) => this.#reload(rows, false),
+      onUndo: (rows) => this.#reload(rows, true),
+      onFailure: (error) => void this.#fail(error),
+    });
+  }
+
+  /** Whether the store has other users. Changes then need a turn: `inTurn` or `commit`. */
+  get isShared(): boolean {
+    return sharingOf(this.#store) !== undefined;
+  }
+
+  /** How often a shared store has undone changes. Reads may have seen them, and their positions are used again. */
+  get undoCount(): number {
+    return this.#undoCount;
   }
 
   /** Changes up to here survive a crash, and are shown to subscribers. */
@@ -122,10 +139,32 @@ export class Replica {
 
   /** Adds own entries, all or none. Resolves when they are durable. */
   async write(sign: () => readonly SignedEntry[]): Promise<void> {
-    this.admitDue();
-    const signed = sign();
-    this.change(() => signed.forEach((entry) => this.set.add(entry)));
+    await this.commit(() => {
+      this.admitDue();
+      const signed = sign();
+      this.change(() => signed.forEach((entry) => this.set.add(entry)));
+    });
+  }
+
+  /** As `inTurn`, and resolves when the changes are durable. */
+  async commit<Result>(work: () => Result): Promise<Result> {
+    if (this.isShared) return await this.inTurn(work);
+    const result = work();
     await this.flush();
+    return result;
+  }
+
+  /**
+   * Runs work that may change the copy: at once, or with a shared store when it is this user's turn (DI1). The work may then
+   * run again, after its changes were undone.
+   */
+  async inTurn<Result>(work: () => Result): Promise<Result> {
+    const sharing = sharingOf(this.#store);
+    if (sharing === undefined) return work();
+    this.assertUsable();
+    const [result, position] = await sharing.inTurn(() => [work(), this.set.lastPosition] as const);
+    if (position > this.#durablePosition) this.#noteDurable(position);
+    return result;
   }
 
   /** Adds entries of others, as far as they are valid and new. They are durable after `flush`. */
@@ -137,28 +176,35 @@ export class Replica {
 
   admitDue(): void {
     this.assertUsable();
-    if (this.incoming.waitingCount > 0) this.change(() => this.incoming.admitDue());
+    if (this.incoming.waitingCount > 0) this.#soon(() => this.change(() => this.incoming.admitDue()));
   }
 
   /** Notes whether the content of the entry at this position is in the blob store. */
   setMissing(position: number, isMissing: boolean): void {
-    // The entry may have been replaced in the meantime.
-    if (this.set.readAt(position) === undefined) return;
-    this.change(() => this.set.blobs.setMissing(position, isMissing));
-    if (!isMissing) this.arrivals.announce();
+    this.#soon(() => {
+      // The entry may have been replaced in the meantime.
+      if (this.set.readAt(position) === undefined) return;
+      const wasMissing = this.set.blobs.isMissing(position);
+      this.change(() => this.set.blobs.setMissing(position, isMissing));
+      // A reader that finds the content missing again must not be woken to read it once more.
+      if (!isMissing || !wasMissing) this.arrivals.announce();
+    });
   }
 
   async flush(): Promise<void> {
     this.assertUsable();
     const position = this.set.lastPosition;
     if (position <= this.#durablePosition) return;
+    if (this.isShared) {
+      await this.inTurn(() => {});
+      return;
+    }
     try {
       await this.#store.flush();
     } catch (error) {
       throw this.#fail(error);
     }
-    this.#durablePosition = Math.max(this.#durablePosition, position);
-    this.news.announce();
+    this.#noteDurable(position);
   }
 
   async copyTo(path: string): Promise<void> {
@@ -169,7 +215,9 @@ export class Replica {
   }
 
   async close(): Promise<void> {
-    this.#savePositions();
+    // The changes that wait for their turn come first. They report their own failures.
+    if (this.isShared) await this.inTurn(() => this.#savePositions()).catch(() => {});
+    else this.#savePositions();
     this.news.end();
     this.arrivals.end();
     this.#fault ??= new AspenError("shutting_down", "the document is closed");
@@ -192,9 +240,10 @@ export class Replica {
     try {
       return this.#store.transaction(() => {
         const result = run();
-        this.set.fingerprints.save();
+        this.set.save();
         this.peerPositions.save();
-        this.#settings.put(CLOCK, numberBytes(this.clock.latestUs));
+        if (this.clock.latestUs !== this.#storedClockUs) this.#settings.put(CLOCK, numberBytes(this.clock.latestUs));
+        this.#storedClockUs = this.clock.latestUs;
         return result;
       });
     } catch (error) {
@@ -202,11 +251,52 @@ export class Replica {
     }
   }
 
+  /** For changes that are made again when they are still needed. With a shared store, they may follow a moment later. */
+  #soon(work: () => void): void {
+    if (sharingOf(this.#store)?.isInTurn === false) this.inTurn(work).catch(() => {});
+    else work();
+  }
+
+  /** A copy must open also when its storage is full. */
+  #setSetting(key: Uint8Array, value: Uint8Array): void {
+    const stored = this.#settings.get(key);
+    if (stored === undefined || !equalBytes(stored, value)) this.#settings.put(key, value);
+  }
+
+  #readClock(): number {
+    const stored = this.#settings.get(CLOCK);
+    return (this.#storedClockUs = stored === undefined ? 0 : numberAt(stored, 0));
+  }
+
+  #noteDurable(position: number): void {
+    this.#durablePosition = Math.max(this.#durablePosition, position);
+    this.news.announce();
+  }
+
+  /** After rows of a shared store have changed, and all of them are durable. */
+  #reload(changed: ChangedRows, isUndo: boolean): void {
+    try {
+      this.incoming.reload(changed, this.set.reload(changed));
+      this.clock.observe(this.#readClock());
+      if (this.set.blobs.reload(changed)) this.arrivals.announce();
+      if (isUndo) {
+        this.#undoCount += 1;
+        this.peerPositions.reload();
+      }
+      if (isUndo || this.set.lastPosition > this.#durablePosition) this.#noteDurable(this.set.lastPosition);
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
   #fail(error: unknown): unknown {
-    this.#fault ??=
+    if (this.#fault !== undefined) return error;
+    this.#fault =
       error instanceof AspenError
         ? error
         : new AspenError("internal", "the document failed, and has to be opened again", { cause: error });
+    this.news.announce();
+    this.arrivals.announce();
     return error;
   }
 }

@@ -202,6 +202,8 @@ export class SharedDocument {
     const { news, set } = this.replica;
     for (let position = after; !news.isOver;) {
       const { next } = news;
+      // Other tabs can delete a shared copy, and nothing would come any more.
+      if (this.replica.isShared) this.replica.assertUsable();
       for (const change of set.entriesAfter(position)) {
         if (change.position > this.replica.durablePosition) break;
         position = change.position;

@@ -4,6 +4,7 @@ import { ALL_IDS } from "../entries/entry-id.ts";
 import { storedEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
+import type { ChangedRows } from "../ports/store-sharing.ts";
 import { NUMBER_BYTES, numberAt, numberBytes, Table } from "../rows/table.ts";
 
 interface Waiting extends Pick<Entry, "author" | "key" | "timeUs"> {
@@ -19,6 +20,13 @@ export class WaitingEntries {
 
   constructor(store: SortedStore) {
     this.#rows = new Table(store, "w");
+    this.reload("all");
+  }
+
+  /** After changes that this object has not written. */
+  reload(changed: ChangedRows): void {
+    if (!this.#rows.isAmong(changed)) return;
+    this.#names.clear();
     for (const { key, value } of this.#rows.rows(ALL_IDS)) this.#note(key, storedEntry(value).entry);
   }
 

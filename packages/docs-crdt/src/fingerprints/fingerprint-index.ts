@@ -55,18 +55,31 @@ export class FingerprintIndex {
   constructor(heads: Table, stored: Table) {
     this.#heads = heads;
     this.#stored = stored;
-    for (const { key, value } of stored.rows(ALL_IDS)) {
-      this.#blocks.push({
-        start: Uint8Array.from(key),
-        count: numberAt(value, 0),
-        sum: SetHash.of(value.subarray(NUMBER_BYTES)),
-      });
-    }
+    for (const { key, value } of stored.rows(ALL_IDS)) this.#blocks.push(blockOf(key, value));
     for (const { count, sum } of this.#blocks) {
       this.#total.count += count;
       this.#total.sum.add(sum);
     }
-    if (this.#blocks.length === 0) this.#blocks.push({ start: NO_BYTES, count: 0, sum: SetHash.ofNothing() });
+    if (this.#blocks.length === 0) this.#blocks.push(blockOf(NO_BYTES));
+  }
+
+  /** Reads the blocks with these starts again, after they have changed in the store. */
+  reload(starts: readonly Uint8Array[]): void {
+    if (starts.length > 0) this.#remembered.clear();
+    for (const start of starts) {
+      const position = firstWhere(this.#blocks, (block) => compareBytes(block.start, start) >= 0);
+      const isKnown = compareBytes(this.#blocks[position]?.start ?? LAST, start) === 0;
+      const value = this.#stored.get(start);
+      const added = value === undefined && start.byteLength > 0 ? [] : [blockOf(start, value)];
+      for (const { count, sum } of this.#blocks.splice(position, isKnown ? 1 : 0, ...added)) {
+        this.#total.count -= count;
+        this.#total.sum.subtract(sum);
+      }
+      for (const { count, sum } of added) {
+        this.#total.count += count;
+        this.#total.sum.add(sum);
+      }
+    }
   }
 
   /** After the head of the entry was written. */
@@ -197,6 +210,12 @@ export class FingerprintIndex {
     assert(block !== undefined, "every id has a block");
     return block;
   }
+}
+
+/** Without a stored value, the block is empty. */
+function blockOf(start: Uint8Array, value?: Uint8Array): Block {
+  if (value === undefined) return { start, count: 0, sum: SetHash.ofNothing() };
+  return { start: Uint8Array.from(start), count: numberAt(value, 0), sum: SetHash.of(value.subarray(NUMBER_BYTES)) };
 }
 
 function fingerprintOf({ count, sum }: Sum): Uint8Array {

@@ -32,6 +32,7 @@ export class OtherCopy {
   #position: number | undefined;
   /** Later entries that came from the other copy. */
   #received: Span[] = [];
+  #undoCount: number;
 
   /** @param name the same whenever the two meet */
   constructor(replica: Replica, name: string, room?: DocumentRoom) {
@@ -39,6 +40,7 @@ export class OtherCopy {
     this.replica = replica;
     this.#name = name;
     this.#position = replica.peerPositions.of(name);
+    this.#undoCount = replica.undoCount;
   }
 
   /** The other copy is known to have everything up to here. */
@@ -67,6 +69,7 @@ export class OtherCopy {
   }
 
   #newsUntil(prefixes: readonly string[], until: number): News {
+    this.#forgetUndone();
     const news: Uint8Array[] = [];
     let position = this.#position;
     if (position === undefined) return { news, position, isAll: true };
@@ -85,6 +88,7 @@ export class OtherCopy {
 
   /** The entries between these positions came from the other copy. */
   noteReceived(after: number, until: number): void {
+    this.#forgetUndone();
     const last = this.#received.at(-1);
     if (last?.until === after) last.until = until;
     else if (until > after) this.#received.push({ after, until });
@@ -93,10 +97,19 @@ export class OtherCopy {
 
   /** Everything up to this position was compared. */
   noteEqual(position: number): void {
+    this.#forgetUndone();
     let reached = position;
     for (const { after, until } of this.#received) if (after <= reached) reached = Math.max(reached, until);
     this.#received = this.#received.filter(({ until }) => until > reached);
     this.#position = Math.max(this.#position ?? 0, reached);
     this.replica.peerPositions.note(this.#name, reached);
+  }
+
+  /** The positions of undone changes go to other entries, which the other copy may lack. */
+  #forgetUndone(): void {
+    if (this.#undoCount === this.replica.undoCount) return;
+    this.#undoCount = this.replica.undoCount;
+    this.#received = [];
+    this.#position = this.replica.peerPositions.of(this.#name);
   }
 }

@@ -50,7 +50,8 @@ export async function reconcile(
     const { replica } = other;
     if (differences.isDelivered(replica)) other.noteEqual(position);
     if (redatedEntries > 0) return differences.describe(replica);
-    redatedEntries = redateEntries(replica, differences.heldThere(replica), differences.replacedUs);
+    const redate = (): number => redateEntries(replica, differences.heldThere(replica), differences.replacedUs);
+    if (differences.heldThere(replica).length > 0) redatedEntries = await replica.inTurn(redate);
     if (redatedEntries === 0) return differences.describe(replica);
     await replica.flush();
     return "again";
@@ -83,20 +84,20 @@ async function compare(
   differences?: Differences,
 ): Promise<{ readonly position: number; readonly isConfirmed: boolean }> {
   const reconciler = (): Reconciler => new Reconciler(other.replica, prefixes, other, differences);
-  const { position, first } = await borrow(() => {
+  const begin = (): { readonly position: number; readonly first: SyncMessage } => {
     other.replica.admitDue();
     const { lastPosition } = other.replica.set;
     const entries = hasNewsFirst ? other.takeAllNews(prefixes, lastPosition) : [];
-    return Promise.resolve({ position: lastPosition, first: { entries, parts: reconciler().opening } });
-  });
+    return { position: lastPosition, first: { entries, parts: reconciler().opening } };
+  };
+  const { position, first } = await borrow(() => other.replica.inTurn(begin));
   let [sentEntries, idleRoundTrips, isConfirmed] = [0, 0, false];
   for (let message: SyncMessage = first; !isEmpty(message);) {
     const answer = await exchange(message);
     const isFirst = message === first;
     const { accepted, reply, isEqual, entryCount } = await borrow(async () => {
       const { replica } = other;
-      const answered = reconciler().answer(answer, isFirst);
-      await replica.flush();
+      const answered = await replica.commit(() => reconciler().answer(answer, isFirst));
       return { ...answered, entryCount: replica.set.fingerprints.summary(ALL_IDS).count };
     });
     isConfirmed = isEqual || (isEmpty(answer) && reconciler().isOpening(message.parts));
@@ -149,10 +150,11 @@ export async function synchronizeAs(
     byteLength += bytes.byteLength;
     return decodeMessage(bytes);
   };
-  const { lastPosition } = right.replica.set;
+  const { isShared, durablePosition, set } = right.replica;
+  const lastPosition = isShared ? durablePosition : set.lastPosition;
   const exchange = async (message: SyncMessage): Promise<SyncMessage> => {
-    const { reply } = reconciler.answer(sent(message));
-    await right.replica.flush();
+    const request = sent(message);
+    const { reply } = await right.replica.commit(() => reconciler.answer(request));
     return sent(reply);
   };
   const report = await reconcile(new OtherCopy(left.replica, names.right, left.room), prefixes, exchange, {

@@ -2,6 +2,7 @@
 import { joinBytes, textToBytes } from "@aspenjs/runtime/internal";
 import type { IdRange } from "../entries/entry-id.ts";
 import type { SortedRow, SortedStore } from "../ports/sorted-store.ts";
+import type { ChangedRows } from "../ports/store-sharing.ts";
 import { compareBytes, NO_BYTES } from "./byte-order.ts";
 
 const PAGE_ROWS = 256;
@@ -44,6 +45,15 @@ export class Table {
       if (isDescending) before = last;
       else from = joinBytes([last, Uint8Array.of(0)]);
     }
+  }
+
+  /** Those of the changed rows that belong to this table. */
+  among(changed: ChangedRows): ChangedRows {
+    return changed === "all" ? changed : changed.filter(([tag]) => tag === this.#tag[0]).map((key) => key.subarray(1));
+  }
+
+  isAmong(changed: ChangedRows): boolean {
+    return changed === "all" || changed.some((key) => key[0] === this.#tag[0]);
   }
 
   #tagged(key: Uint8Array): Uint8Array {

@@ -73,8 +73,7 @@ export class DocumentServer {
     const isAgreed = prefixes.join("\0") === request.prefixes.join("\0");
     if (!isAgreed) return encodePeerMessage({ ...envelope, message: NOTHING });
     const reconciler = new Reconciler(replica, prefixes, otherCopy(peerId, document));
-    const { reply, isEqual } = reconciler.answer(request.message);
-    await replica.flush();
+    const { reply, isEqual } = await replica.commit(() => reconciler.answer(request.message));
     if (isEqual) onEqual(peerId, document);
     return encodePeerMessage({ ...envelope, message: reply });
   }

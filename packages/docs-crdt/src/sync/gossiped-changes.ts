@@ -75,7 +75,12 @@ export class GossipedChanges {
     if (message.byteLength > limits.gossipMessageBytesMax) return "invalid";
     if (!this.#mayReceive()) return "known";
     try {
-      return this.#accept(decodeMessage(message).entries.map(decodeEntry), from);
+      const entries = decodeMessage(message).entries.map(decodeEntry);
+      const { replica } = this.#deps.document;
+      if (!replica.isShared) return this.#accept(entries, from);
+      // The verdict cannot wait for a turn among the tabs, so the message is not passed on.
+      replica.commit(() => this.#accept(entries, from)).catch((error: unknown) => this.#warn(error));
+      return "known";
     } catch (error) {
       if (error instanceof DecodeError) return "invalid";
       // Comparing copies reports a lack of room.

@@ -1,0 +1,167 @@
+/// <reference lib="dom" />
+/** The connection to the database of one copy. Keeps the invariant DI6 of SPEC.md. */
+import { AspenError } from "@aspenjs/api";
+import { newerFormatError, removedError, storageError } from "./storage-errors.ts";
+
+/** The version of the database. */
+const FORMAT = 1;
+export const RECORDS = "records";
+export const SEGMENTS = "segments";
+/** An empty object store with a random name tells this copy from a later one with the same name. */
+const COPY_PREFIX = "copy ";
+const BLOCKED_MS_MAX = 10_000;
+
+export class Database {
+  readonly #name: string;
+  readonly #copy: string;
+  #connection: IDBDatabase;
+  #reconnecting: Promise<void> | undefined;
+  #end: AspenError | undefined;
+  #onLoss: ((error: AspenError) => void) | undefined;
+
+  private constructor(connection: IDBDatabase) {
+    this.#name = connection.name;
+    this.#copy = copyOf(connection);
+    this.#connection = this.#watched(connection);
+  }
+
+  /** @throws AspenError `not_found` if the database is missing and may not be created */
+  static async open(name: string, mayCreate: boolean): Promise<Database> {
+    return new Database(await connect(name, mayCreate));
+  }
+
+  onLoss(listener: (error: AspenError) => void): void {
+    this.#onLoss = listener;
+    if (this.#end !== undefined) listener(this.#end);
+  }
+
+  /**
+   * Runs a transaction that needs nothing more of this tab once it has started, so that a frozen tab blocks no other.
+   * @param start makes all requests, and returns a function that reads their results
+   * @throws the error of the browser, or an `AspenError` if the database is gone
+   */
+  async transact<Result>(
+    mode: IDBTransactionMode,
+    start: (transaction: IDBTransaction) => () => Result,
+  ): Promise<Result> {
+    const transaction = this.#begin(mode) ?? (await this.#beginAgain(mode));
+    try {
+      return await new Promise<Result>((resolve, reject) => {
+        transaction.addEventListener("abort", () =>
+          reject(transaction.error ?? new Error("a transaction was aborted")),
+        );
+        const finish = startOrAbort(transaction, start);
+        transaction.addEventListener("complete", () => resolve(Promise.resolve().then(finish)));
+        transaction.commit();
+      });
+    } catch (error) {
+      // A browser that clears its storage aborts the transactions first.
+      if (this.#begin("readonly") === undefined) await this.#reconnect();
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#end ??= new AspenError("shutting_down", "the document is closed");
+    this.#connection.close();
+  }
+
+  /** `undefined` if the connection is closed. */
+  #begin(mode: IDBTransactionMode): IDBTransaction | undefined {
+    try {
+      return this.#connection.transaction([RECORDS, SEGMENTS], mode, { durability: "strict" });
+    } catch (error) {
+      if (error instanceof Error && error.name === "InvalidStateError") return undefined;
+      throw error;
+    }
+  }
+
+  async #beginAgain(mode: IDBTransactionMode): Promise<IDBTransaction> {
+    await this.#reconnect();
+    return this.#connection.transaction([RECORDS, SEGMENTS], mode, { durability: "strict" });
+  }
+
+  /** Browsers also close connections whose data is intact, for example while a tab is suspended. */
+  #reconnect(): Promise<void> {
+    if (this.#end !== undefined) return Promise.reject(this.#end);
+    return (this.#reconnecting ??= this.#connectAgain().finally(() => (this.#reconnecting = undefined)));
+  }
+
+  async #connectAgain(): Promise<void> {
+    try {
+      this.#connection = this.#watched(await connect(this.#name, false));
+      if (copyOf(this.#connection) !== this.#copy) throw removedError();
+    } catch (error) {
+      const failure = storageError(error);
+      if (failure.code === "unavailable") throw failure;
+      this.#lose(failure);
+    }
+    if (this.#end === undefined) return;
+    this.#connection.close();
+    throw this.#end;
+  }
+
+  #watched(connection: IDBDatabase): IDBDatabase {
+    connection.addEventListener("versionchange", ({ newVersion }) => {
+      this.#lose(newVersion === null ? removedError() : newerFormatError());
+    });
+    // A loss reaches the listener. After any other failure, the next transaction tries again.
+    connection.addEventListener("close", () => void this.#reconnect().catch(() => {}));
+    return connection;
+  }
+
+  #lose(error: AspenError): void {
+    this.#connection.close();
+    if (this.#end !== undefined) return;
+    this.#end = error;
+    this.#onLoss?.(error);
+  }
+}
+
+export function deleteDatabase(name: string): Promise<void> {
+  return new Promise<void>((resolve, reject) => {
+    const request = indexedDB.deleteDatabase(name);
+    const blocked =
+      "another tab has the document open and does not respond. The document is deleted when that tab closes";
+    const timer = setTimeout(() => reject(new AspenError("timeout", blocked)), BLOCKED_MS_MAX);
+    for (const type of ["success", "error"]) request.addEventListener(type, () => clearTimeout(timer));
+    request.addEventListener("success", () => resolve());
+    request.addEventListener("error", () => reject(storageError(request.error)));
+  }).catch((error: unknown) => Promise.reject(storageError(error)));
+}
+
+/** The requests before one that throws must not be committed without it. */
+function startOrAbort<Result>(transaction: IDBTransaction, start: (transaction: IDBTransaction) => Result): Result {
+  try {
+    return start(transaction);
+  } catch (error) {
+    transaction.abort();
+    throw error;
+  }
+}
+
+function connect(name: string, mayCreate: boolean): Promise<IDBDatabase> {
+  return new Promise<IDBDatabase>((resolve, reject) => {
+    const request = indexedDB.open(name, FORMAT);
+    request.addEventListener("upgradeneeded", () => {
+      if (mayCreate) {
+        for (const store of [RECORDS, SEGMENTS, COPY_PREFIX + crypto.randomUUID()]) {
+          request.result.createObjectStore(store);
+        }
+        return;
+      }
+      reject(removedError());
+      request.transaction?.abort();
+    });
+    request.addEventListener("success", () => resolve(request.result));
+    request.addEventListener("error", (event) => {
+      // Firefox would also report it as an uncaught error.
+      event.preventDefault();
+      reject(storageError(request.error));
+    });
+  }).catch((error: unknown) => Promise.reject(storageError(error)));
+}
+
+function copyOf({ objectStoreNames }: IDBDatabase): string {
+  return Array.from(objectStoreNames).find((name) => name.startsWith(COPY_PREFIX)) ?? "";
+}

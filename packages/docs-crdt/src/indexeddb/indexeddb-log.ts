@@ -1,0 +1,135 @@
+/// <reference lib="dom" />
+/** The log and the segments of a copy in IndexedDB. Keeps the invariant DI2 of SPEC.md. */
+import type { AspenError } from "@aspenjs/api";
+import { NO_BYTES } from "../rows/byte-order.ts";
+import { blobBody, bytesBody } from "./blob-body.ts";
+import { RECORDS, SEGMENTS, type Database } from "./database.ts";
+import type { LogContents, LogRecord, LogStorage, NewSegment, Span, StoredSegment } from "./log/log-storage.ts";
+import { damagedError, storageError } from "./storage-errors.ts";
+
+/** Blocks leave the memory of the page in Blobs of this many. */
+const PART_BLOCKS = 32;
+
+export class IndexedDbLog implements LogStorage {
+  readonly #database: Database;
+
+  constructor(database: Database) {
+    this.#database = database;
+  }
+
+  readSpans(after: number): Promise<LogContents<Span>> {
+    return this.#read(after, (segments) => {
+      const keys = segments.getAllKeys();
+      return () => keys.result.map(spanOf);
+    });
+  }
+
+  readSegments(after: number): Promise<LogContents<StoredSegment>> {
+    return this.#read(after, (segments) => {
+      const [keys, values] = [segments.getAllKeys(), segments.getAll()];
+      return () => keys.result.map((key, index) => segmentOf(spanOf(key), values.result[index]));
+    });
+  }
+
+  /** A record that a segment covers already is stored in vain: no reader looks at it, and the next segment removes it. */
+  async append({ sequence, bytes }: LogRecord): Promise<boolean> {
+    let isTaken = false;
+    try {
+      return await this.#database.transact("readwrite", (transaction) => {
+        const keys = transaction.objectStore(SEGMENTS).getAllKeys();
+        const adding = transaction.objectStore(RECORDS).add(bytes, sequence);
+        adding.addEventListener("error", (event) => {
+          isTaken = adding.error?.name === "ConstraintError";
+          if (isTaken) event.preventDefault();
+        });
+        return () => !isTaken && keys.result.every((key) => spanOf(key).last < sequence);
+      });
+    } catch (error) {
+      // Browsers differ in whether a transaction that was told to commit survives a handled error.
+      if (isTaken || (error instanceof Error && error.name === "ConstraintError")) return false;
+      throw storageError(error);
+    }
+  }
+
+  newSegment(): NewSegment {
+    const parts: Blob[] = [];
+    const blocks: Uint8Array[] = [];
+    const endPart = (): void => void parts.push(new Blob(blocks.splice(0) as BlobPart[]));
+    return {
+      append(block) {
+        if (blocks.push(block) === PART_BLOCKS) endPart();
+      },
+      commit: async (span, index, replaced) => {
+        endPart();
+        const body = new Blob(parts);
+        try {
+          await this.#putSegment(span, { index, body }, replaced);
+        } catch (error) {
+          const failure = storageError(error);
+          if (failure.code !== "unavailable") throw failure;
+          // Private windows of some browsers store no Blobs.
+          const bytes = await blobBody(body).read(0, body.size);
+          await this.#putSegment(span, { index, body: bytes }, replaced).catch(rethrow);
+        }
+      },
+    };
+  }
+
+  onLoss(listener: (error: AspenError) => void): void {
+    this.#database.onLoss(listener);
+  }
+
+  close(): void {
+    this.#database.close();
+  }
+
+  #putSegment({ first, last }: Span, value: object, replaced: readonly Span[]): Promise<void> {
+    return this.#database.transact("readwrite", (transaction) => {
+      const [records, segments] = [transaction.objectStore(RECORDS), transaction.objectStore(SEGMENTS)];
+      segments.put(value, [first, last]);
+      for (const span of replaced) segments.delete([span.first, span.last]);
+      records.delete(IDBKeyRange.upperBound(last));
+      records.put(NO_BYTES, last);
+      return () => {};
+    });
+  }
+
+  #read<Segment extends Span>(
+    after: number,
+    readSegments: (segments: IDBObjectStore) => () => Segment[],
+  ): Promise<LogContents<Segment>> {
+    const reading = this.#database.transact("readonly", (transaction) => {
+      const [records, range] = [transaction.objectStore(RECORDS), IDBKeyRange.lowerBound(after, true)];
+      const [keys, values] = [records.getAllKeys(range), records.getAll(range)];
+      const segments = readSegments(transaction.objectStore(SEGMENTS));
+      return () => ({ segments: segments(), records: keys.result.map((key, at) => recordOf(key, values.result[at])) });
+    });
+    return reading.catch(rethrow);
+  }
+}
+
+function rethrow(error: unknown): never {
+  throw storageError(error);
+}
+
+function recordOf(sequence: unknown, bytes: unknown): LogRecord {
+  if (isSequence(sequence) && bytes instanceof Uint8Array) return { sequence, bytes };
+  throw damagedError("a record is malformed");
+}
+
+function spanOf(key: unknown): Span {
+  const [first, last] = Array.isArray(key) ? (key as unknown[]) : [];
+  if (isSequence(first) && isSequence(last) && first <= last) return { first, last };
+  throw damagedError("the key of a segment is malformed");
+}
+
+function segmentOf(span: Span, value: unknown): StoredSegment {
+  const { index, body } = (value ?? {}) as { readonly index?: unknown; readonly body?: unknown };
+  if (index instanceof Uint8Array && body instanceof Blob) return { ...span, index, body: blobBody(body) };
+  if (index instanceof Uint8Array && body instanceof Uint8Array) return { ...span, index, body: bytesBody(body) };
+  throw damagedError("a segment is malformed");
+}
+
+function isSequence(value: unknown): value is number {
+  return typeof value === "number" && Number.isSafeInteger(value) && value >= 1;
+}

@@ -1,0 +1,52 @@
+import { createSystemClock } from "@aspenjs/runtime/system";
+import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
+import { decodeDocumentTicket } from "../tickets/document-ticket.ts";
+import { setMarked } from "./copy-marks.ts";
+import { deleteDatabase } from "./database.ts";
+import { databaseNameOf, openStore } from "./open-store.ts";
+
+/** The name of a document in a browser, and the options that every document has. */
+export interface IndexedDbDocumentOptions extends DocumentOptions {
+  /** Names one copy among those of this origin. All tabs and workers that open the name share that copy. */
+  readonly name: string;
+}
+
+/**
+ * Opens the copy with this name. If there is none yet, it is a copy of the document of the ticket, or a new document. A new
+ * ticket for the same document replaces the stored one, and keeps all changes.
+ * @throws AspenError `conflict` if the copy belongs to another document, `disk_full`, `corrupt`, `unsupported` for a later
+ * format or outside of a secure context, or once `not_found` after the browser has removed the copy
+ * @example
+ * const notes = await openDocument({ name: "notes", ticket });
+ * await notes.put("title", "Trees");
+ */
+export async function openDocument(options: IndexedDbDocumentOptions): Promise<SharedDocument> {
+  const databaseName = databaseNameOf(options);
+  // A damaged ticket must not leave an empty copy.
+  if (options.ticket !== undefined) decodeDocumentTicket(options.ticket);
+  const store = await openStore(databaseName);
+  try {
+    const clock = createSystemClock();
+    // In a turn, so that two tabs that create the copy at once get the same keys.
+    const document = await store.inTurn(() => new SharedDocument(store, { wallMs: () => clock.wallMs(), ...options }));
+    const { replica } = document;
+    replica.admitDue();
+    // Waits for the entries whose time has come. A full storage only delays them.
+    if (replica.incoming.waitingCount > 0) await Promise.allSettled([store.flush()]);
+    replica.assertUsable();
+    return document;
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+}
+
+/**
+ * Removes the copy with this name from the browser, with its keys and the changes that were not synchronized. In tabs that
+ * have it open, calls then fail with `not_found`. A name without a copy is not an error.
+ */
+export async function deleteDocument(options: { readonly name: string }): Promise<void> {
+  const databaseName = databaseNameOf(options);
+  setMarked(databaseName, false);
+  await deleteDatabase(databaseName);
+}

@@ -1,0 +1,56 @@
+import { expect } from "vitest";
+import { browserTest } from "./browser-test.ts";
+import type * as Page from "./storage.page.ts";
+
+const SCRIPT = new URL("storage.page.ts", import.meta.url);
+
+browserTest("DI1, DI2: two tabs create one copy, write 1,000 entries each at once, and lose none", async (browsers) => {
+  const [site, profile] = await Promise.all([browsers.site<typeof Page>(SCRIPT), browsers.profile()]);
+  const tabs = await Promise.all([profile.open(site), profile.open(site)]);
+  const [first, second] = await Promise.all(tabs.map((tab) => tab.call("open", "notes")));
+  expect(second).toEqual(first);
+  const seen = Promise.all(tabs.map((tab) => tab.call("follow", 2_000)));
+  await Promise.all(tabs.map((tab, number) => tab.call("putMany", `tab ${number}`, 1_000)));
+  expect(await seen).toEqual([2_000, 2_000]);
+  const state = await tabs[0].call("state");
+  expect(state.entryCount).toBe(2_000);
+  expect(await tabs[1].call("state")).toEqual(state);
+
+  await profile.quit();
+  const later = await profile.open(site);
+  expect(await later.call("open", "notes")).toEqual(first);
+  expect(await later.call("state")).toEqual(state);
+  const keys = Array.from({ length: 2_000 }, (_, number) => `tab ${number % 2}/${number >> 1}`);
+  expect(await later.call("missing", keys)).toEqual([]);
+});
+
+browserTest("DI5: a tab that freezes or is closed in a write blocks no other, and loses nothing", async (browsers) => {
+  const [site, profile] = await Promise.all([browsers.site<typeof Page>(SCRIPT), browsers.profile()]);
+  const [steady, frozen] = await Promise.all([profile.open(site), profile.open(site)]);
+  for (const tab of [steady, frozen]) await tab.call("open", "notes");
+  const [hasOvertaken] = await Promise.all([
+    steady.call("putWhileLocked", "steady"),
+    frozen.call("putFrozen", "frozen", 6_000),
+  ]);
+  expect(hasOvertaken).toBe(true);
+  expect(await steady.call("follow", 2)).toBe(2);
+  expect(await frozen.call("state")).toEqual(await steady.call("state"));
+  await frozen.close();
+
+  const acknowledged: string[] = [];
+  // About the 40th write starts a segment.
+  for (const count of [3, 36, 41]) {
+    const tab = await profile.open(site);
+    const enough = Promise.withResolvers<void>();
+    await tab.page.exposeFunction("acknowledge", (key: string) => {
+      acknowledged.push(key);
+      if (key === `${count}/${count}`) enough.resolve();
+    });
+    await tab.call("open", "notes");
+    await tab.call("putForEver", `${count}`);
+    await enough.promise;
+    await tab.close();
+    await steady.call("put", `after ${count}`, "x");
+    expect(await steady.call("missing", acknowledged)).toEqual([]);
+  }
+});
