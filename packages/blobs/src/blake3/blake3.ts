@@ -1,5 +1,6 @@
 import { assert } from "@aspenjs/runtime/internal";
 import { CHUNK_END, CHUNK_START, fourLanesModule, PARENT, ROOT, type FourLanes } from "./four-lanes.ts";
+import { plainLanes } from "./plain-lanes.ts";
 
 export const HASH_BYTES = 32;
 export const PAIR_BYTES = 2 * HASH_BYTES;
@@ -37,8 +38,16 @@ interface Engine {
 let engine: Engine | undefined;
 
 function createEngine(): Engine {
-  const { exports } = new WebAssembly.Instance(new WebAssembly.Module(fourLanesModule(MEMORY_PAGES)));
-  return { memory: new Uint8Array(exports.memory.buffer), run: exports.run };
+  const code = fourLanesModule(MEMORY_PAGES);
+  try {
+    const { exports } = new WebAssembly.Instance(new WebAssembly.Module(code));
+    return { memory: new Uint8Array(exports.memory.buffer), run: exports.run };
+  } catch {
+    // A Content-Security-Policy without 'wasm-unsafe-eval', a limit on synchronous compilation, or no WebAssembly with
+    // vectors at all. Each browser throws something else.
+    const memory = new ArrayBuffer(MEMORY_PAGES * PAGE_BYTES);
+    return { memory: new Uint8Array(memory), run: plainLanes(memory) };
+  }
 }
 
 /**

@@ -11,9 +11,11 @@ export const CHUNK_END = 2;
 export const PARENT = 4;
 export const ROOT = 8;
 
-const IV = [0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19] as const;
+export const IV = [
+  0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19,
+] as const;
 const PERMUTATION = [2, 6, 3, 10, 7, 0, 4, 13, 1, 11, 12, 5, 9, 14, 15, 8] as const;
-const ROUND_COUNT = 7;
+export const ROUND_COUNT = 7;
 const BLOCK_BYTES = 64;
 const VALUE_BYTES = 32;
 const LANES = [0, 1, 2, 3] as const;
@@ -188,7 +190,7 @@ function splat(word: number): Code {
 }
 
 /** Which words of the message a round uses, in order. */
-function messageOrder(round: number): readonly number[] {
+export function messageOrder(round: number): readonly number[] {
   const identity = PERMUTATION.map((_, index) => index);
   return Array.from({ length: round }).reduce<readonly number[]>(
     (order) => PERMUTATION.map((position) => order[position] ?? 0),

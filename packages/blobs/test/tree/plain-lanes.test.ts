@@ -1,0 +1,20 @@
+import { afterEach, expect, test, vi } from "vitest";
+
+afterEach(() => {
+  vi.unstubAllGlobals();
+  vi.resetModules();
+});
+
+test("W1: hashes are the same where WebAssembly may not be compiled", async () => {
+  vi.resetModules();
+  const { compareHashes, edgeLengths } = await import("./hashes.ts");
+  const { hash } = await import("blake3-jit");
+  // The other implementations compile their code first.
+  for (const byteLength of [1, 100_000]) hash(new Uint8Array(byteLength));
+  const refuse = vi.fn<() => never>(function () {
+    throw new Error("Refused to compile or instantiate WebAssembly module");
+  });
+  vi.stubGlobal("WebAssembly", Object.create(WebAssembly, { Module: { value: refuse } }));
+  compareHashes([...edgeLengths(150, 200_000), 1_200_000]);
+  expect(refuse).toHaveBeenCalledOnce();
+});
