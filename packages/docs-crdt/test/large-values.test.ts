@@ -94,3 +94,29 @@ test("DS3, DY4: what is missing is fetched after a restart, and what was lost is
   await clock.settle(reopened.waitForContent("film"), 2 * limits.roundMs);
   expect(await reopened.read("film")).toEqual(large);
 });
+
+test("DY4: a copy without peers notices content that has reached its store in another way", async () => {
+  const writer = createNode("gone");
+  const reader = createNode("alone", writer.document.createTicket());
+  await Promise.all([writer.document.put("film", large), writer.document.put("lost", new Uint8Array(5_000))]);
+  await synchronize(reader.document, writer.document);
+  await reader.start();
+  await reader.values.add(large);
+  await clock.settle(reader.document.waitForContent("film"), 2 * limits.roundMs);
+  expect(reader.document.missingContentCount).toBe(1);
+});
+
+test("DY4: after a failure, all missing values are fetched without a pause, however many they are", async () => {
+  const writer = createNode("many");
+  const reader = createNode("eager", writer.document.createTicket());
+  const contents = Array.from({ length: 3 * limits.contentAttemptsMax }, (_, index) => `${index}`.padEnd(5_000));
+  await writer.document.write(contents.map((value, index) => ({ kind: "put", key: `${index}`, value })));
+  for (const { hash } of writer.values.list()) await writer.values.delete(hash);
+  const [first] = [await writer.start(), await reader.start()];
+  await first.connect("eager");
+  await clock.advance(500);
+  expect(reader.document.missingContentCount).toBe(contents.length);
+  for (const content of contents) await writer.values.add(new TextEncoder().encode(content));
+  await clock.advance(10_000);
+  expect(reader.document.missingContentCount).toBe(0);
+});

@@ -36,11 +36,13 @@ export class ContentFetches {
   start(): void {
     if (this.#closing.signal.aborted || this.#deps.document.replica.news.isOver) return;
     try {
-      while (this.#running.size < limits.contentFetchesMax && this.#deps.providers().length > 0) {
-        const position = this.#takeNext();
+      while (this.#running.size < limits.contentFetchesMax) {
+        const fresh = this.#deps.providers().length > 0 ? this.#takeFresh() : undefined;
+        // Without providers, a fetch succeeds if the content has reached the store in another way.
+        const position = fresh ?? this.#takeAgain();
         if (position === undefined) return;
         this.#running.add(position);
-        void this.#fetch(position);
+        void this.#fetch(position, fresh === undefined);
       }
     } catch (error) {
       const { document, logger } = this.#deps;
@@ -62,13 +64,14 @@ export class ContentFetches {
     this.#cancelPause?.();
   }
 
-  #takeNext(): number | undefined {
+  #takeFresh(): number | undefined {
+    const fresh = this.#deps.document.replica.set.blobs.missingAfter(this.#newest);
+    this.#newest = fresh ?? this.#newest;
+    return fresh;
+  }
+
+  #takeAgain(): number | undefined {
     const { blobs } = this.#deps.document.replica.set;
-    const fresh = blobs.missingAfter(this.#newest);
-    if (fresh !== undefined) {
-      this.#newest = fresh;
-      return fresh;
-    }
     while (this.#attemptsLeft > 0) {
       this.#attemptsLeft -= 1;
       const position = blobs.missingAfter(this.#again) ?? blobs.missingAfter(0);
@@ -79,16 +82,18 @@ export class ContentFetches {
     return undefined;
   }
 
-  async #fetch(position: number): Promise<void> {
-    const { document, exchange, providers, logger } = this.#deps;
+  async #fetch(position: number, isRetry: boolean): Promise<void> {
+    const { document, exchange, logger } = this.#deps;
     const { replica } = document;
+    let providers: readonly PeerAddress[] = [];
     try {
       const entry = replica.set.readAt(position)?.entry;
       if (entry?.content.kind !== "blob") return;
       const { hash, byteLength } = entry.content;
+      providers = this.#deps.providers();
       const fetched = await exchange.fetch(hash, {
         namedBy: { document: document.id, author: entry.author },
-        providers: providers(),
+        providers,
         ranges: [{ start: 0, end: byteLength }],
         signal: this.#closing.signal,
       });
@@ -98,8 +103,10 @@ export class ContentFetches {
       }
       replica.setMissing(position, false);
       this.#pauseMs = limits.retryMsMin;
+      // Only attempts in vain lead to a pause. A new entry is no reason to ask for old ones again.
+      if (isRetry) this.#attemptsLeft = limits.contentAttemptsMax;
     } catch (error) {
-      if (this.#closing.signal.aborted) return;
+      if (this.#closing.signal.aborted || providers.length === 0) return;
       logger.log("debug", "the content of a value was not fetched", { document: document.id, error });
       this.#pause();
     } finally {
