@@ -22,7 +22,8 @@ const layers = {
   transport: ["api", "codec"],
   discovery: ["api", "codec", "protocol"],
   blobs: ["api", "codec"],
-  "docs-crdt": ["api", "codec", "protocol"],
+  // blobs: see the rule documents-hash-values-in-pages-alone
+  "docs-crdt": ["api", "blobs", "codec", "protocol"],
   // Layer 3
   client: ["api", "blobs", "codec", "coordination", "protocol", "transport"],
   connect: ["api", "client", "transport"],
@@ -192,6 +193,13 @@ export default {
       severity: "error",
       from: { path: OLD_ENTRIES_OF_API },
       to: { pathNot: "^packages/(api|kv-rules)/" },
+    },
+    {
+      name: "documents-hash-values-in-pages-alone",
+      comment: "a page has no blob store, so its store of values takes BLAKE3 from blobs; all else uses the ports",
+      severity: "error",
+      from: { path: "^packages/docs-crdt/src/", pathNot: ["^packages/docs-crdt/src/indexeddb/values/", TEST_FILES] },
+      to: { path: "^packages/blobs/" },
     },
     {
       name: "codec-depends-on-nothing",

@@ -562,6 +562,9 @@ importers:
       '@aspenjs/api':
         specifier: workspace:^
         version: link:../api
+      '@aspenjs/blobs':
+        specifier: workspace:^
+        version: link:../blobs
       '@aspenjs/codec':
         specifier: workspace:^
         version: link:../codec
@@ -575,9 +578,6 @@ importers:
         specifier: 13.2.0
         version: 13.2.0
     devDependencies:
-      '@aspenjs/blobs':
-        specifier: workspace:^
-        version: link:../blobs
       '@aspenjs/kv-rules':
         specifier: workspace:^
         version: link:../kv-rules

@@ -52,6 +52,8 @@ export const limits = {
   contentAttemptsMax: 64,
   /** Peers that are asked for a large value. */
   contentProvidersMax: 8,
+  /** A copy in a page removes the large values that no entry names this long after it was opened or has changed. */
+  valueGarbageDelayMs: 5_000,
   /** Changes within this time after another one go to the peers together. */
   newsDelayMs: 50,
   /** More new entries than these go to peers by comparing copies, not by gossip. */

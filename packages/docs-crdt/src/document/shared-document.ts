@@ -76,15 +76,16 @@ export class SharedDocument {
   readonly replica: Replica;
   /** @internal */
   readonly room: DocumentRoom | undefined;
+  /** @internal */
+  readonly values: ValueStore | undefined;
   readonly #store: SortedStore & { readonly usedBytes?: number };
-  readonly #values: ValueStore | undefined;
   readonly #random: DocumentOptions["random"];
 
   constructor(store: SortedStore, { values, room, ...options }: DocumentOptions = {}) {
     this.replica = new Replica(store, options);
     this.room = room;
     this.#store = store;
-    this.#values = values;
+    this.values = values;
     this.#random = options.random;
   }
 
@@ -126,10 +127,13 @@ export class SharedDocument {
   async write(changes: readonly DocumentWrite[]): Promise<void> {
     for (const { kind, key } of changes) assertKey(kind, key);
     if (this.room !== undefined) await this.#admit(this.room, changes);
-    const written = await Promise.all(
-      changes.map(async (change) => ({ key: change.key, content: await this.#contentOf(change) })),
-    );
-    await this.replica.write(() => written.map(({ key, content }) => this.#sign(key, content)));
+    const write = async (): Promise<void> => {
+      const written = await Promise.all(
+        changes.map(async (change) => ({ key: change.key, content: await this.#contentOf(change) })),
+      );
+      await this.replica.write(() => written.map(({ key, content }) => this.#sign(key, content)));
+    };
+    await (this.values?.protect !== undefined && changes.some(mayBeLarge) ? this.values.protect(write) : write());
   }
 
   /** The newest entry for the key, or `undefined` if there is no value. */
@@ -354,7 +358,7 @@ export class SharedDocument {
   }
 
   #valueStore(): ValueStore {
-    if (this.#values !== undefined) return this.#values;
+    if (this.values !== undefined) return this.values;
     const message = `values of more than ${limits.inlineBytesMax} bytes need a store: pass it as \`values\``;
     throw new AspenError("value_too_large", message, { details: { max: limits.inlineBytesMax } });
   }
@@ -379,6 +383,12 @@ export class SharedDocument {
     if (owner !== undefined) return owner;
     throw new AspenError("forbidden", `only the copy that created the document can ${action}`);
   }
+}
+
+/** A code unit of a text takes up to three bytes. */
+function mayBeLarge(change: DocumentWrite): boolean {
+  if (change.kind !== "put") return change.kind === "blob";
+  return change.value.length * (typeof change.value === "string" ? 3 : 1) > limits.inlineBytesMax;
 }
 
 /** @throws AspenError `invalid_request` */

@@ -1,4 +1,4 @@
-import { AspenError, type PeerAddress, type Transport } from "@aspenjs/api";
+import { AspenError, type PeerAddress, type PeerId, type Transport } from "@aspenjs/api";
 
 /**
  * Connects to the peer at the first of its addresses where it answers.
@@ -13,7 +13,7 @@ export async function connectToPeer(
   let failure: unknown = new AspenError("unavailable", "the ticket names no address of the peer");
   for (const address of addresses) {
     try {
-      const answering = await transport.connect(address, { deadlineMs });
+      const answering = await transport.connect(withPeer(address, peerId), { deadlineMs });
       if (answering === peerId) return;
       failure = new AspenError("unavailable", "another peer answers at the address of the ticket");
     } catch (error) {
@@ -21,4 +21,9 @@ export async function connectToPeer(
     }
   }
   throw failure;
+}
+
+/** Tickets leave the peer out of its addresses. With it, the transport knows which addresses lead to the same peer. */
+function withPeer(address: string, peerId: PeerId): string {
+  return /^\/(ip[46]|dns[46]?)\//.test(address) && !address.includes("/p2p/") ? `${address}/p2p/${peerId}` : address;
 }

@@ -1,0 +1,120 @@
+/// <reference lib="dom" />
+/** The large values of a document in a page, which all its tabs share. Keeps the invariants DV1 and DV2 of SPEC.md. */
+import { AspenError } from "@aspenjs/api";
+import { Blake3, BlobHasher, limits } from "@aspenjs/blobs/internal";
+import { bytesToHex } from "@aspenjs/runtime/internal";
+import type { ValueStore } from "../../ports/value-store.ts";
+import { ValueDatabase, valueDatabaseName } from "./value-database.ts";
+
+export class IndexedDbValues implements ValueStore {
+  readonly #name: string;
+  readonly #database: ValueDatabase;
+  /** Is called when a value has been added. */
+  onAdded: () => void = () => {};
+
+  constructor(documentDatabase: string) {
+    this.#name = valueDatabaseName(documentDatabase);
+    this.#database = new ValueDatabase(this.#name);
+  }
+
+  async add(bytes: Uint8Array): Promise<{ readonly hash: string }> {
+    const { readBytesMax: max } = limits;
+    if (bytes.byteLength > max) {
+      const message = `a value in a page has at most ${max} bytes: divide it between several keys`;
+      throw new AspenError("value_too_large", message, { details: { size: bytes.byteLength, max } });
+    }
+    // The caller may change its bytes meanwhile, and IndexedDB would store the whole buffer behind a view.
+    const copy = new Uint8Array(bytes);
+    const hash = hashOf(copy);
+    await this.#database.transact("readwrite", (values) => {
+      values.put(copy, hash);
+      return () => {};
+    });
+    this.onAdded();
+    return { hash };
+  }
+
+  /** Damaged content is removed, so that it is fetched again (DV1). */
+  async read(hash: string): Promise<Uint8Array> {
+    let stored: unknown;
+    try {
+      stored = await this.#database.transact("readonly", (values) => {
+        const request = values.get(hash);
+        return (): unknown => request.result;
+      });
+    } catch (error) {
+      if (!AspenError.isCode(error, "corrupt")) throw error;
+      stored = null;
+    }
+    if (isContentOf(hash, stored)) return stored;
+    if (stored !== undefined) await this.#removeDamaged(hash);
+    const why = stored === undefined ? "it has not arrived yet, or the browser has removed it" : "it was damaged";
+    const remedy = "syncDocument fetches it if a peer has it, and waitForContent waits for that";
+    throw new AspenError("not_found", `this copy lacks the content of the value (${why}): ${remedy}`);
+  }
+
+  has(hash: string): Promise<boolean> {
+    return this.#database.transact("readonly", (values) => {
+      const request = values.getKey(hash);
+      return () => request.result !== undefined;
+    });
+  }
+
+  async protect<Result>(work: () => Promise<Result>): Promise<Result> {
+    return await navigator.locks.request(this.#name, { mode: "shared" }, work);
+  }
+
+  /**
+   * Removes all other values, unless a tab is between adding a value and storing its entry (DV2).
+   * @param findNeeded is called when no tab can add a value any more
+   * @returns whether it has run
+   */
+  async keepOnly(findNeeded: () => Promise<ReadonlySet<string>>): Promise<boolean> {
+    // A request that waited would hold up all writes behind it, for as long as the slowest tab takes.
+    return await navigator.locks.request(this.#name, { ifAvailable: true }, async (lock) => {
+      if (lock === null) return false;
+      const stored = await this.#database.transact("readonly", (values) => {
+        const request = values.getAllKeys();
+        return () => request.result as string[];
+      });
+      if (stored.length === 0) return true;
+      const needed = await findNeeded();
+      const garbage = stored.filter((hash) => !needed.has(hash));
+      if (garbage.length === 0) return true;
+      return await this.#database.transact("readwrite", (values) => {
+        for (const hash of garbage) values.delete(hash);
+        return () => true;
+      });
+    });
+  }
+
+  close(): void {
+    this.#database.close();
+  }
+
+  /** Looks again, because another tab may have stored the right content since. */
+  #removeDamaged(hash: string): Promise<void> {
+    return this.#database.transact("readwrite", (values) => {
+      const request = values.get(hash);
+      request.onsuccess = () => {
+        if (!isContentOf(hash, request.result)) values.delete(hash);
+      };
+      request.onerror = (event) => {
+        // Otherwise the transaction would be aborted.
+        event.preventDefault();
+        values.delete(hash);
+      };
+      return () => {};
+    });
+  }
+}
+
+function isContentOf(hash: string, stored: unknown): stored is Uint8Array {
+  return stored instanceof Uint8Array && hashOf(stored) === hash;
+}
+
+function hashOf(bytes: Uint8Array): string {
+  const hasher = new BlobHasher(new Blake3());
+  hasher.update(bytes);
+  return bytesToHex(hasher.finish().hash);
+}
