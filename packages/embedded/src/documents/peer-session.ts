@@ -1,0 +1,117 @@
+/** The time with one connected peer. `DocumentSync` sends the changes; this finds out what has become of them. */
+import { AspenError, type PeerId, type Transport } from "@aspenjs/api";
+import type { DocumentSync, PeerStatus } from "@aspenjs/docs-crdt";
+import { sleep } from "@aspenjs/runtime/internal";
+import { limits } from "../limits.ts";
+import { Alarm } from "./alarm.ts";
+import { asAspenError, heldBackError } from "./sync-errors.ts";
+import type { SyncState } from "./sync-handle.ts";
+import { ValueTransfers, type ValueTransfersDeps } from "./value-transfers.ts";
+
+interface PeerSessionDeps extends ValueTransfersDeps {
+  readonly transport: Transport;
+  readonly sync: DocumentSync;
+}
+
+/** `refused`: the peer answers, and does not synchronize. */
+export interface SessionEnd {
+  readonly kind: "lost" | "refused";
+  readonly error: AspenError;
+}
+
+export class PeerSession {
+  readonly peerId: PeerId;
+  /** Whether a comparison has come to its end. */
+  hasMet = false;
+  readonly #deps: PeerSessionDeps;
+  readonly #alarm: Alarm;
+  readonly #values: ValueTransfers;
+  #isDoubted = true;
+
+  constructor(deps: PeerSessionDeps, peerId: PeerId) {
+    this.#deps = deps;
+    this.peerId = peerId;
+    this.#alarm = new Alarm(deps.clock);
+    this.#values = new ValueTransfers(deps, peerId);
+  }
+
+  get state(): SyncState {
+    const { set, durablePosition } = this.#deps.document.replica;
+    const status = this.#status;
+    if (status === undefined) return { kind: "connecting" };
+    const error = status.heldBack === undefined ? this.#values.problem : heldBackError(status.heldBack);
+    if (error !== undefined) return { kind: "failed", error };
+    const isEqual = status.isEqual && status.problem === undefined && set.lastPosition <= durablePosition;
+    return { kind: isEqual && this.#values.isSettled ? "synced" : "syncing" };
+  }
+
+  /** Call it when the copy or the connection has changed. */
+  review(): void {
+    this.#alarm.ring();
+    this.#values.alarm.ring();
+  }
+
+  /** Compares the copies although they seem equal: messages may have been lost while the page slept. */
+  doubt(): void {
+    this.#isDoubted = true;
+    this.review();
+  }
+
+  async run(): Promise<SessionEnd> {
+    const { clock, onChange } = this.#deps;
+    const ending = new AbortController();
+    let transfers: Promise<void> | undefined;
+    try {
+      while (this.#isConnected) {
+        if (this.#isDue) await this.#compare();
+        this.hasMet = true;
+        transfers ??= this.#values.run(ending.signal);
+        onChange();
+        await (this.#isDue ? sleep(clock, limits.syncPauseMs) : this.#alarm.pause(limits.syncCheckMs));
+      }
+      return { kind: "lost", error: new AspenError("unavailable", "the connection has ended") };
+    } catch (thrown) {
+      const error = asAspenError(thrown);
+      const isRefusal = error.code === "forbidden" || error.code === "not_found";
+      return { kind: isRefusal || (this.#isConnected && error.code !== "timeout") ? "refused" : "lost", error };
+    } finally {
+      ending.abort();
+      this.#values.alarm.ring();
+      // A fetch ends with its signal, and a question with the connection.
+      await this.#deps.transport.disconnect(this.peerId);
+      await transfers;
+    }
+  }
+
+  async #compare(): Promise<void> {
+    const { sync, document, clock } = this.#deps;
+    this.#isDoubted = false;
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        await sync.synchronize(document, this.peerId);
+        return this.#values.alarm.ring();
+      } catch (error) {
+        const mayPass = error instanceof AspenError && error.retryable && error.code !== "timeout";
+        if (!mayPass || !this.#isConnected || attempt === limits.syncAttemptsMax) throw error;
+        await sleep(clock, attempt * limits.syncRetryMsMin);
+      }
+    }
+  }
+
+  get #isDue(): boolean {
+    const status = this.#status;
+    if (this.#isDoubted || status === undefined) return true;
+    // `DocumentSync` offers again what was held back.
+    if (status.heldBack !== undefined) return !AspenError.isCode(status.problem, "conflict");
+    return !status.isEqual || status.problem !== undefined;
+  }
+
+  get #status(): PeerStatus | undefined {
+    const { sync, document } = this.#deps;
+    return sync.statusOf(document).find(({ peerId }) => peerId === this.peerId);
+  }
+
+  get #isConnected(): boolean {
+    return this.#deps.transport.connectedPeers.includes(this.peerId);
+  }
+}

@@ -1,0 +1,251 @@
+import { AspenError, SILENT_LOGGER, type Transport } from "@aspenjs/api";
+import { BlobExchange } from "@aspenjs/blobs";
+import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
+import {
+  DocumentSync,
+  synchronize,
+  type DocumentOptions,
+  type TicketOptions,
+  type ValueStore,
+} from "@aspenjs/docs-crdt";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
+import { createMemoryNetwork } from "@aspenjs/transport/memory";
+import { expect, test } from "vitest";
+import { limits } from "../limits.ts";
+import { RunningSync } from "./running-sync.ts";
+
+const gate = { mayConnect: () => true, mayUse: () => true };
+const NAMES = ["a", "b", "c"];
+const large = (byte: number): string => String.fromCodePoint(65 + byte).repeat(100_000);
+
+/** A store of values that is no blob store, as that of a page. */
+function plainValues() {
+  const blobs = createMemoryBlobStore();
+  const store = {
+    blobs,
+    isFull: false,
+    add: (bytes: Uint8Array) => (store.isFull ? Promise.reject(new AspenError("disk_full", "full")) : blobs.add(bytes)),
+    read: (hash: string) => blobs.read(hash),
+  };
+  return store;
+}
+
+/** Three members that know nothing of each other, so that a test sees which one has got what. */
+function createScene() {
+  const clock = createVirtualClock({ wallStartMs: 1_800_000_000_000 });
+  const random = new SeededRandom(1);
+  const network = createMemoryNetwork({ clock, random });
+  const wallMs = (): number => clock.wallMs();
+  const owner = createMemoryDocument({ wallMs });
+  const peers = NAMES.map((peerId) => ({ peerId, addresses: [network.addressOf(peerId)] }));
+  const startMember = async (name: string, { fetches = true } = {}) => {
+    const values = createMemoryBlobStore();
+    const document = createMemoryDocument({ keys: owner.keys, wallMs, values });
+    const transport = network.createTransport(name, { gate });
+    const mayRead = (peerId: string, hash: string): boolean => sync.mayRead(peerId, hash);
+    const exchange = new BlobExchange({ store: values, transport, clock, mayRead });
+    const sync: DocumentSync = new DocumentSync({ transport, clock, random, ...(fetches && { exchange }) });
+    await transport.start();
+    sync.add(document);
+    return { document, values, transport, sync };
+  };
+  const startCopy = async (
+    options: DocumentOptions = {},
+    terms: TicketOptions = {},
+    adapt?: (transport: Transport) => void,
+  ) => {
+    const document = createMemoryDocument({ ticket: owner.createTicket({ peers, ...terms }), wallMs, ...options });
+    const transport = network.createTransport("page", { gate });
+    adapt?.(transport);
+    const wakers = new Set<() => void>();
+    const onWake = (listener: () => void) => (wakers.add(listener), () => void wakers.delete(listener));
+    const ports = { clock, random, logger: SILENT_LOGGER, onWake };
+    const sync = await RunningSync.start({ ...ports, document, peers: document.peers, transport });
+    const { subscribe, getSnapshot } = sync;
+    const seen = [getSnapshot().kind];
+    subscribe(() => void seen.push(getSnapshot().kind));
+    const synced = (withinMs = 10_000): Promise<void> => clock.settle(sync.whenSynced(), withinMs);
+    return { document, transport, sync, seen, synced, wakers };
+  };
+  return { clock, owner, startMember, startCopy };
+}
+
+const failure = (code: string, text: RegExp) => ({
+  kind: "failed",
+  error: { code, message: expect.stringMatching(text) },
+});
+
+test("it starts offline, keeps one snapshot meanwhile, and connects at once when it is woken", async () => {
+  const { clock, startMember, startCopy } = createScene();
+  const copy = await startCopy();
+  await copy.document.put("title", "Trees");
+  await clock.advance(10_000);
+  const offline = copy.sync.getSnapshot();
+  expect(offline).toMatchObject({ kind: "offline", error: { code: "unavailable" } });
+  await clock.advance(60_000);
+  expect(copy.sync.getSnapshot()).toBe(offline);
+  const member = await startMember("b");
+  for (const wake of copy.wakers) wake();
+  await copy.synced(limits.syncRetryMsMin);
+  expect(await member.document.readText("title")).toBe("Trees");
+  expect(copy.seen).toEqual(["connecting", "offline", "syncing", "synced"]);
+});
+
+test("it is synced only when the peer has the change, and moves to another peer when that one dies", async () => {
+  const { clock, startMember, startCopy } = createScene();
+  const members = await Promise.all(NAMES.map((name) => startMember(name)));
+  const copy = await startCopy({ values: plainValues() });
+  await copy.synced();
+  for (const byte of [0, 1, 2]) {
+    const [used, ...others] = members.filter(({ transport }) => transport.connectedPeers.length > 0);
+    expect(others).toEqual([]);
+    await copy.document.put(`${byte}`, large(byte));
+    expect(copy.sync.getSnapshot().kind).toBe("syncing");
+    await copy.synced();
+    for (let each = 0; each <= byte; each += 1) expect(await used?.document.readText(`${each}`)).toBe(large(each));
+    await used?.transport.stop();
+    await clock.advance(5_000);
+  }
+  expect(copy.sync.getSnapshot().kind).toBe("offline");
+});
+
+test.each([plainValues, createMemoryBlobStore])("large values of the peer arrive: %o", async (createValues) => {
+  const { clock, startMember, startCopy } = createScene();
+  const member = await startMember("a");
+  for (let byte = 0; byte < 6; byte += 1) await member.document.put(`${byte}`, large(byte % 5));
+  const copy = await startCopy({ values: createValues() });
+  await copy.synced();
+  expect([copy.document.missingContentCount, await copy.document.readText("5")]).toEqual([0, large(0)]);
+
+  // The peer has an entry whose content it gets much later.
+  const other = createMemoryDocument({ keys: member.document.keys, values: createMemoryBlobStore() });
+  await other.put("late", large(9));
+  await synchronize(member.document, other);
+  await clock.advance(2 * limits.syncStallMs);
+  expect([copy.sync.getSnapshot().kind, copy.document.missingContentCount]).toEqual(["synced", 1]);
+  await member.document.put("same content", large(9));
+  await clock.settle(copy.document.waitForContent("late"), limits.syncCheckMs);
+});
+
+test("a peer that does not fetch a large value is a failure after a while", async () => {
+  const { clock, startMember, startCopy } = createScene();
+  await startMember("a", { fetches: false });
+  const copy = await startCopy({ values: plainValues() });
+  await copy.document.put("film", large(0));
+  await expect(copy.synced(2 * limits.syncStallMs)).rejects.toThrow(/does not fetch the content of "film"/);
+  expect(copy.seen).not.toContain("synced");
+  await copy.document.delete("film");
+  await clock.advance(1_000);
+  expect(copy.sync.getSnapshot().kind).toBe("synced");
+});
+
+test("own content that the storage has lost before a peer got it is a failure", async () => {
+  const { startMember, startCopy } = createScene();
+  const values = plainValues();
+  const copy = await startCopy({ values });
+  await copy.document.put("film", large(0));
+  await values.blobs.collectGarbage();
+  await expect(copy.document.read("film")).rejects.toMatchObject({ code: "not_found" });
+  await startMember("a");
+  await expect(copy.synced(2 * limits.syncStallMs)).rejects.toThrow(/neither this copy nor its peer .* "film"/);
+});
+
+test("a full storage is a failure until there is room", async () => {
+  const { clock, startMember, startCopy } = createScene();
+  await (await startMember("a")).document.put("film", large(0));
+  const values = Object.assign(plainValues(), { isFull: true }) satisfies ValueStore;
+  const copy = await startCopy({ values });
+  await expect(copy.synced()).rejects.toMatchObject({ code: "disk_full" });
+  values.isFull = false;
+  await clock.advance(limits.syncCheckMs);
+  expect([copy.sync.getSnapshot().kind, await copy.document.readText("film")]).toEqual(["synced", large(0)]);
+});
+
+test("a copy without a store for large values says so", async () => {
+  const { startMember, startCopy } = createScene();
+  await (await startMember("a")).document.put("film", large(0));
+  await expect((await startCopy()).synced()).rejects.toThrow(/"film" .* as `values`/);
+});
+
+test("one peer that lacks the document is passed over, and all of them are a failure that can end", async () => {
+  const { clock, startMember, startCopy } = createScene();
+  const members = await Promise.all(NAMES.map((name) => startMember(name)));
+  const copy = await startCopy();
+  for (const { sync, document } of members) {
+    await copy.synced();
+    expect(copy.seen).not.toContain("failed");
+    sync.remove(document);
+    await copy.document.put("title", "Trees");
+    await clock.advance(2_000);
+  }
+  expect(copy.sync.getSnapshot()).toMatchObject(failure("not_found", /document was deleted/));
+  const seenCount = copy.seen.length;
+  await clock.advance(120_000);
+  expect(copy.seen).toHaveLength(seenCount);
+  for (const { sync, document } of members.slice(2)) sync.add(document);
+  await clock.advance(limits.syncRefusedRetryMsMax + 1_000);
+  expect(copy.sync.getSnapshot().kind).toBe("synced");
+});
+
+test("an idle copy learns that its ticket has expired, or was revoked", async () => {
+  for (const [code, text] of [
+    ["not_found", /ticket of this copy expired at/],
+    ["forbidden", /revoked.*new ticket/],
+  ] as const) {
+    const { clock, startMember, startCopy } = createScene();
+    const member = await startMember("a");
+    const expiry = code === "not_found" && { expiresAtMs: clock.wallMs() + 10_000 };
+    const copy = await startCopy({}, { grants: [{ access: "write", ...expiry }] });
+    await copy.synced();
+    if (code === "forbidden") await member.document.revoke(copy.document.author);
+    await clock.advance(120_000);
+    expect(copy.sync.getSnapshot()).toMatchObject(failure(code, text));
+  }
+});
+
+test("changes that the peer holds back are a failure", async () => {
+  const { clock, startMember, startCopy } = createScene();
+  const copy = await startCopy({ wallMs: () => clock.wallMs() + 20 * 60_000 });
+  await copy.document.put("title", "Trees");
+  await startMember("a");
+  await expect(copy.synced()).rejects.toThrow(/the peer holds back 1 change/);
+  expect(copy.seen).not.toContain("synced");
+});
+
+test("a ticket without an address that can be dialled is a failure", async () => {
+  const none = await createScene().startCopy({}, { peers: [] });
+  await expect(none.synced()).rejects.toThrow(/knows no address/);
+  const refusal = new AspenError("unsupported", "no WebSocket address");
+  const copy = await createScene().startCopy(
+    {},
+    {},
+    (transport) => (transport.connect = () => Promise.reject(refusal)),
+  );
+  await expect(copy.synced()).rejects.toBe(refusal);
+});
+
+test.each(["sync", "document"] as const)(
+  "closing the %s ends the waiting, the connection and all timers",
+  async (closed) => {
+    const { clock, startMember, startCopy } = createScene();
+    const member = await startMember("a", { fetches: false });
+    const copy = await startCopy({ values: plainValues() });
+    await copy.document.put("film", large(0));
+    const waiting = copy.sync.whenSynced().catch((error: unknown) => error);
+    await expect(copy.sync.whenSynced({ signal: AbortSignal.abort() })).rejects.toMatchObject({ code: "timeout" });
+    await clock.advance(2_000);
+    await clock.settle(copy[closed].close());
+    expect(await clock.settle(waiting)).toMatchObject({ code: "shutting_down" });
+    await clock.advance(100);
+    expect([member.transport.connectedPeers, copy.wakers.size, copy.sync.getSnapshot().kind]).toEqual([
+      [],
+      0,
+      "offline",
+    ]);
+    member.sync.close();
+    await member.transport.stop();
+    await clock.advance(100);
+    expect(clock.pendingTimers).toBe(0);
+  },
+);

@@ -1,0 +1,231 @@
+/** Keeps one copy connected to one of its peers, and tells how the two stand. */
+import {
+  AspenError,
+  type Clock,
+  type Logger,
+  type PeerAddress,
+  type PeerEvent,
+  type PeerId,
+  type Random,
+  type Transport,
+} from "@aspenjs/api";
+import { assertKnownOptions, Notifier } from "@aspenjs/api/internal";
+import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
+import { News, waitFor } from "@aspenjs/docs-crdt/internal";
+import { limits } from "../limits.ts";
+import { Alarm } from "./alarm.ts";
+import { connectToAny } from "./connect-to-any.ts";
+import { PeerSession, type SessionEnd } from "./peer-session.ts";
+import { asAspenError, closedError, noPeersError, refusedError, unreachableError } from "./sync-errors.ts";
+import type { SyncHandle, SyncState } from "./sync-handle.ts";
+import { ValueChannel } from "./value-channel.ts";
+
+export interface RunningSyncDeps {
+  readonly document: SharedDocument;
+  readonly peers: readonly PeerAddress[];
+  /** Not started yet. It is stopped with the synchronization. */
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** Calls the listener when the network may be back. Returns a function that ends that. */
+  readonly onWake: (listener: () => void) => () => void;
+}
+
+type Trouble = Extract<SyncState, { readonly error: AspenError }>;
+
+export class RunningSync implements SyncHandle {
+  readonly subscribe: SyncHandle["subscribe"];
+  readonly getSnapshot: SyncHandle["getSnapshot"];
+  readonly #deps: RunningSyncDeps;
+  readonly #sync: DocumentSync;
+  readonly #values: ValueChannel;
+  readonly #notifier: Notifier;
+  readonly #changes = new News();
+  readonly #retry: Alarm;
+  #snapshot: SyncState = Object.freeze({ kind: "connecting" });
+  #session: PeerSession | undefined;
+  /** How the last round of attempts has ended. It stays during the next ones, so that the state does not flicker. */
+  #trouble: Trouble | undefined;
+  /** The last state, once the synchronization has ended. */
+  #end: Trouble | undefined;
+  #running: Promise<void> = Promise.resolve();
+
+  static async start(deps: RunningSyncDeps): Promise<RunningSync> {
+    const sync = new RunningSync(deps);
+    await deps.transport.start();
+    sync.#running = sync.#run();
+    return sync;
+  }
+
+  private constructor(deps: RunningSyncDeps) {
+    const { document, transport, clock, random, logger } = deps;
+    this.#deps = deps;
+    const mayAsk = (peerId: PeerId): boolean => peerId === this.#session?.peerId;
+    this.#sync = new DocumentSync({ transport, clock, random, logger, mayAsk });
+    const mayRead = (peerId: PeerId, hash: string): boolean => this.#sync.mayRead(peerId, hash);
+    this.#values = new ValueChannel({ document, transport, clock, mayRead });
+    this.#retry = new Alarm(clock);
+    this.#notifier = new Notifier(clock);
+    ({ subscribe: this.subscribe, getSnapshot: this.getSnapshot } = this.#notifier.subscribable(() => this.#snapshot));
+  }
+
+  async whenSynced(options: { readonly signal?: AbortSignal | undefined } = {}): Promise<void> {
+    assertKnownOptions(options, ["signal"], "sync.whenSynced({ signal })");
+    for (this.#update(); this.#snapshot.kind !== "synced"; await waitFor(this.#changes.next, options.signal)) {
+      if (this.#end !== undefined) throw this.#end.error;
+      if (this.#snapshot.kind === "failed") throw this.#snapshot.error;
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#finish({ kind: "offline", error: closedError() });
+    await this.#running;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #run(): Promise<void> {
+    const { document, transport, onWake, random } = this.#deps;
+    const stopWaking = onWake(() => {
+      this.#retry.ring();
+      this.#session?.doubt();
+    });
+    transport.onPeerEvent((event) => this.#onPeerEvent(event));
+    try {
+      this.#sync.add(document);
+      void this.#follow(document.replica.news);
+      void this.#follow(document.replica.arrivals);
+      for (let delayMs: number = limits.syncRetryMsMin; this.#end === undefined;) {
+        if (await this.#tryPeers()) delayMs = limits.syncRetryMsMin;
+        this.#update();
+        if (this.#end === undefined) await this.#clearMarks();
+        const hasWoken = await this.#retry.pause(delayMs / 2 + random.below(delayMs / 2));
+        const maxMs = this.#trouble?.kind === "failed" ? limits.syncRefusedRetryMsMax : limits.syncRetryMsMax;
+        delayMs = hasWoken ? limits.syncRetryMsMin : Math.min(2 * delayMs, maxMs);
+      }
+    } catch (error) {
+      this.#finish({ kind: "failed", error: asAspenError(error) });
+    } finally {
+      stopWaking();
+      await transport.stop();
+    }
+  }
+
+  /**
+   * Stays with the first peer that works, until the connection ends. One that refuses may only lag behind the others.
+   * @returns whether a connection has worked for a while
+   */
+  async #tryPeers(): Promise<boolean> {
+    const { peers, random, clock } = this.#deps;
+    const first = random.below(Math.max(1, peers.length));
+    let untried = [...peers.slice(first), ...peers.slice(0, first)];
+    let refusal: Trouble | undefined;
+    let failure = noPeersError();
+    while (untried.some(({ addresses }) => addresses.length > 0) && this.#end === undefined) {
+      const found = await connectToAny(this.#deps, untried);
+      if (found instanceof AspenError) {
+        failure = found;
+        break;
+      }
+      const startMs = clock.nowMs();
+      const { kind, error, hasMet } = await this.#stayWith(found);
+      if (hasMet && kind === "lost") return clock.nowMs() - startMs >= limits.syncRetryMsMax;
+      if (kind === "refused") refusal = { kind: "failed", error: refusedError(error) };
+      failure = error;
+      untried = untried.filter(({ peerId }) => peerId !== found);
+    }
+    const isHopeless = ["unsupported", "forbidden", "invalid_request"].includes(failure.code);
+    refusal ??= isHopeless ? { kind: "failed", error: failure } : undefined;
+    this.#trouble = refusal ?? { kind: "offline", error: unreachableError(failure) };
+    return false;
+  }
+
+  async #stayWith(peerId: PeerId): Promise<SessionEnd & { readonly hasMet: boolean }> {
+    const onChange = (): void => this.#update();
+    const session = new PeerSession({ ...this.#deps, sync: this.#sync, values: this.#values, onChange }, peerId);
+    this.#session = session;
+    this.#dropOthers();
+    this.#update();
+    const end = await session.run();
+    this.#session = undefined;
+    if (session.hasMet) this.#trouble = undefined;
+    this.#update();
+    return { ...end, hasMet: session.hasMet };
+  }
+
+  /** Content may reach the store without any peer. */
+  async #clearMarks(): Promise<void> {
+    try {
+      await this.#values.findMissing();
+    } catch (error) {
+      this.#trouble = { kind: "failed", error: asAspenError(error) };
+      this.#update();
+    }
+  }
+
+  #onPeerEvent({ kind }: PeerEvent): void {
+    if (kind === "connected") this.#dropOthers();
+    this.#session?.review();
+    this.#update();
+  }
+
+  /** Dials that lost the race still connect. */
+  #dropOthers(): void {
+    const { transport } = this.#deps;
+    const used = this.#session?.peerId;
+    if (used === undefined) return;
+    for (const peerId of transport.connectedPeers) if (peerId !== used) void transport.disconnect(peerId);
+  }
+
+  async #follow(news: News): Promise<void> {
+    while (this.#end === undefined && !news.isOver) {
+      await news.next;
+      this.#session?.review();
+      this.#update();
+    }
+  }
+
+  #finish(end: Trouble): void {
+    if (this.#end !== undefined) return;
+    this.#end = end;
+    this.#sync.close();
+    this.#retry.ring();
+    // This ends the dials and the requests that `#run` waits for. It waits for the same stop.
+    this.#deps.transport.stop().catch(() => {});
+    this.#session?.review();
+    this.#update();
+  }
+
+  #update(): void {
+    const state = this.#end ?? this.#currentState();
+    if (isSameState(state, this.#snapshot)) return;
+    this.#snapshot = Object.freeze(state);
+    this.#notifier.changed();
+    this.#changes.announce();
+  }
+
+  #currentState(): SyncState {
+    const { replica } = this.#deps.document;
+    try {
+      replica.assertUsable();
+    } catch (error) {
+      const end = { kind: replica.news.isOver ? "offline" : "failed", error: asAspenError(error) } as const;
+      this.#finish(end);
+      return end;
+    }
+    if (this.#session?.hasMet === true) return this.#session.state;
+    if (this.#session !== undefined && this.#trouble?.kind !== "failed") return { kind: "syncing" };
+    return this.#trouble ?? { kind: "connecting" };
+  }
+}
+
+/** The reason why peers cannot be reached changes from one attempt to the next, and is no news. */
+function isSameState(left: SyncState, right: SyncState): boolean {
+  if (!("error" in left && "error" in right) || left.kind !== right.kind) return left.kind === right.kind;
+  return (
+    left.error.code === right.error.code && (left.kind === "offline" || left.error.message === right.error.message)
+  );
+}

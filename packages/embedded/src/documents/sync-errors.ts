@@ -1,0 +1,38 @@
+/** The errors of the states `offline` and `failed`. Each says what to do. */
+import { AspenError } from "@aspenjs/api";
+
+const NEW_TICKET = "open the document with a new ticket";
+const KEPT = "The changes of this copy are kept";
+
+export function asAspenError(error: unknown): AspenError {
+  if (error instanceof AspenError) return error;
+  return new AspenError("internal", `the synchronization failed: ${String(error)}`, { cause: error });
+}
+
+export function closedError(): AspenError {
+  return new AspenError("shutting_down", "the synchronization of the document is closed");
+}
+
+export function noPeersError(): AspenError {
+  const remedy = `${NEW_TICKET} that names peers, or pass them as options.peers`;
+  return new AspenError("invalid_request", `this copy knows no address of a peer: ${remedy}`);
+}
+
+export function unreachableError(cause: AspenError): AspenError {
+  return new AspenError("unavailable", `no peer of the document can be reached: ${cause.message}`, { cause });
+}
+
+/** A connected peer does not synchronize with this copy. */
+export function refusedError(cause: AspenError): AspenError {
+  const { code, message } = cause;
+  // Peers keep the faults of their disks to themselves, so it is the storage of this copy.
+  if (code === "disk_full") return cause;
+  const explained = (text: string): AspenError => new AspenError(code, `${text}. ${KEPT}`, { cause });
+  if (code === "forbidden") return explained(`the ticket was revoked (${message}): ${NEW_TICKET}`);
+  if (code !== "not_found") return explained(`a peer does not take the changes: ${message}`);
+  return explained(`the ticket has expired, or the document was deleted (${message}): if it exists, ${NEW_TICKET}`);
+}
+
+export function heldBackError(reasons: readonly string[]): AspenError {
+  return new AspenError("conflict", `the copies stay different: ${reasons.join("; ")}`);
+}

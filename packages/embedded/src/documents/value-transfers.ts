@@ -1,0 +1,157 @@
+/** Finds out which large values the copy or its peer lacks, fetches the first kind, and waits for the peer to fetch the second. */
+import { AspenError, type Clock, type PeerId } from "@aspenjs/api";
+import type { SharedDocument } from "@aspenjs/docs-crdt";
+import { limits } from "../limits.ts";
+import { Alarm } from "./alarm.ts";
+import { asAspenError } from "./sync-errors.ts";
+import type { LargeValue, ValueChannel } from "./value-channel.ts";
+
+export interface ValueTransfersDeps {
+  readonly document: SharedDocument;
+  readonly values: ValueChannel;
+  readonly clock: Clock;
+  readonly onChange: () => void;
+}
+
+export class ValueTransfers {
+  readonly alarm: Alarm;
+  /** Why the values are not expected to become equal. */
+  problem: AspenError | undefined;
+  readonly #deps: ValueTransfersDeps;
+  readonly #peerId: PeerId;
+  /** The values of this copy that the peer is not known to have, by position. */
+  readonly #offered = new Map<number, LargeValue>();
+  /** The entries up to here have been searched for large values. */
+  #position: number | undefined;
+  /** The state of the copy in which nothing was left to do. */
+  #settledMark: string | undefined;
+  #lackingCount = 0;
+  #progressAtMs: number;
+
+  constructor(deps: ValueTransfersDeps, peerId: PeerId) {
+    this.#deps = deps;
+    this.#peerId = peerId;
+    this.#progressAtMs = deps.clock.nowMs();
+    this.alarm = new Alarm(deps.clock);
+  }
+
+  /** Content of others that the peer lacks too does not count: its author may be offline for weeks. */
+  get isSettled(): boolean {
+    return this.#settledMark === this.#mark();
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      try {
+        this.problem = await this.#round(signal);
+      } catch (error) {
+        this.#settledMark = undefined;
+        this.problem = this.#judge(asAspenError(error));
+      }
+      this.#deps.onChange();
+      // A peer does not announce content. The longer nothing has happened, the less often it is asked.
+      await this.alarm.pause(Math.min(limits.syncPauseMs + this.#quietMs() / 4, limits.syncCheckMs));
+    }
+  }
+
+  async #round(signal: AbortSignal): Promise<AspenError | undefined> {
+    const { document, values } = this.#deps;
+    const mark = this.#mark();
+    this.#updateOffered();
+    const missing = await values.findMissing();
+    const sizes = await values.ask(this.#peerId, [...missing, ...this.#offered.values()]);
+    for (const { position, hash } of this.#offered.values()) if (sizes.has(hash)) this.#offered.delete(position);
+    this.#noteLacking(missing.length + this.#offered.size);
+    // An entry may name a wrong size, to make this copy fetch more than it expects.
+    const available = missing.filter(({ hash, byteLength }) => sizes.get(hash) === byteLength);
+    const lost = missing.find(({ key, hash }) => !sizes.has(hash) && document.get(key)?.author === document.author);
+    const [offered] = this.#offered.values();
+    this.#settledMark = available.length === 0 && (lost ?? offered) === undefined ? mark : undefined;
+    const failure = await this.#fetch(available, signal);
+    if (failure !== undefined) return this.#judge(failure);
+    if (this.#quietMs() < limits.syncStallMs) return undefined;
+    return (lost && lostError(lost)) ?? (offered && notFetchedError(offered));
+  }
+
+  /** @returns the first failure */
+  async #fetch(available: readonly LargeValue[], signal: AbortSignal): Promise<AspenError | undefined> {
+    const { values, clock, onChange } = this.#deps;
+    let first: AspenError | undefined;
+    for (const batch of batchesOf(available)) {
+      onChange();
+      const errors = (await values.fetch(this.#peerId, batch, signal)).map(asAspenError);
+      if (errors.length < batch.length) this.#progressAtMs = clock.nowMs();
+      // The others would fail in the same way.
+      const full = errors.find(({ code }) => code === "disk_full");
+      if (full !== undefined || signal.aborted) return full;
+      first ??= errors[0];
+    }
+    return first;
+  }
+
+  #updateOffered(): void {
+    const { set, durablePosition } = this.#deps.document.replica;
+    if (this.#position === undefined) {
+      for (const value of set.largeValues()) this.#offered.set(value.position, value);
+    } else {
+      for (const { position, signed } of set.entriesAfter(this.#position)) {
+        const { key, content } = signed.entry;
+        if (content.kind === "blob") this.#offered.set(position, { ...content, key, position });
+      }
+    }
+    this.#position = durablePosition;
+    for (const { key, position } of this.#offered.values()) {
+      // A change that is not durable may be undone. The next round finds it again if not.
+      const isCurrent = position <= durablePosition && set.deciding(key)?.position === position;
+      if (!isCurrent || set.blobs.isMissing(position)) this.#offered.delete(position);
+    }
+  }
+
+  #noteLacking(count: number): void {
+    if (count !== this.#lackingCount) this.#progressAtMs = this.#deps.clock.nowMs();
+    this.#lackingCount = count;
+  }
+
+  /** A failure that may pass is shown only when it has lasted. */
+  #judge(error: AspenError): AspenError | undefined {
+    const mayPass = error.retryable && error.code !== "disk_full";
+    return mayPass && this.#quietMs() < limits.syncStallMs ? undefined : error;
+  }
+
+  #quietMs(): number {
+    const { clock, values } = this.#deps;
+    return clock.nowMs() - Math.max(this.#progressAtMs, values.servedAtMs);
+  }
+
+  #mark(): string {
+    const { durablePosition, set } = this.#deps.document.replica;
+    return `${durablePosition} ${set.blobs.missingCount}`;
+  }
+}
+
+/** Small values are fetched together, and large ones alone, because they arrive in memory. */
+function* batchesOf(values: readonly LargeValue[]): Generator<readonly LargeValue[]> {
+  let [batch, byteLength] = [[] as LargeValue[], 0];
+  for (const value of values) {
+    if (
+      batch.length === limits.syncFetchesMax ||
+      (batch.length > 0 && byteLength + value.byteLength > limits.syncFetchBytesMax)
+    ) {
+      yield batch;
+      [batch, byteLength] = [[], 0];
+    }
+    batch.push(value);
+    byteLength += value.byteLength;
+  }
+  if (batch.length > 0) yield batch;
+}
+
+function lostError({ key }: LargeValue): AspenError {
+  const problem = `neither this copy nor its peer has the content that was written to ${JSON.stringify(key)} with this ticket`;
+  return new AspenError("not_found", `${problem}: synchronize the copy that has it, or set or delete the key`);
+}
+
+function notFetchedError({ key }: LargeValue): AspenError {
+  const remedy = "check that the peer has room for it; if this copy cannot read the key either, set or delete it";
+  return new AspenError("unavailable", `the peer does not fetch the content of ${JSON.stringify(key)}: ${remedy}`);
+}
