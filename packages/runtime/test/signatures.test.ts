@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { ed25519Signer, ed25519Verifier } from "../src/crypto/crypto.ts";
 import { startsWithSmallOrder } from "../src/crypto/small-order.ts";
 import * as portable from "../src/platform/portable/ed25519.ts";
@@ -59,4 +59,17 @@ test("a key gives the same verdicts before it has a table, with one, and after o
     }
     expect(misjudged(() => verify, ofSameKey)).toEqual([]);
   }
+});
+
+test.each([
+  ["multiplies by the cofactor", () => Promise.resolve(true)],
+  ["has no Ed25519", () => Promise.reject(new DOMException("unknown algorithm", "NotSupportedError"))],
+])("the WebCrypto of a browser that %s decides nothing", async (name, verify) => {
+  const spy = vi.spyOn(crypto.subtle, "verify").mockImplementation(verify);
+  onTestFinished(() => spy.mockRestore());
+  // A module of its own, because it asks the browser only once.
+  const web = await import(/* @vite-ignore */ `../src/platform/portable/web-crypto.ts?${name.replaceAll(" ", "-")}`);
+  const { publicKey, message, signature } = malformedVectors()[0] ?? expect.fail();
+  expect(await web.ed25519BackgroundVerifier(publicKey)(message, signature)).toBe(false);
+  expect(spy).toHaveBeenCalledOnce();
 });

@@ -9,7 +9,7 @@ import { documentStoreCases } from "@aspenjs/docs-crdt/testing";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { bytesToHex, hexToBytes } from "@aspenjs/runtime/internal";
-import { ed25519Verifier } from "@aspenjs/runtime/internal/crypto";
+import { ed25519BackgroundVerifier, ed25519Verifier } from "@aspenjs/runtime/internal/crypto";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import {
   malformedVectors,
@@ -71,12 +71,16 @@ export async function casesThatNoticeLoss(): Promise<number> {
   return (await failingCases(documentStoreCases, () => ({ open: () => Promise.resolve(new MemoryStore()) }))).length;
 }
 
-export function misjudgedSignatures(): string[] {
+export async function misjudgedSignatures(): Promise<string[]> {
+  const wrong: string[] = [];
   const vectors = [...malformedVectors(), ...mixedOrderVectors(), ...smallOrderVectors()];
-  const wrong = vectors.filter(
-    ({ publicKey, message, signature, isValid }) => ed25519Verifier(publicKey)(message, signature) !== isValid,
-  );
-  return wrong.map(({ name }) => name);
+  for (const { name, publicKey, message, signature, isValid } of vectors) {
+    if (ed25519Verifier(publicKey)(message, signature) !== isValid) wrong.push(name);
+    if ((await ed25519BackgroundVerifier?.(publicKey)(message, signature)) !== isValid) {
+      wrong.push(`WebCrypto: ${name}`);
+    }
+  }
+  return wrong;
 }
 
 /** What the clock runs, in order. */

@@ -2,7 +2,7 @@
 import * as platform from "#platform/crypto";
 import { assert } from "../errors/assert.ts";
 import type { KeyObject } from "./key-object.ts";
-import type { Ed25519Signer, Ed25519Verifier, Sha256 } from "./primitives.ts";
+import type { Ed25519BackgroundVerifier, Ed25519Signer, Ed25519Verifier, Sha256 } from "./primitives.ts";
 import { startsWithSmallOrder } from "./small-order.ts";
 
 const ED25519_KEY_BYTES = 32;
@@ -59,4 +59,14 @@ export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
   if (startsWithSmallOrder(publicKey)) return () => false;
   const verify = platform.ed25519Verifier(publicKey);
   return (message, signature) => !startsWithSmallOrder(signature) && verify(message, signature);
+}
+
+/** Checks many signatures at once without blocking a page. `undefined` where `ed25519Verifier` is native code. */
+export const ed25519BackgroundVerifier: ((publicKey: Uint8Array) => Ed25519BackgroundVerifier) | undefined =
+  platform.ed25519BackgroundVerifier === undefined ? undefined : backgroundVerifierOf;
+
+function backgroundVerifierOf(publicKey: Uint8Array): Ed25519BackgroundVerifier {
+  const verify = startsWithSmallOrder(publicKey) ? undefined : platform.ed25519BackgroundVerifier?.(publicKey);
+  return async (message, signature) =>
+    verify !== undefined && !startsWithSmallOrder(signature) && (await verify(message, signature));
 }

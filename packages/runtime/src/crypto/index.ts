@@ -2,6 +2,7 @@
 export {
   createSecretKey,
   createSha256,
+  ed25519BackgroundVerifier,
   ed25519Signer,
   ed25519Verifier,
   equalSecrets,
@@ -12,4 +13,4 @@ export {
   shake128,
 } from "./crypto.ts";
 export type { KeyObject } from "./key-object.ts";
-export type { Ed25519Signer, Ed25519Verifier, Sha256 } from "./primitives.ts";
+export type { Ed25519BackgroundVerifier, Ed25519Signer, Ed25519Verifier, Sha256 } from "./primitives.ts";

@@ -14,3 +14,6 @@ export interface Ed25519Signer {
 
 /** Checks a signature of one key. It returns `false` for a signature of any other length than 64 bytes. */
 export type Ed25519Verifier = (message: Uint8Array, signature: Uint8Array) => boolean;
+
+/** `true` if the signature is valid. After `false`, an `Ed25519Verifier` must decide. It never rejects. */
+export type Ed25519BackgroundVerifier = (message: Uint8Array, signature: Uint8Array) => Promise<boolean>;

@@ -1,7 +1,7 @@
 /** The functions of `crypto/crypto.ts` on Node.js, Bun and Deno. */
 import * as native from "node:crypto";
 import type { KeyObject } from "../../crypto/key-object.ts";
-import type { Ed25519Signer, Ed25519Verifier, Sha256 } from "../../crypto/primitives.ts";
+import type { Ed25519BackgroundVerifier, Ed25519Signer, Ed25519Verifier, Sha256 } from "../../crypto/primitives.ts";
 
 /** The constant beginnings of Ed25519 keys in DER (RFC 8410). */
 const PRIVATE_KEY_HEAD = "302e020100300506032b657004220420";
@@ -36,9 +36,16 @@ export function ed25519Signer(seed: Uint8Array): Ed25519Signer {
 }
 
 export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
-  const key = native.createPublicKey({ key: inDer(PUBLIC_KEY_HEAD, publicKey), format: "der", type: "spki" });
-  return (message, signature) => native.verify(null, message, key, signature);
+  try {
+    const key = native.createPublicKey({ key: inDer(PUBLIC_KEY_HEAD, publicKey), format: "der", type: "spki" });
+    return (message, signature) => native.verify(null, message, key, signature);
+  } catch {
+    // Deno refuses to import bytes that are not on the curve. The others import them, and refuse every signature.
+    return () => false;
+  }
 }
+
+export const ed25519BackgroundVerifier: ((publicKey: Uint8Array) => Ed25519BackgroundVerifier) | undefined = undefined;
 
 function inDer(head: string, key: Uint8Array): Buffer {
   return Buffer.concat([Buffer.from(head, "hex"), key]);

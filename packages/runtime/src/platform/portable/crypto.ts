@@ -1,4 +1,4 @@
-/** The functions of `crypto/crypto.ts` in plain JavaScript. WebCrypto is asynchronous, and absent from pages without TLS. */
+/** The functions of `crypto/crypto.ts` in plain JavaScript. */
 import { hkdf } from "@noble/hashes/hkdf.js";
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 as nobleSha256 } from "@noble/hashes/sha2.js";
@@ -10,6 +10,7 @@ import { textToBytes } from "./bytes.ts";
 
 export { equalBytes as equalSecrets } from "@noble/curves/utils.js";
 export { ed25519Signer, ed25519Verifier } from "./ed25519.ts";
+export { ed25519BackgroundVerifier } from "./web-crypto.ts";
 
 /** The limit of one call of `getRandomValues`. */
 const RANDOM_BYTES_MAX = 65_536;
