@@ -410,6 +410,12 @@ importers:
       '@aspenjs/log-store':
         specifier: workspace:^
         version: link:../log-store
+      y-protocols:
+        specifier: 1.0.7
+        version: 1.0.7(yjs@13.6.33)
+      yjs:
+        specifier: 13.6.33
+        version: 13.6.33
 
   packages/codec:
     dependencies:
@@ -611,6 +617,9 @@ importers:
       react-test-renderer:
         specifier: 19.3.1
         version: 19.3.1(react@19.3.1)
+      y-protocols:
+        specifier: 1.0.7
+        version: 1.0.7(yjs@13.6.33)
       yjs:
         specifier: 13.6.33
         version: 13.6.33
@@ -978,6 +987,9 @@ importers:
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../../packages/transport
+      y-protocols:
+        specifier: 1.0.7
+        version: 1.0.7(yjs@13.6.33)
       yjs:
         specifier: 13.6.33
         version: 13.6.33

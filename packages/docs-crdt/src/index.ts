@@ -5,6 +5,7 @@
  */
 export { SharedDocument } from "./document/shared-document.ts";
 export { limits } from "./limits.ts";
+export { PRESENCE_PROTOCOL } from "./presence/peer-link.ts";
 export { synchronize } from "./reconciliation/reconciliation.ts";
 export { connectToPeer } from "./sync/connect-to-peer.ts";
 export { DocumentSync } from "./sync/document-sync.ts";

@@ -20,6 +20,22 @@ export const limits = {
   waitingEntriesMax: 1_000,
   /** Entries of one update of a Yjs document: 16 MiB. */
   mergedUpdatePartsMax: 4_096,
+  /** Edits that a full storage has refused are tried again at least this often. */
+  editRetryMsMax: 10_000,
+  /** The awareness state of one participant, as JSON. */
+  presenceStateBytesMax: 16 * KIB,
+  presenceStateDepthMax: 64,
+  /** Participants in all Yjs documents of one document. */
+  presenceStatesMax: 2_000,
+  /** A message about awareness ends after about this much, or after this many participants. */
+  presenceMessageBytesTarget: 32 * KIB,
+  presenceReportsMax: 500,
+  presenceMessageBytesMax: 80 * KIB,
+  /** The least time between two such messages to one peer about one document. */
+  presenceDelayMs: 25,
+  /** Such messages of one peer about one document that are read in each period. */
+  presenceMessagesMax: 60,
+  presencePeriodMs: 1_000,
   /** Entries that one query returns. */
   pageEntriesMax: 1_000,
   ticketBytesMax: 64 * KIB,
@@ -73,6 +89,15 @@ export const limits = {
 assert(
   limits.gossipBytesMax + limits.entryBytesMax <= limits.gossipMessageBytesMax,
   "the last entry of a gossiped message fits too",
+);
+
+/** The heads of its cells, and two numbers. */
+const REPORT_FRAME_BYTES = 32;
+const PROOF_BYTES = 4 * KIB;
+assert(
+  limits.presenceMessageBytesTarget + limits.keyBytesMax + limits.presenceStateBytesMax + PROOF_BYTES <=
+    limits.presenceMessageBytesMax - limits.presenceReportsMax * REPORT_FRAME_BYTES,
+  "the last state of a message about awareness fits too",
 );
 
 /** Heads of cells, numbers, two cryptographic keys and two signatures. */

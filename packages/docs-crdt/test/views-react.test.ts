@@ -1,6 +1,8 @@
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { openMirror, text, withCodec, type Subscribable } from "@aspenjs/api/views";
+// @ts-expect-error The package has no types of its own.
 import { createElement, memo, StrictMode, useLayoutEffect, useSyncExternalStore } from "react";
+// @ts-expect-error The package has no types of its own.
 import { create } from "react-test-renderer";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";

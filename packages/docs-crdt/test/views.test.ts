@@ -138,6 +138,6 @@ test("closing and failures show in the snapshot, which keeps its content", async
 test.each([[{ prefix: "a" }], ["a", json()], ["a", { codec: json }]])(
   "viewPrefix(document, %j, …) shows the right call",
   (...given) => {
-    expect(() => viewPrefix(createMemoryDocument(), ...(given as [string]))).toThrow("viewPrefix(document");
+    expect(() => viewPrefix(createMemoryDocument(), ...(given as unknown as [string]))).toThrow("viewPrefix(document");
   },
 );

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
-import { expect, test } from "vitest";
+import { AspenError } from "@aspenjs/api";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { applyUpdate, Doc, encodeStateAsUpdate, type Text } from "yjs";
 import type { SharedDocument } from "../src/document/shared-document.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
@@ -94,6 +95,51 @@ test("DM2: edits that may not be stored are reported, and other entries below th
   opened.text.insert(0, "y");
   await expect(opened.provider.flush()).rejects.toMatchObject({ code: "forbidden" });
   expect(opened.errors).toHaveLength(1);
+});
+
+test("DM2: edits that a full storage refuses are reported, and stored later without a further edit", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  let isFull = true;
+  const admitWrite = async () => {
+    if (isFull) throw new AspenError("disk_full", "no room");
+  };
+  const document = createMemoryDocument({ room: { admitWrite, admitEntries: () => {} } });
+  const { text, provider, errors } = await open(document);
+  text.insert(0, "trees");
+  text.insert(0, "All ");
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect([provider.hasUnsavedEdits, errors]).toMatchObject([true, [{ code: "disk_full" }, { code: "disk_full" }]]);
+  isFull = false;
+  await vi.advanceTimersByTimeAsync(2_000);
+  expect([provider.hasUnsavedEdits, vi.getTimerCount()]).toEqual([false, 0]);
+  expect(await textOf(document, "page")).toBe("All trees");
+});
+
+test("DM1: a provider continues the session of one that is still storing its last edits", async () => {
+  const slow = Promise.withResolvers<void>();
+  const waits = [slow.promise];
+  const document = createMemoryDocument({ room: { admitWrite: async () => waits.pop(), admitEntries: () => {} } });
+  const { doc, text, provider } = await open(document);
+  text.insert(0, "x".repeat(5_000));
+  const ending = provider.destroy();
+  const next = new YjsProvider(document, "page", doc);
+  const write = vi.spyOn(document, "write");
+  for (let count = 0; count < 20; count += 1) await Promise.resolve(text.insert(0, "y"));
+  slow.resolve();
+  await Promise.all([ending, next.destroy()]);
+  const keys = write.mock.calls.flatMap(([writes]) => writes.map(({ key }) => key));
+  expect(keys.filter((key) => key.endsWith("/00000000"))).toHaveLength(1);
+  expect((await textOf(document, "page")) === text.toJSON()).toBe(true);
+});
+
+test("edits that an observer makes while the stored ones are loaded are stored", async () => {
+  const document = createMemoryDocument();
+  await edit(document, "page", (text) => text.insert(0, "trees"));
+  const doc = new Doc();
+  doc.getText().observe(({ target }) => void (target.length === 5 && target.insert(0, "All ")));
+  await (await open(document, doc)).provider.destroy();
+  expect(await textOf(document, "page")).toBe("All trees");
 });
 
 async function edit(document: SharedDocument, key: string, change: (text: Text) => void): Promise<void> {

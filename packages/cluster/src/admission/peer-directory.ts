@@ -11,7 +11,7 @@ import {
 import { selectAddresses } from "@aspenjs/api/internal";
 import { BLOBS_PROTOCOL } from "@aspenjs/blobs";
 import { ANNOUNCEMENT_PROTOCOL } from "@aspenjs/discovery";
-import { DOCUMENTS_PROTOCOL } from "@aspenjs/docs-crdt";
+import { DOCUMENTS_PROTOCOL, PRESENCE_PROTOCOL } from "@aspenjs/docs-crdt";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import type { RaftPeers } from "@aspenjs/raft";
 import { RELAY_PROTOCOL, RELAYED_PROTOCOL } from "@aspenjs/transport/internal";
@@ -153,6 +153,7 @@ export class PeerDirectory implements RaftPeers, PeerGate {
       case PROTOCOL_IDS.client:
       // Peers prove in each message which document they may read.
       case DOCUMENTS_PROTOCOL:
+      case PRESENCE_PROTOCOL:
         return true;
       case PROTOCOL_IDS.watch:
       case PROTOCOL_IDS.log:

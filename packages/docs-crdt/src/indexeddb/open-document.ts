@@ -1,5 +1,7 @@
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
+import { removeRescuedEdits } from "../pages/rescued-edits.ts";
+import { STORAGE_NAMES } from "../pages/storage-names.ts";
 import { decodeDocumentTicket } from "../tickets/document-ticket.ts";
 import { setMarked } from "./copy-marks.ts";
 import { deleteDatabase } from "./database.ts";
@@ -34,6 +36,7 @@ export async function openDocument(options: IndexedDbDocumentOptions): Promise<S
     // Waits for the entries whose time has come. A full storage only delays them.
     if (replica.incoming.waitingCount > 0) await Promise.allSettled([store.flush()]);
     replica.assertUsable();
+    STORAGE_NAMES.set(document, databaseName);
     return document;
   } catch (error) {
     await store.close();
@@ -49,4 +52,5 @@ export async function deleteDocument(options: { readonly name: string }): Promis
   const databaseName = databaseNameOf(options);
   setMarked(databaseName, false);
   await deleteDatabase(databaseName);
+  removeRescuedEdits(databaseName);
 }

@@ -17,18 +17,19 @@ import type { KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 import type { EntryGossip } from "../ports/entry-gossip.ts";
 import type { ValueExchange } from "../ports/value-exchange.ts";
+import { PeerPresence } from "../presence/peer-presence.ts";
 import { OtherCopy } from "../reconciliation/other-copy.ts";
 import type { ReconciliationReport } from "../reconciliation/reconciliation.ts";
 import { ContentFetches } from "./content-fetches.ts";
 import { CopyQueue, type PeerStatus } from "./copy-queue.ts";
 import { DocumentServer } from "./document-server.ts";
 import { GossipedChanges } from "./gossiped-changes.ts";
-import { DOCUMENTS_PROTOCOL, type PeerCopy } from "./peer-copy.ts";
+import { DOCUMENTS_PROTOCOL, type PeerCopy, type PeerCopyDeps } from "./peer-copy.ts";
 import type { PeerProof } from "./peer-proof.ts";
 
 /** The transport, clock and blob exchange that a {@link DocumentSync} runs on. */
 export interface DocumentSyncDeps {
-  /** Not started yet: `DocumentSync` registers its protocol. */
+  /** Not started yet: `DocumentSync` registers its protocols. */
   readonly transport: Transport;
   readonly clock: Clock;
   readonly random: Random;
@@ -60,6 +61,7 @@ export class DocumentSync {
   readonly #gossips = new Map<SharedDocument, GossipedChanges>();
   readonly #followed = new WeakSet<SharedDocument>();
   readonly #server: DocumentServer;
+  readonly #presence: PeerPresence;
   readonly #stopListening: () => void;
   readonly #meetings = new News();
   #cancelRound: CancelTimer;
@@ -73,7 +75,9 @@ export class DocumentSync {
     const { transport, clock, logger = SILENT_LOGGER, mayShare = () => true } = deps;
     this.#mayAsk = deps.mayAsk ?? mayShare;
     this.#logger = logger;
-    this.#queue = new CopyQueue({ ...deps, logger, onMet: (document) => this.#onMet(document) });
+    this.#presence = new PeerPresence({ transport, clock, logger, mayShare, documents: this.#documents });
+    const copyDeps: PeerCopyDeps = { transport, clock, onAnswer: (...answer) => this.#presence.noteProof(...answer) };
+    this.#queue = new CopyQueue({ ...deps, ...copyDeps, logger, onMet: (document) => this.#onMet(document) });
     this.#server = new DocumentServer({
       localPeerId: transport.localPeerId,
       documentFor: (peerId, id) => (mayShare(peerId, id) ? this.#documents.get(id) : undefined),
@@ -89,7 +93,7 @@ export class DocumentSync {
     transport.handle(DOCUMENTS_PROTOCOL, { onRequest: (request) => this.#server.answer(request) });
     this.#stopListening = transport.onPeerEvent(({ kind, peerId }) => {
       if (kind === "connected") this.#onConnected(peerId);
-      else this.#queue.forget((copy) => copy.peerId === peerId);
+      else this.#onDisconnected(peerId);
     });
     this.#cancelRound = this.#startRound();
   }
@@ -129,6 +133,7 @@ export class DocumentSync {
     if (this.#documents.get(document.id) !== document) return;
     this.#documents.delete(document.id);
     this.#queue.forget((copy) => copy.document === document);
+    this.#presence.removeDocument(document);
     this.#fetches.get(document)?.close();
     this.#fetches.delete(document);
     this.#gossips.get(document)?.close();
@@ -195,6 +200,7 @@ export class DocumentSync {
     if (copy === undefined) return;
     const isNew = !copy.isMember;
     copy.noteProof(proof);
+    this.#presence.noteProof(peerId, document, proof);
     this.#deps.onReader?.(peerId, document.id, proof);
     if (isNew) this.#fetches.get(document)?.retry();
     // The last answer may have made the copy of the peer equal, which only the peer knows.
@@ -214,12 +220,18 @@ export class DocumentSync {
     if (this.#deps.transport.localPeerId < peerId) this.#requestAll((copy) => copy.peerId === peerId);
   }
 
+  #onDisconnected(peerId: PeerId): void {
+    this.#queue.forget((copy) => copy.peerId === peerId);
+    this.#presence.removePeer(peerId);
+  }
+
   async #follow(document: SharedDocument): Promise<void> {
     this.#followed.add(document);
     const { news } = document.replica;
     while (!news.isOver) {
       await news.next;
       if (this.#isClosed) return;
+      this.#presence.endRevoked(document);
       this.#onNews();
     }
     this.remove(document);
@@ -258,6 +270,7 @@ export class DocumentSync {
       this.#cancelRound = this.#startRound();
       for (const document of this.#documents.values()) void this.#admitDue(document);
       for (const fetches of this.#fetches.values()) fetches.retry();
+      this.#presence.probe();
       this.#requestAll(() => true);
     });
   }

@@ -18,6 +18,8 @@ export const DOCUMENTS_PROTOCOL = "/aspen/documents/1";
 export interface PeerCopyDeps {
   readonly transport: Transport;
   readonly clock: Clock;
+  /** The peer has answered with this proof, which is not verified yet. */
+  readonly onAnswer?: (peerId: PeerId, document: SharedDocument, proof: PeerProof) => void;
 }
 
 export class PeerCopy {
@@ -139,6 +141,7 @@ export class PeerCopy {
     );
     const isKnown = this.#proof !== undefined;
     this.#proof = answer.proof;
+    this.#deps.onAnswer?.(peerId, document, answer.proof);
     if (this.prefixes?.join("\0") === prefixes.join("\0")) return answer.message;
     if (isKnown) throw new AspenError("conflict", "the peer has changed what it may read");
     throw new OtherPrefixes();

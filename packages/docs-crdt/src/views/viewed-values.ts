@@ -31,6 +31,7 @@ export class ViewedValues<Value> {
   readonly #ready = new Set<string>();
   readonly #reading = new Set<EntryContent>();
   #position: number | undefined;
+  #undoCount = 0;
   #nextArrival: Promise<void> | undefined;
   #isSorted = true;
   #lastKey = "";
@@ -70,7 +71,10 @@ export class ViewedValues<Value> {
     const { replica } = this.#deps.document;
     try {
       replica.assertUsable();
-      const { durablePosition, arrivals } = replica;
+      const { durablePosition, arrivals, undoCount } = replica;
+      // The view may have read changes that a full storage has undone since.
+      if (this.#undoCount !== undoCount) this.#position = undefined;
+      this.#undoCount = undoCount;
       if (this.#position !== durablePosition) {
         // A read that fails must not leave half of a write in the view, so all of them come first.
         for (const [key, entry] of this.#readChanges()) this.#note(key, entry?.content);

@@ -4,4 +4,5 @@
  */
 export { YjsProvider } from "./yjs-provider.ts";
 
+export type { YjsAwareness } from "./awareness-bridge.ts";
 export type { YjsProviderOptions } from "./yjs-provider.ts";

@@ -1,67 +1,99 @@
 /**
  * Keeps a Yjs document in a shared one. Each session adds its edits below a key of its own, so that no copy replaces what
- * another one has written. Keeps the invariants DM1 to DM4 of SPEC.md.
+ * another one has written. Keeps the invariants DM1 to DM5 of SPEC.md.
  */
-import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, mergeUpdates, transact } from "yjs";
+import { AspenError } from "@aspenjs/api";
+import { PLATFORM_CLOCK, warn } from "@aspenjs/api/internal";
+import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, transact } from "yjs";
 import type { SharedDocument } from "../document/shared-document.ts";
-import type { Entry } from "../entries/entry.ts";
+import { assertKey, type Entry } from "../entries/entry.ts";
+import { rescueEdits, type RescuedEdits } from "../pages/rescued-edits.ts";
+import { STORAGE_NAMES } from "../pages/storage-names.ts";
+import { shareWithTabs } from "../pages/tab-presence.ts";
+import { presenceOf } from "../presence/presence-table.ts";
+import { AwarenessBridge, type YjsAwareness } from "./awareness-bridge.ts";
+import { EditQueue } from "./edit-queue.ts";
 import { SessionLog } from "./session-log.ts";
 import { YjsEntries } from "./yjs-entries.ts";
 
-/** How a provider reports edits that it cannot store or apply. */
-export interface YjsProviderOptions {
+/** The awareness that a provider shares, and how it reports what it cannot store or apply. */
+export interface YjsProviderOptions<Awareness extends YjsAwareness | undefined = YjsAwareness | undefined> {
+  /** An `Awareness` of y-protocols. Its states, such as cursors, reach the connected copies and are never stored. */
+  readonly awareness?: Awareness;
   /**
-   * Called when edits cannot be stored, for example because the ticket allows only reading, and for stored edits that Yjs
-   * refuses. Edits that are not stored stay in the Yjs document. The next edit, or `flush`, tries again.
+   * Called when edits cannot be stored, for example because the storage is full or the ticket allows only reading, and
+   * for stored edits that Yjs refuses. Edits that are not stored stay in the Yjs document. The next edit, or `flush`,
+   * tries again, and so does a timer while the storage is full. Default: prints a warning.
    */
   readonly onError?: (error: unknown) => void;
 }
 
+/** The providers that are storing their last edits. The next one for the same Yjs document continues their session. */
+const ENDING = new WeakMap<Doc, Promise<unknown>>();
+
 /** Stores a Yjs document in a shared document, so that its edits reach every copy. */
-export class YjsProvider {
+export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwareness | undefined> {
   /** Resolves when the Yjs document has everything that this copy has. */
   readonly whenSynced: Promise<void>;
+  /** The one of the options. The bindings of editors look for it here. */
+  readonly awareness: Awareness;
   readonly #document: SharedDocument;
+  readonly #key: string;
   readonly #prefix: string;
   readonly #doc: Doc;
   readonly #onError: (error: unknown) => void;
   readonly #stopping = new AbortController();
   readonly #entries: YjsEntries;
-  /** Edits that are not stored yet. */
-  #edits: readonly Uint8Array[] = [];
-  #log: SessionLog | undefined;
-  #saving: Promise<void> | undefined;
+  #edits: EditQueue | undefined;
+  #rescued: RescuedEdits | undefined;
+  #leave: (() => void) | undefined;
 
   /** @param key the Yjs document takes the keys `KEY/SESSION/NUMBER`. Other ones may have keys below it */
-  constructor(document: SharedDocument, key: string, doc: Doc, { onError = () => {} }: YjsProviderOptions = {}) {
+  constructor(document: SharedDocument, key: string, doc: Doc, options: YjsProviderOptions<Awareness> = {}) {
+    const { awareness, onError } = options;
     this.#document = document;
+    this.#key = key;
     this.#prefix = `${key}/`;
     this.#entries = new YjsEntries(document, key);
     this.#doc = doc;
-    this.#onError = onError;
+    this.#onError = (error) => report(onError, error);
+    this.awareness = awareness as Awareness;
+    if (awareness !== undefined) this.#join(awareness);
     this.whenSynced = this.#load();
-    this.whenSynced.catch(onError);
+    this.whenSynced.catch(this.#onError);
+  }
+
+  /** Whether the Yjs document has edits that are not durable in this copy yet. */
+  get hasUnsavedEdits(): boolean {
+    return this.#edits?.isEmpty === false;
   }
 
   /** Resolves when all edits are durable in this copy. */
   async flush(): Promise<void> {
     await this.whenSynced;
-    while (this.#edits.length > 0 || this.#saving !== undefined) {
-      this.#saving ??= this.#save().finally(() => {
-        this.#saving = undefined;
-      });
-      await this.#saving;
-    }
+    await this.#edits?.flush();
   }
 
-  /** Stores the last edits, and ends. Neither of the documents is closed. */
+  /** Leaves the awareness of others at once, stores the last edits, and ends. It closes nothing that it was given. */
   async destroy(): Promise<void> {
+    this.#leave?.();
+    const ending = this.#end();
+    ENDING.set(
+      this.#doc,
+      Promise.allSettled([ENDING.get(this.#doc), ending]).then(() => {}),
+    );
+    await ending;
+  }
+
+  async #end(): Promise<void> {
     try {
       await this.flush();
     } finally {
       this.#doc.off("update", this.#onUpdate);
       this.#doc.off("destroy", this.#onDestroy);
       this.#stopping.abort();
+      this.#edits?.close();
+      this.#rescued?.close();
     }
   }
 
@@ -71,22 +103,68 @@ export class YjsProvider {
 
   readonly #onUpdate = (update: Uint8Array, origin: unknown): void => {
     if (origin === this) return;
-    this.#edits = [...this.#edits, update];
-    this.flush().catch(this.#onError);
+    this.#edits?.add(update);
+    this.#rescued?.noteEdit();
   };
+
+  #join(awareness: YjsAwareness): void {
+    if (!((awareness as Partial<YjsAwareness> | null)?.states instanceof Map)) {
+      const example = 'new YjsProvider(document, "text", doc, { awareness: new Awareness(doc) })';
+      throw new AspenError("invalid_request", `awareness must be an Awareness of y-protocols, as in ${example}`);
+    }
+    // Peers would refuse every message with such a key, and with it the states of other keys.
+    assertKey("put", this.#prefix);
+    const [document, onError] = [this.#document, this.#onError];
+    const bridge = new AwarenessBridge({
+      table: presenceOf(document),
+      key: this.#key,
+      awareness,
+      origin: this,
+      onError,
+    });
+    const storageName = STORAGE_NAMES.get(document);
+    const leaveTabs = storageName === undefined ? undefined : shareWithTabs(document, storageName, onError);
+    this.#leave = () => {
+      this.#leave = undefined;
+      bridge.close();
+      leaveTabs?.();
+    };
+  }
 
   async #load(): Promise<void> {
     // Errors are reported to the caller, who has the provider by then.
-    await Promise.resolve();
-    const position = this.#document.replica.durablePosition;
+    await ENDING.get(this.#doc);
+    const document = this.#document;
+    const position = document.replica.durablePosition;
     const session = `${this.#prefix}${this.#doc.clientID}/`;
-    this.#log = new SessionLog(this.#doc, session, this.#entries.nextIndex(session));
+    const log = new SessionLog(this.#doc, session, this.#entries.nextIndex(session));
+    const onSaved = (): void => this.#rescued?.noteSaved();
+    this.#edits = new EditQueue({ document, log, clock: PLATFORM_CLOCK, onError: this.#onError, onSaved });
     const isEmpty = this.#doc.store.clients.size === 0;
-    const stored = this.#applyAll(this.#entries.load());
+    // Before the stored updates, because an observer of the program may answer them with edits.
     this.#doc.on("update", this.#onUpdate);
     this.#doc.on("destroy", this.#onDestroy);
+    const stored = this.#applyAll(this.#entries.load());
     if (!isEmpty) this.#addFormerEdits(stored);
+    this.#startRescue(this.#edits);
     void this.#follow(position);
+  }
+
+  #startRescue(edits: EditQueue): void {
+    const { id, replica } = this.#document;
+    const storageName = STORAGE_NAMES.get(this.#document);
+    const { grants } = replica.membership;
+    const isWriter = grants.some(({ access, prefix }) => access === "write" && this.#prefix.startsWith(prefix));
+    if (storageName === undefined || !isWriter) return;
+    this.#rescued = rescueEdits({
+      storageName,
+      place: [id, this.#key],
+      session: this.#doc.clientID,
+      unsaved: () => (isDeleted(this.#document) ? undefined : edits.unsaved),
+      adopt: (update) => this.#applyAll([update]).forEach((accepted) => edits.add(accepted)),
+      onError: this.#onError,
+    });
+    this.#rescued?.start();
   }
 
   /**
@@ -113,6 +191,7 @@ export class YjsProvider {
     } catch (error) {
       if (!this.#stopping.signal.aborted) this.#onError(error);
     }
+    this.#leave?.();
   }
 
   /** Excludes the edits of this session, and deleted entries. */
@@ -152,17 +231,23 @@ export class YjsProvider {
       return false;
     }
   }
+}
 
-  async #save(): Promise<void> {
-    const edits = this.#edits;
-    this.#edits = [];
-    try {
-      const planned = this.#log?.plan(mergeUpdates([...edits]));
-      await this.#document.write(planned?.writes ?? []);
-      planned?.done();
-    } catch (error) {
-      this.#edits = [...edits, ...this.#edits];
-      throw error;
-    }
+/** A copy that the user has deleted must leave no text behind. */
+function isDeleted({ replica }: SharedDocument): boolean {
+  try {
+    replica.assertUsable();
+    return false;
+  } catch (error) {
+    return AspenError.isCode(error, "not_found");
+  }
+}
+
+function report(onError: ((error: unknown) => void) | undefined, error: unknown): void {
+  try {
+    if (onError === undefined) warn(new Error(`YjsProvider: ${String(error)}`));
+    else onError(error);
+  } catch (failure) {
+    warn(new Error(`onError of a YjsProvider failed with ${String(failure)}, for: ${String(error)}`));
   }
 }

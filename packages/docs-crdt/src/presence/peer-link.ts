@@ -1,0 +1,183 @@
+/** Exchanges presence in one document with one connected peer. Keeps the invariants DW1 and DW4 of SPEC.md. */
+import { AspenError, type Clock, type Logger, type PeerId, type Transport } from "@aspenjs/api";
+import { sleep } from "@aspenjs/runtime/internal";
+import { sharedPrefixes } from "../document/scope.ts";
+import type { SharedDocument } from "../document/shared-document.ts";
+import type { KeyId } from "../keys/key-id.ts";
+import { limits } from "../limits.ts";
+import { provePeer, readablePrefixes, type PeerProof } from "../sync/peer-proof.ts";
+import { encodePresenceMessage, type ReportBatch } from "./presence-message.ts";
+import { presenceOf, type Link, type PresenceTable } from "./presence-table.ts";
+
+/** The protocol on which `DocumentSync` carries the awareness of Yjs. The gate of its transport must let peers use it. */
+export const PRESENCE_PROTOCOL = "/aspen/presence/1";
+
+export interface PeerLinkDeps {
+  readonly transport: Transport;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly mayShare: (peerId: PeerId, document: KeyId) => boolean;
+}
+
+/** The prefixes that both this copy and the peer may read now. Empty without a valid proof. */
+export function provenPrefixes(
+  { transport, clock, mayShare }: PeerLinkDeps,
+  peerId: PeerId,
+  { id, replica }: SharedDocument,
+  proof: PeerProof,
+): readonly string[] {
+  if (!mayShare(peerId, id)) return [];
+  try {
+    const readable = readablePrefixes(replica, proof, peerId, transport.localPeerId, clock.wallMs());
+    return sharedPrefixes(replica.prefixes, readable);
+  } catch (error) {
+    if (error instanceof AspenError) return [];
+    throw error;
+  }
+}
+
+export class PeerLink {
+  /** The latest one that the peer has shown. */
+  proof: PeerProof;
+  readonly #deps: PeerLinkDeps;
+  readonly #peerId: PeerId;
+  readonly #document: SharedDocument;
+  readonly #table: PresenceTable;
+  #link: Link;
+  /** `unsupported`: the peer is of an earlier release, or its gate refuses the protocol. */
+  #state: "open" | "ended" | "unsupported" = "open";
+  #pause: AbortController | undefined;
+  #ownProof: PeerProof | undefined;
+  /** The prefixes at the last message in either direction. `undefined` before the first one. */
+  #prefixes: readonly string[] | undefined;
+  #isSending = false;
+  /** The next message goes out even without reports. */
+  #mustSend = false;
+  #period = { endMs: Number.NEGATIVE_INFINITY, messageCount: 0 };
+
+  constructor(deps: PeerLinkDeps, peerId: PeerId, document: SharedDocument, proof: PeerProof) {
+    this.#deps = deps;
+    this.#peerId = peerId;
+    this.#document = document;
+    this.proof = proof;
+    this.#table = presenceOf(document);
+    this.#link = this.#table.link(this.#wake);
+  }
+
+  get state(): "open" | "ended" | "unsupported" {
+    return this.#state;
+  }
+
+  /** @throws AspenError `resource_exhausted` */
+  receive({ isFirst, reports }: ReportBatch, prefixes: readonly string[]): void {
+    const nowMs = this.#deps.clock.nowMs();
+    if (nowMs >= this.#period.endMs) this.#period = { endMs: nowMs + limits.presencePeriodMs, messageCount: 0 };
+    this.#period.messageCount += 1;
+    if (this.#period.messageCount > limits.presenceMessagesMax) {
+      throw new AspenError("resource_exhausted", "this peer sends awareness too often. Try again later");
+    }
+    // The peer continues a link that this side has lost, and has to start again.
+    if (this.#prefixes === undefined && !isFirst) this.#sendSoon();
+    this.#notePrefixes(prefixes);
+    this.#table.receive(this.#link, { isFirst, reports: reports.filter(({ key }) => covers(prefixes, key)) });
+  }
+
+  endIfRevoked(): void {
+    if (this.#document.replica.set.isRevoked(this.proof.author)) this.close();
+  }
+
+  /** Finds out whether the peer still has the document and valid grants, if anyone is present through it. */
+  probe(): void {
+    if (this.#link.brought.size > 0) this.#sendSoon();
+  }
+
+  /** Ends the link while the connection stays. */
+  close(): void {
+    if (this.#state !== "open") return;
+    this.end();
+    // If this fails, the peer finds out with its next probe.
+    if (this.#prefixes !== undefined) this.#request({ isFirst: true, reports: [] }).catch(() => {});
+  }
+
+  end(state: "ended" | "unsupported" = "ended"): void {
+    if (this.#state !== "open") return;
+    this.#state = state;
+    this.#pause?.abort();
+    this.#table.unlink(this.#link);
+  }
+
+  /** With other grants, both sides have to drop some participants or to learn of more. */
+  #notePrefixes(prefixes: readonly string[]): void {
+    const before = this.#prefixes ?? prefixes;
+    this.#prefixes = prefixes;
+    if (before.join("\0") === prefixes.join("\0")) return;
+    const link = this.#link;
+    this.#link = this.#table.link(this.#wake);
+    this.#table.unlink(link);
+    this.#sendSoon();
+  }
+
+  #sendSoon(): void {
+    this.#mustSend = true;
+    this.#wake();
+  }
+
+  readonly #wake = (): void => {
+    if (this.#isSending) return;
+    this.#isSending = true;
+    void this.#sendAll();
+  };
+
+  /** One message at a time. Whatever changes meanwhile is combined in the next one. */
+  async #sendAll(): Promise<void> {
+    const { clock } = this.#deps;
+    await Promise.resolve();
+    while (this.#state === "open" && (this.#mustSend || this.#link.due.size > 0)) {
+      const startMs = clock.nowMs();
+      const isSent = await this.#sendBatch();
+      const pauseMs = isSent ? startMs + limits.presenceDelayMs - clock.nowMs() : limits.retryMsMin;
+      this.#pause ??= new AbortController();
+      if (this.#state === "open" && pauseMs > 0) await sleep(clock, pauseMs, this.#pause.signal);
+    }
+    this.#isSending = false;
+  }
+
+  /** @returns false if it has to be tried again */
+  async #sendBatch(): Promise<boolean> {
+    const prefixes = provenPrefixes(this.#deps, this.#peerId, this.#document, this.proof);
+    if (prefixes.length === 0) {
+      this.close();
+      return true;
+    }
+    this.#notePrefixes(prefixes);
+    const link = this.#link;
+    const { putBack, ...batch } = this.#table.take(link, (key) => covers(prefixes, key));
+    const isNeeded = this.#mustSend || batch.isFirst || batch.reports.length > 0;
+    this.#mustSend = false;
+    try {
+      if (isNeeded) await this.#request(batch);
+      return true;
+    } catch (error) {
+      const fields = { peerId: this.#peerId, document: this.#document.id, error };
+      this.#deps.logger.log("debug", "a peer did not take awareness", fields);
+      if (AspenError.isCode(error, "forbidden") || AspenError.isCode(error, "unsupported")) this.end("unsupported");
+      else if (AspenError.isCode(error, "not_found") || AspenError.isCode(error, "shutting_down")) this.end();
+      putBack();
+      this.#mustSend = true;
+      return false;
+    }
+  }
+
+  async #request(batch: ReportBatch): Promise<void> {
+    const { transport } = this.#deps;
+    const { id, replica } = this.#document;
+    this.#ownProof ??= provePeer(replica, transport.localPeerId, this.#peerId);
+    const message = encodePresenceMessage({ document: id, proof: this.#ownProof, ...batch });
+    await transport.request(this.#peerId, PRESENCE_PROTOCOL, message, { deadlineMs: limits.answerTimeoutMs });
+  }
+}
+
+/** Whether the entries of the Yjs document with this key lie below one of the prefixes. */
+function covers(prefixes: readonly string[], key: string): boolean {
+  return prefixes.some((prefix) => `${key}/`.startsWith(prefix));
+}
