@@ -5,7 +5,8 @@ const catalog = readCatalog('packages:\n  - apps/*\ncatalog:\n  hash: 1.2.3\n  "
 const packages = [
   { name: "@aspenjs/cli", version: "1.1.0" },
   { dependencies: { "@aspenjs/api": "workspace:^", hash: "catalog:", log: "1.0.0" } },
-  { dependencies: { "@scope/b": "catalog:" } },
+  { name: "@aspenjs/runtime", devDependencies: { "@scope/b": "catalog:" } },
+  { devDependencies: { lint: "1.0.0" } },
 ];
 
 test("the root has the dependencies of all packages, in their versions", () => {

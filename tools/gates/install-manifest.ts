@@ -2,6 +2,8 @@ import type { Manifest } from "../workspace/workspace.ts";
 
 /** With these the package is built after `npm install git+https://…`, which installs all `devDependencies`. */
 const BUILD_TOOLS = ["@types/node", "@typescript/native", "esbuild"];
+/** Its own build contains its `devDependencies`. An installation from git only compiles it, and so must have them. */
+const CONTAINS_LIBRARIES = "@aspenjs/runtime";
 
 /**
  * What keeps the root from being installed as a package, in words. npm knows nothing of the workspace: the root has to
@@ -15,8 +17,9 @@ export function installProblems(
   const versionOf = (name: string, version: string): string =>
     version === "catalog:" ? (catalog.get(name) ?? version) : version;
   const needed = new Map<string, string>();
-  for (const { dependencies = {} } of packages) {
-    for (const [name, version] of Object.entries(dependencies)) {
+  for (const manifest of packages) {
+    const contained = manifest.name === CONTAINS_LIBRARIES ? manifest.devDependencies : {};
+    for (const [name, version] of Object.entries({ ...manifest.dependencies, ...contained })) {
       if (!version.startsWith("workspace:")) needed.set(name, versionOf(name, version));
     }
   }

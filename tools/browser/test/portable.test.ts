@@ -16,7 +16,7 @@ const ENTRIES = {
   client: [""],
   coordination: ["", "/internal"],
   blobs: ["", "/internal", "/memory", "/testing"],
-  "docs-crdt": ["", "/internal", "/memory", "/testing", "/yjs"],
+  "docs-crdt": ["", "/indexeddb", "/internal", "/memory", "/testing", "/yjs"],
 };
 
 const WEB_GLOBALS = [
