@@ -8,4 +8,6 @@ browserTest("the cores give the results of Node.js in a page, and the clock work
   const tab = await (await browsers.profile()).open(site);
   await checkPortableCores(tab.call.bind(tab) as Call);
   expect(await tab.call("clockEventsInWorker")).toEqual(CLOCK_EVENTS);
+  expect(await tab.call("failingAcceptanceCases")).toEqual([]);
+  expect(await tab.call("casesThatNoticeLoss")).toBeGreaterThan(0);
 });
