@@ -102,12 +102,15 @@ describe("nodes behind proxies with TLS", () => {
     expect(status).toEqual({ stdout: expect.stringContaining("leader"), hasLoadedLibp2p: false });
   });
 
-  test.for([RELEASE_0_1_0, RELEASE_OF_FORMAT_2])("a client of release $version works with the ticket", async (release, { skip }) => {
-    skip(!(await hasRelease(release)), `this clone lacks the commit ${release.commit}`);
-    const main = (await installRelease(release, join(cluster.directory, release.version))).aspen;
-    const run = new CommandRun(["kv", "put", "release", release.version], { ticket, main });
-    expect(await run.ended()).toMatchObject({ exitCode: 0, errors: "" });
-  });
+  test.for([RELEASE_0_1_0, RELEASE_OF_FORMAT_2])(
+    "a client of release $version works with the ticket",
+    async (release, { skip }) => {
+      skip(!(await hasRelease(release)), `this clone lacks the commit ${release.commit}`);
+      const main = (await installRelease(release, join(cluster.directory, release.version))).aspen;
+      const run = new CommandRun(["kv", "put", "release", release.version], { ticket, main });
+      expect(await run.ended()).toMatchObject({ exitCode: 0, errors: "" });
+    },
+  );
 });
 
 test("300 clients connect over WebSockets from one address at once, up to clients-max", async () => {

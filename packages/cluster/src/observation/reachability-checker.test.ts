@@ -26,7 +26,8 @@ test("when the addresses change, the old outcome is dropped and the new addresse
     addresses: [{ address: "/before", contact: "answering" }],
     ageMs: 0,
   });
-  transport.addresses = ["/now"];
+  // Only pages of this machine use the second address.
+  transport.addresses = ["/now", "/ip4/127.0.0.1/tcp/8600/ws"];
   expect(checker.describe()).toBeUndefined();
   await checker.check(OTHERS);
   expect(checker.describe()?.addresses).toEqual([{ address: "/now", contact: "answering" }]);

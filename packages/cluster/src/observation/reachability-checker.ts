@@ -1,8 +1,11 @@
 import { AspenError, type Clock, type NodeRecord, type OwnReach, type Transport } from "@aspenjs/api";
+import { isWebSocketAddress, selectAddresses } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { decodeClusterMessageAnswer, encodeClusterMessage } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
+
+const LOOPBACK = /^\/ip(?:4\/127\.|6\/::1\/)/;
 
 export interface ReachabilityCheckerDeps {
   readonly transport: Pick<Transport, "addresses" | "connectedPeers" | "request">;
@@ -34,7 +37,7 @@ export class ReachabilityChecker {
   /** Asks one of the members, if a check is due. */
   async check(others: readonly NodeRecord[]): Promise<void> {
     const { transport, clock } = this.#deps;
-    const { addresses } = transport;
+    const addresses = addressesToCheck(transport.addresses);
     const connected = others.filter(({ peerId }) => transport.connectedPeers.includes(peerId));
     const asked = connected[this.#turn % Math.max(1, connected.length)];
     const isDue = clock.nowMs() >= this.#dueAtMs || (this.#latest !== undefined && !this.#isCurrent(this.#latest));
@@ -55,6 +58,14 @@ export class ReachabilityChecker {
   }
 
   #isCurrent({ addresses }: Check): boolean {
-    return addresses.map(({ address }) => address).join("\n") === this.#deps.transport.addresses.join("\n");
+    return (
+      addresses.map(({ address }) => address).join("\n") === addressesToCheck(this.#deps.transport.addresses).join("\n")
+    );
   }
+}
+
+/** A WebSocket on the loopback interface is for pages and proxies. Its handshake would cost both nodes megabytes of code. */
+function addressesToCheck(addresses: readonly string[]): readonly string[] {
+  const wanted = addresses.filter((address) => !(isWebSocketAddress(address) && LOOPBACK.test(address)));
+  return selectAddresses(wanted.length > 0 ? wanted : addresses);
 }

@@ -12,7 +12,11 @@ test.each([
   [" HTTPS://App.Example.ORG:443/ ", ["https://app.example.org"], ["https://app.example.org:80"]],
   ["https://*.example.org", ["https://a.example.org", "https://a.b.example.org"], ["https://example.org"]],
   ["https://*.example.org", [], ["https://badexample.org", "https://a.example.org:1", "https://*.a.example.org"]],
-  ["http://localhost:*", ["http://localhost", "http://localhost:5173"], ["http://localhost.evil.test:5173", "http://evil@localhost:1"]],
+  [
+    "http://localhost:*",
+    ["http://localhost", "http://localhost:5173"],
+    ["http://localhost.evil.test:5173", "http://evil@localhost:1"],
+  ],
   ["http://[0:0:0:0:0:0:0:1]:80", ["http://[::1]"], ["http://[::2]"]],
   ["https://bücher.example", ["https://xn--bcher-kva.example"], ["https://bucher.example"]],
   ["capacitor://LocalHost", ["capacitor://localhost"], ["tauri://localhost"]],
