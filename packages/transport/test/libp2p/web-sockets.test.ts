@@ -79,6 +79,7 @@ describe("a port for WebSockets", () => {
 
   test("logs only some of many refusals", async () => {
     await Promise.all(Array.from({ length: 100 }, (_, count) => visit(`https://${count}.test`)));
+    expect(warnings.length).toBeGreaterThan(0);
     expect(warnings.length).toBeLessThan(100);
   });
 
@@ -118,7 +119,7 @@ test("TL5: closes sockets that send nothing, half a request, or no answer to the
 });
 
 test("TL6: serves many more peers from one host at once than may be in their handshakes", async () => {
-  const limits = { handshakesMax: 8, handshakeTimeoutMs: 60_000, connectTimeoutMs: 60_000 };
+  const limits = { handshakesMax: 4, handshakeTimeoutMs: 60_000, connectTimeoutMs: 60_000 };
   const endpoint = await createLibp2pTransport({ listen: ["/ip4/127.0.0.1/tcp/0/ws"], gate: OPEN_GATE, limits });
   const peers = await Promise.all(Array.from({ length: 30 }, () => createClientTransport({ gate: OPEN_GATE, limits })));
   await Promise.all([endpoint, ...peers].map((one) => one.start()));
