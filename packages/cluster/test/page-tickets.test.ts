@@ -1,5 +1,5 @@
 /** What a server does for pages: a narrow ticket that lasts minutes, for each of many visitors. */
-import type { AspenClient } from "@aspenjs/client";
+import { connectClient, type AspenClient } from "@aspenjs/client";
 import { coordinate } from "@aspenjs/client/libp2p";
 import { MemoryStore } from "@aspenjs/docs-crdt/memory";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -41,6 +41,23 @@ test("a ticket for a prefix gives locks and large values below it, until it expi
   expect(hold.signal.aborted).toBe(true);
   const next = await cluster.connect(await issue());
   expect(await coordinate(next.namespace("users/ada")).tryLock("editor")).toBeDefined();
+});
+
+test("a client that gets the next ticket in time keeps its mirror and its lock", async () => {
+  let ticket = await issue();
+  const { clock, random, network } = cluster;
+  const transport = network.createTransport("page", { gate: { mayConnect: () => true, mayUse: () => true } });
+  await transport.start();
+  await using page = await connectClient({ ticket: () => ticket, transport, clock, random, ownsTransport: true });
+  const hold = await coordinate(page.namespace("users/ada")).lock("editor");
+  const mirror = await page.mirror("users/ada/settings/");
+  for (let round = 0; round < 4; round += 1) {
+    await cluster.pass(TTL_MS * 0.6);
+    ticket = await issue();
+  }
+  await server.put("users/ada/settings/theme", "dark");
+  await cluster.eventually(() => expect(mirror.get("users/ada/settings/theme")).toBe("dark"));
+  expect(hold.signal.aborted).toBe(false);
 });
 
 test("client tickets leave nothing in the log", async () => {

@@ -72,6 +72,7 @@ export class ReconnectingStream {
   #areAllOutside = true;
   #lastError: AspenError | undefined;
   #isServed = false;
+  #hasRepeatedHello = false;
   #endBackOff: () => void = () => {};
 
   constructor(options: StreamOptions, user: StreamUser) {
@@ -99,6 +100,7 @@ export class ReconnectingStream {
   noteServed(): void {
     if (this.#options.clock.nowMs() - this.#openedMs >= limits.streamProvenMs) this.#tried.clear();
     this.#isServed = true;
+    this.#hasRepeatedHello = false;
     this.#failures = 0;
     this.#refusal = undefined;
     this.#lastError = undefined;
@@ -116,6 +118,7 @@ export class ReconnectingStream {
     this.#isRunning = true;
     // What an earlier stream met does not concern the next user.
     this.#isServed = false;
+    this.#hasRepeatedHello = false;
     this.#refusal = undefined;
     while (this.#user.isWanted()) {
       try {
@@ -150,7 +153,15 @@ export class ReconnectingStream {
       const stream = await transport.openStream(connection.peerId, protocol, header(), opening);
       await this.#listen(stream, endpoint);
     } catch (error) {
-      if (error instanceof AspenError && error.code === "unauthorized") connections.forget(connection);
+      if (error instanceof AspenError && error.code === "unauthorized") {
+        connections.forget(connection);
+        // The ticket of this connection has ended. The next hello shows the current one, which may be new.
+        if (!this.#hasRepeatedHello) {
+          this.#hasRepeatedHello = true;
+          this.#tried.delete(endpoint.key);
+          return;
+        }
+      }
       // `noteServed` may have removed it. Other endpoints come first now.
       this.#tried.add(endpoint.key);
       throw error;
