@@ -25,4 +25,5 @@ export type { FaultPointHook } from "./ports/fault-point.ts";
 export { BatchScheduler } from "./timers/batch-scheduler.ts";
 export { DeadlineTimer } from "./timers/deadline-timer.ts";
 export { sleep } from "./timers/sleep.ts";
+export { Ticker } from "./timers/ticker.ts";
 export { TimerQueue } from "./timers/timer-queue.ts";

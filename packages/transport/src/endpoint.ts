@@ -18,7 +18,7 @@ import {
   type Transport,
   type TransportStream,
 } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, Ticker } from "@aspenjs/runtime/internal";
 import { PeerDialer } from "./dialing/peer-dialer.ts";
 import { PeerSupervisor } from "./dialing/peer-supervisor.ts";
 import { INSTANCE_BYTES } from "./frames/hello.ts";
@@ -76,6 +76,7 @@ export class Endpoint implements Transport {
         hello: { instance: random.bytes(INSTANCE_BYTES) },
         limits: this.#limits,
         clock,
+        ticker: new Ticker(clock, this.#limits.sessionTickMs),
         logger,
         gate,
         registry: this.#registry,

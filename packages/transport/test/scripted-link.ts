@@ -1,4 +1,5 @@
 import type { PeerGate, ProtocolHandlers } from "@aspenjs/api";
+import { Ticker } from "@aspenjs/runtime/internal";
 import { FrameBuffer } from "../src/frames/frame-buffer.ts";
 import { FrameDecoder } from "../src/frames/frame-decoder.ts";
 import { FRAME_KINDS, PROTOCOL_VERSION, type FrameKind } from "../src/frames/frame-kind.ts";
@@ -142,6 +143,7 @@ export function startScript(options: ScriptOptions = {}): Script {
       gate: options.gate ?? OPEN_GATE,
       registry,
       refusals: new RefusalLog(clock, logger, limits.refusalLinesPerSecondMax),
+      ticker: new Ticker(clock, limits.sessionTickMs),
       incomingBytes: new ByteBudget(() => limits.incomingBytesTotalMax),
       isDesired: () => false,
     },

@@ -43,6 +43,10 @@ export class PeerSessions {
     return this.#peerIds.slice();
   }
 
+  get openCount(): number {
+    return this.#open.size;
+  }
+
   open(peerId: PeerId): Session | undefined {
     return this.#open.get(peerId);
   }

@@ -44,6 +44,10 @@ export class SessionTraffic {
     };
   }
 
+  get awaitsAnswer(): boolean {
+    return this.#outgoingRequests.size > 0;
+  }
+
   send(protocol: string, body: Uint8Array): SendOutcome {
     return this.#messages.send(protocol, body);
   }

@@ -218,6 +218,42 @@ describe("an open session", () => {
     expect([script.session.kind, goodbyeOf(script)]).toEqual(["ended", "unavailable"]);
   });
 
+  test("after a relaxing ping, an idle session sends its own after 32 s, and ends 8 s later (TL7)", async () => {
+    const script = await openScript();
+    script.link.feed(frame(FRAME_KINDS.ping, 0));
+    await script.clock.advance(32_000);
+    expect(script.link.takeFrames().map(({ kind }) => kind)).toEqual(["pong"]);
+    await script.clock.advance(8_000);
+    expect(script.link.takeFrames().map(({ kind }) => kind)).toContain("ping");
+    expect(script.session.kind).toBe("open");
+    await script.clock.advance(1_000);
+    expect(script.session.kind).toBe("ended");
+  });
+
+  test("a request without an answer ends a relaxed session as soon as any other (TL7)", async () => {
+    const script = await openScript();
+    script.link.feed(frame(FRAME_KINDS.ping, 0));
+    await script.clock.advance(10_000);
+    const answer = script.session.traffic.request("/test/1", utf8("x"), { deadlineMs: 1_500 }).catch(() => "failed");
+    await script.clock.advance(10_000);
+    expect([await answer, script.session.kind]).toEqual(["failed", "ended"]);
+  });
+
+  test("an endpoint asks for fewer pings from its 257th session on, and once (TL7)", async () => {
+    const script = await openScript();
+    const relaxingPingsAfter = async (sessionCount: number) => {
+      while (script.sessions.openCount < sessionCount) {
+        const link = new ScriptedLink(`${script.link.peerId}${script.sessions.openCount}`, true);
+        const session = script.sessions.adopt(link);
+        link.feed(helloFrame());
+        if (session?.isDecider === false) link.feed(frame(FRAME_KINDS.accept, 0));
+      }
+      await script.clock.advance(2 * limits.sessionTickMs);
+      return script.link.takeFrames().filter(({ kind, id }) => kind === "ping" && id === 0).length;
+    };
+    expect([await relaxingPingsAfter(256), await relaxingPingsAfter(257)]).toEqual([0, 1]);
+  });
+
   test("a peer that sends pings and reads no answers loses its session, with bounded memory (TQ4)", async () => {
     const limits = { bodyBytesMax: 100_000, outgoingBytesMax: 500_000, controlBytesMax: 100_000 };
     const script = await openScript({ handlers, limits });

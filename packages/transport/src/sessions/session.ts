@@ -9,7 +9,7 @@
  * TL2).
  */
 import { AspenError, type CancelTimer, type Clock, type Logger, type PeerGate, type PeerId } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, type Ticker } from "@aspenjs/runtime/internal";
 import { FrameDecoder } from "../frames/frame-decoder.ts";
 import { FRAME_KINDS, PROTOCOL_VERSION, type FrameKind } from "../frames/frame-kind.ts";
 import { decodeHello, encodeHello, type Hello } from "../frames/hello.ts";
@@ -23,6 +23,7 @@ import type { ProtocolRegistry } from "../protocols/protocol-registry.ts";
 import type { RefusalLog } from "../protocols/refusal-log.ts";
 import type { SessionLink } from "../session-backend.ts";
 import { connectionLost, type ProtocolViolation, violation } from "../transport-error.ts";
+import { FEW_SESSIONS_MAX, Liveness, RELAXING_PING_ID } from "./liveness.ts";
 import { SessionTraffic } from "./session-traffic.ts";
 
 /** What the sessions of one endpoint share. */
@@ -31,6 +32,8 @@ export interface SessionEnvironment {
   readonly hello: Hello;
   readonly limits: TransportLimits;
   readonly clock: Clock;
+  /** Has the period `sessionTickMs`. */
+  readonly ticker: Ticker;
   readonly logger: Logger;
   readonly gate: PeerGate;
   readonly registry: ProtocolRegistry;
@@ -43,6 +46,7 @@ export interface SessionEnvironment {
 
 /** Called by a session, synchronously and in this order. */
 export interface SessionObserver {
+  readonly openCount: number;
   /** Called if this side is the decider. The observer answers with `session.accept` or `session.end`. */
   onGreeted(session: Session, hello: Hello): void;
   onOpened(session: Session): void;
@@ -54,7 +58,7 @@ type SessionState =
   | { readonly kind: "greeted"; readonly cancelTimer: CancelTimer; readonly hello: Hello }
   | {
       readonly kind: "open";
-      cancelTick: CancelTimer;
+      readonly cancelTick: CancelTimer;
       readonly hello: Hello;
       readonly openedAtMs: number;
       readonly traffic: SessionTraffic;
@@ -72,9 +76,8 @@ export class Session {
   readonly #link: SessionLink;
   readonly #queue: OutgoingQueue;
   readonly #decoder: FrameDecoder;
+  readonly #liveness: Liveness;
   #state: SessionState;
-  #hasReceived = true;
-  #silentTicks = 0;
   /** Number of the frame that was incomplete at the last tick, and for how many ticks it has been. */
   #stalledAtFrame = -1;
   #stalledTicks = 0;
@@ -88,6 +91,7 @@ export class Session {
     const { clock, limits } = environment;
     this.#queue = new OutgoingQueue(link, clock, limits, () => this.#onOverflow());
     this.#decoder = new FrameDecoder(limits.handshakeFrameBytesMax, this.#onFrame);
+    this.#liveness = new Liveness(limits);
     const cancelTimer = clock.setTimer(limits.handshakeTimeoutMs, () => this.#onHandshakeTimeout());
     this.#state = { kind: "greeting", cancelTimer };
   }
@@ -146,7 +150,7 @@ export class Session {
 
   #onData(bytes: Uint8Array, isLasting: boolean): void {
     if (this.#state.kind === "ended") return;
-    this.#hasReceived = true;
+    this.#liveness.onReceived();
     const fault = this.#decoder.push(bytes, isLasting);
     if (fault === undefined || fault === SESSION_ENDED) return;
     this.#environment.refusals.refused(this.peerId, fault.message, "invalid_request");
@@ -168,6 +172,7 @@ export class Session {
         return this.#onAccept(body);
       case FRAME_KINDS.ping:
         if (body.byteLength > 0 || this.#state.kind === "greeting") return violation("a misplaced ping");
+        if (id === RELAXING_PING_ID) this.#liveness.isRelaxed = true;
         this.#queue.onPing(id);
         return undefined;
       case FRAME_KINDS.pong:
@@ -214,9 +219,10 @@ export class Session {
     assert(this.#state.kind === "greeted", "a session opens after both hellos");
     const { hello, cancelTimer } = this.#state;
     cancelTimer();
-    const { clock } = this.#environment;
+    const { clock, ticker } = this.#environment;
     const traffic = this.#createTraffic();
-    this.#state = { kind: "open", cancelTick: this.#startTick(), hello, openedAtMs: clock.nowMs(), traffic };
+    const cancelTick = ticker.add(() => this.#tick());
+    this.#state = { kind: "open", cancelTick, hello, openedAtMs: clock.nowMs(), traffic };
     this.#queue.measureLink();
     this.#observer.onOpened(this);
   }
@@ -246,31 +252,23 @@ export class Session {
     });
   }
 
-  #startTick(): CancelTimer {
-    return this.#environment.clock.setTimer(this.#environment.limits.sessionTickMs, () => this.#tick());
-  }
-
-  /**
-   * TL2: silence is counted in ticks without any received bytes, not in elapsed time. If this process's own event loop
-   * was blocked for long, that is one tick, and does not end the session.
-   */
   #tick(): void {
     if (this.#state.kind !== "open") return;
-    const { limits, clock } = this.#environment;
-    this.#silentTicks = this.#hasReceived ? 0 : this.#silentTicks + 1;
-    this.#hasReceived = false;
-    const silentMs = this.#silentTicks * limits.sessionTickMs;
-    if (silentMs >= limits.silenceMaxMs) {
+    const isDesired = this.#environment.isDesired(this.peerId);
+    const verdict = this.#liveness.tick(isDesired || this.#state.traffic.awaitsAnswer);
+    if (verdict === "gone") {
       this.end(new AspenError("unavailable", "the peer was silent for too long"));
       return;
     }
-    if (this.#hasStalledFrame() || this.#state.traffic.isStalled(clock.nowMs())) {
+    if (this.#hasStalledFrame() || this.#state.traffic.isStalled(this.#environment.clock.nowMs())) {
       this.end(new AspenError("timeout", "a frame was not completed in time"));
       return;
     }
-    if (silentMs >= limits.pingAfterMs) this.#queue.writeControl(FRAME_KINDS.ping, this.#silentTicks);
-    // The ping may have ended the session.
-    if (this.kind === "open") this.#state.cancelTick = this.#startTick();
+    if (verdict === "ping") this.#queue.writeControl(FRAME_KINDS.ping, this.#liveness.silentTicks);
+    else if (!isDesired && !this.#liveness.isRelaxed && this.#observer.openCount > FEW_SESSIONS_MAX) {
+      this.#liveness.isRelaxed = true;
+      this.#queue.writeControl(FRAME_KINDS.ping, RELAXING_PING_ID);
+    }
   }
 
   /** TL1: whether one frame has been incomplete for too many ticks, even if some of its bytes still arrive. */
