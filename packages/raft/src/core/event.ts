@@ -32,7 +32,8 @@ export interface MembershipTarget {
 
 /** Everything that can happen to a node. The core changes only in response to these. */
 export type RaftEvent =
-  | { readonly kind: "tick"; readonly elapsedTicks: number }
+  /** `graceTicks`: for how much longer than an election timeout a leader, or its quorum, may be silent from now on. */
+  | { readonly kind: "tick"; readonly elapsedTicks: number; readonly graceTicks?: number }
   | { readonly kind: "receive"; readonly from: NodeId; readonly message: Message }
   /** The first membership of a new cluster, on a node without a log. */
   | { readonly kind: "bootstrap"; readonly token: Token; readonly membership: Membership }

@@ -97,6 +97,7 @@ function takeAll(raft: Raft, events: readonly RaftEvent[]): void {
   for (const event of events) {
     if (event.kind === "tick") {
       raft.now += event.elapsedTicks;
+      raft.graceTicks = event.graceTicks ?? 0;
       answerHeldPreVotes(raft);
       tick = event;
       continue;

@@ -105,6 +105,8 @@ export class Raft {
   snapshotTransfers = 0;
   /** When the oldest write that is still under way was handed out; `undefined` when none is. */
   writeStalledSinceTick: number | undefined;
+  /** From the latest tick. It only delays elections and stepping down, which no guarantee depends on. */
+  graceTicks = 0;
   #hardState: HardState;
   #effects: Effect[] = [];
 

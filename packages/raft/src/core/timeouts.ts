@@ -32,7 +32,8 @@ export function tickCandidate(raft: Raft, role: PreCandidate | Candidate): void 
  * from electing another one (section 6.2; R11).
  */
 export function tickLeader(raft: Raft, leader: Leader): void {
-  if (raft.now - quorumContactTick(raft, leader) > raft.config.electionTicksMax || raft.isWriteStalled()) {
+  const silentTicks = raft.now - quorumContactTick(raft, leader);
+  if (silentTicks > raft.config.electionTicksMax + raft.graceTicks || raft.isWriteStalled()) {
     becomeFollower(raft, raft.term, undefined);
     return;
   }
@@ -87,7 +88,7 @@ function leaderDueTick(raft: Raft, leader: Leader): number {
   const stalledSince = raft.writeStalledSinceTick ?? Number.POSITIVE_INFINITY;
   let due = Math.min(
     nextHeartbeatTick(leader),
-    quorumContactTick(raft, leader) + stepDownTicks,
+    quorumContactTick(raft, leader) + stepDownTicks + raft.graceTicks,
     stalledSince + stepDownTicks,
     leader.transfer?.deadlineTick ?? Number.POSITIVE_INFINITY,
   );

@@ -49,6 +49,8 @@ export interface RaftNodeDeps<Result> {
   readonly random: Random;
   readonly logger: Logger;
   readonly listener?: RaftListener;
+  /** For how much longer than an election timeout a leader, or its quorum, may be silent at the moment. @internal */
+  readonly electionGraceMs?: () => number;
   /** Keeps other nodes from filling the disk of this one. Without it, the node stores whatever it is sent. */
   readonly room?: {
     /** `false` drops a message with entries, which the leader sends again later. */

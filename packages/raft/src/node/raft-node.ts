@@ -346,7 +346,10 @@ export class RaftNode<Result> {
     const events = this.#inbox;
     this.#inbox = [];
     const elapsedTicks = this.#ticks.take();
-    if (elapsedTicks > 0) events.unshift({ kind: "tick", elapsedTicks });
+    if (elapsedTicks > 0) {
+      const graceTicks = Math.round((this.#deps.electionGraceMs?.() ?? 0) / this.#timing.tickMs);
+      events.unshift({ kind: "tick", elapsedTicks, graceTicks });
+    }
     events.push(...this.#damage.takeEvents());
     const proposals = this.#proposing.take(this.#applier.applied);
     if (proposals.length > 0) events.push({ kind: "propose", proposals });

@@ -57,6 +57,6 @@ export function followLeader(raft: Raft, leader: NodeId): Follower {
   raft.contactTick = raft.now;
   raft.failover = undefined;
   if (raft.standingBack !== undefined) raft.standingBack.leaderlessSinceTick = undefined;
-  follower.electionTick = raft.now + follower.electionTicks;
+  follower.electionTick = raft.now + follower.electionTicks + raft.graceTicks;
   return follower;
 }
