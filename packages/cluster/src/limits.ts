@@ -26,8 +26,11 @@ const bounds = {
   clientsMax: 10_000,
   /** The part of the clients, and of the watches, that one ticket may have. */
   ticketShareMax: 0.9,
-  /** A node with more clients tells new ones to connect to the other members in advance, and reports progress less often. */
+  /** A node with more clients tells them to connect to the other members in advance, and reports progress less often. */
   fewClientsMax: 256,
+  /** Each further client adds this much to the election timeout, up to the maximum. */
+  electionGracePerClientMs: 0.4,
+  electionGraceMsMax: 3_000,
   /** Session numbers that a node keeps decrypted. */
   sessionNumbersMax: 50_000,
   /** What a leader that stops spends on transferring its leadership. */
@@ -79,6 +82,8 @@ const bounds = {
   farewellMs: 500,
   /** While a keep-alive is under way, those that arrive within this time share one log entry. */
   keepAliveBatchMs: 10,
+  /** The same at all times on a node with many clients, but at most a hundredth of the time to live. */
+  crowdedKeepAliveBatchMs: 100,
   /** How often a leader looks for the next lease that is due. */
   leasePollMs: 200,
   /** Leases that one log entry ends. A node does nothing else while it applies the entry. */
@@ -93,6 +98,10 @@ const bounds = {
   watchersMax: 100_000,
   /** Watch streams that are written to in one turn of the event loop. */
   watchStreamsPerTurn: 256,
+  /** Matches of a revision and a watch after which a turn of reading the history ends. */
+  watchMatchesPerTurn: 16_384,
+  /** On a node with many watch streams, those that need the history within this time read it together. */
+  watchCatchUpBatchMs: 25,
   /** History that is read at once. */
   watchPageBytes: 256 * 1_024,
   /** Default of what may be queued for one client. Beyond it the client's watches read the history later. */

@@ -347,8 +347,8 @@ export const CANARIES: readonly SimulationCanary[] = [
     name: "watch-without-catching-up",
     why: "a watcher that catches up gets only the first page of the history",
     file: "packages/cluster/src/streams/watch/watch-hub.ts",
-    find: 'return read < this.#offered ? "more" : this.#goLive(waiting);',
-    replace: "return this.#goLive(waiting);",
+    find: "if (watcher.nextRevision <= this.#offered) continue;",
+    replace: "",
   },
   {
     name: "watch-loses-what-does-not-fit",

@@ -30,6 +30,7 @@ import {
 import { leaderHintOf, operationOf, type Repeatability, type Routing } from "@aspenjs/protocol/internal";
 import type { ClientTransport } from "../client-transport.ts";
 import type { Candidates, Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
+import { crowdBackOffMs, crowdPatienceMs } from "../connections/crowd-pace.ts";
 import type { DialFailure, NodeConnection, NodeConnections } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
 import { CallSlots, type Slot } from "./call-slots.ts";
@@ -236,7 +237,8 @@ export class CallDriver {
       return { kind: "mustWait", requestBytes: body.byteLength };
     }
     const bytesUnderWay = this.#bytesUnderWay.get(connection.peerId) ?? 0;
-    const deadlineMs = call.policy.attemptTimeoutMs(remainingMs, body.byteLength, bytesUnderWay);
+    const patienceMs = call.policy.attemptTimeoutMs(remainingMs, body.byteLength, bytesUnderWay);
+    const deadlineMs = connections.isOneOfMany ? Math.max(patienceMs, crowdPatienceMs(remainingMs)) : patienceMs;
     const { signal } = call;
     call.policy.onSent(body.byteLength);
     this.#countBytes(connection.peerId, body.byteLength);
@@ -322,7 +324,7 @@ export class CallDriver {
 
   /** Carries out the decision of the retry policy. @returns the endpoint for the next attempt */
   async #nextEndpoint(call: PendingCall, endpoint: Endpoint, failure: AttemptFailure): Promise<Endpoint> {
-    const { endpoints, random } = this.#options;
+    const { endpoints, connections, random } = this.#options;
     const decision = call.policy.decide(endpoint, endpoints.nodeIdOf(endpoint), failure, this.#endpointStatus(call));
     switch (decision.kind) {
       case "giveUp":
@@ -333,9 +335,11 @@ export class CallDriver {
         return endpoints.nodeEndpoint(decision.leader) ?? this.#choose(call);
       case "tryNext":
         return this.#choose(call);
-      case "backOff":
-        await call.wait(call.policy.nextBackOffMs(random));
+      case "backOff": {
+        const crowdMs = connections.isOneOfMany ? crowdBackOffMs(call.remainingMs(), random) : 0;
+        await call.wait(call.policy.nextBackOffMs(random) + crowdMs);
         return this.#choose(call);
+      }
     }
   }
 

@@ -59,6 +59,8 @@ export class NodeConnections {
   readonly #stopListening: () => void;
   readonly #standby: StandbyConnections;
   #isOneOfMany = false;
+  /** Infinite if the node would not know the request. */
+  #askedFeaturesMs = Number.POSITIVE_INFINITY;
   #isClosed = false;
   /** Larger values are stored as blobs. */
   inlineValueBytesMax: number = apiLimits.valueBytesMax;
@@ -87,8 +89,30 @@ export class NodeConnections {
     return nodeId === undefined ? undefined : this.#byNode.get(nodeId);
   }
 
-  noteAnswer({ nodeId }: NodeConnection): void {
-    this.#answeredMs.set(nodeId, this.#options.clock.nowMs());
+  /**
+   * The member for a stream of one of many clients: the one with the oldest connection. That is a random one, so the nodes share
+   * the streams, and only a part of them has to move when one fails.
+   */
+  homeEndpoint(tried: ReadonlySet<string>, nowMs: number): Endpoint | undefined {
+    if (!this.#isOneOfMany) return undefined;
+    const { endpoints } = this.#options;
+    return Array.from(this.#byNode.keys(), (nodeId) => endpoints.nodeEndpoint(nodeId)).find(
+      (endpoint) => endpoint !== undefined && !tried.has(endpoint.key) && !endpoints.isCoolingDown(endpoint, nowMs),
+    );
+  }
+
+  noteAnswer(connection: NodeConnection): void {
+    const nowMs = this.#options.clock.nowMs();
+    this.#answeredMs.set(connection.nodeId, nowMs);
+    this.checkCrowd(connection, nowMs);
+  }
+
+  /** (CC4) Call it while the connection is in use. The first clients of a node learn in this way that many have followed. */
+  checkCrowd({ peerId }: NodeConnection, nowMs: number): void {
+    if (this.#isOneOfMany || nowMs < this.#askedFeaturesMs + limits.crowdCheckMs) return;
+    this.#exchangeFeatures(peerId).catch((error: unknown) => {
+      this.#options.logger.log("debug", "asking a node for its features failed", { peerId, error });
+    });
   }
 
   /** A node that has answered another request meanwhile is slow, not unresponsive. */
@@ -143,6 +167,7 @@ export class NodeConnections {
     }
     if (failure?.kind === "ticketRefused" && isNodeFull(failure.error)) endpoints.markFull(endpoint, clock.nowMs());
     endpoints.markUnreachable(endpoint, clock.nowMs());
+    this.#standby.noteFailure();
     return failure ?? unreachable("the node has no address");
   }
 
@@ -205,6 +230,7 @@ export class NodeConnections {
 
   /** A node of release 0.1.0 refuses the request, and understands nothing more than its own. */
   async #exchangeFeatures(peerId: PeerId): Promise<readonly string[]> {
+    this.#askedFeaturesMs = this.#options.clock.nowMs();
     const deadlineMs = limits.featuresTimeoutMs;
     const request = {
       kind: "exchangeFeatures",
@@ -220,8 +246,9 @@ export class NodeConnections {
       return features;
     } catch (error) {
       const isRefusal = error instanceof AspenError && !error.retryable;
-      if (isRefusal || error instanceof DecodeError) return [];
-      throw error;
+      if (!isRefusal && !(error instanceof DecodeError)) throw error;
+      this.#askedFeaturesMs = Number.POSITIVE_INFINITY;
+      return [];
     }
   }
 
@@ -233,6 +260,7 @@ export class NodeConnections {
     this.forget(connection);
     endpoints.markDisconnected(connection.nodeId, clock.nowMs());
     logger.log("debug", "disconnected", { peerId, nodeId: connection.nodeId });
+    this.#standby.noteFailure();
     this.#planStandby();
   }
 

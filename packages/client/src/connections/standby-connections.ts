@@ -6,7 +6,7 @@ import type { CancelTimer, Clock, Random } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 import type { Endpoint } from "./endpoint-selector.ts";
 
-/** The feature that a node with many clients names to each new one. */
+/** The feature that a node with many clients names to those that ask. */
 export const MANY_CLIENTS = "manyClients";
 
 export interface StandbyOptions {
@@ -20,6 +20,7 @@ export interface StandbyOptions {
 export class StandbyConnections {
   readonly #options: StandbyOptions;
   #cancelTimer: CancelTimer | undefined;
+  #spreadMs: number = limits.standbySpreadMs;
 
   constructor(options: StandbyOptions) {
     this.#options = options;
@@ -29,12 +30,16 @@ export class StandbyConnections {
   plan(): void {
     const { clock, random, missing, dial } = this.#options;
     if (this.#cancelTimer !== undefined || missing().length === 0) return;
-    this.#cancelTimer = clock.setTimer(limits.standbyDelayMsMin + random.below(limits.standbySpreadMs), () => {
+    this.#cancelTimer = clock.setTimer(limits.standbyDelayMsMin + random.below(this.#spreadMs), () => {
       this.#cancelTimer = undefined;
       const endpoints = missing();
       const endpoint = endpoints[random.below(Math.max(1, endpoints.length))];
       if (endpoint !== undefined) void dial(endpoint);
     });
+  }
+
+  noteFailure(): void {
+    this.#spreadMs = limits.standbyRetrySpreadMs;
   }
 
   cancel(): void {

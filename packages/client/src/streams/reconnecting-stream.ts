@@ -141,6 +141,7 @@ export class ReconnectingStream {
     const nowMs = clock.nowMs();
     const endpoint =
       endpoints.nearest(this.#tried, nowMs) ??
+      connections.homeEndpoint(this.#tried, nowMs) ??
       endpoints.choose(this.#tried, nowMs) ??
       endpoints.choose(NONE_TRIED, nowMs);
     if (endpoint === undefined) throw new AspenError("unavailable", "no address of a node is known");
@@ -149,9 +150,9 @@ export class ReconnectingStream {
     if (this.#user.needsFeatures === true) await connection.features();
     if (!isWanted()) return;
     try {
-      const opening = { deadlineMs: limits.streamOpenMs };
+      const opening = { deadlineMs: connections.isOneOfMany ? limits.crowdStreamMs : limits.streamOpenMs };
       const stream = await transport.openStream(connection.peerId, protocol, header(), opening);
-      await this.#listen(stream, endpoint);
+      await this.#listen(stream, endpoint, connection);
     } catch (error) {
       if (error instanceof AspenError && error.code === "unauthorized") {
         connections.forget(connection);
@@ -175,7 +176,7 @@ export class ReconnectingStream {
     throw outcome.error;
   }
 
-  async #listen(stream: TransportStream, endpoint: Endpoint): Promise<void> {
+  async #listen(stream: TransportStream, endpoint: Endpoint, connection: NodeConnection): Promise<void> {
     const { isWanted, onOpened, onLost } = this.#user;
     this.#stream = stream;
     this.#openedMs = this.#options.clock.nowMs();
@@ -184,7 +185,7 @@ export class ReconnectingStream {
     try {
       if (isWanted()) onOpened();
       else this.stop();
-      await this.#read(stream);
+      await this.#read(stream, connection);
       if (this.#stream === stream) throw new AspenError("unavailable", "the node ended the stream");
     } catch (error) {
       const failure = error instanceof DecodeError ? unreadable(error) : error;
@@ -198,9 +199,9 @@ export class ReconnectingStream {
     }
   }
 
-  async #read(stream: TransportStream): Promise<void> {
+  async #read(stream: TransportStream, connection: NodeConnection): Promise<void> {
     const { frameBytesMax, onFrame, waitForRoom } = this.#user;
-    const { clock } = this.#options;
+    const { clock, connections } = this.#options;
     const assembly = new FrameAssembly(frameBytesMax);
     for await (const chunk of stream) {
       for (const frame of assembly.push(chunk)) onFrame(frame);
@@ -209,6 +210,7 @@ export class ReconnectingStream {
         await waitForRoom().finally(() => (this.#isWaitingForRoom = false));
       }
       this.#heardMs = clock.nowMs();
+      connections.checkCrowd(connection, this.#heardMs);
     }
   }
 
@@ -258,12 +260,14 @@ export class ReconnectingStream {
     timer: () => { cancel: CancelTimer },
     isAfterBlock = false,
   ): CancelTimer {
-    const { clock, endpoints } = this.#options;
+    const { clock, endpoints, connections } = this.#options;
     const dueMs = clock.nowMs() + limits.streamSilenceMs / 2;
     return clock.setTimer(limits.streamSilenceMs / 2, () => {
       // A process that was blocked, or whose user has no room, has not read what the node sent.
       const wasBlocked = !isAfterBlock && clock.nowMs() - dueMs > limits.streamSilenceMs / 8;
-      if (wasBlocked || this.#isWaitingForRoom || clock.nowMs() - this.#heardMs < limits.streamSilenceMs) {
+      const isSilent =
+        clock.nowMs() - this.#heardMs >= (connections.isOneOfMany ? limits.crowdStreamMs : limits.streamSilenceMs);
+      if (wasBlocked || this.#isWaitingForRoom || !isSilent) {
         timer().cancel = this.#armSilenceTimer(stream, endpoint, timer, wasBlocked);
         return;
       }

@@ -78,8 +78,12 @@ describe("clients", () => {
     const early = await cluster.connectWithTransport(ofLeader);
     await Promise.all(Array.from({ length: limits.fewClientsMax }, () => cluster.connectTo(leader)));
     const late = await cluster.connectWithTransport(ofLeader);
-    await cluster.pass(33_000);
-    expect([early, late].map(({ transport }) => transport.connectedPeers.length)).toEqual([1, 3]);
+    const connectionCounts = () => [early, late].map(({ transport }) => transport.connectedPeers.length);
+    await cluster.pass(31_000);
+    expect(connectionCounts()).toEqual([1, 3]);
+    await early.client.store.write(SET);
+    await cluster.pass(13_000);
+    expect(connectionCounts()).toEqual([3, 3]);
   });
 });
 

@@ -159,9 +159,9 @@ export class DocumentPeers {
 
   #askMembers(sync: DocumentSync): void {
     const { transport, directory } = this.#deps;
-    const connected = new Set(transport.connectedPeers);
+    const connected = transport.connectedPeers;
     for (const member of directory.members) {
-      if (!connected.has(member.peerId) || this.#members.has(member.peerId)) continue;
+      if (this.#members.has(member.peerId) || !connected.includes(member.peerId)) continue;
       this.knowsDocuments(sync, member).catch((error: unknown) => {
         // The next review asks again.
         if (!(error instanceof AspenError)) throw error;

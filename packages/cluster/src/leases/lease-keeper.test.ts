@@ -64,6 +64,21 @@ describe("keep-alives", () => {
     await kept;
   });
 
+  test("on a node with many clients wait for others, for a hundredth of the shortest time to live", async () => {
+    const { state, logClock } = consensus;
+    keeper = new LeaseKeeper({ state, logClock, clock, isCrowded: () => true, logger: SILENT_LOGGER });
+    await grant(1, 60_000);
+    await grant(2, 1_000);
+    const kept = [keeper.keepAlive(1)];
+    await clock.advance(50);
+    kept.push(keeper.keepAlive(2));
+    await clock.advance(9);
+    expect(kinds()).toEqual([]);
+    await clock.advance(1);
+    expect(consensus.proposed).toEqual([{ kind: "renewLeases", leaseIds: [1, 2] }]);
+    await Promise.all(kept);
+  });
+
   test("all fail when consensus refuses their entry", async () => {
     await grant(1, 1_000);
     consensus.failure = new AspenError("not_leader", "another node leads");

@@ -15,7 +15,6 @@
 import {
   AspenError,
   SYSTEM_KEY_PREFIX,
-  type CancelTimer,
   type Clock,
   type LeaseId,
   type LeaseStatus,
@@ -25,6 +24,7 @@ import {
 } from "@aspenjs/api";
 import { writeRefusalError } from "@aspenjs/api/internal";
 import { protocolLimits } from "@aspenjs/protocol";
+import { DeadlineTimer } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
 import type { LogClock } from "../replication/log-clock.ts";
@@ -50,6 +50,8 @@ export interface LeaseKeeperDeps {
   readonly clock: Clock;
   /** The node is alone in a test: no answer is ever on its way, and no other leader continues its log time. */
   readonly isExact?: boolean;
+  /** Whether so many peers are connected that their keep-alives are a load. */
+  readonly isCrowded?: () => boolean;
   readonly logger: Logger;
 }
 
@@ -67,12 +69,17 @@ export class LeaseKeeper {
   #returns = NO_RETURNS;
   /** Keep-alives of the next batch. */
   #waiting = new Map<LeaseId, Waiter[]>();
-  #cancelBatch: CancelTimer | undefined;
+  readonly #batchTimer: DeadlineTimer;
   /** Batches of keep-alives that have no answer yet. */
   #renewingCount = 0;
+  #isStopped = false;
 
   constructor(deps: LeaseKeeperDeps) {
     this.#deps = deps;
+    this.#batchTimer = new DeadlineTimer(deps.clock, () => {
+      this.#renewBatch();
+      return undefined;
+    });
   }
 
   /** A duty of the leader. */
@@ -86,6 +93,8 @@ export class LeaseKeeper {
 
   /** Keep-alives that wait fail with `shutting_down`. */
   stop(): void {
+    this.#isStopped = true;
+    this.#batchTimer.stop();
     for (const waiters of this.#takeBatch().values()) {
       for (const { reject } of waiters) reject(new AspenError("shutting_down", "the node stops"));
     }
@@ -93,14 +102,14 @@ export class LeaseKeeper {
 
   /** @throws AspenError `not_found`, `shutting_down`; as `RaftNode.propose` */
   keepAlive(leaseId: LeaseId): Promise<LeaseStatus> {
+    if (this.#isStopped) return Promise.reject(new AspenError("shutting_down", "the node stops"));
     this.#noteReturn(leaseId);
     const { promise, resolve, reject } = Promise.withResolvers<LeaseStatus>();
     const waiters = this.#waiting.get(leaseId);
     if (waiters === undefined) this.#waiting.set(leaseId, [{ resolve, reject }]);
     else waiters.push({ resolve, reject });
-    const batchMs = this.#deps.isExact === true || this.#renewingCount === 0 ? 0 : limits.keepAliveBatchMs;
     if (this.#waiting.size >= protocolLimits.leaseBatchMax) this.#renewBatch();
-    else this.#cancelBatch ??= this.#deps.clock.setTimer(batchMs, () => this.#renewBatch());
+    else this.#batchTimer.ensure(this.#deps.clock.nowMs() + this.#batchMsOf(leaseId));
     return promise;
   }
 
@@ -138,9 +147,16 @@ export class LeaseKeeper {
     return isLeading ? logClock.nowMs() : state.machine.logTimeMs;
   }
 
+  /** How long a keep-alive waits for others that can share its log entry. */
+  #batchMsOf(leaseId: LeaseId): number {
+    const { isExact, isCrowded, state } = this.#deps;
+    if (isExact === true) return 0;
+    const ttlMs = isCrowded?.() === true ? (state.machine.lease(leaseId)?.ttlMs ?? 0) : 0;
+    const crowdedMs = Math.min(limits.crowdedKeepAliveBatchMs, ttlMs / 100);
+    return Math.max(crowdedMs, this.#renewingCount === 0 ? 0 : limits.keepAliveBatchMs);
+  }
+
   #takeBatch(): ReadonlyMap<LeaseId, readonly Waiter[]> {
-    this.#cancelBatch?.();
-    this.#cancelBatch = undefined;
     const batch = this.#waiting;
     this.#waiting = new Map();
     return batch;
@@ -148,6 +164,7 @@ export class LeaseKeeper {
 
   #renewBatch(): void {
     const batch = this.#takeBatch();
+    if (batch.size === 0) return;
     const leaseIds = [...batch.keys()].sort((left, right) => left - right);
     this.#renewingCount += 1;
     this.#propose({ kind: "renewLeases", leaseIds })

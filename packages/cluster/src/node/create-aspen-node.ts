@@ -1,6 +1,7 @@
 import type { CommandResult, StorageFault } from "@aspenjs/api";
 import { createRaftNode, type RaftListener } from "@aspenjs/raft";
 import { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
+import { Crowd } from "../clients/crowd.ts";
 import { ComparisonPoint } from "../comparison/comparison-point.ts";
 import { createComparison } from "../comparison/create-comparison.ts";
 import { raftOptions, resolveNodeConfig, type NodeConfig } from "../node-config.ts";
@@ -59,6 +60,7 @@ export async function createAspenNode(
     },
     onFailed: (failure) => reportTo.node?.noteFailure(failure),
   };
+  const crowd = new Crowd(transport);
   const created = await createRaftNode<CommandResult>(
     {
       logStore: tracedLogStore(logStore, parts.traceStep),
@@ -70,6 +72,7 @@ export async function createAspenNode(
       logger: logger.child({ part: "raft" }),
       listener,
       room: space,
+      electionGraceMs: () => crowd.electionGraceMs,
     },
     raftOptions(nodeId, config),
   );
@@ -77,7 +80,7 @@ export async function createAspenNode(
   const raft = created.node;
   const state = new ConsensusGateway({ raft: tracedProposer(raft, parts.traceStep), machine: stateMachine, logClock });
   space.attach(raft);
-  const foundation = { space, config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };
+  const foundation = { space, crowd, config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };
   const node = createNode({ ...parts, ...foundation });
   reportTo.node = node;
   return { kind: "created", node };

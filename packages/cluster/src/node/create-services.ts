@@ -84,7 +84,14 @@ function createLeaderServices(
 ) {
   const { raft, state, logClock, directory, clock, random, logger, identityStore } = foundation;
   const isExact = foundation.testClock !== undefined;
-  const leases = new LeaseKeeper({ state, logClock, clock, isExact, logger: logger.child({ part: "leases" }) });
+  const leases = new LeaseKeeper({
+    state,
+    logClock,
+    clock,
+    isExact,
+    isCrowded: () => foundation.crowd.isLarge,
+    logger: logger.child({ part: "leases" }),
+  });
   const rotator = new SecretRotator({
     keyring,
     state,

@@ -1,6 +1,7 @@
 import type { CommandResult, NodeRecord } from "@aspenjs/api";
 import { selectAddresses } from "@aspenjs/api/internal";
 import type { RaftNode } from "@aspenjs/raft";
+import type { Crowd } from "../clients/crowd.ts";
 import type { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
 import type { StateComparison } from "../comparison/state-comparison.ts";
 import type { NodeConfig } from "../node-config.ts";
@@ -16,6 +17,7 @@ export interface NodeFoundation extends AspenNodeParts {
   readonly raft: RaftNode<CommandResult>;
   readonly logClock: LogClock;
   readonly space: SpaceGuard;
+  readonly crowd: Crowd;
   readonly comparison?: StateComparison;
   readonly state: ConsensusGateway;
   readonly blobs: ReferencedBlobs | undefined;

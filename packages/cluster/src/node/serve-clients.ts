@@ -108,7 +108,7 @@ function serveStreams(
     clock,
     logger: peerLogger.child({ part: "backup" }),
   });
-  const watches = new WatchHub(state.machine, clock);
+  const watches = new WatchHub(state.machine);
   const log = new LogFeed(raft);
   const hasLeader = () => raft.view.leader !== undefined;
   const knowsLargeValues = (peerId: PeerId) => tickets.ticketWith("read", peerId).knowsLargeValues === true;

@@ -1,5 +1,4 @@
 import type { AspenError, ChangePage, Revision, RevisionChanges, WatchFilter } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { isWatched } from "@aspenjs/api/internal";
 import fc from "fast-check";
 import { expect } from "vitest";
@@ -102,7 +101,7 @@ export function checkWatchHub(parameters: fc.Parameters<[readonly Step[], boolea
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), fc.boolean(), (steps, losesHistory) => {
       const source = new ListedChanges();
-      const hub = new WatchHub(source, createVirtualClock());
+      const hub = new WatchHub(source);
       const listeners: Listener[] = [];
       for (const next of steps) {
         runStep(next, { source, hub, listeners, losesHistory });
@@ -151,7 +150,8 @@ function runStep(next: Step, { source, hub, listeners, losesHistory }: Run): voi
       const listener = listeners[next.listener % Math.max(1, listeners.length)];
       if (listener === undefined) return;
       listener.room = ROOM;
-      hub.catchUp([listener.watcher]);
+      const others = listeners.filter((other) => other !== listener).map(({ watcher }) => watcher);
+      hub.catchUp([listener.watcher], next.listener % 2 === 0 ? others : []);
     }
   }
 }

@@ -34,10 +34,6 @@ export class RangeIndex<Watcher> {
     this.#segments[this.#positionAfter(key) - 1]?.watchers.forEach(visit);
   }
 
-  hasMatch(key: string): boolean {
-    return (this.#segments[this.#positionAfter(key) - 1]?.watchers.size ?? 0) > 0;
-  }
-
   sets(): Set<Watcher>[] {
     return this.#segments.map((segment) => segment.watchers);
   }

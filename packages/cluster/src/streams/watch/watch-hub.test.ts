@@ -1,5 +1,4 @@
 import { AspenError } from "@aspenjs/api";
-import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { checkWatchHub, ListedChanges, Listener } from "../../../test/models/watch-model.ts";
 import { WatchHub } from "./watch-hub.ts";
@@ -22,7 +21,7 @@ describe("the watch hub", () => {
   test("refuses a watch of history that is no longer kept, and names what is", () => {
     const source = historyOf(5);
     source.prune(2);
-    const hub = new WatchHub(source, createVirtualClock());
+    const hub = new WatchHub(source);
     const refused = () => new Listener(hub, KEY_A, 3);
     expect(refused).toThrow(AspenError);
     expect(refused).toThrow(expect.objectContaining({ code: "compacted", details: { firstRevision: 4 } }));
@@ -31,7 +30,7 @@ describe("the watch hub", () => {
 
   test("ends a watcher that stalls until its next revision is removed", () => {
     const source = historyOf(0);
-    const hub = new WatchHub(source, createVirtualClock());
+    const hub = new WatchHub(source);
     const listener = new Listener(hub, KEY_A, 1);
     hub.catchUp([listener.watcher]);
     for (let count = 0; count < 6; count += 1) {
@@ -52,7 +51,7 @@ describe("the watch hub", () => {
     { fromRevision: 6, received: [6] },
   ])("KW1: a live watcher from revision $fromRevision on meets a snapshot that holds 5 and 6", (watch) => {
     const source = historyOf(1);
-    const hub = new WatchHub(source, createVirtualClock());
+    const hub = new WatchHub(source);
     const listener = new Listener(hub, ALL_KEYS, watch.fromRevision);
     hub.catchUp([listener.watcher]);
     for (let count = 0; count < 5; count += 1) source.append("a");
@@ -64,7 +63,7 @@ describe("the watch hub", () => {
 
   test("shows system keys to no watcher", () => {
     const source = historyOf(0);
-    const hub = new WatchHub(source, createVirtualClock());
+    const hub = new WatchHub(source);
     const live = new Listener(hub, ALL_KEYS, 1);
     hub.catchUp([live.watcher]);
     source.append("\u0000system", "a");

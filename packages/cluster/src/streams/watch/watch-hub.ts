@@ -13,16 +13,13 @@ import {
   AspenError,
   SYSTEM_KEY_PREFIX,
   type ChangePage,
-  type Clock,
   type KeyChange,
   type Revision,
   type RevisionChanges,
   type WatchFilter,
 } from "@aspenjs/api";
-import { isWatched } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
-import { SharedHistory } from "./shared-history.ts";
 import { WatchIndex } from "./watch-index.ts";
 
 /** The part of the state machine that knows the history. */
@@ -51,12 +48,10 @@ export interface Watcher {
 
 export class WatchHub {
   readonly #source: ChangeSource;
-  readonly #history: SharedHistory;
   readonly #live = new WatchIndex<Watcher>();
   #offered: Revision;
 
-  constructor(source: ChangeSource, clock: Pick<Clock, "nowMs">) {
-    this.#history = new SharedHistory(source, clock);
+  constructor(source: ChangeSource) {
     this.#source = source;
     this.#offered = source.revision;
   }
@@ -86,7 +81,6 @@ export class WatchHub {
   noteApplied(): void {
     // A repair may have replaced a wrong state that had a higher revision.
     this.#offered = Math.min(this.#offered, this.#source.revision);
-    this.#history.prune(this.#source.revision);
     while (this.#offered < this.#source.revision) {
       if (this.#live.size === 0) {
         this.#offered = this.#source.revision;
@@ -101,41 +95,32 @@ export class WatchHub {
     }
   }
 
-  /** Reads one page of history for watchers that are behind and accept again. @returns whether there is more to read */
-  catchUp(watchers: Iterable<Watcher>): "more" | "done" {
+  /**
+   * Reads one page of history for watchers that are behind and accept again.
+   * @param others get the same page, as far as they need it
+   */
+  catchUp(watchers: readonly Watcher[], others: readonly Watcher[] = []): void {
     this.noteApplied();
-    const behind = [...watchers].filter((watcher) => watcher.state === "behind");
-    for (const watcher of behind) if (watcher.nextRevision < this.#source.firstRevision) this.#endLagged(watcher);
-    const waiting = behind.filter((watcher) => watcher.state === "behind");
-    const first = Math.min(...waiting.map((watcher) => watcher.nextRevision));
-    if (first > this.#offered) return this.#goLive(waiting);
-    const page = this.#history.changesFrom(first, limits.watchPageBytes);
-    assert(page.kind === "changes", "the history was not compacted in this turn");
-    if (!offerPage(waiting, page.revisions)) return "done";
-    const read = page.revisions.at(-1)?.revision ?? this.#offered;
-    return read < this.#offered ? "more" : this.#goLive(waiting);
-  }
-
-  #goLive(watchers: readonly Watcher[]): "done" {
-    for (const watcher of watchers) {
-      if (watcher.state !== "behind") continue;
+    const all = [...watchers, ...others];
+    for (const watcher of all.filter(isBehind)) {
+      if (watcher.nextRevision < this.#source.firstRevision) this.#endLagged(watcher);
+    }
+    const first = Math.min(...watchers.filter(isBehind).map(({ nextRevision }) => nextRevision));
+    if (first <= this.#offered) {
+      const page = this.#source.changesFrom(first, limits.watchPageBytes);
+      assert(page.kind === "changes", "the history was not compacted in this turn");
+      const readers = all.filter((watcher) => isBehind(watcher) && watcher.nextRevision >= first);
+      offerPage(readers, page.revisions);
+    }
+    for (const watcher of all.filter(isBehind)) {
+      if (watcher.nextRevision <= this.#offered) continue;
       watcher.state = "live";
       this.#live.add(watcher.init.filter, watcher);
     }
-    return "done";
   }
 
   #offer({ revision, changes }: RevisionChanges): void {
-    const matches = new Map<Watcher, KeyChange[]>();
-    for (const change of changes) {
-      const key = keyOf(change);
-      if (key.startsWith(SYSTEM_KEY_PREFIX)) continue;
-      this.#live.forEachMatch(key, (watcher) => {
-        const matching = matches.get(watcher);
-        if (matching === undefined) matches.set(watcher, [change]);
-        else matching.push(change);
-      });
-    }
+    const matches = matchesOf(this.#live, changes);
     this.#offered = revision;
     for (const [watcher, matching] of matches) {
       // On a node that lags, a watcher can begin at a revision that is not applied yet.
@@ -173,29 +158,42 @@ export class WatchHub {
   }
 }
 
-/** Most revisions concern none of the watchers, and cost one look-up for each key. @returns whether all accept more */
-function offerPage(watchers: readonly Watcher[], revisions: readonly RevisionChanges[]): boolean {
-  const index = new WatchIndex<Watcher>();
-  for (const watcher of watchers) index.add(watcher.init.filter, watcher);
-  const isWanted = (change: KeyChange): boolean => index.hasMatch(keyOf(change));
-  const refused = revisions.find(
-    (revision) => revision.changes.some(isWanted) && !watchers.every((watcher) => offerHistory(watcher, revision)),
-  );
-  const nextRevision = refused?.revision ?? (revisions.at(-1)?.revision ?? 0) + 1;
-  for (const watcher of watchers) watcher.nextRevision = Math.max(watcher.nextRevision, nextRevision);
-  return refused === undefined;
+function isBehind({ state }: Watcher): boolean {
+  return state === "behind";
 }
 
-/** @returns whether the watcher accepts more */
-function offerHistory(watcher: Watcher, { revision, changes }: RevisionChanges): boolean {
-  if (watcher.state !== "behind" || revision < watcher.nextRevision) return true;
-  const matching = changes.filter((change) => {
+/** A revision costs one look-up for each key, however many watchers there are, and a step for each match. */
+function offerPage(watchers: readonly Watcher[], revisions: readonly RevisionChanges[]): void {
+  const index = new WatchIndex<Watcher>();
+  for (const watcher of watchers) index.add(watcher.init.filter, watcher);
+  let nextRevision = 0;
+  let matchCount = 0;
+  for (const { revision, changes } of revisions) {
+    for (const [watcher, matching] of matchesOf(index, changes)) {
+      matchCount += 1;
+      if (!isBehind(watcher) || revision < watcher.nextRevision) continue;
+      const isAccepted = watcher.init.accept(revision, matching);
+      watcher.nextRevision = isAccepted ? revision + 1 : revision;
+      if (!isAccepted) index.remove(watcher.init.filter, watcher);
+    }
+    nextRevision = revision + 1;
+    if (matchCount >= limits.watchMatchesPerTurn || index.size === 0) break;
+  }
+  for (const watcher of index.watchers()) watcher.nextRevision = Math.max(watcher.nextRevision, nextRevision);
+}
+
+function matchesOf(index: WatchIndex<Watcher>, changes: readonly KeyChange[]): ReadonlyMap<Watcher, KeyChange[]> {
+  const matches = new Map<Watcher, KeyChange[]>();
+  for (const change of changes) {
     const key = keyOf(change);
-    return !key.startsWith(SYSTEM_KEY_PREFIX) && isWatched(watcher.init.filter, key);
-  });
-  if (matching.length > 0 && !watcher.init.accept(revision, matching)) return false;
-  watcher.nextRevision = revision + 1;
-  return true;
+    if (key.startsWith(SYSTEM_KEY_PREFIX)) continue;
+    index.forEachMatch(key, (watcher) => {
+      const matching = matches.get(watcher);
+      if (matching === undefined) matches.set(watcher, [change]);
+      else matching.push(change);
+    });
+  }
+  return matches;
 }
 
 function keyOf(change: KeyChange): string {

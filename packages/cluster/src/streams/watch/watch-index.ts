@@ -64,14 +64,6 @@ export class WatchIndex<Watcher> {
     this.#byRange.forEachMatch(key, visit);
   }
 
-  hasMatch(key: string): boolean {
-    if (this.#byKey.has(key) || this.#byRange.hasMatch(key)) return true;
-    for (const length of this.#prefixLengths.keys()) {
-      if (length <= key.length && this.#byPrefix.has(key.slice(0, length))) return true;
-    }
-    return false;
-  }
-
   #countLength(length: number, by: 1 | -1): void {
     const count = (this.#prefixLengths.get(length) ?? 0) + by;
     if (count === 0) this.#prefixLengths.delete(length);

@@ -13,6 +13,8 @@ import { createSystemClock } from "@aspenjs/runtime/system";
 import { describe, expect, test } from "vitest";
 import { Places } from "../../clients/client-limits.ts";
 import { WriteTurns } from "./write-turns.ts";
+import { Ticker } from "@aspenjs/runtime/internal";
+import { CatchUpTurns } from "./catch-up-turns.ts";
 import { WatchHub, type ChangeSource } from "./watch-hub.ts";
 import { WatchSession } from "./watch-session.ts";
 
@@ -102,13 +104,15 @@ function sessionOf(
     queueBytesMax: QUEUE_BYTES_MAX,
     openWatches: new Places("watches", 10, SILENT_LOGGER),
     turns: new WriteTurns(clock),
+    catchUps: new CatchUpTurns(hub, clock, () => false),
+    ticker: new Ticker(clock, 1_000),
     isOneOfMany: () => false,
   });
 }
 
 async function readSlowly(prune: (source: Puts) => void, isOver: (reader: SlowReader) => boolean): Promise<SlowReader> {
   const source = new Puts();
-  const hub = new WatchHub(source, createVirtualClock());
+  const hub = new WatchHub(source);
   const stream = new SlowReader();
   const running = sessionOf(stream, source, hub).run();
   await expect.poll(() => hub.offered).toBe(0);
@@ -156,7 +160,7 @@ test("a watch of an empty range gets a progress notice without delay, but after 
   stream.laterRequests.push(joinFrames([encodeWatchAsk(request)]));
   stream.read();
   const clock = createVirtualClock();
-  const running = sessionOf(stream, source, new WatchHub(source, createVirtualClock()), clock).run();
+  const running = sessionOf(stream, source, new WatchHub(source), clock).run();
   await clock.advance(0);
   expect(revisionsOf(stream)).toHaveLength(WRITES);
   expect(stream.received.at(-1)).toEqual({ kind: "progress", revision: WRITES });
@@ -177,7 +181,7 @@ test("when an old client's watch ends at a large value, its other watches still 
   );
   stream.read();
   const clock = createVirtualClock();
-  const running = sessionOf(stream, source, new WatchHub(source, createVirtualClock()), clock, false).run();
+  const running = sessionOf(stream, source, new WatchHub(source), clock, false).run();
   await clock.advance(0);
   expect(stream.received).toContainEqual(expect.objectContaining({ kind: "ended", watchId: 1 }));
   expect(revisionsOf(stream)).toEqual([2]);

@@ -4,7 +4,6 @@
  */
 import {
   AspenError,
-  type CancelTimer,
   type Clock,
   type KeyChange,
   type Logger,
@@ -25,12 +24,13 @@ import {
   type WatchAsk,
   type WatchTell,
 } from "@aspenjs/protocol/internal";
+import type { Ticker } from "@aspenjs/runtime/internal";
 import { hasBlob, largeValueError } from "../../blobs/old-clients.ts";
 import type { Places } from "../../clients/client-limits.ts";
-import { limits } from "../../limits.ts";
 import { isForeignPosition } from "../foreign-position.ts";
 import { LeaderWatchdog } from "../leader-watchdog.ts";
 import { writeFrames } from "../write-frames.ts";
+import type { CatchUpTurns } from "./catch-up-turns.ts";
 import type { WatchHub, Watcher } from "./watch-hub.ts";
 import type { WriteTurns } from "./write-turns.ts";
 
@@ -54,6 +54,9 @@ export interface WatchSessionDeps {
   /** Shared by all sessions of the node. */
   readonly openWatches: Places;
   readonly turns: WriteTurns;
+  readonly catchUps: CatchUpTurns;
+  /** Has the period `streamProgressMs`. */
+  readonly ticker: Ticker;
   /** Whether the node has so many streams that their progress notices are a load. */
   readonly isOneOfMany: () => boolean;
 }
@@ -72,7 +75,6 @@ export class WatchSession {
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
   #isWriting = false;
-  #hasBehind = false;
   #isCatchUpDue = false;
   #isProgressDue = false;
   #wasProgressSkipped = false;
@@ -87,7 +89,7 @@ export class WatchSession {
   async run(): Promise<void> {
     const { stream } = this.#deps;
     const assembly = new FrameAssembly(protocolLimits.watchAskBytesMax);
-    const timer: { cancel: CancelTimer } = { cancel: this.#armTick(() => timer) };
+    const cancelTick = this.#deps.ticker.add(() => this.#tick());
     try {
       for await (const chunk of stream) {
         for (const frame of assembly.push(chunk)) this.#receive(decodeWatchAsk(frame));
@@ -96,7 +98,7 @@ export class WatchSession {
       if (!(error instanceof DecodeError)) throw error;
       throw new AspenError("invalid_request", `not a frame of this protocol: ${error.message}`, { cause: error });
     } finally {
-      timer.cancel();
+      cancelTick();
       this.#end();
     }
     await stream.end();
@@ -143,7 +145,7 @@ export class WatchSession {
       fromRevision,
       accept: (revision, changes) => {
         const isAccepted = this.#accept(watchId, revision, withPrevious ? changes : withoutPrevious(changes));
-        if (!isAccepted) this.#behind.add(watcher);
+        if (!isAccepted && watcher.state !== "ended") this.#behind.add(watcher);
         return isAccepted;
       },
       end: (error) => this.#refuse(watchId, error),
@@ -152,7 +154,6 @@ export class WatchSession {
     this.#behind.add(watcher);
     this.#send({ kind: "opened", watchId, fromRevision });
     this.#isProgressDue ||= isProgressRequest(filter);
-    this.#hasBehind = true;
     this.#planCatchUp();
   }
 
@@ -187,15 +188,9 @@ export class WatchSession {
   }
 
   #accept(watchId: number, revision: Revision, changes: readonly KeyChange[]): boolean {
-    if (this.#queuedBytes >= this.#deps.queueBytesMax) {
-      this.#hasBehind = true;
-      return false;
-    }
+    if (this.#queuedBytes >= this.#deps.queueBytesMax) return false;
     if (changes.some(hasBlob) && !this.#deps.knowsLargeValues(this.#deps.stream.peerId)) {
       this.#refuse(watchId, largeValueError());
-      // This ends a page of history for the other watches too.
-      this.#hasBehind = true;
-      this.#planCatchUp();
       return false;
     }
     const parts = partsOf(changes);
@@ -237,28 +232,23 @@ export class WatchSession {
   /** Reads one page of history a turn, while there is room in the queue. */
   #planCatchUp(): void {
     const hasRoom = this.#queuedBytes < this.#deps.queueBytesMax / 2;
-    if (!this.#hasBehind || !hasRoom || this.#isCatchUpDue || this.#isEnded) return;
+    if (this.#behind.size === 0 || !hasRoom || this.#isCatchUpDue || this.#isEnded) return;
     this.#isCatchUpDue = true;
-    this.#deps.clock.defer(() => {
-      this.#isCatchUpDue = false;
-      if (this.#isEnded) return;
-      this.#hasBehind = false;
-      this.#orAbort(() => {
-        if (this.#deps.hub.catchUp(this.#behind) === "more") this.#hasBehind = true;
-        for (const watcher of this.#behind) if (watcher.state !== "behind") this.#behind.delete(watcher);
-        if (!this.#isProgressDue || this.#hasBehind) return;
-        this.#isProgressDue = false;
-        this.#send({ kind: "progress", revision: this.#deps.hub.offered });
-      });
-      this.#planCatchUp();
-    });
+    this.#deps.catchUps.add({ behind: this.#behind, onRead: (error) => this.#onHistoryRead(error) });
   }
 
-  #armTick(timer: () => { cancel: CancelTimer }): CancelTimer {
-    return this.#deps.clock.setTimer(limits.streamProgressMs, () => {
-      timer().cancel = this.#armTick(timer);
-      this.#tick();
-    });
+  #onHistoryRead(error: AspenError | undefined): void {
+    if (error !== undefined) {
+      this.#deps.stream.abort(error);
+      return;
+    }
+    this.#isCatchUpDue = false;
+    for (const watcher of this.#behind) if (watcher.state !== "behind") this.#behind.delete(watcher);
+    if (this.#behind.size > 0) this.#planCatchUp();
+    else if (this.#isProgressDue) {
+      this.#isProgressDue = false;
+      this.#send({ kind: "progress", revision: this.#deps.hub.offered });
+    }
   }
 
   #tick(): void {
@@ -271,7 +261,7 @@ export class WatchSession {
       // Clients wait for four periods before they leave a silent node.
       this.#wasProgressSkipped = isOneOfMany() && !this.#wasProgressSkipped;
       if (this.#wasProgressSkipped) return;
-      if (!this.#hasBehind && this.#queuedBytes === 0) this.#send({ kind: "progress", revision: hub.offered });
+      if (this.#behind.size === 0 && this.#queuedBytes === 0) this.#send({ kind: "progress", revision: hub.offered });
     });
   }
 

@@ -1,0 +1,17 @@
+/**
+ * CC5  One of many clients waits longer for an answer, and longer between two attempts. After a failover thousands of them
+ *      wait for the same node, and each repeated request would make the queue longer. A call with little time left waits less.
+ */
+import type { Random } from "@aspenjs/api";
+import { limits } from "../limits.ts";
+
+/** A call has time for this many attempts or waits of a crowd. */
+const SHARES = 3;
+
+export function crowdPatienceMs(remainingMs: number): number {
+  return Math.ceil(Math.min(limits.crowdAttemptMs, remainingMs / SHARES));
+}
+
+export function crowdBackOffMs(remainingMs: number, random: Random): number {
+  return random.below(Math.ceil(Math.min(limits.crowdBackOffMsMax, remainingMs / SHARES)) + 1);
+}

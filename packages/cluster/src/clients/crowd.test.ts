@@ -1,0 +1,83 @@
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { MemoryCluster } from "../../test/memory-cluster.ts";
+import { limits } from "../limits.ts";
+import { Crowd } from "./crowd.ts";
+
+const SET = { kind: "set", key: "k", value: new Uint8Array(1) } as const;
+const STALL = { how: "stall", direction: "both" } as const;
+let cluster: MemoryCluster;
+
+beforeEach(() => {
+  cluster = new MemoryCluster();
+});
+
+afterEach(async () => {
+  vi.restoreAllMocks();
+  await cluster.close();
+});
+
+/** @returns the leader first */
+async function form(): Promise<number[]> {
+  await cluster.form(1, 2, 3);
+  await cluster.node(1).store.write(SET);
+  const { leader } = await cluster.node(1).controller.currentState();
+  return [1, 2, 3].toSorted((left, right) => Number(right === leader) - Number(left === leader));
+}
+
+const fill = (nodeId: number) =>
+  Promise.all(Array.from({ length: limits.fewClientsMax }, () => cluster.connectTo(nodeId)));
+const peerOf = (nodeId: number) => cluster.records([nodeId])[0].peerId;
+const termOf = async (nodeId: number) => (await cluster.node(nodeId).controller.getMetrics()).term;
+
+test("KCL4: the grace for elections grows with the peers, up to a limit, and shrinks again", () => {
+  let emit;
+  const crowd = new Crowd({ connectedPeers: ["a"], onPeerEvent: (listener) => (emit = listener) });
+  const graceAfter = (count: number, kind: string) => {
+    for (let done = 0; done < count; done += 1) emit({ kind, peerId: "b" });
+    return crowd.electionGraceMs;
+  };
+  const graces = [graceAfter(255, "connected"), graceAfter(5_000, "connected"), graceAfter(5_000, "connected")];
+  expect([...graces, graceAfter(10_000, "disconnected")]).toEqual([0, 2_000, 3_000, 0]);
+});
+
+test.each([
+  { graceMs: 0, silenceMs: 2_400, isReplaced: true },
+  { graceMs: 2_000, silenceMs: 2_400, isReplaced: false },
+  { graceMs: 2_000, silenceMs: 5_000, isReplaced: true },
+])("KCL4: with a grace of $graceMs ms, a leader is silent for $silenceMs ms", async (run) => {
+  vi.spyOn(Crowd.prototype, "electionGraceMs", "get").mockReturnValue(run.graceMs);
+  const [leader, ...followers] = await form();
+  const term = await termOf(leader);
+  for (const follower of followers) cluster.network.partition(peerOf(leader), peerOf(follower), STALL);
+  await cluster.pass(run.silenceMs);
+  cluster.network.healAll();
+  await cluster.pass(3_000);
+  expect((await termOf(leader)) > term).toBe(run.isReplaced);
+});
+
+test("CC4: one of many clients watches at the node that it reached first, not at the leader", async () => {
+  const [leader, follower] = await form();
+  await fill(follower);
+  const ticket = cluster.ticket({ addresses: cluster.node(follower).addresses });
+  const { client, transport } = await cluster.connectWithTransport(ticket);
+  await client.store.write(SET);
+  const openStream = vi.spyOn(transport, "openStream");
+  await client.store.watch({ filter: { kind: "key", key: "k" } });
+  expect(transport.connectedPeers).toContain(peerOf(leader));
+  expect(openStream.mock.calls.map(([peerId]) => peerId)).toEqual([peerOf(follower)]);
+});
+
+test("CC5: one of many clients sends no request again that the leader takes two seconds to answer", async () => {
+  const [leader] = await form();
+  await fill(leader);
+  const { client, transport } = await cluster.connectWithTransport(cluster.ticket());
+  await client.store.write(SET);
+  await cluster.pass(15_000);
+  const request = vi.spyOn(transport, "request");
+  cluster.network.partition(transport.localPeerId, peerOf(leader), STALL);
+  const written = client.store.write(SET);
+  await cluster.pass(2_000);
+  cluster.network.healAll();
+  await written;
+  expect(request).toHaveBeenCalledTimes(1);
+});

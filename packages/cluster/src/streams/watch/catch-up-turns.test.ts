@@ -1,0 +1,56 @@
+import { AspenError } from "@aspenjs/api";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
+import { expect, test, vi } from "vitest";
+import { ListedChanges, Listener } from "../../../test/models/watch-model.ts";
+import { CatchUpTurns } from "./catch-up-turns.ts";
+import { WatchHub } from "./watch-hub.ts";
+
+function createScene(revisionCount: number) {
+  const clock = createVirtualClock();
+  const source = new ListedChanges();
+  for (let count = 0; count < revisionCount; count += 1) source.append("a");
+  const hub = new WatchHub(source);
+  const turns = new CatchUpTurns(hub, clock, () => true);
+  const errors: unknown[] = [];
+  const read = (fromRevision: number): Listener => {
+    const listener = new Listener(hub, { kind: "key", key: "a" }, fromRevision);
+    listener.room = Infinity;
+    const reader = {
+      behind: new Set([listener.watcher]),
+      onRead: (error) => {
+        if (error !== undefined) errors.push(error);
+        else if (listener.watcher.state === "behind") turns.add(reader);
+      },
+    };
+    turns.add(reader);
+    return listener;
+  };
+  return { clock, read, errors, changesFrom: vi.spyOn(source, "changesFrom") };
+}
+
+test("200 streams read the history as often as one", async () => {
+  const [alone, many] = [createScene(20), createScene(20)];
+  alone.read(1);
+  const listeners = Array.from({ length: 200 }, (_, position) => many.read(1 + (position % 20)));
+  await Promise.all([alone.clock.advance(10_000), many.clock.advance(10_000)]);
+  expect(many.changesFrom.mock.calls.length).toBeLessThanOrEqual(2 * alone.changesFrom.mock.calls.length + 20);
+  expect(listeners.map(({ received }) => received.length)).toEqual(listeners.map((_, at) => 20 - (at % 20)));
+});
+
+test("a stream that is far behind does not hold up one that is near the end", async () => {
+  const { clock, read } = createScene(1_000);
+  const [far, near] = [read(1), read(1_000)];
+  await clock.advance(50);
+  expect([far.watcher.state, near.watcher.state, near.received]).toEqual(["behind", "live", [1_000]]);
+});
+
+test("all streams of a turn learn that the history cannot be read", async () => {
+  const { clock, read, errors, changesFrom } = createScene(5);
+  changesFrom.mockImplementation(() => {
+    throw new AspenError("corrupt", "a row is damaged");
+  });
+  read(1);
+  read(2);
+  await clock.advance(50);
+  expect(errors).toMatchObject([{ code: "corrupt" }, { code: "corrupt" }]);
+});
