@@ -7,6 +7,7 @@ import type { KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 import type { OtherCopy } from "../reconciliation/other-copy.ts";
 import { Reconciler } from "../reconciliation/reconciler.ts";
+import { checkAhead } from "./check-ahead.ts";
 import { decodePeerMessage, encodePeerMessage, type PeerMessage } from "./peer-message.ts";
 import { documentNotFound, provePeer, readablePrefixes, type PeerProof } from "./peer-proof.ts";
 
@@ -73,6 +74,7 @@ export class DocumentServer {
     const isAgreed = prefixes.join("\0") === request.prefixes.join("\0");
     if (!isAgreed) return encodePeerMessage({ ...envelope, message: NOTHING });
     const reconciler = new Reconciler(replica, prefixes, otherCopy(peerId, document));
+    await checkAhead(replica, request.message.entries);
     const { reply, isEqual } = await replica.commit(() => reconciler.answer(request.message));
     if (isEqual) onEqual(peerId, document);
     return encodePeerMessage({ ...envelope, message: reply });
