@@ -11,6 +11,8 @@ export const limits = {
   syncPauseMs: 50,
   /** An idle synchronization looks this often for failures, and for large values that the peer lacked. */
   syncCheckMs: 5_000,
+  /** After a large value has found no room. */
+  syncFullPauseMs: 2_000,
   /** Large values that make no progress for this long are a failure. */
   syncStallMs: 20_000,
   /** Large values that are fetched at a time, and their size together. A larger one is fetched alone. */

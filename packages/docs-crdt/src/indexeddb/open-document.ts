@@ -6,6 +6,9 @@ import { decodeDocumentTicket } from "../tickets/document-ticket.ts";
 import { setMarked } from "./copy-marks.ts";
 import { deleteDatabase } from "./database.ts";
 import { databaseNameOf, openStore } from "./open-store.ts";
+import { IndexedDbValues } from "./values/indexeddb-values.ts";
+import { deleteWithValues } from "./values/value-database.ts";
+import { collectValueGarbage } from "./values/value-garbage.ts";
 
 /** The name of a document in a browser, and the options that every document has. */
 export interface IndexedDbDocumentOptions extends DocumentOptions {
@@ -29,13 +32,17 @@ export async function openDocument(options: IndexedDbDocumentOptions): Promise<S
   const store = await openStore(databaseName);
   try {
     const clock = createSystemClock();
+    const values = options.values ?? new IndexedDbValues(databaseName);
     // In a turn, so that two tabs that create the copy at once get the same keys.
-    const document = await store.inTurn(() => new SharedDocument(store, { wallMs: () => clock.wallMs(), ...options }));
+    const document = await store.inTurn(
+      () => new SharedDocument(store, { wallMs: () => clock.wallMs(), ...options, values }),
+    );
     const { replica } = document;
     replica.admitDue();
     // Waits for the entries whose time has come. A full storage only delays them.
     if (replica.incoming.waitingCount > 0) await Promise.allSettled([store.flush()]);
     replica.assertUsable();
+    if (values instanceof IndexedDbValues) void collectValueGarbage(values, document, clock);
     STORAGE_NAMES.set(document, databaseName);
     return document;
   } catch (error) {
@@ -51,6 +58,6 @@ export async function openDocument(options: IndexedDbDocumentOptions): Promise<S
 export async function deleteDocument(options: { readonly name: string }): Promise<void> {
   const databaseName = databaseNameOf(options);
   setMarked(databaseName, false);
-  await deleteDatabase(databaseName);
+  await deleteWithValues(databaseName, () => deleteDatabase(databaseName));
   removeRescuedEdits(databaseName);
 }

@@ -52,10 +52,13 @@ export class ValueChannel {
   async findMissing(): Promise<readonly LargeValue[]> {
     const { replica } = this.#document;
     const missing: LargeValue[] = [];
-    for (const value of Array.from(replica.set.missingValues())) {
+    const marked = Array.from(replica.set.missingValues());
+    for (const value of marked) {
       if (await this.#has(value.hash)) replica.setMissing(value.position, false);
       else missing.push(value);
     }
+    // With several tabs, a mark changes in the next turn.
+    if (missing.length < marked.length) await replica.inTurn(() => {});
     return missing;
   }
 
@@ -95,7 +98,7 @@ export class ValueChannel {
       if (values !== this.#arriving) await this.#store(values, await this.#arriving.read(hash));
     }
     this.#unfinished.delete(hash);
-    replica.setMissing(position, false);
+    await replica.inTurn(() => replica.setMissing(position, false));
   }
 
   async #store(values: ValueStore, bytes: Uint8Array): Promise<void> {

@@ -1,6 +1,7 @@
 /** Finds out which large values the copy or its peer lacks, fetches the first kind, and waits for the peer to fetch the second. */
 import { AspenError, type Clock, type PeerId } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
+import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { Alarm } from "./alarm.ts";
 import { asAspenError } from "./sync-errors.ts";
@@ -49,6 +50,8 @@ export class ValueTransfers {
         this.problem = this.#judge(asAspenError(error));
       }
       this.#deps.onChange();
+      // Each change of the copy would otherwise start another attempt to store all of it.
+      if (this.problem?.code === "disk_full") await sleep(this.#deps.clock, limits.syncFullPauseMs, signal);
       // A peer does not announce content. The longer nothing has happened, the less often it is asked.
       await this.alarm.pause(Math.min(limits.syncPauseMs + this.#quietMs() / 4, limits.syncCheckMs));
     }

@@ -44,13 +44,17 @@ export class IndexedDbValues implements ValueStore {
       });
     } catch (error) {
       if (!AspenError.isCode(error, "corrupt")) throw error;
-      stored = null;
+      // A failed read aborts its transaction, so this record cannot be read again before it is removed.
+      await this.#database.transact("readwrite", (values) => {
+        values.delete(hash);
+        return () => {};
+      });
+      throw missingError("it was damaged");
     }
     if (isContentOf(hash, stored)) return stored;
-    if (stored !== undefined) await this.#removeDamaged(hash);
-    const why = stored === undefined ? "it has not arrived yet, or the browser has removed it" : "it was damaged";
-    const remedy = "syncDocument fetches it if a peer has it, and waitForContent waits for that";
-    throw new AspenError("not_found", `this copy lacks the content of the value (${why}): ${remedy}`);
+    if (stored === undefined) throw missingError("it has not arrived yet, or the browser has removed it");
+    await this.#removeDamaged(hash);
+    throw missingError("it was damaged");
   }
 
   has(hash: string): Promise<boolean> {
@@ -88,8 +92,9 @@ export class IndexedDbValues implements ValueStore {
     });
   }
 
-  close(): void {
-    this.#database.close();
+  close(reason: unknown): void {
+    this.onAdded = () => {};
+    this.#database.close(reason);
   }
 
   /** Looks again, because another tab may have stored the right content since. */
@@ -99,14 +104,14 @@ export class IndexedDbValues implements ValueStore {
       request.onsuccess = () => {
         if (!isContentOf(hash, request.result)) values.delete(hash);
       };
-      request.onerror = (event) => {
-        // Otherwise the transaction would be aborted.
-        event.preventDefault();
-        values.delete(hash);
-      };
       return () => {};
     });
   }
+}
+
+function missingError(why: string): AspenError {
+  const remedy = "syncDocument fetches it if a peer has it, and waitForContent waits for that";
+  return new AspenError("not_found", `this copy lacks the content of the value (${why}): ${remedy}`);
 }
 
 function isContentOf(hash: string, stored: unknown): stored is Uint8Array {

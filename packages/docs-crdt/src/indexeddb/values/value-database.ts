@@ -1,6 +1,7 @@
 /// <reference lib="dom" />
 /** The database of a document's large values: one object store with the bytes of each value under its hash. */
 import { AspenError } from "@aspenjs/api";
+import { storageError } from "../storage-errors.ts";
 
 const VERSION = 1;
 const VALUES = "values";
@@ -10,15 +11,22 @@ export function valueDatabaseName(documentDatabase: string): string {
   return `${documentDatabase}:values`;
 }
 
-/** Removes the large values of a document. Copies that have them open close their connections. */
-export function deleteValues(documentDatabase: string): Promise<void> {
-  return resultOf(() => indexedDB.deleteDatabase(valueDatabaseName(documentDatabase))).then(() => {});
+/**
+ * Removes a document and then its large values. Copies that have them open close their connections. The lock keeps a new
+ * copy of the same name from adding a value in between.
+ */
+export async function deleteWithValues(documentDatabase: string, deleteDocument: () => Promise<void>): Promise<void> {
+  const name = valueDatabaseName(documentDatabase);
+  await navigator.locks.request(name, async () => {
+    await deleteDocument();
+    await resultOf(() => indexedDB.deleteDatabase(name));
+  });
 }
 
 export class ValueDatabase {
   readonly #name: string;
   #opening: Promise<IDBDatabase> | undefined;
-  #isClosed = false;
+  #closed: { readonly reason: unknown } | undefined;
 
   /** Opens nothing yet. */
   constructor(name: string) {
@@ -30,26 +38,32 @@ export class ValueDatabase {
    * @param work makes the requests, and returns a function that gives the result in the end
    */
   async transact<Result>(mode: IDBTransactionMode, work: (values: IDBObjectStore) => () => Result): Promise<Result> {
-    if (this.#isClosed) throw new AspenError("shutting_down", "the document is closed");
+    if (this.#closed !== undefined) throw this.#closed.reason;
     try {
       const database = await (this.#opening ??= this.#open());
       const transaction = database.transaction(VALUES, mode, { durability: "strict" });
       const result = work(transaction.objectStore(VALUES));
       await new Promise((resolve, reject) => {
         transaction.oncomplete = resolve;
-        transaction.onabort = () => reject(transaction.error ?? new DOMException("it was aborted", "AbortError"));
+        // Chromium gives the transaction a less exact error than the request that has failed.
+        let failure: DOMException | null = null;
+        transaction.onerror = ({ target }) => {
+          if (target instanceof IDBRequest && target.error?.name !== "AbortError") failure ??= target.error;
+        };
+        transaction.onabort = () =>
+          reject(failure ?? transaction.error ?? new DOMException("it was aborted", "AbortError"));
       });
       return result();
     } catch (error) {
       // The connection may be broken, as it is in Safari after the page was in the background.
       this.#disconnect();
-      throw storageError(error);
+      throw valueError(error);
     }
   }
 
-  /** Transactions that have begun run to their end. */
-  close(): void {
-    this.#isClosed = true;
+  /** Transactions that have begun run to their end. Later ones reject with the reason. */
+  close(reason: unknown): void {
+    this.#closed = { reason };
     this.#disconnect();
   }
 
@@ -78,21 +92,12 @@ function resultOf<Result>(start: () => IDBRequest<Result>): Promise<Result> {
     request.onsuccess = () => resolve(request.result);
     request.onerror = () => reject(request.error ?? new DOMException("it has failed", "UnknownError"));
   }).catch((error: unknown) => {
-    throw storageError(error);
+    throw valueError(error);
   });
 }
 
-function storageError(cause: unknown): unknown {
-  if (!(cause instanceof DOMException)) return cause;
-  if (cause.name === "QuotaExceededError") {
-    const remedy = "delete large values or other data of this site, or free space on the device";
-    return new AspenError("disk_full", `the browser has no room for the value: ${remedy}`, { cause });
-  }
-  if (cause.name === "VersionError") {
-    return new AspenError("unsupported", "a newer release stored these values: reload the page", { cause });
-  }
+function valueError(cause: unknown): AspenError {
   // Chromium keeps large records in files of their own, and reports with this name that one is gone.
-  if (cause.name === "NotReadableError") return new AspenError("corrupt", "the browser has lost the value", { cause });
-  const message = `the browser's storage for large values has failed (${cause.name}: ${cause.message}): try again`;
-  return new AspenError("unavailable", message, { cause });
+  const isLost = cause instanceof DOMException && cause.name === "NotReadableError";
+  return isLost ? new AspenError("corrupt", "the browser has lost the value", { cause }) : storageError(cause);
 }

@@ -1,0 +1,27 @@
+import { expect } from "vitest";
+import type { browserTest } from "./browser-test.ts";
+import type * as Page from "./sync.page.ts";
+
+/** For what hangs. Times are printed and not asserted, because a busy machine may take many times as long. */
+export const PATIENCE = { timeout: 60_000, interval: 50 };
+export const MIB = 1_048_576;
+
+type Browsers = Parameters<Parameters<typeof browserTest>[1]>[0];
+
+export function serveSyncPage(browsers: Browsers) {
+  return browsers.site<typeof Page>(new URL("sync.page.ts", import.meta.url));
+}
+
+/** A cluster with the document "notes", and the page that synchronizes it. */
+export async function createScene(browsers: Browsers, nodeCount: number) {
+  const [site, cluster] = await Promise.all([serveSyncPage(browsers), browsers.cluster(nodeCount)]);
+  const { documents } = cluster.client;
+  await documents.create("notes");
+  const remote = documents.open("notes");
+  const fingerprint = async () => (await documents.list())[0]?.fingerprint;
+  const untilEqual = (copies: readonly { call(name: "fingerprint"): Promise<string> }[]) => {
+    const readAll = () => Promise.all([fingerprint(), ...copies.map((copy) => copy.call("fingerprint"))]);
+    return expect.poll(async () => new Set(await readAll()).size, PATIENCE).toBe(1);
+  };
+  return { site, cluster, remote, untilEqual };
+}
