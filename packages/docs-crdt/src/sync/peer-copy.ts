@@ -9,6 +9,7 @@ import { limits } from "../limits.ts";
 import type { SyncMessage } from "../reconciliation/message.ts";
 import { OtherCopy } from "../reconciliation/other-copy.ts";
 import { reconcile, type Borrow, type ReconciliationReport } from "../reconciliation/reconciliation.ts";
+import { checkAhead } from "./check-ahead.ts";
 import { decodePeerMessage, encodePeerMessage } from "./peer-message.ts";
 import { provePeer, readablePrefixes, type PeerProof } from "./peer-proof.ts";
 
@@ -142,7 +143,10 @@ export class PeerCopy {
     const isKnown = this.#proof !== undefined;
     this.#proof = answer.proof;
     this.#deps.onAnswer?.(peerId, document, answer.proof);
-    if (this.prefixes?.join("\0") === prefixes.join("\0")) return answer.message;
+    if (this.prefixes?.join("\0") === prefixes.join("\0")) {
+      await checkAhead(document.replica, answer.message.entries);
+      return answer.message;
+    }
     if (isKnown) throw new AspenError("conflict", "the peer has changed what it may read");
     throw new OtherPrefixes();
   }
