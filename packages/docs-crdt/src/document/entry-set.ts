@@ -73,6 +73,10 @@ export class EntrySet {
     return (this.#fingerprints ??= new FingerprintIndex(this.#heads, this.#sums));
   }
 
+  get hasReadFingerprints(): boolean {
+    return this.#fingerprints !== undefined;
+  }
+
   /** Writes what is only in memory, at the end of a transaction. */
   save(): void {
     this.#fingerprints?.save();

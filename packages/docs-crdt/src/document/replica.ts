@@ -22,6 +22,7 @@ import {
 import { coveringPrefixes, isInScope } from "./scope.ts";
 import { News } from "./news.ts";
 import { PeerPositions } from "./peer-positions.ts";
+import { preloadFingerprints } from "./preloading.ts";
 
 export interface ReplicaOptions {
   /** Makes this a copy of the document of the ticket. Without it, a new document is created, or the stored one opened. */
@@ -162,7 +163,8 @@ export class Replica {
     const sharing = sharingOf(this.#store);
     if (sharing === undefined) return work();
     this.assertUsable();
-    const [result, position] = await sharing.inTurn(() => [work(), this.set.lastPosition] as const);
+    const prepare = this.set.hasReadFingerprints ? undefined : () => preloadFingerprints(sharing);
+    const [result, position] = await sharing.inTurn(() => [work(), this.set.lastPosition] as const, prepare);
     if (position > this.#durablePosition) this.#noteDurable(position);
     return result;
   }
@@ -215,9 +217,10 @@ export class Replica {
   }
 
   async close(): Promise<void> {
+    const sharing = sharingOf(this.#store);
+    if (sharing === undefined) this.#savePositions();
     // The changes that wait for their turn come first. They report their own failures.
-    if (this.isShared) await this.inTurn(() => this.#savePositions()).catch(() => {});
-    else this.#savePositions();
+    else await sharing.inTurn(() => this.#savePositions()).catch(() => {});
     this.news.end();
     this.arrivals.end();
     this.#fault ??= new AspenError("shutting_down", "the document is closed");

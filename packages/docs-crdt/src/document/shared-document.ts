@@ -8,11 +8,13 @@ import { assertKeyId, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 import type { DocumentRoom } from "../ports/document-room.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
+import { sharingOf } from "../ports/store-sharing.ts";
 import type { ValueStore } from "../ports/value-store.ts";
 import { decodeDocumentTicket, encodeDocumentTicket } from "../tickets/document-ticket.ts";
 import { datedCount, expiryText, waitingHereText } from "./held-back.ts";
 import { encodeMembership } from "./membership.ts";
 import { waitFor } from "./news.ts";
+import { preloadValue } from "./preloading.ts";
 import { listEntries, listValues, readValue, type EntryQuery, type ValueQuery } from "./queries.ts";
 import { Replica, type ReplicaOptions } from "./replica.ts";
 import { deletesValue } from "./room.ts";
@@ -144,6 +146,8 @@ export class SharedDocument {
 
   /** @throws AspenError `not_found` if the content of a large value has not been fetched yet */
   async read(key: string): Promise<Uint8Array | undefined> {
+    const sharing = sharingOf(this.#store);
+    if (sharing !== undefined) await preloadValue(sharing, this.replica.set, key);
     const content = this.get(key)?.content;
     if (content?.kind === "put") return content.value;
     return content?.kind === "blob" ? await this.#readBlob(key, content) : undefined;

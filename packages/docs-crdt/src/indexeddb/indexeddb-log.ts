@@ -8,7 +8,7 @@ import type { LogContents, LogRecord, LogStorage, NewSegment, Span, StoredSegmen
 import { damagedError, storageError } from "./storage-errors.ts";
 
 /** Blocks leave the memory of the page in Blobs of this many. */
-const PART_BLOCKS = 32;
+const PART_BLOCKS = 8;
 
 export class IndexedDbLog implements LogStorage {
   readonly #database: Database;

@@ -1,4 +1,5 @@
 import { createSystemClock } from "@aspenjs/runtime/system";
+import { preloadOpening } from "../document/preloading.ts";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import { removeRescuedEdits } from "../pages/rescued-edits.ts";
 import { STORAGE_NAMES } from "../pages/storage-names.ts";
@@ -31,6 +32,7 @@ export async function openDocument(options: IndexedDbDocumentOptions): Promise<S
   if (options.ticket !== undefined) decodeDocumentTicket(options.ticket);
   const store = await openStore(databaseName);
   try {
+    await preloadOpening(store);
     const clock = createSystemClock();
     const values = options.values ?? new IndexedDbValues(databaseName);
     // In a turn, so that two tabs that create the copy at once get the same keys.

@@ -19,8 +19,11 @@ export interface StoreSharing {
   /**
    * Runs the work on the newest rows, and settles as it did once its transactions are durable. If they cannot be committed,
    * they are undone, and the work runs again or the call rejects.
+   * @param prepare runs before the turn, while others can still take theirs
    */
-  inTurn<Result>(work: () => Result): Promise<Result>;
+  inTurn<Result>(work: () => Result, prepare?: () => Promise<void>): Promise<Result>;
+  /** Loads the rows from one key to another, so that reading them is fast. A failure is left for that read to report. */
+  preload(from: Uint8Array, to: Uint8Array): Promise<void>;
   /** Replaces the previous follower. */
   follow(follower: StoreFollower): void;
 }

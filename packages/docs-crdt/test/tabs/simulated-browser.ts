@@ -33,6 +33,7 @@ export class SimulatedBrowser {
   faultOdds = Number.POSITIVE_INFINITY;
   isFull = false;
   readBytes = 0;
+  synchronousReadCount = 0;
   overtakenCount = 0;
   readonly #random: Random;
   readonly #steps: (() => void)[] = [];
@@ -142,7 +143,10 @@ export class SimulatedBrowser {
     return {
       byteLength: bytes.byteLength,
       read: (start, end) => this.step(life).then(() => readNow(start, end)),
-      synchronousReader: () => readNow,
+      synchronousReader: () => (start, end) => {
+        this.synchronousReadCount += 1;
+        return readNow(start, end);
+      },
     };
   }
 

@@ -1,6 +1,7 @@
 import { crc32 as nativeCrc32 } from "node:zlib";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
+import { preloadOpening } from "../../src/document/preloading.ts";
 import { SharedDocument } from "../../src/document/shared-document.ts";
 import { crc32 } from "../../src/indexeddb/log/checksum.ts";
 import type { LogStore } from "../../src/indexeddb/log/log-store.ts";
@@ -129,6 +130,23 @@ test("DI3: the storage stays small, and an open reads little of it", async () =>
   const { store } = await browser.open();
   expect(store.get(Buffer.from("key 500"))).toEqual(new TextEncoder().encode("500"));
   expect(browser.readBytes).toBeLessThan(store.usedBytes / 20);
+});
+
+test("an open, `read` and fingerprints stop a page for no read, and many other reads load the rest", async () => {
+  const browser = newBrowser();
+  const writer = await openTab(browser);
+  await writer.write(Array.from({ length: 300 }, (_, number) => ({ kind: "put", key: `${number}`, value: "x" })));
+  await writer.close();
+  const { store } = await browser.open({ ...DOCUMENT_LIMITS, cacheBytesMax: 1e6 });
+  await preloadOpening(store);
+  const document = await store.inTurn(() => new SharedDocument(store));
+  expect(await document.readText("150")).toBe("x");
+  expect(await document.replica.inTurn(() => document.entryCount)).toBe(300);
+  expect(browser.synchronousReadCount).toBe(0);
+  for (let number = 0; number < 300; number += 20) document.get(`${number}`);
+  await browser.settle();
+  browser.synchronousReadCount = 0;
+  expect([document.list().length, browser.synchronousReadCount]).toEqual([300, 0]);
 });
 
 test("DI4: every changed byte, and every lost segment or earlier record, gives `corrupt` and no wrong row", async () => {

@@ -5,6 +5,7 @@ const MIB = 1_024 * KIB;
 export interface LogLimits {
   /** The log becomes a segment at this size. Every open reads the whole log. */
   readonly logBytesTarget: number;
+  /** A synchronous read in a page has a fixed cost, which is about that of this many bytes. */
   readonly blockBytesTarget: number;
   /** Larger segments are read on demand. */
   readonly loadedSegmentBytesMax: number;
@@ -19,10 +20,10 @@ export interface LogLimits {
 
 export const LOG_LIMITS: LogLimits = {
   logBytesTarget: 256 * KIB,
-  blockBytesTarget: 32 * KIB,
+  blockBytesTarget: 128 * KIB,
   loadedSegmentBytesMax: 2 * MIB,
-  cacheBytesMax: 16 * MIB,
-  readBlocksMax: 32,
+  cacheBytesMax: 128 * MIB,
+  readBlocksMax: 8,
   turnChangesMax: 100,
   turnAttemptsMax: 10,
 };

@@ -89,6 +89,10 @@ export class LogRows {
     return rows;
   }
 
+  async preload(from: Uint8Array, to: Uint8Array): Promise<void> {
+    await Promise.all(this.#chain.map((segment) => segment.preload(from, to)));
+  }
+
   change(key: Uint8Array, value: Uint8Array | undefined): void {
     const change = { key: new Uint8Array(key), value: value && new Uint8Array(value) };
     this.#uncommitted.push(change);

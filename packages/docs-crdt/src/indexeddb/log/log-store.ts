@@ -15,6 +15,7 @@ import type { LogStorage, Tabs } from "./log-storage.ts";
 interface Waiting {
   /** Runs the work. @returns a function that gives the caller its outcome */
   readonly run: () => () => void;
+  readonly prepare?: (() => Promise<void>) | undefined;
   readonly reject: (error: unknown) => void;
   attempts: number;
 }
@@ -109,7 +110,11 @@ export class LogStore implements SortedStore, StoreSharing {
     this.#follower = follower;
   }
 
-  inTurn<Result>(work: () => Result): Promise<Result> {
+  preload(from: Uint8Array, to: Uint8Array): Promise<void> {
+    return this.#rows.preload(from, to);
+  }
+
+  inTurn<Result>(work: () => Result, prepare?: () => Promise<void>): Promise<Result> {
     const refusal = this.#fault ?? (this.#closing && closedError());
     if (refusal !== undefined) return Promise.reject(refusal);
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
@@ -121,7 +126,7 @@ export class LogStore implements SortedStore, StoreSharing {
         return () => reject(error);
       }
     };
-    this.#waiting.push({ run, reject, attempts: 0 });
+    this.#waiting.push({ run, prepare, reject, attempts: 0 });
     this.#working ??= this.#work();
     return promise;
   }
@@ -172,6 +177,7 @@ export class LogStore implements SortedStore, StoreSharing {
     let endTurn: (() => void) | undefined;
     let turn: readonly Waiting[] | undefined;
     try {
+      await this.#waiting.find(({ prepare }) => prepare !== undefined)?.prepare?.();
       endTurn = await this.#tabs.takeTurn();
       await this.#catchUp();
       turn = this.#waiting.splice(0, this.#limits.turnChangesMax);

@@ -8,6 +8,11 @@ import type { SegmentBody, Span, StoredSegment } from "./log-storage.ts";
 
 type Read = (start: number, end: number) => Uint8Array;
 
+/** A block that is read by itself costs about this many times as much as one of a long asynchronous read. */
+const SYNCHRONOUS_COST = 16;
+/** A few reads do not show that more will follow. */
+const READS_BEFORE_LOADING_MIN = 8;
+
 /** The last change of every row that a span of the log has changed, in sorted blocks. It never changes. */
 export class Segment implements Span {
   readonly first: number;
@@ -15,27 +20,30 @@ export class Segment implements Span {
   readonly #body: SegmentBody;
   /** For each block its last key, and the offset of its end. */
   readonly #index: Block;
-  readonly #read: Read;
+  /** The whole body, or the function that reads a part of it. */
+  readonly #source: Uint8Array | Read;
   readonly #cache: BlockCache;
-  readonly #readBlocksMax: number;
+  readonly #limits: LogLimits;
+  /** The asynchronous reads under way, by the numbers of their blocks. */
+  readonly #loading = new Map<number, Promise<void>>();
+  #readCount = 0;
+  #isReleased = false;
 
-  private constructor({ first, last, index, body }: StoredSegment, read: Read, cache: BlockCache, limits: LogLimits) {
-    this.first = first;
-    this.last = last;
-    this.#body = body;
-    this.#index = decodeBlock(index, [first, last]);
-    this.#read = read;
+  private constructor(stored: StoredSegment, source: Uint8Array | Read, cache: BlockCache, limits: LogLimits) {
+    this.first = stored.first;
+    this.last = stored.last;
+    this.#body = stored.body;
+    this.#index = decodeBlock(stored.index, [stored.first, stored.last]);
+    this.#source = source;
     this.#cache = cache;
-    this.#readBlocksMax = limits.readBlocksMax;
+    this.#limits = limits;
   }
 
   /** Loads a small segment, and a large one only if its blocks cannot be read on demand. */
   static async open(stored: StoredSegment, cache: BlockCache, limits: LogLimits): Promise<Segment> {
     const { body } = stored;
     const read = body.byteLength > limits.loadedSegmentBytesMax ? body.synchronousReader() : undefined;
-    if (read !== undefined) return new Segment(stored, read, cache, limits);
-    const bytes = await body.read(0, body.byteLength);
-    return new Segment(stored, (start, end) => bytes.subarray(start, end), cache, limits);
+    return new Segment(stored, read ?? (await body.read(0, body.byteLength)), cache, limits);
   }
 
   get byteLength(): number {
@@ -70,43 +78,99 @@ export class Segment implements Span {
 
   /** All rows, a block at a time. It does not hold up the page, and leaves the cache alone. */
   async *blocks(): AsyncGenerator<RowChange[], void> {
-    for (let low = 0; low < this.#index.count; low += this.#readBlocksMax) {
-      const high = Math.min(low + this.#readBlocksMax, this.#index.count);
+    const { readBlocksMax } = this.#limits;
+    for (let low = 0; low < this.#index.count; low += readBlocksMax) {
+      const high = Math.min(low + readBlocksMax, this.#index.count);
       const bytes = await this.#body.read(this.#startOf(low), this.#startOf(high));
-      for (let number = low; number < high; number += 1) yield this.#decode(number, bytes, low).rows();
+      for (let number = low; number < high; number += 1) yield this.#decode(number, bytes, low, false).rows();
     }
+  }
+
+  /** Brings the blocks from one key to another into the cache. It never fails. */
+  preload(from: Uint8Array, to: Uint8Array): Promise<void> {
+    return this.#load(this.#index.indexOf(from), Math.min(this.#index.indexOf(to) + 1, this.#index.count));
   }
 
   /** Frees its part of the cache. */
   release(): void {
+    this.#isReleased = true;
     for (let number = 0; number < this.#index.count; number += 1) this.#cache.delete(this.#nameOf(number));
   }
 
-  /** A read costs much more than its bytes. So a scan reads as many blocks ahead as it has behind it in the cache. */
   #block(number: number, step: 1 | -1): Block {
     const cached = this.#cache.get(this.#nameOf(number));
     if (cached !== undefined) return cached;
-    let furthest = number;
-    for (let distance = 1; distance < this.#readBlocksMax; distance += 1) {
-      const next = furthest + step;
-      if (next < 0 || next >= this.#index.count || this.#cache.has(this.#nameOf(next))) break;
-      if (!this.#cache.has(this.#nameOf(number - step * distance))) break;
-      furthest = next;
-    }
+    const source = this.#source;
+    if (source instanceof Uint8Array) return this.#keep(number, this.#decode(number, source, 0, false));
+    // Once these reads have cost as much as loading everything would, that is the cheaper way.
+    const { count } = this.#index;
+    this.#readCount += 1;
+    const isBusy = this.#readCount === Math.max(READS_BEFORE_LOADING_MIN, Math.ceil(count / SYNCHRONOUS_COST));
+    if (isBusy && this.byteLength <= this.#limits.cacheBytesMax / 2) void this.#load(0, count);
+    const furthest = this.#endOfRead(number, step);
     const low = Math.min(number, furthest);
-    const bytes = this.#read(this.#startOf(low), this.#startOf(Math.max(number, furthest) + 1));
+    const bytes = source(this.#startOf(low), this.#startOf(Math.max(number, furthest) + 1));
     for (let at = furthest; ; at -= step) {
-      const block = this.#decode(at, bytes, low);
-      this.#cache.set(this.#nameOf(at), block);
+      const block = this.#keep(at, this.#decode(at, bytes, low, furthest !== number));
       if (at === number) return block;
     }
   }
 
-  /** Copies the block, so that it does not keep the others alive. @param low the block with which the bytes start */
-  #decode(number: number, bytes: Uint8Array, low: number): Block {
+  /** A scan reads as many blocks ahead as it has behind it in the cache. */
+  #endOfRead(number: number, step: 1 | -1): number {
+    let furthest = number;
+    for (let distance = 1; distance < this.#limits.readBlocksMax; distance += 1) {
+      const next = furthest + step;
+      if (next < 0 || next >= this.#index.count || this.#has(next) || !this.#has(number - step * distance)) break;
+      furthest = next;
+    }
+    return furthest;
+  }
+
+  async #load(start: number, end: number): Promise<void> {
+    if (this.#source instanceof Uint8Array) return;
+    for (let low = start; low < end && !this.#isReleased; low += 1) {
+      if (this.#loading.has(low)) await this.#loading.get(low);
+      else if (!this.#has(low)) {
+        const numbers = [low];
+        for (let next = low + 1; next < Math.min(end, low + this.#limits.readBlocksMax); next += 1) {
+          if (this.#has(next) || this.#loading.has(next)) break;
+          numbers.push(next);
+        }
+        // A block that cannot be loaded stays out of the cache, and the read that needs it reports why.
+        const loading = this.#loadRun(low, low + numbers.length).catch(() => {});
+        for (const number of numbers) this.#loading.set(number, loading);
+        await loading;
+        for (const number of numbers) this.#loading.delete(number);
+        low += numbers.length - 1;
+      }
+    }
+  }
+
+  async #loadRun(low: number, high: number): Promise<void> {
+    const bytes = await this.#body.read(this.#startOf(low), this.#startOf(high));
+    for (let number = low; number < high && !this.#isReleased; number += 1) {
+      this.#keep(number, this.#decode(number, bytes, low, high - low > 1));
+    }
+  }
+
+  #has(number: number): boolean {
+    return this.#cache.has(this.#nameOf(number));
+  }
+
+  #keep(number: number, block: Block): Block {
+    this.#cache.set(this.#nameOf(number), block);
+    return block;
+  }
+
+  /**
+   * @param low the block with which the bytes start
+   * @param isCopied so that the block does not keep the bytes of the others alive
+   */
+  #decode(number: number, bytes: Uint8Array, low: number, isCopied: boolean): Block {
     const offset = this.#startOf(low);
-    const own = bytes.slice(this.#startOf(number) - offset, this.#startOf(number + 1) - offset);
-    return decodeBlock(own, [this.first, this.last, number]);
+    const own = bytes.subarray(this.#startOf(number) - offset, this.#startOf(number + 1) - offset);
+    return decodeBlock(isCopied ? own.slice() : own, [this.first, this.last, number]);
   }
 
   #startOf(number: number): number {
