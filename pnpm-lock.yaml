@@ -925,9 +925,15 @@ importers:
       '@aspenjs/api':
         specifier: workspace:^
         version: link:../../packages/api
+      '@aspenjs/browser-tests':
+        specifier: workspace:^
+        version: link:../browser
       '@aspenjs/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@aspenjs/docs-crdt':
+        specifier: workspace:^
+        version: link:../../packages/docs-crdt
       '@aspenjs/e2e':
         specifier: workspace:^
         version: link:../e2e
@@ -947,6 +953,12 @@ importers:
       redlock:
         specifier: 5.0.0-beta.2
         version: 5.0.0-beta.2
+      y-indexeddb:
+        specifier: 9.0.12
+        version: 9.0.12(yjs@13.6.33)
+      yjs:
+        specifier: 13.6.33
+        version: 13.6.33
 
   tools/browser:
     dependencies:
@@ -4189,6 +4201,12 @@ packages:
   xsalsa20@1.2.0:
     resolution: {integrity: sha512-FIr/DEeoHfj7ftfylnoFt3rAIRoWXpx2AoDfrT2qD2wtp7Dp+COajvs/Icb7uHqRW9m60f5iXZwdsJJO3kvb7w==}
 
+  y-indexeddb@9.0.12:
+    resolution: {integrity: sha512-9oCFRSPPzBK7/w5vOkJBaVCQZKHXB/v6SIT+WYhnJxlEC61juqG0hBrAf+y3gmSMLFLwICNH9nQ53uscuse6Hg==}
+    engines: {node: '>=16.0.0', npm: '>=8.0.0'}
+    peerDependencies:
+      yjs: ^13.0.0
+
   y-protocols@1.0.7:
     resolution: {integrity: sha512-YSVsLoXxO67J6eE/nV4AtFtT3QEotZf5sK5BHxFBXso7VDUT3Tx07IfA6hsu5Q5OmBdMkQVmFZ9QOA7fikWvnw==}
     engines: {node: '>=16.0.0', npm: '>=8.0.0'}
@@ -6991,6 +7009,11 @@ snapshots:
   xmlbuilder@11.0.1: {}
 
   xsalsa20@1.2.0: {}
+
+  y-indexeddb@9.0.12(yjs@13.6.33):
+    dependencies:
+      lib0: 0.2.120
+      yjs: 13.6.33
 
   y-protocols@1.0.7(yjs@13.6.33):
     dependencies:

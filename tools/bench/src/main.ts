@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError } from "commander";
 import { setup as bundlePrograms } from "../../test-runner/bundle-programs.ts";
 import { runBeside } from "./beside.ts";
+import { addBrowserCommand } from "./browser/command.ts";
 import { compare, type CompareFlags } from "./compare/compare.ts";
 import { PEERS, ROWS } from "./compare/rows.ts";
 import { compareCoordination, ROW_NAMES, type RowName } from "./coordination/compare.ts";
@@ -191,9 +192,10 @@ program
   });
 
 addFleetCommand(program, wholeNumber);
+addBrowserCommand(program, wholeNumber);
 
 // Users run a build. From the sources, a node needs 30 MiB more, and twice the time to start.
-program.hook("preAction", bundlePrograms);
+program.hook("preAction", (_, command) => (command.name() === "browser" ? undefined : bundlePrograms()));
 await program.parseAsync();
 
 function wholeNumber(text: string): number {

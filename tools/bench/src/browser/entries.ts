@@ -1,0 +1,15 @@
+/** The content of both systems' copies. The page and the command share it. */
+export const NAME = "bench";
+const VALUE_BYTES = 100;
+
+export const keyOf = (number: number): string => `items/${String(number).padStart(7, "0")}`;
+
+/** Text that differs for each entry, since browsers compress what they store. */
+export function valueOf(number: number): string {
+  let text = "";
+  for (let state = number + 1; text.length < VALUE_BYTES; ) {
+    state = (state * 48_271) % 2_147_483_647;
+    text += state.toString(36);
+  }
+  return text.slice(0, VALUE_BYTES);
+}

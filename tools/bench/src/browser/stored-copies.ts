@@ -1,0 +1,90 @@
+/** Opens stored copies in Chromium, of Aspen and of Yjs with y-indexeddb, in alternating turns. */
+import { Profile, Site, type Tab } from "@aspenjs/browser-tests";
+import { SharedDocument } from "@aspenjs/docs-crdt";
+import { MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { encodeBlock, type RowChange } from "../../../../packages/docs-crdt/src/indexeddb/log/block.ts";
+import { keyOf, valueOf } from "./entries.ts";
+import type * as Page from "./page.ts";
+
+const COMMIT_ENTRIES = 5_000;
+const POLICY = "default-src 'none'; script-src 'self'; connect-src blob:";
+
+export const SYSTEMS: Readonly<Record<Page.System, string>> = {
+  aspen: "Aspen",
+  aspenLoaded: "Aspen without `blob:`",
+  yjs: "Yjs",
+};
+
+export interface Visit {
+  readonly system: Page.System;
+  readonly openMs: number;
+  readonly memoryMib: number;
+  readonly readsMs: number;
+  readonly writeMs: number;
+}
+
+/** Notes its changes, so that a page can store them without signing anything. */
+class RecordingStore extends MemoryStore {
+  readonly changes: RowChange[] = [];
+
+  override put(key: Uint8Array, value: Uint8Array): void {
+    super.put(key, value);
+    this.changes.push({ key: new Uint8Array(key), value: new Uint8Array(value) });
+  }
+
+  override delete(key: Uint8Array): void {
+    super.delete(key);
+    this.changes.push({ key: new Uint8Array(key), value: undefined });
+  }
+}
+
+export async function measureVisits(count: number, runs: number): Promise<readonly Visit[]> {
+  const script = new URL("page.ts", import.meta.url);
+  const site = await Site.serve<typeof Page>(script, { minify: true, headers: { "content-security-policy": POLICY } });
+  const profile = await Profile.create();
+  try {
+    await fill(await profile.open(site), count);
+    await profile.quit();
+    const visits: Visit[] = [];
+    for (let run = 0; run < runs; run += 1) {
+      const number = Math.floor((count * (run + 0.5)) / runs);
+      for (const system of Object.keys(SYSTEMS) as Page.System[]) {
+        visits.push(await visit(await profile.open(site), system, number, count));
+      }
+    }
+    const [error] = profile.errors;
+    if (error !== undefined) throw error;
+    return visits;
+  } finally {
+    await profile.close();
+    site.close();
+  }
+}
+
+async function fill(tab: Tab<typeof Page>, count: number): Promise<void> {
+  const store = new RecordingStore();
+  const document = new SharedDocument(store, { wallMs: () => Date.now() });
+  for (let start = 0; start < count; start += COMMIT_ENTRIES) {
+    const numbers = Array.from({ length: Math.min(COMMIT_ENTRIES, count - start) }, (_, index) => start + index);
+    await document.write(numbers.map((number) => ({ kind: "put", key: keyOf(number), value: valueOf(number) })));
+    await tab.call("commitRows", encodeBlock(store.changes.splice(0), []));
+  }
+  await tab.call("finishFilling", count);
+}
+
+async function visit(tab: Tab<typeof Page>, system: Page.System, number: number, count: number): Promise<Visit> {
+  const devtools = await tab.page.context().newCDPSession(tab.page);
+  const usedBytes = async (): Promise<number> => {
+    await devtools.send("HeapProfiler.collectGarbage");
+    const { usedSize, backingStorageSize, embedderHeapUsedSize } = await devtools.send("Runtime.getHeapUsage");
+    return usedSize + backingStorageSize + embedderHeapUsedSize;
+  };
+  await tab.call("loaded");
+  const before = await usedBytes();
+  const openMs = await tab.call("openAndRead", system, number);
+  const memoryMib = ((await usedBytes()) - before) / 2 ** 20;
+  const readsMs = await tab.call("readScattered", count);
+  const writeMs = await tab.call("writeOne", number);
+  await tab.close();
+  return { system, openMs, memoryMib, readsMs, writeMs };
+}
