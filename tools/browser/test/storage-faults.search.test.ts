@@ -12,10 +12,12 @@ browserTest("DI5, DI6: a full, cleared or deleted storage gives a clear error", 
   const origin = site.url;
 
   await devtools.send("Storage.overrideQuotaForOrigin", { origin, quotaSize: 600_000 });
-  await tab.call("open", "notes");
+  const [older, newer] = await tab.call("tickets");
+  await tab.call("open", "notes", older);
   const { keys, refused, ...refusal } = await tab.call("putUntilRefused");
   expect(refusal).toEqual({ code: "disk_full", message: expect.stringContaining("is full") });
-  await other.call("open", "notes");
+  await devtools.send("Storage.overrideQuotaForOrigin", { origin, quotaSize: 1 });
+  await other.call("open", "notes", newer);
   for (const each of [tab, other]) expect(await each.call("missing", [...keys, refused])).toEqual([refused]);
   await devtools.send("Storage.overrideQuotaForOrigin", { origin });
   await tab.call("put", refused, "now");

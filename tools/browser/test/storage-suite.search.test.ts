@@ -14,6 +14,7 @@ browserTest("DS1, DS2: the acceptance suite passes on IndexedDB, however its seg
   const onDemand = await tab.call("runSuite", "small");
   expect(onDemand.passed).toBe(passed);
   expect(onDemand.synchronousReads).toBeGreaterThan(10);
+  expect(await tab.call("readBehind")).toEqual([[1], [3]]);
 
   const strict = await profile.open(await browsers.site<typeof Page>(SCRIPT));
   // The one read is the attempt that the policy refuses.

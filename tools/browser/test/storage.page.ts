@@ -68,6 +68,26 @@ export function runSuiteInWorker(): Promise<Awaited<ReturnType<typeof runSuite>>
   });
 }
 
+/** @returns the values that a tab reads from segments that another one has removed, and after it has caught up */
+export async function readBehind(): Promise<number[][]> {
+  BroadcastChannel.prototype.postMessage = () => {};
+  const writer = await openStore("aspen-document/behind", SMALL_LIMITS);
+  const writeAll = async (value: number): Promise<void> => {
+    const keys = Array.from({ length: 100 }, (_, key) => Uint8Array.of(key));
+    await writer.inTurn(() => keys.forEach((key) => writer.put(key, new Uint8Array(2_000).fill(value))));
+  };
+  await writeAll(1);
+  while ((await storedCounts("behind")).segments === 0);
+  const reader = await openStore("aspen-document/behind", SMALL_LIMITS);
+  for (const value of [2, 3]) await writeAll(value);
+  await writer.close();
+  const all = { from: Uint8Array.of(), before: Uint8Array.of(255), limit: 100 };
+  const values = (): number[] => [...new Set(reader.range(all).map(({ value }) => value[0] ?? 0))];
+  const behind = values();
+  await reader.flush();
+  return [behind, values()];
+}
+
 /** As in a private window of Safari. @returns how many segments there are after a while of writing */
 export async function writeWithoutBlobs(): Promise<number> {
   wrap(IDBObjectStore.prototype, "put", (_: unknown, value: { body?: unknown }) => {

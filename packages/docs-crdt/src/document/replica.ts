@@ -104,6 +104,11 @@ export class Replica {
     return sharingOf(this.#store) !== undefined;
   }
 
+  /** Whether reads see changes that may still be undone. `news` follows either way. */
+  get isTentative(): boolean {
+    return this.isShared && this.set.lastPosition > this.#durablePosition;
+  }
+
   /** How often a shared store has undone changes. Reads may have seen them, and their positions are used again. */
   get undoCount(): number {
     return this.#undoCount;
@@ -164,9 +169,18 @@ export class Replica {
     if (sharing === undefined) return work();
     this.assertUsable();
     const prepare = this.set.hasReadFingerprints ? undefined : () => preloadFingerprints(sharing);
-    const [result, position] = await sharing.inTurn(() => [work(), this.set.lastPosition] as const, prepare);
+    // Work that throws may have added entries before that.
+    const attempt = (): readonly [{ readonly result: Result } | { readonly error: unknown }, number] => {
+      try {
+        return [{ result: work() }, this.set.lastPosition];
+      } catch (error) {
+        return [{ error }, this.set.lastPosition];
+      }
+    };
+    const [outcome, position] = await sharing.inTurn(attempt, prepare);
     if (position > this.#durablePosition) this.#noteDurable(position);
-    return result;
+    if ("error" in outcome) throw outcome.error;
+    return outcome.result;
   }
 
   /** Adds entries of others, as far as they are valid and new. They are durable after `flush`. */

@@ -212,11 +212,13 @@ export class SharedDocument {
       const { next } = news;
       // Other tabs can delete a shared copy, and nothing would come any more.
       if (this.replica.isShared) this.replica.assertUsable();
-      for (const change of set.entriesAfter(position)) {
+      // An undo would bring back entries that this loop has passed.
+      for (const change of this.replica.isTentative ? [] : set.entriesAfter(position)) {
         if (change.position > this.replica.durablePosition) break;
         position = change.position;
         yield { position, entry: change.signed.entry };
         if (news.isOver) return;
+        if (this.replica.isTentative) break;
       }
       await waitFor(next, signal);
     }

@@ -1,12 +1,12 @@
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { preloadOpening } from "../document/preloading.ts";
-import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
+import type { DocumentOptions, SharedDocument } from "../document/shared-document.ts";
 import { removeRescuedEdits } from "../pages/rescued-edits.ts";
 import { STORAGE_NAMES } from "../pages/storage-names.ts";
 import { decodeDocumentTicket } from "../tickets/document-ticket.ts";
 import { setMarked } from "./copy-marks.ts";
 import { deleteDatabase } from "./database.ts";
 import { databaseNameOf, openStore } from "./open-store.ts";
+import { startDocument } from "./start-document.ts";
 import { IndexedDbValues } from "./values/indexeddb-values.ts";
 import { deleteWithValues } from "./values/value-database.ts";
 import { collectValueGarbage } from "./values/value-garbage.ts";
@@ -32,18 +32,9 @@ export async function openDocument(options: IndexedDbDocumentOptions): Promise<S
   if (options.ticket !== undefined) decodeDocumentTicket(options.ticket);
   const store = await openStore(databaseName);
   try {
-    await preloadOpening(store);
     const clock = createSystemClock();
     const values = options.values ?? new IndexedDbValues(databaseName);
-    // In a turn, so that two tabs that create the copy at once get the same keys.
-    const document = await store.inTurn(
-      () => new SharedDocument(store, { wallMs: () => clock.wallMs(), ...options, values }),
-    );
-    const { replica } = document;
-    replica.admitDue();
-    // Waits for the entries whose time has come. A full storage only delays them.
-    if (replica.incoming.waitingCount > 0) await Promise.allSettled([store.flush()]);
-    replica.assertUsable();
+    const document = await startDocument(store, { wallMs: () => clock.wallMs(), ...options, values });
     if (values instanceof IndexedDbValues) void collectValueGarbage(values, document, clock);
     STORAGE_NAMES.set(document, databaseName);
     return document;

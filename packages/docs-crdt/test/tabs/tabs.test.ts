@@ -1,10 +1,10 @@
 import { crc32 as nativeCrc32 } from "node:zlib";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
-import { preloadOpening } from "../../src/document/preloading.ts";
-import { SharedDocument } from "../../src/document/shared-document.ts";
+import type { SharedDocument } from "../../src/document/shared-document.ts";
 import { crc32 } from "../../src/indexeddb/log/checksum.ts";
 import type { LogStore } from "../../src/indexeddb/log/log-store.ts";
+import { startDocument } from "../../src/indexeddb/start-document.ts";
 import { createMemoryDocument } from "../../src/memory/create-memory-document.ts";
 import { OtherCopy } from "../../src/reconciliation/other-copy.ts";
 import { synchronize } from "../../src/reconciliation/reconciliation.ts";
@@ -19,7 +19,7 @@ const newBrowser = (): SimulatedBrowser => new SimulatedBrowser(new SeededRandom
 
 async function openTab(browser: SimulatedBrowser): Promise<SharedDocument> {
   const { store } = await browser.open(DOCUMENT_LIMITS);
-  return store.inTurn(() => new SharedDocument(store));
+  return startDocument(store, {});
 }
 
 async function fill(store: LogStore, end: number, start = 0): Promise<void> {
@@ -81,6 +81,32 @@ test("DI5: a full storage refuses a write, and the copy can still be opened, rea
   expect((await openTab(browser)).list().map(({ key }) => key)).toEqual(["kept", "later"]);
 });
 
+test("a full storage lets a stored copy take a newer ticket, and refuses a new copy", async () => {
+  const [browser, owner] = [newBrowser(), createMemoryDocument()];
+  const start = async (): Promise<SharedDocument> =>
+    startDocument((await browser.open()).store, { ticket: owner.createTicket() });
+  browser.isFull = true;
+  await expect(start()).rejects.toMatchObject({ code: "disk_full" });
+  browser.isFull = false;
+  await (await start()).put("unsynchronized", "1");
+  browser.isFull = true;
+  await synchronize(await start(), owner);
+  expect(await owner.readText("unsynchronized")).toBe("1");
+});
+
+test("a subscriber misses no entry that an undone write had replaced", async () => {
+  const browser = newBrowser();
+  const document = await openTab(browser);
+  for (const key of ["a", "b"]) await document.put(key, "1");
+  browser.isFull = true;
+  const refused = document.put("a", "2").catch((error: unknown) => error);
+  while (!document.replica.isTentative) await browser.step();
+  const changes = document.changes();
+  expect((await changes.next()).value?.entry.key).toBe("a");
+  expect(await refused).toMatchObject({ code: "disk_full" });
+  expect((await changes.next()).value?.entry.key).toBe("b");
+});
+
 test("a peer is not taken to have the entries that got the positions of its undone ones", async () => {
   const browser = newBrowser();
   const document = await openTab(browser);
@@ -105,7 +131,7 @@ test("a peer is not taken to have the entries that got the positions of its undo
 test("writes that wait share commits, and a close lets them finish", async () => {
   const browser = newBrowser();
   const { store } = await browser.open({ ...DOCUMENT_LIMITS, logBytesTarget: 1e6, turnChangesMax: 100 });
-  const document = await store.inTurn(() => new SharedDocument(store));
+  const document = await startDocument(store, {});
   await Promise.all([...Array.from({ length: 50 }, (_, number) => document.put(`${number}`, "x")), document.close()]);
   expect(browser.records.size).toBe(2);
   expect((await openTab(browser)).entryCount).toBe(50);
@@ -138,8 +164,7 @@ test("an open, `read` and fingerprints stop a page for no read, and many other r
   await writer.write(Array.from({ length: 300 }, (_, number) => ({ kind: "put", key: `${number}`, value: "x" })));
   await writer.close();
   const { store } = await browser.open({ ...DOCUMENT_LIMITS, cacheBytesMax: 1e6 });
-  await preloadOpening(store);
-  const document = await store.inTurn(() => new SharedDocument(store));
+  const document = await startDocument(store, {});
   expect(await document.readText("150")).toBe("x");
   expect(await document.replica.inTurn(() => document.entryCount)).toBe(300);
   expect(browser.synchronousReadCount).toBe(0);

@@ -1,0 +1,23 @@
+import { AspenError } from "@aspenjs/api";
+import { preloadOpening } from "../document/preloading.ts";
+import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
+import type { LogStore } from "./log/log-store.ts";
+
+/** Reads the document of a store, or creates it. */
+export async function startDocument(store: LogStore, options: DocumentOptions): Promise<SharedDocument> {
+  await preloadOpening(store);
+  let attempted: SharedDocument | undefined;
+  // In a turn, so that two tabs that create the copy at once get the same keys.
+  const starting = store.inTurn(() => (attempted = new SharedDocument(store, options)));
+  const document = await starting.catch((error: unknown) => {
+    // A newer ticket works without being stored, and may be the only way to synchronize what a full storage holds.
+    if (AspenError.isCode(error, "disk_full") && attempted !== undefined && store.usedBytes > 0) return attempted;
+    throw error;
+  });
+  const { replica } = document;
+  replica.admitDue();
+  // Waits for the entries whose time has come. A full storage only delays them.
+  if (replica.incoming.waitingCount > 0) await Promise.allSettled([store.flush()]);
+  replica.assertUsable();
+  return document;
+}
