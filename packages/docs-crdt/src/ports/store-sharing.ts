@@ -22,7 +22,7 @@ export interface StoreSharing {
    * @param prepare runs before the turn, while others can still take theirs
    */
   inTurn<Result>(work: () => Result, prepare?: () => Promise<void>): Promise<Result>;
-  /** Loads the rows from one key to another, so that reading them is fast. A failure is left for that read to report. */
+  /** Loads the rows from one key to another and the one before them. A failure is left for their read to report. */
   preload(from: Uint8Array, to: Uint8Array): Promise<void>;
   /** Replaces the previous follower. */
   follow(follower: StoreFollower): void;

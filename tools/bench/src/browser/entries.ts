@@ -7,7 +7,7 @@ export const keyOf = (number: number): string => `items/${String(number).padStar
 /** Text that differs for each entry, since browsers compress what they store. */
 export function valueOf(number: number): string {
   let text = "";
-  for (let state = number + 1; text.length < VALUE_BYTES; ) {
+  for (let state = number + 1; text.length < VALUE_BYTES;) {
     state = (state * 48_271) % 2_147_483_647;
     text += state.toString(36);
   }

@@ -92,7 +92,11 @@ async function openYjs(): Promise<Copy> {
     write: (key, value) =>
       new Promise((resolve) => {
         map.set(key, value);
-        persistence.db?.transaction("updates").objectStore("updates").count().addEventListener("success", () => resolve());
+        persistence.db
+          ?.transaction("updates")
+          .objectStore("updates")
+          .count()
+          .addEventListener("success", () => resolve());
       }),
   };
 }

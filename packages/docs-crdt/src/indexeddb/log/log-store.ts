@@ -138,14 +138,20 @@ export class LogStore implements SortedStore, StoreSharing {
 
   async #close(): Promise<void> {
     try {
+      await this.#idle();
+      // Only changes outside of a turn can be left.
       if (this.#rows.uncommittedCount > 0) await this.#update();
     } finally {
-      while ((this.#working ?? this.#checkpointing) !== undefined) await (this.#working ?? this.#checkpointing);
+      await this.#idle();
       this.#fault ??= closedError();
       this.#rows.clear();
       this.#tabs.close();
       this.#storage.close();
     }
+  }
+
+  async #idle(): Promise<void> {
+    while ((this.#working ?? this.#checkpointing) !== undefined) await (this.#working ?? this.#checkpointing);
   }
 
   #read<Result>(read: () => Result): Result {
@@ -159,7 +165,7 @@ export class LogStore implements SortedStore, StoreSharing {
   }
 
   #fallBehind(): void {
-    if (this.#fault !== undefined) return;
+    if (this.#fault !== undefined || this.#closing !== undefined) return;
     this.#isBehind = true;
     this.#working ??= this.#work();
   }

@@ -86,9 +86,12 @@ export class Segment implements Span {
     }
   }
 
-  /** Brings the blocks from one key to another into the cache. It never fails. */
-  preload(from: Uint8Array, to: Uint8Array): Promise<void> {
-    return this.#load(this.#index.indexOf(from), Math.min(this.#index.indexOf(to) + 1, this.#index.count));
+  /** Brings the rows from one key to another into the cache, and the row before them. It never fails. */
+  async preload(from: Uint8Array, to: Uint8Array): Promise<void> {
+    const start = this.#index.indexOf(from);
+    await this.#load(start, Math.min(this.#index.indexOf(to) + 1, this.#index.count));
+    const isBefore = start === this.#index.count || this.#cache.get(this.#nameOf(start))?.indexOf(from) === 0;
+    if (isBefore && start > 0) await this.#load(start - 1, start);
   }
 
   /** Frees its part of the cache. */
