@@ -74,6 +74,14 @@ browserTest("a copy takes newer tickets, and refuses what it cannot use", async 
   expect(await tab.call("storedCounts", "notes")).toEqual(counts);
   expect(await tab.call("read", "unsynchronized")).toBe("1");
 
+  // The browser keeps a commit of this size in a file of its own.
+  await tab.call("writeLarge", "large", 50);
+  for (let visit = 0; visit < 10; visit += 1) {
+    await tab.call("close");
+    await tab.call("open", "notes");
+    expect((await tab.call("state")).entryCount).toBe(51);
+  }
+
   await tab.call("upgradeFormat", "notes");
   const upgraded = { code: "unsupported", message: expect.stringContaining("newer release") };
   await expect(tab.call("put", "a", "1")).rejects.toMatchObject(upgraded);

@@ -42,7 +42,7 @@ export class Database {
    */
   async transact<Result>(
     mode: IDBTransactionMode,
-    start: (transaction: IDBTransaction) => () => Result,
+    start: (transaction: IDBTransaction) => () => Result | Promise<Result>,
   ): Promise<Result> {
     const transaction = this.#begin(mode) ?? (await this.#beginAgain(mode));
     try {

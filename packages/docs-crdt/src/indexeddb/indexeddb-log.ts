@@ -18,17 +18,11 @@ export class IndexedDbLog implements LogStorage {
   }
 
   readSpans(after: number): Promise<LogContents<Span>> {
-    return this.#read(after, (segments) => {
-      const keys = segments.getAllKeys();
-      return () => keys.result.map(spanOf);
-    });
+    return this.#read(after, async (segments) => (await resultOf(segments.getAllKeys())).map(spanOf));
   }
 
   readSegments(after: number): Promise<LogContents<StoredSegment>> {
-    return this.#read(after, (segments) => {
-      const [keys, values] = [segments.getAllKeys(), segments.getAll()];
-      return () => keys.result.map((key, index) => segmentOf(spanOf(key), values.result[index]));
-    });
+    return this.#read(after, (segments) => readAll(segments, undefined, (key, value) => segmentOf(spanOf(key), value)));
   }
 
   /** A record that a segment covers already is stored in vain: no reader looks at it, and the next segment removes it. */
@@ -96,16 +90,36 @@ export class IndexedDbLog implements LogStorage {
 
   #read<Segment extends Span>(
     after: number,
-    readSegments: (segments: IDBObjectStore) => () => Segment[],
+    readSegments: (segments: IDBObjectStore) => Promise<Segment[]>,
   ): Promise<LogContents<Segment>> {
     const reading = this.#database.transact("readonly", (transaction) => {
-      const [records, range] = [transaction.objectStore(RECORDS), IDBKeyRange.lowerBound(after, true)];
-      const [keys, values] = [records.getAllKeys(range), records.getAll(range)];
-      const segments = readSegments(transaction.objectStore(SEGMENTS));
-      return () => ({ segments: segments(), records: keys.result.map((key, at) => recordOf(key, values.result[at])) });
+      const results = Promise.all([
+        readSegments(transaction.objectStore(SEGMENTS)),
+        readAll(transaction.objectStore(RECORDS), IDBKeyRange.lowerBound(after, true), recordOf),
+      ]);
+      // If the transaction is aborted, its own error is reported.
+      results.catch(() => {});
+      return () => results;
     });
-    return reading.catch(rethrow);
+    return reading.then(([segments, records]) => ({ segments, records }), rethrow);
   }
+}
+
+async function readAll<Item>(
+  store: IDBObjectStore,
+  range: IDBKeyRange | undefined,
+  itemOf: (key: unknown, value: unknown) => Item,
+): Promise<Item[]> {
+  const [keys, values] = await Promise.all([resultOf(store.getAllKeys(range)), resultOf<unknown[]>(store.getAll(range))]);
+  return keys.map((key, index) => itemOf(key, values[index]));
+}
+
+/** Chromium keeps values above 64 KiB in files, and may deliver them after their transaction has completed. */
+function resultOf<Result>(request: IDBRequest<Result>): Promise<Result> {
+  return new Promise((resolve, reject) => {
+    request.addEventListener("success", () => resolve(request.result));
+    request.addEventListener("error", () => reject(storageError(request.error)));
+  });
 }
 
 function rethrow(error: unknown): never {
