@@ -4,12 +4,12 @@
  */
 import { AspenError, type PeerId } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
-import { ByteReader, viewOf } from "./byte-reader.ts";
+import { ByteReader } from "./byte-reader.ts";
 import { provenPeerOf, type Credentials } from "./identity-proof.ts";
 import { NoiseInitiator, TAG_BYTES, type Ciphers, type KeyPair } from "./noise.ts";
 import { ProtocolSelection } from "./protocol-selection.ts";
+import { recordOf, RecordReader } from "./records.ts";
 
-const LENGTH_BYTES = 2;
 export const PLAINTEXT_BYTES_MAX = 65_535 - TAG_BYTES;
 
 export interface NoiseChannelInit {
@@ -28,11 +28,10 @@ export interface NoiseChannelInit {
 export class NoiseChannel {
   readonly #init: NoiseChannelInit;
   readonly #reader = new ByteReader();
+  readonly #records = new RecordReader(this.#reader);
   readonly #selection = new ProtocolSelection("/noise");
   readonly #handshake: NoiseInitiator;
   #ciphers: Ciphers | undefined;
-  /** The length of the record that is arriving. */
-  #recordBytes: number | undefined;
   #fault: AspenError | undefined;
 
   constructor(init: NoiseChannelInit) {
@@ -60,22 +59,11 @@ export class NoiseChannel {
   #read(bytes: Uint8Array): AspenError | undefined {
     this.#reader.push(bytes);
     if (!this.#selection.read(this.#reader)) return new AspenError("unavailable", "the server is not an Aspen node");
-    for (let record = this.#nextRecord(); record !== undefined; record = this.#nextRecord()) {
+    for (let record = this.#records.next(); record !== undefined; record = this.#records.next()) {
       const fault = this.#ciphers === undefined ? this.#authenticate(record) : this.#decrypt(this.#ciphers, record);
       if (fault !== undefined) return fault;
     }
     return undefined;
-  }
-
-  #nextRecord(): Uint8Array | undefined {
-    if (this.#recordBytes === undefined) {
-      const length = this.#reader.read(LENGTH_BYTES);
-      if (length === undefined) return undefined;
-      this.#recordBytes = viewOf(length).getUint16(0);
-    }
-    const record = this.#reader.read(this.#recordBytes);
-    if (record !== undefined) this.#recordBytes = undefined;
-    return record;
   }
 
   #authenticate(record: Uint8Array): AspenError | undefined {
@@ -97,11 +85,4 @@ export class NoiseChannel {
     if (plaintext === undefined) return new AspenError("unavailable", "a record was changed on its way");
     return this.#init.onPlaintext(plaintext);
   }
-}
-
-function recordOf(message: Uint8Array): Uint8Array<ArrayBuffer> {
-  const record = new Uint8Array(LENGTH_BYTES + message.byteLength);
-  viewOf(record).setUint16(0, message.byteLength);
-  record.set(message, LENGTH_BYTES);
-  return record;
 }

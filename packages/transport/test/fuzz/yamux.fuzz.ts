@@ -12,6 +12,8 @@ function readIn(bytes: Uint8Array, pieceBytes: (at: number) => number) {
     send: (frame) => answers.push(...frame),
     onData: (piece) => data.push(...piece),
   });
+  stream.open();
+  answers.length = 0;
   let fault: string | undefined;
   for (let at = 0; at < bytes.byteLength && fault === undefined; at += pieceBytes(at)) {
     fault = stream.push(bytes.subarray(at, at + pieceBytes(at)))?.message;

@@ -7,10 +7,11 @@ import { viewOf } from "../../src/websocket/byte-reader.ts";
 import { createCredentials, type Credentials } from "../../src/websocket/identity-proof.ts";
 import { CipherState, keyPairOf, type Ciphers } from "../../src/websocket/noise.ts";
 import { ProtocolSelection } from "../../src/websocket/protocol-selection.ts";
+import { recordOf } from "../../src/websocket/records.ts";
 
 const NO_BYTES = new Uint8Array(0);
-export const NOISE = new ProtocolSelection("/noise").proposal;
-export const SESSION = new ProtocolSelection("/aspen/session/1").proposal;
+const NOISE = new ProtocolSelection("/noise").proposal;
+const SESSION = new ProtocolSelection("/aspen/session/1").proposal;
 export const [DATA, WINDOW_UPDATE, PING, GO_AWAY] = [0, 1, 2, 3];
 export const [SYN, ACK, FIN, RESET] = [1, 2, 4, 8];
 
@@ -25,11 +26,8 @@ export function header(type: number, flags: number, length: number, id = type < 
 export const dataFrame = (data: Uint8Array, flags = 0): Uint8Array =>
   joinBytes([header(DATA, flags, data.byteLength), data]);
 
-export const record = (message: Uint8Array): Uint8Array =>
-  joinBytes([Uint8Array.of(message.byteLength >> 8, message.byteLength & 0xff), message]);
-
 /** The second message of the handshake, and the ciphers of its sender. It does not read the third one. */
-export function respond({ staticKeys, payload }: Credentials, theirKey: Uint8Array): Ciphers & { message: Uint8Array } {
+function respond({ staticKeys, payload }: Credentials, theirKey: Uint8Array): Ciphers & { message: Uint8Array } {
   const ephemeral = keyPairOf(new Uint8Array(32).fill(7));
   let chainingKey: Uint8Array = textToBytes("Noise_XX_25519_ChaChaPoly_SHA256");
   let hash: Uint8Array = chainingKey;
@@ -105,7 +103,7 @@ export class ScriptedSocket extends EventTarget {
     this.open();
     const { message, ...ciphers } = respond(credentials, (this.sent.shift() ?? NO_BYTES).subarray(-32));
     this.#ciphers = ciphers;
-    this.receive(joinBytes([NOISE, record(message)]));
+    this.receive(joinBytes([NOISE, recordOf(message)]));
   }
 
   /** Completes the dial. `early` is data of the session in the same record. */
@@ -117,7 +115,7 @@ export class ScriptedSocket extends EventTarget {
   }
 
   seal(plaintext: Uint8Array): Uint8Array {
-    return record(this.#ciphers?.outgoing.encrypt(plaintext) ?? NO_BYTES);
+    return recordOf(this.#ciphers?.outgoing.encrypt(plaintext) ?? NO_BYTES);
   }
 
   takeFrames(): SentFrame[] {
