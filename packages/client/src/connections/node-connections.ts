@@ -168,7 +168,7 @@ export class NodeConnections {
     if (failure?.kind === "ticketRefused" && isNodeFull(failure.error)) endpoints.markFull(endpoint, clock.nowMs());
     endpoints.markUnreachable(endpoint, clock.nowMs());
     this.#standby.noteFailure();
-    return failure ?? unreachable("the node has no address");
+    return failure ?? unreachable("the node has no address that this client can dial; a page needs one with /ws");
   }
 
   async #dialAddress(endpoint: Endpoint, address: string): Promise<DialOutcome> {
