@@ -1,0 +1,33 @@
+import type * as Crypto from "@aspenjs/runtime/internal/crypto";
+import { assert, expect, test, vi } from "vitest";
+import { encodeEntry } from "../src/entries/entry.ts";
+import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
+import { checkAhead } from "../src/sync/check-ahead.ts";
+
+const counts = vi.hoisted(() => ({ background: 0, isAvailable: true }));
+
+vi.mock("@aspenjs/runtime/internal/crypto", async (importOriginal) => {
+  const original = await importOriginal<typeof Crypto>();
+  const ed25519BackgroundVerifier = (key: Uint8Array) => (message: Uint8Array, signature: Uint8Array) => {
+    counts.background += 1;
+    return Promise.resolve(counts.isAvailable && original.ed25519Verifier(key)(message, signature));
+  };
+  return { ...original, ed25519BackgroundVerifier };
+});
+
+test.each([true, false])("DE2: a check ahead changes no decision (WebCrypto has Ed25519: %s)", async (isAvailable) => {
+  Object.assign(counts, { background: 0, isAvailable });
+  const writer = createMemoryDocument();
+  const { replica } = createMemoryDocument({ ticket: writer.createTicket() });
+  await writer.put("title", "Trees");
+  const [genuine] = writer.entries();
+  assert(genuine !== undefined);
+  // One forgery comes with a check of its own, and one borrows the signature that was checked.
+  const [first, second] = ["checked", "unchecked"].map((key) => encodeEntry({ ...genuine, key }));
+  const checked = [first ?? new Uint8Array(), Uint8Array.of(1, 2, 3), encodeEntry(genuine)];
+  await checkAhead(replica, checked);
+  expect(replica.accept([second ?? new Uint8Array(), ...checked])).toBe(1);
+  expect(replica.incoming.refusals).toEqual({ forged: 2, malformed: 1 });
+  await checkAhead(replica, [encodeEntry(genuine)]);
+  expect(counts.background).toBe(2);
+});
