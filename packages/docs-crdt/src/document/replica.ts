@@ -154,7 +154,7 @@ export class Replica {
 
   /** As `inTurn`, and resolves when the changes are durable. */
   async commit<Result>(work: () => Result): Promise<Result> {
-    if (this.isShared) return await this.inTurn(work);
+    if (this.isShared) return await this.inTurn(work, { needsFingerprints: true });
     const result = work();
     await this.flush();
     return result;
@@ -164,11 +164,11 @@ export class Replica {
    * Runs work that may change the copy: at once, or with a shared store when it is this user's turn (DI1). The work may then
    * run again, after its changes were undone.
    */
-  async inTurn<Result>(work: () => Result): Promise<Result> {
+  async inTurn<Result>(work: () => Result, { needsFingerprints = false } = {}): Promise<Result> {
     const sharing = sharingOf(this.#store);
     if (sharing === undefined) return work();
     this.assertUsable();
-    const prepare = this.set.hasReadFingerprints ? undefined : () => preloadFingerprints(sharing);
+    const prepare = needsFingerprints && !this.set.hasReadFingerprints ? () => preloadFingerprints(sharing) : undefined;
     // Work that throws may have added entries before that.
     const attempt = (): readonly [{ readonly result: Result } | { readonly error: unknown }, number] => {
       try {

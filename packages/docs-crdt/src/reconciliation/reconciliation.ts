@@ -90,7 +90,7 @@ async function compare(
     const entries = hasNewsFirst ? other.takeAllNews(prefixes, lastPosition) : [];
     return { position: lastPosition, first: { entries, parts: reconciler().opening } };
   };
-  const { position, first } = await borrow(() => other.replica.inTurn(begin));
+  const { position, first } = await borrow(() => other.replica.inTurn(begin, { needsFingerprints: true }));
   let [sentEntries, idleRoundTrips, isConfirmed] = [0, 0, false];
   for (let message: SyncMessage = first; !isEmpty(message);) {
     const answer = await exchange(message);

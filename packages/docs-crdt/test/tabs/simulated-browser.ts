@@ -35,6 +35,7 @@ export class SimulatedBrowser {
   readBytes = 0;
   synchronousReadCount = 0;
   overtakenCount = 0;
+  readonly lossListeners: ((error: AspenError) => void)[] = [];
   readonly #random: Random;
   readonly #steps: (() => void)[] = [];
   readonly #listeners = new Map<Life, () => void>();
@@ -130,7 +131,7 @@ export class SimulatedBrowser {
           commit: (...parameters) => this.#transact(life, true, () => commit(...parameters)),
         };
       },
-      onLoss: () => {},
+      onLoss: (listener) => void this.lossListeners.push(listener),
       close: () => {},
     };
   }

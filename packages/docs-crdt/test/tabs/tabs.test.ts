@@ -3,6 +3,7 @@ import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import type { SharedDocument } from "../../src/document/shared-document.ts";
 import { crc32 } from "../../src/indexeddb/log/checksum.ts";
+import { removedError } from "../../src/indexeddb/storage-errors.ts";
 import type { LogStore } from "../../src/indexeddb/log/log-store.ts";
 import { startDocument } from "../../src/indexeddb/start-document.ts";
 import { createMemoryDocument } from "../../src/memory/create-memory-document.ts";
@@ -79,6 +80,18 @@ test("DI5: a full storage refuses a write, and the copy can still be opened, rea
   browser.isFull = false;
   await document.put("later", "2");
   expect((await openTab(browser)).list().map(({ key }) => key)).toEqual(["kept", "later"]);
+});
+
+test("DI6: when the storage is gone, waiting writes, subscribers and later calls fail, and the copy closes", async () => {
+  const browser = newBrowser();
+  const document = await openTab(browser);
+  const outcomes = Promise.allSettled([document.changes().next(), document.put("a", "1")]);
+  await browser.step();
+  for (const lose of browser.lossListeners) lose(removedError());
+  const lost = { reason: { code: "not_found" } };
+  expect(await outcomes).toMatchObject([lost, lost]);
+  await expect(document.read("a")).rejects.toMatchObject(lost.reason);
+  await document.close();
 });
 
 test("a full storage lets a stored copy take a newer ticket, and refuses a new copy", async () => {
@@ -166,7 +179,7 @@ test("an open, `read` and fingerprints stop a page for no read, and many other r
   const { store } = await browser.open({ ...DOCUMENT_LIMITS, cacheBytesMax: 1e6 });
   const document = await startDocument(store, {});
   expect(await document.readText("150")).toBe("x");
-  expect(await document.replica.inTurn(() => document.entryCount)).toBe(300);
+  expect(await document.replica.commit(() => document.entryCount)).toBe(300);
   expect(browser.synchronousReadCount).toBe(0);
   for (let number = 0; number < 300; number += 20) document.get(`${number}`);
   await browser.settle();
