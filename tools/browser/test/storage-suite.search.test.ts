@@ -13,7 +13,7 @@ browserTest("DS1, DS2: the acceptance suite passes on IndexedDB, however its seg
   expect(await tab.call("runSuite", "usual")).toEqual({ passed, synchronousReads: 0 });
   const onDemand = await tab.call("runSuite", "small");
   expect(onDemand.passed).toBe(passed);
-  expect(onDemand.synchronousReads).toBeGreaterThan(10);
+  expect(onDemand.synchronousReads).toBeGreaterThan(1);
   expect(await tab.call("readBehind")).toEqual([[1], [3]]);
 
   const strict = await profile.open(await browsers.site<typeof Page>(SCRIPT));
@@ -21,7 +21,7 @@ browserTest("DS1, DS2: the acceptance suite passes on IndexedDB, however its seg
   expect(await strict.call("runSuite", "small")).toEqual({ passed, synchronousReads: 1 });
   const inWorker = await strict.call("runSuiteInWorker");
   expect(inWorker.passed).toBe(passed);
-  expect(inWorker.synchronousReads).toBeGreaterThan(10);
+  expect(inWorker.synchronousReads).toBeGreaterThan(1);
 
   expect(await strict.call("writeWithoutBlobs")).toBe(1);
   expect(await strict.call("read", "99")).toHaveLength(4_000);

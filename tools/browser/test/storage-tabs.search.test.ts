@@ -1,3 +1,4 @@
+import type { Route } from "playwright-core";
 import { expect } from "vitest";
 import { browserTest } from "./browser-test.ts";
 import type * as Page from "./storage.page.ts";
@@ -28,11 +29,13 @@ browserTest("DI5: a tab that freezes or is closed in a write blocks no other, an
   const [site, profile] = await Promise.all([browsers.site<typeof Page>(SCRIPT), browsers.profile()]);
   const [steady, frozen] = await Promise.all([profile.open(site), profile.open(site)]);
   for (const tab of [steady, frozen]) await tab.call("open", "notes");
-  const [hasOvertaken] = await Promise.all([
-    steady.call("putWhileLocked", "steady"),
-    frozen.call("putFrozen", "frozen", 6_000),
-  ]);
-  expect(hasOvertaken).toBe(true);
+  const freezing = Promise.withResolvers<Route>();
+  await frozen.page.route("**/freeze", (route) => freezing.resolve(route));
+  const late = frozen.call("putFrozen", "frozen");
+  const route = await freezing.promise;
+  await steady.call("put", "steady", "x");
+  await route.fulfill();
+  await late;
   expect(await steady.call("follow", 2)).toBe(2);
   expect(await frozen.call("state")).toEqual(await steady.call("state"));
   await frozen.close();

@@ -16,7 +16,7 @@ const SMALL_LIMITS = {
 };
 
 let notes: SharedDocument;
-let freezeMs = 0;
+let isFreezing = false;
 const connections: IDBDatabase[] = [];
 
 function wrap<Target extends object>(target: Target, name: keyof Target, before: (...all: never[]) => void) {
@@ -103,8 +103,7 @@ export async function writeWithoutBlobs(): Promise<number> {
 export async function open(name: string, ticket?: string): Promise<{ id: string; author: string }> {
   // A write reads the clock in its turn.
   const wallMs = (): number => {
-    for (const endMs = performance.now() + freezeMs; performance.now() < endMs;);
-    freezeMs = 0;
+    if (isFreezing) freeze();
     return Date.now();
   };
   notes = await openDocument({ name, wallMs, ...(ticket !== undefined && { ticket }) });
@@ -166,17 +165,17 @@ export async function follow(count: number): Promise<number> {
   return keys.size;
 }
 
-/** The page stands still in the middle of its turn. */
-export function putFrozen(key: string, durationMs: number): Promise<void> {
-  freezeMs = durationMs;
+/** The page stands still in the middle of its turn, until the test answers a request for `/freeze`. */
+export function putFrozen(key: string): Promise<void> {
+  isFreezing = true;
   return notes.put(key, key);
 }
 
-/** @returns whether the other tab was still frozen when the write was done */
-export async function putWhileLocked(key: string): Promise<boolean> {
-  while ((await navigator.locks.query()).held?.length === 0);
-  await notes.put(key, key);
-  return notes.get("frozen") === undefined;
+function freeze(): void {
+  isFreezing = false;
+  const request = new XMLHttpRequest();
+  request.open("GET", "/freeze", false);
+  request.send();
 }
 
 export async function storedCounts(name: string): Promise<{ records: number; segments: number }> {
