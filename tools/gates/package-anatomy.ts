@@ -9,7 +9,7 @@ export interface PackageView {
   /** Every file of the package, relative to it. */
   readonly files: readonly string[];
   readonly readme: string | undefined;
-  /** Text of every `index.ts`, `internal.ts` and `deprecated.ts` under `src`, by path. */
+  /** Text of every `index.ts`, `browser.ts`, `internal.ts`, `deprecated.ts` and `common-names.ts` under `src`, by path. */
   readonly indexes: Readonly<Record<string, string>>;
 }
 
@@ -121,13 +121,16 @@ function fileProblems({ files, indexes, manifest }: PackageView): string[] {
   return [...vague, ...busy, ...tooling.map((path) => `${path} is missing`)];
 }
 
-/** True for text that consists of comments and `export { … } from "…"`, with or without `type`, the deprecated names, and those of the client. */
+/**
+ * True for text that consists of comments and `export { … } from "…"`, with or without `type`. It may also export all of a
+ * file that keeps the same rule: the deprecated names, those that two entries share, and those of the client.
+ */
 export function isNamedExportsOnly(text: string): boolean {
   const code = text.replaceAll(/\/\*[\s\S]*?\*\//g, "").replaceAll(/\/\/.*$/gm, "");
   return (
     code
       .replaceAll(
-        /export (type )?\{[^}]*\} from "[^"]+";|export \* from "(\.\/deprecated\.ts|@aspenjs\/(client\/libp2p|coordination))";/g,
+        /export (type )?\{[^}]*\} from "[^"]+";|export \* from "(\.\/(deprecated|common-names)\.ts|@aspenjs\/(client\/libp2p|coordination))";/g,
         "",
       )
       .trim() === ""
