@@ -1,0 +1,66 @@
+/// <reference lib="dom" />
+import { viewPrefix, type SharedDocument } from "@aspenjs/docs-crdt";
+import { deleteDocument, openDocument } from "@aspenjs/docs-crdt/indexeddb";
+import { YjsProvider } from "@aspenjs/docs-crdt/yjs";
+import { syncDocument } from "@aspenjs/embedded";
+import { Awareness } from "y-protocols/awareness";
+import { Doc } from "yjs";
+
+const doc = new Doc();
+const awareness = new Awareness(doc);
+const errors = new Set<unknown>();
+let notes: SharedDocument;
+let provider: YjsProvider;
+let shownEntryCount = 0;
+
+/** Without a ticket, the copy stays offline. */
+export async function open(name: string, ticket?: string): Promise<void> {
+  notes = await openDocument({ name: "notes", ...(ticket === undefined ? {} : { ticket }) });
+  const onError = (error: unknown): void => void errors.add((error as { code?: string }).code ?? String(error));
+  provider = new YjsProvider(notes, "text", doc, { awareness, onError });
+  awareness.setLocalStateField("name", name);
+  await provider.whenSynced;
+  const { subscribe, getSnapshot } = viewPrefix(notes, "list/");
+  subscribe(() => void (shownEntryCount = getSnapshot().size));
+  if (ticket !== undefined) await syncDocument(notes);
+}
+
+export function type(text: string): void {
+  doc.getText().insert(doc.getText().length, text);
+  awareness.setLocalStateField("cursor", doc.getText().length);
+}
+
+/** No write to IndexedDB can finish after this event. */
+export function typeWhileLeaving(text: string): void {
+  addEventListener("pagehide", () => type(text));
+}
+
+export async function typeMany(letter: string, count: number): Promise<void> {
+  for (let index = 0; index < count; index += 1) {
+    type(letter);
+    if (index % 10 === 0) await provider.flush();
+  }
+  await provider.flush();
+}
+
+/** Text that a browser cannot compress. */
+export function paste(length: number): void {
+  type(Array.from({ length }, () => String.fromCodePoint(33 + Math.floor(Math.random() * 90))).join(""));
+}
+
+export async function addToList(key: string): Promise<void> {
+  await notes.put(`list/${key}`, "");
+}
+
+export function state() {
+  const text = doc.getText().toJSON();
+  const people = Array.from(awareness.getStates().values(), ({ name, cursor = 0 }) => `${name}@${cursor}`).toSorted();
+  const rescuedCount = Object.keys(localStorage).filter((key) => key.startsWith("aspen-edits/")).length;
+  const { hasUnsavedEdits } = provider;
+  return { text, length: text.length, people, errors: [...errors], hasUnsavedEdits, rescuedCount, shownEntryCount };
+}
+
+export async function remove(): Promise<number> {
+  await deleteDocument({ name: "notes" });
+  return localStorage.length;
+}
