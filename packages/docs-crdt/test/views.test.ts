@@ -113,6 +113,16 @@ test("a slow read of a large value does not replace a later value", async () => 
   expect(getSnapshot().value).toBe("later");
 });
 
+test("a view reads everything again after a full storage has undone changes", async () => {
+  const notes = createMemoryDocument();
+  await notes.put("a", "1");
+  const { getSnapshot } = viewPrefix(notes, "");
+  expect(getSnapshot().size).toBe(1);
+  vi.spyOn(notes, "list").mockReturnValue([]);
+  vi.spyOn(notes.replica, "undoCount", "get").mockReturnValue(1);
+  expect(getSnapshot().size).toBe(0);
+});
+
 test("closing and failures show in the snapshot, which keeps its content", async () => {
   const store = new MemoryStore();
   const [closing, failing] = [createMemoryDocument(), new SharedDocument(store)];
