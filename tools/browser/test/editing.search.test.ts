@@ -65,17 +65,20 @@ browserTest("DW5, DM5: tabs of one copy see each other offline, and a closing ta
   expect(await ann.call("remove")).toBe(0);
 });
 
-browserTest("DM2: an edit that the full storage refuses is reported, and stored when there is room", async (browsers) => {
-  const [site, profile] = await Promise.all([browsers.site<typeof Page>(SCRIPT), browsers.profile()]);
-  const tab = await profile.open(site);
-  const devtools = await (await profile.context()).newCDPSession(tab.page);
-  await devtools.send("Storage.overrideQuotaForOrigin", { origin: site.url, quotaSize: 100_000 });
-  await tab.call("open", "Ann");
-  await tab.call("paste", 200_000);
-  await shows(tab, { errors: ["disk_full"], hasUnsavedEdits: true });
-  await devtools.send("Storage.overrideQuotaForOrigin", { origin: site.url });
-  await shows(tab, { hasUnsavedEdits: false });
-  await tab.reload();
-  await tab.call("open", "Ann");
-  await shows(tab, { length: 200_000, errors: [] });
-});
+browserTest(
+  "DM2: an edit that the full storage refuses is reported, and stored when there is room",
+  async (browsers) => {
+    const [site, profile] = await Promise.all([browsers.site<typeof Page>(SCRIPT), browsers.profile()]);
+    const tab = await profile.open(site);
+    const devtools = await (await profile.context()).newCDPSession(tab.page);
+    await devtools.send("Storage.overrideQuotaForOrigin", { origin: site.url, quotaSize: 100_000 });
+    await tab.call("open", "Ann");
+    await tab.call("paste", 200_000);
+    await shows(tab, { errors: ["disk_full"], hasUnsavedEdits: true });
+    await devtools.send("Storage.overrideQuotaForOrigin", { origin: site.url });
+    await shows(tab, { hasUnsavedEdits: false });
+    await tab.reload();
+    await tab.call("open", "Ann");
+    await shows(tab, { length: 200_000, errors: [] });
+  },
+);
