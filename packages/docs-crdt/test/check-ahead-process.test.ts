@@ -1,3 +1,4 @@
+// It replaces a module, so it needs a process of its own.
 import type * as Crypto from "@aspenjs/runtime/internal/crypto";
 import { assert, expect, test, vi } from "vitest";
 import { encodeEntry } from "../src/entries/entry.ts";

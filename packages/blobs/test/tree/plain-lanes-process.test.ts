@@ -1,14 +1,9 @@
-import { afterEach, expect, test, vi } from "vitest";
+// The first hash of a process chooses the engine, so this test needs a process of its own.
+import { hash } from "blake3-jit";
+import { expect, test, vi } from "vitest";
+import { compareHashes, edgeLengths } from "./hashes.ts";
 
-afterEach(() => {
-  vi.unstubAllGlobals();
-  vi.resetModules();
-});
-
-test("W1: hashes are the same where WebAssembly may not be compiled", async () => {
-  vi.resetModules();
-  const { compareHashes, edgeLengths } = await import("./hashes.ts");
-  const { hash } = await import("blake3-jit");
+test("W1: hashes are the same where WebAssembly may not be compiled", () => {
   // The other implementations compile their code first.
   for (const byteLength of [1, 100_000]) hash(new Uint8Array(byteLength));
   const refuse = vi.fn<() => never>(function () {
