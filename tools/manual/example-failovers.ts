@@ -48,7 +48,7 @@ export async function checkExamples(directory: string, node: Command, cluster: T
 }
 
 function lengthProblems(directory: string): string[] {
-  const files = new Set([...Object.keys(LINES_MAX), ...readdirSync(directory).filter((file) => file !== "README.md")]);
+  const files = new Set([...Object.keys(LINES_MAX), ...readdirSync(directory).filter((file) => file.endsWith(".ts"))]);
   return [...files].flatMap((file) => {
     const linesMax = LINES_MAX[file];
     if (linesMax === undefined) return [`${file} is not checked: add it to example-failovers.ts`];

@@ -46,7 +46,7 @@ export async function startTrialCluster(
   return { ticket: readFileSync(join(directory, "ticket"), "utf8").trim(), directory, stop };
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;

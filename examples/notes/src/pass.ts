@@ -1,0 +1,6 @@
+/** What the server gives a browser. */
+export interface Pass {
+  readonly documentId: string;
+  readonly ticket: string;
+  readonly expiresAtMs: number;
+}
