@@ -110,9 +110,10 @@ function removeFaultPoints(): void {
 }
 
 function offer(name: string, entryPoint: string): void {
-  for (const extension of ["js", "d.ts"]) {
-    write(join(DIST, "exports", `${name}.${extension}`), `export * from "${entryPoint}";\n`);
-  }
+  const code = `export * from "${entryPoint}";\n`;
+  write(join(DIST, "exports", `${name}.js`), code);
+  // The default libraries of the compiler lack `AsyncDisposable`, and a web project has no types of Node.js that add it.
+  write(join(DIST, "exports", `${name}.d.ts`), `/// <reference lib="esnext.disposable" />\n${code}`);
 }
 
 function write(path: string, text: string): void {

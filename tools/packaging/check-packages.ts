@@ -6,9 +6,11 @@
  * earlier releases. The packages that promise a small installation are also installed alone.
  *
  * The installation from git: runs the examples of all commands (`tools/walk`) and of all pages (`tools/manual`),
- * makes the light client, and uses both clients on Node.js, Bun and Deno.
+ * makes the light client, and uses both clients on Node.js, Bun and Deno. It builds `examples/notes` with Vite and
+ * esbuild, and opens it in Chromium.
  *
- * In both it does what the main README tells a newcomer to do, on the oldest and the current Node.js.
+ * In both it does what the main README tells a newcomer to do, on the oldest and the current Node.js, and measures
+ * the bundles of web pages.
  *
  *     pnpm check-packages [folder…]
  *
@@ -27,7 +29,9 @@ import { entryPoints, ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/work
 import { allOf, failedChecks, record } from "./checks.ts";
 import { installFromGit } from "./git-installation.ts";
 import { walkNewcomerPath, type NewcomerProject } from "./newcomer-path.ts";
+import { checkNotesExample } from "./notes-application.ts";
 import { buildAndPack, checkTypes, installPacked, runReleasedExamples, useAsUser } from "./packed-packages.ts";
+import { checkClientSize, checkDocumentsSize } from "./page-bundles.ts";
 import { checkClients, checkEmbedded } from "./runtimes.ts";
 import { checkSmallPackages, installLightClient } from "./small-installations.ts";
 
@@ -67,6 +71,8 @@ async function checkPackages(): Promise<void> {
     await cluster.stop();
   }
   if (chosen.length > 0) return;
+  await checkClientSize(project, "@aspenjs/embedded");
+  await checkDocumentsSize(project, "@aspenjs/embedded", "@aspenjs/docs-crdt");
   await onEachNode("newcomer with packages", (nodeDirectory) =>
     newcomerProblems({ directory: project, nodeDirectory, packageName: "@aspenjs/embedded" }),
   );
@@ -91,8 +97,12 @@ async function checkPrograms(directory: string): Promise<void> {
   if (light !== undefined) await checkClients(directory, light, scratch);
   await checkEmbedded(directory);
   await onEachNode("newcomer with git", (nodeDirectory) => newcomerProblems({ directory, nodeDirectory }));
+  await checkClientSize(directory, "aspen");
+  await checkDocumentsSize(directory, "aspen", "aspen/docs-crdt");
+  if (light === undefined) return;
   // It comes last, because it adds packages to the project, which could hide a missing dependency from the checks above.
-  if (light !== undefined) await checkManual(useInstallation(directory, join(light, "node_modules/@aspenjs/connect")));
+  const installation = useInstallation(directory, join(light, "node_modules/@aspenjs/connect"));
+  await allOf([checkManual(installation), checkNotesExample(installation)]);
 }
 
 /** On the oldest and the current Node.js at the same time. */

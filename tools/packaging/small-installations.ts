@@ -5,6 +5,7 @@ import { entryPoints, readManifest, ROOT_DIRECTORY } from "../workspace/workspac
 import { check, NPM_FLAGS, record } from "./checks.ts";
 import { footprintOf, footprintProblems } from "./footprint.ts";
 import { checkImports, checkTypes, installPacked, type PackedPackage } from "./packed-packages.ts";
+import { checkClientSize } from "./page-bundles.ts";
 
 const LIGHT_CLIENT = "@aspenjs/connect";
 const LIMITS = {
@@ -46,4 +47,5 @@ async function checkInstalled(name: SmallPackage, project: string): Promise<void
   const imported = own.flatMap((each) => entryPoints(readManifest(join(project, "node_modules", each))));
   await checkImports(project, imported);
   await checkTypes(project, imported, name === LIGHT_CLIENT ? "standard" : "node");
+  if (name === LIGHT_CLIENT) await checkClientSize(project, name);
 }
