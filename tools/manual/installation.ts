@@ -23,6 +23,7 @@ export const NODE_WITH_SOURCES: Command = [process.execPath, `--conditions=${SOU
 /** What the pages tell readers to install besides, and the tools of a checkout, with the folder that has each. */
 const ADDITIONS = {
   yjs: "packages/docs-crdt",
+  "@types/react": ".",
   "y-protocols": "examples/notes",
   vite: "examples/notes",
   "@opentelemetry/exporter-trace-otlp-http": ".",

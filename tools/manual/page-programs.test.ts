@@ -1,6 +1,11 @@
 import { expect, test } from "vitest";
 import { pagePrograms } from "./page-programs.ts";
 
+test("a program for a web page stays one when it is continued", () => {
+  const programs = pagePrograms("```ts browser\na;\n```\n```ts continued\nb;\n```\n```ts\nc;\n```");
+  expect(programs.map(({ isForBrowser }) => isForBrowser)).toEqual([true, undefined]);
+});
+
 test("each block is a program with the line numbers of its page", () => {
   expect(pagePrograms("# Title\n```sh\nls\n```\n```ts\na;\n```\n```js\nb;\n```\n")).toEqual([
     { line: 5, language: "ts", code: "\n\n\n\n\na;" },
