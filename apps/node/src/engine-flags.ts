@@ -22,11 +22,12 @@ const FLAGS = [
    */
   "--heap-growing-percent=50",
   /**
-   * V8 waits for 3,000 calls of a function before it compiles its fastest code, because most functions of a web page run
-   * for a moment. A node runs for weeks, and at 600 writes a second it would be slow for most of the first minute.
+   * V8 waits for about 500 calls of a function before it optimises it at all, because most functions of a web page run for
+   * a moment. A node runs for weeks. Only the cheap compiler starts earlier: the other one would take a third of the CPU
+   * time of a new cluster.
    */
-  "--invocation-count-for-turbofan=800",
-  "--invocation-count-for-maglev=150",
+  "--invocation-count-for-maglev=50",
+  "--minimum-invocations-after-ic-update=30",
 ];
 
 /**
