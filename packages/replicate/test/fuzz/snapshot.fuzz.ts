@@ -18,7 +18,8 @@ export const target = defineTarget<Snapshot>({
   name: "replicate/snapshot",
   decodes: "snapshots of a replicated state machine",
   covers: ["decodeSnapshot"],
-  frameBytesMax: 16 * 1024 * 1024,
+  // Without SHA instructions, the checksum of twice as much takes most of the time that an input may take.
+  frameBytesMax: 8 * 1024 * 1024,
   seeds: () => SAMPLES.map(encodeSnapshot),
   repair: (bytes) => Buffer.concat([createHash("sha256").update(bytes.subarray(32)).digest(), bytes.subarray(32)]),
   decode: throwing(decodeSnapshot, DecodeError),
