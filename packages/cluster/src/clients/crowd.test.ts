@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MemoryCluster } from "../../test/memory-cluster.ts";
 import { limits } from "../limits.ts";
+import { WriteTurns } from "../streams/watch/write-turns.ts";
 import { Crowd } from "./crowd.ts";
 
 const SET = { kind: "set", key: "k", value: new Uint8Array(1) } as const;
@@ -80,4 +81,19 @@ test("CC5: one of many clients sends no request again that the leader takes two 
   cluster.network.healAll();
   await written;
   expect(request).toHaveBeenCalledTimes(1);
+});
+
+test("a large change reaches many watches in several turns, each watch once and before the next change", async () => {
+  const [leader] = await form();
+  const clients = await Promise.all(Array.from({ length: 48 }, () => cluster.connectTo(leader)));
+  const watches = await Promise.all(clients.map(({ store }) => store.watch({ filter: { kind: "key", key: "k" } })));
+  await cluster.pass(100);
+  const hasRoom = vi.spyOn(WriteTurns.prototype, "hasRoom", "get");
+  const { store } = cluster.node(leader);
+  const written = await Promise.all([store.write({ ...SET, value: new Uint8Array(1_000_000) }), store.write(SET)]);
+  for (const watch of watches) {
+    const batches = watch[Symbol.asyncIterator]();
+    for (const { revision } of written) expect((await batches.next()).value.revision).toBe(revision);
+  }
+  expect(hasRoom).toHaveReturnedWith(false);
 });

@@ -145,8 +145,10 @@ export class WatchSession {
       fromRevision,
       accept: (revision, changes) => {
         const isAccepted = this.#accept(watchId, revision, withPrevious ? changes : withoutPrevious(changes));
-        if (!isAccepted && watcher.state !== "ended") this.#behind.add(watcher);
-        return isAccepted;
+        if (isAccepted || watcher.state === "ended") return isAccepted;
+        this.#behind.add(watcher);
+        this.#planCatchUp();
+        return false;
       },
       end: (error) => this.#refuse(watchId, error),
     });
@@ -188,7 +190,7 @@ export class WatchSession {
   }
 
   #accept(watchId: number, revision: Revision, changes: readonly KeyChange[]): boolean {
-    if (this.#queuedBytes >= this.#deps.queueBytesMax) return false;
+    if (this.#queuedBytes >= this.#deps.queueBytesMax || !this.#deps.turns.hasRoom) return false;
     if (changes.some(hasBlob) && !this.#deps.knowsLargeValues(this.#deps.stream.peerId)) {
       this.#refuse(watchId, largeValueError());
       return false;
@@ -206,6 +208,7 @@ export class WatchSession {
     const frame = encodeWatchTell(message);
     this.#queue.push(frame);
     this.#queuedBytes += frame.byteLength;
+    this.#deps.turns.noteEncoded(frame.byteLength);
     if (this.#isWriting) return;
     this.#isWriting = true;
     this.#deps.turns.add(() => void this.#write());

@@ -8,9 +8,21 @@ import { limits } from "../../limits.ts";
 export class WriteTurns {
   readonly #clock: Pick<Clock, "defer">;
   readonly #waiting: (() => void)[] = [];
+  #encodedBytes = 0;
 
   constructor(clock: Pick<Clock, "defer">) {
     this.#clock = clock;
+  }
+
+  /** Each watcher gets a copy of a change. Without room, watchers fall behind and get theirs in a later turn. */
+  get hasRoom(): boolean {
+    return this.#encodedBytes < limits.watchBytesPerTurn;
+  }
+
+  noteEncoded(byteLength: number): void {
+    if (!this.hasRoom) return;
+    this.#encodedBytes += byteLength;
+    if (this.#encodedBytes >= limits.watchBytesPerTurn) this.#clock.defer(() => (this.#encodedBytes = 0));
   }
 
   /** Calls `write` after the current callback at the earliest, so that the frames of one turn are written together. */
