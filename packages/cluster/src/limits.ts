@@ -82,7 +82,7 @@ const bounds = {
   farewellMs: 500,
   /** While a keep-alive is under way, those that arrive within this time share one log entry. */
   keepAliveBatchMs: 10,
-  /** The same at all times on a node with many clients, but at most a hundredth of the time to live. */
+  /** The same at all times on a node with many clients, but at most a hundredth of the lease's remaining time. */
   crowdedKeepAliveBatchMs: 100,
   /** How often a leader looks for the next lease that is due. */
   leasePollMs: 200,

@@ -219,7 +219,7 @@ export const CANARIES: readonly SimulationCanary[] = [
     name: "deposed-leader-keeps-followers",
     why: "a leader without a quorum does not step down",
     file: `${CORE}/timeouts.ts`,
-    find: "if (raft.now - quorumContactTick(raft, leader) > raft.config.electionTicksMax || raft.isWriteStalled()) {",
+    find: "if (silentTicks > raft.config.electionTicksMax + raft.graceTicks || raft.isWriteStalled()) {",
     replace: "if (raft.isWriteStalled()) {",
   },
   {

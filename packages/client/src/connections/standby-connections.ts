@@ -29,7 +29,11 @@ export class StandbyConnections {
   /** Dials one missing member after a while, unless that is planned already. */
   plan(): void {
     const { clock, random, missing, dial } = this.#options;
-    if (this.#cancelTimer !== undefined || missing().length === 0) return;
+    if (this.#cancelTimer !== undefined) return;
+    if (missing().length === 0) {
+      this.#spreadMs = limits.standbySpreadMs;
+      return;
+    }
     this.#cancelTimer = clock.setTimer(limits.standbyDelayMsMin + random.below(this.#spreadMs), () => {
       this.#cancelTimer = undefined;
       const endpoints = missing();

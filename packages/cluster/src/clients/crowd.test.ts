@@ -56,6 +56,23 @@ test.each([
   expect((await termOf(leader)) > term).toBe(run.isReplaced);
 });
 
+test("KCL4: a follower without clients cannot replace a silent leader that the other one still waits for", async () => {
+  const grace = vi.spyOn(Crowd.prototype, "electionGraceMs", "get").mockReturnValue(2_000);
+  const [leader, restarted, other] = await form();
+  const crowds = new Set(grace.mock.contexts);
+  grace.mockImplementation(function () {
+    return crowds.has(this) ? 2_000 : 0;
+  });
+  await cluster.restartNode(restarted);
+  await cluster.pass(3_000);
+  const term = await termOf(leader);
+  for (const follower of [restarted, other]) cluster.network.partition(peerOf(leader), peerOf(follower), STALL);
+  await cluster.pass(2_400);
+  cluster.network.healAll();
+  await cluster.pass(3_000);
+  expect(await termOf(leader)).toBe(term);
+});
+
 test("CC4: one of many clients watches at the node that it reached first, not at the leader", async () => {
   const [leader, follower] = await form();
   await fill(follower);
@@ -90,7 +107,7 @@ test("a large change reaches many watches in several turns, each watch once and 
   await cluster.pass(100);
   const hasRoom = vi.spyOn(WriteTurns.prototype, "hasRoom", "get");
   const { store } = cluster.node(leader);
-  const written = await Promise.all([store.write({ ...SET, value: new Uint8Array(1_000_000) }), store.write(SET)]);
+  const written = [await store.write({ ...SET, value: new Uint8Array(1_000_000) }), await store.write(SET)];
   for (const watch of watches) {
     const batches = watch[Symbol.asyncIterator]();
     for (const { revision } of written) expect((await batches.next()).value.revision).toBe(revision);

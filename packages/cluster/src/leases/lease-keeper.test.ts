@@ -64,18 +64,19 @@ describe("keep-alives", () => {
     await kept;
   });
 
-  test("on a node with many clients wait for others, for a hundredth of the shortest time to live", async () => {
+  test("on a node with many clients wait for others, for a hundredth of the shortest remaining time", async () => {
     const { state, logClock } = consensus;
     keeper = new LeaseKeeper({ state, logClock, clock, isCrowded: () => true, logger: SILENT_LOGGER });
     await grant(1, 60_000);
-    await grant(2, 1_000);
+    await grant(2, 1_050);
+    terms.setLeading(true);
     const kept = [keeper.keepAlive(1)];
     await clock.advance(50);
     kept.push(keeper.keepAlive(2));
     await clock.advance(9);
-    expect(kinds()).toEqual([]);
+    expect(kinds()).not.toContain("renewLeases");
     await clock.advance(1);
-    expect(consensus.proposed).toEqual([{ kind: "renewLeases", leaseIds: [1, 2] }]);
+    expect(consensus.proposed).toContainEqual({ kind: "renewLeases", leaseIds: [1, 2] });
     await Promise.all(kept);
   });
 

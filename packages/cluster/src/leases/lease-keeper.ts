@@ -151,8 +151,9 @@ export class LeaseKeeper {
   #batchMsOf(leaseId: LeaseId): number {
     const { isExact, isCrowded, state } = this.#deps;
     if (isExact === true) return 0;
-    const ttlMs = isCrowded?.() === true ? (state.machine.lease(leaseId)?.ttlMs ?? 0) : 0;
-    const crowdedMs = Math.min(limits.crowdedKeepAliveBatchMs, ttlMs / 100);
+    const lease = isCrowded?.() === true ? state.machine.lease(leaseId) : undefined;
+    // A share of the remaining time, so that the lease does not end while its keep-alive waits.
+    const crowdedMs = Math.min(limits.crowdedKeepAliveBatchMs, lease ? this.statusOf(lease).remainingMs / 100 : 0);
     return Math.max(crowdedMs, this.#renewingCount === 0 ? 0 : limits.keepAliveBatchMs);
   }
 

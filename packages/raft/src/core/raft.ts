@@ -174,7 +174,8 @@ export class Raft {
 
   isWriteStalled(): boolean {
     return (
-      this.writeStalledSinceTick !== undefined && this.now - this.writeStalledSinceTick > this.config.electionTicksMax
+      this.writeStalledSinceTick !== undefined &&
+      this.now - this.writeStalledSinceTick > this.config.electionTicksMax + this.graceTicks
     );
   }
 

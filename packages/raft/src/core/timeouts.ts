@@ -84,11 +84,11 @@ function followerDueTick(raft: Raft, follower: Follower): number {
 }
 
 function leaderDueTick(raft: Raft, leader: Leader): number {
-  const stepDownTicks = raft.config.electionTicksMax + 1;
+  const stepDownTicks = raft.config.electionTicksMax + raft.graceTicks + 1;
   const stalledSince = raft.writeStalledSinceTick ?? Number.POSITIVE_INFINITY;
   let due = Math.min(
     nextHeartbeatTick(leader),
-    quorumContactTick(raft, leader) + stepDownTicks + raft.graceTicks,
+    quorumContactTick(raft, leader) + stepDownTicks,
     stalledSince + stepDownTicks,
     leader.transfer?.deadlineTick ?? Number.POSITIVE_INFINITY,
   );

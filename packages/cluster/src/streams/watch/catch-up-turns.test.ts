@@ -38,13 +38,14 @@ test("200 streams read the history as often as one", async () => {
 });
 
 test("a stream that is far behind does not hold up one that is near the end", async () => {
-  const { clock, read } = createScene(1_000);
+  const { clock, read, changesFrom } = createScene(1_000);
   const [far, near] = [read(1), read(1_000)];
-  await clock.advance(50);
-  expect([far.watcher.state, near.watcher.state, near.received]).toEqual(["behind", "live", [1_000]]);
+  await clock.advance(25);
+  expect([far.received.length, near.received]).toEqual([1_000, [1_000]]);
+  expect(changesFrom.mock.calls.slice(0, 2).map(([revision]) => revision)).toEqual([1, 1_000]);
 });
 
-test("all streams of a turn learn that the history cannot be read", async () => {
+test("each stream learns that the history cannot be read", async () => {
   const { clock, read, errors, changesFrom } = createScene(5);
   changesFrom.mockImplementation(() => {
     throw new AspenError("corrupt", "a row is damaged");

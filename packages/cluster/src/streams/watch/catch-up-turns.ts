@@ -14,44 +14,51 @@ export interface HistoryReader {
  * revisions at another one, and each of them would otherwise look through all of these.
  */
 export class CatchUpTurns {
-  readonly #hub: Pick<WatchHub, "catchUp">;
+  readonly #hub: Pick<WatchHub, "catchUp" | "offered">;
   readonly #clock: Pick<Clock, "defer" | "setTimer">;
   readonly #isCrowded: () => boolean;
   readonly #waiting: HistoryReader[] = [];
-  #isTurnDue = false;
+  #isRunning = false;
 
-  constructor(hub: Pick<WatchHub, "catchUp">, clock: Pick<Clock, "defer" | "setTimer">, isCrowded: () => boolean) {
+  constructor(
+    hub: Pick<WatchHub, "catchUp" | "offered">,
+    clock: Pick<Clock, "defer" | "setTimer">,
+    isCrowded: () => boolean,
+  ) {
     this.#hub = hub;
     this.#clock = clock;
     this.#isCrowded = isCrowded;
   }
 
+  /** On a crowded node the first stream waits a moment for others. */
   add(reader: HistoryReader): void {
     this.#waiting.push(reader);
-    this.#planTurn();
-  }
-
-  #planTurn(): void {
-    if (this.#isTurnDue || this.#waiting.length === 0) return;
-    this.#isTurnDue = true;
+    if (this.#isRunning) return;
+    this.#isRunning = true;
     if (this.#isCrowded()) this.#clock.setTimer(limits.watchCatchUpBatchMs, this.#turn);
     else this.#clock.defer(this.#turn);
   }
 
   /** The stream that has waited longest chooses the page, so one that is far behind does not hold up the others. */
   readonly #turn = (): void => {
-    this.#isTurnDue = false;
     const readers = this.#waiting.splice(0, limits.watchStreamsPerTurn);
-    const [first = [], ...others] = readers.map(({ behind }) => [...behind]);
+    const { offered } = this.#hub;
+    const first = readers.find(({ behind }) => [...behind].some(({ nextRevision }) => nextRevision <= offered));
+    const others = readers.filter((reader) => reader !== first);
     let failure: AspenError | undefined;
     try {
-      this.#hub.catchUp(first, others.flat());
+      this.#hub.catchUp(
+        [...(first?.behind ?? [])],
+        others.flatMap(({ behind }) => [...behind]),
+      );
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       failure = error;
     }
-    // The first one queues behind the others.
-    for (const reader of [...readers.slice(1), ...readers.slice(0, 1)]) reader.onRead(failure);
-    this.#planTurn();
+    // The others may not need the page that has failed.
+    for (const reader of others) reader.onRead(first === undefined ? failure : undefined);
+    first?.onRead(failure);
+    this.#isRunning = this.#waiting.length > 0;
+    if (this.#isRunning) this.#clock.defer(this.#turn);
   };
 }

@@ -56,7 +56,7 @@ export function hearsLeader(raft: Raft): boolean {
 
 /** A leader counts as heard by itself. */
 function hasContact(raft: Raft): boolean {
-  return raft.role.kind === "leader" || raft.now - raft.contactTick < raft.config.electionTicksMin;
+  return raft.role.kind === "leader" || raft.now - raft.contactTick < raft.config.electionTicksMin + raft.graceTicks;
 }
 
 /** The later last term wins, then the longer log (section 3.6.1): a node that lacks a committed entry is not elected. */
