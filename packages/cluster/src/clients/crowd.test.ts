@@ -107,10 +107,13 @@ test("a large change reaches many watches in several turns, each watch once and 
   await cluster.pass(100);
   const hasRoom = vi.spyOn(WriteTurns.prototype, "hasRoom", "get");
   const { store } = cluster.node(leader);
+  const startMs = cluster.clock.nowMs();
   const written = [await store.write({ ...SET, value: new Uint8Array(1_000_000) }), await store.write(SET)];
   for (const watch of watches) {
     const batches = watch[Symbol.asyncIterator]();
     for (const { revision } of written) expect((await batches.next()).value.revision).toBe(revision);
   }
   expect(hasRoom).toHaveReturnedWith(false);
+  // A client whose stream is silent would get the changes too, seconds later on a new stream.
+  expect(cluster.clock.nowMs() - startMs).toBeLessThan(1_000);
 });
