@@ -49,7 +49,9 @@ export async function measureVisits(count: number, runs: number): Promise<readon
     for (let run = 0; run < runs; run += 1) {
       const number = Math.floor((count * (run + 0.5)) / runs);
       for (const system of Object.keys(SYSTEMS) as Page.System[]) {
-        visits.push(await visit(await profile.open(site), system, number, count));
+        const result = await visit(await profile.open(site), system, number, count);
+        console.error(`${count} entries, ${SYSTEMS[system]}: open after ${Math.round(result.openMs)} ms`);
+        visits.push(result);
       }
     }
     const [error] = profile.errors;
