@@ -1,8 +1,8 @@
 import type { PlannedNode } from "./cluster-directory.ts";
 import { findFreePorts, isFree } from "./free-port.ts";
 
-/** Far from the node's own port, because a cluster that is stopped now may own the next ones. */
-const PORT_DISTANCE = 1_000;
+/** Neither small nor round: a cluster that is stopped now may own the next ports, or those from `--port 8600` on. */
+const PORT_DISTANCE = 1_031;
 const PORT_BASE_MAX = 65_000;
 /** The ports above 1023 that browsers do not connect to, by the Fetch standard. */
 const BLOCKED_PORTS = [
