@@ -63,6 +63,18 @@ test.each<[string, TicketSource]>([
   expect([ticket.text, clock.pendingTimers]).toEqual([issue(), 0]);
 });
 
+test("a device whose clock is a little behind does not present a ticket that has expired for the nodes", async () => {
+  const { clock, issue, server, ticket, connect } = await createRenewal();
+  await clock.advance(TTL_MS - 10_000);
+  server.answer = () => Promise.reject(new Error("HTTP 502"));
+  await expect(clock.settle(connect())).rejects.toMatchObject({ code: "unavailable", retryable: true });
+  await clock.advance(limits.ticketReuseMs);
+  const fresh = issue();
+  server.answer = () => new Promise((resolve) => clock.setTimer(2 * limits.ticketPatienceMs, () => resolve(fresh)));
+  await clock.settle(connect());
+  expect(ticket.text).toBe(fresh);
+});
+
 test("the first ticket is awaited until the deadline or the caller's signal", async () => {
   const clock = createVirtualClock();
   const late = RenewedTicket.fetch(NEVER, clock, { deadlineMs: 100 });

@@ -12,11 +12,16 @@ import { limits } from "../limits.ts";
 /** Gives a client ticket that is valid now, for example from the server of a web application. */
 export type TicketSource = () => string | Promise<string>;
 
+const CLOCK_MARGIN_MS_MAX = 60_000;
+/** A short-lived ticket still serves for most of its life while the source fails. */
+const CLOCK_MARGIN_SHARE = 1 / 4;
+
 export class RenewedTicket {
   readonly #source: TicketSource;
   readonly #clock: Clock;
   readonly #logger: Logger;
   #text = "";
+  /** A little before the expiry in the ticket: the clock of this device may be behind those of the nodes. */
   #expiresAtMs = Number.POSITIVE_INFINITY;
   #askedAtMs = 0;
   /** Why the latest renewal has failed. */
@@ -91,7 +96,7 @@ export class RenewedTicket {
     } catch (cause) {
       this.#logger.log("warn", "renewing the ticket failed", { error: cause });
       const reason = cause instanceof Error ? cause.message : String(cause);
-      this.#failure = new AspenError("unavailable", `the ticket has expired, and renewing it failed: ${reason}`, {
+      this.#failure = new AspenError("unavailable", `the ticket is too old, and renewing it failed: ${reason}`, {
         cause,
       });
     }
@@ -110,7 +115,9 @@ export class RenewedTicket {
       const decoded = decodeClientTicket(text);
       if (decoded.kind === "refused") throw ticketError(decoded.reason);
       this.#text = text;
-      this.#expiresAtMs = decoded.ticket.expiresAtMs ?? Number.POSITIVE_INFINITY;
+      const { expiresAtMs = Number.POSITIVE_INFINITY } = decoded.ticket;
+      const lifetimeMs = Math.max(0, expiresAtMs - this.#clock.wallMs());
+      this.#expiresAtMs = expiresAtMs - Math.min(CLOCK_MARGIN_MS_MAX, lifetimeMs * CLOCK_MARGIN_SHARE);
     } finally {
       this.#askedAtMs = this.#clock.wallMs();
       cancelTimer();
