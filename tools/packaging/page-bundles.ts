@@ -5,9 +5,10 @@ import { record } from "./checks.ts";
 
 /**
  * Minified and gzipped. The aim for the client is 120 kB, but every client has all coordination primitives as methods, so
- * no bundler can drop them. Its limit only keeps it from growing.
+ * no bundler can drop them. Its limit only keeps it from growing. Single packages give 10 kB more than the installation
+ * from git, mostly because `@aspenjs/runtime` contains its own copy of the curves.
  */
-const CLIENT_BYTES_MAX = 180_000;
+const CLIENT_BYTES_MAX = 190_000;
 const DOCUMENTS_BYTES_MAX = 150_000;
 
 export async function checkClientSize(project: string, name: string): Promise<void> {
