@@ -129,6 +129,8 @@ const NODE_FOLDERS =
 /** The build of runtime contains noble, so that it stays without dependencies. */
 const USERS_OF_NOBLE = "^packages/runtime/src/platform/portable/(crypto|ed25519)\\.ts$";
 const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/(test|bench)/)";
+/** It measures Yjs next to Aspen. */
+const RIVAL_PAGE = "^tools/bench/src/browser/page\\.ts$";
 const CONFIG_FILES = "/tsup\\.config\\.ts$";
 /** Entries for programs, which need adapters. The tests of `connect` and `embedded` check what those load at once. */
 const MAIN_ENTRY = "^packages/(connect|embedded|replicate)/src/index\\.ts$";
@@ -177,7 +179,7 @@ const adapterRules = Object.entries(adapters).map(([folder, driver]) => ({
   name: `adapter-${folder}`,
   comment: `only src/${folder} knows this driver; everything else goes through the port`,
   severity: "error",
-  from: { pathNot: [`^packages/[^/]+/src/${folder}/`, TEST_FILES] },
+  from: { pathNot: [`^packages/[^/]+/src/${folder}/`, TEST_FILES, RIVAL_PAGE] },
   to: { path: [`node_modules/${driver.slice(1, -1)}/`, driver] },
 }));
 
