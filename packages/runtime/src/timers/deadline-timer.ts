@@ -5,6 +5,8 @@ type TimerState =
   | { readonly kind: "armed"; readonly dueAtMs: number; readonly cancel: CancelTimer }
   | { readonly kind: "stopped" };
 
+/** A timer that fires this late shows that the event loop was busy. */
+const LATE_MS = 50;
 const IDLE: TimerState = { kind: "idle" };
 
 /**
@@ -36,10 +38,21 @@ export class DeadlineTimer {
     this.#state = { kind: "stopped" };
   }
 
+  /** Timers fire before the event loop reads its input. After a long turn, answers that came in time may be waiting there. */
   readonly #onTimer = (): void => {
+    const state = this.#state;
+    if (state.kind !== "armed" || this.#clock.nowMs() - state.dueAtMs < LATE_MS) this.#onDue();
+    else {
+      this.#clock.defer(() => {
+        if (this.#state === state) this.#onDue();
+      });
+    }
+  };
+
+  #onDue(): void {
     if (this.#state.kind === "stopped") return;
     this.#state = IDLE;
     const nextMs = this.#expire(this.#clock.nowMs());
     if (nextMs !== undefined) this.ensure(nextMs);
-  };
+  }
 }

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { createVirtualClock } from "../deterministic/virtual-clock.ts";
 import { Ticker } from "./ticker.ts";
 
-test("each of a few callbacks has its own rhythm, until it is cancelled", async () => {
+test("a few callbacks share one timer, each until it is cancelled", async () => {
   const clock = createVirtualClock();
   const ticker = new Ticker(clock, 100);
   const calls: string[] = [];
@@ -12,7 +12,7 @@ test("each of a few callbacks has its own rhythm, until it is cancelled", async 
   await clock.advance(170);
   cancel();
   await clock.advance(150);
-  expect(calls).toEqual(["a100", "b130", "a200", "b230", "b330"]);
+  expect(calls).toEqual(["a100", "b100", "a200", "b200", "b300"]);
 });
 
 test("thousands of callbacks share 16 timers evenly, and the last one that leaves ends its timer", async () => {
@@ -27,7 +27,7 @@ test("thousands of callbacks share 16 timers evenly, and the last one that leave
   const cancels = [];
   for (let count = 0; count < 1_600; count += 1) {
     cancels.push(ticker.add(() => callsAt.set(clock.nowMs(), (callsAt.get(clock.nowMs()) ?? 0) + 1)));
-    if (count < 16) await clock.advance(1);
+    if (count < 16 * 64 && count % 64 === 63) await clock.advance(1);
   }
   await clock.advance(99);
   expect([...callsAt.values()]).toEqual(Array(16).fill(100));

@@ -1,6 +1,7 @@
 import type { CancelTimer, Clock } from "../ports/clock.ts";
 
-/** Each timer wakes the process. With fewer of them, one turn of the event loop would have too much to do. */
+/** Each timer wakes the process. A further one begins when all have this many callbacks, so that turns stay short. */
+const GROUP_SIZE = 64;
 const TIMERS_MAX = 16;
 
 interface Group {
@@ -22,9 +23,11 @@ export class Ticker {
     this.#periodMs = periodMs;
   }
 
-  /** The first call comes after one period, or earlier if there are many callbacks. */
+  /** The first call comes within one period. */
   add(callback: () => void): CancelTimer {
-    const group = this.#groups.size < TIMERS_MAX ? this.#newGroup() : this.#smallestGroup();
+    const [smallest] = [...this.#groups].sort((left, right) => left.callbacks.size - right.callbacks.size);
+    const isFull = smallest === undefined || (smallest.callbacks.size >= GROUP_SIZE && this.#groups.size < TIMERS_MAX);
+    const group = isFull ? this.#newGroup() : smallest;
     group.callbacks.add(callback);
     return () => {
       if (!group.callbacks.delete(callback) || group.callbacks.size > 0) return;
@@ -41,9 +44,5 @@ export class Ticker {
     const group: Group = { callbacks: new Set(), cancelTimer: this.#clock.setTimer(this.#periodMs, tick) };
     this.#groups.add(group);
     return group;
-  }
-
-  #smallestGroup(): Group {
-    return [...this.#groups].reduce((least, group) => (group.callbacks.size < least.callbacks.size ? group : least));
   }
 }
