@@ -62,12 +62,13 @@ export const limits = {
   /** One of many clients connects to a further member after the minimum and a random part of the spread. */
   standbyDelayMsMin: 1_000,
   standbySpreadMs: 5_000,
-  /** The spread after a connection has ended or failed. Then all clients dial one node, which may be down for long. */
-  standbyRetrySpreadMs: 60_000,
+  /** The same after a connection has ended or failed. A failover goes first, and the node may be down for long. */
+  standbyRetryMsMin: 20_000,
+  standbyRetrySpreadMs: 40_000,
   /** A client in use that is not one of many asks again after this time, since more clients may have come. */
   crowdCheckMs: 30_000,
-  /** One of many clients waits this long for an answer, and up to this much longer between attempts. */
-  crowdAttemptMs: 3_000,
+  /** One of many clients waits up to this long for an answer, and up to this much longer between attempts. */
+  crowdAttemptMs: 8_000,
   crowdBackOffMsMax: 1_000,
   /** It waits this long for a stream to open, and for its next event. A node with many streams sends half as many. */
   crowdStreamMs: 8_000,

@@ -104,6 +104,7 @@ const bounds = {
   watchMatchesPerTurn: 16_384,
   /** On a node with many watch streams, those that need the history within this time read it together. */
   watchCatchUpBatchMs: 25,
+  watchCatchUpStreamsMax: 1_024,
   /** History that is read at once. */
   watchPageBytes: 256 * 1_024,
   /** Default of what may be queued for one client. Beyond it the client's watches read the history later. */

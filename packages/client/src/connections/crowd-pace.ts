@@ -6,7 +6,7 @@ import type { Random } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 
 /** A call has time for this many attempts or waits of a crowd. */
-const SHARES = 3;
+const SHARES = 2;
 
 export function crowdPatienceMs(remainingMs: number): number {
   return Math.ceil(Math.min(limits.crowdAttemptMs, remainingMs / SHARES));

@@ -20,7 +20,7 @@ export interface StandbyOptions {
 export class StandbyConnections {
   readonly #options: StandbyOptions;
   #cancelTimer: CancelTimer | undefined;
-  #spreadMs: number = limits.standbySpreadMs;
+  #hasFailed = false;
 
   constructor(options: StandbyOptions) {
     this.#options = options;
@@ -31,10 +31,13 @@ export class StandbyConnections {
     const { clock, random, missing, dial } = this.#options;
     if (this.#cancelTimer !== undefined) return;
     if (missing().length === 0) {
-      this.#spreadMs = limits.standbySpreadMs;
+      this.#hasFailed = false;
       return;
     }
-    this.#cancelTimer = clock.setTimer(limits.standbyDelayMsMin + random.below(this.#spreadMs), () => {
+    const delayMs = this.#hasFailed
+      ? limits.standbyRetryMsMin + random.below(limits.standbyRetrySpreadMs)
+      : limits.standbyDelayMsMin + random.below(limits.standbySpreadMs);
+    this.#cancelTimer = clock.setTimer(delayMs, () => {
       this.#cancelTimer = undefined;
       const endpoints = missing();
       const endpoint = endpoints[random.below(Math.max(1, endpoints.length))];
@@ -43,7 +46,7 @@ export class StandbyConnections {
   }
 
   noteFailure(): void {
-    this.#spreadMs = limits.standbyRetrySpreadMs;
+    this.#hasFailed = true;
   }
 
   cancel(): void {

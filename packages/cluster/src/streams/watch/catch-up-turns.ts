@@ -2,6 +2,10 @@ import { AspenError, type Clock } from "@aspenjs/api";
 import { limits } from "../../limits.ts";
 import type { WatchHub, Watcher } from "./watch-hub.ts";
 
+/** On a crowded node, the pause after a turn is this many times as long as the turn. */
+const PAUSE_SHARE = 4;
+const PAUSE_MS_MAX = 500;
+
 /** The watchers of one stream that have to read the history. */
 export interface HistoryReader {
   readonly behind: ReadonlySet<Watcher>;
@@ -15,14 +19,14 @@ export interface HistoryReader {
  */
 export class CatchUpTurns {
   readonly #hub: Pick<WatchHub, "catchUp" | "offered">;
-  readonly #clock: Pick<Clock, "defer" | "setTimer">;
+  readonly #clock: Pick<Clock, "nowMs" | "defer" | "setTimer">;
   readonly #isCrowded: () => boolean;
   readonly #waiting: HistoryReader[] = [];
   #isRunning = false;
 
   constructor(
     hub: Pick<WatchHub, "catchUp" | "offered">,
-    clock: Pick<Clock, "defer" | "setTimer">,
+    clock: Pick<Clock, "nowMs" | "defer" | "setTimer">,
     isCrowded: () => boolean,
   ) {
     this.#hub = hub;
@@ -35,13 +39,20 @@ export class CatchUpTurns {
     this.#waiting.push(reader);
     if (this.#isRunning) return;
     this.#isRunning = true;
-    if (this.#isCrowded()) this.#clock.setTimer(limits.watchCatchUpBatchMs, this.#turn);
+    this.#planTurn(limits.watchCatchUpBatchMs);
+  }
+
+  #planTurn(crowdedDelayMs: number): void {
+    if (this.#isCrowded()) this.#clock.setTimer(crowdedDelayMs, this.#turn);
     else this.#clock.defer(this.#turn);
   }
 
   /** The stream that has waited longest chooses the page, so one that is far behind does not hold up the others. */
   readonly #turn = (): void => {
-    const readers = this.#waiting.splice(0, limits.watchStreamsPerTurn);
+    const readers = this.#waiting.splice(0, limits.watchCatchUpStreamsMax);
+    this.#isRunning = readers.length > 0;
+    if (!this.#isRunning) return;
+    const startMs = this.#clock.nowMs();
     const { offered } = this.#hub;
     const first = readers.find(({ behind }) => [...behind].some(({ nextRevision }) => nextRevision <= offered));
     const others = readers.filter((reader) => reader !== first);
@@ -58,7 +69,7 @@ export class CatchUpTurns {
     // The others may not need the page that has failed.
     for (const reader of others) reader.onRead(first === undefined ? failure : undefined);
     first?.onRead(failure);
-    this.#isRunning = this.#waiting.length > 0;
-    if (this.#isRunning) this.#clock.defer(this.#turn);
+    // Streams that arrive one by one would otherwise keep the node busy with the same pages, while leases wait.
+    this.#planTurn(Math.min(PAUSE_MS_MAX, (this.#clock.nowMs() - startMs) * PAUSE_SHARE));
   };
 }
