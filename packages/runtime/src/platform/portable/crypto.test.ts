@@ -56,3 +56,13 @@ test("a random number is drawn again where it would favor small results", () => 
   expect([portable.randomBelow(3), portable.randomBelow(2 ** 32)]).toEqual([2, 2 ** 32 - 1]);
   expect(() => portable.randomBelow(0)).toThrow("a bound");
 });
+
+test("public keys are those of Node.js before and after the first signature", async () => {
+  vi.resetModules();
+  const { ed25519Signer } = await import("./ed25519.ts");
+  const seeds = Array.from({ length: 8 }, (_, byte) => new Uint8Array(32).fill(byte));
+  const keysOf = (signer: typeof ed25519Signer) => seeds.map((seed) => Array.from(signer(seed).publicKey));
+  expect(keysOf(ed25519Signer)).toEqual(keysOf(native.ed25519Signer));
+  ed25519Signer(new Uint8Array(32)).sign(new Uint8Array(1));
+  expect(keysOf(ed25519Signer)).toEqual(keysOf(native.ed25519Signer));
+});
