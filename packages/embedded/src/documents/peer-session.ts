@@ -27,6 +27,8 @@ export class PeerSession {
   readonly #alarm: Alarm;
   readonly #values: ValueTransfers;
   #isDoubted = true;
+  /** From a doubt until the end of a comparison that was asked for after it. */
+  #isUnconfirmed = true;
 
   constructor(deps: PeerSessionDeps, peerId: PeerId) {
     this.#deps = deps;
@@ -42,7 +44,7 @@ export class PeerSession {
     const error = status.heldBack === undefined ? this.#values.problem : heldBackError(status.heldBack);
     if (error !== undefined) return { kind: "failed", error };
     const isEqual = status.isEqual && status.problem === undefined && set.lastPosition <= durablePosition;
-    return { kind: isEqual && this.#values.isSettled ? "synced" : "syncing" };
+    return { kind: isEqual && !this.#isUnconfirmed && this.#values.isSettled ? "synced" : "syncing" };
   }
 
   /** Call it when the copy or the connection has changed. */
@@ -54,7 +56,9 @@ export class PeerSession {
   /** Compares the copies although they seem equal: messages may have been lost while the page slept. */
   doubt(): void {
     this.#isDoubted = true;
+    this.#isUnconfirmed = true;
     this.review();
+    this.#deps.onChange();
   }
 
   async run(): Promise<SessionEnd> {
@@ -89,6 +93,7 @@ export class PeerSession {
     for (let attempt = 1; ; attempt += 1) {
       try {
         await sync.synchronize(document, this.peerId);
+        this.#isUnconfirmed = this.#isDoubted;
         return this.#values.alarm.ring();
       } catch (error) {
         const mayPass = error instanceof AspenError && error.retryable && error.code !== "timeout";

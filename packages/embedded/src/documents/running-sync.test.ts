@@ -249,3 +249,22 @@ test.each(["sync", "document"] as const)(
     expect(clock.pendingTimers).toBe(0);
   },
 );
+
+test("after a wake-up it is synced only when the peer has answered again", async () => {
+  const { clock, startMember, startCopy } = createScene();
+  await startMember("a");
+  let answering: Promise<void> = Promise.resolve();
+  const copy = await startCopy({}, {}, (transport) => {
+    const request = transport.request.bind(transport);
+    transport.request = (...parameters) => answering.then(() => request(...parameters));
+  });
+  await copy.synced();
+  const network = Promise.withResolvers<void>();
+  answering = network.promise;
+  for (const wake of copy.wakers) wake();
+  expect(copy.sync.getSnapshot().kind).toBe("syncing");
+  await clock.advance(5_000);
+  expect(copy.sync.getSnapshot().kind).toBe("syncing");
+  network.resolve();
+  await copy.synced();
+});
