@@ -1,4 +1,4 @@
-import type { PeerGate } from "@aspenjs/api";
+import { AspenError, type PeerGate } from "@aspenjs/api";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -200,6 +200,27 @@ test("DW1: a peer without the protocol is asked once and gets the edits; without
   }
   expect(protocols.filter((protocol) => protocol === PRESENCE_PROTOCOL)).toHaveLength(1);
   expect(old.document.fingerprint).toBe(a.document.fingerprint);
+});
+
+test.each([
+  ["unsupported", false],
+  ["invalid_request", false],
+  ["internal", false],
+  ["resource_exhausted", true],
+  ["timeout", true],
+] as const)("DW1: a peer that answers with %s is asked again: %s", async (code, isAskedAgain) => {
+  const peer = await createPeer("a", newCopy());
+  const request = peer.transport.request.bind(peer.transport);
+  let askedCount = 0;
+  vi.spyOn(peer.transport, "request").mockImplementation((peerId, protocol, ...rest) => {
+    if (protocol !== PRESENCE_PROTOCOL) return request(peerId, protocol, ...rest);
+    askedCount += 1;
+    return Promise.reject(new AspenError(code, "refused"));
+  });
+  edit(peer.document, "a");
+  await connect(peer);
+  await clock.advance(5_000);
+  expect(Math.min(askedCount, 2)).toBe(isAskedAgain ? 2 : 1);
 });
 
 test("DW4: a peer that does not answer delays nobody, and 1,000 moves in a second take 40 messages", async () => {

@@ -12,6 +12,9 @@ import { presenceOf, type Link, type PresenceTable } from "./presence-table.ts";
 /** The protocol on which `DocumentSync` carries the awareness of Yjs. The gate of its transport must let peers use it. */
 export const PRESENCE_PROTOCOL = "/aspen/presence/1";
 
+/** Failures of a busy peer or a bad connection. After any other code, the same message would fail again. */
+const PASSING: ReadonlySet<string> = new Set(["unavailable", "timeout", "resource_exhausted"]);
+
 export interface PeerLinkDeps {
   readonly transport: Transport;
   readonly clock: Clock;
@@ -44,7 +47,7 @@ export class PeerLink {
   readonly #document: SharedDocument;
   readonly #table: PresenceTable;
   #link: Link;
-  /** `unsupported`: the peer is of an earlier release, or its gate refuses the protocol. */
+  /** `unsupported`: the peer is of an earlier release, or refuses the protocol in any way. */
   #state: "open" | "ended" | "unsupported" = "open";
   #pause: AbortController | undefined;
   #ownProof: PeerProof | undefined;
@@ -160,8 +163,8 @@ export class PeerLink {
     } catch (error) {
       const fields = { peerId: this.#peerId, document: this.#document.id, error };
       this.#deps.logger.log("debug", "a peer did not take awareness", fields);
-      if (AspenError.isCode(error, "forbidden") || AspenError.isCode(error, "unsupported")) this.end("unsupported");
-      else if (AspenError.isCode(error, "not_found") || AspenError.isCode(error, "shutting_down")) this.end();
+      if (AspenError.isCode(error, "not_found") || AspenError.isCode(error, "shutting_down")) this.end();
+      else if (error instanceof AspenError && !PASSING.has(error.code)) this.end("unsupported");
       putBack();
       this.#mustSend = true;
       return false;
