@@ -94,8 +94,8 @@ test("a key keeps its value until the content of a large one has arrived", async
   await notes.put("a", large);
   await synchronize(notes, copy);
   expect(seen).toEqual({ value: "small", isLoading: true, error: undefined });
-  await values.add(new TextEncoder().encode(large));
-  copy.replica.setMissing(copy.replica.set.lastPosition, false);
+  const { hash } = await values.add(new TextEncoder().encode(large));
+  copy.replica.setMissing(copy.replica.set.lastPosition, hash, false);
   await expect.poll(() => seen).toEqual({ value: large, isLoading: false, error: undefined });
 });
 

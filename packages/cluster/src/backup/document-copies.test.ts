@@ -19,7 +19,7 @@ test("KK4: the copy of a document waits only for content that the backup lacks",
   const document = new SharedDocument(Object.assign(new MemoryStore(), { copyTo }), { values });
   for (const [key, hash] of Object.entries({ fetched: FETCHED, absent: ABSENT })) {
     await document.write([{ kind: "blob", key, hash, byteLength: 20_000 }]);
-    document.replica.setMissing(document.replica.set.lastPosition, true);
+    document.replica.setMissing(document.replica.set.lastPosition, hash, true);
   }
   const row = { name: "notes", documentId: document.id, keys: document.keys, peers: [], exportedPrefixes: [] };
   const value = encodeDocumentCatalog({ documents: [row], removedIds: [] });

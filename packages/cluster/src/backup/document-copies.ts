@@ -101,7 +101,7 @@ async function fetchAwaited({ replica }: SharedDocument, content: DocumentConten
     const value = replica.set.readAt(position)?.entry.content;
     if (value?.kind !== "blob") continue;
     await content.fetch({ hash: value.hash, byteLength: value.byteLength });
-    if (content.isHere(value.hash)) replica.setMissing(position, false);
+    if (content.isHere(value.hash)) replica.setMissing(position, value.hash, false);
   }
 }
 

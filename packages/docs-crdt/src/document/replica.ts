@@ -195,11 +195,12 @@ export class Replica {
     if (this.incoming.waitingCount > 0) this.#soon(() => this.change(() => this.incoming.admitDue()));
   }
 
-  /** Notes whether the content of the entry at this position is in the blob store. */
-  setMissing(position: number, isMissing: boolean): void {
+  /** Notes whether the content with this hash, which the entry at this position names, is in the blob store. */
+  setMissing(position: number, hash: string, isMissing: boolean): void {
     this.#soon(() => {
-      // The entry may have been replaced in the meantime.
-      if (this.set.readAt(position) === undefined) return;
+      // The entry may have been replaced in the meantime. After an undo, its position goes to another entry.
+      const content = this.set.readAt(position)?.entry.content;
+      if (content?.kind !== "blob" || content.hash !== hash) return;
       const wasMissing = this.set.blobs.isMissing(position);
       this.change(() => this.set.blobs.setMissing(position, isMissing));
       // A reader that finds the content missing again must not be woken to read it once more.

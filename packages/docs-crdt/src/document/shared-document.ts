@@ -1,5 +1,6 @@
 import { AspenError, type PeerAddress } from "@aspenjs/api";
 import { SigningKey } from "@aspenjs/protocol";
+import { textByteLength } from "@aspenjs/runtime/internal";
 import { US_PER_MS, type EntryRefusal } from "../entries/entry-check.ts";
 import { assertKey, signEntry, type Entry, type EntryContent, type SignedEntry } from "../entries/entry.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
@@ -18,6 +19,7 @@ import { preloadValue } from "./preloading.ts";
 import { listEntries, listValues, readValue, type EntryQuery, type ValueQuery } from "./queries.ts";
 import { Replica, type ReplicaOptions } from "./replica.ts";
 import { deletesValue } from "./room.ts";
+import { WriteOrder } from "./write-order.ts";
 
 /** Which document to open, where its large values go, and how much it may store. */
 export interface DocumentOptions extends ReplicaOptions {
@@ -82,6 +84,7 @@ export class SharedDocument {
   readonly values: ValueStore | undefined;
   readonly #store: SortedStore & { readonly usedBytes?: number };
   readonly #random: DocumentOptions["random"];
+  readonly #order = new WriteOrder();
 
   constructor(store: SortedStore, { values, room, ...options }: DocumentOptions = {}) {
     this.replica = new Replica(store, options);
@@ -125,17 +128,29 @@ export class SharedDocument {
     await this.write([{ kind: "deletePrefix", key: prefix }]);
   }
 
-  /** Makes all changes or none. Resolves when they are durable. Many together cost less than one by one. */
+  /**
+   * Makes all changes or none. Resolves when they are durable. Many together cost less than one by one. Writes to the same
+   * key take effect in the order of their calls.
+   */
   async write(changes: readonly DocumentWrite[]): Promise<void> {
     for (const { kind, key } of changes) assertKey(kind, key);
-    if (this.room !== undefined) await this.#admit(this.room, changes);
+    const hasLarge = changes.some(isLarge);
+    const place = this.#order.enter(changes, hasLarge || this.room !== undefined);
     const write = async (): Promise<void> => {
       const written = await Promise.all(
         changes.map(async (change) => ({ key: change.key, content: await this.#contentOf(change) })),
       );
-      await this.replica.write(() => written.map(({ key, content }) => this.#sign(key, content)));
+      if (place !== undefined) await place.earlier;
+      const writing = this.replica.write(() => written.map(({ key, content }) => this.#sign(key, content)));
+      place?.leave();
+      await writing;
     };
-    await (this.values?.protect !== undefined && changes.some(mayBeLarge) ? this.values.protect(write) : write());
+    try {
+      if (this.room !== undefined) await this.#admit(this.room, changes);
+      await (hasLarge && this.values?.protect !== undefined ? this.values.protect(write) : write());
+    } finally {
+      place?.leave();
+    }
   }
 
   /** The newest entry for the key, or `undefined` if there is no value. */
@@ -356,7 +371,7 @@ export class SharedDocument {
       value = await this.#valueStore().read(hash);
     } catch (error) {
       // A store that has lost the content gets it from peers again.
-      if (AspenError.isCode(error, "not_found")) replica.setMissing(position, true);
+      if (AspenError.isCode(error, "not_found")) replica.setMissing(position, hash, true);
       throw error;
     }
     if (value.byteLength === byteLength) return value;
@@ -391,10 +406,13 @@ export class SharedDocument {
   }
 }
 
-/** A code unit of a text takes up to three bytes. */
-function mayBeLarge(change: DocumentWrite): boolean {
+function isLarge(change: DocumentWrite): boolean {
   if (change.kind !== "put") return change.kind === "blob";
-  return change.value.length * (typeof change.value === "string" ? 3 : 1) > limits.inlineBytesMax;
+  const { value } = change;
+  if (typeof value !== "string") return value.byteLength > limits.inlineBytesMax;
+  // A code unit takes one to three bytes, so most texts need not be measured.
+  if (value.length > limits.inlineBytesMax) return true;
+  return 3 * value.length > limits.inlineBytesMax && textByteLength(value) > limits.inlineBytesMax;
 }
 
 /** @throws AspenError `invalid_request` */

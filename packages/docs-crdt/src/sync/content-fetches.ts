@@ -87,10 +87,10 @@ export class ContentFetches {
     const { replica } = document;
     let providers: readonly PeerAddress[] = [];
     try {
+      providers = this.#deps.providers();
       const entry = replica.set.readAt(position)?.entry;
       if (entry?.content.kind !== "blob") return;
       const { hash, byteLength } = entry.content;
-      providers = this.#deps.providers();
       const fetched = await exchange.fetch(hash, {
         namedBy: { document: document.id, author: entry.author },
         providers,
@@ -101,7 +101,8 @@ export class ContentFetches {
         // Another attempt would bring the same. Reading the value says what is wrong.
         logger.log("warn", "a value does not have the size that its author declared", { document: document.id, hash });
       }
-      replica.setMissing(position, false);
+      // In a shared copy the mark stays until the turn, and the same position would be taken again at once.
+      await replica.inTurn(() => replica.setMissing(position, hash, false));
       this.#pauseMs = limits.retryMsMin;
       // Only attempts in vain lead to a pause. A new entry is no reason to ask for old ones again.
       if (isRetry) this.#attemptsLeft = limits.contentAttemptsMax;

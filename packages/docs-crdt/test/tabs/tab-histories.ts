@@ -202,8 +202,9 @@ export async function runDocumentHistory(seed: number): Promise<void> {
         await synchronize(document, peer);
       },
       async () => {
-        const missing = document.replica.set.blobs.missingAfter(0);
-        if (missing !== undefined) document.replica.setMissing(missing, false);
+        const missing = document.replica.set.blobs.missingAfter(0) ?? 0;
+        const content = document.replica.set.readAt(missing)?.entry.content;
+        if (content?.kind === "blob") document.replica.setMissing(missing, content.hash, false);
         else if (random.below(4) === 0) await document.revoke(peer.author, { keepUntilMs: 0 });
       },
     ];

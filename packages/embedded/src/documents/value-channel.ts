@@ -54,7 +54,7 @@ export class ValueChannel {
     const missing: LargeValue[] = [];
     const marked = Array.from(replica.set.missingValues());
     for (const value of marked) {
-      if (await this.#has(value.hash)) replica.setMissing(value.position, false);
+      if (await this.#has(value.hash)) replica.setMissing(value.position, value.hash, false);
       else missing.push(value);
     }
     // With several tabs, a mark changes in the next turn.
@@ -98,7 +98,7 @@ export class ValueChannel {
       if (values !== this.#arriving) await this.#store(values, await this.#arriving.read(hash));
     }
     this.#unfinished.delete(hash);
-    await replica.inTurn(() => replica.setMissing(position, false));
+    await replica.inTurn(() => replica.setMissing(position, hash, false));
   }
 
   async #store(values: ValueStore, bytes: Uint8Array): Promise<void> {

@@ -83,7 +83,9 @@ export class ValueTransfer {
       const isKeptThere = !copy.isOwner && copy.peers.some((peer) => peer.peerId === peerId);
       for (const value of Array.from(replica.set.largeValues())) {
         const isHere = (await values.open()).status(value.hash).kind === "complete";
-        if (replica.set.blobs.isMissing(value.position) === isHere) replica.setMissing(value.position, !isHere);
+        if (replica.set.blobs.isMissing(value.position) === isHere) {
+          replica.setMissing(value.position, value.hash, !isHere);
+        }
         if (!value.isHidden) found[isHere ? "offered" : "here"].push(value);
         else if (isHere && isKeptThere) found.hidden.push(value);
       }
@@ -93,7 +95,7 @@ export class ValueTransfer {
     const spare = (await this.#ask(peerId, hidden)).filter(({ status }) => status.kind === "complete");
     if (spare.length > 0) {
       await this.#lender.borrow(async ({ replica }, values) => {
-        for (const { value } of spare) replica.setMissing(value.position, true);
+        for (const { value } of spare) replica.setMissing(value.position, value.hash, true);
         await values.collectGarbage();
       });
     }
@@ -162,7 +164,7 @@ export class ValueTransfer {
     if (this.#arriving.status(hash).kind !== "complete") return;
     await this.#lender.borrow(async ({ replica }, values) => {
       await (await values.open()).add(this.#arriving.stream(hash));
-      for (const { position } of same) replica.setMissing(position, false);
+      for (const { position } of same) replica.setMissing(position, hash, false);
     });
     this.#wanted.delete(hash);
     await this.#arriving.delete(hash);
