@@ -77,6 +77,6 @@ export {
 } from "./writes/write-level.ts";
 export { writeRefusalError } from "./writes/write-refusal.ts";
 export { assertKnownOptions } from "./views/environment/known-options.ts";
-export { PLATFORM_CLOCK, warn } from "./views/environment/platform.ts";
+export { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM, warn } from "./views/environment/platform.ts";
 export { frozenMap } from "./views/subscriptions/frozen-map.ts";
 export { Notifier } from "./views/subscriptions/notifier.ts";

@@ -70,6 +70,8 @@ export const limits = {
   contentProvidersMax: 8,
   /** A copy in a page removes the large values that no entry names this long after it was opened or has changed. */
   valueGarbageDelayMs: 5_000,
+  /** How long a call in a page waits for another tab to release the large values. */
+  valueLockWaitMsMax: 10_000,
   /** Changes within this time after another one go to the peers together. */
   newsDelayMs: 50,
   /** More new entries than these go to peers by comparing copies, not by gossip. */

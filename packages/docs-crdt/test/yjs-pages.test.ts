@@ -4,6 +4,7 @@ import { Awareness } from "y-protocols/awareness";
 import { Doc } from "yjs";
 import type { DocumentOptions } from "../src/document/shared-document.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
+import { setMarked } from "../src/pages/copy-marks.ts";
 import { STORAGE_NAMES } from "../src/pages/storage-names.ts";
 import { YjsProvider } from "../src/yjs/yjs-provider.ts";
 
@@ -22,6 +23,8 @@ class FakeStorage {
 }
 
 const owned = createMemoryDocument();
+const admitWrite = () => Promise.reject(new AspenError("disk_full", "no room"));
+const full = { room: { admitWrite, admitEntries: () => {} } };
 const docs: Doc[] = [];
 let page = new EventTarget();
 let storage = new FakeStorage();
@@ -35,6 +38,7 @@ beforeEach(() => {
 afterEach(() => {
   for (const doc of docs.splice(0)) doc.destroy();
   vi.unstubAllGlobals();
+  vi.restoreAllMocks();
 });
 
 async function openTab(name: string, options: DocumentOptions = {}, storageName = "notes") {
@@ -63,8 +67,6 @@ test("DW5: tabs of one stored copy see each other, until one of them leaves", as
 });
 
 test("DM5: the edits of a closed page stay in localStorage until another provider has stored them", async () => {
-  const admitWrite = () => Promise.reject(new AspenError("disk_full", "no room"));
-  const full = { room: { admitWrite, admitEntries: () => {} } };
   const closing = await openTab("a", full);
   closing.text.insert(0, "trees");
   page.dispatchEvent(new Event("pagehide"));
@@ -80,4 +82,34 @@ test("DM5: the edits of a closed page stay in localStorage until another provide
   const next = await openTab("d");
   await next.provider.flush();
   expect([next.text.toJSON(), next.document.entryCount, Object.keys(storage)]).toEqual(["All trees", 1, []]);
+});
+
+test("DM5: a hidden page rescues each edit, in an item that replaces the last one under another name", async () => {
+  const tab = await openTab("a", full);
+  vi.stubGlobal("document", { hidden: true });
+  const names: string[] = [];
+  for (const word of ["trees", "All "]) {
+    tab.text.insert(0, word);
+    await Promise.resolve();
+    names.push(...Object.keys(storage));
+  }
+  expect([names.length, new Set(names).size]).toEqual([2, 2]);
+  expect((await openTab("b")).text.toJSON()).toBe("All trees");
+});
+
+test.each([true, false])("DM5: edits of a closed copy are rescued only while it is stored (%s)", async (isStored) => {
+  const tab = await openTab("a");
+  await tab.document.close();
+  tab.text.insert(0, "trees");
+  setMarked("notes", isStored);
+  await expect(tab.provider.destroy()).rejects.toMatchObject({ code: "shutting_down" });
+  expect(Object.keys(storage).some((name) => name.startsWith("aspen-edits/"))).toBe(isStored);
+});
+
+test("DM2: the retries for a full storage do not keep a process running", async () => {
+  const tab = await openTab("a", full);
+  const timers = vi.spyOn(globalThis, "setTimeout");
+  tab.text.insert(0, "trees");
+  await expect(tab.provider.flush()).rejects.toMatchObject({ code: "disk_full" });
+  expect(timers.mock.results.map(({ value }) => (value as NodeJS.Timeout).hasRef())).toEqual([false]);
 });

@@ -76,6 +76,11 @@ export class BrowserTabs implements Tabs {
     this.#onWrite = listener;
   }
 
+  remind(): void {
+    clearTimeout(this.#writeTimer);
+    this.#writeTimer = setTimeout(() => this.#onWrite?.(), WRITE_MS_MAX);
+  }
+
   close(): void {
     clearTimeout(this.#writeTimer);
     this.#channel.close();
@@ -88,8 +93,6 @@ export class BrowserTabs implements Tabs {
   #receive(message: unknown): void {
     this.#restartPatience?.();
     if (message === "written") this.#onWrite?.();
-    if (message !== "writing") return;
-    clearTimeout(this.#writeTimer);
-    this.#writeTimer = setTimeout(() => this.#onWrite?.(), WRITE_MS_MAX);
+    else if (message === "writing") this.remind();
   }
 }

@@ -1,6 +1,7 @@
 /// <reference lib="dom" />
 /** The connection to the database of one copy. Keeps the invariant DI6 of SPEC.md. */
 import { AspenError } from "@aspenjs/api";
+import { limits } from "../limits.ts";
 import { newerFormatError, removedError, storageError } from "./storage-errors.ts";
 
 /** The version of the database. */
@@ -105,9 +106,19 @@ export class Database {
     connection.addEventListener("versionchange", ({ newVersion }) => {
       this.#lose(newVersion === null ? removedError() : newerFormatError());
     });
-    // A loss reaches the listener. After any other failure, the next transaction tries again.
-    connection.addEventListener("close", () => void this.#reconnect().catch(() => {}));
+    connection.addEventListener("close", () => this.#reconnectUntilKnown());
     return connection;
+  }
+
+  /** A loss reaches the listener. Other failures leave open whether the copy exists, and an idle tab would never ask. */
+  #reconnectUntilKnown(): void {
+    const closed = this.#connection;
+    this.#reconnect().catch(() => {
+      if (this.#end !== undefined) return;
+      setTimeout(() => {
+        if (this.#connection === closed) this.#reconnectUntilKnown();
+      }, limits.retryMsMin);
+    });
   }
 
   #lose(error: AspenError): void {

@@ -1,9 +1,9 @@
 import { createSystemClock } from "@aspenjs/runtime/system";
 import type { DocumentOptions, SharedDocument } from "../document/shared-document.ts";
+import { setMarked } from "../pages/copy-marks.ts";
 import { removeRescuedEdits } from "../pages/rescued-edits.ts";
 import { STORAGE_NAMES } from "../pages/storage-names.ts";
 import { decodeDocumentTicket } from "../tickets/document-ticket.ts";
-import { setMarked } from "./copy-marks.ts";
 import { deleteDatabase } from "./database.ts";
 import { databaseNameOf, openStore } from "./open-store.ts";
 import { startDocument } from "./start-document.ts";
@@ -47,10 +47,13 @@ export async function openDocument(options: IndexedDbDocumentOptions): Promise<S
 /**
  * Removes the copy with this name from the browser, with its keys and the changes that were not synchronized. In tabs that
  * have it open, calls then fail with `not_found`. A name without a copy is not an error.
+ * @throws AspenError `timeout` if another tab uses the copy and does not respond
  */
 export async function deleteDocument(options: { readonly name: string }): Promise<void> {
   const databaseName = databaseNameOf(options);
-  setMarked(databaseName, false);
-  await deleteWithValues(databaseName, () => deleteDatabase(databaseName));
-  removeRescuedEdits(databaseName);
+  await deleteWithValues(databaseName, async () => {
+    setMarked(databaseName, false);
+    // After a timeout, the browser still deletes the database as soon as it can.
+    await deleteDatabase(databaseName).finally(() => removeRescuedEdits(databaseName));
+  });
 }

@@ -1,7 +1,7 @@
 /// <reference lib="dom" />
 import { AspenError } from "@aspenjs/api";
+import { isMarked, setMarked } from "../pages/copy-marks.ts";
 import { BrowserTabs } from "./browser-tabs.ts";
-import { isMarked, setMarked } from "./copy-marks.ts";
 import { Database } from "./database.ts";
 import { IndexedDbLog } from "./indexeddb-log.ts";
 import type { LogLimits } from "./log/log-limits.ts";

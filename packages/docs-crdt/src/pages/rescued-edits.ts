@@ -4,13 +4,13 @@
  * they go to `localStorage`, which is synchronous. Another provider of the same key stores and removes them.
  */
 import { AspenError } from "@aspenjs/api";
+import { PLATFORM_RANDOM } from "@aspenjs/api/internal";
 import { base64UrlToBytes, bytesToBase64Url } from "@aspenjs/runtime/internal";
 
 export interface RescuedEditsDeps {
   readonly storageName: string;
   /** The id of the document, and the key of the Yjs document in it. */
   readonly place: readonly [string, string];
-  readonly session: number;
   /** The edits that are not durable yet, as one update. */
   readonly unsaved: () => Uint8Array | undefined;
   /** Takes the edits of a page that has closed. */
@@ -34,10 +34,13 @@ export class RescuedEdits {
   readonly #storage: Storage;
   readonly #deps: RescuedEditsDeps;
   readonly #prefix: string;
-  /** The items whose edits this provider has yet to store, with their values. */
-  readonly #items = new Map<string, string>();
+  /** The items whose edits this provider has yet to store. */
+  readonly #items = new Set<string>();
+  /** The last item that this provider has written. */
+  #own: { readonly name: string; readonly value: string } | undefined;
   readonly #listening = new AbortController();
   #isLeaving = false;
+  #isWriteDue = false;
 
   constructor(storage: Storage, deps: RescuedEditsDeps) {
     this.#storage = storage;
@@ -55,15 +58,24 @@ export class RescuedEdits {
     for (const name of Object.keys(this.#storage)) this.#adopt(name);
   }
 
-  /** The program may edit in a listener of its own for `pagehide`. */
+  /** The program may edit in a listener of its own for `pagehide`, or while the page is hidden. */
   noteEdit(): void {
     if (this.#isLeaving) this.#write();
+    else if (document.hidden && !this.#isWriteDue) {
+      // The edits of one task share a write.
+      this.#isWriteDue = true;
+      queueMicrotask(() => {
+        this.#isWriteDue = false;
+        this.#write();
+      });
+    }
   }
 
   /** Call it when all edits are durable. */
   noteSaved(): void {
-    for (const [name, value] of this.#items) if (this.#storage.getItem(name) === value) this.#storage.removeItem(name);
+    for (const name of this.#items) this.#storage.removeItem(name);
     this.#items.clear();
+    this.#own = undefined;
   }
 
   close(): void {
@@ -79,10 +91,17 @@ export class RescuedEdits {
   #write(): void {
     const update = this.#deps.unsaved();
     if (update === undefined) return;
-    const [name, value] = [`${this.#prefix}${this.#deps.session}`, bytesToBase64Url(update)];
+    // An item never changes, because another tab may be removing it, and localStorage has no lock.
+    const [name, value] = [`${this.#prefix}${bytesToBase64Url(PLATFORM_RANDOM.bytes(16))}`, bytesToBase64Url(update)];
+    if (value === this.#own?.value) return;
     try {
       this.#storage.setItem(name, value);
-      this.#items.set(name, value);
+      this.#items.add(name);
+      if (this.#own !== undefined) {
+        this.#storage.removeItem(this.#own.name);
+        this.#items.delete(this.#own.name);
+      }
+      this.#own = { name, value };
     } catch (cause) {
       const message = "some edits are not stored yet, and localStorage has no room for them. Keep the page open";
       this.#deps.onError(new AspenError("disk_full", message, { cause }));
@@ -92,8 +111,8 @@ export class RescuedEdits {
   #adopt(name: string): void {
     const value = name.startsWith(this.#prefix) ? this.#storage.getItem(name) : null;
     const update = value === null ? undefined : base64UrlToBytes(value);
-    if (value === null || update === undefined) return;
-    this.#items.set(name, value);
+    if (update === undefined) return;
+    this.#items.add(name);
     this.#deps.adopt(update);
   }
 }

@@ -40,12 +40,21 @@ export class Reconciler {
   readonly #other: OtherCopy;
   readonly #scope: readonly IdRange[];
   readonly #differences: Differences | undefined;
+  readonly #isSendOnly: boolean;
 
   /**
    * @param prefixes the keys that both copies may have
    * @param differences learns of every entry that only one side has
+   * @param isSendOnly this copy has no room. It sends what the other side lacks, and neither asks for entries nor takes any
    */
-  constructor(replica: Replica, prefixes: readonly string[], other: OtherCopy, differences?: Differences) {
+  constructor(
+    replica: Replica,
+    prefixes: readonly string[],
+    other: OtherCopy,
+    differences?: Differences,
+    isSendOnly = false,
+  ) {
+    this.#isSendOnly = isSendOnly;
     this.#differences = differences;
     this.#replica = replica;
     this.#prefixes = prefixes;
@@ -55,7 +64,12 @@ export class Reconciler {
 
   /** What this copy has: the first message. */
   get opening(): readonly RangePart[] {
-    return this.#scope.map((range) => this.#fingerprintOf(range));
+    if (!this.#isSendOnly) return this.#scope.map((range) => this.#fingerprintOf(range));
+    // The other side would answer a question about everything with its news.
+    return this.#scope.flatMap((range) => {
+      const [first] = this.#replica.set.headsIn(range);
+      return first === undefined ? [] : [this.#fingerprintOf({ from: first.id, before: range.before })];
+    });
   }
 
   /**
@@ -64,6 +78,7 @@ export class Reconciler {
    */
   answer({ entries, parts }: SyncMessage, isFirst = false): Answer {
     for (const { range } of parts) this.#assertInScope(range);
+    if (this.#isSendOnly) return { accepted: 0, isEqual: false, reply: this.#compare(parts) };
     this.#replica.admitDue();
     const { set } = this.#replica;
     const { lastPosition } = set;
@@ -129,7 +144,9 @@ export class Reconciler {
     const lacked = names.filter((name) => !ownNames.has(name));
     for (const name of lacked) this.#differences?.noteNamed(this.#replica, name);
     const missing = lacked.filter((name) => !this.#replica.incoming.isUnwanted(name));
-    if (missing.length > 0) reply.addPart({ kind: "wanted", range, hashes: latin1ToBytes(missing.join("")) });
+    if (missing.length > 0 && !this.#isSendOnly) {
+      reply.addPart({ kind: "wanted", range, hashes: latin1ToBytes(missing.join("")) });
+    }
     return this.#sendAll(range, own, ({ head }) => !known.has(shortName(head.hash)), reply);
   }
 
@@ -144,9 +161,10 @@ export class Reconciler {
 
   /** Fingerprints of parts of the range, or the hashes of its entries if these are few. */
   #describe(range: IdRange, count: number, reply: Reply): void {
+    if (count === 0 && this.#isSendOnly) return;
     const ranges = count <= NAMED_ENTRIES_MAX ? [range] : this.#replica.set.fingerprints.divide(range, PARTS_OF_RANGE);
     // A side that is told the names keeps silent about those that it holds back, so the other side has to name its own.
-    if (ranges.length > 1 || this.#differences !== undefined) {
+    if (ranges.length > 1 || this.#differences !== undefined || this.#isSendOnly) {
       for (const part of ranges) reply.addPart(this.#fingerprintOf(part));
       return;
     }

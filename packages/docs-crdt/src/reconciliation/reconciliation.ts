@@ -57,7 +57,7 @@ export async function reconcile(
     return "again";
   };
   for (;;) {
-    const { position, isConfirmed } = await compare(session, hasNewsFirst);
+    const { position, isConfirmed } = await compareOrSend(session, hasNewsFirst);
     const differences = new Differences(position);
     if (!isConfirmed && isEqual?.() !== true) await compare(session, false, differences);
     const heldBack = await borrow(() => conclude(differences, position));
@@ -72,6 +72,18 @@ interface Session {
   readonly exchange: Exchange;
   readonly borrow: Borrow;
   readonly totals: { roundTrips: number; sentEntries: number; receivedEntries: number };
+  readonly isSendOnly?: boolean;
+}
+
+/** A browser may evict a full storage, so its own changes must get out although those of others do not fit (DI5). */
+async function compareOrSend(session: Session, hasNewsFirst: boolean): ReturnType<typeof compare> {
+  try {
+    return await compare(session, hasNewsFirst);
+  } catch (error) {
+    const isFull = session.other.replica.isShared && AspenError.isCode(error, "disk_full");
+    if (isFull) await compare({ ...session, isSendOnly: true }, false);
+    throw error;
+  }
 }
 
 /**
@@ -79,11 +91,11 @@ interface Session {
  * @returns the position at the start, and whether the last messages have shown equal fingerprints of everything
  */
 async function compare(
-  { other, prefixes, exchange, borrow, totals }: Session,
+  { other, prefixes, exchange, borrow, totals, isSendOnly }: Session,
   hasNewsFirst: boolean,
   differences?: Differences,
 ): Promise<{ readonly position: number; readonly isConfirmed: boolean }> {
-  const reconciler = (): Reconciler => new Reconciler(other.replica, prefixes, other, differences);
+  const reconciler = (): Reconciler => new Reconciler(other.replica, prefixes, other, differences, isSendOnly);
   const begin = (): { readonly position: number; readonly first: SyncMessage } => {
     other.replica.admitDue();
     const { lastPosition } = other.replica.set;

@@ -8,7 +8,7 @@ import type { SessionLog } from "./session-log.ts";
 export interface EditQueueDeps {
   readonly document: SharedDocument;
   readonly log: SessionLog;
-  readonly clock: Clock;
+  readonly clock: Pick<Clock, "setTimer">;
   readonly onError: (error: unknown) => void;
   /** All edits are durable. */
   readonly onSaved: () => void;

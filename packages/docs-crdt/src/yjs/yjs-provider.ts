@@ -3,10 +3,11 @@
  * another one has written. Keeps the invariants DM1 to DM5 of SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
-import { PLATFORM_CLOCK, warn } from "@aspenjs/api/internal";
+import { BACKGROUND_CLOCK, warn } from "@aspenjs/api/internal";
 import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, transact } from "yjs";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { assertKey, type Entry } from "../entries/entry.ts";
+import { isMarked } from "../pages/copy-marks.ts";
 import { rescueEdits, type RescuedEdits } from "../pages/rescued-edits.ts";
 import { STORAGE_NAMES } from "../pages/storage-names.ts";
 import { shareWithTabs } from "../pages/tab-presence.ts";
@@ -139,7 +140,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     const session = `${this.#prefix}${this.#doc.clientID}/`;
     const log = new SessionLog(this.#doc, session, this.#entries.nextIndex(session));
     const onSaved = (): void => this.#rescued?.noteSaved();
-    this.#edits = new EditQueue({ document, log, clock: PLATFORM_CLOCK, onError: this.#onError, onSaved });
+    this.#edits = new EditQueue({ document, log, clock: BACKGROUND_CLOCK, onError: this.#onError, onSaved });
     const isEmpty = this.#doc.store.clients.size === 0;
     // Before the stored updates, because an observer of the program may answer them with edits.
     this.#doc.on("update", this.#onUpdate);
@@ -159,8 +160,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     this.#rescued = rescueEdits({
       storageName,
       place: [id, this.#key],
-      session: this.#doc.clientID,
-      unsaved: () => (isDeleted(this.#document) ? undefined : edits.unsaved),
+      unsaved: () => (isDeleted(this.#document, storageName) ? undefined : edits.unsaved),
       adopt: (update) => this.#applyAll([update]).forEach((accepted) => edits.add(accepted)),
       onError: this.#onError,
     });
@@ -234,12 +234,13 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
 }
 
 /** A copy that the user has deleted must leave no text behind. */
-function isDeleted({ replica }: SharedDocument): boolean {
+function isDeleted({ replica }: SharedDocument, storageName: string): boolean {
   try {
     replica.assertUsable();
     return false;
   } catch (error) {
-    return AspenError.isCode(error, "not_found");
+    // A copy that was closed before does not learn of its deletion.
+    return AspenError.isCode(error, "not_found") || !isMarked(storageName);
   }
 }
 

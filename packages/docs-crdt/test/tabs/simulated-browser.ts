@@ -32,6 +32,8 @@ export class SimulatedBrowser {
   /** One in this many steps fails, freezes, takes a turn away or loses a message. */
   faultOdds = Number.POSITIVE_INFINITY;
   isFull = false;
+  /** This many of the next reads fail. */
+  failingReadCount = 0;
   readBytes = 0;
   synchronousReadCount = 0;
   overtakenCount = 0;
@@ -88,6 +90,10 @@ export class SimulatedBrowser {
   async #transact<Result>(life: Life, isWrite: boolean, run: () => Result): Promise<Result> {
     await this.step(life);
     if (isWrite && (this.isFull || this.#isFaulty())) throw new AspenError("disk_full", "the storage is full");
+    if (!isWrite && this.failingReadCount > 0) {
+      this.failingReadCount -= 1;
+      throw new AspenError("unavailable", "the connection is lost");
+    }
     const result = run();
     await this.step(life);
     if (this.#isFaulty() && this.#random.below(3) === 0) throw new AspenError("unavailable", "the connection is lost");
@@ -166,6 +172,7 @@ export class SimulatedBrowser {
       },
       announce: (write) => write().finally(tell),
       onWrite: (listener) => void this.#listeners.set(life, listener),
+      remind: () => void this.step(life).then(() => this.#listeners.get(life)?.()),
       close: () => void this.#listeners.delete(life),
     };
   }

@@ -17,6 +17,16 @@ export const PLATFORM_CLOCK: Clock = {
   soon: (callback) => queueMicrotask(callback),
 };
 
+/** Its timers do not keep a process of Node.js running: for retries that may never succeed. */
+export const BACKGROUND_CLOCK: Pick<Clock, "setTimer"> = {
+  setTimer: (delayMs, callback) => {
+    const timer = setTimeout(callback, Math.min(TIMER_MS_MAX, Math.ceil(delayMs)));
+    // In a page, a timer is a number.
+    if (typeof timer === "object") timer.unref();
+    return () => clearTimeout(timer);
+  },
+};
+
 export const PLATFORM_RANDOM: Random = {
   below: (bound) => {
     // With 64 bits for a bound of at most 32, the bias is too small to be measured.

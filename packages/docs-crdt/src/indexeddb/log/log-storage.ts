@@ -61,5 +61,7 @@ export interface Tabs {
   /** Tells the others about a write to the storage, also if this tab ends in the middle of it. */
   announce<Result>(write: () => Promise<Result>): Promise<Result>;
   onWrite(listener: () => void): void;
+  /** Calls that listener after a pause. */
+  remind(): void;
   close(): void;
 }

@@ -173,7 +173,6 @@ export class LogStore implements SortedStore, StoreSharing {
   async #work(): Promise<void> {
     do {
       if (this.#waiting.length > 0) await this.#takeTurn();
-      // After a passing failure, the next message or turn reads the same records.
       else await this.#catchUp().catch((error: unknown) => this.#noteFailure(error));
     } while (this.#fault === undefined && (this.#waiting.length > 0 || this.#isBehind));
     this.#working = undefined;
@@ -248,7 +247,11 @@ export class LogStore implements SortedStore, StoreSharing {
   async #catchUp(): Promise<void> {
     this.#isBehind = false;
     const rows = this.#rows;
-    const update = await rows.fetchUpdate(this.#storage);
+    const update = await rows.fetchUpdate(this.#storage).catch((error: unknown) => {
+      // No other message may follow, and the tab would show old rows until its next write.
+      this.#tabs.remind();
+      throw error;
+    });
     const hasNews = update.last > rows.last;
     if (hasNews && rows.uncommittedCount > 0) this.#fail(overtakenError());
     if (this.#fault !== undefined) throw this.#fault;

@@ -5,10 +5,11 @@ import { afterEach, expect, test, vi } from "vitest";
 import { limits } from "../../limits.ts";
 import { createMemoryDocument } from "../../memory/create-memory-document.ts";
 import { IndexedDbValues } from "./indexeddb-values.ts";
-import { ValueDatabase } from "./value-database.ts";
+import { deleteWithValues, ValueDatabase } from "./value-database.ts";
 import { collectValueGarbage } from "./value-garbage.ts";
 
 afterEach(() => {
+  vi.useRealTimers();
   vi.restoreAllMocks();
   vi.unstubAllGlobals();
 });
@@ -84,4 +85,17 @@ test("DV2: values that no entry names are removed, but not while a write is unde
   await document.close();
   await collecting;
   expect(clock.pendingTimers).toBe(0);
+});
+
+test("DI5: writes and deletions give up when a frozen tab holds the lock of the values", async () => {
+  const { document } = createCopy();
+  vi.useFakeTimers();
+  const request = (_name: string, { signal }: LockOptions) =>
+    new Promise((_resolve, reject) => signal?.addEventListener("abort", () => reject(signal.reason as Error)));
+  vi.stubGlobal("navigator", { locks: { request } });
+  const deleting = deleteWithValues("notes", () => expect.unreachable());
+  const outcomes = Promise.allSettled([document.put("a", new Uint8Array(5_000)), deleting, document.put("a", "1")]);
+  await vi.advanceTimersByTimeAsync(limits.valueLockWaitMsMax);
+  const timeout = { reason: { code: "timeout" } };
+  expect(await outcomes).toMatchObject([timeout, timeout, { status: "fulfilled" }]);
 });

@@ -4,7 +4,8 @@ import { AspenError } from "@aspenjs/api";
 import { Blake3, BlobHasher, limits } from "@aspenjs/blobs/internal";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import type { ValueStore } from "../../ports/value-store.ts";
-import { ValueDatabase, valueDatabaseName } from "./value-database.ts";
+import { resultOf, ValueDatabase, valueDatabaseName } from "./value-database.ts";
+import { withValueLock } from "./value-lock.ts";
 
 export class IndexedDbValues implements ValueStore {
   readonly #name: string;
@@ -40,7 +41,8 @@ export class IndexedDbValues implements ValueStore {
     try {
       stored = await this.#database.transact("readonly", (values) => {
         const request = values.get(hash);
-        return (): unknown => request.result;
+        // Chromium delivers a large value after the transaction is complete.
+        return (): unknown => (request.readyState === "pending" ? resultOf(() => request) : settledResult(request));
       });
     } catch (error) {
       if (!AspenError.isCode(error, "corrupt")) throw error;
@@ -65,7 +67,7 @@ export class IndexedDbValues implements ValueStore {
   }
 
   async protect<Result>(work: () => Promise<Result>): Promise<Result> {
-    return await navigator.locks.request(this.#name, { mode: "shared" }, work);
+    return await withValueLock(this.#name, "shared", work);
   }
 
   /**
@@ -99,14 +101,20 @@ export class IndexedDbValues implements ValueStore {
 
   /** Looks again, because another tab may have stored the right content since. */
   #removeDamaged(hash: string): Promise<void> {
-    return this.#database.transact("readwrite", (values) => {
+    const remove = (values: IDBObjectStore): (() => void) => {
       const request = values.get(hash);
       request.onsuccess = () => {
         if (!isContentOf(hash, request.result)) values.delete(hash);
       };
       return () => {};
-    });
+    };
+    return this.#database.transact("readwrite", remove, { hasLaterRequests: true });
   }
+}
+
+function settledResult({ error, result }: IDBRequest<unknown>): unknown {
+  if (error instanceof DOMException) throw error;
+  return result;
 }
 
 function missingError(why: string): AspenError {

@@ -1,7 +1,9 @@
 /// <reference lib="dom" />
 /** The database of a document's large values: one object store with the bytes of each value under its hash. */
 import { AspenError } from "@aspenjs/api";
+import { deleteDatabase } from "../database.ts";
 import { storageError } from "../storage-errors.ts";
+import { withValueLock } from "./value-lock.ts";
 
 const VERSION = 1;
 const VALUES = "values";
@@ -17,9 +19,9 @@ export function valueDatabaseName(documentDatabase: string): string {
  */
 export async function deleteWithValues(documentDatabase: string, deleteDocument: () => Promise<void>): Promise<void> {
   const name = valueDatabaseName(documentDatabase);
-  await navigator.locks.request(name, async () => {
+  await withValueLock(name, "exclusive", async () => {
     await deleteDocument();
-    await resultOf(() => indexedDB.deleteDatabase(name));
+    await deleteDatabase(name);
   });
 }
 
@@ -36,13 +38,20 @@ export class ValueDatabase {
   /**
    * Runs one transaction, and resolves when it is complete, which for a write means durable.
    * @param work makes the requests, and returns a function that gives the result in the end
+   * @param options `hasLaterRequests` keeps the transaction open for requests that callbacks make
    */
-  async transact<Result>(mode: IDBTransactionMode, work: (values: IDBObjectStore) => () => Result): Promise<Result> {
+  async transact<Result>(
+    mode: IDBTransactionMode,
+    work: (values: IDBObjectStore) => () => Result,
+    { hasLaterRequests = false } = {},
+  ): Promise<Result> {
     if (this.#closed !== undefined) throw this.#closed.reason;
     try {
       const database = await (this.#opening ??= this.#open());
       const transaction = database.transaction(VALUES, mode, { durability: "strict" });
       const result = work(transaction.objectStore(VALUES));
+      // Otherwise the transaction of a frozen tab would stay open, and block those of all others (DI5).
+      if (!hasLaterRequests) transaction.commit();
       await new Promise((resolve, reject) => {
         transaction.oncomplete = resolve;
         // Chromium gives the transaction a less exact error than the request that has failed.
@@ -86,7 +95,7 @@ export class ValueDatabase {
   }
 }
 
-function resultOf<Result>(start: () => IDBRequest<Result>): Promise<Result> {
+export function resultOf<Result>(start: () => IDBRequest<Result>): Promise<Result> {
   return new Promise<Result>((resolve, reject) => {
     const request = start();
     request.onsuccess = () => resolve(request.result);

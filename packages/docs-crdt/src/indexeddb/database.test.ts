@@ -1,0 +1,35 @@
+// The reactions to events of IndexedDB that a real browser cannot be made to send.
+import { afterEach, expect, test, vi } from "vitest";
+import { limits } from "../limits.ts";
+import { Database } from "./database.ts";
+import { ValueDatabase } from "./values/value-database.ts";
+
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+});
+
+test("DI6: an idle tab learns that its copy is gone, although the first attempts to connect again fail", async () => {
+  vi.useFakeTimers();
+  const connection = Object.assign(new EventTarget(), { name: "notes", objectStoreNames: [], close: () => {} });
+  const events = ["success", "error", "error", "upgradeneeded"];
+  const open = (): EventTarget => {
+    const request = Object.assign(new EventTarget(), { result: connection, error: new Error("it is being cleared") });
+    queueMicrotask(() => request.dispatchEvent(new Event(events.shift() ?? "")));
+    return request;
+  };
+  vi.stubGlobal("indexedDB", { open });
+  const losses: string[] = [];
+  (await Database.open("notes", true)).onLoss(({ code }) => losses.push(code));
+  connection.dispatchEvent(new Event("close"));
+  await vi.advanceTimersByTimeAsync(3 * limits.retryMsMin);
+  expect([losses, vi.getTimerCount()]).toEqual([["not_found"], 0]);
+});
+
+test("DI5: a transaction of large values is committed without a further task of its tab", async () => {
+  const commit = vi.fn<() => void>(() => queueMicrotask(() => transaction.oncomplete()));
+  const transaction = { objectStore: () => ({}), commit, oncomplete: (): void => {} };
+  const request = { result: { transaction: () => transaction }, onsuccess: (): void => {} };
+  vi.stubGlobal("indexedDB", { open: () => (queueMicrotask(() => request.onsuccess()), request) });
+  expect(await new ValueDatabase("notes").transact("readwrite", () => () => "done")).toBe("done");
+});
