@@ -132,7 +132,9 @@ export async function putMany(prefix: string, count: number): Promise<void> {
 /** One commit of about 4 kB for each entry. */
 export function writeLarge(prefix: string, count: number): Promise<void> {
   const value = (): Uint8Array => crypto.getRandomValues(new Uint8Array(4_000));
-  return notes.write(Array.from({ length: count }, (_, at) => ({ kind: "put", key: `${prefix}/${at}`, value: value() })));
+  return notes.write(
+    Array.from({ length: count }, (_, at) => ({ kind: "put", key: `${prefix}/${at}`, value: value() })),
+  );
 }
 
 /** Reports every acknowledged key to the function `acknowledge` of the test. */

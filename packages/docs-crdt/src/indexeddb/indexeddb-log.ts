@@ -110,7 +110,10 @@ async function readAll<Item>(
   range: IDBKeyRange | undefined,
   itemOf: (key: unknown, value: unknown) => Item,
 ): Promise<Item[]> {
-  const [keys, values] = await Promise.all([resultOf(store.getAllKeys(range)), resultOf<unknown[]>(store.getAll(range))]);
+  const [keys, values] = await Promise.all([
+    resultOf(store.getAllKeys(range)),
+    resultOf<unknown[]>(store.getAll(range)),
+  ]);
   return keys.map((key, index) => itemOf(key, values[index]));
 }
 
