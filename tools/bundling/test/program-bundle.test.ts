@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { build } from "esbuild";
 import { expect, test } from "vitest";
 import { readWorkspace, ROOT_DIRECTORY } from "../../workspace/workspace.ts";
@@ -13,7 +13,12 @@ test("the programs have every script that a package starts by its path", () => {
     const text = existsSync(configuration) ? readFileSync(configuration, "utf8") : "";
     const built = [...text.matchAll(/"(src\/[^"]+\.ts)"/g)].map(([, path]) => path);
     const exported = JSON.stringify(manifest.exports);
-    return built.filter((path) => !exported.includes(`"./${path}"`)).map((path) => `${folder}/${path}`);
+    // A package imports these itself, such as the code for one platform.
+    const imported = JSON.stringify(manifest.imports ?? {});
+    const isImported = (path: string) => imported.includes(`"./${dirname(path)}/*.ts"`);
+    return built
+      .filter((path) => !exported.includes(`"./${path}"`) && !isImported(path))
+      .map((path) => `${folder}/${path}`);
   });
   // This entry is not started: it carries the scripts into the bundles of users.
   const carrier = "packages/embedded/src/system/bundled-scripts.ts";

@@ -20,8 +20,8 @@ export const target = defineTarget<DocumentTicket>({
     {
       name: "several texts for one ticket",
       file: "packages/docs-crdt/src/tickets/document-ticket.ts",
-      find: 'if (KIND + bytes.toString("base64url") !== text) throw',
-      replace: "if (text === KIND) throw",
+      find: "base64UrlToBytes(text.slice(KIND.length));",
+      replace: 'Buffer.from(text.slice(KIND.length), "base64url");',
     },
   ],
 });

@@ -65,7 +65,7 @@ export const target = defineTarget<JoinTicket>({
     {
       name: "the check is ignored",
       file: "packages/protocol/src/tickets/join-ticket.ts",
-      find: 'if (!timingSafeEqual(check, checkOf(ticket))) return { kind: "refused", reason: "badSignature" };',
+      find: 'if (!equalSecrets(check, checkOf(ticket))) return { kind: "refused", reason: "badSignature" };',
       replace: "",
     },
   ],

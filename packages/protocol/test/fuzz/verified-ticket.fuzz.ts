@@ -65,7 +65,7 @@ export const target = defineTarget<ClientTicket>({
     {
       name: "only one byte of the signature is compared",
       file: "packages/protocol/src/tickets/ticket-check.ts",
-      find: 'if (!timingSafeEqual(signature, expected)) return { kind: "refused", reason: "badSignature" };',
+      find: 'if (!equalSecrets(signature, expected)) return { kind: "refused", reason: "badSignature" };',
       replace: 'if (signature[0] !== expected[0]) return { kind: "refused", reason: "badSignature" };',
     },
     {
