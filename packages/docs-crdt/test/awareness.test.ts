@@ -185,7 +185,7 @@ test("DW1: a peer without a ticket for the document gets nothing, and one whose 
   expect([a.names(), b.names(), stranger.received]).toEqual([["a"], ["b"], []]);
 });
 
-test("DW1: a peer without the protocol is asked once and gets the edits; without participants nobody is asked", async () => {
+test("DW1: a peer without the protocol is asked once and gets the edits; without participants none is asked", async () => {
   const protocols: string[] = [];
   const mayUse = (_: string, protocol: string) => protocols.push(protocol) > 0 && protocol === DOCUMENTS_PROTOCOL;
   const old = await createPeer("old", newCopy(), mayUse);
@@ -223,7 +223,7 @@ test.each([
   expect(Math.min(askedCount, 2)).toBe(isAskedAgain ? 2 : 1);
 });
 
-test("DW4: a peer that does not answer delays nobody, and 1,000 moves in a second take 40 messages", async () => {
+test("DW4: a peer that does not answer delays no other, and 1,000 moves in a second take 40 messages", async () => {
   const [a, b] = [await join("a"), await join("b")];
   const stalled = await rawPeer(newCopy());
   await clock.settle(stalled.send());

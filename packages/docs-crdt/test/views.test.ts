@@ -53,7 +53,7 @@ test.each([1, 2, 3])("views equal the document after writes, deletions and revoc
   }
 });
 
-test("a view has more than one page, and reads nothing while nobody asks", async () => {
+test("a view has more than one page, and reads nothing while it is unused", async () => {
   const notes = createMemoryDocument();
   const codec = { ...json<number>(), decode: vi.fn<() => number>(() => 1) };
   const view = viewPrefix(notes, "", { codec });

@@ -111,7 +111,7 @@ test("DW2, DW3: in any network, messages end, and each copy sees exactly those t
   }
 });
 
-test("DW3: a copy that loses one of two paths takes nobody from the others", () => {
+test("DW3: a copy that loses one of two paths removes no participant from the others", () => {
   const random = new SeededRandom(1);
   const [page, node, tab, otherTab] = [new Copy(0), new Copy(1), new Copy(2), new Copy(3)];
   const network = new Network();
@@ -132,7 +132,7 @@ const crowd = (first: number, count: number, state: string | undefined): ReportB
   reports: Array.from({ length: count }, (_, index) => ({ key: "text", client: first + index, clock: 1, state })),
 });
 
-test("DW4: a peer that fills the document with participants keeps nobody else out", () => {
+test("DW4: a peer that fills the document with participants does not keep others out", () => {
   const { table, seen } = new Copy(0);
   const [greedy, other] = [table.link(() => {}), table.link(() => {})];
   table.receive(greedy, crowd(10, 2 * limits.presenceStatesMax, "{}"));

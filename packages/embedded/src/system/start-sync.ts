@@ -8,7 +8,7 @@ import { RunningSync } from "../documents/running-sync.ts";
 import type { SyncDocumentOptions, SyncHandle } from "../documents/sync-handle.ts";
 
 const EXAMPLE = "await syncDocument(await openDocument({ … }), { peers: [{ peerId, addresses }] })";
-/** Nobody can dial this transport, and peers prove in each message what they may read. */
+/** This transport does not listen, and peers prove in each message what they may read. */
 const GATE = { mayConnect: () => true, mayUse: () => true };
 
 /**

@@ -89,7 +89,7 @@ export class LogStore implements SortedStore, StoreSharing {
     this.#rows.change(key, undefined);
   }
 
-  /** Outside of a turn, the store fails if the changes cannot be committed, since nobody can make them again. */
+  /** Outside of a turn, the store fails if the changes cannot be committed, since no caller can repeat them. */
   transaction<Result>(run: () => Result): Result {
     if (this.#fault !== undefined) throw this.#fault;
     const { uncommittedCount } = this.#rows;
