@@ -16,6 +16,7 @@ export interface Manifest {
   readonly engines?: Readonly<Record<string, string>>;
   readonly repository?: { readonly directory?: string };
   readonly exports?: ExportsMap;
+  readonly imports?: ExportsMap;
   readonly publishConfig?: { readonly access?: string; readonly exports?: ExportsMap; readonly imports?: ExportsMap };
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
