@@ -79,6 +79,25 @@ export class Profile {
     await (await context)?.close();
   }
 
+  /**
+   * Starts Chromium if necessary, and returns a function that sends SIGKILL to all of its processes at once. The function
+   * resolves when they have ended. The next `open` starts Chromium again, on the storage as they have left it.
+   */
+  async prepareKill(): Promise<() => Promise<void>> {
+    const context = await this.context();
+    const devtools = await context.browser()?.newBrowserCDPSession();
+    const processes = (await devtools?.send("SystemInfo.getProcessInfo"))?.processInfo ?? [];
+    const pid = processes.find(({ type }) => type === "browser")?.id;
+    if (pid === undefined || pid <= 1) throw new Error("Chromium does not tell its process id");
+    return async () => {
+      const closed = context.waitForEvent("close");
+      this.#context = undefined;
+      // Playwright starts Chromium as the leader of a process group.
+      process.kill(-pid, "SIGKILL");
+      await closed;
+    };
+  }
+
   async close(): Promise<void> {
     try {
       await this.quit();

@@ -1,0 +1,56 @@
+/// <reference lib="dom" />
+import type { SharedDocument } from "@aspenjs/docs-crdt";
+import { openDocument } from "@aspenjs/docs-crdt/indexeddb";
+import { syncDocument } from "@aspenjs/embedded";
+import { findInconsistency } from "../../../packages/docs-crdt/src/document/consistency.ts";
+import { openStore } from "../../../packages/docs-crdt/src/indexeddb/open-store.ts";
+import { sampleValue } from "./sample-value.ts";
+
+const PARTS = [0, 1, 2, 3];
+let notes: SharedDocument;
+
+export async function open(ticket?: string): Promise<void> {
+  notes = await openDocument({ name: "notes", ...(ticket !== undefined && { ticket }) });
+}
+
+/** Every fifth write has a large value. About 15 writes fill the log, which then becomes a segment. */
+function valueOf(name: string, part: number): Uint8Array {
+  const number = Number(name.split("/").at(-1));
+  return sampleValue(PARTS.length * number + part, number % 5 === 4 && part === 0 ? 70_000 : 4_000);
+}
+
+export function write(name: string): Promise<void> {
+  return notes.write(PARTS.map((part) => ({ kind: "put", key: `${name}:${part}`, value: valueOf(name, part) })));
+}
+
+/** Reports every acknowledged write to the function `acknowledge` of the test. */
+export function writeForEver(prefix: string): void {
+  void (async () => {
+    for (let number = 0; ; number += 1) {
+      await write(`${prefix}/${number}`);
+      void Reflect.get(globalThis, "acknowledge")(`${prefix}/${number}`);
+    }
+  })();
+}
+
+/** @returns the names of the stored writes @throws if one of them is incomplete, or the rows of the copy disagree */
+export async function examine(): Promise<string[]> {
+  const names = new Set(notes.list().map(({ key }) => key.split(":")[0] ?? ""));
+  for (const name of names) {
+    for (const part of PARTS) {
+      const value = await notes.read(`${name}:${part}`);
+      if (value?.join() !== valueOf(name, part).join()) throw new Error(`part ${part} of ${name} is missing or wrong`);
+    }
+  }
+  const store = await openStore("aspen-document/notes");
+  const problem = findInconsistency(store);
+  await store.close();
+  if (problem !== undefined) throw new Error(problem);
+  return [...names];
+}
+
+export async function synchronize(): Promise<void> {
+  await (await syncDocument(notes)).whenSynced();
+}
+
+export const fingerprint = () => notes.fingerprint;
