@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/api";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { SharedDocument } from "../src/document/shared-document.ts";
 import { limits } from "../src/limits.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
@@ -54,6 +54,28 @@ describe("DY3: copies of connected peers become equal", () => {
     await first.put("after", "2");
     await clock.advance(1_000);
     expect([...readers, c.sync.refusedCount, await copy.readText("after")]).toEqual(["b", 0, "2"]);
+  });
+
+  test("a new reader that needs seconds for each answer gets each entry once", async () => {
+    const readers = new Set<string>();
+    const a = await createPeer("a", { mayAsk: (peerId) => readers.has(peerId), onReader: (id) => readers.add(id) });
+    const b = await createPeer("b");
+    const first = newDocument();
+    const copy = newDocument(first.createTicket());
+    await first.write(Array.from({ length: 60 }, (_, at) => ({ kind: "put", key: `${at}`, value: "x".repeat(4_000) })));
+    const request = b.transport.request.bind(b.transport);
+    b.transport.request = async (...parameters) => {
+      const answer = await request(...parameters);
+      await new Promise<void>((resolve) => void clock.setTimer(3_000, resolve));
+      return answer;
+    };
+    const accept = vi.spyOn(copy.replica, "accept");
+    a.sync.add(first);
+    await connect(b, a);
+    b.sync.add(copy);
+    await clock.advance(25_000);
+    expect([copy.fingerprint, accept.mock.calls.flat(2).length]).toEqual([first.fingerprint, 60]);
+    expect(a.sync.statusOf(first)).toMatchObject([{ isEqual: true }]);
   });
 
   test("on connecting, soon after a change, and after a partition", async () => {

@@ -23,6 +23,7 @@ browserTest(
       `${entryCount} entries in ${totalMs.toFixed()} ms; the page was busy for ${longestMs.toFixed()} ms at most`,
     );
     await untilEqual([tab]);
+    console.log(`${nativeChecks} signatures were checked by the browser`);
     expect(nativeChecks).toBeGreaterThanOrEqual(ENTRY_COUNT);
   },
 );

@@ -1,3 +1,4 @@
+import type { Clock } from "@aspenjs/api";
 import { encodeRow, type Row } from "@aspenjs/codec";
 import { verifierOf } from "@aspenjs/protocol/internal";
 import { bytesToLatin1, joinBytes } from "@aspenjs/runtime/internal";
@@ -6,33 +7,58 @@ import { keyBytes, type KeyId } from "./key-id.ts";
 
 const KEYS_MAX = 1_000;
 const REPEATED_MAX = 10_000;
+/** A check in JavaScript takes a few milliseconds. */
+const TASK_CHECKS_MAX = 8;
+
+type BackgroundVerifier = ReturnType<NonNullable<typeof ed25519BackgroundVerifier>>;
+
+interface SignedRow {
+  readonly signer: KeyId;
+  readonly row: Row;
+  readonly signature: Uint8Array;
+}
 
 /** Checks signatures. Remembers the keys it has seen, and the signatures that come again and again. */
 export class SignatureChecker {
   readonly #verifiers = new Map<KeyId, ReturnType<typeof verifierOf>>();
   readonly #repeated = new Set<string>();
-  readonly #backgroundVerifiers = new Map<KeyId, ReturnType<NonNullable<typeof ed25519BackgroundVerifier>>>();
-  /** Valid signatures that `isValid` has not been asked about yet. */
-  readonly #checked = new Set<string>();
+  readonly #backgroundVerifiers = new Map<KeyId, BackgroundVerifier>();
+  /** Results that `isValid` has not been asked for yet. */
+  readonly #checked = new Map<string, boolean>();
   /** Not where the ordinary check is native code. */
   readonly canCheckAhead = ed25519BackgroundVerifier !== undefined;
 
   isValid(signer: KeyId, row: Row, signature: Uint8Array): boolean {
     const message = encodeRow(row);
-    if (this.#checked.size > 0 && this.#checked.delete(nameOf(signer, message, signature))) return true;
-    return this.#verifierOf(signer)(message, signature);
+    if (this.#checked.size === 0) return this.#verifierOf(signer)(message, signature);
+    const name = nameOf(signer, message, signature);
+    const known = this.#checked.get(name);
+    this.#checked.delete(name);
+    return known ?? this.#verifierOf(signer)(message, signature);
   }
 
-  /** Saves the next `isValid` of a valid signature its work. */
-  async checkAhead(signer: KeyId, row: Row, signature: Uint8Array): Promise<void> {
-    const verifier = this.#backgroundVerifiers.get(signer) ?? ed25519BackgroundVerifier?.(keyBytes(signer));
-    if (verifier === undefined) return;
-    if (this.#backgroundVerifiers.size >= KEYS_MAX) this.#backgroundVerifiers.clear();
-    this.#backgroundVerifiers.set(signer, verifier);
-    const message = encodeRow(row);
-    if (!(await verifier(message, signature))) return;
-    if (this.#checked.size >= REPEATED_MAX) this.#checked.clear();
-    this.#checked.add(nameOf(signer, message, signature));
+  /**
+   * Saves the next `isValid` of each signature its work. What the platform does not confirm is checked in JavaScript, a few
+   * signatures in each task.
+   */
+  async checkAhead(signed: readonly SignedRow[], clock: Pick<Clock, "defer">): Promise<void> {
+    const checks = signed.map(({ signer, row, signature }) => ({ signer, message: encodeRow(row), signature }));
+    const confirmations = await Promise.all(
+      checks.map(
+        async ({ signer, message, signature }) => await this.#backgroundVerifierOf(signer)?.(message, signature),
+      ),
+    );
+    let slowCount = 0;
+    for (const [index, { signer, message, signature }] of checks.entries()) {
+      const isConfirmed = confirmations[index] === true;
+      if (!isConfirmed) slowCount += 1;
+      if (!isConfirmed && slowCount % TASK_CHECKS_MAX === 0) await new Promise<void>((resolve) => clock.defer(resolve));
+      if (this.#checked.size >= REPEATED_MAX) this.#checked.clear();
+      this.#checked.set(
+        nameOf(signer, message, signature),
+        isConfirmed || this.#verifierOf(signer)(message, signature),
+      );
+    }
   }
 
   /** For signatures that come with every entry of an author or every message of a peer. */
@@ -44,6 +70,13 @@ export class SignatureChecker {
     if (this.#repeated.size >= REPEATED_MAX) this.#repeated.clear();
     this.#repeated.add(name);
     return true;
+  }
+
+  #backgroundVerifierOf(signer: KeyId): BackgroundVerifier | undefined {
+    const verifier = this.#backgroundVerifiers.get(signer) ?? ed25519BackgroundVerifier?.(keyBytes(signer));
+    if (this.#backgroundVerifiers.size >= KEYS_MAX) this.#backgroundVerifiers.clear();
+    if (verifier !== undefined) this.#backgroundVerifiers.set(signer, verifier);
+    return verifier;
   }
 
   #verifierOf(signer: KeyId): ReturnType<typeof verifierOf> {

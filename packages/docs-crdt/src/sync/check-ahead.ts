@@ -1,3 +1,4 @@
+import type { Clock } from "@aspenjs/api";
 import { tryDecode } from "@aspenjs/codec/internal";
 import { equalBytes } from "@aspenjs/runtime/internal";
 import type { Replica } from "../document/replica.ts";
@@ -5,19 +6,22 @@ import { entryId } from "../entries/entry-id.ts";
 import { decodeEntry, signedRow } from "../entries/entry.ts";
 
 /**
- * Has the browser check the signatures of a message off the main thread. In JavaScript they would hold up the page, and
- * the other tabs with it, for a large part of a second. It decides nothing: `accept` checks every entry as always.
+ * Checks the signatures of a message off the main thread, or a few at a time. All at once in JavaScript, they would hold up the
+ * page, and the other tabs with it, for a large part of a second. It decides nothing: `accept` checks every entry as always.
  */
-export async function checkAhead({ checker, membership, set }: Replica, entries: readonly Uint8Array[]): Promise<void> {
+export async function checkAhead(
+  { checker, membership, set }: Replica,
+  entries: readonly Uint8Array[],
+  clock: Pick<Clock, "defer">,
+): Promise<void> {
   if (!checker.canCheckAhead) return;
-  await Promise.all(
-    entries.map(async (bytes) => {
-      const signed = tryDecode(decodeEntry, bytes);
-      if (signed === undefined) return;
-      const { entry, hash } = signed;
-      const known = set.headOf(entryId(entry));
-      if (known !== undefined && equalBytes(known.hash, hash)) return;
-      await checker.checkAhead(entry.author, signedRow(membership.document, entry), entry.signature);
-    }),
-  );
+  const unknown = entries.flatMap((bytes) => {
+    const signed = tryDecode(decodeEntry, bytes);
+    if (signed === undefined) return [];
+    const { entry, hash } = signed;
+    const known = set.headOf(entryId(entry));
+    if (known !== undefined && equalBytes(known.hash, hash)) return [];
+    return [{ signer: entry.author, row: signedRow(membership.document, entry), signature: entry.signature }];
+  });
+  await checker.checkAhead(unknown, clock);
 }

@@ -76,9 +76,9 @@ export class CopyQueue {
   }
 
   /** Compares the two when the peer, which has begun, has said nothing for a while. */
-  requestAfterQuiet({ peerId, document }: PeerCopy): void {
+  requestAfterQuiet({ peerId, document }: PeerCopy, quietMs: number): void {
     const place = this.#placeOf(peerId, document);
-    this.#setRetry(place, limits.retryMsMin, () => {
+    this.#setRetry(place, quietMs, () => {
       if (!place.copy.hasMet) this.request(place.copy);
     });
   }

@@ -1,5 +1,5 @@
 /** Answers peers. Keeps nothing of them between two messages: DY2 of SPEC.md. */
-import { AspenError, type ErrorCode, type IncomingRequest, type PeerId } from "@aspenjs/api";
+import { AspenError, type Clock, type ErrorCode, type IncomingRequest, type PeerId } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
@@ -18,13 +18,15 @@ export interface ServerDeps {
   readonly localPeerId: PeerId;
   /** The document, if the peer may know of it. */
   readonly documentFor: (peerId: PeerId, id: KeyId) => SharedDocument | undefined;
-  readonly wallMs: () => number;
+  readonly clock: Pick<Clock, "wallMs" | "defer">;
   /** The peer may read the document. */
   readonly onProof: (peerId: PeerId, document: SharedDocument, proof: PeerProof) => void;
   /** What the peer has of the copy of this node. */
   readonly otherCopy: (peerId: PeerId, document: SharedDocument) => OtherCopy;
   /** The peer had exactly what this copy has. */
   readonly onEqual: (peerId: PeerId, document: SharedDocument) => void;
+  /** The answer has entries and cannot show that the copies are equal, so the peer asks again when it has stored them. */
+  readonly onUnfinished?: (peerId: PeerId, document: SharedDocument) => void;
 }
 
 export class DocumentServer {
@@ -62,11 +64,11 @@ export class DocumentServer {
   }
 
   async #answer(peerId: PeerId, request: PeerMessage): Promise<Uint8Array> {
-    const { localPeerId, documentFor, wallMs, onProof, otherCopy, onEqual } = this.#deps;
+    const { localPeerId, documentFor, clock, onProof, otherCopy, onEqual, onUnfinished } = this.#deps;
     const document = documentFor(peerId, request.document);
     if (document === undefined) throw documentNotFound();
     const { replica } = document;
-    const readable = readablePrefixes(replica, request.proof, peerId, localPeerId, wallMs());
+    const readable = readablePrefixes(replica, request.proof, peerId, localPeerId, clock.wallMs());
     const prefixes = sharedPrefixes(replica.prefixes, readable);
     if (prefixes.length === 0) throw documentNotFound();
     onProof(peerId, document, request.proof);
@@ -74,9 +76,10 @@ export class DocumentServer {
     const isAgreed = prefixes.join("\0") === request.prefixes.join("\0");
     if (!isAgreed) return encodePeerMessage({ ...envelope, message: NOTHING });
     const reconciler = new Reconciler(replica, prefixes, otherCopy(peerId, document));
-    await checkAhead(replica, request.message.entries);
+    await checkAhead(replica, request.message.entries, clock);
     const { reply, isEqual } = await replica.commit(() => reconciler.answer(request.message));
     if (isEqual) onEqual(peerId, document);
+    if (reply.entries.length > 0 && !reconciler.isOpening(reply.parts)) onUnfinished?.(peerId, document);
     return encodePeerMessage({ ...envelope, message: reply });
   }
 }

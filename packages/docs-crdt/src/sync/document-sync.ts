@@ -81,7 +81,7 @@ export class DocumentSync {
     this.#server = new DocumentServer({
       localPeerId: transport.localPeerId,
       documentFor: (peerId, id) => (mayShare(peerId, id) ? this.#documents.get(id) : undefined),
-      wallMs: () => clock.wallMs(),
+      clock,
       onProof: (peerId, document, proof) => this.#onProof(peerId, document, proof),
       otherCopy: (peerId, document) =>
         this.#connectedCopy(peerId, document)?.other ?? new OtherCopy(document.replica, peerId, document.room),
@@ -89,6 +89,8 @@ export class DocumentSync {
         this.#connectedCopy(peerId, document)?.noteEqual();
         this.#meetings.announce();
       },
+      // A second comparison would send the same entries to a peer that is only slow.
+      onUnfinished: (peerId, document) => this.#askAfterQuiet(peerId, document, limits.answerTimeoutMs),
     });
     transport.handle(DOCUMENTS_PROTOCOL, { onRequest: (request) => this.#server.answer(request) });
     this.#stopListening = transport.onPeerEvent(({ kind, peerId }) => {
@@ -204,8 +206,12 @@ export class DocumentSync {
     this.#deps.onReader?.(peerId, document.id, proof);
     if (isNew) this.#fetches.get(document)?.retry();
     // The last answer may have made the copy of the peer equal, which only the peer knows.
-    const isUnknown = !copy.hasMet && this.#mayAsk(peerId, document.id);
-    if (isUnknown) this.#queue.requestAfterQuiet(copy);
+    this.#askAfterQuiet(peerId, document, limits.retryMsMin);
+  }
+
+  #askAfterQuiet(peerId: PeerId, document: SharedDocument, quietMs: number): void {
+    const copy = this.#connectedCopy(peerId, document);
+    if (copy?.hasMet === false && this.#mayAsk(peerId, document.id)) this.#queue.requestAfterQuiet(copy, quietMs);
   }
 
   /** A message may be answered after its peer has gone. Nothing is kept of such a peer. */

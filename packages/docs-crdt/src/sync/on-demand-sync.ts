@@ -33,7 +33,7 @@ export class OnDemandSync {
     this.#server = new DocumentServer({
       localPeerId: transport.localPeerId,
       documentFor: (_peerId, id) => (this.#document?.id === id ? this.#document : undefined),
-      wallMs: () => clock.wallMs(),
+      clock,
       onProof: (peerId, document, proof) => this.#copyOf(peerId, document)?.noteProof(proof),
       otherCopy: (peerId, document) =>
         this.#copyOf(peerId, document)?.other ?? new OtherCopy(document.replica, peerId, document.room),

@@ -144,7 +144,7 @@ export class PeerCopy {
     this.#proof = answer.proof;
     this.#deps.onAnswer?.(peerId, document, answer.proof);
     if (this.prefixes?.join("\0") === prefixes.join("\0")) {
-      await checkAhead(document.replica, answer.message.entries);
+      await checkAhead(document.replica, answer.message.entries, this.#deps.clock);
       return answer.message;
     }
     if (isKnown) throw new AspenError("conflict", "the peer has changed what it may read");
