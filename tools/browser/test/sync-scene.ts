@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import type { browserTest } from "./browser-test.ts";
 import type * as Page from "./sync.page.ts";
 
-/** For what hangs. Times are printed and not asserted, because a busy machine may take many times as long. */
+/** For what hangs: a busy machine may take many times what an idle one does. */
 export const PATIENCE = { timeout: 60_000, interval: 50 };
 export const MIB = 1_048_576;
 
@@ -19,9 +19,12 @@ export async function createScene(browsers: Browsers, nodeCount: number) {
   await documents.create("notes");
   const remote = documents.open("notes");
   const fingerprint = async () => (await documents.list())[0]?.fingerprint;
-  const untilEqual = (copies: readonly { call(name: "fingerprint"): Promise<string> }[]) => {
+  const untilEqual = (
+    copies: readonly { call(name: "fingerprint"): Promise<string> }[],
+    timeout = PATIENCE.timeout,
+  ) => {
     const readAll = () => Promise.all([fingerprint(), ...copies.map((copy) => copy.call("fingerprint"))]);
-    return expect.poll(async () => new Set(await readAll()).size, PATIENCE).toBe(1);
+    return expect.poll(async () => new Set(await readAll()).size, { ...PATIENCE, timeout }).toBe(1);
   };
   return { site, cluster, remote, untilEqual };
 }

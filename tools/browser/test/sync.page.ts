@@ -1,6 +1,7 @@
 /// <reference lib="dom" />
 import type { SharedDocument } from "@aspenjs/docs-crdt";
-import { openDocument } from "@aspenjs/docs-crdt/indexeddb";
+import { deleteDocument, openDocument } from "@aspenjs/docs-crdt/indexeddb";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import { syncDocument, type SyncHandle } from "@aspenjs/embedded";
 import { sampleValue } from "./sample-value.ts";
 
@@ -13,6 +14,15 @@ export async function start(ticket?: string): Promise<void> {
   sync = await syncDocument(notes);
 }
 
+/** For a page that is no secure context. */
+export async function startInMemory(ticket: string): Promise<{ readonly isSecureContext: boolean }> {
+  notes = createMemoryDocument({ ticket, wallMs: Date.now });
+  sync = await syncDocument(notes);
+  return { isSecureContext };
+}
+
+export const close = () => notes.close();
+export const deleteCopy = () => deleteDocument({ name: "notes" });
 export const put = (key: string, value: string) => notes.put(key, value);
 export const putLarge = (key: string, seed: number, byteLength: number) =>
   notes.put(key, sampleValue(seed, byteLength));
@@ -24,6 +34,15 @@ export const whenSynced = () => sync.whenSynced();
 export function state(): { readonly kind: string; readonly message?: string } {
   const snapshot = sync.getSnapshot();
   return { kind: snapshot.kind, ...("error" in snapshot && { message: snapshot.error.message }) };
+}
+
+/** Only listens, and does not touch the document. */
+export function nextFailure(): Promise<ReturnType<typeof state>> {
+  return new Promise((resolve) => {
+    const check = (): void => void (sync.getSnapshot().kind === "failed" && resolve(state()));
+    sync.subscribe(check);
+    check();
+  });
 }
 
 /** Waits for the key and its content. */

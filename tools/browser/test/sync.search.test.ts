@@ -2,8 +2,11 @@ import { expect } from "vitest";
 import { browserTest } from "./browser-test.ts";
 import { createScene, MIB, PATIENCE } from "./sync-scene.ts";
 
+/** The promise to users, from the moment that both browsers are online. */
+const EQUAL_MS_MAX = 5_000;
+
 browserTest(
-  "two profiles edit offline, one restarts, and all copies become equal to the cluster's",
+  "two profiles edit offline, one restarts, and all copies become equal to the cluster's within 5 s",
   async (browsers) => {
     const { site, cluster, remote, untilEqual } = await createScene(browsers, 3);
     const [ada, ben] = await Promise.all([browsers.profile(), browsers.profile()]);
@@ -16,6 +19,8 @@ browserTest(
 
     ada.goOffline();
     ben.goOffline();
+    // As on a real device, the browser reports it.
+    for (const profile of [ada, ben]) await (await profile.context()).setOffline(true);
     for (const tab of [first, second]) {
       await expect.poll(() => tab.call("state"), PATIENCE).toMatchObject({ kind: "offline" });
     }
@@ -25,14 +30,15 @@ browserTest(
     await remote.put("cluster", "Cedar");
     await ben.quit();
     const reopened = await ben.open(site);
+    await (await ben.context()).setOffline(true);
     await reopened.call("start");
     await expect.poll(() => reopened.call("state"), PATIENCE).toMatchObject({ kind: "offline" });
     expect(await reopened.call("readText", "ben")).toBe("Birch");
     expect([await remote.get("ada"), await first.call("readText", "cluster")]).toEqual([undefined, undefined]);
 
-    const startMs = performance.now();
     await Promise.all([ada.goOnline(), ben.goOnline()]);
-    await untilEqual([first, reopened]);
+    const startMs = performance.now();
+    await untilEqual([first, reopened], EQUAL_MS_MAX);
     const equalMs = performance.now() - startMs;
     expect((await remote.list()).values.map(({ key }) => key)).toEqual(["ada", "ben", "cluster", "photo", "title"]);
     expect(await first.call("hasLarge", "photo", 1, 3 * MIB)).toBe(true);

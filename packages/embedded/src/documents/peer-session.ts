@@ -71,7 +71,7 @@ export class PeerSession {
         this.hasMet = true;
         transfers ??= this.#values.run(ending.signal);
         onChange();
-        await (this.#isDue ? sleep(clock, limits.syncPauseMs) : this.#alarm.pause(limits.syncCheckMs));
+        await (this.#isDue ? sleep(clock, limits.syncPauseMs) : this.#idle());
       }
       return { kind: "lost", error: new AspenError("unavailable", "the connection has ended") };
     } catch (thrown) {
@@ -85,6 +85,12 @@ export class PeerSession {
       await this.#deps.transport.disconnect(this.peerId);
       await transfers;
     }
+  }
+
+  /** A peer does not announce that a document was deleted or a ticket has ended, and a browser may lose a copy silently. */
+  async #idle(): Promise<void> {
+    const hasRung = await this.#alarm.pause(limits.syncCheckMs);
+    if (!hasRung && this.state.kind === "synced") this.#isDoubted = true;
   }
 
   async #compare(): Promise<void> {

@@ -50,6 +50,7 @@ function createScene() {
     sync.add(document);
     return { document, values, transport, sync };
   };
+  const device = { isOffline: false };
   const startCopy = async (
     options: DocumentOptions = {},
     terms: TicketOptions = {},
@@ -60,7 +61,7 @@ function createScene() {
     adapt?.(transport);
     const wakers = new Set<() => void>();
     const onWake = (listener: () => void) => (wakers.add(listener), () => void wakers.delete(listener));
-    const ports = { clock, random, logger: SILENT_LOGGER, onWake };
+    const ports = { clock, random, logger: SILENT_LOGGER, onWake, isOffline: () => device.isOffline };
     const sync = await RunningSync.start({ ...ports, document, peers: document.peers, transport });
     const { subscribe, getSnapshot } = sync;
     const seen = [getSnapshot().kind];
@@ -68,7 +69,7 @@ function createScene() {
     const synced = (withinMs = 10_000): Promise<void> => clock.settle(sync.whenSynced(), withinMs);
     return { document, transport, sync, seen, synced, wakers };
   };
-  return { clock, owner, startMember, startCopy };
+  return { clock, owner, device, startMember, startCopy };
 }
 
 const failure = (code: string, text: RegExp) => ({
@@ -90,6 +91,36 @@ test("it starts offline, keeps one snapshot meanwhile, and connects at once when
   await copy.synced(limits.syncRetryMsMin);
   expect(await member.document.readText("title")).toBe("Trees");
   expect(copy.seen).toEqual(["connecting", "offline", "syncing", "synced"]);
+});
+
+test.each([false, true])(
+  "after a long time without peers, it returns without an event (offline: %s)",
+  async (isOffline) => {
+    const { clock, device, startMember, startCopy } = createScene();
+    device.isOffline = isOffline;
+    const copy = await startCopy();
+    await clock.advance(600_000);
+    device.isOffline = false;
+    await startMember("b");
+    await copy.synced(3_000);
+  },
+);
+
+test("a device that is offline dials too seldom to be slowed down by its browser, and still finds a local peer", async () => {
+  const { clock, device, startMember, startCopy } = createScene();
+  device.isOffline = true;
+  let dialCount = 0;
+  const copy = await startCopy({}, {}, (transport) => {
+    const connect = transport.connect.bind(transport);
+    transport.connect = (...parameters) => ((dialCount += 1), connect(...parameters));
+  });
+  for (let period = 0; period < 5; period += 1) {
+    dialCount = 0;
+    await clock.advance(period === 0 ? 50_000 : 240_000);
+    expect(dialCount).toBeLessThanOrEqual(12);
+  }
+  await startMember("b");
+  await copy.synced(limits.syncOfflineRetryMsMax + 1_000);
 });
 
 test("it is synced only when the peer has the change, and moves to another peer when that one dies", async () => {
@@ -188,20 +219,23 @@ test("one peer that lacks the document is passed over, and all of them are a fai
   expect(copy.sync.getSnapshot().kind).toBe("synced");
 });
 
-test("an idle copy learns that its ticket has expired, or was revoked", async () => {
-  for (const [code, text] of [
-    ["not_found", /ticket of this copy expired at/],
-    ["forbidden", /revoked.*new ticket/],
-  ] as const) {
-    const { clock, startMember, startCopy } = createScene();
-    const member = await startMember("a");
-    const expiry = code === "not_found" && { expiresAtMs: clock.wallMs() + 10_000 };
-    const copy = await startCopy({}, { grants: [{ access: "write", ...expiry }] });
-    await copy.synced();
-    if (code === "forbidden") await member.document.revoke(copy.document.author);
-    await clock.advance(120_000);
-    expect(copy.sync.getSnapshot()).toMatchObject(failure(code, text));
-  }
+test.each([
+  ["an expired ticket", "not_found", /ticket of this copy expired at/],
+  ["a revoked ticket", "forbidden", /revoked.*new ticket/],
+  ["a deleted document", "not_found", /document was deleted/],
+] as const)("an idle copy stays synced, and learns of %s within seconds", async (event, code, text) => {
+  const { clock, startMember, startCopy } = createScene();
+  const member = await startMember("a");
+  const endMs = clock.wallMs() + 18_000;
+  const expiry = event === "an expired ticket" && { expiresAtMs: endMs };
+  const copy = await startCopy({}, { grants: [{ access: "write", ...expiry }] });
+  await copy.synced();
+  await clock.advance(endMs - clock.wallMs());
+  expect(copy.seen).toEqual(["connecting", "syncing", "synced"]);
+  if (event === "a revoked ticket") await member.document.revoke(copy.document.author);
+  if (event === "a deleted document") member.sync.remove(member.document);
+  await clock.advance(limits.syncCheckMs + 1_000);
+  expect(copy.sync.getSnapshot()).toMatchObject(failure(code, text));
 });
 
 test("changes that the peer holds back are a failure", async () => {

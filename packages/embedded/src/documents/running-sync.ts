@@ -30,6 +30,8 @@ export interface RunningSyncDeps {
   readonly logger: Logger;
   /** Calls the listener when the network may be back. Returns a function that ends that. */
   readonly onWake: (listener: () => void) => () => void;
+  /** Whether the browser reports that the device has no network. It may be wrong, and a peer may be on this device. */
+  readonly isOffline: () => boolean;
 }
 
 type Trouble = Extract<SyncState, { readonly error: AspenError }>;
@@ -102,9 +104,8 @@ export class RunningSync implements SyncHandle {
         if (await this.#tryPeers()) delayMs = limits.syncRetryMsMin;
         this.#update();
         if (this.#end === undefined) await this.#clearMarks();
-        const hasWoken = await this.#retry.pause(delayMs / 2 + random.below(delayMs / 2));
-        const maxMs = this.#trouble?.kind === "failed" ? limits.syncRefusedRetryMsMax : limits.syncRetryMsMax;
-        delayMs = hasWoken ? limits.syncRetryMsMin : Math.min(2 * delayMs, maxMs);
+        const hasWoken = await this.#pause(delayMs / 2 + random.below(delayMs / 2));
+        delayMs = hasWoken ? limits.syncRetryMsMin : this.#delayAfter(delayMs);
       }
     } catch (error) {
       this.#finish({ kind: "failed", error: asAspenError(error) });
@@ -112,6 +113,25 @@ export class RunningSync implements SyncHandle {
       stopWaking();
       await transport.stop();
     }
+  }
+
+  /** @returns whether the pause has ended early, because the network may be back */
+  async #pause(delayMs: number): Promise<boolean> {
+    const { isOffline } = this.#deps;
+    // The device may have come online during the last attempt.
+    if (!isOffline()) return await this.#retry.pause(Math.min(delayMs, this.#delayAfter(delayMs)));
+    for (let leftMs = delayMs; leftMs > 0; leftMs -= limits.syncOnlineCheckMs) {
+      if ((await this.#retry.pause(Math.min(leftMs, limits.syncOnlineCheckMs))) || !isOffline()) return true;
+    }
+    return false;
+  }
+
+  #delayAfter(delayMs: number): number {
+    if (this.#deps.isOffline()) return Math.min(limits.syncOfflineRetryFactor * delayMs, limits.syncOfflineRetryMsMax);
+    return Math.min(
+      2 * delayMs,
+      this.#trouble?.kind === "failed" ? limits.syncRefusedRetryMsMax : limits.syncRetryMsMax,
+    );
   }
 
   /**

@@ -30,7 +30,12 @@ export async function syncDocument(document: SharedDocument, options: SyncDocume
   document.replica.assertUsable();
   const ports = { clock: createSystemClock(), random: createSystemRandom(), logger };
   const transport = await createClientTransport({ ...ports, gate: GATE });
-  return await RunningSync.start({ ...ports, document, peers, transport, onWake });
+  return await RunningSync.start({ ...ports, document, peers, transport, onWake, isOffline });
+}
+
+function isOffline(): boolean {
+  const { navigator } = globalThis as { readonly navigator?: { readonly onLine?: boolean } };
+  return navigator?.onLine === false;
 }
 
 function isObject(value: unknown): value is object {
