@@ -26,6 +26,7 @@ async function openNotes({ documentId, ticket }: Pass): Promise<SharedDocument> 
 }
 
 async function start(): Promise<void> {
+  if (!isSecureContext) throw new Error("This page needs HTTPS or localhost to store the notes.");
   const pass = await loadPass();
   keepPassFresh(pass, () => location.reload());
   const notes = await openNotes(pass);

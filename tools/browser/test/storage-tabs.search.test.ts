@@ -57,3 +57,25 @@ browserTest("DI5: a tab that freezes or is closed in a write blocks no other, an
     expect(await steady.call("missing", acknowledged)).toEqual([]);
   }
 });
+
+browserTest("DI1: many users of a name open it at once, and odd names stay apart", async (browsers) => {
+  const [site, profile] = await Promise.all([browsers.site<typeof Page>(SCRIPT), browsers.profile()]);
+  const tabs = await Promise.all([profile.open(site), profile.open(site)]);
+  const crowds = await Promise.all(tabs.map((tab, number) => tab.call("openCrowd", `tab ${number}`, 15)));
+  expect(new Set(crowds.flat()).size).toBe(1);
+  await tabs[0].call("open", "crowd");
+  expect((await tabs[0].call("state")).entryCount).toBe(30);
+
+  const names = ["a", "A", "a:values", "a%3Avalues", "a/b", " ", "-a", "__proto__", "\0", "木🌲", "n".repeat(10_000)];
+  for (const name of names) {
+    await tabs[0].call("open", name);
+    await tabs[0].call("put", "name", name.padEnd(5_000));
+    await tabs[0].call("close");
+  }
+  await tabs[0].call("remove", "a");
+  for (const name of names) {
+    await tabs[1].call("open", name);
+    expect(await tabs[1].call("read", "name")).toBe(name === "a" ? undefined : name.padEnd(5_000));
+    await tabs[1].call("close");
+  }
+});

@@ -110,6 +110,17 @@ export async function open(name: string, ticket?: string): Promise<{ id: string;
   return { id: notes.id, author: notes.author };
 }
 
+/** Each open has its own connection, channel and requests for the lock, as a tab has. @returns the ids of the documents */
+export function openCrowd(prefix: string, count: number): Promise<string[]> {
+  const visit = async (_: unknown, number: number): Promise<string> => {
+    const copy = await openDocument({ name: "crowd" });
+    await copy.put(`${prefix}/${number}`, "x");
+    await copy.close();
+    return copy.id;
+  };
+  return Promise.all(Array.from({ length: count }, visit));
+}
+
 export const close = (): Promise<void> => notes.close();
 export const remove = (name: string): Promise<void> => deleteDocument({ name });
 export const put = (key: string, value: string): Promise<void> => notes.put(key, value);
