@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { createVirtualClock } from "../deterministic/virtual-clock.ts";
 import { DeadlineTimer } from "./deadline-timer.ts";
 
 test.each([
@@ -17,4 +18,24 @@ test.each([
   for (const callback of [...timers, () => seen.push("input")]) callback();
   for (const callback of deferred) callback();
   expect(seen).toEqual(order);
+});
+
+test("a late timer that was set again before its turn leaves no timer behind when it stops", async () => {
+  const clock = createVirtualClock();
+  const deferred = [];
+  let blockedMs = 0;
+  const lateClock = {
+    nowMs: () => clock.nowMs() + blockedMs,
+    setTimer: (delayMs, callback) => clock.setTimer(delayMs, callback),
+    defer: (callback) => void deferred.push(callback),
+  };
+  const timer = new DeadlineTimer(lateClock, (nowMs) => nowMs + 100);
+  timer.ensure(100);
+  blockedMs = 800;
+  await clock.advance(100);
+  timer.ensure(50);
+  expect(deferred).toHaveLength(1);
+  deferred[0]();
+  timer.stop();
+  expect(clock.pendingTimers).toBe(0);
 });

@@ -36,3 +36,18 @@ test("thousands of callbacks share 16 timers evenly, and the last one that leave
   await clock.advance(1_000);
   expect([timerCount, callsAt.size]).toEqual([0, 16]);
 });
+
+test("a callback may cancel itself, and one that is added after the last has left gets a new timer", async () => {
+  const clock = createVirtualClock();
+  const ticker = new Ticker(clock, 100);
+  const calls: string[] = [];
+  const cancel = ticker.add(() => {
+    calls.push(`a${clock.nowMs()}`);
+    cancel();
+  });
+  await clock.advance(150);
+  expect(clock.pendingTimers).toBe(0);
+  ticker.add(() => calls.push(`b${clock.nowMs()}`));
+  await clock.advance(200);
+  expect(calls).toEqual(["a100", "b250", "b350"]);
+});

@@ -55,3 +55,31 @@ test("each stream learns that the history cannot be read", async () => {
   await clock.advance(50);
   expect(errors).toMatchObject([{ code: "corrupt" }, { code: "corrupt" }]);
 });
+
+test("a damaged page ends only the streams that need it", async () => {
+  const { clock, read, errors, changesFrom } = createScene(5);
+  changesFrom.mockImplementationOnce(() => {
+    throw new AspenError("corrupt", "a row is damaged");
+  });
+  const [damaged, later] = [read(1), read(5)];
+  await clock.advance(50);
+  expect([errors.length, damaged.received, later.received]).toEqual([1, [], [5]]);
+});
+
+test.each([
+  { isCrowded: true, turnMs: 10, pauseMs: 40 },
+  { isCrowded: true, turnMs: 1_000, pauseMs: 500 },
+  { isCrowded: false, turnMs: 10, pauseMs: 0 },
+])("a turn of $turnMs ms is followed by a pause of $pauseMs ms, if crowded is $isCrowded", (run) => {
+  const planned = [];
+  let nowMs = 0;
+  const clock = {
+    nowMs: () => nowMs,
+    defer: (turn) => void planned.push({ delayMs: 0, turn }),
+    setTimer: (delayMs, turn) => void planned.push({ delayMs, turn }),
+  };
+  const hub = { offered: 0, catchUp: () => void (nowMs += run.turnMs) };
+  new CatchUpTurns(hub, clock, () => run.isCrowded).add({ behind: new Set(), onRead: () => {} });
+  planned[0].turn();
+  expect(planned.map(({ delayMs }) => delayMs)).toEqual([run.isCrowded ? 25 : 0, run.pauseMs]);
+});
