@@ -1,8 +1,10 @@
+import { SILENT_LOGGER } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryCluster } from "../../test/memory-cluster.ts";
 import { limits } from "../limits.ts";
 import { resolveNodeConfig } from "../node-config.ts";
+import { ConnectedClients, Places } from "./client-limits.ts";
 
 const KEY = { filter: { kind: "key", key: "k" } } as const;
 const SET = { kind: "set", key: "k", value: new Uint8Array(1) } as const;
@@ -38,6 +40,18 @@ test.each([0, 1.5, Number.NaN])("a limit of %d is refused", (max) => {
 });
 
 describe("clients", () => {
+  test("a client of a full node keeps its place when it shows another ticket", () => {
+    const places = new Places("clients", 3, SILENT_LOGGER);
+    const clients = new ConnectedClients(places, () => false);
+    for (const peerId of ["a", "b"]) clients.add(peerId, "shared");
+    clients.add("c", "expired");
+    clients.add("c", "renewed");
+    expect(() => clients.add("c", "shared")).toThrow("2 clients with one ticket");
+    expect(places.count).toBe(3);
+    clients.remove("c");
+    expect(places.count).toBe(2);
+  });
+
   test("KCL1, KCL2: one ticket leaves a place, a full node refuses at once, and a client that leaves makes room", async () => {
     await cluster.formWith({ config: { clientsMax: 3 } }, 1);
     const first = await cluster.connect(ticket(1));

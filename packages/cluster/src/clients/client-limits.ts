@@ -27,14 +27,19 @@ export class Places {
     return this.#count;
   }
 
-  /** (KCL1, KCL2) @throws AspenError `resource_exhausted` */
-  take(ticketId: string): void {
+  /**
+   * (KCL1, KCL2)
+   * @param formerTicketId the ticket whose place is given up for this one
+   * @throws AspenError `resource_exhausted`
+   */
+  take(ticketId: string, formerTicketId?: string): void {
     const taken = this.#byTicket.get(ticketId) ?? 0;
     const ticketMax = Math.max(1, Math.floor(this.#max * limits.ticketShareMax));
-    if (this.#count >= this.#max) throw this.#refusal(this.#max, "");
+    if (formerTicketId === undefined && this.#count >= this.#max) throw this.#refusal(this.#max, "");
     if (taken >= ticketMax) throw this.#refusal(ticketMax, ` with one ticket, of ${this.#max} in all`);
     this.#byTicket.set(ticketId, taken + 1);
     this.#count += 1;
+    if (formerTicketId !== undefined) this.release(formerTicketId);
   }
 
   release(ticketId: string): void {
@@ -68,8 +73,7 @@ export class ConnectedClients {
   /** A client may send its hello again, also with another ticket. @throws AspenError `resource_exhausted` */
   add(peerId: PeerId, ticketId: string): void {
     if (this.#isExempt(peerId) || this.#ticketIds.get(peerId) === ticketId) return;
-    this.#places.take(ticketId);
-    this.remove(peerId);
+    this.#places.take(ticketId, this.#ticketIds.get(peerId));
     this.#ticketIds.set(peerId, ticketId);
   }
 
