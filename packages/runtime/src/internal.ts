@@ -23,7 +23,7 @@ export { assert, unreachable } from "./errors/assert.ts";
 export { limitedLogger, type LimitedLoggerOptions } from "./logging/limited-logger.ts";
 export type { FaultPointHook } from "./ports/fault-point.ts";
 export { BatchScheduler } from "./timers/batch-scheduler.ts";
-export { DeadlineTimer } from "./timers/deadline-timer.ts";
+export { afterInputIfLate, DeadlineTimer } from "./timers/deadline-timer.ts";
 export { sleep } from "./timers/sleep.ts";
 export { Ticker } from "./timers/ticker.ts";
 export { TimerQueue } from "./timers/timer-queue.ts";

@@ -229,6 +229,35 @@ describe("the leader", () => {
     expect([consensus.machine.lease(1), consensus.machine.lease(2)?.leaseId]).toEqual([undefined, 2]);
   });
 
+  test.each(["before", "during"])("KL7: keeps a lease whose keep-alive came %s a long pause", async (arrival) => {
+    let heldTimers: (() => void)[] | undefined;
+    const pausable = {
+      nowMs: () => clock.nowMs(),
+      wallMs: () => clock.wallMs(),
+      defer: (callback) => clock.defer(callback),
+      setTimer: (delayMs, callback) =>
+        clock.setTimer(delayMs, () => (heldTimers === undefined ? callback() : heldTimers.push(callback))),
+    };
+    const deps = { state: consensus.state, logClock: consensus.logClock, clock: pausable, logger: SILENT_LOGGER };
+    keeper = new LeaseKeeper(deps);
+    terms = new LeaderTerms({ ...deps, duties: [(term) => keeper.beginTerm(term)] });
+    await grant(1, 1_000);
+    await grant(2, 1_000);
+    terms.setLeading(true);
+    await clock.advance(900);
+    heldTimers = [];
+    const early = arrival === "before" ? keeper.keepAlive(1) : undefined;
+    await clock.advance(500);
+    // As in Node.js, the timers fire first, and then the input is read.
+    const dueTimers = heldTimers;
+    heldTimers = undefined;
+    for (const callback of dueTimers) callback();
+    const kept = Promise.allSettled([early ?? keeper.keepAlive(1)]);
+    await clock.advance(100);
+    expect(await kept).toMatchObject([{ value: { leaseId: 1 } }]);
+    expect([remainingMs(1), remainingMs(2)]).toEqual([900, undefined]);
+  });
+
   test("ends a lease within 50 ms of its deadline", async () => {
     terms.setLeading(true);
     await clock.advance(2_030);

@@ -11,6 +11,7 @@
  * KL5  Leases that are due together end in batches, one at a time, so that other writes get their turn in between.
  * KL6  The grace goes on while other holders return to the new leader, because many of them have to wait for each other. It
  *      grows with their number, so a few holders do not keep the lease of a dead one.
+ * KL7  The leader does not end a lease whose keep-alive waits for its batch. After a long pause it reads its input first.
  */
 import {
   AspenError,
@@ -24,7 +25,7 @@ import {
 } from "@aspenjs/api";
 import { writeRefusalError } from "@aspenjs/api/internal";
 import { protocolLimits } from "@aspenjs/protocol";
-import { DeadlineTimer } from "@aspenjs/runtime/internal";
+import { afterInputIfLate, DeadlineTimer } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
 import type { LogClock } from "../replication/log-clock.ts";
@@ -202,7 +203,13 @@ export class LeaseKeeper {
   }
 
   #pollLater(term: LeaderTerm, start: TermStart, delayMs: number = limits.leasePollMs): void {
-    term.setTimer(delayMs, () => void this.#poll(term, start));
+    const { clock } = this.#deps;
+    const dueAtMs = clock.nowMs() + delayMs;
+    const poll = (): void => {
+      if (!term.isOver) void this.#poll(term, start);
+    };
+    // KL7
+    term.setTimer(delayMs, () => afterInputIfLate(clock, dueAtMs, poll));
   }
 
   async #poll(term: LeaderTerm, start: TermStart): Promise<void> {
@@ -241,7 +248,8 @@ export class LeaseKeeper {
   /** The log time from which this leader may end the lease. */
   #endMs(leaseId: LeaseId, start: TermStart): number {
     const lease = this.#deps.state.machine.lease(leaseId);
-    if (lease === undefined) return Infinity;
+    // KL7
+    if (lease === undefined || this.#waiting.has(leaseId)) return Infinity;
     const dueMs = Math.max(lease.deadlineMs, graceEndMs(lease, start, this.#returns));
     return Math.max(dueMs + limits.leaseGraceMs, this.#keptUntilMs.get(leaseId) ?? 0);
   }

@@ -10,6 +10,15 @@ const LATE_MS = 50;
 const IDLE: TimerState = { kind: "idle" };
 
 /**
+ * For the callback of a timer. Timers fire before the event loop reads its input, so after a long turn, messages that came in
+ * time may be waiting there.
+ */
+export function afterInputIfLate(clock: Pick<Clock, "nowMs" | "defer">, dueAtMs: number, callback: () => void): void {
+  if (clock.nowMs() - dueAtMs < LATE_MS) callback();
+  else clock.defer(callback);
+}
+
+/**
  * One timer for a table of calls with deadlines. It is set to the earliest deadline, and the owner then looks through
  * its table. Most calls end long before their deadline, and cost no timer of their own.
  */
@@ -38,19 +47,15 @@ export class DeadlineTimer {
     this.#state = { kind: "stopped" };
   }
 
-  /** Timers fire before the event loop reads its input. After a long turn, answers that came in time may be waiting there. */
   readonly #onTimer = (): void => {
     const state = this.#state;
-    if (state.kind !== "armed" || this.#clock.nowMs() - state.dueAtMs < LATE_MS) this.#onDue();
-    else {
-      this.#clock.defer(() => {
-        if (this.#state === state) this.#onDue();
-      });
-    }
+    if (state.kind !== "armed") return;
+    afterInputIfLate(this.#clock, state.dueAtMs, () => {
+      if (this.#state === state) this.#onDue();
+    });
   };
 
   #onDue(): void {
-    if (this.#state.kind === "stopped") return;
     this.#state = IDLE;
     const nextMs = this.#expire(this.#clock.nowMs());
     if (nextMs !== undefined) this.ensure(nextMs);
