@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, describe, test } from "vitest";
+import { afterEach, describe, expect, test } from "vitest";
 import { openBlobStore } from "../src/fs/open-blob-store.ts";
 import { createMemoryBlobStore } from "../src/memory/create-memory-blob-store.ts";
 import type { BlobStore } from "../src/store/blob-store.ts";
@@ -11,6 +11,16 @@ describe("in memory", () => {
   for (const { name, run } of blobStoreCases) {
     test(name, () => run({ open: (options) => Promise.resolve(createMemoryBlobStore(options)) }));
   }
+
+  test("a source may use one `Buffer` for all of its pieces", async () => {
+    const buffer = Buffer.alloc(2);
+    async function* pieces(): AsyncGenerator<Uint8Array, undefined> {
+      for (const byte of [1, 2]) yield buffer.fill(byte);
+    }
+    const store = createMemoryBlobStore();
+    const { hash } = await store.add(pieces());
+    expect([...(await store.read(hash))]).toEqual([1, 1, 2, 2]);
+  });
 });
 
 describe("on the disk", () => {

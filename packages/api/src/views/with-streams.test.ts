@@ -19,3 +19,13 @@ test("the large values of the store below can still be read", async () => {
   const below = { ...withStreams(createMemoryKeyValueStore()), readBlob: async () => content };
   expect(await withStreams(below).readBlob({ hash: "0".repeat(64), byteLength: 3 })).toBe(content);
 });
+
+test("a source may use one array for all of its pieces", async () => {
+  const store = withStreams(createMemoryKeyValueStore());
+  const array = new Uint8Array(2);
+  async function* pieces(): AsyncGenerator<Uint8Array, undefined> {
+    for (const byte of [1, 2]) yield array.fill(byte);
+  }
+  await store.putStream({ key: "a", source: pieces() });
+  expect((await store.get({ key: "a" })).entry?.value).toEqual(Uint8Array.of(1, 1, 2, 2));
+});

@@ -83,7 +83,8 @@ async function collect(source: ValueSource): Promise<Uint8Array> {
   const pieces: Uint8Array[] = [];
   for await (const piece of source) {
     if (!(piece instanceof Uint8Array)) throw new AspenError("invalid_request", "a source yields Uint8Arrays");
-    pieces.push(piece);
+    // The source may use its memory again.
+    pieces.push(new Uint8Array(piece));
   }
   return concatBytes(pieces);
 }

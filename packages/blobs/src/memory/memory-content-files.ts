@@ -26,7 +26,8 @@ export class MemoryContentFiles implements ContentFiles {
     return {
       append: (bytes) => {
         hasher.update(bytes);
-        pieces.push(bytes.slice());
+        // The source may use its memory again, which `slice` of a `Buffer` would share.
+        pieces.push(new Uint8Array(bytes));
         return Promise.resolve();
       },
       finish: () => {
