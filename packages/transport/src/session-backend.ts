@@ -38,8 +38,11 @@ export interface SessionLink {
 
 /** What a backend calls when bytes arrive on a link, when the link has room again, and when it ends. */
 export interface LinkReceiver {
-  /** @param isLasting the link never changes the bytes, which saves a copy. By default they are valid during the call only */
-  onData(bytes: Uint8Array, isLasting?: boolean): void;
+  /**
+   * @param isLasting the link never changes the bytes, which saves a copy. By default they are valid during the call only
+   * @param mayFree nothing else uses their `ArrayBuffer`, so the receiver may free it after the call
+   */
+  onData(bytes: Uint8Array, isLasting?: boolean, mayFree?: boolean): void;
   /** After `write` has returned `false`: there is room again. */
   onWritable(): void;
   /** The last call, made once, whichever side closed the link. */

@@ -7,8 +7,9 @@ const HEAD_BYTES_MAX = 64;
  * Frees the memory of a long array now, which empties all views of it. Only its owner may call this. V8 runs a full garbage
  * collection after every 64 MiB of buffers, and for bulk content these cost more than hashing and encryption together.
  * A short array, and one that is a part of something larger, stay as they are, and so does any in a browser without `transfer`.
+ * @param bytesMin for a caller that knows that shorter arrays are not from a pool, and are a part of bulk content
  */
-export function freeBytes({ buffer, byteLength }: Uint8Array): void {
-  if (byteLength < FREED_BYTES_MIN || buffer.byteLength - byteLength > HEAD_BYTES_MAX) return;
+export function freeBytes({ buffer, byteLength }: Uint8Array, bytesMin = FREED_BYTES_MIN): void {
+  if (byteLength < bytesMin || buffer.byteLength - byteLength > HEAD_BYTES_MAX) return;
   if (buffer instanceof ArrayBuffer) buffer.transfer?.(0);
 }

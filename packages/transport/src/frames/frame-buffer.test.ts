@@ -27,6 +27,7 @@ test("no frame is lost when a slow link frees each slab that it may", () => {
   };
   for (let id = 1; id <= 1_000; id += 1) {
     const body = new Uint8Array(random.pick([1, 300, 35_000, 65_536])).fill(id);
+    if (random.below(4) === 0) buffer.expect(random.pick([1_000, 40_000, 200_000]));
     buffer.writeFrame(FRAME_KINDS.response, id, body);
     written.push(`${id} ${body.length} ${body.at(-1)}`);
     if (random.below(3) === 0) take();
@@ -36,4 +37,14 @@ test("no frame is lost when a slow link frees each slab that it may", () => {
   send();
   expect(received).toEqual(written);
   expect(freedCount).toBeGreaterThan(20);
+});
+
+test("an expected long write has a slab of its own, and follows the frames before it", () => {
+  const buffer = new FrameBuffer();
+  const shortBytes = buffer.writeFrame(FRAME_KINDS.credit, 1);
+  buffer.expect(200_000);
+  const longBytes = buffer.writeFrame(FRAME_KINDS.chunk, 1, new Uint8Array(65_536));
+  const bytes = buffer.take() ?? new Uint8Array(0);
+  expect([bytes.byteLength, bytes[1]]).toEqual([shortBytes + longBytes, FRAME_KINDS.credit]);
+  expect(buffer.isLastOfSlab(bytes)).toBe(true);
 });

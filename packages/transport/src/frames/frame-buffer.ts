@@ -29,6 +29,8 @@ export class FrameBuffer {
   #endByte = 0;
   #slabBytesNext = SLAB_BYTES_MIN;
   #byteLength = 0;
+  /** Whether the slab was made for one long write, which is its last one. */
+  #isForOneWrite = false;
 
   get byteLength(): number {
     return this.#byteLength;
@@ -55,6 +57,15 @@ export class FrameBuffer {
     this.#endByte += totalBytes;
     this.#byteLength += totalBytes;
     return totalBytes;
+  }
+
+  /** Makes room for a long write at once. Otherwise the slab would grow in steps, each with a copy. */
+  expect(byteLength: number): void {
+    const slabBytes = this.#endByte - this.#firstByte + byteLength;
+    if (byteLength < FREED_BYTES_MIN || slabBytes > SLAB_BYTES_MAX) return;
+    if (this.#endByte + byteLength <= this.#slab.byteLength) return;
+    this.#moveTo(new Uint8Array(slabBytes));
+    this.#isForOneWrite = true;
   }
 
   /** The oldest frames, as many as one write takes. The caller owns the bytes. */
@@ -84,7 +95,12 @@ export class FrameBuffer {
       this.#useSlab(new Uint8Array(Math.max(byteLength, this.#slabBytesNext)));
       return;
     }
-    const grown = new Uint8Array(Math.max(neededBytes, open.byteLength * 2, this.#slabBytesNext));
+    this.#moveTo(new Uint8Array(Math.max(neededBytes, open.byteLength * 2, this.#slabBytesNext)));
+  }
+
+  /** Continues in another slab, with the frames that were not taken. */
+  #moveTo(grown: Uint8Array): void {
+    const open = this.#slab.subarray(this.#firstByte, this.#endByte);
     grown.set(open);
     const openBytes = open.byteLength;
     // Nothing of the old slab was taken.
@@ -97,6 +113,10 @@ export class FrameBuffer {
     const filledBytes = this.#endByte - this.#firstByte;
     if (filledBytes === 0) return undefined;
     const part = this.#slab.subarray(this.#firstByte, this.#endByte);
+    if (this.#isForOneWrite) {
+      this.#useSlab(NO_BYTES);
+      return part;
+    }
     this.#firstByte = this.#endByte;
     this.#slabBytesNext = slabBytesFor(filledBytes);
     // The next turn usually needs about as many bytes. If they do not fit here, a new slab saves copying them.
@@ -106,6 +126,7 @@ export class FrameBuffer {
 
   #useSlab(slab: Uint8Array): void {
     this.#slab = slab;
+    this.#isForOneWrite = false;
     this.#firstByte = 0;
     this.#endByte = 0;
   }

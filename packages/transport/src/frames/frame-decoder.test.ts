@@ -149,6 +149,17 @@ describe("the frame decoder", () => {
     expect(seen).toHaveLength(1);
   });
 
+  test.each([true, false])("frees the chunks of a long frame only if the link allows it: %s", (mayFree) => {
+    const { decoder, seen } = collect(70_000);
+    const bodies = [65_536, 10, 50_000, 40_000].map((length) => Uint8Array.from({ length }, (_, index) => index % 251));
+    const bytes = encode(bodies.map((body, id) => ({ kind: FRAME_KINDS.chunk, id, body })));
+    const chunks: Uint8Array[] = [];
+    for (let at = 0; at < bytes.byteLength; at += 16_384) chunks.push(bytes.slice(at, at + 16_384));
+    for (const chunk of chunks) expect(decoder.push(chunk, true, mayFree)).toBeUndefined();
+    expect(seen.map(({ body }) => body.join())).toEqual(bodies.map((body) => body.join()));
+    expect(chunks.filter(({ byteLength }) => byteLength === 0)).toHaveLength(mayFree ? 9 : 0);
+  });
+
   test("keeps the body of a frame that arrived in parts without a copy, and copies any other", () => {
     const kept: { readonly isCopied: boolean; readonly spareBytes: number }[] = [];
     const decoder = new FrameDecoder(FRAME_BYTES_MAX, (_kind, _id, body) => {

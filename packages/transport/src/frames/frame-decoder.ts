@@ -3,6 +3,7 @@
  * of SPEC.md: an announced length costs no memory before its bytes arrive, and decoding stops at the first violation.
  */
 import { SlabAllocator } from "@aspenjs/codec/internal";
+import { freeBytes } from "@aspenjs/runtime/internal";
 import { violation, type ProtocolViolation } from "../transport-error.ts";
 import { copyBytes } from "./body-assembly.ts";
 import { isFrameKind, type FrameKind } from "./frame-kind.ts";
@@ -22,6 +23,8 @@ interface PartialFrame {
   readonly frameBytes: number;
   /** What has arrived, before the bytes in `buffer`. */
   readonly parts: Uint8Array[];
+  /** Chunks that ended inside this frame, and are freed when it is joined. */
+  readonly spent: Uint8Array[];
   partBytes: number;
   buffer: Uint8Array;
   filledBytes: number;
@@ -85,8 +88,11 @@ export class FrameDecoder {
     return this.#isJoined ? body : copyBytes(body);
   }
 
-  /** @param isLasting the chunk stays as it is after the call */
-  push(chunk: Uint8Array, isLasting = false): ProtocolViolation | undefined {
+  /**
+   * @param isLasting the chunk stays as it is after the call
+   * @param mayFree nothing else uses the buffer of the chunk
+   */
+  push(chunk: Uint8Array, isLasting = false, mayFree = false): ProtocolViolation | undefined {
     this.#isChunkLasting = isLasting;
     let offset = 0;
     while (offset < chunk.byteLength) {
@@ -97,7 +103,9 @@ export class FrameDecoder {
       if (typeof next !== "number") return this.#fail(next);
       offset = next;
     }
-    return this.#state.kind === "failed" ? this.#state.fault : undefined;
+    const state = this.#state;
+    if (mayFree && state.kind === "in_frame" && state.parts.at(-1)?.buffer === chunk.buffer) state.spent.push(chunk);
+    return state.kind === "failed" ? state.fault : undefined;
   }
 
   /** Reads a length, and the frame if the chunk has all of it. Returns the offset after the bytes it used. */
@@ -146,6 +154,7 @@ export class FrameDecoder {
       kind: "in_frame",
       frameBytes,
       parts: [],
+      spent: [],
       partBytes: 0,
       buffer: NO_BYTES,
       filledBytes: 0,
@@ -168,6 +177,8 @@ export class FrameDecoder {
       frame.set(earlier, at);
       at += earlier.byteLength;
     }
+    // TLS delivers a buffer for each 16 KiB. As garbage, they would cause a full collection after every 64 MiB.
+    for (const spent of state.spent) freeBytes(spent, PART_BYTES_MIN);
     return this.#deliver(frame, 0, state.frameBytes, true) ?? end;
   }
 

@@ -34,6 +34,20 @@ describe("the outgoing queue", () => {
     expect(queue.queuedBytes).toBe(0);
   });
 
+  test("credit waits for the end of its turn, even while other frames come one by one (TQ1)", async () => {
+    const clock = createVirtualClock();
+    const link = new ScriptedLink("peer", true);
+    const eager = { ...clock, soon: (task: () => void) => task() };
+    const queue = new OutgoingQueue(link, eager, resolveLimits(), () => {});
+    for (let turn = 0; turn < 10; turn += 1) {
+      queue.write(FRAME_KINDS.message, 1);
+      await clock.advance(0);
+    }
+    for (let chunk = 0; chunk < 3; chunk += 1) queue.writeControl(FRAME_KINDS.credit, 1, undefined, 49_152);
+    await clock.advance(0);
+    expect(link.writes).toHaveLength(11);
+  });
+
   test("a small frame waits for at most one write of a large body (TQ2)", async () => {
     const { clock, link, queue } = createQueue();
     queue.openLane().push(item(1, 4 * KIB * KIB));

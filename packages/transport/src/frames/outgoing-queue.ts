@@ -13,6 +13,8 @@ import { OutgoingLane } from "./outgoing-lane.ts";
 
 /** From this part of `outgoingBytesMax` on, streams keep their chunks back. */
 const CROWDED_SHARE = 1 / 2;
+/** Room for the heads of the fragments in one write, and for the pings between them. */
+const HEADS_BYTES = 256;
 
 export class OutgoingQueue {
   readonly #link: SessionLink;
@@ -49,7 +51,9 @@ export class OutgoingQueue {
   write(kind: FrameKind, id: number, body?: Uint8Array, first?: number, second?: number): void {
     if (this.#isClosed) return;
     this.#buffer.writeFrame(kind, id, body, first, second);
-    if (this.#isWritable) this.#flushes.schedule();
+    // A stream grants credit for each chunk that its reader has waited for. All credit of one turn shares a write.
+    if (kind === FRAME_KINDS.credit) this.#planFlush();
+    else if (this.#isWritable) this.#flushes.schedule();
   }
 
   /**
@@ -175,6 +179,9 @@ export class OutgoingQueue {
     if (this.#round.length === 0) return;
     const budget = this.#budget;
     if (budget.isFirstMarkDue(this.#laneBytes)) this.#writeMark();
+    if (budget.isSpent) return;
+    const fragmentBytes = Math.min(this.#laneBytes, this.#limits.writeBytesTarget + budget.fragmentBytesMax);
+    this.#buffer.expect(fragmentBytes + HEADS_BYTES);
     do {
       if (budget.isSpent) return;
       const lane = this.#round.shift();

@@ -100,7 +100,7 @@ export class Session {
   start(): void {
     this.#queue.write(FRAME_KINDS.hello, PROTOCOL_VERSION, encodeHello(this.#environment.hello));
     this.#link.attach({
-      onData: (bytes, isLasting = false) => this.#onData(bytes, isLasting),
+      onData: (bytes, isLasting = false, mayFree = false) => this.#onData(bytes, isLasting, mayFree),
       onWritable: () => this.#queue.onWritable(),
       onClosed: () => this.#end(connectionLost(), "unavailable", "silently"),
     });
@@ -148,10 +148,10 @@ export class Session {
     this.#end(error, inFlight, "with goodbye");
   }
 
-  #onData(bytes: Uint8Array, isLasting: boolean): void {
+  #onData(bytes: Uint8Array, isLasting: boolean, mayFree: boolean): void {
     if (this.#state.kind === "ended") return;
     this.#liveness.onReceived();
-    const fault = this.#decoder.push(bytes, isLasting);
+    const fault = this.#decoder.push(bytes, isLasting, mayFree);
     if (fault === undefined || fault === SESSION_ENDED) return;
     this.#environment.refusals.refused(this.peerId, fault.message, "invalid_request");
     this.end(new AspenError("invalid_request", fault.message));

@@ -49,7 +49,8 @@ export class TlsLink implements SessionLink {
   }
 
   readonly #onData = (bytes: Uint8Array): void => {
-    if (this.#state.kind === "attached") this.#state.receiver.onData(bytes, true);
+    if (this.#state.kind !== "attached") return;
+    this.#state.receiver.onData(bytes, true, bytes.byteLength === bytes.buffer.byteLength);
   };
 
   readonly #onDrain = (): void => {
