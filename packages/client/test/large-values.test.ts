@@ -9,6 +9,7 @@ import {
   SLICE_EVENT_HEAD_BYTES,
   type ReadBlobStream,
 } from "@aspenjs/protocol/internal";
+import { freeBytes } from "@aspenjs/runtime/internal";
 import { expect, test } from "vitest";
 import { ScriptedCluster } from "./scripted-cluster.ts";
 
@@ -77,6 +78,21 @@ test("a read leaves no stream open", async () => {
   const served = new ServedValue(await new ScriptedCluster().start(1));
   expect(Buffer.compare(await served.read(), VALUE)).toBe(0);
   expect(served.endedCount).toBe(1);
+});
+
+test("each piece of a stream has memory of its own, which its reader may free", async () => {
+  const { cluster } = new ServedValue(await new ScriptedCluster().start(1));
+  const client = await cluster.connect();
+  const copies: Uint8Array[] = [];
+  const read = async (): Promise<void> => {
+    for await (const piece of (await client.store.getStream({ key: "film" })) ?? []) {
+      expect(piece.buffer.byteLength).toBe(piece.byteLength);
+      copies.push(new Uint8Array(piece));
+      freeBytes(piece);
+    }
+  };
+  await cluster.clock.settle(read());
+  expect(Buffer.compare(Buffer.concat(copies), VALUE)).toBe(0);
 });
 
 test("a read continues on another node where the first one failed", async () => {

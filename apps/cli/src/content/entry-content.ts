@@ -1,6 +1,7 @@
 /** The bytes of the value that an entry has, which may be of a change or an earlier revision. */
 import { AspenError, limits as apiLimits, type CallOptions } from "@aspenjs/api";
 import type { CheckedEntry } from "@aspenjs/operator/internal";
+import { freeBytes } from "@aspenjs/runtime/internal";
 import type { Invocation } from "../invocation/invocation.ts";
 import type { Report } from "../output/report.ts";
 import type { ClusterClient } from "../terminal/host.ts";
@@ -40,5 +41,13 @@ export async function printWithValue(
   if (typeof content === "string" || content instanceof Uint8Array) {
     return invocation.print({ ...report, raw: () => content });
   }
-  for await (const piece of content) await invocation.host.terminal.output.write(piece);
+  await printPieces(invocation, content);
+}
+
+/** Prints content that comes from a node, and frees each piece: as garbage, they would cost more than their verification. */
+export async function printPieces({ host }: Invocation, pieces: AsyncIterable<Uint8Array>): Promise<void> {
+  for await (const piece of pieces) {
+    await host.terminal.output.write(piece);
+    freeBytes(piece);
+  }
 }

@@ -6,7 +6,7 @@ export interface OutputStream {
   readonly hasColor: boolean;
   /** Width of the terminal, or a default if the stream is not a terminal. */
   readonly columns: number;
-  /** Resolves when the stream accepts more. */
+  /** Resolves when the stream accepts more. The caller may free the bytes then. */
   write(chunk: string | Uint8Array): Promise<void>;
   /** Writes text that the command can do without: it continues if a disk is full. */
   show(text: string): void;

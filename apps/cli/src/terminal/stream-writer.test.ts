@@ -1,4 +1,4 @@
-import { PassThrough } from "node:stream";
+import { PassThrough, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { limits } from "../limits.ts";
@@ -15,4 +15,21 @@ test("messages that nobody reads take bounded memory, and the lost ones are coun
   stream.end();
   const lines = (await read).trimEnd().split("\n");
   expect(lines.at(-1)).toBe(`aspen: messages that were lost because the reader is too slow: ${3_001 - lines.length}`);
+});
+
+test("the caller may change its bytes once they are written, even if the stream is slow", async () => {
+  const seen: number[] = [];
+  const stream = new Writable({
+    write: (chunk: Buffer, _encoding, done) =>
+      void setImmediate(() => {
+        seen.push(...chunk);
+        done();
+      }),
+  });
+  const writer = new StreamWriter(stream);
+  const bytes = Uint8Array.of(1, 2);
+  await writer.write(bytes, () => {});
+  bytes.fill(0);
+  await writer.flush();
+  expect(seen).toEqual([1, 2]);
 });

@@ -12,14 +12,14 @@ export class StreamWriter {
     stream.on("error", () => {});
   }
 
-  /** For results: nothing is lost. Resolves when the stream accepts more. */
+  /** For results: nothing is lost. Resolves when the stream accepts more, and no longer needs the bytes. */
   write(chunk: string | Uint8Array, onError: (error: Error) => void): Promise<void> {
     return new Promise((resolve) => {
       const acceptsMore = this.#stream.write(chunk, (error) => {
         if (error !== null && error !== undefined) onError(error);
         resolve();
       });
-      if (acceptsMore) resolve();
+      if (acceptsMore && typeof chunk === "string") resolve();
     });
   }
 

@@ -66,15 +66,28 @@ export class Blake3 {
   /** The hash of content that fits one group. */
   rootOfGroup(bytes: Uint8Array): Uint8Array {
     assert(bytes.byteLength <= GROUP_BYTES, "larger content has several groups");
-    return this.#partialGroup(bytes, 0, ROOT);
+    this.#partialGroup(bytes, 0, ROOT);
+    return this.#outputs(1);
   }
 
   /** The hash of a pair of chaining values, which is the root if the pair is the topmost one. */
   parentValue(pair: Uint8Array, isRoot: boolean): Uint8Array {
-    assert(pair.byteLength === PAIR_BYTES, "a pair has two chaining values");
-    this.#memory.set(pair, OUTPUT);
-    this.#mergePairs(1, isRoot ? ROOT : 0);
+    this.#mergePair(pair, isRoot);
     return this.#outputs(1);
+  }
+
+  /** Whether `parentValue` would return the hash that `expected` has at `offset`. It allocates nothing. */
+  isParentValue(pair: Uint8Array, isRoot: boolean, expected: Uint8Array, offset: number): boolean {
+    this.#mergePair(pair, isRoot);
+    return this.#isOutput(expected, offset);
+  }
+
+  /** The same for the value of one group, which is the hash of the content if it is the only group. */
+  isGroupValue(bytes: Uint8Array, group: number, isRoot: boolean, expected: Uint8Array, offset: number): boolean {
+    assert(bytes.byteLength <= GROUP_BYTES, "larger content has several groups");
+    if (bytes.byteLength === GROUP_BYTES && !isRoot) this.#wholeGroups(bytes, group);
+    else this.#partialGroup(bytes, group, isRoot ? ROOT : 0);
+    return this.#isOutput(expected, offset);
   }
 
   /** One chaining value for each group of content with several groups. Only the last group may be incomplete. */
@@ -89,16 +102,15 @@ export class Blake3 {
       const isWhole = wholeEnd > offset;
       const end = isWhole ? wholeEnd : pieceEnd;
       const piece = bytes.subarray(offset, end);
-      values.set(
-        isWhole ? this.#wholeGroups(piece, group) : this.#partialGroup(piece, group, 0),
-        (offset / GROUP_BYTES) * HASH_BYTES,
-      );
+      if (isWhole) this.#wholeGroups(piece, group);
+      else this.#partialGroup(piece, group, 0);
+      values.set(this.#outputs(Math.ceil(piece.byteLength / GROUP_BYTES)), (offset / GROUP_BYTES) * HASH_BYTES);
       offset = end;
     }
     return values;
   }
 
-  #wholeGroups(bytes: Uint8Array, firstGroup: number): Uint8Array {
+  #wholeGroups(bytes: Uint8Array, firstGroup: number): void {
     this.#memory.set(bytes, INPUT);
     let count = bytes.byteLength / CHUNK_BYTES;
     this.#hashChunks(count, firstGroup * CHUNKS_PER_GROUP);
@@ -106,11 +118,10 @@ export class Blake3 {
       count /= 2;
       this.#mergePairs(count, 0);
     }
-    return this.#outputs(count);
   }
 
   /** Any group. The last merge, or the last block of a single chunk, gets the flag of the root. */
-  #partialGroup(bytes: Uint8Array, group: number, rootFlag: number): Uint8Array {
+  #partialGroup(bytes: Uint8Array, group: number, rootFlag: number): void {
     const lastBytes = bytes.byteLength === 0 ? 0 : ((bytes.byteLength - 1) % CHUNK_BYTES) + 1;
     const wholeChunks = (bytes.byteLength - lastBytes) / CHUNK_BYTES;
     const firstChunk = group * CHUNKS_PER_GROUP;
@@ -127,7 +138,6 @@ export class Blake3 {
       if (odd !== undefined) this.#value(pairs).set(odd);
       count = pairs + (odd === undefined ? 0 : 1);
     }
-    return this.#outputs(1);
   }
 
   /** Lanes beyond the last chunk hash what is in memory; their outputs are not used. */
@@ -144,6 +154,20 @@ export class Blake3 {
     const lastBytes = byteLength - (blocks - 1) * BLOCK_BYTES;
     const [input, output] = [INPUT + index * CHUNK_BYTES, OUTPUT + index * HASH_BYTES];
     this.#run(input, 0, blocks, lastBytes, low, high, 0, CHUNK_START, CHUNK_END | rootFlag, output, 1);
+  }
+
+  #mergePair(pair: Uint8Array, isRoot: boolean): void {
+    assert(pair.byteLength === PAIR_BYTES, "a pair has two chaining values");
+    this.#memory.set(pair, OUTPUT);
+    this.#mergePairs(1, isRoot ? ROOT : 0);
+  }
+
+  #isOutput(expected: Uint8Array, offset: number): boolean {
+    const memory = this.#memory;
+    for (let index = 0; index < HASH_BYTES; index += 1) {
+      if (memory[OUTPUT + index] !== expected[offset + index]) return false;
+    }
+    return true;
   }
 
   #mergePairs(count: number, rootFlag: number): void {

@@ -23,8 +23,10 @@ export interface VerifiedFrame {
 
 interface ExpectedNode {
   readonly node: TreeNode;
-  /** `undefined` below a wrong pair: nothing can be proved there. */
-  readonly value: Uint8Array | undefined;
+  /** The pair of its parent, or the hash of the blob. `undefined` below a wrong pair: nothing can be proved there. */
+  readonly values: Uint8Array | undefined;
+  /** Where its own value is in `values`. */
+  readonly offset: number;
   readonly isRoot: boolean;
 }
 
@@ -40,7 +42,7 @@ export class SliceVerifier {
     this.#blake3 = blake3;
     this.#byteLength = byteLength;
     this.#selected = selected;
-    this.#expect({ node: rootNode(byteLength), value: hash, isRoot: true });
+    this.#expect({ node: rootNode(byteLength), values: hash, offset: 0, isRoot: true });
   }
 
   get isComplete(): boolean {
@@ -55,12 +57,12 @@ export class SliceVerifier {
     while (offset < frame.byteLength || (this.#byteLength === 0 && !this.isComplete)) {
       const expected = this.#waiting.pop();
       if (expected === undefined) return undefined;
-      const { node, value, isRoot } = expected;
+      const { node } = expected;
       const end = offset + (isLeaf(node) ? groupBytesOf(this.#byteLength, node.start) : PAIR_BYTES);
       if (end > frame.byteLength) return undefined;
       const bytes = frame.subarray(offset, end);
       offset = end;
-      const isRight = value !== undefined && isSameHash(this.#valueOf(node, bytes, isRoot), value);
+      const isRight = this.#isExpected(bytes, expected);
       if (!isLeaf(node)) {
         if (isRight) verified.pairs.push({ pairIndex: node.pairIndex, pair: bytes });
         this.#expectChildren(node, isRight ? bytes : undefined);
@@ -70,25 +72,21 @@ export class SliceVerifier {
     return verified;
   }
 
-  #valueOf(node: TreeNode, bytes: Uint8Array, isRoot: boolean): Uint8Array {
-    if (!isLeaf(node)) return this.#blake3.parentValue(bytes, isRoot);
-    return isRoot ? this.#blake3.rootOfGroup(bytes) : this.#blake3.groupValues(bytes, node.start);
+  #isExpected(bytes: Uint8Array, { node, values, offset, isRoot }: ExpectedNode): boolean {
+    if (values === undefined) return false;
+    if (isLeaf(node)) return this.#blake3.isGroupValue(bytes, node.start, isRoot, values, offset);
+    return this.#blake3.isParentValue(bytes, isRoot, values, offset);
   }
 
   #expectChildren(node: TreeNode, pair: Uint8Array | undefined): void {
     const [left, right] = childrenOf(node);
-    // Copies, because the caller may change or free the frame. `slice` of a `Buffer` would share its memory.
-    this.#expect({ node: right, value: pair && new Uint8Array(pair.subarray(HASH_BYTES)), isRoot: false });
-    this.#expect({ node: left, value: pair && new Uint8Array(pair.subarray(0, HASH_BYTES)), isRoot: false });
+    // A copy, because the caller may change or free the frame. `slice` of a `Buffer` would share its memory.
+    const values = pair && new Uint8Array(pair);
+    this.#expect({ node: right, values, offset: HASH_BYTES, isRoot: false });
+    this.#expect({ node: left, values, offset: 0, isRoot: false });
   }
 
   #expect(expected: ExpectedNode): void {
     if (this.#selected.touches(expected.node)) this.#waiting.push(expected);
   }
-}
-
-function isSameHash(left: Uint8Array, right: Uint8Array): boolean {
-  if (left.byteLength !== right.byteLength) return false;
-  for (let index = 0; index < left.byteLength; index += 1) if (left[index] !== right[index]) return false;
-  return true;
 }

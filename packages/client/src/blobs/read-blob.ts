@@ -2,7 +2,7 @@ import { AspenError, type TransferOptions, type ValueBlob } from "@aspenjs/api";
 import { Blake3, GROUP_BYTES, GroupRanges, SliceVerifier } from "@aspenjs/blobs/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { decodeBlobStreamEvent } from "@aspenjs/protocol/internal";
-import { hexToBytes } from "@aspenjs/runtime/internal";
+import { concatBytes, freeBytes, hexToBytes } from "@aspenjs/runtime/internal";
 import type { BlobRange } from "./blob-client.ts";
 import type { Transfer, ValueStreams } from "./value-streams.ts";
 
@@ -72,19 +72,11 @@ async function* verifiedGroups(
     }
     const [first] = verified.groups;
     if (first === undefined) continue;
-    yield { offset: first.group * GROUP_BYTES, bytes: joinInPlace(event.bytes, verified.groups) };
+    // The reader gets one long piece without the pairs, in memory of its own, which it can free.
+    const bytes = concatBytes(verified.groups.map((group) => group.bytes));
+    freeBytes(chunk);
+    yield { offset: first.group * GROUP_BYTES, bytes };
   }
-}
-
-/** Moves the groups of a frame over the pairs between them, so that the reader gets one long piece and not many short ones. */
-function joinInPlace(frame: Uint8Array, groups: readonly { readonly bytes: Uint8Array }[]): Uint8Array {
-  let end = 0;
-  for (const { bytes } of groups) {
-    const start = bytes.byteOffset - frame.byteOffset;
-    frame.copyWithin(end, start, start + bytes.byteLength);
-    end += bytes.byteLength;
-  }
-  return frame.subarray(0, end);
 }
 
 export function readEvent(chunk: Uint8Array): ReturnType<typeof decodeBlobStreamEvent> {

@@ -59,6 +59,9 @@ export interface ValueServiceDeps {
 const WORKING = encodeBlobStreamEvent({ kind: "working" });
 /** Groups of one chunk: 256 KiB. */
 const FRAME_GROUPS = 16;
+/** Groups of one read from the disk, and room for them with the pairs that prove them. */
+const READ_GROUPS = 2 * FRAME_GROUPS;
+const READ_BYTES = (READ_GROUPS + 1) * GROUP_BYTES;
 /** Looked at where one group is damaged: others next to it may be, too. */
 const DOUBTED_BYTES = 16 * 1_048_576;
 /** Received between two looks at the free space. */
@@ -132,14 +135,16 @@ export class ValueService {
         blob.byteLength,
         groups,
       );
-      const options = { frameGroups: FRAME_GROUPS, headBytes: SLICE_EVENT_HEAD_BYTES };
+      const buffer = new Uint8Array(endGroup - startGroup > READ_GROUPS ? READ_BYTES : 0);
+      const options = { frameGroups: FRAME_GROUPS, readGroups: READ_GROUPS, headBytes: SLICE_EVENT_HEAD_BYTES, buffer };
       for await (const frame of readSlice(content, groups, options)) {
         const [wrongGroup] = verifier.accept(frame.subarray(SLICE_EVENT_HEAD_BYTES))?.wrongGroups ?? [];
         if (wrongGroup !== undefined) await this.#onDamage(blob, wrongGroup);
         markSliceEvent(frame);
+        // Once the write resolves, the transport has copied the frame, and its memory can be reused.
         await stream.write(frame);
-        freeBytes(frame);
       }
+      freeBytes(buffer);
     } finally {
       await content.close();
     }

@@ -12,7 +12,7 @@ import { Option } from "commander";
 import { argParser, countParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { downloadReport, downloadTo } from "../../content/download.ts";
-import { printWithValue } from "../../content/entry-content.ts";
+import { printPieces, printWithValue } from "../../content/entry-content.ts";
 import { openValue } from "../../content/remote-source.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
@@ -139,7 +139,7 @@ async function getOne(
   // The newest value, which needs no memory and whose first bytes come at once.
   const stream = await client.store.getStream({ key, consistency, ...fallback });
   if (stream === undefined) throw new AspenError("not_found", notFoundText(key));
-  for await (const piece of stream) await invocation.host.terminal.output.write(piece);
+  await printPieces(invocation, stream);
   return EXIT_CODES.ok;
 }
 

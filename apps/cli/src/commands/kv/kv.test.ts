@@ -269,6 +269,8 @@ describe("a large value", () => {
       expect((await host.run("kv", "get", "film", "-o", "raw")).outputBytes.equals(value)).toBe(true);
       expect((await host.run("kv", "get", "film", "--file", "copy")).output).toBe("copy has 2.4 MiB\n");
       expect((await readFile(join(directory, "copy"))).equals(value)).toBe(true);
+      expect((await host.run("kv", "put", "again", "--file", "copy")).exitCode).toBe(0);
+      expect((await host.run("kv", "get", "again", "-o", "raw")).outputBytes.equals(value)).toBe(true);
       expect(await host.run("kv", "get", "film", "other", "--file", "copy")).toMatchObject({ exitCode: 2 });
       expect(await host.run("kv", "get", "other", "--file", "copy")).toMatchObject({ exitCode: 3 });
       expect(await host.run("kv", "put", "film", "--prev")).toMatchObject({ exitCode: 2 });

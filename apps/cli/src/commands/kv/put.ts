@@ -2,6 +2,7 @@ import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { AspenError, limits as apiLimits, type LeaseBinding, type SetResult } from "@aspenjs/api";
 import { encodeText, printable, UsageError, type Checked } from "@aspenjs/operator/internal";
+import { freeBytes } from "@aspenjs/runtime/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
 import { printWithValue } from "../../content/entry-content.ts";
@@ -126,7 +127,8 @@ async function putContent(
     const status = showBytes(host, () => movedBytes, { bytesTotal: source.byteLength, isStored: true });
     try {
       const size = source.byteLength === undefined ? {} : { byteLength: source.byteLength };
-      const request = { ...target, ...size, source: reader.rest(PIECE_BYTES) };
+      const pieces = source.byteLength === undefined ? reader.rest(PIECE_BYTES) : freedAfterUse(reader);
+      const request = { ...target, ...size, source: pieces };
       const options = { signal, onProgress: (bytes: number) => void (movedBytes = bytes) };
       const result = await store.putStream(request, options).finally(() => status.end());
       await invocation.print(putReport(result));
@@ -138,6 +140,14 @@ async function putContent(
       return EXIT_CODES.failed;
     }
   });
+}
+
+/** Each piece of a file has memory of its own. An upload has copied a piece when it asks for the next one. */
+async function* freedAfterUse(file: PieceReader): AsyncGenerator<Uint8Array, undefined> {
+  for await (const piece of file.rest(Number.POSITIVE_INFINITY)) {
+    yield piece;
+    freeBytes(piece);
+  }
 }
 
 function putReport({ revision }: Checked<SetResult>): Report {

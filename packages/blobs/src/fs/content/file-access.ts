@@ -26,9 +26,9 @@ export async function writeFully(handle: FileHandle, position: number, sources: 
 /** What is left of the buffers after their first bytes. */
 function without(buffers: readonly Uint8Array[], byteLength: number): Uint8Array[] {
   let done = byteLength;
-  return buffers.flatMap((buffer) => {
-    const rest = buffer.subarray(Math.min(done, buffer.byteLength));
-    done -= buffer.byteLength - rest.byteLength;
-    return rest.byteLength === 0 ? [] : [rest];
-  });
+  for (const [index, buffer] of buffers.entries()) {
+    if (done < buffer.byteLength) return [buffer.subarray(done), ...buffers.slice(index + 1)];
+    done -= buffer.byteLength;
+  }
+  return [];
 }
