@@ -15,7 +15,7 @@ import { warn } from "../environment/platform.ts";
 import { isOutage, pauseMs } from "../environment/retries.ts";
 import { waitFor } from "../environment/waiting.ts";
 import { isHistoryGone } from "../one-revision/change-feed.ts";
-import { frozenMap } from "../subscriptions/frozen-map.ts";
+import { frozenMap, GuardedMap } from "../subscriptions/frozen-map.ts";
 import { Notifier } from "../subscriptions/notifier.ts";
 import type { MapSnapshot, Subscribable } from "../subscriptions/subscribable.ts";
 import { ChangeReader } from "./change-reader.ts";
@@ -53,7 +53,7 @@ interface Waiter {
   readonly reject: (error: unknown) => void;
 }
 
-class LiveMap<Value> extends Map<string, Value> implements Mirror<Value> {
+class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
   readonly #source: MirrorSource<Value>;
   readonly #environment: StoreEnvironment;
   readonly #onError: (error: AspenError) => unknown;
@@ -176,18 +176,6 @@ class LiveMap<Value> extends Map<string, Value> implements Mirror<Value> {
     return this.close();
   }
 
-  override set(): never {
-    throw readOnly();
-  }
-
-  override delete(): never {
-    throw readOnly();
-  }
-
-  override clear(): never {
-    throw readOnly();
-  }
-
   async #keepFollowing(): Promise<void> {
     const { retryClock: clock, random } = this.#environment;
     let isComplete = true;
@@ -222,8 +210,8 @@ class LiveMap<Value> extends Map<string, Value> implements Mirror<Value> {
     const { key } = update;
     const isNew = !this.has(key);
     const previous = this.get(key);
-    if (update.kind === "put") super.set(key, update.value);
-    else if (!super.delete(key)) return;
+    if (update.kind === "put") this.setEntry(key, update.value);
+    else if (!this.deleteEntry(key)) return;
     this.#noteChange();
     for (const reader of this.#readers) {
       const change: MirrorChange<Value> =
@@ -269,8 +257,4 @@ class LiveMap<Value> extends Map<string, Value> implements Mirror<Value> {
 
 function closed(what: "it" | "its client"): AspenError {
   return new AspenError("shutting_down", `the mirror has stopped, because ${what} was closed`, { retryable: false });
-}
-
-function readOnly(): AspenError {
-  return new AspenError("invalid_request", "a mirror is read-only. Write to its store, as in store.put(key, value)");
 }

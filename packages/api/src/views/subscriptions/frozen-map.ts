@@ -1,11 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
 
-class FrozenMap<Value> extends Map<string, Value> {
-  constructor(entries: Iterable<readonly [string, Value]>) {
-    super();
-    for (const [key, value] of entries) super.set(key, value);
-  }
-
+/** A real `Map`, so that it is printed and compared as one, which only its subclass can change. */
+export abstract class GuardedMap<Value> extends Map<string, Value> {
   override set(): never {
     throw readOnly();
   }
@@ -16,6 +12,21 @@ class FrozenMap<Value> extends Map<string, Value> {
 
   override clear(): never {
     throw readOnly();
+  }
+
+  protected setEntry(key: string, value: Value): void {
+    super.set(key, value);
+  }
+
+  protected deleteEntry(key: string): boolean {
+    return super.delete(key);
+  }
+}
+
+class FrozenMap<Value> extends GuardedMap<Value> {
+  constructor(entries: Iterable<readonly [string, Value]>) {
+    super();
+    for (const [key, value] of entries) this.setEntry(key, value);
   }
 }
 
@@ -30,8 +41,6 @@ export function frozenMap<Value, Properties extends object>(
 }
 
 function readOnly(): AspenError {
-  return new AspenError(
-    "invalid_request",
-    "a snapshot is read-only. Write to its store, or change a new Map(snapshot)",
-  );
+  const remedy = "Write to their store, as in store.put(key, value), or change a copy made with new Map(map)";
+  return new AspenError("invalid_request", `mirrors and snapshots are read-only. ${remedy}`);
 }
