@@ -36,7 +36,23 @@ export function dialableTargetOf(address: string, origin: string | undefined): W
   return insecure(address, target);
 }
 
-export function insecure(address: string, { url }: WebSocketTarget, cause?: unknown): AspenError {
+/** Why the constructor of a WebSocket has thrown. TLS helps only if the browser has refused an address without it. */
+export function constructorError(address: string, target: WebSocketTarget, cause: unknown): AspenError {
+  const { url, isSecure } = target;
+  const isForbidden = cause instanceof Error && cause.name === "SecurityError";
+  if (isForbidden && !isSecure && !target.isLoopback) return insecure(address, target, cause);
+  const remedy = isForbidden
+    ? "check that connect-src of a Content-Security-Policy allows the address, and that browsers do not block its port"
+    : "check the address, and any script or extension that replaces WebSocket";
+  return undialable(
+    address,
+    `the page cannot open a WebSocket to ${url} (${String(cause)}): ${remedy}`,
+    { url },
+    cause,
+  );
+}
+
+function insecure(address: string, { url }: WebSocketTarget, cause?: unknown): AspenError {
   const remedy =
     "put a proxy with TLS in front of each node, let the node announce it as /dns4/HOST/tcp/443/tls/ws, " +
     "and issue a new ticket";

@@ -7,7 +7,7 @@ import { DialPauses } from "./dial-pauses.ts";
 import type { Credentials } from "./identity-proof.ts";
 import { KEY_BYTES, keyPairOf } from "./noise.ts";
 import { onPageEvent, type PageEvent, type PageScope } from "./page-events.ts";
-import { dialableTargetOf, insecure, webSocketTargetOf, type WebSocketTarget } from "./web-socket-address.ts";
+import { constructorError, dialableTargetOf, webSocketTargetOf, type WebSocketTarget } from "./web-socket-address.ts";
 import { WebSocketLink, type Socket } from "./web-socket-link.ts";
 
 /** No event tells a visible page, or a worker, that the device has slept. A timer that is this late does. */
@@ -91,7 +91,7 @@ export class WebSocketBackend implements SessionBackend {
     try {
       socket = openSocket(target.url);
     } catch (cause) {
-      throw insecure(address, target, cause);
+      throw constructorError(address, target, cause);
     }
     const link = new WebSocketLink({
       socket,

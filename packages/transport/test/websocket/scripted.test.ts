@@ -31,7 +31,7 @@ import {
 const ADDRESS = `/dns4/node.example.org/tcp/443/tls/ws/p2p/${NODE.peerId}`;
 const CHECK_MS = 1_600;
 
-function createPage() {
+function createPage(beforeOpen = (): void => undefined) {
   const virtual = createVirtualClock();
   const device = { sleptMs: 0, timerMsMin: 0 };
   const clock = {
@@ -52,6 +52,7 @@ function createPage() {
     random: new SeededRandom(3),
     scope,
     openSocket: () => {
+      beforeOpen();
       sockets.push(new ScriptedSocket());
       return sockets.at(-1) as unknown as Socket;
     },
@@ -83,7 +84,7 @@ function createPage() {
   };
   const emit = (type: string, source: EventTarget = window): void =>
     void source.dispatchEvent(Object.assign(new Event(type), { persisted: true }));
-  return { clock: virtual, device, document, navigator, sockets, backend, dial, connect, fail, emit };
+  return { clock: virtual, device, window, document, navigator, sockets, backend, dial, connect, fail, emit };
 }
 
 const dataBytes = (frames: readonly SentFrame[]): number =>
@@ -290,4 +291,21 @@ describe("sleep and changes of the network", () => {
     await expect(link).rejects.toMatchObject({ code: "shutting_down" });
     expect([page.sockets.map(({ isClosed }) => isClosed), page.clock.pendingTimers]).toEqual([[true, true], 0]);
   });
+});
+
+test.each([
+  ["/dns4/node.example.org/tcp/7601/ws", "SecurityError", "proxy with TLS"],
+  ["/dns4/node.example.org/tcp/443/tls/ws", "SecurityError", "Content-Security-Policy"],
+  ["/ip4/127.0.0.1/tcp/25/ws", "SecurityError", "block its port"],
+  ["/dns4/node.example.org/tcp/7601/ws", "SyntaxError", "(SyntaxError: no): check the address"],
+])("the advice for %s fits a %s of the constructor", async (address, name, advice) => {
+  const cause = new DOMException("no", name);
+  const { backend, window } = createPage(() => {
+    throw cause;
+  });
+  // A sandboxed frame has this origin, also in a page from HTTPS.
+  Object.assign(window, { origin: "null" });
+  const error = await backend.dial(address, undefined, new AbortController().signal).catch((thrown) => thrown);
+  expect(error).toMatchObject({ code: "unsupported", message: expect.stringContaining(advice), cause });
+  expect(error.message.includes("proxy")).toBe(advice.includes("proxy"));
 });
