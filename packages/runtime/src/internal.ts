@@ -22,6 +22,7 @@ export { abandonedError } from "./errors/aspen-error.ts";
 export { assert, unreachable } from "./errors/assert.ts";
 export { limitedLogger, type LimitedLoggerOptions } from "./logging/limited-logger.ts";
 export type { FaultPointHook } from "./ports/fault-point.ts";
+export type { NodeInstance } from "./ports/node-instance.ts";
 export { BatchScheduler } from "./timers/batch-scheduler.ts";
 export { afterInputIfLate, DeadlineTimer } from "./timers/deadline-timer.ts";
 export { sleep } from "./timers/sleep.ts";

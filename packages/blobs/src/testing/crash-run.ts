@@ -4,11 +4,11 @@
  * WK1  A blob that was added, and acknowledged, is there with its tag, and its content is whole (WS1 of SPEC.md).
  * WK2  A tag whose deletion was acknowledged is gone.
  */
-/** @ts-ignore The types of a page need not include those of Node.js. */
-import type { ChildProcess } from "node:child_process";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, type NodeInstance } from "@aspenjs/runtime/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { BlobWriterMessage } from "./crash-writer.ts";
+
+type ChildProcess = NodeInstance<"ChildProcess", never>;
 
 const MESSAGES_MAX = 14;
 const DELAY_MS_MAX = 30;

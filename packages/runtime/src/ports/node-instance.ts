@@ -1,0 +1,17 @@
+/** The union of the modules of Node.js, which is the result of the first overload. `never` without their types. */
+type NodeModule = typeof globalThis extends {
+  process: { getBuiltinModule: { (id: never): infer Module; (id: string): unknown } };
+}
+  ? Module
+  : never;
+
+type InstanceIn<Module, Name extends string> =
+  Module extends Record<Name, { prototype: infer Instance }> ? Instance : never;
+
+/**
+ * An instance of the class of Node.js with this name, or `Fallback` in a project without `@types/node`. An import from
+ * `node:` would not compile there, so declarations that a page reaches use this.
+ */
+export type NodeInstance<Name extends string, Fallback> = [InstanceIn<NodeModule, Name>] extends [never]
+  ? Fallback
+  : InstanceIn<NodeModule, Name>;
