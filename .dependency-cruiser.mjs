@@ -127,7 +127,7 @@ const PORTABLE_PACKAGES =
 const NODE_FOLDERS =
   "^packages/([^/]+/src/(fs|libp2p|sqlite)|runtime/src/platform/node|transport/src/(links|testing|tls))/";
 /** The build of runtime contains noble, so that it stays without dependencies. */
-const USERS_OF_NOBLE = "^packages/runtime/src/platform/portable/(crypto|ed25519)\\.ts$";
+const USERS_OF_NOBLE = "^packages/runtime/src/platform/portable/(crypto|ed25519|noise)\\.ts$";
 const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/(test|bench)/)";
 /** It measures Yjs next to Aspen. */
 const RIVAL_PAGE = "^tools/bench/src/browser/page\\.ts$";

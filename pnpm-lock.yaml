@@ -786,6 +786,9 @@ importers:
 
   packages/runtime:
     devDependencies:
+      '@noble/ciphers':
+        specifier: 2.4.0
+        version: 2.4.0
       '@noble/curves':
         specifier: 2.4.0
         version: 2.4.0
@@ -900,12 +903,6 @@ importers:
       '@multiformats/multiaddr':
         specifier: 13.0.3
         version: 13.0.3
-      '@noble/ciphers':
-        specifier: 2.4.0
-        version: 2.4.0
-      '@noble/curves':
-        specifier: 2.4.0
-        version: 2.4.0
       libp2p:
         specifier: 3.3.11
         version: 3.3.11

@@ -20,6 +20,7 @@ export default defineConfig({
     "platform/portable/assertions": "src/platform/portable/assertions.ts",
     "platform/portable/bytes": "src/platform/portable/bytes.ts",
     "platform/portable/crypto": "src/platform/portable/crypto.ts",
+    "platform/portable/noise": "src/platform/portable/noise.ts",
     "platform/portable/time": "src/platform/portable/time.ts",
   },
   // The user's runtime or bundler chooses the platform. The build contains what it uses of noble.

@@ -7,7 +7,15 @@ import { entrySources, readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from ".
 import { checkPortableCores } from "./portable-checks.ts";
 
 const ENTRIES = {
-  runtime: ["", "/deterministic", "/internal", "/internal/assertions", "/internal/crypto", "/system"],
+  runtime: [
+    "",
+    "/deterministic",
+    "/internal",
+    "/internal/assertions",
+    "/internal/crypto",
+    "/internal/noise",
+    "/system",
+  ],
   api: ["", "/internal", "/testing", "/views"],
   "kv-rules": ["", "/internal", "/memory"],
   codec: ["", "/internal"],

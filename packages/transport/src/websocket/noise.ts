@@ -1,8 +1,7 @@
 /** The initiator of `Noise_XX_25519_ChaChaPoly_SHA256`, with the names of revision 34 of the Noise specification. */
-import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
-import { x25519 } from "@noble/curves/ed25519.js";
 import { assert, joinBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { hkdfSha256, sha256 } from "@aspenjs/runtime/internal/crypto";
+import { chacha20poly1305, x25519 } from "@aspenjs/runtime/internal/noise";
 import { viewOf } from "./byte-reader.ts";
 
 export const KEY_BYTES = 32;

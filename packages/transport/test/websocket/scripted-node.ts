@@ -2,7 +2,7 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { joinBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { hkdfSha256, sha256 } from "@aspenjs/runtime/internal/crypto";
-import { x25519 } from "@noble/curves/ed25519.js";
+import { x25519 } from "@aspenjs/runtime/internal/noise";
 import { viewOf } from "../../src/websocket/byte-reader.ts";
 import { createCredentials, type Credentials } from "../../src/websocket/identity-proof.ts";
 import { CipherState, keyPairOf, type Ciphers } from "../../src/websocket/noise.ts";
