@@ -1,8 +1,8 @@
 import { AspenError } from "@aspenjs/api";
 import { assert, bytesToHex, hexToBytes } from "@aspenjs/runtime/internal";
 import { base32 } from "multiformats/bases/base32";
-import { CID } from "multiformats/cid";
-import { create as createDigest } from "multiformats/hashes/digest";
+import { base36 } from "multiformats/bases/base36";
+import { base58btc } from "multiformats/bases/base58";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 
 /** The BLAKE3 hash of content: 64 lower-case hexadecimal digits, as `b3sum` prints them. */
@@ -19,8 +19,12 @@ export interface BlobReference {
   readonly format: BlobFormat;
 }
 
-const BLAKE3_CODE = 0x1e;
-const FORMAT_CODES = { raw: 0x55, sequence: 0x80 } as const;
+/**
+ * What a CID has before the hash, as varints in hexadecimal: version 1, the format (0x55 or 0x80), BLAKE3 (0x1e) and the
+ * length. A CID has only one binary form, so the class for all CIDs is not needed, which would add 3 kB to a page.
+ */
+const CID_HEADS = { raw: "01551e20", sequence: "0180011e20" } as const;
+const CID_BASES = [base32, base36, base58btc];
 const HEX_DIGITS = 2 * HASH_BYTES;
 const BASE32_DIGITS = 52;
 
@@ -51,7 +55,7 @@ export function parseBlobHash(text: string): BlobHash {
 
 /** A CID of version 1, by which other content-addressed systems name the same content. */
 export function blobCid({ hash, format }: BlobReference): string {
-  return CID.createV1(FORMAT_CODES[format], createDigest(BLAKE3_CODE, hashBytes(hash))).toString();
+  return base32.encode(hexToBytes(CID_HEADS[format] + hash));
 }
 
 /**
@@ -66,10 +70,11 @@ export function parseBlobCid(text: string): BlobReference {
 
 function decodeCid(text: string): BlobReference | undefined {
   try {
-    const { code, multihash } = CID.parse(text);
-    const format = BLOB_FORMATS.find((candidate) => FORMAT_CODES[candidate] === code);
-    if (format === undefined || multihash.code !== BLAKE3_CODE || multihash.size !== HASH_BYTES) return undefined;
-    return { hash: hashText(multihash.digest), format };
+    const base = CID_BASES.find(({ prefix }) => text.startsWith(prefix));
+    if (base === undefined) return undefined;
+    const digits = bytesToHex(base.baseDecode(text.slice(1)));
+    const format = BLOB_FORMATS.find((candidate) => CID_HEADS[candidate] === digits.slice(0, -HEX_DIGITS));
+    return format === undefined ? undefined : { hash: digits.slice(-HEX_DIGITS), format };
   } catch {
     return undefined;
   }
