@@ -1,7 +1,14 @@
 import { defineConfig } from "tsup";
 
 export default defineConfig({
-  entry: { index: "src/index.ts", internal: "src/internal.ts" },
+  entry: {
+    index: "src/index.ts",
+    internal: "src/internal.ts",
+    "platform/node/cron": "src/platform/node/cron.ts",
+    "platform/portable/cron": "src/platform/portable/cron.ts",
+  },
+  // The user's runtime or bundler chooses the platform.
+  external: [/^#platform\//],
   format: ["esm"],
   onSuccess: "node ../../tools/bundling/declarations.ts",
   sourcemap: true,

@@ -41,6 +41,8 @@ async function bundleForPages(output: string): Promise<Metafile> {
     target: "es2023",
     outdir: output,
     format: "esm",
+    // Keeps each `import()`, so that the user's bundler can split the page there.
+    splitting: true,
   });
   return metafile;
 }

@@ -1,13 +1,16 @@
 /** The adapter of the cron library. It takes dates, which are made from the given times and never from a clock. */
 import { AspenError } from "@aspenjs/runtime";
-import { Cron } from "croner";
+import type { Cron } from "croner";
 import { messageOf } from "../problems.ts";
 
 /** The first occurrence after a time; `undefined` if there is none. Times are milliseconds since 1970. */
 export type NextOccurrence = (afterMs: number) => number | undefined;
 
-/** @throws AspenError `invalid_request` */
-export function occurrencesOf(cron: string, timeZone: string): NextOccurrence {
+/** What `loadCron` of the platform returns. */
+export type CronLibrary = typeof Cron;
+
+/** The part of the check that needs no library. @throws AspenError `invalid_request` */
+export function assertCronTexts(cron: string, timeZone: string): void {
   // The library would take a text with a colon for a single date.
   if (typeof cron !== "string" || cron.includes(":") || typeof timeZone !== "string" || timeZone === "") {
     throw new AspenError(
@@ -15,10 +18,15 @@ export function occurrencesOf(cron: string, timeZone: string): NextOccurrence {
       'a schedule needs options such as { cron: "0 3 * * *", timeZone: "Europe/Berlin" }',
     );
   }
+}
+
+/** @throws AspenError `invalid_request` */
+export function occurrencesOf(Library: CronLibrary, cron: string, timeZone: string): NextOccurrence {
+  assertCronTexts(cron, timeZone);
   try {
     // As in crontab, a list of times such as `0 2,14 * * *` is neither skipped nor repeated for daylight saving time.
     // `sloppyRanges` allows steps such as `0/5`, which other schedulers for Node.js accept.
-    const pattern = new Cron(cron, { timezone: timeZone, fixedTimeRule: "no-wildcard", sloppyRanges: true });
+    const pattern = new Library(cron, { timezone: timeZone, fixedTimeRule: "no-wildcard", sloppyRanges: true });
     const next: NextOccurrence = (afterMs) => pattern.nextRun(new Date(afterMs))?.getTime();
     // The time zone is checked when it is first used.
     next(0);

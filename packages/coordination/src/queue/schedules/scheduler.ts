@@ -5,6 +5,7 @@
  * QC1  Jobs are added in the transaction that moves their schedule past their occurrences, and only if the schedule is
  *      unchanged. So each occurrence gets one job, whichever process is first.
  */
+import { loadCron } from "#platform/cron";
 import type { KeyValueEntry, TransactionCommand, TransactionOperation } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
@@ -17,7 +18,7 @@ import { follow } from "../follow.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import { storedValue, type Stored } from "../stored-job.ts";
-import { lastOccurrence, occurrencesOf } from "./occurrences.ts";
+import { lastOccurrence, occurrencesOf, type CronLibrary } from "./occurrences.ts";
 import { scheduleOf, type ScheduleHeader } from "./stored-schedule.ts";
 
 /** Timers do not follow the wall clock when it is set or the machine sleeps. */
@@ -28,7 +29,7 @@ const JOBS_MAX = 100;
 const WRITES_AT_A_TIME = 64;
 
 type Parts = Pick<QueueParts<unknown>, "context" | "keys" | "storeJob">;
-type Known = Stored<ScheduleHeader> & { readonly modRevision: number };
+type Known = Stored<ScheduleHeader> & { readonly modRevision: number; readonly library: CronLibrary };
 /** A worker, or the id of a schedule that was defined here. */
 type User = object | string;
 
@@ -62,6 +63,7 @@ class Scheduler {
   /** A schedule is left out from when it is due until the watch reports its change. */
   readonly #known = new Map<string, Known>();
   #sleep: AnySignal | undefined;
+  #library: CronLibrary | undefined;
 
   constructor(parts: Parts, report: (error: unknown) => void, users = new Set<User>()) {
     this.users = users;
@@ -110,6 +112,8 @@ class Scheduler {
 
   async #note(listed: KeyValueEntry): Promise<void> {
     const { key } = listed;
+    // Not only when the schedule is due: by then, an update of the site may have removed the script.
+    const library = (this.#library ??= await this.#loadLibrary());
     const entry = await wholeEntry(this.#parts.context.store, listed, { signal: this.#stopping.signal });
     this.#known.delete(key);
     if (entry === undefined) return;
@@ -119,7 +123,19 @@ class Scheduler {
       this.#report(
         new AspenError("unsupported", `the key "${key}" does not hold a schedule; delete it`, { details: { key } }),
       );
-    } else this.#known.set(key, { ...schedule, modRevision });
+    } else this.#known.set(key, { ...schedule, modRevision, library });
+  }
+
+  /** Only a page can fail to load it. It reports that once, and keeps trying. */
+  #loadLibrary(): Promise<CronLibrary> {
+    const { signal } = this.#stopping;
+    let failureCount = 0;
+    return persist(this.#parts.context, signal, () =>
+      loadCron(signal).catch((error: unknown) => {
+        if (failureCount++ === 0 && this.isRunning) this.#report(error);
+        throw error;
+      }),
+    );
   }
 
   async #run(): Promise<void> {
@@ -169,9 +185,9 @@ class Scheduler {
     }
   }
 
-  #stepsOf(key: string, { header, payload }: Known): TransactionOperation[] {
+  #stepsOf(key: string, { header, payload, library }: Known): TransactionOperation[] {
     const nowMs = Math.floor(this.#parts.context.clock.wallMs());
-    const nextAfter = occurrencesOf(header.cron, header.timeZone);
+    const nextAfter = occurrencesOf(library, header.cron, header.timeZone);
     let atMs = header.next ?? undefined;
     if (atMs !== undefined && header.missed === "last") atMs = lastOccurrence(nextAfter, atMs, nowMs);
     if (atMs !== undefined && header.missed === "skip" && atMs < nowMs - SKIP_AFTER_MS) {

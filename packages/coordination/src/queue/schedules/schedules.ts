@@ -1,3 +1,4 @@
+import { loadCron } from "#platform/cron";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertOptions } from "../../arguments.ts";
@@ -9,7 +10,7 @@ import { prefixRange } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import type { Queue, Schedule, ScheduleOptions } from "../queue.ts";
 import { storedValue } from "../stored-job.ts";
-import { occurrencesOf } from "./occurrences.ts";
+import { assertCronTexts, occurrencesOf } from "./occurrences.ts";
 import { releaseScheduler, useScheduler } from "./scheduler.ts";
 import { scheduleOf } from "./stored-schedule.ts";
 
@@ -58,13 +59,15 @@ async function define<Job>(parts: QueueParts<Job>, key: string, options: Schedul
   const { store, clock } = parts.context;
   assertOptions(options, OPTIONS);
   const { cron, timeZone = "UTC", missed = "all", ...jobOptions } = options ?? {};
-  const nextAfter = occurrencesOf(cron, timeZone);
+  assertCronTexts(cron, timeZone);
   if (!["all", "last", "skip"].includes(missed)) {
     throw new AspenError("invalid_request", 'missed is "all", "last" or "skip"');
   }
   const settings = { cron, timeZone, missed, job: parts.settingsOf(jobOptions) };
   const payload = new Uint8Array(parts.payloadOf(job, JOB_BYTES_MAX));
   const call = options.signal === undefined ? {} : { signal: options.signal };
+  // The arguments are copied by now, so the caller may change them during the wait.
+  const nextAfter = occurrencesOf(await loadCron(call.signal, parts.context.closing), cron, timeZone);
   for (;;) {
     const { entry } = await store.get({ key }, call);
     const before = entry === undefined ? undefined : scheduleOf(entry.value)?.header;
