@@ -8,8 +8,8 @@ import { record } from "./checks.ts";
  * Minified and gzipped. The aim for the client is 120 kB, but every client has all coordination primitives as methods, so
  * no bundler can drop them. Its limits only keep it from growing.
  */
-const CLIENT_BYTES_MAX = 179_000;
-const CLIENT_FIRST_BYTES_MAX = 166_000;
+const CLIENT_BYTES_MAX = 178_000;
+const CLIENT_FIRST_BYTES_MAX = 165_000;
 const DOCUMENTS_BYTES_MAX = 150_000;
 
 export async function checkClientSize(project: string, name: string): Promise<void> {

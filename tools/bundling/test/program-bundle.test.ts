@@ -11,7 +11,7 @@ test("the programs have every script that a package starts by its path", () => {
   const scripts = readWorkspace().flatMap(({ folder, directory, manifest }) => {
     const configuration = join(directory, "tsup.config.ts");
     const text = existsSync(configuration) ? readFileSync(configuration, "utf8") : "";
-    const built = [...text.matchAll(/"(src\/[^"]+\.ts)"/g)].map(([, path]) => path);
+    const built = [...text.matchAll(/"(src\/[^"]+\.ts)"/g)].map(([, path = ""]) => path);
     const exported = JSON.stringify(manifest.exports);
     // A package imports these itself, such as the code for one platform.
     const imported = JSON.stringify(manifest.imports ?? {});
