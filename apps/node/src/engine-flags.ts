@@ -21,14 +21,15 @@ const FLAGS = [
    * objects.
    */
   "--heap-growing-percent=50",
-  /**
-   * V8 waits for about 500 calls of a function before it optimises it at all, because most functions of a web page run for
-   * a moment. A node runs for weeks. Only the cheap compiler starts earlier: the other one would take a third of the CPU
-   * time of a new cluster.
-   */
-  "--invocation-count-for-maglev=50",
-  "--minimum-invocations-after-ic-update=30",
 ];
+
+/**
+ * V8 waits for 500 to 3,000 calls of a function before it optimises it, because most functions of a web page run for a
+ * moment. A node runs for weeks. Where V8 has Maglev, its cheap compiler, only that starts earlier: TurboFan would take a
+ * third of the CPU time of a new cluster. Node.js 22 has only TurboFan.
+ */
+const MAGLEV_FLAGS = ["--invocation-count-for-maglev=50", "--minimum-invocations-after-ic-update=30"];
+const TURBOFAN_FLAGS = ["--invocation-count-for-turbofan=800"];
 
 /**
  * The V8 of Node.js 24 runs a full collection after each 64 MiB of buffers, however large the cache of entries is: an eighth of
@@ -41,7 +42,8 @@ const MEMORY_CHECK_MS = 2_000;
 
 /** How V8 compiles and collects garbage. It reads these flags while it runs. */
 export function setEngineFlags(): void {
-  for (const flag of FLAGS) setFlagsFromString(flag);
+  const hasMaglev = Boolean(Reflect.get(process.config.variables, "v8_enable_maglev"));
+  for (const flag of [...FLAGS, ...(hasMaglev ? MAGLEV_FLAGS : TURBOFAN_FLAGS)]) setFlagsFromString(flag);
   if (availableParallelism() <= FEW_PROCESSORS) for (const flag of ONE_THREAD_FLAGS) setFlagsFromString(flag);
   if (process.versions.v8.startsWith("13.6.")) setFlagWithLargeMemory();
 }
