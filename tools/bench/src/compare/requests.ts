@@ -11,6 +11,8 @@ import { System } from "./system.ts";
 /** In multiples of `--seconds`. */
 const REST_DURATION = 12;
 const SETTLE_DURATION_MAX = 3;
+/** Aspen flushes its memtable up to 10 s after a write. That must not fall into a turn that cannot be repeated. */
+const FLUSH_DURATION = 2;
 
 /** Memory at rest, and then a low rate, on clusters that have had no load. */
 export async function measureQuietClusters(run: Run): Promise<void> {
@@ -28,7 +30,7 @@ export async function measureQuietClusters(run: Run): Promise<void> {
         run.record("memory", name, { title: "memory of a node at rest", unit: "MiB" }, { value });
       }
     }
-    if (hasPaced) for (const system of systems) await takeTurn(run, PACED, system, systems);
+    for (const system of hasPaced ? systems : []) await takeOnlyTurn(run, PACED, system, systems);
   });
 }
 
@@ -60,12 +62,18 @@ async function withSystems(
       run.progress(`starting ${name}`);
       const system = await System.start(name, run.clientUrl);
       systems.push(system);
-      if (first !== undefined) await takeTurn(run, first, system, systems);
+      if (first !== undefined) await takeOnlyTurn(run, first, system, systems);
     }
     await task(systems);
   } finally {
     for (const system of systems) await system.stop();
   }
+}
+
+/** For a load that needs a new cluster. */
+async function takeOnlyTurn(run: Run, row: RequestRow, system: System, all: readonly System[]): Promise<void> {
+  await takeTurn(run, row, system, all);
+  if (system.name === "aspen") await sleep(FLUSH_DURATION * run.sizes.seconds * 1_000);
 }
 
 /** A cluster may do deferred work during the turn of another. That turn is then repeated, unless it needs a new cluster. */
