@@ -17,6 +17,7 @@ type Timed = (step: Step, task: () => Promise<unknown>) => Promise<void>;
 const LAST_KEY = "k/last";
 const STEPS_WITH_AIM: readonly Step[] = ["backup", "restore", "a new member has all"];
 const AIM = { ratio: 1 / 1.5 };
+const LOG_CHARACTERS_MAX = 2_000;
 const POLL_MS = 50;
 const WAIT_MS_MAX = 600_000;
 
@@ -97,21 +98,25 @@ async function importKeys(target: Target, count: number): Promise<void> {
 async function untilAspenHasAll(cluster: AspenCluster, node: NodeProcess): Promise<void> {
   const connect = await connectorOf(cluster.target(node.address));
   const isRunning = (): boolean => node.isRunning;
-  await until(isRunning, () => withConnection(connect, (connection) => connection.has(LAST_KEY)));
+  await until(node, isRunning, () => withConnection(connect, (connection) => connection.has(LAST_KEY)));
 }
 
 function untilEtcdHasAll(cluster: EtcdCluster, member: EtcdMember, consistency: "local" | undefined): Promise<void> {
   const isRunning = (): boolean => member.process.exitCode === null && member.process.signalCode === null;
-  return until(isRunning, async () => {
+  return until(member, isRunning, async () => {
     const client = cluster.connect(member);
     return (await client.get(LAST_KEY, consistency).finally(() => client.close())) !== undefined;
   });
 }
 
-async function until(isRunning: () => boolean, isReady: () => Promise<boolean>): Promise<void> {
+async function until(
+  node: { readonly log: string },
+  isRunning: () => boolean,
+  isReady: () => Promise<boolean>,
+): Promise<void> {
   let lastError: unknown = "the last key is missing";
   for (const endMs = performance.now() + WAIT_MS_MAX; performance.now() < endMs; await sleep(POLL_MS)) {
-    if (!isRunning()) throw new Error("a node has ended while it started");
+    if (!isRunning()) throw new Error(`a node has ended while it started:\n${node.log.slice(-LOG_CHARACTERS_MAX)}`);
     try {
       if (await isReady()) return;
     } catch (error) {

@@ -1,7 +1,10 @@
 import { spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { get as httpGet, type IncomingMessage } from "node:http";
+import { get as httpsGet } from "node:https";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { freePorts, HOST, runProgram, Servers } from "../servers.ts";
 import { EtcdClient } from "./client.ts";
@@ -12,11 +15,14 @@ export interface EtcdMember {
   readonly clientPort: number;
   readonly peerUrl: string;
   readonly process: ChildProcess;
+  /** The end of what the process wrote to standard error. */
+  readonly log: string;
 }
 
 const CERTIFICATE = "certificate.pem";
 const KEY = "key.pem";
 const BACKUP = "backup.db";
+const LOG_CHARACTERS_MAX = 4_000;
 const STATUS_MS_MAX = 2_000;
 /** The largest that etcd recommends. The default of 2 GiB would end a long load of large values. */
 const QUOTA_BYTES = 8 * 2 ** 30;
@@ -104,10 +110,16 @@ export class EtcdCluster {
   async addLearner(): Promise<() => EtcdMember> {
     const ports = await freePorts(3);
     const learner = { name: "learner", peerUrl: this.#urlOf(ports[0] ?? 0) };
-    const client = this.connect(await this.leader());
+    const leader = await this.leader();
+    const client = this.connect(leader);
     await this.#servers
       .untilReady(() => client.call("/etcdserverpb.Cluster/MemberAdd", learner.peerUrl, 1))
       .finally(() => client.close());
+    // The learner asks for both when it starts, and exits unless it is a member and the cluster has decided on a version.
+    await this.#servers.untilReady(async () => {
+      const [members, version] = [await this.#askPeer(leader, "/members"), await this.#askPeer(leader, "/version")];
+      return (members.includes(`"${learner.peerUrl}"`) && /"etcdcluster":"\d/.test(version)) || undefined;
+    });
     const peers = [...this.members, learner].map(({ name, peerUrl }) => `${name}=${peerUrl}`);
     const flags = [`--initial-cluster=${peers.join(",")}`, "--initial-cluster-state=existing"];
     return () => this.#startMember(learner.name, ports, flags);
@@ -115,6 +127,14 @@ export class EtcdCluster {
 
   stop(): void {
     this.#servers.stop();
+  }
+
+  async #askPeer({ peerUrl }: EtcdMember, path: string): Promise<string> {
+    const secureContext = this.#secureContext;
+    const options = { agent: false, secureContext, signal: AbortSignal.timeout(STATUS_MS_MAX) };
+    const request = (secureContext === undefined ? httpGet : httpsGet)(`${peerUrl}${path}`, options);
+    const [response] = (await once(request, "response")) as [IncomingMessage];
+    return text(response);
   }
 
   #startMember(name: string, ports: readonly number[], flags: readonly string[]): EtcdMember {
@@ -138,7 +158,10 @@ export class EtcdCluster {
       ...(this.#secureContext === undefined ? [] : tlsFlags.flatMap((flag) => [`--${flag}`, `--peer-${flag}`])),
       ...flags,
     ]);
-    const member = { name, clientPort, peerUrl, process };
+    const member = { name, clientPort, peerUrl, process, log: "" };
+    process.stderr?.on("data", (chunk: Buffer) => {
+      member.log = (member.log + chunk.toString()).slice(-LOG_CHARACTERS_MAX);
+    });
     this.members.push(member);
     return member;
   }
