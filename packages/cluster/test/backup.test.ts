@@ -27,6 +27,7 @@ let cluster: DiskCluster;
 let client: AspenClient;
 let documents: readonly DocumentStatus[];
 let backup: Buffer;
+let clientDigest: string;
 let entries: readonly KeyValueEntry[];
 
 beforeAll(async () => {
@@ -61,12 +62,16 @@ beforeAll(async () => {
   await other.documents.open("notes").put("title", "Trees");
   await other.documents.open("notes").put("long", LONG);
   documents = await other.documents.list();
-  backup = await collected(follower.backup());
+  backup = await collected(follower.backup({ onDigest: (digest) => void (clientDigest = digest) }));
 });
 
 afterAll(async () => {
   await cluster.dispose();
   await rm(root, { recursive: true });
+});
+
+test("the client reports the SHA-256 of the bytes that it has given", () => {
+  expect(clientDigest).toBe(createHash("sha256").update(backup).digest("hex"));
 });
 
 async function collected(source: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<Buffer> {

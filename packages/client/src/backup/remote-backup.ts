@@ -23,6 +23,8 @@ export interface BackupOptions extends TransferOptions {
    * This is not an error: a peer that is offline may have the content.
    */
   readonly onOmitted?: (omissions: BackupOmissions) => void;
+  /** Gets the SHA-256 of the complete backup, which checking it has computed anyway. @internal */
+  readonly onDigest?: (digest: string) => void;
 }
 
 /**
@@ -54,7 +56,7 @@ export async function* readRemoteBackup(
 async function* checkedBytes(
   transfer: Transfer,
   parts: BackupParts,
-  { onBegun, onOmitted }: BackupOptions,
+  { onBegun, onOmitted, onDigest }: BackupOptions,
 ): AsyncGenerator<Uint8Array, void> {
   let omissions: BackupOmissions | undefined;
   for (;;) {
@@ -69,7 +71,8 @@ async function* checkedBytes(
     yield bytes;
   }
   // Throws if the end is missing.
-  void parts.digest;
+  const { digest } = parts;
+  onDigest?.(digest);
   if (omissions !== undefined) onOmitted?.(omissions);
 }
 

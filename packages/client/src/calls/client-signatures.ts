@@ -80,7 +80,10 @@ export const CLIENT_SIGNATURES: Readonly<Record<ClientMethod, Signature>> = {
   activity: onlyOptions("activity"),
   checkState: signature("checkState({ withDetails: true })", { options: callOptions({ withDetails: flag }) }),
   backup: signature("for await (const bytes of backup()) …", {
-    options: callOptions({ ...TRANSFER_FIELDS, onBegun: handler, onOmitted: handler, skipLostValues: flag }, SELECTION),
+    options: callOptions(
+      { ...TRANSFER_FIELDS, onBegun: handler, onOmitted: handler, onDigest: handler, skipLostValues: flag },
+      SELECTION,
+    ),
   }),
 };
 

@@ -1,3 +1,4 @@
+import { createHash } from "node:crypto";
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -23,12 +24,14 @@ afterEach(() => rm(directory, { recursive: true }));
 function hostWith(between: () => void): MemoryHost {
   const host = new MemoryHost({
     workingDirectory: directory,
-    backup: async function* backup({ onBegun } = {}) {
+    backup: async function* backup({ onBegun, onDigest } = {}) {
       const writer = new BackupWriter();
       onBegun?.(HEAD);
-      yield writer.part("head", encodeBackupHead(HEAD));
+      const [head, end] = [writer.part("head", encodeBackupHead(HEAD)), writer.end()];
+      yield head;
       between();
-      yield writer.end();
+      yield end;
+      onDigest?.(createHash("sha256").update(head).update(end).digest("hex"));
     },
   });
   return host;
@@ -65,9 +68,10 @@ describe("aspen cluster backup", () => {
   test("names the keys of documents whose content is left out, and succeeds", async () => {
     const host = new MemoryHost({
       workingDirectory: directory,
-      backup: async function* backup({ onBegun, onOmitted } = {}) {
+      backup: async function* backup({ onBegun, onOmitted, onDigest } = {}) {
         onBegun?.(HEAD);
         yield new BackupWriter().part("head", encodeBackupHead(HEAD));
+        onDigest?.("00".repeat(32));
         onOmitted?.({ keyCount: 3, keys: [{ document: "notes", key: "film\u001b" }] });
       },
     });

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import type { OutputFile } from "@aspenjs/runtime/internal/output";
 import type { BackupOptions } from "@aspenjs/client";
 import { formatBytes, formatCount, formatDuration, printable, UsageError } from "@aspenjs/operator/internal";
@@ -96,21 +95,21 @@ async function copyBackup(
   progress: BackupProgress,
   options: BackupOptions,
 ): Promise<DescribedBackup> {
-  const hash = createHash("sha256");
   let byteLength = 0;
   let head: BackupHead | undefined;
+  let digest: string | undefined;
+  const onDigest = (whole: string): void => void (digest = whole);
   const onBegun = (begun: BackupHead): void => {
     head = begun;
     progress.begin(begun);
   };
-  for await (const bytes of client.backup({ ...options, onBegun })) {
+  for await (const bytes of client.backup({ ...options, onBegun, onDigest })) {
     await target.write(bytes);
-    hash.update(bytes);
     byteLength += bytes.byteLength;
     progress.doneBytes = byteLength;
   }
-  if (head === undefined) throw new Error("a backup begins with its head");
-  return { head, byteLength, digest: hash.digest("hex") };
+  if (head === undefined || digest === undefined) throw new Error("a complete backup has a head and a digest");
+  return { head, byteLength, digest };
 }
 
 /** Revisions, version and lease of an entry, besides its key and value. */
