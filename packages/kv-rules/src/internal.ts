@@ -2,6 +2,5 @@
 export { changedKey } from "./commands/key-changes.ts";
 export { SortedKeys } from "./keys/sorted-keys.ts";
 export { ExpiryAudit } from "./leases/expiry-audit.ts";
-export { EXPIRY_LAYOUT, expiryEntries } from "./leases/expiry-block.ts";
-export { ExpiryIndex } from "./leases/expiry-index.ts";
+export { blockIn, EXPIRY_LAYOUT, expiryEntries, leasesIn } from "./leases/expiry-block.ts";
 export { raiseWriteLevel, writeLevelEntry } from "./commands/raise-write-level.ts";

@@ -3,14 +3,16 @@ import { AspenError, type SnapshotReader, type SqlReading, type SqlReadResult, t
 import { stateMachineLimits } from "../limits.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
 import type { Flusher } from "./flushing/flusher.ts";
-import type { Maintenance, MaintenanceResults, MaintenanceTask } from "./maintenance/maintenance.ts";
+import type { LiveState } from "./flushing/live-state.ts";
+import type { Maintenance, MaintenanceOutcome, MaintenanceResults } from "./maintenance/maintenance.ts";
 import { FILE_NOT_VERIFIED, type SqlProcessPool } from "./queries/sql-process-pool.ts";
 import { SerialQueue } from "./serial-queue.ts";
 import { ExportReader } from "./snapshots/export-reader.ts";
 import { SNAPSHOTS_FOLDER } from "./state-directory.ts";
 
 type PinnedKind = "checksum" | "export";
-type PinnedTask<Kind extends PinnedKind> = Extract<MaintenanceTask, { kind: Kind }>;
+/** Pins the file on the thread, and reads it. */
+type PinnedRead<Kind extends PinnedKind> = (thread: Maintenance, stop: Int32Array) => Promise<MaintenanceOutcome<Kind>>;
 
 export interface FileReadersParts {
   readonly databasePath: string;
@@ -18,7 +20,7 @@ export interface FileReadersParts {
   readonly newMaintenance: () => Maintenance;
   readonly sqlProcesses?: SqlProcessPool | undefined;
   /** Throws unless the file has, or will get, what was applied. */
-  readonly assertUsable: () => void;
+  readonly assertUsable: () => LiveState;
   readonly onDamage: (fault: StorageFault) => void;
 }
 
@@ -44,7 +46,14 @@ export class FileReaders {
 
   /** Describes the state at the moment of the call, and verifies all of it. */
   checksum(): Promise<string> {
-    return this.#start("checksum", (stop) => ({ kind: "checksum", stop }));
+    const { databasePath, flusher, assertUsable } = this.#parts;
+    return this.#start("checksum", async (thread, stop) => {
+      const pinned = await flusher.atThisPosition(async () => {
+        assertUsable();
+        return thread.run({ kind: "pin", databasePath });
+      });
+      return pinned.kind === "fault" ? pinned : thread.run<"checksum">({ kind: "checksum", stop });
+    });
   }
 
   /** Copies the entries and leases of the state, as it is now or later, and verifies them. */
@@ -53,9 +62,20 @@ export class FileReaders {
     return this.#exports.run(async () => {
       this.#parts.assertUsable();
       return ExportReader.open(folder, (descriptor) =>
-        this.#start("export", (stop) => ({ kind: "export", descriptor, stop })),
+        this.#start("export", (thread, stop) => this.#exportTo(descriptor, thread, stop)),
       );
     });
+  }
+
+  /** Reads the memtables instead of waiting for their flush, which may take longer than the export (MQ10). */
+  async #exportTo(descriptor: number, thread: Maintenance, stop: Int32Array): Promise<MaintenanceOutcome<"export">> {
+    const { databasePath, flusher, assertUsable } = this.#parts;
+    const pinning = thread.run({ kind: "pin", databasePath });
+    // Freezes the active memtable, and keeps later ones out of the file until it is pinned.
+    void flusher.atThisPosition(() => Promise.allSettled([pinning]));
+    const unflushed = assertUsable().lendUnflushed();
+    const pinned = await pinning;
+    return pinned.kind === "fault" ? pinned : thread.run<"export">({ kind: "export", descriptor, stop, unflushed });
   }
 
   async query(processes: SqlProcessPool, reading: SqlReading): Promise<SqlReadResult> {
@@ -107,26 +127,23 @@ export class FileReaders {
     this.#isVerified = true;
   }
 
-  #start<Kind extends PinnedKind>(
-    kind: Kind,
-    taskOf: (stop: Int32Array) => PinnedTask<Kind>,
-  ): Promise<MaintenanceResults[Kind]> {
+  #start<Kind extends PinnedKind>(kind: Kind, read: PinnedRead<Kind>): Promise<MaintenanceResults[Kind]> {
     const stop = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-    const result = this.#readPinned(kind, taskOf(stop)).finally(() => this.#pinned.delete(result));
+    const result = this.#readPinned(kind, read, stop).finally(() => this.#pinned.delete(result));
     this.#pinned.set(result, { kind, stop });
     return result;
   }
 
-  async #readPinned<Kind extends PinnedKind>(kind: Kind, task: PinnedTask<Kind>): Promise<MaintenanceResults[Kind]> {
-    const { databasePath, flusher, newMaintenance, assertUsable, onDamage } = this.#parts;
+  async #readPinned<Kind extends PinnedKind>(
+    kind: Kind,
+    read: PinnedRead<Kind>,
+    stop: Int32Array,
+  ): Promise<MaintenanceResults[Kind]> {
+    const { newMaintenance, assertUsable, onDamage } = this.#parts;
     assertUsable();
     const thread = newMaintenance();
     try {
-      const pinned = await flusher.atThisPosition(async () => {
-        assertUsable();
-        return thread.run({ kind: "pin", databasePath });
-      });
-      const outcome = pinned.kind === "fault" ? pinned : await thread.run<Kind>(task);
+      const outcome = await read(thread, stop);
       if (outcome.kind === "done") {
         if (kind === "checksum") this.#isVerified = true;
         return outcome.result;

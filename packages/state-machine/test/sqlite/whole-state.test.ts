@@ -20,6 +20,7 @@ import { newDirectory, openMachine } from "./sqlite-subject.ts";
 const CORRUPT = expect.objectContaining({ code: "corrupt" });
 /** More than one page of rows, and an index with an interior page. */
 const KEYS = Array.from({ length: 600 }, (_, item) => `key/${(item * 7) % 600}/`.padEnd(40, "."));
+const MIDDLE_BLOCK = "SELECT lower FROM key_blocks LIMIT 1 OFFSET (SELECT count(*) / 2 FROM key_blocks)";
 const log = new LogScript();
 const truth = createMemoryStateMachine();
 let [root, directory] = ["", ""];
@@ -153,6 +154,8 @@ test.each<[string, (path: string) => void]>([
   ["a changed version", (path) => change(path, `UPDATE entries SET version = 2 WHERE key = '${KEYS[9]}'`)],
   ["a lost key", (path) => change(path, `DELETE FROM entries WHERE key = '${KEYS[9]}'`)],
   ["a lost last key", (path) => change(path, "DELETE FROM entries WHERE key = 'length/2049'")],
+  ["a changed first entry", (path) => change(path, `UPDATE entries SET version = 2 WHERE key = 'bound/a'`)],
+  ["a lost block of keys", (path) => change(path, `DELETE FROM key_blocks WHERE lower = (${MIDDLE_BLOCK})`)],
   ["a changed key in the index", (path) => changeKeyIn(path, "sqlite_autoindex_entries_1", KEYS[9])],
 ])("a state with %s gives no backup and no snapshot, and counts as damaged", async (_name, damage) => {
   damage(copy());
@@ -160,6 +163,37 @@ test.each<[string, (path: string) => void]>([
   await expect(backupOf(machine)).rejects.toEqual(CORRUPT);
   expect(machine.damage).toEqual(CORRUPT);
   expect(await machine.takeSnapshot()).toEqual({ kind: "fault", fault: CORRUPT });
+  expect(readdirSync(join(directory, "snapshots"))).toEqual([]);
+  await machine.close();
+});
+
+test("a state whose table has a row that is not in the index gives no snapshot", async () => {
+  const path = copy();
+  const sql = "SELECT pgoffset, pgsize FROM dbstat WHERE name = 'sqlite_autoindex_entries_1'";
+  const pages = withDatabase(new BetterSqlite3(path), (database) => database.prepare(sql).raw().all());
+  const before = readFileSync(path);
+  change(path, "INSERT INTO entries VALUES ('stray', 1, 1, 1, NULL, 0, x'00')");
+  const bytes = readFileSync(path);
+  for (const [start, size] of pages) before.copy(bytes, start, start, start + size);
+  writeFileSync(path, bytes);
+  const machine = await openMachine({ directory, maintenance: "inline" });
+  expect(await machine.takeSnapshot()).toEqual({ kind: "fault", fault: CORRUPT });
+  await machine.close();
+});
+
+test("the second thread of a large snapshot finds damage in its half", async () => {
+  const path = copy();
+  const machine = await openMachine({ directory });
+  const script = new LogScript();
+  script.entries.push(...log.entries);
+  const large = Array.from({ length: 10 }, (_, item) => script.set(`large/${item}`, "x".repeat(1_000_000)));
+  await applied(machine, large);
+  expect((await takenSnapshot(machine)).byteLength).toBeGreaterThan(16 * 1_048_576);
+  await applied(machine, [script.set("later", "1")]);
+  await machine.flush();
+  change(path, "UPDATE entries SET version = 2 WHERE key = 'length/0'");
+  expect(await machine.takeSnapshot()).toEqual({ kind: "fault", fault: CORRUPT });
+  expect([machine.damage, machine.fault]).toEqual([CORRUPT, undefined]);
   await machine.close();
 });
 

@@ -1,7 +1,8 @@
-import type { KeyValueEntry, Revision } from "@aspenjs/api";
+import { compareKeys, type KeyValueEntry, type Revision } from "@aspenjs/api";
 import type { KeyBounds } from "@aspenjs/kv-rules";
 import type { Database, Statement } from "better-sqlite3";
 import { entryChecksum } from "./checksums.ts";
+import { joinedColumns, readJoined, type Joined } from "./joined-columns.ts";
 import { ABOVE_ALL_KEYS, blockRow, damagedIndex, hashOf, isWithin, KeyBlocks, type KeyBlock } from "./key-blocks.ts";
 import { addToFilter, emptyFilter, isCrowded, unionOf } from "./key-filter.ts";
 import type { StateFormat } from "./state-schema.ts";
@@ -46,7 +47,7 @@ export class KeyBlockWriter {
   readonly #blocks: KeyBlocks;
   readonly #save: Statement<Cell[]>;
   readonly #delete: Statement<[string]>;
-  readonly #keys: Statement<Cell[], string>;
+  readonly #keys: Statement<Cell[], Joined>;
 
   /** The transaction must have stored its applied position already. */
   constructor(database: Database) {
@@ -54,9 +55,9 @@ export class KeyBlockWriter {
     this.#blocks = new KeyBlocks(database, this.#revision);
     this.#save = database.prepare("INSERT OR REPLACE INTO key_blocks VALUES (?, ?, ?, ?, ?, ?, ?)");
     this.#delete = database.prepare("DELETE FROM key_blocks WHERE lower = ?");
-    this.#keys = database
-      .prepare<Cell[], string>("SELECT key FROM entries WHERE key >= ? AND key < ? ORDER BY key")
-      .pluck();
+    // With a plain parameter in a limit, SQLite compiles the statement again for each call.
+    const keys = "SELECT key FROM entries WHERE key >= ? AND key < ? ORDER BY key LIMIT ? + 0";
+    this.#keys = database.prepare<Cell[], Joined>(`SELECT ${joinedColumns(["key"])} FROM (${keys})`).raw();
   }
 
   /** Call it when the table has these changes. It is fastest with sorted keys. */
@@ -72,22 +73,24 @@ export class KeyBlockWriter {
 
   /** Makes blocks of the keys that the table has in a range. @returns the totals of those keys */
   divide({ lower, upper }: KeyBounds, keyCount: number): Pick<KeyBlock, "keyCount" | "keySum"> {
-    const keysMax = Math.ceil(keyCount / Math.ceil(keyCount / BLOCK_KEYS));
-    let block = { lower, upper, keyCount: 0, keySum: 0, filter: emptyFilter() };
-    const blocks = [block];
-    for (const key of this.#keys.iterate(lower, upper ?? ABOVE_ALL_KEYS)) {
-      if (block.keyCount === keysMax) {
-        block.upper = key;
-        block = { lower: key, upper, keyCount: 0, keySum: 0, filter: emptyFilter() };
-        blocks.push(block);
+    const keysMax = keyCount > 0 ? Math.ceil(keyCount / Math.ceil(keyCount / BLOCK_KEYS)) : BLOCK_KEYS;
+    const totals = { keyCount: 0, keySum: 0 };
+    for (let start: string | undefined = lower; start !== undefined;) {
+      const [[keys]] = readJoined(this.#keys, start, upper ?? ABOVE_ALL_KEYS, keysMax + 1) as [[unknown[]], Uint8Array];
+      const next: unknown = keys.length > keysMax ? keys.pop() : undefined;
+      if (next !== undefined && (typeof next !== "string" || compareKeys(start, next) >= 0)) throw damagedIndex();
+      const block = { lower: start, upper: next ?? upper, keyCount: keys.length, keySum: 0, filter: emptyFilter() };
+      for (const key of keys) {
+        const hash = hashOf(key);
+        block.keySum = (block.keySum + hash) | 0;
+        addToFilter(block.filter, hash);
       }
-      const hash = hashOf(key);
-      block.keyCount += 1;
-      block.keySum = (block.keySum + hash) | 0;
-      addToFilter(block.filter, hash);
+      this.#save.run(...blockRow(block, this.#revision));
+      totals.keyCount += block.keyCount;
+      totals.keySum = (totals.keySum + block.keySum) | 0;
+      start = next;
     }
-    for (const made of blocks) this.#save.run(...blockRow(made, this.#revision));
-    return blocks.reduce<KeyBlock>(joined, { lower, upper, keyCount: 0, keySum: 0, filter: emptyFilter() });
+    return totals;
   }
 
   /** @returns the starts of the blocks that have become too small or too large, or need a new filter */

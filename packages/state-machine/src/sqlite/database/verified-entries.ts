@@ -1,31 +1,31 @@
-/**
- * Reads and verifies all entries of a file, for snapshots, backups and checksums. For a small row, the call of the driver and
- * the buffer of the value cost more than finding the row, so SQLite joins the cells of many rows.
- */
+/** Reads and verifies all entries of a file, for snapshots, backups and checksums. */
 import { compareKeys, type KeyValueEntry, type Revision } from "@aspenjs/api";
-import { SqliteError, type Database } from "better-sqlite3";
+import type { KeyBounds } from "@aspenjs/kv-rules";
+import type { Database } from "better-sqlite3";
 import { DamagedEntryError } from "../sqlite-fault.ts";
 import { matchesEntryChecksum, plainBytes } from "./checksums.ts";
+import { JOINED_VALUE_BYTES_MAX, joinedColumns, readJoined, type Joined } from "./joined-columns.ts";
 import { ABOVE_ALL_KEYS, damagedIndex, hashOf, KeyBlocks, type KeyBlock, type UpperBound } from "./key-blocks.ts";
 import { formatOf } from "./state-schema.ts";
 
 const PAGE_ROWS = 512;
-/** A larger value is read by itself, which bounds the memory of a page. */
-const JOINED_BYTES_MAX = 2_048;
+const ALL_KEYS: KeyBounds = { lower: "", upper: undefined };
 const CELLS = ["t.key", "t.create_revision", "t.mod_revision", "t.version", "t.lease_id", "t.crc32", "length(t.value)"];
 /** A row is left out if the index has another key for it than the table. The counts then show that. */
 const PAGE_SQL =
-  `SELECT ${CELLS.map((cell) => `json_group_array(${cell})`).join(", ")}, ` +
-  `CAST(group_concat(t.value, '') FILTER (WHERE length(t.value) <= ${JOINED_BYTES_MAX}) AS BLOB) ` +
+  `SELECT ${joinedColumns(CELLS)}, ` +
+  `CAST(group_concat(t.value, '') FILTER (WHERE length(t.value) <= ${JOINED_VALUE_BYTES_MAX}) AS BLOB) ` +
   "FROM entries AS i CROSS JOIN entries AS t NOT INDEXED ON t.rowid = i.rowid " +
   "WHERE i.key >= ? AND i.key < ? AND +i.key = +t.key AND typeof(t.value) = 'blob'";
-const PAGE_END_SQL = `SELECT key FROM entries WHERE key >= ? ORDER BY key LIMIT 1 OFFSET ${PAGE_ROWS}`;
+const PAGE_END_SQL = `SELECT key FROM entries WHERE key >= ? AND key < ? ORDER BY key LIMIT 1 OFFSET ${PAGE_ROWS}`;
 
 type Columns = [string[], number[], number[], number[], (number | null)[], number[], number[]];
 
-interface Page {
-  readonly columns: Columns;
-  readonly values: Uint8Array;
+interface Selection {
+  /** One of `partsOf`. The caller adds up the entries of all parts for `verifyEntryCount`. */
+  readonly part?: KeyBounds;
+  /** The caller does not use the entries of these keys, so they need not match their checksums (MM3). */
+  readonly isReplaced?: (key: string) => boolean;
 }
 
 /**
@@ -33,18 +33,18 @@ interface Page {
  * that the table has no other rows. The connection must not see a later commit meanwhile.
  * @throws DamagedEntryError, SqliteError
  */
-export function* verifiedEntries(database: Database): Generator<KeyValueEntry> {
+export function* verifiedEntries(database: Database, { part, isReplaced }: Selection = {}): Generator<KeyValueEntry> {
   const format = formatOf(database);
   const revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
-  const audit = format === 6 ? new BlockAudit(new KeyBlocks(database, revision)) : undefined;
+  const audit = format === 6 ? new BlockAudit(new KeyBlocks(database, revision), part ?? ALL_KEYS) : undefined;
   const largeValue = database.prepare<[string]>("SELECT value FROM entries WHERE key = ?").pluck();
   let [lastKey, rowCount] = ["", 0];
-  for (const { columns, values } of pagesOf(database)) {
-    const [keys, createRevisions, modRevisions, versions, leaseIds, checksums, lengths] = columns;
+  for (const [columns, values] of pagesOf(database, part ?? ALL_KEYS)) {
+    const [keys, createRevisions, modRevisions, versions, leaseIds, checksums, lengths] = columns as Columns;
     for (let at = 0, start = 0; at < keys.length; at += 1) {
       const [key, length, leaseId] = [keys[at] as string, lengths[at] as number, leaseIds[at] ?? null];
       if (typeof key !== "string" || compareKeys(lastKey, key) >= 0) throw damagedIndex();
-      const isJoined = length <= JOINED_BYTES_MAX;
+      const isJoined = length <= JOINED_VALUE_BYTES_MAX;
       const unbound = {
         key,
         value: isJoined ? values.subarray(start, start + length) : plainBytes(largeValue.get(key)),
@@ -53,7 +53,8 @@ export function* verifiedEntries(database: Database): Generator<KeyValueEntry> {
         version: versions[at] as number,
       };
       const entry = leaseId === null ? unbound : { ...unbound, leaseId };
-      if (!hasValidNumbers(entry, revision) || !matchesEntryChecksum(entry, format, checksums[at] as number)) {
+      const isIntact = hasValidNumbers(entry, revision) && matchesEntryChecksum(entry, format, checksums[at] as number);
+      if (!isIntact && isReplaced?.(key) !== true) {
         throw new DamagedEntryError(`the entry at revision ${entry.modRevision} does not match its checksum`);
       }
       audit?.note(key);
@@ -64,7 +65,24 @@ export function* verifiedEntries(database: Database): Generator<KeyValueEntry> {
     rowCount += keys.length;
   }
   audit?.end();
-  if (database.prepare("SELECT count(*) FROM entries NOT INDEXED").pluck().get() !== rowCount) throw damagedIndex();
+  if (part === undefined) verifyEntryCount(database, rowCount);
+}
+
+/** Ranges that cover all keys and can be verified at the same time: two halves, if the file has blocks to divide it by. */
+export function partsOf(database: Database): readonly KeyBounds[] {
+  const sql = "SELECT lower FROM key_blocks ORDER BY lower LIMIT 1 OFFSET (SELECT count(*) / 2 FROM key_blocks)";
+  const middle = formatOf(database) === 6 ? database.prepare(sql).pluck().get() : "";
+  if (typeof middle !== "string") throw damagedIndex();
+  if (middle === "") return [ALL_KEYS];
+  return [
+    { lower: "", upper: middle },
+    { lower: middle, upper: undefined },
+  ];
+}
+
+/** Proves that the table has no other rows than the verified ones. @throws DamagedEntryError, SqliteError */
+export function verifyEntryCount(database: Database, entryCount: number): void {
+  if (database.prepare("SELECT count(*) FROM entries NOT INDEXED").pluck().get() !== entryCount) throw damagedIndex();
 }
 
 /** Checks that the index of leases names exactly the rows that have a lease. @throws DamagedEntryError, SqliteError */
@@ -77,21 +95,14 @@ export function verifyLeaseIndex(database: Database): void {
   if (new Set(database.prepare<[], number[]>(sql).raw().get()).size !== 1) throw damagedIndex();
 }
 
-function* pagesOf(database: Database): Generator<Page> {
-  const pageEnd = database.prepare<[string], string>(PAGE_END_SQL).pluck();
-  const page = database.prepare<[string, UpperBound], unknown[]>(PAGE_SQL).raw();
-  for (let lower: string | undefined = ""; lower !== undefined;) {
-    const upper: string | undefined = pageEnd.get(lower);
+function* pagesOf(database: Database, bounds: KeyBounds): Generator<ReturnType<typeof readJoined>> {
+  const pageEnd = database.prepare<[string, UpperBound], string>(PAGE_END_SQL).pluck();
+  const page = database.prepare<[string, UpperBound], Joined>(PAGE_SQL).raw();
+  const end = bounds.upper ?? ABOVE_ALL_KEYS;
+  for (let lower: string | undefined = bounds.lower; lower !== undefined;) {
+    const upper: string | undefined = pageEnd.get(lower, end);
     if (upper !== undefined && (typeof upper !== "string" || compareKeys(lower, upper) >= 0)) throw damagedIndex();
-    try {
-      const cells = page.get(lower, upper ?? ABOVE_ALL_KEYS) ?? [];
-      const values = plainBytes(cells.pop() ?? new Uint8Array());
-      yield { columns: cells.map((column) => JSON.parse(column as string) as unknown) as Columns, values };
-    } catch (error) {
-      // A flipped bit can turn a cell into a blob, which JSON cannot hold.
-      const isJson = error instanceof SyntaxError || (error instanceof SqliteError && error.message.includes("JSON"));
-      throw isJson ? new DamagedEntryError("a stored entry has a cell of the wrong type", { cause: error }) : error;
-    }
+    yield readJoined(page, lower, upper ?? end);
     lower = upper;
   }
 }
@@ -110,34 +121,42 @@ function isCount(number: number): boolean {
   return Number.isSafeInteger(number) && number > 0;
 }
 
-/** Compares all keys of a file, in their order, with its blocks of keys. */
+/** Compares all keys of a range, in their order, with the blocks of keys. The range must consist of whole blocks. */
 class BlockAudit {
   readonly #blocks: KeyBlocks;
+  readonly #upper: string | undefined;
   #block: KeyBlock;
   #keyCount = 0;
   #keySum = 0;
 
-  constructor(blocks: KeyBlocks) {
+  constructor(blocks: KeyBlocks, { lower, upper }: KeyBounds) {
     this.#blocks = blocks;
-    this.#block = blocks.at("");
+    this.#upper = upper;
+    this.#block = blocks.at(lower);
+    if (this.#block.lower !== lower) throw damagedIndex();
   }
 
   note(key: string): void {
-    while (this.#block.upper !== undefined && compareKeys(key, this.#block.upper) >= 0) this.#endBlock();
+    while (this.#block.upper !== undefined && compareKeys(key, this.#block.upper) >= 0) this.#nextBlock();
     this.#keyCount += 1;
     this.#keySum = (this.#keySum + hashOf(key)) | 0;
   }
 
   end(): void {
-    while (this.#block.upper !== undefined) this.#endBlock();
-    this.#endBlock();
+    while (this.#block.upper !== this.#upper) this.#nextBlock();
+    this.#compare();
   }
 
-  #endBlock(): void {
-    const { upper, keyCount, keySum } = this.#block;
-    if (keyCount !== this.#keyCount || keySum !== this.#keySum) throw damagedIndex();
+  #nextBlock(): void {
+    const { upper } = this.#block;
+    if (upper === undefined || upper === this.#upper) throw damagedIndex();
+    this.#compare();
     this.#keyCount = 0;
     this.#keySum = 0;
-    if (upper !== undefined) this.#block = this.#blocks.at(upper);
+    this.#block = this.#blocks.at(upper);
+  }
+
+  #compare(): void {
+    if (this.#block.keyCount !== this.#keyCount || this.#block.keySum !== this.#keySum) throw damagedIndex();
   }
 }

@@ -11,6 +11,7 @@ import { emptyWal } from "../database/open-database.ts";
 import { formatOf, spaceOf, type FileSpace, type StateFormat } from "../database/state-schema.ts";
 import { loadState, StateTables } from "../database/state-tables.ts";
 import type { BoundStatement } from "../database/statements.ts";
+import type { Unflushed } from "../maintenance/export-state.ts";
 import { EntryCache } from "../memtable/entry-cache.ts";
 import { Memtable, type TableBelow } from "../memtable/memtable.ts";
 import { RowMemoryPool } from "../memtable/row-memory.ts";
@@ -54,6 +55,8 @@ export class LiveState {
   #active: Memtable;
   /** The oldest first. */
   readonly #frozen: Frozen[] = [];
+  /** A backup may still read them after their flush, so their memory is not used again (MQ10). */
+  readonly #lent = new WeakSet<Memtable>();
   #stored: TableBelow;
   #storedThrough: LogId;
   #fileSpace: FileSpace;
@@ -162,6 +165,20 @@ export class LiveState {
     return frozen;
   }
 
+  /** What the file lacks, for another thread. Call it right after `freeze`. */
+  lendUnflushed(): Unflushed {
+    assert(this.backlog.entryCount === 0, "MQ10: all that was applied is frozen or stored");
+    const tables = this.#frozen.map(({ table }) => table);
+    for (const table of tables) this.#lent.add(table);
+    const { lastApplied, revision, logTimeMs, leases } = this.#state;
+    return {
+      storedIndex: this.#storedThrough.index,
+      position: { lastApplied, revision, logTimeMs, leases: leases.saved().leases },
+      pieces: tables.flatMap((table) => table.pieces()),
+      byteLength: tables.reduce((sum, { byteLength }) => sum + byteLength, 0),
+    };
+  }
+
   /** The oldest frozen memtable was committed. */
   endFlush(): void {
     const flushed = this.#frozen.shift();
@@ -172,7 +189,7 @@ export class LiveState {
     this.#fileSpace = spaceOf(this.#database);
     this.#heldEntries = this.#heldEntries.filter(({ index }) => index > flushed.through.index);
     (this.#frozen[0]?.table ?? this.#active).moveTo(this.#stored);
-    flushed.table.release();
+    if (!this.#lent.has(flushed.table)) flushed.table.release();
     if (this.#active.rowCount === 0) this.#rowMemory.clear();
   }
 

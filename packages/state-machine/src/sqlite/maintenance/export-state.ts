@@ -10,23 +10,24 @@ import {
   SYSTEM_KEY_PREFIX,
   type KeyValueEntry,
   type LeaseId,
+  type LogIndex,
   type SnapshotContents,
   type ValueBlob,
 } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
-import { ExpiryIndex } from "@aspenjs/kv-rules/internal";
+import { blockIn, EXPIRY_LAYOUT, leasesIn } from "@aspenjs/kv-rules/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { encodeBackupEntries } from "@aspenjs/protocol/internal";
-import { firstWhere } from "@aspenjs/runtime/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Database } from "better-sqlite3";
 import { isBackedUp } from "../../snapshots/backed-up-keys.ts";
 import { contentCrc } from "../database/checksums.ts";
-import { EntryTable } from "../database/entry-table.ts";
 import { assertIntact, formatOf, spaceOf } from "../database/state-schema.ts";
 import { loadState } from "../database/state-tables.ts";
-import { verifiedEntries } from "../database/verified-entries.ts";
-import { FaultError } from "../sqlite-fault.ts";
+import type { RowPiece } from "../memtable/row-memory.ts";
+import { CorruptStateError, FaultError } from "../sqlite-fault.ts";
 import { assertRoom } from "./snapshot-tasks.ts";
+import { entriesWithUnflushed } from "./unflushed-entries.ts";
 
 /** A part in the file. It has the keys, or the ids of leases, from `first` to `last`. */
 export interface ExportedPart<Name> {
@@ -47,16 +48,33 @@ export interface StateExport {
 
 type Leases = SnapshotContents["leases"];
 
+/** What takes the file to the position of a backup. */
+export interface Unflushed {
+  /** The file has this entry, and may have later ones up to the position. */
+  readonly storedIndex: LogIndex;
+  readonly position: Pick<SnapshotContents, "lastApplied" | "revision" | "logTimeMs" | "leases">;
+  /** Of the frozen memtables, the oldest first. */
+  readonly pieces: readonly RowPiece[];
+  /** About how much the file grows when they are flushed. */
+  readonly byteLength: number;
+}
+
 /**
  * @param database in a read transaction
  * @param descriptor of an empty file on the disk of the database
  * @param stop ends it when another thread sets the first number
  */
-export async function exportState(database: Database, descriptor: number, stop: Int32Array): Promise<StateExport> {
-  await assertRoom(spaceOf(database).usedBytes, 0, dirname(database.name));
+export async function exportState(
+  database: Database,
+  descriptor: number,
+  stop: Int32Array,
+  unflushed?: Unflushed,
+): Promise<StateExport> {
+  // The memtables need room in the export, and their flush needs it in the WAL and in the file.
+  await assertRoom(spaceOf(database).usedBytes + 3 * (unflushed?.byteLength ?? 0), 0, dirname(database.name));
   // This format has no checksums of the index.
   if (formatOf(database) === 3) assertIntact(database, "integrity_check");
-  const { lastApplied, revision, logTimeMs, leases: saved } = loadState(database);
+  const { lastApplied, revision, logTimeMs, leases: listed } = positionOf(database, unflushed);
   let offset = 0;
   const append = <Name>(bytes: Uint8Array, first: Name | undefined, last: Name | undefined): ExportedPart<Name> => {
     if (Atomics.load(stop, 0) !== 0) throw new FaultError({ code: "closed", message: "the backup was cancelled" });
@@ -73,7 +91,14 @@ export async function exportState(database: Database, descriptor: number, stop: 
   };
   const counts = { entryCount: 0, keyCount: 0, entryBytes: 0, leaseCount: 0 };
   const blobs = new Map<string, ValueBlob>();
-  const entryParts = Array.from(entryPagesOf(database), (page) => {
+  const leases = listed.map(({ leaseId, ttlMs, isOwnedByKey }) => ({ leaseId, ttlMs, isOwnedByKey }));
+  const leaseParts: ExportedPart<LeaseId>[] = [];
+  const leasePages = new LeasePages(leases, (page) => {
+    counts.leaseCount += page.length;
+    leaseParts.push(append(Buffer.from(JSON.stringify(page)), page[0]?.leaseId, page.at(-1)?.leaseId));
+  });
+  const entries = entriesWithUnflushed(database, unflushed?.pieces ?? []);
+  const entryParts = Array.from(entryPagesOf(entries, leasePages), (page) => {
     for (const { key, value } of page) {
       counts.entryCount += 1;
       if (!key.startsWith(SYSTEM_KEY_PREFIX)) counts.keyCount += 1;
@@ -83,20 +108,30 @@ export async function exportState(database: Database, descriptor: number, stop: 
     }
     return append(encodeBackupEntries(page), page[0]?.key, page.at(-1)?.key);
   });
-  const leases = saved.leases.map(({ leaseId, ttlMs, isOwnedByKey }) => ({ leaseId, ttlMs, isOwnedByKey }));
-  const leaseParts = Array.from(allLeasePagesOf(database, leases), (page) => {
-    counts.leaseCount += page.length;
-    return append(Buffer.from(JSON.stringify(page)), page[0]?.leaseId, page.at(-1)?.leaseId);
-  });
+  leasePages.end();
   const contents = { lastApplied, revision, logTimeMs, ...counts, leases, blobs: [...blobs.values()] };
   return { contents, entryParts, leaseParts };
 }
 
-/** Each has as many entries as one part of a backup holds. */
-function* entryPagesOf(database: Database): Generator<readonly KeyValueEntry[]> {
+/** Also verifies all of the file but its entries. */
+function positionOf(database: Database, unflushed: Unflushed | undefined): Unflushed["position"] {
+  const stored = loadState(database);
+  if (unflushed === undefined) return { ...stored, leases: stored.leases.leases };
+  const { storedIndex, position } = unflushed;
+  const { index } = stored.lastApplied;
+  if (index < storedIndex) throw new CorruptStateError("the file has lost a flush");
+  assert(index <= position.lastApplied.index, "MQ10: later flushes wait until the file is pinned");
+  return position;
+}
+
+/** Each has as many entries as one part of a backup holds. The other entries go to `leasePages`. */
+function* entryPagesOf(entries: Iterable<KeyValueEntry>, leasePages: LeasePages): Generator<readonly KeyValueEntry[]> {
   let [page, byteLength]: [KeyValueEntry[], number] = [[], 0];
-  for (const entry of verifiedEntries(database)) {
-    if (!isBackedUp(entry.key)) continue;
+  for (const entry of entries) {
+    if (!isBackedUp(entry.key)) {
+      leasePages.note(entry);
+      continue;
+    }
     page.push(entry);
     byteLength += entry.key.length + entry.value.byteLength;
     if (byteLength < protocolLimits.backupPartBytes && page.length < protocolLimits.backupPartEntriesMax) continue;
@@ -106,20 +141,43 @@ function* entryPagesOf(database: Database): Generator<readonly KeyValueEntry[]> 
   if (page.length > 0) yield page;
 }
 
-/** The listed leases and those of the expiry index, by id. */
-function* allLeasePagesOf(database: Database, listed: Leases): Generator<Leases> {
-  const [table, limit] = [new EntryTable(database), protocolLimits.backupPartEntriesMax];
-  for (let after = 0; ;) {
-    const start = firstWhere(listed, ({ leaseId }) => leaseId > after);
-    const indexed = new ExpiryIndex()
-      .page(table, after, limit)
-      .map(({ leaseId, ttlMs }) => ({ leaseId, ttlMs, isOwnedByKey: true }));
-    const page = [...listed.slice(start, start + limit), ...indexed]
-      .sort((left, right) => left.leaseId - right.leaseId)
-      .slice(0, limit);
-    const last = page.at(-1);
-    if (last === undefined) return;
-    yield page;
-    after = last.leaseId;
+/** Merges the listed leases and those of the expiry index into pages, by id. */
+class LeasePages {
+  readonly #listed: Leases;
+  readonly #onPage: (page: Leases) => void;
+  #nextListed = 0;
+  #page: Leases[number][] = [];
+
+  constructor(listed: Leases, onPage: (page: Leases) => void) {
+    this.#listed = listed;
+    this.#onPage = onPage;
+  }
+
+  /** Takes the leases of an entry that is a block of the index. Entries must come in key order. */
+  note({ key, value }: KeyValueEntry): void {
+    if (key < EXPIRY_LAYOUT.blocks.lower || key >= EXPIRY_LAYOUT.blocks.upper) return;
+    for (const { leaseId, ttlMs } of leasesIn(blockIn(key), value)) {
+      this.#addListedBelow(leaseId);
+      this.#add({ leaseId, ttlMs, isOwnedByKey: true });
+    }
+  }
+
+  end(): void {
+    this.#addListedBelow(Infinity);
+    if (this.#page.length > 0) this.#onPage(this.#page);
+  }
+
+  #addListedBelow(leaseId: LeaseId): void {
+    for (; ; this.#nextListed += 1) {
+      const lease = this.#listed[this.#nextListed];
+      if (lease === undefined || lease.leaseId >= leaseId) return;
+      this.#add(lease);
+    }
+  }
+
+  #add(lease: Leases[number]): void {
+    if (this.#page.push(lease) < protocolLimits.backupPartEntriesMax) return;
+    this.#onPage(this.#page);
+    this.#page = [];
   }
 }

@@ -1,0 +1,30 @@
+import { compareKeys, type KeyValueEntry } from "@aspenjs/api";
+import type { Database } from "better-sqlite3";
+import { verifiedEntries } from "../database/verified-entries.ts";
+import { EntryRecords, IS_DELETED, IS_LINKED } from "../memtable/entry-records.ts";
+import { RowMemory, type RowPiece } from "../memtable/row-memory.ts";
+
+/**
+ * The verified entries of a file with the changes of frozen memtables, in key order. It makes no difference whether the file
+ * already has some of these memtables, because the last row of a key always wins.
+ * @param pieces of the memtables, the oldest first. Values are views of them
+ * @throws DamagedEntryError, SqliteError
+ */
+export function* entriesWithUnflushed(database: Database, pieces: readonly RowPiece[]): Generator<KeyValueEntry> {
+  const records = new EntryRecords(new RowMemory());
+  for (const piece of pieces) records.memory.append(piece);
+  const rows = new Map<string, number>();
+  for (const row of records.memory.positions()) if (records.hasFlag(row, IS_LINKED)) rows.set(records.keyAt(row), row);
+  // The built-in order is much faster, and leaves little to correct.
+  const keys = [...rows.keys()].sort().sort(compareKeys);
+  const stored = verifiedEntries(database, { isReplaced: (key) => rows.has(key) });
+  let next = stored.next();
+  for (const key of keys) {
+    for (; next.done !== true && compareKeys(next.value.key, key) <= 0; next = stored.next()) {
+      if (next.value.key !== key) yield next.value;
+    }
+    const row = rows.get(key) as number;
+    if (!records.hasFlag(row, IS_DELETED)) yield records.view(row, key);
+  }
+  for (; next.done !== true; next = stored.next()) yield next.value;
+}

@@ -1,0 +1,146 @@
+/** MQ10: a backup reads the memtables, and does not wait for their flush. */
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import type { KeyValueStateMachine, LogEntry, SnapshotReader } from "@aspenjs/api";
+import { leasePagesOf } from "@aspenjs/api/internal";
+import { decodeBackupEntries } from "@aspenjs/protocol/internal";
+import BetterSqlite3 from "better-sqlite3";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { createMemoryStateMachine } from "../../src/memory/index.ts";
+import { InlineMaintenance } from "../../src/sqlite/maintenance/inline-maintenance.ts";
+import type { Maintenance, MaintenanceTask } from "../../src/sqlite/maintenance/maintenance.ts";
+import { applied, takenSnapshot } from "../../src/testing/applying.ts";
+import { grantOf, timedSet } from "../../src/testing/commands.ts";
+import { LogScript } from "../../src/testing/index.ts";
+import { crashLog } from "../crash/crash-log.ts";
+import { assembleMachine, newDirectory, openMachine } from "./sqlite-subject.ts";
+
+let directory: string;
+beforeEach(async () => void (directory = await newDirectory()));
+afterEach(() => rm(directory, { recursive: true }));
+
+/** A thread whose tasks of one kind wait for `resume`. */
+function holding(kind: MaintenanceTask["kind"]) {
+  const [inline, reached, resumed] = [new InlineMaintenance(), Promise.withResolvers(), Promise.withResolvers()];
+  const thread: Maintenance = {
+    async run(task) {
+      if (task.kind === kind) {
+        reached.resolve(undefined);
+        await resumed.promise;
+      }
+      return inline.run(task);
+    },
+    close: () => inline.close(),
+  };
+  return { thread, reached: reached.promise, resume: () => resumed.resolve(undefined) };
+}
+
+async function textOf(reader: SnapshotReader): Promise<string> {
+  const { lastApplied, revision, logTimeMs, entryCount, keyCount, entryBytes } = reader.contents;
+  const leaseCount = reader.contents.leaseCount ?? reader.contents.leases.length;
+  const rows: unknown[] = [lastApplied, revision, logTimeMs, entryCount, keyCount, entryBytes, leaseCount];
+  for (let page = await reader.entriesAfter(""); page !== undefined; page = await reader.entriesAfter(page.lastKey)) {
+    for (const { value, ...rest } of decodeBackupEntries(page.part)) {
+      rows.push(rest, Buffer.from(value).toString("base64"));
+    }
+  }
+  for await (const leases of leasePagesOf(reader, 1_000)) rows.push(leases);
+  await reader.close();
+  return JSON.stringify(rows);
+}
+
+async function expectBackupOf(entries: readonly LogEntry[], reader: SnapshotReader | undefined): Promise<void> {
+  const memory: KeyValueStateMachine = createMemoryStateMachine();
+  await applied(memory, entries);
+  await takenSnapshot(memory);
+  const expected = (await (await memory.openSnapshot())?.openReader?.()) ?? expect.unreachable();
+  // A difference of long texts takes minutes to show.
+  expect((await textOf(reader ?? expect.unreachable())) === (await textOf(expected))).toBe(true);
+}
+
+test("a backup has the changes of all memtables while their flushes are held up", async () => {
+  const entries = crashLog().slice(0, 2_400);
+  const stored = await openMachine({ directory, maintenance: "inline" });
+  await applied(stored, entries.slice(0, 800));
+  await stored.close();
+  const writing = holding("write");
+  const machine = await assembleMachine(directory, { writing: writing.thread });
+  for (const end of [1_600, 2_400]) {
+    await applied(machine, entries.slice(end - 800, end));
+    await expectBackupOf(entries.slice(0, end), await machine.openReader());
+  }
+  await writing.reached;
+  writing.resume();
+  await machine.close();
+});
+
+test("keys in memory and in the file are merged in the order of UTF-8, and leases by id", async () => {
+  const [log, machine] = [new LogScript(), await openMachine({ directory })];
+  log.command({ kind: "raiseWriteLevel", level: 2 });
+  await applied(machine, [...log.entries, ...log.sets(["k\uffee", "k🌲b", "z"])]);
+  await machine.flush();
+  log.sets(["k🌲a", "k\uffef", "k🌲b", "zz"]);
+  for (let item = 0; item < 5_000; item += 1) {
+    log.write(item % 9 === 0 ? grantOf(log.nextIndex) : timedSet(`t/${item}`));
+  }
+  await applied(machine, log.entries.slice(machine.appliedState.lastApplied.index));
+  await expectBackupOf(log.entries, await machine.openReader?.());
+  await machine.close();
+});
+
+test("later changes do not reach the file before the backup has pinned it", async () => {
+  const [log, pin] = [new LogScript(), holding("pin")];
+  const machine = await assembleMachine(directory, { newMaintenance: () => pin.thread });
+  const before = log.sets(["a", "b"]);
+  await applied(machine, before);
+  const reader = machine.openReader();
+  await pin.reached;
+  await applied(machine, log.sets(["c"]));
+  const flushed = machine.flush();
+  // A small flush needs no more than this turn of the event loop.
+  await new Promise(setImmediate);
+  pin.resume();
+  await expectBackupOf(before, await reader);
+  await flushed;
+  await machine.close();
+});
+
+test("the memory of a flushed memtable is not used again while a backup reads it", async () => {
+  const [log, exporting] = [new LogScript(), holding("export")];
+  const machine = await assembleMachine(directory, { newMaintenance: () => exporting.thread });
+  const before = [log.set("a", "a".repeat(300_000))];
+  await applied(machine, before);
+  const reader = machine.openReader();
+  await exporting.reached;
+  await applied(machine, [log.set("b", "b")]);
+  await machine.flush();
+  await applied(machine, [log.set("c", "c".repeat(300_000))]);
+  exporting.resume();
+  await expectBackupOf(before, await reader);
+  await machine.close();
+});
+
+test("MM3: a damaged entry that a memtable replaces does not fail a backup", async () => {
+  const [log, machine] = [new LogScript(), await assembleMachine(directory)];
+  await applied(machine, log.sets(["a", "b"]));
+  await machine.flush();
+  await applied(machine, [log.set("b", "new")]);
+  new BetterSqlite3(join(directory, "state.sqlite")).exec("UPDATE entries SET value = x'00' WHERE key = 'b'").close();
+  await expectBackupOf(log.entries, await machine.openReader());
+  await machine.close();
+});
+
+test("closing the machine ends a backup, and the changes are still flushed", async () => {
+  const [log, exporting] = [new LogScript(), holding("export")];
+  const machine = await assembleMachine(directory, { newMaintenance: () => exporting.thread });
+  await applied(machine, log.sets(["a", "b"]));
+  const reader = machine.openReader();
+  await exporting.reached;
+  const closed = machine.close();
+  await new Promise(setImmediate);
+  exporting.resume();
+  await Promise.all([expect(reader).rejects.toMatchObject({ code: "unavailable" }), closed]);
+  const reopened = await assembleMachine(directory);
+  await expectBackupOf(log.entries, await reopened.openReader());
+  await reopened.close();
+});
