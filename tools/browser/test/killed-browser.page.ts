@@ -16,11 +16,28 @@ export async function open(ticket?: string): Promise<void> {
 /** Every fifth write has a large value. About 15 writes fill the log, which then becomes a segment. */
 function valueOf(name: string, part: number): Uint8Array {
   const number = Number(name.split("/").at(-1));
-  return sampleValue(PARTS.length * number + part, number % 5 === 4 && part === 0 ? 70_000 : 4_000);
+  return sampleValue(PARTS.length * number + part, number % 5 === 0 && part === 0 ? 70_000 : 4_000);
 }
 
 export function write(name: string): Promise<void> {
   return notes.write(PARTS.map((part) => ({ kind: "put", key: `${name}:${part}`, value: valueOf(name, part) })));
+}
+
+/** As on a slow disk, each transaction that writes has to wait: another one keeps its object stores busy first. */
+export function delayCommits(delayMs: number): void {
+  const begin = Reflect.get(IDBDatabase.prototype, "transaction");
+  IDBDatabase.prototype.transaction = function (this: IDBDatabase, names, mode, options) {
+    if (mode === "readwrite") {
+      const busy = begin.call(this, names, mode);
+      const store = busy.objectStore(busy.objectStoreNames[0] ?? "");
+      const endMs = performance.now() + delayMs;
+      const ask = (): void => {
+        if (performance.now() < endMs) store.count().addEventListener("success", ask);
+      };
+      ask();
+    }
+    return begin.call(this, names, mode, options);
+  };
 }
 
 /** Reports every acknowledged write to the function `acknowledge` of the test. */

@@ -3,8 +3,11 @@ import { browserTest } from "./browser-test.ts";
 import type * as Page from "./killed-browser.page.ts";
 import { createScene } from "./sync-scene.ts";
 
-/** The acknowledged writes of each round. Together they make the first segment, and merge it with a second one. */
-const ROUNDS = [3, 11, 14];
+/**
+ * The browser is killed after `count` acknowledged writes. A commit is usually faster than the signal, so one round delays the
+ * commits. The others make the first segment, and merge it with a second one.
+ */
+const ROUNDS = [{ count: 2, commitDelayMs: 500 }, { count: 12 }, { count: 14 }];
 
 browserTest("DI2, DV1: a browser that is killed while two tabs write loses no acknowledged write", async (browsers) => {
   const [{ remote, untilEqual }, site, profile] = await Promise.all([
@@ -21,9 +24,10 @@ browserTest("DI2, DV1: a browser that is killed while two tabs write loses no ac
     return tab;
   };
 
-  for (const [round, count] of ROUNDS.entries()) {
+  for (const [round, { count, commitDelayMs }] of ROUNDS.entries()) {
     const tabs = await Promise.all([reopen(round === 0 ? await remote.createTicket() : undefined), profile.open(site)]);
     await tabs[1].call("open");
+    if (commitDelayMs !== undefined) for (const tab of tabs) await tab.call("delayCommits", commitDelayMs);
     const kill = await profile.prepareKill();
     const killed = Promise.withResolvers<void>();
     const lastCount = acknowledged.length + count;
@@ -39,9 +43,9 @@ browserTest("DI2, DV1: a browser that is killed while two tabs write loses no ac
   }
 
   const tab = await reopen();
-  await tab.call("write", "last/4");
+  await tab.call("write", "last/0");
   await tab.call("synchronize");
   await untilEqual([tab]);
   const keys = (await remote.list()).values.map(({ key }) => key);
-  expect([...acknowledged, "last/4"].filter((name) => !keys.includes(`${name}:0`))).toEqual([]);
+  expect([...acknowledged, "last/0"].filter((name) => !keys.includes(`${name}:0`))).toEqual([]);
 });
