@@ -99,7 +99,7 @@ const bounds = {
   /** Watch streams that are written to in one turn of the event loop. */
   watchStreamsPerTurn: 256,
   /** Changes that are encoded for all watches together before the node lets other work go first. */
-  watchBytesPerTurn: 32 * 1_048_576,
+  watchBytesPerTurn: 4 * 1_048_576,
   /** Matches of a revision and a watch after which a turn of reading the history ends. */
   watchMatchesPerTurn: 16_384,
   /** On a node with many watch streams, those that need the history within this time read it together. */
