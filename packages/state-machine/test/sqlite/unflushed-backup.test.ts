@@ -106,14 +106,16 @@ test("later changes do not reach the file before the backup has pinned it", asyn
 });
 
 test("the memory of a flushed memtable is not used again while a backup reads it", async () => {
-  const [log, exporting] = [new LogScript(), holding("export")];
-  const machine = await assembleMachine(directory, { newMaintenance: () => exporting.thread });
+  const [log, exporting, writing] = [new LogScript(), holding("export"), holding("write")];
+  const machine = await assembleMachine(directory, { newMaintenance: () => exporting.thread, writing: writing.thread });
   const before = [log.set("a", "a".repeat(300_000))];
   await applied(machine, before);
   const reader = machine.openReader();
   await exporting.reached;
+  // Memory is kept for later only if the active memtable has rows when the flush ends.
   await applied(machine, [log.set("b", "b")]);
-  await machine.flush();
+  writing.resume();
+  await expect.poll(() => machine.sync(), { timeout: 20_000 }).toMatchObject({ durable: { index: 1 } });
   await applied(machine, [log.set("c", "c".repeat(300_000))]);
   exporting.resume();
   await expectBackupOf(before, await reader);
