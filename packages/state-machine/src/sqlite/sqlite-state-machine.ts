@@ -55,7 +55,6 @@ import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./mainten
 import { SerialQueue } from "./serial-queue.ts";
 import { SnapshotFileSink } from "./snapshots/snapshot-file-sink.ts";
 import { SnapshotFileSource } from "./snapshots/snapshot-file-source.ts";
-import { takeCopy } from "./snapshots/take-copy.ts";
 import { isDamagedPart } from "./sqlite-fault.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { prepareState } from "./upgrade/prepare-state.ts";
@@ -257,7 +256,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   }
 
   takeSnapshot(): Promise<TakeSnapshotOutcome> {
-    const { snapshots, databasePath, logger, newMaintenance } = this.#parts;
+    const { snapshots, databasePath, logger } = this.#parts;
     return this.#exclusive.run(async () => {
       await this.#flusher.flush();
       if (this.#phase.kind !== "open") return this.#refusal();
@@ -268,14 +267,11 @@ export class SqliteStateMachine implements KeyValueStateMachine {
         return { kind: "taken", meta: latest.meta };
       }
       const { historyBytes } = live.space;
-      const task = { kind: "copy", databasePath, targetPath, historyBytes } as const;
+      const copy = await this.#maintain({ kind: "copy", databasePath, targetPath, historyBytes });
       try {
-        const copy = await takeCopy(task, this.#maintenance, newMaintenance);
         if (copy.kind === "fault") {
-          if (copy.fault.code === "corrupt") return this.#noteDamage(copy.fault);
-          if (copy.fault.code !== "disk_full") return this.#endWith(copy.fault);
-          // The state itself needs no room. The next copy may fit without the old snapshot.
-          await snapshots.dropOlderThan(live.storedThrough.index);
+          // The next attempt may fit without it.
+          if (copy.fault.code === "disk_full") await snapshots.dropOlderThan(live.storedThrough.index);
           return copy;
         }
         // The node may purge the log up to the snapshot: after a power cut the state must not be behind it.
@@ -435,7 +431,9 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     const outcome = await maintenance.run<Kind>(task);
     if (outcome.kind !== "fault") return outcome;
     // There is no room for the copy, which is gone. The state itself needs none.
-    return task.kind === "stage" && outcome.fault.code === "disk_full" ? outcome : this.#endWith(outcome.fault);
+    if ((task.kind === "copy" || task.kind === "stage") && outcome.fault.code === "disk_full") return outcome;
+    const isDamage = task.kind === "copy" && outcome.fault.code === "corrupt";
+    return isDamage ? this.#noteDamage(outcome.fault) : this.#endWith(outcome.fault);
   }
 
   #read<Result>(read: (live: LiveState) => Result, isNeededForRepair = false): Result {

@@ -181,22 +181,6 @@ test("a state whose table has a row that is not in the index gives no snapshot",
   await machine.close();
 });
 
-test("the second thread of a large snapshot finds damage in its half", async () => {
-  const path = copy();
-  const machine = await openMachine({ directory });
-  const script = new LogScript();
-  script.entries.push(...log.entries);
-  const large = Array.from({ length: 10 }, (_, item) => script.set(`large/${item}`, "x".repeat(1_000_000)));
-  await applied(machine, large);
-  expect((await takenSnapshot(machine)).byteLength).toBeGreaterThan(16 * 1_048_576);
-  await applied(machine, [script.set("later", "1")]);
-  await machine.flush();
-  change(path, "UPDATE entries SET version = 2 WHERE key = 'length/0'");
-  expect(await machine.takeSnapshot()).toEqual({ kind: "fault", fault: CORRUPT });
-  expect([machine.damage, machine.fault]).toEqual([CORRUPT, undefined]);
-  await machine.close();
-});
-
 test("a state with a damaged index of leases gives no snapshot", async () => {
   changeKeyIn(copy(), "entries_by_lease", "bound/a");
   const machine = await openMachine({ directory, maintenance: "inline" });

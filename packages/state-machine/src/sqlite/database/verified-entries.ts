@@ -1,6 +1,5 @@
 /** Reads and verifies all entries of a file, for snapshots, backups and checksums. */
 import { compareKeys, type KeyValueEntry, type Revision } from "@aspenjs/api";
-import type { KeyBounds } from "@aspenjs/kv-rules";
 import type { Database } from "better-sqlite3";
 import { DamagedEntryError } from "../sqlite-fault.ts";
 import { matchesEntryChecksum, plainBytes } from "./checksums.ts";
@@ -9,7 +8,6 @@ import { ABOVE_ALL_KEYS, damagedIndex, hashOf, KeyBlocks, type KeyBlock, type Up
 import { formatOf } from "./state-schema.ts";
 
 const PAGE_ROWS = 512;
-const ALL_KEYS: KeyBounds = { lower: "", upper: undefined };
 const CELLS = ["t.key", "t.create_revision", "t.mod_revision", "t.version", "t.lease_id", "t.crc32", "length(t.value)"];
 /** A row is left out if the index has another key for it than the table. The counts then show that. */
 const PAGE_SQL =
@@ -17,13 +15,11 @@ const PAGE_SQL =
   `CAST(group_concat(t.value, '') FILTER (WHERE length(t.value) <= ${JOINED_VALUE_BYTES_MAX}) AS BLOB) ` +
   "FROM entries AS i CROSS JOIN entries AS t NOT INDEXED ON t.rowid = i.rowid " +
   "WHERE i.key >= ? AND i.key < ? AND +i.key = +t.key AND typeof(t.value) = 'blob'";
-const PAGE_END_SQL = `SELECT key FROM entries WHERE key >= ? AND key < ? ORDER BY key LIMIT 1 OFFSET ${PAGE_ROWS}`;
+const PAGE_END_SQL = `SELECT key FROM entries WHERE key >= ? ORDER BY key LIMIT 1 OFFSET ${PAGE_ROWS}`;
 
 type Columns = [string[], number[], number[], number[], (number | null)[], number[], number[]];
 
 interface Selection {
-  /** One of `partsOf`. The caller adds up the entries of all parts for `verifyEntryCount`. */
-  readonly part?: KeyBounds;
   /** The caller does not use the entries of these keys, so they need not match their checksums (MM3). */
   readonly isReplaced?: (key: string) => boolean;
 }
@@ -33,13 +29,13 @@ interface Selection {
  * that the table has no other rows. The connection must not see a later commit meanwhile.
  * @throws DamagedEntryError, SqliteError
  */
-export function* verifiedEntries(database: Database, { part, isReplaced }: Selection = {}): Generator<KeyValueEntry> {
+export function* verifiedEntries(database: Database, { isReplaced }: Selection = {}): Generator<KeyValueEntry> {
   const format = formatOf(database);
   const revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
-  const audit = format === 6 ? new BlockAudit(new KeyBlocks(database, revision), part ?? ALL_KEYS) : undefined;
+  const audit = format === 6 ? new BlockAudit(new KeyBlocks(database, revision)) : undefined;
   const largeValue = database.prepare<[string]>("SELECT value FROM entries WHERE key = ?").pluck();
   let [lastKey, rowCount] = ["", 0];
-  for (const [columns, values] of pagesOf(database, part ?? ALL_KEYS)) {
+  for (const [columns, values] of pagesOf(database)) {
     const [keys, createRevisions, modRevisions, versions, leaseIds, checksums, lengths] = columns as Columns;
     for (let at = 0, start = 0; at < keys.length; at += 1) {
       const [key, length, leaseId] = [keys[at] as string, lengths[at] as number, leaseIds[at] ?? null];
@@ -65,24 +61,7 @@ export function* verifiedEntries(database: Database, { part, isReplaced }: Selec
     rowCount += keys.length;
   }
   audit?.end();
-  if (part === undefined) verifyEntryCount(database, rowCount);
-}
-
-/** Ranges that cover all keys and can be verified at the same time: two halves, if the file has blocks to divide it by. */
-export function partsOf(database: Database): readonly KeyBounds[] {
-  const sql = "SELECT lower FROM key_blocks ORDER BY lower LIMIT 1 OFFSET (SELECT count(*) / 2 FROM key_blocks)";
-  const middle = formatOf(database) === 6 ? database.prepare(sql).pluck().get() : "";
-  if (typeof middle !== "string") throw damagedIndex();
-  if (middle === "") return [ALL_KEYS];
-  return [
-    { lower: "", upper: middle },
-    { lower: middle, upper: undefined },
-  ];
-}
-
-/** Proves that the table has no other rows than the verified ones. @throws DamagedEntryError, SqliteError */
-export function verifyEntryCount(database: Database, entryCount: number): void {
-  if (database.prepare("SELECT count(*) FROM entries NOT INDEXED").pluck().get() !== entryCount) throw damagedIndex();
+  if (database.prepare("SELECT count(*) FROM entries NOT INDEXED").pluck().get() !== rowCount) throw damagedIndex();
 }
 
 /** Checks that the index of leases names exactly the rows that have a lease. @throws DamagedEntryError, SqliteError */
@@ -95,14 +74,13 @@ export function verifyLeaseIndex(database: Database): void {
   if (new Set(database.prepare<[], number[]>(sql).raw().get()).size !== 1) throw damagedIndex();
 }
 
-function* pagesOf(database: Database, bounds: KeyBounds): Generator<ReturnType<typeof readJoined>> {
-  const pageEnd = database.prepare<[string, UpperBound], string>(PAGE_END_SQL).pluck();
+function* pagesOf(database: Database): Generator<ReturnType<typeof readJoined>> {
+  const pageEnd = database.prepare<[string], string>(PAGE_END_SQL).pluck();
   const page = database.prepare<[string, UpperBound], Joined>(PAGE_SQL).raw();
-  const end = bounds.upper ?? ABOVE_ALL_KEYS;
-  for (let lower: string | undefined = bounds.lower; lower !== undefined;) {
-    const upper: string | undefined = pageEnd.get(lower, end);
+  for (let lower: string | undefined = ""; lower !== undefined;) {
+    const upper: string | undefined = pageEnd.get(lower);
     if (upper !== undefined && (typeof upper !== "string" || compareKeys(lower, upper) >= 0)) throw damagedIndex();
-    yield readJoined(page, lower, upper ?? end);
+    yield readJoined(page, lower, upper ?? ABOVE_ALL_KEYS);
     lower = upper;
   }
 }
@@ -121,42 +99,34 @@ function isCount(number: number): boolean {
   return Number.isSafeInteger(number) && number > 0;
 }
 
-/** Compares all keys of a range, in their order, with the blocks of keys. The range must consist of whole blocks. */
+/** Compares all keys of a file, in their order, with its blocks of keys. */
 class BlockAudit {
   readonly #blocks: KeyBlocks;
-  readonly #upper: string | undefined;
   #block: KeyBlock;
   #keyCount = 0;
   #keySum = 0;
 
-  constructor(blocks: KeyBlocks, { lower, upper }: KeyBounds) {
+  constructor(blocks: KeyBlocks) {
     this.#blocks = blocks;
-    this.#upper = upper;
-    this.#block = blocks.at(lower);
-    if (this.#block.lower !== lower) throw damagedIndex();
+    this.#block = blocks.at("");
   }
 
   note(key: string): void {
-    while (this.#block.upper !== undefined && compareKeys(key, this.#block.upper) >= 0) this.#nextBlock();
+    while (this.#block.upper !== undefined && compareKeys(key, this.#block.upper) >= 0) this.#endBlock();
     this.#keyCount += 1;
     this.#keySum = (this.#keySum + hashOf(key)) | 0;
   }
 
   end(): void {
-    while (this.#block.upper !== this.#upper) this.#nextBlock();
-    this.#compare();
+    while (this.#block.upper !== undefined) this.#endBlock();
+    this.#endBlock();
   }
 
-  #nextBlock(): void {
-    const { upper } = this.#block;
-    if (upper === undefined || upper === this.#upper) throw damagedIndex();
-    this.#compare();
+  #endBlock(): void {
+    const { upper, keyCount, keySum } = this.#block;
+    if (keyCount !== this.#keyCount || keySum !== this.#keySum) throw damagedIndex();
     this.#keyCount = 0;
     this.#keySum = 0;
-    this.#block = this.#blocks.at(upper);
-  }
-
-  #compare(): void {
-    if (this.#block.keyCount !== this.#keyCount || this.#block.keySum !== this.#keySum) throw damagedIndex();
+    if (upper !== undefined) this.#block = this.#blocks.at(upper);
   }
 }

@@ -6,7 +6,6 @@
  */
 import type { SnapshotMeta, StorageFault } from "@aspenjs/api";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
-import type { KeyBounds } from "@aspenjs/kv-rules";
 import type { Database } from "better-sqlite3";
 import { openBeside } from "../database/open-database.ts";
 import type { StateFormat } from "../database/state-schema.ts";
@@ -14,27 +13,14 @@ import { withoutCause } from "../sqlite-fault.ts";
 import { storageFaultOf } from "../state-fault.ts";
 import { insertPacked, type PackedEntries } from "./entry-batch.ts";
 import { exportState, type StateExport, type Unflushed } from "./export-state.ts";
-import {
-  checkPart,
-  copyState,
-  digestFile,
-  sealCopy,
-  stageState,
-  verifyContent,
-  type SnapshotVerdict,
-  type StateCopy,
-} from "./snapshot-tasks.ts";
+import { copyState, digestFile, stageState, verifyContent, type SnapshotVerdict } from "./snapshot-tasks.ts";
 import { verifyState } from "./verify-state.ts";
 import { WritingWork, type WritingResults, type WritingTask } from "./writing-work.ts";
 
 export type MaintenanceTask =
   | WritingTask
-  /** Writes a compact copy of the state at one position. */
+  /** Writes a compact copy of the state at one position, checks and syncs it. */
   | { readonly kind: "copy"; readonly databasePath: string; readonly targetPath: string; readonly historyBytes: number }
-  /** Verifies and counts the entries in a part of that copy. */
-  | { readonly kind: "check"; readonly path: string; readonly part: KeyBounds }
-  /** Makes a synced snapshot of a copy whose parts were checked. */
-  | { readonly kind: "seal"; readonly path: string; readonly entryCount: number }
   /** Checks the rows of a received snapshot. */
   | { readonly kind: "verify"; readonly path: string; readonly meta: SnapshotMeta }
   /** Checks the digest of a received snapshot, and makes the next state file of it. */
@@ -56,9 +42,7 @@ export type MaintenanceTask =
   | { readonly kind: "export"; readonly descriptor: number; readonly stop: Int32Array; readonly unflushed?: Unflushed };
 
 export interface MaintenanceResults extends WritingResults {
-  readonly copy: StateCopy;
-  readonly check: number;
-  readonly seal: SnapshotMeta;
+  readonly copy: SnapshotMeta;
   readonly verify: SnapshotVerdict;
   readonly stage: SnapshotVerdict;
   readonly digest: Uint8Array;
@@ -107,10 +91,6 @@ export class MaintenanceWork {
         return this.#writing.run(task);
       case "copy":
         return copyState(task.databasePath, task.targetPath, task.historyBytes);
-      case "check":
-        return checkPart(task.path, task.part);
-      case "seal":
-        return sealCopy(task.path, task.entryCount);
       case "verify":
         return verifyContent(task.path, task.meta);
       case "stage":

@@ -6,7 +6,6 @@ import { dirname } from "node:path";
 import { isSameLogId, type SnapshotMeta } from "@aspenjs/api";
 import { availableBytes, syncFile } from "@aspenjs/runtime/internal/fs";
 import { DecodeError } from "@aspenjs/codec";
-import type { KeyBounds } from "@aspenjs/kv-rules";
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../../history/change-row.ts";
 import { stateMachineLimits } from "../../limits.ts";
@@ -18,7 +17,7 @@ import { removeDatabase, stagedPath, withDatabase } from "../database/state-file
 import { downgradeFormat, upgradeCopy } from "../database/state-format.ts";
 import { assertIntact, checkSchema, formatOf, spaceOf, type StateFormat } from "../database/state-schema.ts";
 import { loadState } from "../database/state-tables.ts";
-import { partsOf, verifiedEntries, verifyEntryCount, verifyLeaseIndex } from "../database/verified-entries.ts";
+import { verifiedEntries, verifyLeaseIndex } from "../database/verified-entries.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 
 /** Why a received snapshot must be refused; `undefined` if the task has found no reason. */
@@ -26,52 +25,29 @@ export interface SnapshotVerdict {
   readonly problem: string | undefined;
 }
 
-/** Not verified yet. It becomes a snapshot by `checkPart` for each part, and `sealCopy`. */
-export interface StateCopy {
-  readonly byteLength: number;
-  readonly parts: readonly KeyBounds[];
-}
-
-export function copyState(databasePath: string, targetPath: string, historyBytes: number): Promise<StateCopy> {
+export function copyState(databasePath: string, targetPath: string, historyBytes: number): Promise<SnapshotMeta> {
   return writeAnew(targetPath, async () => {
     await assertRoom(withDatabase(openBeside(databasePath), spaceOf).usedBytes, historyBytes, dirname(targetPath));
     await createPrivateFile(targetPath);
     withDatabase(openFinished(databasePath), (database) => {
-      // The copy is synced after its conversion. This connection cannot write to the state.
+      // The copy is synced below, after its conversion. This connection cannot write to the state.
       database.pragma("synchronous = OFF");
       // One statement is one read transaction, so entries, sessions and position belong to the same commit (MQ4).
       database.prepare("VACUUM INTO ?").run(targetPath);
     });
-    return { byteLength: (await stat(targetPath)).size, parts: withDatabase(openFinished(targetPath), partsOf) };
-  });
-}
-
-/** A flipped bit must not reach another replica in a valid snapshot. @returns the number of entries */
-export function checkPart(path: string, part: KeyBounds): number {
-  return withDatabase(openFinished(path), (copy) => {
-    let entryCount = 0;
-    for (const entries = verifiedEntries(copy, { part }); entries.next().done !== true;) entryCount += 1;
-    return entryCount;
-  });
-}
-
-/** Checks the rest of a copy, gives it the format of snapshots and syncs it. @param entryCount of all its parts */
-export function sealCopy(path: string, entryCount: number): Promise<SnapshotMeta> {
-  return removingOnFailure(path, async () => {
-    const { lastApplied, membership } = withDatabase(openBuilder(path), (copy) => {
-      verifyEntryCount(copy, entryCount);
+    const { lastApplied, membership } = withDatabase(openBuilder(targetPath), (copy) => {
       checkStructure(copy);
       // Before the downgrade, which drops checksums.
-      const state = checkOtherRows(copy);
+      const state = checkRows(copy);
       downgradeFormat(copy);
       return state;
     });
-    const [digest, { size }] = await Promise.all([digestFile(path), stat(path), syncFile(path)]);
+    const [digest, { size }] = await Promise.all([digestFile(targetPath), stat(targetPath), syncFile(targetPath)]);
     return { lastIncluded: lastApplied, membership, byteLength: size, digest };
   });
 }
 
-/** In format 6, `verifiedEntries` proves that the table of entries and the index of keys agree, and need not be repeated. */
+/** In format 6, `checkRows` proves that the table of entries and the index of keys agree, and need not be repeated. */
 function checkStructure(database: Database): void {
   if (formatOf(database) === 3) return assertIntact(database, "integrity_check");
   verifyLeaseIndex(database);
@@ -105,13 +81,9 @@ export async function stageState(
   );
 }
 
+/** Removes the file after a failure, because it may fill the disk. */
 async function writeAnew<Result>(path: string, write: () => Promise<Result>): Promise<Result> {
   await removeDatabase(path);
-  return removingOnFailure(path, write);
-}
-
-/** The file may fill the disk. */
-async function removingOnFailure<Result>(path: string, write: () => Promise<Result>): Promise<Result> {
   try {
     return await write();
   } catch (error) {
@@ -136,8 +108,7 @@ export function verifyContent(path: string, meta: SnapshotMeta): Promise<Snapsho
   return judge(path, async () =>
     withDatabase(openFinished(path), (database) => {
       assertIntact(database, "quick_check");
-      for (const entry of verifiedEntries(database)) void entry;
-      const { lastApplied, membership } = checkOtherRows(database);
+      const { lastApplied, membership } = checkRows(database);
       if (!isSameLogId(lastApplied, meta.lastIncluded)) return "it ends at another log entry than its meta says";
       const held = { ...meta, membership };
       return isSameSnapshot(held, meta) ? undefined : "it holds another membership than its meta says";
@@ -188,8 +159,9 @@ export async function digestFile(path: string): Promise<Uint8Array> {
   return hash.digest();
 }
 
-/** Checks all rows but the entries. */
-function checkOtherRows(database: Database): SavedState {
+/** Checks every row: a flipped bit must not reach another replica in a valid snapshot. */
+function checkRows(database: Database): SavedState {
+  for (const entry of verifiedEntries(database)) void entry;
   const state = loadState(database);
   for (const changes of state.changes) void decodeChanges(changes);
   return state;
