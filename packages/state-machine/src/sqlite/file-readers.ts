@@ -58,12 +58,18 @@ export class FileReaders {
 
   /** Copies the entries and leases of the state, as it is now or later, and verifies them. */
   export(): Promise<SnapshotReader> {
-    const folder = join(dirname(this.#parts.databasePath), SNAPSHOTS_FOLDER);
+    const { databasePath, flusher, assertUsable } = this.#parts;
     return this.#exports.run(async () => {
-      this.#parts.assertUsable();
-      return ExportReader.open(folder, (descriptor) =>
-        this.#start("export", (thread, stop) => this.#exportTo(descriptor, thread, stop)),
-      );
+      // Each backup freezes a memtable. During a slow flush they would add up without a limit.
+      if (assertUsable().frozenCount > 1) await flusher.settled();
+      try {
+        return await ExportReader.open(join(dirname(databasePath), SNAPSHOTS_FOLDER), (descriptor) =>
+          this.#start("export", (thread, stop) => this.#exportTo(descriptor, thread, stop)),
+        );
+      } finally {
+        // The export has held up the checkpoint of its own flush, and an idle node would keep that WAL.
+        void flusher.afterCheckpoint(async () => {});
+      }
     });
   }
 

@@ -287,9 +287,10 @@ export class SqliteStateMachine implements KeyValueStateMachine {
 
   openReader(): Promise<SnapshotReader> {
     return this.#readers.export().catch(async (error: unknown) => {
-      // The next attempt may fit without an old snapshot.
-      if (AspenError.isCode(error, "disk_full")) await this.reclaimSpace();
-      throw error;
+      if (!AspenError.isCode(error, "disk_full")) throw error;
+      // It may fit after the flush, and without an old snapshot.
+      await this.reclaimSpace();
+      return this.#readers.export();
     });
   }
 

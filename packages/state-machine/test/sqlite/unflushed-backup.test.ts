@@ -1,6 +1,8 @@
 /** MQ10: a backup reads the memtables, and does not wait for their flush. */
-import { rm } from "node:fs/promises";
+import { spawnSync } from "node:child_process";
+import { rm, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { KeyValueStateMachine, LogEntry, SnapshotReader } from "@aspenjs/api";
 import { leasePagesOf } from "@aspenjs/api/internal";
 import { decodeBackupEntries } from "@aspenjs/protocol/internal";
@@ -145,4 +147,74 @@ test("closing the machine ends a backup, and the changes are still flushed", asy
   const reopened = await assembleMachine(directory);
   await expectBackupOf(log.entries, await reopened.openReader());
   await reopened.close();
+});
+
+test("a third backup during one flush waits for it, so that memtables do not add up", async () => {
+  const [log, writing] = [new LogScript(), holding("write")];
+  const machine = await assembleMachine(directory, { writing: writing.thread });
+  for (const key of ["a", "b"]) {
+    await applied(machine, [log.set(key, key.repeat(300_000))]);
+    await expectBackupOf(log.entries, await machine.openReader());
+  }
+  await applied(machine, [log.set("c", "c")]);
+  const reader = machine.openReader();
+  expect(await Promise.race([reader, sleep(300, "waits")])).toBe("waits");
+  writing.resume();
+  await expectBackupOf(log.entries, await reader);
+  await machine.close();
+});
+
+test("the WAL is emptied after a backup that has held up a checkpoint", async () => {
+  const [log, exporting, writing] = [new LogScript(), holding("export"), holding("write")];
+  const parts = { newMaintenance: () => exporting.thread, writing: writing.thread, checkpointAfterBytes: 1 };
+  const machine = await assembleMachine(directory, parts);
+  const walBytes = async () => (await stat(join(directory, "state.sqlite-wal"))).size;
+  await applied(machine, [log.set("a", "a".repeat(300_000))]);
+  const reader = machine.openReader();
+  await exporting.reached;
+  writing.resume();
+  await machine.flush();
+  expect(await walBytes()).toBeGreaterThan(300_000);
+  exporting.resume();
+  await expectBackupOf(log.entries, await reader);
+  await expect.poll(walBytes, { timeout: 20_000 }).toBe(0);
+  await machine.close();
+});
+
+test("without room for both the export and the pages of the flush, a backup flushes first", async (context) => {
+  if (spawnSync("mount", ["-t", "tmpfs", "-o", "size=128m", "none", directory]).status !== 0) {
+    return context.skip("no small file system can be mounted here");
+  }
+  try {
+    const [log, outcomes] = [new LogScript(), [] as string[]];
+    const newMaintenance = (): Maintenance => {
+      const inline = new InlineMaintenance();
+      return {
+        async run(task) {
+          const outcome = await inline.run(task);
+          if (task.kind === "export") outcomes.push(outcome.kind === "fault" ? outcome.fault.code : outcome.kind);
+          return outcome;
+        },
+        close: () => inline.close(),
+      };
+    };
+    const machine = await assembleMachine(directory, { newMaintenance });
+    const keys = Array.from({ length: 4_000 }, (_, item) => `k/${item}`);
+    await applied(
+      machine,
+      keys.map((key) => log.set(key, "v".repeat(3_000))),
+    );
+    await machine.reclaimSpace();
+    // There is room for the export, the reserve of 16 MiB, and 8 MiB more.
+    const { blocks, bfree, bsize } = await statfs(directory);
+    const diskBytes = (blocks - bfree) * bsize + (machine.space?.usedBytes ?? 0) + 24 * 2 ** 20;
+    expect(spawnSync("mount", ["-o", `remount,size=${diskBytes}`, directory]).status).toBe(0);
+    // These few bytes change every page of the entries.
+    await applied(machine, log.sets(keys.filter((_, item) => item % 4 === 0)));
+    await expectBackupOf(log.entries, await machine.openReader());
+    expect(outcomes).toEqual(["disk_full", "done"]);
+    await machine.close();
+  } finally {
+    spawnSync("umount", ["-l", directory]);
+  }
 });

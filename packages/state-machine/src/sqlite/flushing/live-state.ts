@@ -165,6 +165,10 @@ export class LiveState {
     return frozen;
   }
 
+  get frozenCount(): number {
+    return this.#frozen.length;
+  }
+
   /** What the file lacks, for another thread. Call it right after `freeze`. */
   lendUnflushed(): Unflushed {
     assert(this.backlog.entryCount === 0, "MQ10: all that was applied is frozen or stored");
@@ -175,7 +179,7 @@ export class LiveState {
       storedIndex: this.#storedThrough.index,
       position: { lastApplied, revision, logTimeMs, leases: leases.saved().leases },
       pieces: tables.flatMap((table) => table.pieces()),
-      byteLength: tables.reduce((sum, { byteLength }) => sum + byteLength, 0),
+      diskBytes: tables.reduce((sum, table) => sum + 3 * table.byteLength + this.#rewrittenBy(table), 0),
     };
   }
 

@@ -50,13 +50,13 @@ type Leases = SnapshotContents["leases"];
 
 /** What takes the file to the position of a backup. */
 export interface Unflushed {
-  /** The file has this entry, and may have later ones up to the position. */
+  /** The file has at least this log index, and at most that of the position. */
   readonly storedIndex: LogIndex;
   readonly position: Pick<SnapshotContents, "lastApplied" | "revision" | "logTimeMs" | "leases">;
   /** Of the frozen memtables, the oldest first. */
   readonly pieces: readonly RowPiece[];
-  /** About how much the file grows when they are flushed. */
-  readonly byteLength: number;
+  /** About how much disk space they take in the export, and their flush in the WAL and in the file. */
+  readonly diskBytes: number;
 }
 
 /**
@@ -70,8 +70,7 @@ export async function exportState(
   stop: Int32Array,
   unflushed?: Unflushed,
 ): Promise<StateExport> {
-  // The memtables need room in the export, and their flush needs it in the WAL and in the file.
-  await assertRoom(spaceOf(database).usedBytes + 3 * (unflushed?.byteLength ?? 0), 0, dirname(database.name));
+  await assertRoom(spaceOf(database).usedBytes + (unflushed?.diskBytes ?? 0), 0, dirname(database.name));
   // This format has no checksums of the index.
   if (formatOf(database) === 3) assertIntact(database, "integrity_check");
   const { lastApplied, revision, logTimeMs, leases: listed } = positionOf(database, unflushed);
