@@ -29,6 +29,8 @@ export class PeerSession {
   #isDoubted = true;
   /** From a doubt until the end of a comparison that was asked for after it. */
   #isUnconfirmed = true;
+  /** The last position of the copy when it was last seen to be synced and idle. */
+  #idlePosition: number | undefined;
 
   constructor(deps: PeerSessionDeps, peerId: PeerId) {
     this.#deps = deps;
@@ -90,7 +92,9 @@ export class PeerSession {
   /** A peer does not announce that a document was deleted or a ticket has ended, and a browser may lose a copy silently. */
   async #idle(): Promise<void> {
     const hasRung = await this.#alarm.pause(limits.syncCheckMs);
-    if (!hasRung && this.state.kind === "synced") this.#isDoubted = true;
+    if (hasRung || this.state.kind !== "synced") return;
+    this.#isDoubted = true;
+    this.#idlePosition = this.#deps.document.replica.set.lastPosition;
   }
 
   async #compare(): Promise<void> {
@@ -103,8 +107,11 @@ export class PeerSession {
         return this.#values.alarm.ring();
       } catch (error) {
         const mayPass = error instanceof AspenError && error.retryable && error.code !== "timeout";
-        if (!mayPass || !this.#isConnected || attempt === limits.syncAttemptsMax) throw error;
-        await sleep(clock, attempt * limits.syncRetryMsMin);
+        if (!mayPass || !this.#isConnected) throw error;
+        // A copy that has nothing to send can wait for a busy peer.
+        const mayWait = error.code === "resource_exhausted" && document.replica.set.lastPosition === this.#idlePosition;
+        if (!mayWait && attempt >= limits.syncAttemptsMax) throw error;
+        await sleep(clock, Math.min(attempt * limits.syncRetryMsMin, limits.syncRetryMsMax));
       }
     }
   }

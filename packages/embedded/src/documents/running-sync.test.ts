@@ -238,6 +238,26 @@ test.each([
   expect(copy.sync.getSnapshot()).toMatchObject(failure(code, text));
 });
 
+test("a busy peer is no failure for an idle copy, but it is for one with changes", async () => {
+  const { clock, startMember, startCopy } = createScene();
+  await startMember("a");
+  let isBusy = false;
+  const copy = await startCopy({}, {}, (transport) => {
+    const request = transport.request.bind(transport);
+    const refuse = () => Promise.reject(new AspenError("resource_exhausted", "busy"));
+    transport.request = (...call) => (isBusy ? refuse() : request(...call));
+  });
+  await copy.synced();
+  isBusy = true;
+  await clock.advance(30_000);
+  isBusy = false;
+  await copy.synced();
+  expect(new Set(copy.seen)).toEqual(new Set(["connecting", "syncing", "synced"]));
+  isBusy = true;
+  await copy.document.put("title", "Trees");
+  await expect(copy.synced()).rejects.toThrow(/busy/);
+});
+
 test("changes that the peer holds back are a failure", async () => {
   const { clock, startMember, startCopy } = createScene();
   const copy = await startCopy({ wallMs: () => clock.wallMs() + 20 * 60_000 });
