@@ -1,3 +1,4 @@
+import { base32 } from "multiformats/bases/base32";
 import { base36 } from "multiformats/bases/base36";
 import { base58btc } from "multiformats/bases/base58";
 import { CID } from "multiformats/cid";
@@ -25,8 +26,12 @@ test.each([
   ["another hash function", CID.createV1(0x55, createDigest(0x12, hashBytes(HASH))).toString()],
   ["a shorter hash", CID.createV1(0x55, createDigest(BLAKE3, hashBytes(HASH.slice(2)))).toString()],
   ["version 0", CID.createV0(createDigest(0x12, hashBytes(HASH))).toString()],
-  ["a byte after the hash", blobCid({ hash: `${HASH}00`, format: "raw" })],
+  ["a byte after the hash", base32.encode(hashBytes(`01551e20${HASH}00`))],
   ["no digits", "b"],
 ])("a CID with %s is refused", (_, text) => {
   expect(() => parseBlobCid(text)).toThrow("not the CID of a blob");
+});
+
+test.each([{ hash: HASH }, { hash: HASH.slice(2), format: "raw" }])("%j has no CID", (reference) => {
+  expect(() => blobCid(reference as never)).toThrow("a CID needs a hash of 64 digits");
 });

@@ -53,8 +53,14 @@ export function parseBlobHash(text: string): BlobHash {
   throw new AspenError("invalid_request", "not the hash of a blob: expected 64 hexadecimal digits, or a CID");
 }
 
-/** A CID of version 1, by which other content-addressed systems name the same content. */
+/**
+ * A CID of version 1, by which other content-addressed systems name the same content.
+ * @throws AspenError `invalid_request`
+ */
 export function blobCid({ hash, format }: BlobReference): string {
+  if (!BLOB_FORMATS.includes(format) || !/^[0-9a-f]{64}$/i.test(hash)) {
+    throw new AspenError("invalid_request", 'a CID needs a hash of 64 digits and the format "raw" or "sequence"');
+  }
   return base32.encode(hexToBytes(CID_HEADS[format] + hash));
 }
 
