@@ -33,7 +33,7 @@ export interface TransportStream extends AsyncIterable<Uint8Array> {
   readonly peerId: PeerId;
   /** Sent by the peer that opened the stream. */
   readonly header: Uint8Array;
-  /** Resolves when the peer has room for the chunk, which bounds the memory on both sides. */
+  /** Resolves when the peer has room for the chunk, which bounds the memory on both sides. The caller may then reuse its bytes. */
   write(chunk: Uint8Array): Promise<void>;
   /** Ends the writing direction. */
   end(): Promise<void>;
