@@ -9,6 +9,8 @@ import { bundleForPage, kilobytes } from "./page-bundles.ts";
 
 /** Without the types of Node.js. */
 const TYPE_CHECK = ["src/main.ts", "--strict", "--noEmit", "--module", "preserve", "--allowImportingTsExtensions"];
+/** `open` reports its progress when a busy machine starts the node slowly. */
+const SLOW_START = /^\(node:\d+\) AspenWarning: open in .* is still waiting: .*\n(\(Use `node --trace-warnings.*\n)?/gm;
 
 export async function checkNotesExample(installation: Installation): Promise<void> {
   const copy = copyNotes(installation);
@@ -45,7 +47,10 @@ async function servingProblems(copy: NotesCopy, flags: readonly string[], profil
   }
   const exitCode = await server.stop();
   // Vite only warns of a module of Node.js, and replaces it with an empty one.
-  const warnings = server.output().replace(/^Open .*\n/m, "");
+  const warnings = server
+    .output()
+    .replace(/^Open .*\n/m, "")
+    .replace(SLOW_START, "");
   return [
     ...problems,
     ...(profile?.errors.splice(0).map(String) ?? []),
