@@ -1,4 +1,4 @@
-/** Schedules on a platform that has to download the cron library, as a page does. */
+/** Schedules on a platform that has to download the cron library, as a page does. It replaces a module, so it needs its own process. */
 import { AspenError } from "@aspenjs/runtime";
 import { Cron } from "croner";
 import { beforeEach, expect, test, vi } from "vitest";
