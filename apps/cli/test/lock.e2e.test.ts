@@ -33,7 +33,9 @@ function startLock(name: string, line: string): AspenProcess {
 
 test("standard input and each signal reach the command", async () => {
   const traps = 'for name in INT HUP QUIT USR1; do trap "echo got $name" $name; done';
-  const aspen = startLock("signals", `${traps}; read line; echo "$line"; for i in $(seq 120); do sleep 1 & wait; done`);
+  // A signal would end a `seq` too, and the loop with it.
+  const loop = 'i=0; while [ "$((i += 1))" -le 120 ]; do sleep 1 & wait; done';
+  const aspen = startLock("signals", `${traps}; read line; echo "$line"; ${loop}`);
   aspen.child.stdin?.end("typed\n");
   await aspen.printed(/typed/);
   for (const name of ["INT", "HUP", "QUIT", "USR1"] as const) {
