@@ -29,7 +29,26 @@ test("DI6: an idle tab learns that its copy is gone, although the first attempts
 test("DI5: a transaction of large values is committed without a further task of its tab", async () => {
   const commit = vi.fn<() => void>(() => queueMicrotask(() => transaction.oncomplete()));
   const transaction = { objectStore: () => ({}), commit, oncomplete: (): void => {} };
-  const request = { result: { transaction: () => transaction }, onsuccess: (): void => {} };
+  const result = Object.assign(new EventTarget(), { transaction: () => transaction });
+  const request = { result, onsuccess: (): void => {} };
   vi.stubGlobal("indexedDB", { open: () => (queueMicrotask(() => request.onsuccess()), request) });
   expect(await new ValueDatabase("notes").transact("readwrite", () => () => "done")).toBe("done");
+});
+
+test.each(["rows", "values"])("DI6: a transaction of %s that gets no event ends with its connection", async (kind) => {
+  const begun = Promise.withResolvers<void>();
+  const db = Object.assign(new EventTarget(), { name: "notes", objectStoreNames: [], close: () => {} });
+  const transaction = Object.assign(new EventTarget(), { db, objectStore: () => ({}), commit: begun.resolve });
+  const open = (): EventTarget => {
+    const result = Object.assign(db, { transaction: () => transaction });
+    const request = Object.assign(new EventTarget(), { result, onsuccess: (): void => {} });
+    queueMicrotask(() => (request.dispatchEvent(new Event("success")), request.onsuccess()));
+    return request;
+  };
+  vi.stubGlobal("indexedDB", { open });
+  const database = kind === "rows" ? await Database.open("notes", true) : new ValueDatabase("notes");
+  const running = database.transact("readwrite", () => () => "done");
+  await begun.promise;
+  db.dispatchEvent(new Event("close"));
+  await expect(running).rejects.toThrow("the connection was closed");
 });

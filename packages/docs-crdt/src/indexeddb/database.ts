@@ -47,7 +47,7 @@ export class Database {
   ): Promise<Result> {
     const transaction = this.#begin(mode) ?? (await this.#beginAgain(mode));
     try {
-      return await new Promise<Result>((resolve, reject) => {
+      return await unlessClosed<Result>(transaction.db, (resolve, reject) => {
         transaction.addEventListener("abort", () =>
           reject(transaction.error ?? new Error("a transaction was aborted")),
         );
@@ -126,6 +126,21 @@ export class Database {
     if (this.#end !== undefined) return;
     this.#end = error;
     this.#onLoss?.(error);
+  }
+}
+
+/** Waits for a transaction. When Chromium closes its connection by force, the transaction may get no event at all. */
+export async function unlessClosed<Result>(
+  connection: IDBDatabase,
+  start: (resolve: (result: Result | Promise<Result>) => void, reject: (error: unknown) => void) => void,
+): Promise<Result> {
+  const closed = Promise.withResolvers<never>();
+  const onClose = (): void => closed.reject(new DOMException("the connection was closed", "AbortError"));
+  connection.addEventListener("close", onClose);
+  try {
+    return await Promise.race([new Promise<Result>(start), closed.promise]);
+  } finally {
+    connection.removeEventListener("close", onClose);
   }
 }
 

@@ -1,7 +1,7 @@
 /// <reference lib="dom" />
 /** The database of a document's large values: one object store with the bytes of each value under its hash. */
 import { AspenError } from "@aspenjs/api";
-import { deleteDatabase } from "../database.ts";
+import { deleteDatabase, unlessClosed } from "../database.ts";
 import { storageError } from "../storage-errors.ts";
 import { withValueLock } from "./value-lock.ts";
 
@@ -52,7 +52,7 @@ export class ValueDatabase {
       const result = work(transaction.objectStore(VALUES));
       // Otherwise the transaction of a frozen tab would stay open, and block those of all others (DI5).
       if (!hasLaterRequests) transaction.commit();
-      await new Promise((resolve, reject) => {
+      await unlessClosed(database, (resolve, reject) => {
         transaction.oncomplete = resolve;
         // Chromium gives the transaction a less exact error than the request that has failed.
         let failure: DOMException | null = null;
