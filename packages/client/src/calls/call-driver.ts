@@ -238,7 +238,8 @@ export class CallDriver {
     }
     const bytesUnderWay = this.#bytesUnderWay.get(connection.peerId) ?? 0;
     const patienceMs = call.policy.attemptTimeoutMs(remainingMs, body.byteLength, bytesUnderWay);
-    const deadlineMs = connections.isOneOfMany ? Math.max(patienceMs, crowdPatienceMs(remainingMs)) : patienceMs;
+    const crowdMs = connections.isOneOfMany ? crowdPatienceMs(remainingMs, call.policy.isRedirected) : 0;
+    const deadlineMs = Math.max(patienceMs, crowdMs);
     const { signal } = call;
     call.policy.onSent(body.byteLength);
     this.#countBytes(connection.peerId, body.byteLength);

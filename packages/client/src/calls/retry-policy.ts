@@ -74,9 +74,9 @@ export class RetryPolicy {
   #isInFlight = false;
   #isInDoubt = false;
   #hasRepeatedHello = false;
-  /** Whether each failure of this round came from a node that does not belong to the cluster. */
   /** Whether a node of the cluster failed in this round. Others may still wait to join. */
   #hasMember = false;
+  /** Whether each failure of this round came from a node that does not belong to the cluster. */
   #areAllOutside = true;
   /** The refusal of the ticket in this round, if there was one. */
   #ticketRefusal: AspenError | undefined;
@@ -100,6 +100,11 @@ export class RetryPolicy {
   /** Why a node last refused the call. Later attempts may have ended without an answer. */
   get lastRefusal(): AspenError | undefined {
     return this.#lastRefusal;
+  }
+
+  /** Whether attempts have failed, but none by silence: a node that was silent may be named as the leader again. */
+  get isRedirected(): boolean {
+    return this.#lastError !== undefined && this.#timeouts === 0;
   }
 
   get mayHaveTakenEffect(): boolean {

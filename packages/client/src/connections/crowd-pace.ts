@@ -8,8 +8,9 @@ import { limits } from "../limits.ts";
 /** A call has time for this many attempts or waits of a crowd. */
 const SHARES = 2;
 
-export function crowdPatienceMs(remainingMs: number): number {
-  return Math.ceil(Math.min(limits.crowdAttemptMs, remainingMs / SHARES));
+/** @param isRedirected the call has followed a change of leader. It keeps no time for another, since the queue is longest now */
+export function crowdPatienceMs(remainingMs: number, isRedirected: boolean): number {
+  return Math.ceil(Math.min(limits.crowdAttemptMs, isRedirected ? remainingMs : remainingMs / SHARES));
 }
 
 export function crowdBackOffMs(remainingMs: number, random: Random): number {

@@ -1,3 +1,4 @@
+import { AspenError } from "@aspenjs/api";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MemoryCluster } from "../../test/memory-cluster.ts";
 import { limits } from "../limits.ts";
@@ -98,6 +99,20 @@ test("CC5: one of many clients sends no request again that the leader takes two 
   cluster.network.healAll();
   await written;
   expect(request).toHaveBeenCalledTimes(1);
+});
+
+test("CC5: after a lost connection, one of many clients waits for the answer with all the time that is left", async () => {
+  const [leader] = await form();
+  await fill(leader);
+  const { client, transport } = await cluster.connectWithTransport(cluster.ticket());
+  await client.store.write(SET);
+  await cluster.pass(15_000);
+  const request = vi.spyOn(transport, "request");
+  request.mockRejectedValueOnce(new AspenError("unavailable", "the connection was lost"));
+  await client.store.write(SET, { deadlineMs: 7_000 });
+  const patiencesMs = request.mock.calls.map(([, , , { deadlineMs }]) => deadlineMs);
+  expect(patiencesMs[0]).toBe(3_500);
+  expect(patiencesMs.at(-1)).toBeGreaterThan(4_500);
 });
 
 test("a large change reaches many watches in several turns, each watch once and before the next change", async () => {

@@ -36,7 +36,7 @@ export function addFleetCommand(program: Command, wholeNumber: (text: string) =>
     .command("fleet")
     .description(`many clients with a lease and ${WATCH_COUNT} watches each, compared with etcd; prints Markdown`)
     .option("--clients <n>", "clients, each with its own connection", wholeNumber, 5_000)
-    .option("--ttl <n>", "time to live of each lease, in seconds", wholeNumber, 60)
+    .option("--ttl <n>", "time to live of each lease, in seconds", wholeNumber, 30)
     .option("--concurrency <n>", "clients that connect at the same time", wholeNumber, 100)
     .option("--seconds <n>", "duration of the measurement at rest", wholeNumber, 10)
     .option("--writes <n>", "writes that all clients watch", wholeNumber, 9)
