@@ -22,6 +22,7 @@ import {
 import { isWrite, VALUE_BLOB_START, visitCommandValues } from "@aspenjs/api/internal";
 import type { BlobHold, BlobStore } from "@aspenjs/blobs";
 import { decodeLogCommand, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol/internal";
+import { InterceptedMachine } from "../replication/intercepted-machine.ts";
 
 interface NamingKey {
   /** Whether the key names the children of the blob, too. */
@@ -92,30 +93,10 @@ export class ReferencedBlobs {
   /** The state machine that consensus applies entries to. Other entries cost one search in their bytes. */
   observe(): StateMachine<CommandResult> {
     const { machine } = this.#deps;
-    return {
-      get appliedState() {
-        return machine.appliedState;
-      },
-      get damage() {
-        return machine.damage;
-      },
-      get fault() {
-        return machine.fault;
-      },
-      get latestSnapshot() {
-        return machine.latestSnapshot;
-      },
-      apply: (entries) => {
-        this.#noteEntries(entries);
-        return this.#named.size === 0 && this.#isScanned ? machine.apply(entries) : this.#applyAndFollow(entries);
-      },
-      flush: () => machine.flush(),
-      sync: () => machine.sync?.() ?? machine.flush(),
-      takeSnapshot: () => machine.takeSnapshot(),
-      openSnapshot: () => machine.openSnapshot(),
-      receiveSnapshot: (meta) => machine.receiveSnapshot(meta),
-      close: () => machine.close(),
-    };
+    return new InterceptedMachine(machine, (entries) => {
+      this.#noteEntries(entries);
+      return this.#named.size === 0 && this.#isScanned ? machine.apply(entries) : this.#applyAndFollow(entries);
+    });
   }
 
   /** Reads all keys, page by page. A state that never held a large value is not read. @throws AspenError */

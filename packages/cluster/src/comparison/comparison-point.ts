@@ -16,7 +16,7 @@ import {
   type StateMachine,
 } from "@aspenjs/api";
 import { logCommandCells } from "@aspenjs/protocol/internal";
-import { withMethod } from "../replication/trace-step.ts";
+import { InterceptedMachine } from "../replication/intercepted-machine.ts";
 
 export function markerAction(comparisonId: number): LogAction {
   return { kind: "delete", key: `${SYSTEM_KEY_PREFIX}comparisons/${comparisonId}` };
@@ -47,10 +47,9 @@ export class ComparisonPoint {
 
   /** The state machine as consensus uses it. */
   observe(machine: StateMachine<CommandResult>): StateMachine<CommandResult> {
-    const applying = withMethod(machine, "apply", (entries) =>
-      this.#expected === undefined ? machine.apply(entries) : this.#apply(machine, entries),
-    );
-    return withMethod(applying, "openSnapshot", async () => {
+    const apply = (entries: readonly LogEntry[]): Promise<ApplyOutcome<CommandResult>> =>
+      this.#expected === undefined ? machine.apply(entries) : this.#apply(machine, entries);
+    return new InterceptedMachine(machine, apply, async () => {
       if (!this.isDisputed()) return machine.openSnapshot();
       throw new AspenError("unavailable", 'the members disagree about the state; see "aspen health --cluster"');
     });

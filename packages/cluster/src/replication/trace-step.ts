@@ -1,6 +1,7 @@
 /** Traces the path of writes through a node, from the outside of its parts. Without a tracer, the parts are used as they are. */
 import type { CommandResult, LogEntry, LogStore, StateMachine } from "@aspenjs/api";
 import type { RaftNode } from "@aspenjs/raft";
+import { InterceptedMachine } from "./intercepted-machine.ts";
 
 export interface TracedStep {
   /**
@@ -39,7 +40,7 @@ export function tracedStateMachine<Result>(
   trace: TraceStep | undefined,
 ): StateMachine<Result> {
   if (trace === undefined) return machine;
-  return withMethod(machine, "apply", (entries) => trace(stepOf("apply", entries), () => machine.apply(entries)));
+  return new InterceptedMachine(machine, (entries) => trace(stepOf("apply", entries), () => machine.apply(entries)));
 }
 
 function stepOf(name: TracedStep["name"], entries: readonly LogEntry[]): TracedStep {

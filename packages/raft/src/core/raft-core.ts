@@ -35,6 +35,8 @@ const REQUESTS: ReadonlySet<RaftEventKind> = new Set([
 export class RaftCore {
   readonly #raft: Raft;
   #isInStep = false;
+  /** Only a step changes it, and a node reads it for each request. */
+  #view: RaftView | undefined;
 
   constructor(config: RaftConfig, random: Random, start: RaftStart) {
     this.#raft = new Raft(config, random, start);
@@ -42,7 +44,7 @@ export class RaftCore {
   }
 
   get view(): RaftView {
-    return describeRaft(this.#raft);
+    return (this.#view ??= describeRaft(this.#raft));
   }
 
   /** After how many ticks time alone makes this node act, unless an event comes first: 1 or more. */
@@ -72,6 +74,7 @@ export class RaftCore {
   step(events: readonly RaftEvent[]): readonly Effect[] {
     assert(!this.#isInStep, "a step does not run within a step");
     this.#isInStep = true;
+    this.#view = undefined;
     const raft = this.#raft;
     takeAll(raft, events);
     if (raft.role.kind === "leader") {
