@@ -34,6 +34,8 @@ import { readUtf8 } from "./utf8.ts";
 
 /** Longer byte strings are not pooled, because they make up most of their input anyway. */
 const POOLED_BYTES_MAX = 1_024;
+/** Up to this size, a loop copies faster than `set`, which needs a view. */
+const LOOPED_BYTES_MAX = 48;
 
 export class CellParser {
   readonly #bytes: Uint8Array;
@@ -123,7 +125,8 @@ export class CellParser {
 
   #pooled(pool: SlabAllocator, start: number): Uint8Array {
     const own = pool.take(this.#at - start);
-    for (let from = start, to = 0; from < this.#at; from += 1, to += 1) own[to] = this.#bytes[from] ?? 0;
+    if (own.byteLength > LOOPED_BYTES_MAX) own.set(this.#bytes.subarray(start, this.#at));
+    else for (let from = start, to = 0; from < this.#at; from += 1, to += 1) own[to] = this.#bytes[from] ?? 0;
     return own;
   }
 

@@ -1,10 +1,12 @@
 import * as cborg from "cborg";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { CellParser } from "../cbor/cell-parser.ts";
 import { DecodeError, type Cell, type Row } from "../cbor/cell.ts";
 import { limits } from "../limits.ts";
 import type { RowReader } from "./row-reader.ts";
 import { decodeRow, encodeRow, encodeRowPieces } from "./row.ts";
+import { SlabAllocator } from "./slab-allocator.ts";
 
 const cell: fc.Arbitrary<Cell> = fc.letrec<{ cell: Cell }>((tie) => ({
   cell: fc.oneof(
@@ -142,6 +144,14 @@ describe("rows", () => {
     const rows = Array.from({ length: 400 }, (_, index): Row => [index, new Uint8Array(index * 13).fill(index)]);
     const written = rows.map((row) => encodeRow(row));
     expect(written.map((bytes) => cellsOf(decodeRow(bytes, 10_000)))).toEqual(rows);
+  });
+
+  test.each([0, 48, 49, 1_024])("a parser with a pool copies a byte string of %i bytes", (byteLength) => {
+    const value = Uint8Array.from({ length: byteLength }, (_, index) => index + 1);
+    const bytes = encodeRow(["before", value, "after"]);
+    const cells = new CellParser(bytes, 100, true, new SlabAllocator(8_192)).cell(0);
+    bytes.fill(0);
+    expect(cells).toEqual(["before", value, "after"]);
   });
 
   test("the pieces of a row are its bytes, and long byte strings are not copied", () => {
