@@ -4,7 +4,7 @@ import type { LoopReport } from "../closed-loop.ts";
 import { keys, pick, values } from "../load.ts";
 import { cpuUsOf, residentMibOf } from "../process-usage.ts";
 import { fill } from "./connections.ts";
-import { COLD, LOADED, PACED, type RequestRow } from "./rows.ts";
+import { COLD, LOADED, PACED, type RequestRow, type SystemName } from "./rows.ts";
 import { attempt, RESTING_CORE_SHARE, secondsOf, untilResting, type Run } from "./run.ts";
 import { System } from "./system.ts";
 
@@ -17,28 +17,32 @@ const FLUSH_DURATION = 2;
 /** Memory at rest, and then a low rate, on clusters that have had no load. */
 export async function measureQuietClusters(run: Run): Promise<void> {
   // Memory does not vary with the speed of the machine, so one minute of waiting is enough.
-  const hasMemory = run.rows.includes("memory") && run.number === 1;
-  const hasPaced = run.rows.includes("paced");
-  if (!hasMemory && !hasPaced) return;
-  await withSystems(run, undefined, async (systems) => {
-    if (hasMemory) {
-      const seconds = REST_DURATION * run.sizes.seconds;
-      run.progress(`resting for ${seconds} s`);
-      await sleep(seconds * 1_000);
-      for (const { name, cluster } of systems) {
-        const value = Math.max(...cluster.pids.map(residentMibOf));
-        run.record("memory", name, { title: "memory of a node at rest", unit: "MiB" }, { value });
-      }
-    }
-    for (const system of hasPaced ? systems : []) await takeOnlyTurn(run, PACED, system, systems);
-  });
+  if (run.rows.includes("memory") && run.number === 1) {
+    await withSystems(run, run.systems, undefined, (systems) => measureMemory(run, systems));
+  }
+  // One at a time, because a cluster has work of its own in its first minute, and this turn cannot be repeated.
+  for (const name of run.rows.includes("paced") ? run.systems : []) {
+    await withSystems(run, [name], undefined, async (systems) => {
+      for (const system of systems) await takeTurn(run, PACED, system, systems);
+    });
+  }
+}
+
+async function measureMemory(run: Run, systems: readonly System[]): Promise<void> {
+  const seconds = REST_DURATION * run.sizes.seconds;
+  run.progress(`resting for ${seconds} s`);
+  await sleep(seconds * 1_000);
+  for (const { name, cluster } of systems) {
+    const value = Math.max(...cluster.pids.map(residentMibOf));
+    run.record("memory", name, { title: "memory of a node at rest", unit: "MiB" }, { value });
+  }
 }
 
 export async function measureLoadedClusters(run: Run): Promise<void> {
   const rows = LOADED.filter(({ row }) => run.rows.includes(row));
   const first = run.rows.includes("cold") ? COLD : undefined;
   if (rows.length === 0 && first === undefined) return;
-  await withSystems(run, first, async (systems) => {
+  await withSystems(run, run.systems, first, async (systems) => {
     for (const { cluster } of rows.length > 0 ? systems : []) {
       await fill(await cluster.target(), keys.length, (position) => ({
         key: keys[position] ?? "",
@@ -52,12 +56,13 @@ export async function measureLoadedClusters(run: Run): Promise<void> {
 /** @param first a load that each cluster gets as soon as it has started */
 async function withSystems(
   run: Run,
+  names: readonly SystemName[],
   first: RequestRow | undefined,
   task: (systems: readonly System[]) => Promise<void>,
 ): Promise<void> {
   const systems: System[] = [];
   try {
-    for (const name of run.systems) {
+    for (const name of names) {
       if (first !== undefined) await settle(run, systems);
       run.progress(`starting ${name}`);
       const system = await System.start(name, run.clientUrl);
@@ -80,7 +85,7 @@ async function takeOnlyTurn(run: Run, row: RequestRow, system: System, all: read
 function takeTurn(run: Run, { row, load, figures }: RequestRow, system: System, all: readonly System[]): Promise<void> {
   const otherPids = all.flatMap((other) => (other === system ? [] : other.cluster.pids));
   return attempt(run, row, system.name, async () => {
-    for (let turnsLeft = row === "cold" || row === "paced" ? 0 : 2; ; turnsLeft -= 1) {
+    for (let turnsLeft = row === "cold" ? 0 : 2; ; turnsLeft -= 1) {
       if (row !== "cold") await settle(run, all);
       const beforeUs = cpuUsOf(otherPids);
       const measured = system.measure(load, run.sizes.seconds * 1_000);
