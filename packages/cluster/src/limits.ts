@@ -50,7 +50,7 @@ const bounds = {
   formationPeriodMs: 200,
   surveyPeriodMs: 2_000,
   /** How long a node that cannot belong to the listed cluster still answers. */
-  refusalLingerMs: 1_500,
+  refusalLingerMs: 3_000,
   /** Discovered peers that a node without a cluster contacts in one round. */
   peersInSightMax: 64,
   /** How often a node checks each other member, and how long it waits for the answer. */
@@ -206,3 +206,4 @@ assert(
 );
 assert(protocolLimits.watchesMax <= limits.watchersMax, "a node has room for all watches of one client");
 assert(limits.pollMs < limits.clusterCallMs, "a waiting call checks its condition more than once");
+assert(limits.surveyPeriodMs < limits.refusalLingerMs, "the other nodes meet a refused node before it stops");
