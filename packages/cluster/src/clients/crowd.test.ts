@@ -86,13 +86,18 @@ test("CC4: one of many clients watches at the node that it reached first, not at
   expect(openStream.mock.calls.map(([peerId]) => peerId)).toEqual([peerOf(follower)]);
 });
 
-test("CC5: one of many clients sends no request again that the leader takes two seconds to answer", async () => {
+/** A client that knows that it is one of many, and a spy on its requests. */
+async function joinCrowd() {
   const [leader] = await form();
   await fill(leader);
   const { client, transport } = await cluster.connectWithTransport(cluster.ticket());
   await client.store.write(SET);
   await cluster.pass(15_000);
-  const request = vi.spyOn(transport, "request");
+  return { leader, client, transport, request: vi.spyOn(transport, "request") };
+}
+
+test("CC5: one of many clients sends no request again that the leader takes two seconds to answer", async () => {
+  const { leader, client, transport, request } = await joinCrowd();
   cluster.network.partition(transport.localPeerId, peerOf(leader), STALL);
   const written = client.store.write(SET);
   await cluster.pass(2_000);
@@ -102,12 +107,7 @@ test("CC5: one of many clients sends no request again that the leader takes two 
 });
 
 test("CC5: after a lost connection, one of many clients waits for the answer with all the time that is left", async () => {
-  const [leader] = await form();
-  await fill(leader);
-  const { client, transport } = await cluster.connectWithTransport(cluster.ticket());
-  await client.store.write(SET);
-  await cluster.pass(15_000);
-  const request = vi.spyOn(transport, "request");
+  const { client, request } = await joinCrowd();
   request.mockRejectedValueOnce(new AspenError("unavailable", "the connection was lost"));
   await client.store.write(SET, { deadlineMs: 7_000 });
   const patiencesMs = request.mock.calls.map(([, , , { deadlineMs }]) => deadlineMs);
