@@ -1022,6 +1022,9 @@ importers:
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../../packages/docs-crdt
+      '@aspenjs/embedded':
+        specifier: workspace:^
+        version: link:../../packages/embedded
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../../packages/runtime
@@ -1058,6 +1061,9 @@ importers:
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../../packages/docs-crdt
+      '@aspenjs/embedded':
+        specifier: workspace:^
+        version: link:../../packages/embedded
       '@aspenjs/log-store':
         specifier: workspace:^
         version: link:../../packages/log-store

@@ -1,4 +1,4 @@
-/** Files that release 0.2.0 has written. The data directory and the backup are of the same cluster. */
+/** Files that releases have written. The data directory and the backup of 0.2.0 are of the same cluster. */
 import { createReadStream, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -66,8 +66,8 @@ test("release 0.2.0: its backup is restored with all of its data", async () => {
   await expectAllData(client);
 });
 
-test("release 0.2.0: its document file has its values, and takes more", async () => {
-  const path = join(unpack("0.2.0", "document.tar.gz"), "notes.aspendoc");
+test.each(["0.2.0", "0.3.0"])("release %s: its document file has its values, and takes more", async (release) => {
+  const path = join(unpack(release, "document.tar.gz"), "notes.aspendoc");
   const values = await openBlobStore({ directory: `${path}-values` });
   onTestFinished(() => values.close());
   const document = await openDocument({ path, values });

@@ -1,12 +1,11 @@
-import { execFileSync } from "node:child_process";
-import { globSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runCommand } from "../../workspace/run-command.ts";
 import { entryPoints, readWorkspace, ROOT_DIRECTORY } from "../../workspace/workspace.ts";
 import { entryFile, writeDeclarations } from "./declarations.ts";
-import { releasedEntries, releasedFile, RELEASES } from "./releases.ts";
+import { releasedEntries, releasedFile, RELEASES, unpack } from "./releases.ts";
 
 /**
  * `Lost` is the union of the paths that a program could use in the old type and not in the new one. Plain assignability
@@ -38,13 +37,10 @@ function genericNames(directory: string): ReadonlySet<string> {
 /** The client example of 0.1.0 passes bytes as a ticket key. It runs, but that release declared a `KeyObject` too. */
 const OLD_MISTAKE = /^ {2}new Uint8Array\(32\),$/m;
 
-/** Has the declarations of release 0.2.0, and the current ones in `today`. */
+/** Has the declarations of each release in a folder, and the current ones in `today`. */
 const directory = mkdtempSync(join(tmpdir(), "aspen-types-"));
-let generic: ReadonlySet<string>;
 
 beforeAll(async () => {
-  execFileSync("tar", ["-xzf", releasedFile("0.2.0", "types.tar.gz"), "-C", directory]);
-  generic = genericNames(directory);
   await writeDeclarations(ROOT_DIRECTORY, join(directory, "compiled"), join(directory, "today"));
   // Declarations name types of libp2p and Yjs.
   symlinkSync(join(ROOT_DIRECTORY, "node_modules/.pnpm/node_modules"), join(directory, "node_modules"), "junction");
@@ -81,18 +77,24 @@ test.each(RELEASES)("release %s: its examples type-check, and so does an import 
   await expectToTypeCheck(Object.fromEntries([...examples, ...imports]));
 });
 
-test("release 0.2.0: types keep their members, and functions their number of parameters", async () => {
-  const lines = releasedEntries("0.2.0").flatMap(([entryPoint, { values, types }], entry) => {
-    const file = entryFile(entryPoint).replace(".d.ts", ".ts");
-    const compare = (prefix: string, name: string): string =>
-      `nothing<Lost<${prefix}old${entry}.${name}, ${prefix}new${entry}.${name}, "${entryPoint} ${name}">>();`;
-    return [
-      `import type * as old${entry} from "./${file}";`,
-      `import type * as new${entry} from "./today/${file}";`,
-      ...values.map((name) => compare("typeof ", name)),
-      ...types.filter((name) => !generic.has(name)).map((name) => compare("", name)),
-    ];
-  });
-  expect(lines.length).toBeGreaterThan(1_000);
-  await expectToTypeCheck({ "comparison.ts": COMPARISON + lines.join("\n") });
-});
+// The declarations of 0.1.0 are not recorded.
+test.each(RELEASES.slice(1))(
+  "release %s: types keep their members, and functions their number of parameters",
+  async (release) => {
+    cpSync(unpack(release, "types.tar.gz"), join(directory, release), { recursive: true });
+    const generic = genericNames(join(directory, release));
+    const lines = releasedEntries(release).flatMap(([entryPoint, { values, types }], entry) => {
+      const file = entryFile(entryPoint).replace(".d.ts", ".ts");
+      const compare = (prefix: string, name: string): string =>
+        `nothing<Lost<${prefix}old${entry}.${name}, ${prefix}new${entry}.${name}, "${entryPoint} ${name}">>();`;
+      return [
+        `import type * as old${entry} from "./${release}/${file}";`,
+        `import type * as new${entry} from "./today/${file}";`,
+        ...values.map((name) => compare("typeof ", name)),
+        ...types.filter((name) => !generic.has(name)).map((name) => compare("", name)),
+      ];
+    });
+    expect(lines.length).toBeGreaterThan(1_000);
+    await expectToTypeCheck({ "comparison.ts": COMPARISON + lines.join("\n") });
+  },
+);
