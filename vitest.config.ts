@@ -6,7 +6,7 @@ import { START_LIMIT_VARIABLE, startLimit } from "./tools/search/src/start-limit
 const conditions = ["@aspenjs/source", "node", "import", "default"];
 
 /** For suites that start the programs of `apps`. */
-const globalSetup = "./tools/test-runner/bundle-programs.ts";
+const globalSetup = ["./tools/test-runner/bundle-programs.ts", "./tools/test-runner/run-directory.ts"];
 
 const everywhere = "{packages,apps,tools}/*/{src,test}/**";
 const foreign = ["**/node_modules/**", "**/dist/**"];

@@ -1,8 +1,11 @@
 import { execFile } from "node:child_process";
-import { mkdir, readFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
+import { inspect, promisify } from "node:util";
+import { RUN_DIRECTORY_VARIABLE } from "../../test-runner/run-directory.ts";
+import { eventually } from "./bounded-wait.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const INSTALL_MS_MAX = 600_000;
@@ -28,12 +31,19 @@ export const RELEASE_OF_FORMAT_2: EarlierRelease = {
   commit: "3bad18559d79e2cf2e97de10e4422b8647d956eb",
 };
 
+export const LAST_RELEASE: EarlierRelease = {
+  version: "0.3.0",
+  commit: "764d0208a720035674cd7d9b63f190d18227418b",
+};
+
 /** The main files of a release. */
 export interface EarlierPrograms {
   /** `aspen` */
   readonly aspen: string;
   /** `aspen-node` */
   readonly node: string;
+  /** The module with `open`, from release 0.3.0 on. */
+  readonly embedded: string;
 }
 
 /** Whether the commit is there. A shallow clone, or a copy without history, does not have it. */
@@ -44,16 +54,37 @@ export async function hasRelease({ commit }: EarlierRelease): Promise<boolean> {
   );
 }
 
-/** Unpacks the sources of a release into a new directory, and installs what its own lockfile names. */
-export async function installRelease({ commit }: EarlierRelease, directory: string): Promise<EarlierPrograms> {
+/** The first test of a run that asks for a release installs it, and the others wait for that. */
+export async function installRelease(release: EarlierRelease): Promise<EarlierPrograms> {
+  const runDirectory = process.env[RUN_DIRECTORY_VARIABLE];
+  if (runDirectory === undefined) throw new Error("only tests can install a release");
+  const directory = join(runDirectory, release.version);
+  const [installed, failed] = [`${directory}.installed`, `${directory}.failed`];
+  const isFirst = (await mkdir(directory, { recursive: true })) !== undefined;
+  if (isFirst) {
+    await unpackAndInstall(release, directory).then(
+      () => writeFile(installed, ""),
+      (error: unknown) => writeFile(failed, inspect(error)),
+    );
+  }
+  await eventually(INSTALL_MS_MAX, `${release.version} is installed`, () => [installed, failed].some(existsSync));
+  if (existsSync(failed)) throw new Error(`${release.version} cannot be installed: ${await readFile(failed, "utf8")}`);
+  return {
+    aspen: join(directory, "apps/cli/src/main.ts"),
+    node: join(directory, "apps/node/src/main.ts"),
+    embedded: join(directory, "packages/embedded/src/index.ts"),
+  };
+}
+
+/** Installs what the release's own lockfile names. */
+async function unpackAndInstall({ version, commit }: EarlierRelease, directory: string): Promise<void> {
+  console.log(`installing release ${version}`);
   const archive = `${directory}.tar`;
-  await mkdir(directory);
   await run("git", ["archive", "--output", archive, commit, ...PARTS], { cwd: ROOT });
   await run("tar", ["-xf", archive, "-C", directory]);
   const manifest = await readFile(join(directory, "package.json"), "utf8");
   const { packageManager } = JSON.parse(manifest) as { readonly packageManager: string };
-  const install = ["install", "--frozen-lockfile", "--prod", "--filter", "@aspenjs/cli..."];
+  // Not `--prod`: what a package bundles is among its `devDependencies`.
+  const install = ["install", "--frozen-lockfile", "--filter=@aspenjs/cli...", "--filter=@aspenjs/embedded..."];
   await run("npx", ["-y", packageManager, ...install], { cwd: directory, timeout: INSTALL_MS_MAX });
-  const mainOf = (name: string) => join(directory, "apps", name, "src", "main.ts");
-  return { aspen: mainOf("cli"), node: mainOf("node") };
 }

@@ -1,5 +1,4 @@
 /** `aspen` of release 0.1.0 on a cluster with values that it does not know. */
-import { join } from "node:path";
 import type { AspenClient } from "@aspenjs/client";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { CommandRun } from "../src/command-run.ts";
@@ -29,7 +28,7 @@ describe.skipIf(!isInstallable)("a client of release 0.1.0", () => {
   beforeAll(async () => {
     cluster = await ProcessCluster.form(1);
     client = await cluster.connect({ deadlineMs: 60_000 });
-    main = (await installRelease(RELEASE_0_1_0, join(cluster.directory, "release"))).aspen;
+    main = (await installRelease(RELEASE_0_1_0)).aspen;
   }, 900_000);
 
   afterAll(async () => {

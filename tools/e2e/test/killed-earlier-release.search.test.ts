@@ -1,13 +1,18 @@
 /** A node of an earlier release is killed under load. It runs alone, so no other node can make up for what is lost. */
-import { mkdtemp, readdir, rm, stat, truncate } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { searchSeed } from "@aspenjs/search";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { timeUntil } from "../src/bounded-wait.ts";
-import { hasRelease, installRelease, RELEASE_0_1_0, RELEASE_OF_FORMAT_2 } from "../src/earlier-release.ts";
+import {
+  hasRelease,
+  installRelease,
+  LAST_RELEASE,
+  RELEASE_0_1_0,
+  RELEASE_OF_FORMAT_2,
+} from "../src/earlier-release.ts";
 import { VersionedWrites, type Write } from "../src/ext4-cuts/versioned-writes.ts";
 import { NodeProcess, ProcessCluster } from "../src/process-cluster.ts";
 
@@ -20,6 +25,7 @@ const BLOCK_BYTES = 4_096;
 const RELEASES = [
   { release: RELEASE_0_1_0, endings: ["kill -9"], hasChangeFiles: false },
   { release: RELEASE_OF_FORMAT_2, endings: ["kill -9", "a tail of zeros"], hasChangeFiles: true },
+  { release: LAST_RELEASE, endings: ["kill -9"], hasChangeFiles: false },
 ];
 
 /** The newest comes last. */
@@ -60,15 +66,11 @@ for (const { release, endings, hasChangeFiles } of RELEASES) {
   if (!isInstallable) console.warn(`SKIPPED: this clone lacks the commit ${release.commit} of ${release.version}`);
 
   describe.skipIf(!isInstallable)(`a directory of ${release.version}`, () => {
-    let root: string;
     let main: string;
 
     beforeAll(async () => {
-      root = await mkdtemp(join(tmpdir(), "aspen-earlier-"));
-      main = (await installRelease(release, join(root, "release"))).node;
+      main = (await installRelease(release)).node;
     }, TEST_MS_MAX);
-
-    afterAll(() => rm(root, { recursive: true, force: true }), TEST_MS_MAX);
 
     test.each(endings)("opens whole after %s", { timeout: TEST_MS_MAX }, async (ending) => {
       const cluster = await ProcessCluster.form(1, FLAGS, [], main);

@@ -106,7 +106,7 @@ describe("nodes behind proxies with TLS", () => {
     "a client of release $version works with the ticket",
     async (release, { skip }) => {
       skip(!(await hasRelease(release)), `this clone lacks the commit ${release.commit}`);
-      const main = (await installRelease(release, join(cluster.directory, release.version))).aspen;
+      const main = (await installRelease(release)).aspen;
       const run = new CommandRun(["kv", "put", "release", release.version], { ticket, main });
       expect(await run.ended()).toMatchObject({ exitCode: 0, errors: "" });
     },

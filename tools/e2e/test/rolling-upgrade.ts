@@ -3,7 +3,7 @@ import type { KeyValueStore, NodeId, Watch } from "@aspenjs/api";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { within } from "../src/bounded-wait.ts";
 import { CountingWriter } from "../src/counting-writer.ts";
-import { hasRelease, installRelease, RELEASE_0_1_0 } from "../src/earlier-release.ts";
+import { hasRelease, installRelease, RELEASE_0_1_0, type EarlierRelease } from "../src/earlier-release.ts";
 import { NodeProcess, ProcessCluster } from "../src/process-cluster.ts";
 
 const NODES: readonly NodeId[] = [1, 2, 3];
@@ -17,12 +17,6 @@ const LEASES = {
   impatient: ["--lease-drift-ms", "50", "--election-ms-min", "400", "--election-ms-max", "800"],
   patient: ["--lease-drift-ms", "20", "--election-ms-min", "2000", "--election-ms-max", "4000"],
 } as const;
-
-const isInstallable = await hasRelease(RELEASE_0_1_0);
-if (!isInstallable) {
-  const { version, commit } = RELEASE_0_1_0;
-  console.warn(`SKIPPED: no rolling upgrade from ${version}, because this clone lacks its commit ${commit}`);
-}
 
 /** Reads the writer's counter from leases. A value below what was acknowledged before the read began is stale. */
 class LeaseReader {
@@ -69,16 +63,18 @@ async function follow(watch: Watch, last: () => number | undefined): Promise<rea
   return seen;
 }
 
-describe.skipIf(!isInstallable)("a cluster of release 0.1.0, replaced node by node", () => {
+export async function describeRollingUpgrade(release: EarlierRelease): Promise<void> {
+  const name = `a cluster of release ${release.version} (commit ${release.commit.slice(0, 8)}), replaced node by node`;
+  describe.runIf(await hasRelease(release))(name, () => defineTests(release));
+}
+
+function defineTests(release: EarlierRelease): void {
   let cluster: ProcessCluster;
   let earlierMain: string;
 
   beforeAll(async () => {
-    cluster = await ProcessCluster.create();
-    earlierMain = (await installRelease(RELEASE_0_1_0, join(cluster.directory, "release"))).node;
-    await Promise.all(NODES.map((nodeId) => replace(nodeId, earlierMain, LEASES.before)));
-    const client = await cluster.connect({ endpoint: cluster.node(1).address, deadlineMs: 60_000 });
-    await client.cluster.init(NODES.map((nodeId) => cluster.node(nodeId).record));
+    earlierMain = (await installRelease(release)).node;
+    cluster = await ProcessCluster.form(NODES.length, LEASES.before, [], earlierMain);
   }, 900_000);
 
   afterAll(async () => {
@@ -149,6 +145,8 @@ describe.skipIf(!isInstallable)("a cluster of release 0.1.0, replaced node by no
     await expectNoTrace(NODES.map((nodeId) => () => replace(nodeId, earlierMain, LEASES.before)));
   }, 600_000);
 
+  // Later releases have large values.
+  if (release !== RELEASE_0_1_0) return;
   test("large values are refused until the last node is replaced, and can be written then", async () => {
     const write = { kind: "set", key: "large", value: new Uint8Array(2_000_000).fill(7) } as const;
     const { store } = await cluster.connect({ deadlineMs: 60_000 });
@@ -162,4 +160,4 @@ describe.skipIf(!isInstallable)("a cluster of release 0.1.0, replaced node by no
     await store.write(write);
     expect((await store.get({ key: "large" })).entry?.value).toEqual(write.value);
   }, 600_000);
-});
+}

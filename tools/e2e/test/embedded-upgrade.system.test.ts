@@ -1,0 +1,94 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { open, type AspenClient, type OpenOptions } from "@aspenjs/embedded";
+import { expect, onTestFinished, test } from "vitest";
+import { freePort } from "../../manual/free-ports.ts";
+import { eventually, within } from "../src/bounded-wait.ts";
+import { hasRelease, installRelease, LAST_RELEASE } from "../src/earlier-release.ts";
+
+const PROGRAM = join(import.meta.dirname, "programs/busy-copy.ts");
+const CURRENT = join(import.meta.dirname, "../../../packages/embedded/src/index.ts");
+const STEP_MS_MAX = 90_000;
+const WRITES_BETWEEN_STEPS = 10;
+
+function startCopy(module: string, name: string, options: OpenOptions) {
+  const words = ["--conditions=@aspenjs/source", PROGRAM, module, name, JSON.stringify(options)];
+  const child = spawn(process.execPath, words);
+  const ended = once(child, "close");
+  onTestFinished(async () => void (child.kill("SIGKILL"), await ended));
+  let count = 0;
+  let errors = "";
+  createInterface(child.stdout).on("line", (line) => (count = Number(line)));
+  child.stderr.setEncoding("utf8").on("data", (text: string) => (errors += text));
+  return {
+    name,
+    options,
+    acknowledged: () => Array.from({ length: count }, (_, item) => `${name}/${item}`),
+    async advance(): Promise<void> {
+      const target = count + WRITES_BETWEEN_STEPS;
+      await eventually(STEP_MS_MAX, `${name} writes`, () => count >= target || child.exitCode !== null);
+      expect(child.exitCode, errors).toBeNull();
+    },
+    async stop(): Promise<void> {
+      child.stdin.end();
+      expect(await within(STEP_MS_MAX, `${name} closes`, ended), errors).toEqual([0, null]);
+    },
+  };
+}
+
+async function expectAllWork(aspen: AspenClient, copies: readonly ReturnType<typeof startCopy>[]): Promise<void> {
+  const acknowledged = copies.flatMap((copy) => copy.acknowledged());
+  for (const prefix of ["keys/", "done/"]) {
+    const found = new Map<string, string>();
+    for await (const { key, value } of aspen.scan(prefix)) found.set(key, value);
+    expect(found).toEqual(new Map(acknowledged.map((item) => [prefix + item, "1"])));
+  }
+  for (const { name } of copies) {
+    expect((await aspen.get(`large/${name}`)) === name.padEnd(1_500_000, name), name).toBe(true);
+    const author = async () => new TextDecoder().decode((await aspen.documents.open(name).get("author"))?.value);
+    // The copies of a document converge; they are not linearizable.
+    await expect.poll(author, { timeout: STEP_MS_MAX }).toBe(name);
+  }
+}
+
+test("copies of the last release are upgraded in turn: no call fails, nothing is lost, each job counts once", async ({
+  skip,
+}) => {
+  skip(!(await hasRelease(LAST_RELEASE)), `this clone lacks the commit ${LAST_RELEASE.commit}`);
+  const { embedded } = await installRelease(LAST_RELEASE);
+  const root = await mkdtemp(join(tmpdir(), "aspen-upgrade-"));
+  onTestFinished(() => rm(root, { recursive: true }));
+  const peers = (await Promise.all([freePort(), freePort(), freePort()])).map((port) => `127.0.0.1:${port}`);
+  const shared = { peers, secret: "5a".repeat(32), deadlineMs: STEP_MS_MAX, callDeadlineMs: 60_000 };
+  const earlier = peers.map((listen, place) =>
+    startCopy(embedded, `earlier-${place}`, { ...shared, listen, directory: join(root, String(place)) }),
+  );
+  const running = [...earlier];
+  await Promise.all(running.map((copy) => copy.advance()));
+  for (const [place, old] of earlier.entries()) {
+    await old.stop();
+    // The other two are a majority only together, and at the second step they are of different releases.
+    await Promise.all(running.filter((copy) => copy !== old).map((copy) => copy.advance()));
+    running[place] = startCopy(CURRENT, `current-${place}`, old.options);
+    await Promise.all(running.map((copy) => copy.advance()));
+  }
+
+  const readers: AspenClient[] = [];
+  onTestFinished(async () => void (await Promise.all(readers.map((aspen) => aspen.close()))));
+  for (const copy of running) {
+    await copy.stop();
+    readers.push(await open(copy.options));
+  }
+  for (const aspen of readers) {
+    const queue = aspen.queue<string>("jobs");
+    const worker = queue.work((job, { tx }) => tx.add(`done/${job}`, 1));
+    await within(STEP_MS_MAX, "the last jobs are done", queue.untilEmpty());
+    await worker.close();
+    await expectAllWork(aspen, [...earlier, ...running]);
+    expect((await aspen.cluster.currentState()).membership.voters).toHaveLength(3);
+  }
+}, 900_000);

@@ -1,0 +1,27 @@
+/**
+ * One copy of a service. Arguments: the module with `open`, a name, and the options. Until its input ends, it works on a queue,
+ * adds keys and jobs, and prints how many are acknowledged. An error of any call ends it with 1.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
+import type * as Embedded from "@aspenjs/embedded";
+
+const PAUSE_MS = 20;
+
+const [module = "", name = "", options = ""] = process.argv.slice(2);
+const { open } = (await import(pathToFileURL(module).href)) as typeof Embedded;
+process.stdin.resume();
+
+await using aspen = await open(JSON.parse(options) as Embedded.OpenOptions);
+await aspen.put(`large/${name}`, name.padEnd(1_500_000, name));
+await aspen.documents.create(name);
+await aspen.documents.open(name).put("author", name);
+const queue = aspen.queue<string>("jobs");
+const worker = queue.work((job, { tx }) => tx.add(`done/${job}`, 1), { concurrency: 4 });
+for (let count = 0; !process.stdin.readableEnded; count += 1) {
+  await aspen.put(`keys/${name}/${count}`, "1");
+  await queue.add(`${name}/${count}`);
+  process.stdout.write(`${count + 1}\n`);
+  await sleep(PAUSE_MS);
+}
+await worker.close();
