@@ -87,7 +87,7 @@ const steps: readonly Step[] = [
   { name: "specs", purpose: "every invariant is kept and tested", commands: [["node", "tools/gates/check-specs.ts"]] },
   {
     name: "tests",
-    purpose: "all tests",
+    purpose: "the unit tests",
     commands: [["node", "tools/test-runner/run-tests.ts"]],
     failureStart: /^.*(Failed Tests|Failed Suites|Unhandled Errors|^failed: ).*$/m,
   },

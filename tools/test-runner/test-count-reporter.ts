@@ -1,13 +1,14 @@
 import { writeFileSync } from "node:fs";
-import type { Reporter, SerializedError, TestCase, TestModule } from "vitest/node";
+import type { Reporter, SerializedError, TestCase, TestModule, Vitest } from "vitest/node";
+import { RETRY_MARK } from "./set-up.ts";
 
 export interface TestCounts {
   readonly passed: number;
   readonly failed: number;
-  /** Those with a failed test, or that never got as far as their tests. */
-  readonly failedFiles: readonly string[];
+  /** One line for each set-up that has run twice. */
+  readonly retried: readonly string[];
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
-  /** Files that never got as far as their tests, and errors that belong to no test. */
+  /** Files that never got as far as their tests, errors that belong to no test, and tests that Vitest has repeated. */
   readonly broken: readonly string[];
 }
 
@@ -19,6 +20,18 @@ export const COUNTS_FILE_VARIABLE = "ASPEN_TEST_COUNTS_FILE";
  * test, and both must be seen.
  */
 export default class TestCountReporter implements Reporter {
+  readonly #retried: string[] = [];
+  #vitest: Vitest | undefined;
+
+  onInit(vitest: Vitest): void {
+    this.#vitest = vitest;
+  }
+
+  onUserConsoleLog({ content, taskId = "" }: { readonly content: string; readonly taskId?: string }): void {
+    const file = this.#vitest?.state.idMap.get(taskId)?.file.name ?? "outside of any test";
+    for (const line of content.split("\n")) if (line.startsWith(RETRY_MARK)) this.#retried.push(`${line} (${file})`);
+  }
+
   /** Vitest prints the reasons of failures at the end of the run, which an interrupted run never reaches. */
   onTestCaseResult(testCase: TestCase): void {
     const result = testCase.result();
@@ -29,12 +42,11 @@ export default class TestCountReporter implements Reporter {
 
   onTestRunEnd(testModules: readonly TestModule[], unhandledErrors: readonly SerializedError[]): void {
     const tests = testModules.flatMap((testModule) => [...testModule.children.allTests()]);
+    const flaky = tests.filter((test) => test.diagnostic()?.flaky === true);
     const counts: TestCounts = {
-      passed: tests.filter((test) => test.result().state === "passed").length,
+      passed: tests.filter((test) => test.result().state === "passed").length - flaky.length,
       failed: tests.filter((test) => ["failed", "pending"].includes(test.result().state)).length,
-      failedFiles: testModules
-        .filter((testModule) => testModule.state() === "failed")
-        .map((testModule) => testModule.relativeModuleId),
+      retried: this.#retried,
       skipped: tests.flatMap((test) => {
         const result = test.result();
         if (result.state !== "skipped") return [];
@@ -43,6 +55,7 @@ export default class TestCountReporter implements Reporter {
         ];
       }),
       broken: [
+        ...flaky.map((test) => `${test.module.relativeModuleId} > ${test.fullName} passed only when it was repeated`),
         ...testModules
           .filter((testModule) => testModule.errors().length > 0)
           .map((testModule) => `${testModule.relativeModuleId}: ${testModule.errors()[0]?.message ?? ""}`),

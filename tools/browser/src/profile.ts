@@ -2,6 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { chromium, type BrowserContext } from "playwright-core";
+import { setUp } from "../../test-runner/set-up.ts";
 import { findChromium, NO_CHROMIUM, QUIET_FLAGS } from "./chromium.ts";
 import { ProfileNetwork } from "./profile-network.ts";
 import type { Site } from "./site.ts";
@@ -37,7 +38,7 @@ export class Profile {
 
   /** Playwright's context, for example for a session of the DevTools protocol. */
   context(): Promise<BrowserContext> {
-    this.#context ??= this.#launch();
+    this.#context ??= setUp("Chromium", () => this.#launch());
     return this.#context;
   }
 

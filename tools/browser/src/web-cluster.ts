@@ -1,6 +1,5 @@
-import { createServer } from "node:net";
 import { ProcessCluster, type NodeProcess } from "@aspenjs/e2e/process-cluster";
-import { listenOnLoopback } from "./loopback-server.ts";
+import { freePort } from "../../manual/free-ports.ts";
 
 type Client = Awaited<ReturnType<ProcessCluster["connect"]>>;
 
@@ -17,16 +16,9 @@ export class WebCluster {
 
   /** @param flags for each `aspen-node` */
   static async form(count: number, flags: readonly string[] = []): Promise<WebCluster> {
-    const processes = await ProcessCluster.create();
+    const flagsOf = async () => ["--listen", `/ip4/127.0.0.1/tcp/${await freePort()}/ws`, ...flags];
+    const processes = await ProcessCluster.form(count, flagsOf);
     try {
-      const nodes = await Promise.all(
-        Array.from({ length: count }, async (_, position) =>
-          processes.startNode(position + 1, ["--listen", `/ip4/127.0.0.1/tcp/${await freePort()}/ws`, ...flags]),
-        ),
-      );
-      const founder = await processes.connect({ endpoint: processes.node(1).address, deadlineMs: 60_000 });
-      await founder.cluster.init(nodes.map((node) => node.record));
-      await processes.disconnect(founder);
       return new WebCluster(processes, await processes.connect({ deadlineMs: 60_000 }));
     } catch (error) {
       await processes.close();
@@ -55,11 +47,4 @@ export class WebCluster {
   close(): Promise<void> {
     return this.processes.close();
   }
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  const port = await listenOnLoopback(server);
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }

@@ -93,7 +93,7 @@ test("release 0.3.0: its backup is restored with all of its data, and its jobs r
 test("release 0.3.0: a replicated machine has the commands of its snapshot and its log, and knows their ids", async () => {
   const apply = (state: string[], word: string) => ({ state: [...state, word], result: state.length + 1 });
   const directory = join(unpack(RELEASE, "replicate.tar.gz"), "words");
-  await using words = await replicate({ initial: [], apply }, { directory });
+  await using words = await replicate({ initial: [] as string[], apply }, { directory });
   expect(await words.read()).toEqual(["aspen", "birch", "cedar"]);
   expect(await words.submit("birch", { id: "second" })).toBe(2);
   expect(await words.submit("cedar", { id: "third" })).toBe(3);

@@ -192,6 +192,9 @@ export class NodeProcess {
       }
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
-    throw new Error(`node ${this.nodeId} does not listen after ${START_MS_MAX} ms:\n${this.#log}`);
+    throw new DOMException(
+      `node ${this.nodeId} does not listen after ${START_MS_MAX} ms:\n${this.#log}`,
+      "TimeoutError",
+    );
   }
 }

@@ -7,6 +7,7 @@ import { readOrCreateSecretFile } from "@aspenjs/cluster/default";
 import { clusterIdOf, encodeClientTicket, type ClusterSecret } from "@aspenjs/protocol";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
+import { setUp } from "../../test-runner/set-up.ts";
 import { NodeProcess } from "./node-process.ts";
 
 export { NodeProcess } from "./node-process.ts";
@@ -45,20 +46,28 @@ export class ProcessCluster {
     return new ProcessCluster(directory, secretFile, secret, main);
   }
 
-  /** Starts nodes 1 to `count` and makes a cluster of them. */
+  /** Starts nodes 1 to `count` and makes a cluster of them. A function gives each node flags of its own. */
   static async form(
     count: number,
-    flags: readonly string[] = [],
+    flags: readonly string[] | (() => Promise<readonly string[]>) = [],
     engineFlags: readonly string[] = [],
     main?: string,
   ): Promise<ProcessCluster> {
-    const cluster = await ProcessCluster.create(main);
-    const nodeIds = Array.from({ length: count }, (_, position) => position + 1);
-    await Promise.all(nodeIds.map((nodeId) => cluster.startNode(nodeId, flags, engineFlags)));
-    const client = await cluster.connect({ endpoint: cluster.node(1).address, deadlineMs: 60_000 });
-    await client.cluster.init(nodeIds.map((nodeId) => cluster.node(nodeId).record));
-    await cluster.disconnect(client);
-    return cluster;
+    return setUp(`a new cluster of ${count}`, async () => {
+      const cluster = await ProcessCluster.create(main);
+      try {
+        const nodeIds = Array.from({ length: count }, (_, position) => position + 1);
+        const flagsOf = typeof flags === "function" ? flags : () => Promise.resolve(flags);
+        await Promise.all(nodeIds.map(async (nodeId) => cluster.startNode(nodeId, await flagsOf(), engineFlags)));
+        const client = await cluster.connect({ endpoint: cluster.node(1).address, deadlineMs: 60_000 });
+        await client.cluster.init(nodeIds.map((nodeId) => cluster.node(nodeId).record));
+        await cluster.disconnect(client);
+        return cluster;
+      } catch (error) {
+        await cluster.close();
+        throw error;
+      }
+    });
   }
 
   get secretFile(): string {

@@ -65,7 +65,9 @@ async function follow(watch: Watch, last: () => number | undefined): Promise<rea
 
 export async function describeRollingUpgrade(release: EarlierRelease): Promise<void> {
   const name = `a cluster of release ${release.version} (commit ${release.commit.slice(0, 8)}), replaced node by node`;
-  describe.runIf(await hasRelease(release))(name, () => defineTests(release));
+  describe.runIf(await hasRelease(release))(name, () => {
+    defineTests(release);
+  });
 }
 
 function defineTests(release: EarlierRelease): void {

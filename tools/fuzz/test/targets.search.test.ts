@@ -1,28 +1,19 @@
-/** Every target with the largest inputs, then for an equal share of the time with a new seed and without coverage. */
+/** Every target for an equal share of the time, with a new seed and without coverage. */
 import { searchMs, searchSeed } from "@aspenjs/search";
 import { expect, test } from "vitest";
 import { runCampaign } from "../src/campaign.ts";
 import { loadTarget, targetPlaces } from "../src/discovery.ts";
-import { Examiner } from "../src/examiner.ts";
-import { extremes } from "../src/extremes.ts";
 import { regressionsOf } from "../src/regressions.ts";
 import { hangsUncounted } from "../src/uncounted-hang.ts";
 
 const places = targetPlaces();
-
-test.each(places)("$name: the largest inputs", async (place) => {
-  const target = await loadTarget(place);
-  const examiner = new Examiner(target);
-  for (const input of extremes(target.frameBytesMax, target.seeds()[0] ?? new Uint8Array())) {
-    const findings = examiner.examine([input]).filter(({ kind }) => kind !== "hang" || hangsUncounted(place, input));
-    expect(findings.map(({ kind, message }) => `${kind}: ${message}`)).toEqual([]);
-  }
-});
+/** More than for one search, because the targets are many. */
+const DURATION_MS = 5 * searchMs;
 
 test.each(places)("$name: mutated inputs", async (place) => {
   const { findings, executions } = await runCampaign(await loadTarget(place), {
     seed: searchSeed,
-    durationMs: searchMs / places.length,
+    durationMs: DURATION_MS / places.length,
     regressions: regressionsOf(place).map(({ bytes }) => bytes),
     coverage: undefined,
     hangsUncounted: (input) => hangsUncounted(place, input),

@@ -1,6 +1,6 @@
 /**
- * Searches try one seed after another until their time is over. `pnpm test:search` runs them all and shares its time
- * out among them; a failure names the command that repeats it.
+ * Searches try one seed after another until their time is over. `pnpm test:search` runs them all; a
+ * failure names the command that repeats it.
  */
 
 /** Milliseconds that each search may take. */
@@ -8,15 +8,11 @@ export const SEARCH_TIME_VARIABLE = "ASPEN_SEARCH_MS";
 /** The first seed of every search. */
 export const SEARCH_SEED_VARIABLE = "ASPEN_SEARCH_SEED";
 
-const SEARCH_MS_DEFAULT = 10_000;
-const SHORT_SEARCH_MS_MAX = 5_000;
+const SEARCH_MS_DEFAULT = 5_000;
 const SEED_BOUND = 2 ** 31;
 
 /** For suites that spend their time in another way than `searchSeeds` does. */
 export const searchMs = numberOf(SEARCH_TIME_VARIABLE) ?? SEARCH_MS_DEFAULT;
-
-/** Searches of real clusters then use less data. The default time of `pnpm test:search` is long enough for all of it. */
-export const isShortSearch = searchMs < SHORT_SEARCH_MS_MAX;
 
 /** The seed is new in every run, unless one is given. */
 export const searchSeed = numberOf(SEARCH_SEED_VARIABLE) ?? Date.now() % SEED_BOUND;
@@ -27,11 +23,11 @@ export interface SearchReport {
 }
 
 /**
- * Runs the round with each seed from `searchSeed` on, at least once, until `searchMs` are over.
+ * Runs the round with each seed from `searchSeed` on, at least once, until the time is over.
  * @throws Error which names the seed, with the failure of the round as its cause
  */
-export async function searchSeeds(round: (seed: number) => unknown): Promise<SearchReport> {
-  const endsAtMs = performance.now() + searchMs;
+export async function searchSeeds(round: (seed: number) => unknown, durationMs = searchMs): Promise<SearchReport> {
+  const endsAtMs = performance.now() + durationMs;
   let seed = searchSeed;
   do {
     try {

@@ -34,7 +34,7 @@ export function createLinkHarness(
       endpoints.set(name, endpoint);
       return endpoint;
     },
-    // Within one process, `stop` is the closest to a crash. `processes.test.ts` kills real processes.
+    // Within one process, `stop` is the closest to a crash. `processes.system.test.ts` kills real processes.
     crash: async (endpoint) => {
       for (const [name, known] of endpoints) {
         const port = endpoint.addresses[0]?.split("/")[4];

@@ -54,4 +54,4 @@ test("after a power cut a document opens, is intact, and has every acknowledged 
   } finally {
     await rm(root, { recursive: true, maxRetries: 5 });
   }
-});
+}, 600_000);

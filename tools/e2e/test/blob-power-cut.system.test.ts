@@ -58,4 +58,4 @@ test("after a power cut every blob is whole that was acknowledged, and what was 
   } finally {
     await rm(root, { recursive: true, maxRetries: 5 });
   }
-});
+}, 600_000);

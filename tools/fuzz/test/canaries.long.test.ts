@@ -1,4 +1,4 @@
-/** One planted bug of each kind is found; `pnpm fuzz --canaries` looks for all of them. */
+/** One planted bug of each kind is found; `canaries.exhaustive.test.ts` looks for all of them. */
 import { describe, expect, test } from "vitest";
 import { huntCanary } from "../src/canary-hunt.ts";
 import { loadTarget, targetPlaces } from "../src/discovery.ts";

@@ -1,4 +1,4 @@
-/** Three real nodes lose their leader under a writer, a watcher and a log subscriber. Longer runs: `pnpm test:search`. */
+/** Three real nodes lose their leader under a writer, a watcher and a log subscriber. The real cluster of `pnpm test`. */
 import type { AspenClient } from "@aspenjs/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CommandRun } from "../src/command-run.ts";

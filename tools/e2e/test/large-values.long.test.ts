@@ -3,7 +3,6 @@ import { open, readdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
-import { searchMs } from "@aspenjs/search";
 import { afterEach, expect, test } from "vitest";
 import { CountingWriter } from "../src/counting-writer.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";
@@ -13,8 +12,7 @@ const GRACE_MS = 500;
 const FLAGS = ["--blob-grace-ms", String(GRACE_MS)];
 const DEADLINE = { deadlineMs: 60_000 };
 const POLL_MS = 250;
-/** They take minutes on a busy machine, so a short search makes do with fewer. */
-const OVERWRITES = searchMs > 0 && searchMs < 5_000 ? 30 : 100;
+const OVERWRITES = 100;
 
 let cluster: ProcessCluster | undefined;
 afterEach(() => cluster?.close(), 60_000);

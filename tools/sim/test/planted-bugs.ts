@@ -1,6 +1,6 @@
-import { searchMs, searchSeeds } from "@aspenjs/search";
+import { availableParallelism } from "node:os";
 import { expect, test } from "vitest";
-import { CANARIES } from "../src/canaries.ts";
+import { CANARIES, type SimulationCanary } from "../src/canaries.ts";
 import { searchCanaries } from "../src/canary-search.ts";
 
 /** Bugs that take minutes to find, and how many seeds they may need. The others are found by one of the first 20 seeds. */
@@ -19,19 +19,15 @@ const RARE_SEEDS_MAX: Readonly<Record<string, number>> = {
   "wiped-node-taken-back": 200,
 };
 const SEEDS_MAX = 100;
-/** Shorter searches leave them out, unless they repeat one seed. */
-const RARE_MS = 60_000;
-const isShort = searchMs > 0 && searchMs < RARE_MS;
 
-test("the simulation finds planted bugs", async () => {
-  // Each round takes another bug.
-  await searchSeeds(async (round) => {
-    const canary = CANARIES[round % CANARIES.length];
-    if (canary === undefined) throw new Error("there are planted bugs");
+export const COMMON_BUGS = CANARIES.filter(({ name }) => !(name in RARE_SEEDS_MAX));
+export const RARE_BUGS = CANARIES.filter(({ name }) => name in RARE_SEEDS_MAX);
+
+export function testPlantedBugs(canaries: readonly SimulationCanary[]): void {
+  test.each(canaries)("the simulation finds the planted bug $name", async (canary) => {
     const rareSeedsMax = RARE_SEEDS_MAX[canary.name];
-    if (isShort && rareSeedsMax !== undefined) return;
-    const seedsMax = rareSeedsMax ?? SEEDS_MAX;
-    const [search] = await searchCanaries([canary], { seedsMax, workerCount: 1 });
-    expect(search?.found, canary.name).toBeDefined();
+    const workerCount = rareSeedsMax === undefined ? 1 : availableParallelism();
+    const [search] = await searchCanaries([canary], { seedsMax: rareSeedsMax ?? SEEDS_MAX, workerCount });
+    expect(search?.found).toBeDefined();
   });
-});
+}

@@ -1,12 +1,11 @@
 /** One cluster imports the keys that another one exports, over links that break, while the exporter is killed. */
 import type { AspenClient } from "@aspenjs/client";
-import { isShortSearch } from "@aspenjs/search";
 import { afterEach, expect, test } from "vitest";
 import { timeUntil } from "../src/bounded-wait.ts";
 import { FlappingProxy } from "../src/flapping-proxy.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";
 
-const KEYS = isShortSearch ? 2_000 : 10_000;
+const KEYS = 10_000;
 const UPDATES = KEYS / 10;
 const DELETIONS = KEYS / 20;
 const BATCH = 1_000;

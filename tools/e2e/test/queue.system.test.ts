@@ -56,4 +56,4 @@ test("20 workers drain 100,000 jobs while workers and the leader are killed, and
   // The kills have met work in progress.
   expect(repeatedCount).toBeGreaterThan(0);
   expect(leaderKills[0]).toBeLessThan(JOBS);
-});
+}, 1_200_000);

@@ -1,4 +1,4 @@
-// The other cases wait for real time and write much, so `acceptance.search.test.ts` runs them on these two clients.
+// The other cases wait for real time and write much, so `acceptance.system.test.ts` runs them on these two clients.
 import { clientCases, describeClient } from "./acceptance/suite.ts";
 
 describeClient("open", clientCases);

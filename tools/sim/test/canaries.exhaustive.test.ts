@@ -1,0 +1,3 @@
+import { RARE_BUGS, testPlantedBugs } from "./planted-bugs.ts";
+
+testPlantedBugs(RARE_BUGS);

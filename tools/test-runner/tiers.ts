@@ -1,0 +1,15 @@
+/** The suffix of a test file is its tier. CONTRIBUTING.md says what belongs in each. */
+import { globSync } from "node:fs";
+import { basename } from "node:path";
+
+export const TIERS = ["unit", "system", "long", "search", "exhaustive"] as const;
+export type Tier = (typeof TIERS)[number];
+
+/** Sorted, and relative to the root. A file without the suffix of another tier is a unit test, so none is left out. */
+export function filesOfTier(root: string, tier: Tier): string[] {
+  const exclude = (path: string): boolean => ["node_modules", "dist"].includes(basename(path));
+  return globSync("{packages,apps,tools}/**/*.test.ts", { cwd: root, exclude })
+    .filter((file) => tier === (TIERS.find((other) => file.endsWith(`.${other}.test.ts`)) ?? "unit"))
+    .map((file) => file.replaceAll("\\", "/"))
+    .toSorted();
+}
