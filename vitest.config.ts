@@ -53,6 +53,7 @@ export const configOf = (root: string): ViteUserConfig =>
       maxWorkers: 2,
       // Limits for what hangs, not for what is slow: a busy machine may take many times what an idle one does.
       hookTimeout: 120_000,
+      expect: { poll: { timeout: 30_000 } },
       teardownTimeout: 30_000,
       projects: projectsOf(root),
     },

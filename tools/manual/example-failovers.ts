@@ -7,7 +7,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { allOf, record } from "../packaging/checks.ts";
 import { Shell, type Job } from "../walk/src/shell.ts";
 import type { TrialCluster } from "../workspace/trial-cluster.ts";
-import { freePort } from "./free-ports.ts";
+import { freePort } from "../workspace/free-ports.ts";
 import type { Command } from "./installation.ts";
 
 interface Leader {

@@ -18,7 +18,7 @@ test("a service tells systemd when it listens, reads its settings again after SI
     const variables = { NOTIFY_SOCKET: "unused", PATH: `${directory}:${process.env["PATH"]}` };
     const node = new NodeProgram(words, directory, variables, { hasTerminal: false });
     await node.listening(join(directory, "data/node.json"));
-    await vi.waitUntil(() => existsSync(notices));
+    await vi.waitUntil(() => existsSync(notices), 30_000);
     expect(readFileSync(notices, "utf8")).toBe("--ready\n");
 
     config("error", 50);

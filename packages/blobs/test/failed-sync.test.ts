@@ -43,7 +43,7 @@ test("WS1: small blobs share a sync, all of them fail with it, and a refused tag
   const sync = Promise.withResolvers<void>();
   const flush = vi.spyOn(store.catalog, "flush").mockReturnValueOnce(sync.promise);
   const first = store.add(Uint8Array.of(0));
-  await vi.waitFor(() => expect(flush).toHaveBeenCalledTimes(1));
+  await vi.waitFor(() => expect(flush).toHaveBeenCalledTimes(1), 30_000);
   const later = Promise.allSettled([1, 2, 3].map((byte) => store.add(Uint8Array.of(byte))));
   await expect(store.add(Uint8Array.of(4), { tag: "" })).rejects.toMatchObject({ code: "invalid_request" });
 

@@ -106,7 +106,7 @@ describe("from one provider", () => {
     const sync = Promise.withResolvers<void>();
     vi.spyOn(receiver.store.catalog, "flush").mockReturnValue(sync.promise);
     const added = receiver.store.add(sampleContent(100));
-    await vi.waitFor(() => expect(receiver.store.status(blob.hash).kind).toBe("complete"));
+    await vi.waitFor(() => expect(receiver.store.status(blob.hash).kind).toBe("complete"), 30_000);
     const onFetched = vi.fn<() => void>();
     const fetched = receiver.exchange.fetch(blob, { providers: [network.addressOf(source)] }).then(onFetched);
     await network.clock.advance(1_000);

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freePorts } from "./free-ports.ts";
+import { freePorts } from "../../../tools/workspace/free-ports.ts";
 
 const COUNT = 3_000;
 

@@ -1,5 +1,5 @@
 import { ProcessCluster, type NodeProcess } from "@aspenjs/e2e/process-cluster";
-import { freePort } from "../../manual/free-ports.ts";
+import { freePort } from "../../workspace/free-ports.ts";
 
 type Client = Awaited<ReturnType<ProcessCluster["connect"]>>;
 

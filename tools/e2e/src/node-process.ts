@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { NodeId, NodeRecord } from "@aspenjs/api";
 import { memorySettings } from "../../../apps/node/src/process-memory.ts";
+import { freePort } from "../../workspace/free-ports.ts";
 
 const NODE_MAIN = fileURLToPath(new URL("../../../apps/node/src/main.ts", import.meta.url));
 /** Five nodes on a busy machine with two cores have needed half a minute. */
@@ -93,7 +94,7 @@ export class NodeProcess {
       engineFlags = [],
       wrapper = [],
     } = this.options;
-    const listen = this.listen ?? this.options.listen ?? "/ip4/127.0.0.1/tcp/0";
+    const listen = this.listen ?? this.options.listen ?? `/ip4/127.0.0.1/tcp/${await freePort()}`;
     const announced = join(dataDirectory, "node.json");
     await rm(announced, { force: true });
     const command = [

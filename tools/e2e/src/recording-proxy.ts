@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import { freePort } from "../../workspace/free-ports.ts";
 
 const HOST = "127.0.0.1";
 
@@ -65,15 +66,6 @@ export class RecordingProxy {
       to.destroy();
     });
   }
-}
-
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, HOST);
-  await once(server, "listening");
-  const port = portOf(server);
-  server.close();
-  await once(server, "close");
-  return port;
 }
 
 function portOf(server: Server): number {

@@ -16,7 +16,7 @@ import { eventually, timeUntil } from "../src/bounded-wait.ts";
 import { EVERYWHERE, NamespacedCluster } from "../src/namespaced-cluster.ts";
 import { namespaceProblem } from "../src/network-namespaces.ts";
 import { ProcessCluster, type NodeProcess } from "../src/process-cluster.ts";
-import { freePort } from "../src/recording-proxy.ts";
+import { freePort } from "../../workspace/free-ports.ts";
 
 /** A limit for what hangs. */
 const WAIT_MS = 150_000;

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { open, type AspenClient, type OpenOptions } from "@aspenjs/embedded";
 import { expect, onTestFinished, test } from "vitest";
-import { freePort } from "../../manual/free-ports.ts";
+import { freePorts } from "../../workspace/free-ports.ts";
 import { eventually, within } from "../src/bounded-wait.ts";
 import { hasRelease, installRelease, LAST_RELEASE } from "../src/earlier-release.ts";
 
@@ -62,7 +62,7 @@ test("copies of the last release are upgraded in turn: no call fails, nothing is
   const { embedded } = await installRelease(LAST_RELEASE);
   const root = await mkdtemp(join(tmpdir(), "aspen-upgrade-"));
   onTestFinished(() => rm(root, { recursive: true }));
-  const peers = (await Promise.all([freePort(), freePort(), freePort()])).map((port) => `127.0.0.1:${port}`);
+  const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
   const shared = { peers, secret: "5a".repeat(32), deadlineMs: STEP_MS_MAX, callDeadlineMs: 60_000 };
   const earlier = peers.map((listen, place) =>
     startCopy(embedded, `earlier-${place}`, { ...shared, listen, directory: join(root, String(place)) }),

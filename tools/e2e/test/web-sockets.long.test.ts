@@ -11,6 +11,7 @@ import { decodeClientTicket } from "@aspenjs/protocol";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { P256_IDENTITY } from "../../../packages/transport/test/certificates.ts";
 import { buildPrograms } from "../../test-runner/bundle-programs.ts";
+import { freePort } from "../../workspace/free-ports.ts";
 import { CommandRun } from "../src/command-run.ts";
 import { hasRelease, installRelease, RELEASE_0_1_0, RELEASE_OF_FORMAT_2 } from "../src/earlier-release.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";
@@ -22,13 +23,6 @@ const ANY_WEB_SOCKET = ["--listen", "/ip4/127.0.0.1/tcp/0/ws"];
 async function listen(server: Server): Promise<number> {
   await once(server.listen(0, "127.0.0.1"), "listening");
   return (server.address() as AddressInfo).port;
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  const port = await listen(server);
-  await once(server.close(), "close");
-  return port;
 }
 
 function addressesOf(ticket: string): readonly string[] {

@@ -45,6 +45,6 @@ test("a small file is not continued in another version", async () => {
   await vi.waitFor(async () => {
     await fs.writeFile(path, "new");
     expect((await fs.stat(path)).ctimeMs).not.toBe(ctimeMs);
-  });
+  }, 30_000);
   await expect(buffer(source.readFrom(source.byteLength - 1))).rejects.toThrow("note has changed");
 });

@@ -28,7 +28,7 @@ async function shows(memory: MemoryDashboard, pattern: RegExp): Promise<void> {
   await vi.waitFor(async () => {
     await memory.settle();
     expect(memory.text).toMatch(pattern);
-  });
+  }, 30_000);
 }
 
 test("the logs of local nodes are filtered by node, level and text", async () => {

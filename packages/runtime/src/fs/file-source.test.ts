@@ -31,7 +31,7 @@ async function rewriteKeepingTime(): Promise<void> {
     await fs.writeFile(path, NEW, { flag: "r+" });
     await fs.utimes(path, 1, 1);
     expect((await fs.stat(path)).ctimeMs).not.toBe(ctimeMs);
-  });
+  }, 30_000);
 }
 
 test.each([
