@@ -12,9 +12,9 @@ const globalSetup = ["bundle-programs.ts", "run-directory.ts"].map((name) =>
   join(import.meta.dirname, "tools/test-runner", name),
 );
 
-/** Unit tests of whole nodes and programs, and those that replace modules, need modules of their own. */
+/** Unit tests of whole nodes and programs, and those that replace modules or globals, need modules of their own. */
 const WHOLE_PROGRAMS = /^(packages\/(cluster|simulation)|(apps|tools)\/[^/]+)\/test\//;
-const REPLACES_MODULES = /\bvi\.(mock|doMock|resetModules)\(/;
+const REPLACES_MODULES = /\bvi\.(mock|doMock|resetModules|stubGlobal)\(/;
 
 function projectsOf(root: string): TestProjectInlineConfiguration[] {
   const textOf = (file: string): string => readFileSync(join(root, file), "utf8");
