@@ -3,7 +3,13 @@ import type { KeyValueStore, NodeId, Watch } from "@aspenjs/api";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { within } from "../src/bounded-wait.ts";
 import { CountingWriter } from "../src/counting-writer.ts";
-import { hasRelease, installRelease, RELEASE_0_1_0, type EarlierRelease } from "../src/earlier-release.ts";
+import {
+  hasRelease,
+  installRelease,
+  RELEASE_0_1_0,
+  RELEASE_OF_FORMAT_2,
+  type EarlierRelease,
+} from "../src/earlier-release.ts";
 import { NodeProcess, ProcessCluster } from "../src/process-cluster.ts";
 
 const NODES: readonly NodeId[] = [1, 2, 3];
@@ -141,6 +147,13 @@ function defineTests(release: EarlierRelease): void {
       () => replace(2, undefined, LEASES.disabled),
     ]);
   }, 600_000);
+
+  if (release === RELEASE_OF_FORMAT_2) {
+    test("there is no way back: the release refuses the directory, which has a later format now", async () => {
+      await expect(replace(1, earlierMain, LEASES.before)).rejects.toThrow("this release knows versions up to 2");
+    });
+    return;
+  }
 
   test("callers notice nothing on the way back, with equal lease settings", async () => {
     await Promise.all(NODES.map((nodeId) => replace(nodeId, undefined, LEASES.before)));
