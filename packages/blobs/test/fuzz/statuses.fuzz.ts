@@ -15,6 +15,9 @@ export const target = defineTarget<readonly BlobStatus[]>({
   ],
   decode: throwing((bytes) => decodeStatuses(bytes, 2), AspenError),
   encode: { form: "canonical", write: encodeStatuses },
+  check: (statuses) => {
+    if (statuses.length !== 2) throw new Error("not one status for each blob of the question");
+  },
   canaries: [
     {
       name: "statuses that are missing",

@@ -1,4 +1,4 @@
-import { DecodeError } from "@aspenjs/codec";
+import { DecodeError, decodeRow } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import fc from "fast-check";
 import { decodeSpaceReport, encodeSpaceReport, type SpaceReport } from "../../src/space/space-report.ts";
@@ -30,6 +30,9 @@ export const target = defineTarget<SpaceReport>({
   decode: throwing(decodeSpaceReport, DecodeError),
   // Used bytes without a quota are ignored.
   encode: { form: "normal", write: encodeSpaceReport },
+  check: (_report, bytes) => {
+    if (decodeRow(bytes, 256).remaining !== 7) throw new Error("a report has seven cells");
+  },
   canaries: [
     {
       name: "cells after the quota",

@@ -1,5 +1,6 @@
 import { hash } from "node:crypto";
 import { limits } from "@aspenjs/api";
+import { decodeRow } from "@aspenjs/codec";
 import { defineTarget, optional } from "@aspenjs/fuzz";
 import fc from "fast-check";
 import {
@@ -9,6 +10,7 @@ import {
 } from "../../src/documents/transfers/transfer-progress.ts";
 
 const text = fc.string({ unit: "grapheme-ascii", maxLength: 20 });
+const withChecksum = (row: Uint8Array) => new Uint8Array(Buffer.concat([hash("sha256", row, "buffer"), row]));
 
 export const target = defineTarget<TransferProgress>({
   name: "cluster/transfer-progress",
@@ -22,8 +24,11 @@ export const target = defineTarget<TransferProgress>({
   decode: optional(decodeTransferProgress),
   // A document may be named twice.
   encode: { form: "normal", write: encodeTransferProgress },
-  /** The checksum, which comes first. */
-  repair: (given) => new Uint8Array(Buffer.concat([hash("sha256", given.subarray(32), "buffer"), given.subarray(32)])),
+  inner: { open: (bytes) => bytes.subarray(32), close: withChecksum },
+  repair: (given) => withChecksum(given.subarray(32)),
+  check: (_progress, bytes) => {
+    if (decodeRow(bytes.subarray(32), limits.valueBytesMax).remaining !== 4) throw new Error("the row has four cells");
+  },
   canaries: [
     {
       name: "cells after the positions",

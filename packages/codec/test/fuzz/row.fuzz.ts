@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { type Cell, type Row, DecodeError } from "../../src/cbor/cell.ts";
 import type { RowReader } from "../../src/rows/row-reader.ts";
 import { decodeRow, encodeRow } from "../../src/rows/row.ts";
+import { limits } from "../../src/limits.ts";
 
 const ROW_BYTES_MAX = 1_048_576;
 
@@ -36,11 +37,17 @@ export const target = defineTarget<Row>({
     encodeRow([7, "key", new Uint8Array([1, 2, 3]), null, true, [[], [-1, ""]], Number.MAX_SAFE_INTEGER]),
     encodeRow(["\uFEFF\uFFFD", "\u{10FFFF}".repeat(20)]),
     encodeRow(Array.from({ length: 100_000 }, () => new Uint8Array())),
+    // Too many only because a byte string counts as several cells.
+    encodeRow(Array.from({ length: 3_000 }, () => new Uint8Array())),
     ...bytesOfHex("83030700", "8403080143010203"),
   ],
   values: fc.array(cell, { maxLength: 8 }),
   decode: throwing((bytes) => cellsOf(decodeRow(bytes, ROW_BYTES_MAX)), DecodeError),
   encode: { form: "canonical", write: encodeRow },
+  check: (row) => {
+    const buffers = row.filter((item) => item instanceof Uint8Array).length;
+    if (buffers * limits.cellsPerBuffer > ROW_BYTES_MAX / limits.rowBytesPerCell) throw new Error("too many cells");
+  },
   canaries: [
     {
       name: "any number of cells",

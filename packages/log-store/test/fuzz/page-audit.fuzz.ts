@@ -32,6 +32,15 @@ async function imageOf(entryCount: number, purgedThrough: number): Promise<Uint8
 
 const images = await Promise.all([imageOf(3, 0), imageOf(60, 20)]);
 
+/** Both meta pages are then the first, which passes only with the transaction number of a new file. */
+function withoutPageSize(image: Uint8Array): Uint8Array {
+  const [pageSizeAt, transactionAt] = [48, 152];
+  return image
+    .slice()
+    .fill(0, pageSizeAt, pageSizeAt + 4)
+    .fill(0, transactionAt, transactionAt + 8);
+}
+
 /** Reuses one file, because creating a file takes longer than the audit. */
 function writeImage(bytes: Uint8Array): void {
   if (bytes.byteLength !== writtenBytes) ftruncateSync(descriptor, bytes.byteLength);
@@ -50,7 +59,7 @@ export const target = defineTarget<undefined>({
   decodes: "the structure of a whole LMDB file",
   covers: [],
   frameBytesMax: IMAGE_BYTES_MAX,
-  seeds: () => images,
+  seeds: () => [...images, ...images.map(withoutPageSize)],
   decode: (bytes) => {
     writeImage(bytes);
     try {

@@ -31,6 +31,8 @@ export const target = defineTarget<ClientCall>({
       "85010419010068d0bad0bbd18ed18701",
       "8501011864f6820b07",
       "8501121864826162616101",
+      // No keys, which mutations rarely reach.
+      "85011218648001",
       "840113186419012c",
       "860114186419012c19271000",
       "8601151864001903e802",

@@ -32,6 +32,10 @@ export const target = defineTarget<DocumentCatalog>({
   values: documentCatalog,
   decode: throwing(decodeDocumentCatalog, DecodeError),
   encode: { form: "canonical", write: encodeDocumentCatalog },
+  check: ({ documents }) => {
+    const names = documents.map(({ name }) => name);
+    if (names.join() !== [...new Set(names)].toSorted().join()) throw new Error("the names do not ascend");
+  },
   canaries: [
     {
       name: "documents out of order",

@@ -14,7 +14,13 @@ export const target = defineTarget<string>({
   seeds: () => TEXTS.flatMap((text) => [encode(text), new Uint8Array(Buffer.from(BYTE_ORDER_MARK + text, "utf16le"))]),
   decode: optional(decodeTextFile),
   encode: { form: "normal", write: encode },
-  check: (text) => {
+  check: (text, bytes) => {
+    const forms = [text, BYTE_ORDER_MARK + text].flatMap((whole) => [
+      Buffer.from(whole),
+      Buffer.from(whole, "utf16le"),
+      Buffer.from(whole, "utf16le").swap16(),
+    ]);
+    if (!forms.some((form) => form.equals(bytes))) throw new Error("the bytes are no encoding of the text");
     if (!text.isWellFormed()) throw new Error("the text has unpaired surrogates");
   },
   canaries: [
