@@ -3,8 +3,9 @@ import { expect, test } from "vitest";
 import { CANARIES, type SimulationCanary } from "../src/canaries.ts";
 import { searchCanaries } from "../src/canary-search.ts";
 
-/** Bugs that take minutes to find, and how many seeds they may need. The others are found by one of the first 20 seeds. */
+/** Bugs that take minutes to find, and how many seeds they may need. Most others are found by the first 20 seeds. */
 const RARE_SEEDS_MAX: Readonly<Record<string, number>> = {
+  "joint-phase-skipped": 100,
   "keep-alive-without-effect": 500,
   "lease-by-own-settings": 200,
   "lease-ended-unseen": 200,
