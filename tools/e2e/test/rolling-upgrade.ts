@@ -148,17 +148,22 @@ function defineTests(release: EarlierRelease): void {
     ]);
   }, 600_000);
 
-  if (release === RELEASE_OF_FORMAT_2) {
-    test("there is no way back: the release refuses the directory, which has a later format now", async () => {
-      await expect(replace(1, earlierMain, LEASES.before)).rejects.toThrow("this release knows versions up to 2");
-    });
-    return;
+  // A directory of format 2 is upgraded at its first start.
+  const isFinal = release === RELEASE_OF_FORMAT_2;
+  test(
+    `the way back ${isFinal ? "is refused" : "goes unnoticed, with equal lease settings"}`,
+    () => (isFinal ? expectNoWayBack() : expectWayBack()),
+    600_000,
+  );
+
+  async function expectNoWayBack(): Promise<void> {
+    await expect(replace(1, earlierMain, LEASES.before)).rejects.toThrow("this release knows versions up to 2");
   }
 
-  test("callers notice nothing on the way back, with equal lease settings", async () => {
+  async function expectWayBack(): Promise<void> {
     await Promise.all(NODES.map((nodeId) => replace(nodeId, undefined, LEASES.before)));
     await expectNoTrace(NODES.map((nodeId) => () => replace(nodeId, earlierMain, LEASES.before)));
-  }, 600_000);
+  }
 
   // Later releases have large values.
   if (release !== RELEASE_0_1_0) return;

@@ -1,7 +1,7 @@
 /** Nodes that also listen for pages, as the clients on Node.js and those of earlier releases see them. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { connect, createServer, type AddressInfo, type Server } from "node:net";
+import { connect, type AddressInfo, type Server } from "node:net";
 import { basename, join } from "node:path";
 import { createServer as createTlsServer } from "node:tls";
 import { fileURLToPath } from "node:url";
