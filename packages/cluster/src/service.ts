@@ -14,6 +14,14 @@ export interface Service {
   readonly stop?: (reason: StopReason) => Promise<void> | void;
 }
 
+/** @param part `undefined` if this node lacks it */
+export function serviceOf(
+  name: string,
+  part: Record<"start" | "stop", () => Promise<void> | void> | undefined,
+): Service {
+  return { name, start: () => part?.start(), stop: () => part?.stop() };
+}
+
 /** Starts the services in order. @throws the first failure; the services have to be stopped then, too */
 export async function startServices(services: readonly Service[]): Promise<void> {
   for (const { start } of services) await start?.();

@@ -1,3 +1,5 @@
+import { SharedDocument } from "@aspenjs/docs-crdt";
+import { MemoryStore } from "@aspenjs/docs-crdt/memory";
 import type { Partition } from "@aspenjs/transport/memory";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
@@ -31,8 +33,10 @@ async function copiedTitle(): Promise<string | undefined> {
   const { copies } = cluster.documentFilesOf(copier);
   copies.clear();
   await cluster.node(copier).copyDocuments("copies");
-  const [copy] = copies.values();
-  return await copy?.readText("title");
+  const [rows] = copies.values();
+  const copy = new MemoryStore();
+  for (const { key, value } of rows) copy.put(key, value);
+  return await new SharedDocument(copy).readText("title");
 }
 
 function setDelay(ms: number): void {

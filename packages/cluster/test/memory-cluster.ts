@@ -2,9 +2,7 @@ import type { LogFields, Logger, NodeId, NodeRecord, NodeSoftware, Transport } f
 import { assert } from "@aspenjs/runtime/internal";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { BlobStore } from "@aspenjs/blobs";
-import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { connectClient, type AspenClient } from "@aspenjs/client";
-import type { IdentityStore, SecretStore } from "@aspenjs/data-directory";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import {
   clientTicketBytes,
@@ -15,23 +13,19 @@ import {
 } from "@aspenjs/protocol";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
-import { PeerDirectory } from "../src/admission/peer-directory.ts";
 import type { NodeConfig } from "../src/node-config.ts";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 import { createAspenNode } from "../src/node/create-aspen-node.ts";
 import type { ObservationParts } from "../src/observation/node-observer.ts";
 import type { NodeDiscovery } from "../src/peers/known-peers.ts";
-import { MemorySecretStore } from "../src/secrets/secret-store.ts";
-import { MemoryDocumentFiles } from "./memory-document-files.ts";
+import type { MemoryDocumentFiles } from "../src/memory/memory-document-files.ts";
+import { MemoryStorage } from "../src/memory/memory-storage.ts";
 
 /** What survives the end of a process. */
 interface NodeDisks {
-  readonly blobStore: BlobStore | undefined;
-  readonly documents: MemoryDocumentFiles;
+  readonly storage: MemoryStorage;
   readonly log: MemoryDisk;
   readonly state: MemoryStateDisk;
-  readonly identityStore: IdentityStore;
-  readonly secrets: SecretStore;
 }
 
 export interface NodeOverrides {
@@ -39,8 +33,9 @@ export interface NodeOverrides {
   readonly secret?: ClusterSecret;
   readonly peerId?: string;
   readonly config?: Partial<NodeConfig>;
-  readonly discovery?: NodeDiscovery;
+  readonly discovery?: Partial<NodeDiscovery>;
   readonly observation?: ObservationParts;
+  /** Switches the node registry on, whose writes take revisions at times that a test does not control. */
   readonly software?: NodeSoftware;
   /** The node stores no large values, as one of release 0.1.0. */
   readonly hasNoBlobs?: boolean;
@@ -82,6 +77,7 @@ export class MemoryCluster {
   /** Includes nodes that another one replaced in `nodes`. */
   readonly #started: AspenNode[] = [];
   readonly #disks = new Map<string, NodeDisks>();
+  readonly #blobStores = new Map<NodeId, BlobStore>();
   #clientCount = 0;
   #timePasses = false;
 
@@ -119,28 +115,28 @@ export class MemoryCluster {
   async startNode(nodeId: NodeId, overrides: NodeOverrides = {}): Promise<AspenNode> {
     this.#letTimePass();
     const peerId = overrides.peerId ?? `peer-${nodeId}`;
-    const directory = new PeerDirectory();
     const disks = this.#disksOf(nodeId, peerId, overrides);
     const opened = await createMemoryLogStore({ storeId: peerId, disk: disks.log });
     assert(opened.kind === "opened", "a memory log store opens");
+    const config = { ...FAST, blobGraceMs: BLOB_GRACE_MS, ...overrides.config };
+    const clock = { ...this.clock, wallMs: () => this.clock.wallMs() + (overrides.wallAheadMs ?? 0) };
+    const parts = disks.storage.open(clock, config);
+    this.#blobStores.set(nodeId, parts.blobStore);
     const created = await createAspenNode(
       {
-        transport: this.network.createTransport(peerId, { gate: directory }),
-        directory,
+        ...parts,
+        transport: this.network.createTransport(peerId, { gate: parts.directory }),
         logStore: opened.store,
         stateMachine: createMemoryStateMachine({ disk: disks.state }),
-        identityStore: disks.identityStore,
-        secrets: disks.secrets,
-        blobStore: disks.blobStore,
-        documentFiles: overrides.hasNoDocuments === true ? undefined : disks.documents,
-        discovery: overrides.discovery,
-        observation: overrides.observation,
+        blobStore: overrides.hasNoBlobs === true ? undefined : parts.blobStore,
+        documentFiles: overrides.hasNoDocuments === true ? undefined : parts.documentFiles,
+        discovery: { ...parts.discovery, ...overrides.discovery },
+        observation: "observation" in overrides ? overrides.observation : parts.observation,
         software: overrides.software,
-        clock: { ...this.clock, wallMs: () => this.clock.wallMs() + (overrides.wallAheadMs ?? 0) },
         random: this.random.child(peerId),
         logger: this.#logger({}),
       },
-      { ...FAST, blobGraceMs: BLOB_GRACE_MS, ...overrides.config },
+      config,
     );
     assert(created.kind === "created", "a node is created");
     await created.node.start();
@@ -221,13 +217,13 @@ export class MemoryCluster {
   }
 
   blobStoreOf(nodeId: NodeId): BlobStore {
-    const store = this.#disks.get(`peer-${nodeId}`)?.blobStore;
+    const store = this.#blobStores.get(nodeId);
     assert(store !== undefined, "the node stores large values");
     return store;
   }
 
   documentFilesOf(nodeId: NodeId): MemoryDocumentFiles {
-    const files = this.#disks.get(`peer-${nodeId}`)?.documents;
+    const files = this.#disks.get(`peer-${nodeId}`)?.storage.documents;
     assert(files !== undefined, "the node was started");
     return files;
   }
@@ -250,21 +246,17 @@ export class MemoryCluster {
   }
 
   #disksOf(nodeId: NodeId, peerId: string, overrides: NodeOverrides): NodeDisks {
-    const { secret, keepsDisks, losesState, losesBlobs, hasNoBlobs } = overrides;
+    const { secret, keepsDisks, losesState, losesBlobs } = overrides;
     const given = secret ?? this.secret;
     const before = keepsDisks === true ? this.#disks.get(peerId) : undefined;
-    const clock = this.clock;
+    const empty = new MemoryStorage(nodeId, peerId, given);
+    const storage = before?.storage ?? empty;
+    if (losesBlobs === true) storage.blobs = empty.blobs;
+    if (secret !== undefined) storage.secrets = empty.secrets;
     const disks: NodeDisks = {
-      blobStore:
-        hasNoBlobs === true
-          ? undefined
-          : ((losesBlobs === true ? undefined : before?.blobStore) ??
-            createMemoryBlobStore({ clock, graceMs: BLOB_GRACE_MS })),
-      documents: before?.documents ?? new MemoryDocumentFiles(),
+      storage,
       log: before?.log ?? new MemoryDisk(),
       state: (losesState === true ? undefined : before?.state) ?? new MemoryStateDisk(),
-      identityStore: before?.identityStore ?? createIdentityStore(nodeId, peerId, clusterIdOf(given)),
-      secrets: (secret === undefined ? before?.secrets : undefined) ?? new MemorySecretStore(given),
     };
     this.#disks.set(peerId, disks);
     return disks;
@@ -276,19 +268,4 @@ export class MemoryCluster {
       child: (more) => this.#logger({ ...fields, ...more }),
     };
   }
-}
-
-function createIdentityStore(nodeId: NodeId, peerId: string, clusterId: string): IdentityStore {
-  let founding: string | undefined;
-  return {
-    identity: { nodeId, peerId, storeId: peerId, clusterId },
-    get founding() {
-      return founding;
-    },
-    // As on a disk, the digest can be read only after it was written.
-    recordFounding: async (digest) => {
-      await new Promise((resolve) => setImmediate(resolve));
-      founding = digest;
-    },
-  };
 }

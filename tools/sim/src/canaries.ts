@@ -360,7 +360,7 @@ export const CANARIES: readonly SimulationCanary[] = [
   {
     name: "watch-begins-behind-the-cluster",
     why: "a new watch may start before revisions that were acknowledged",
-    file: "packages/cluster/src/node/serve-clients.ts",
+    file: "packages/cluster/src/streams/watches-feature.ts",
     find: 'freshRevision: async () => (await state.freshen("linearizable")).revision,',
     replace: 'freshRevision: async () => (await state.freshen("stale")).revision,',
   },

@@ -10,9 +10,10 @@ import {
   DOCUMENT_CATALOG_KEY,
   type CatalogedDocument,
 } from "@aspenjs/protocol/internal";
+import type { TemporaryFiles } from "../documents/document-files.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 
-export type CopiedDocuments = Pick<NodeDocuments, "gather" | "createTemporaryDirectory">;
+export type CopiedDocuments = Pick<NodeDocuments, "gather" | "createTemporaryDirectory" | "temporary">;
 
 interface MissingKey {
   readonly document: string;
@@ -28,6 +29,11 @@ export interface DocumentContent {
 }
 
 const READ_BYTES = 1_048_576;
+const FILE_SYSTEM: TemporaryFiles = {
+  sizeOf: async (path) => (await stat(path)).size,
+  read: (path) => createReadStream(path, { highWaterMark: READ_BYTES }),
+  remove: (directory) => rm(directory, { recursive: true }),
+};
 
 /** Copies of the documents that a snapshot lists, as files for temporary use. */
 export class DocumentCopies {
@@ -38,9 +44,16 @@ export class DocumentCopies {
   readonly missingBlobs: readonly ValueBlob[];
   /** The keys whose current value is one of the missing blobs. */
   readonly missingKeys: readonly MissingKey[];
+  readonly #files: TemporaryFiles;
   readonly #directory: string;
 
-  private constructor(directory: string, documents: readonly BackupDocument[], values: NamedValues) {
+  private constructor(
+    files: TemporaryFiles,
+    directory: string,
+    documents: readonly BackupDocument[],
+    values: NamedValues,
+  ) {
+    this.#files = files;
     this.#directory = directory;
     this.documents = documents;
     this.blobHashes = values.hashes;
@@ -62,6 +75,7 @@ export class DocumentCopies {
     const listed = await documentsIn(snapshot);
     if (listed.length === 0) return undefined;
     if (source === undefined) throw new AspenError("unsupported", "this node has no documents; ask another one");
+    const files = source.temporary ?? FILE_SYSTEM;
     const directory = await source.createTemporaryDirectory();
     try {
       const documents: BackupDocument[] = [];
@@ -77,21 +91,21 @@ export class DocumentCopies {
         values.add(name, document);
         await document.copyTo(path);
         values.add(name, document);
-        documents.push({ documentId, byteLength: (await stat(path)).size });
+        documents.push({ documentId, byteLength: await files.sizeOf(path) });
       }
-      return new DocumentCopies(directory, documents, values);
+      return new DocumentCopies(files, directory, documents, values);
     } catch (error) {
-      await rm(directory, { recursive: true });
+      await files.remove(directory);
       throw error;
     }
   }
 
-  read({ documentId }: BackupDocument): AsyncIterable<Uint8Array> {
-    return createReadStream(pathOf(this.#directory, documentId), { highWaterMark: READ_BYTES });
+  read({ documentId }: BackupDocument): ReturnType<TemporaryFiles["read"]> {
+    return this.#files.read(pathOf(this.#directory, documentId));
   }
 
   remove(): Promise<void> {
-    return rm(this.#directory, { recursive: true });
+    return this.#files.remove(this.#directory);
   }
 }
 

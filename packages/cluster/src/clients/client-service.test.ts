@@ -29,7 +29,7 @@ describe("a client", () => {
   test("can ask a node how it sees the other members", async () => {
     const observation = { driftBounds: DRIFT_BOUNDS_DEFAULT, diskAvailableBytes: async () => 12_345 };
     await cluster.startNode(1, { observation });
-    await cluster.startNode(2);
+    await cluster.startNode(2, { observation: undefined });
     await cluster.startNode(3, { wallAheadMs: 5_000 });
     await cluster.node(1).controller.init(cluster.records([1, 2, 3]));
     const client = await cluster.connectTo(1, cluster.ticket({ access: "read" }));

@@ -60,7 +60,10 @@ test.each([
 test("KCL4: a follower without clients cannot replace a silent leader that the other one still waits for", async () => {
   const grace = vi.spyOn(Crowd.prototype, "electionGraceMs", "get").mockReturnValue(2_000);
   const [leader, restarted, other] = await form();
+  // A node reads its grace at its first tick.
+  await cluster.pass(200);
   const crowds = new Set(grace.mock.contexts);
+  expect(crowds.size).toBe(3);
   grace.mockImplementation(function () {
     return crowds.has(this) ? 2_000 : 0;
   });

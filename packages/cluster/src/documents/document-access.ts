@@ -1,5 +1,5 @@
 /** The requests that link a document to peers outside of the cluster, or to its keys. None of them outlasts its client ticket. */
-import { AspenError, type Clock, type DocumentSettingsChange } from "@aspenjs/api";
+import { AspenError, type Clock, type DocumentSettingsChange, type Random } from "@aspenjs/api";
 import { decodeDocumentTicket, type SharedDocument } from "@aspenjs/docs-crdt";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import type {
@@ -20,17 +20,18 @@ export interface DocumentAccessDeps {
   readonly documents: NodeDocuments;
   readonly directory: Pick<PeerDirectory, "members">;
   readonly clock: Clock;
+  readonly random: Random;
 }
 
 /** Creates a document, joins one of others, or replaces the cluster's ticket for one. @throws AspenError */
 export async function addDocument(
-  { documents, clock }: DocumentAccessDeps,
+  { documents, clock, random }: DocumentAccessDeps,
   { name, ticket, settings }: CreateDocumentRequest,
   shown: ShownTicket,
 ): Promise<void> {
   if (Object.keys(settings).length > 0) assertMayTransfer(shown);
   // In memory, only to get the keys and peers: every member opens a copy of its own.
-  const { id, keys, peers, author, replica } = createMemoryDocument(ticket === undefined ? {} : { ticket });
+  const { id, keys, peers, author, replica } = createMemoryDocument(ticket === undefined ? { random } : { ticket });
   const expiresAtMs = endOfGrants(replica.membership.grants);
   if (ticket !== undefined) {
     if (expiresAtMs !== undefined && expiresAtMs < clock.wallMs()) {

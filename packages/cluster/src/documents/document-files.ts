@@ -16,4 +16,12 @@ export interface DocumentFiles {
   writeProgress(bytes: Uint8Array): Promise<void>;
   /** An empty directory that only this user can read. The caller removes it, or else the next start does. */
   createTemporaryDirectory(): Promise<string>;
+  /** For temporary directories that are not in the file system. @internal */
+  readonly temporary?: TemporaryFiles | undefined;
+}
+
+export interface TemporaryFiles {
+  sizeOf(path: string): Promise<number>;
+  read(path: string): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+  remove(directory: string): Promise<void>;
 }

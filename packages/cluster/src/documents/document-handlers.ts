@@ -7,6 +7,7 @@ import {
   type DocumentSynchronization,
   type DocumentValue,
   type KeyOrigin,
+  type Random,
   type Transport,
 } from "@aspenjs/api";
 import { documentScopeKey } from "@aspenjs/api/internal";
@@ -41,6 +42,7 @@ export interface DocumentHandlerDeps {
   readonly transport: Pick<Transport, "localPeerId">;
   readonly directory: Pick<PeerDirectory, "members">;
   readonly clock: Clock;
+  readonly random: Random;
 }
 
 /** More than fits is left for the next page. */

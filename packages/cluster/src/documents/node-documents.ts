@@ -22,7 +22,7 @@ import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { documentRoom, exchangeWithinRoom } from "../space/document-space.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import { DocumentCatalog, documentMissing } from "./document-catalog.ts";
-import type { DocumentFiles } from "./document-files.ts";
+import type { DocumentFiles, TemporaryFiles } from "./document-files.ts";
 import { gatherDocuments } from "./document-gathering.ts";
 import { DocumentPeers } from "./document-peers.ts";
 import { DocumentRepairs } from "./document-repairs.ts";
@@ -63,6 +63,7 @@ export class NodeDocuments {
   readonly peers: DocumentPeers;
   readonly tickets: DocumentTickets;
   readonly transfers: KeyTransfers;
+  readonly temporary: TemporaryFiles | undefined;
   readonly #deps: NodeDocumentsDeps;
   readonly #values: DocumentValues | undefined;
   readonly #repairs: DocumentRepairs;
@@ -82,6 +83,7 @@ export class NodeDocuments {
   constructor(deps: NodeDocumentsDeps) {
     this.#deps = deps;
     const { blobStore, clock, logger, state } = deps;
+    this.temporary = deps.files.temporary;
     this.catalog = new DocumentCatalog(state);
     this.#values =
       blobStore && new DocumentValues(blobStore, clock, deps.config.blobGraceMs, () => this.#open.values());
@@ -92,7 +94,6 @@ export class NodeDocuments {
     const find = (documentId: string) => this.#open.get(documentId);
     const proven = deps.exchange && provenExchange({ ...deps, exchange: deps.exchange, find });
     const exchange = space && proven ? exchangeWithinRoom(space.content, proven) : proven;
-    space?.countDocuments(() => this.#open.values());
     this.sync = new DocumentSync({
       transport,
       clock,
@@ -333,13 +334,12 @@ export class NodeDocuments {
 
   async #openCopy(row: CatalogedDocument): Promise<void> {
     const { documentId, keys } = row;
-    const { files, clock } = this.#deps;
-    const { space, directory } = this.#deps;
+    const { files, clock, random, space, directory } = this.#deps;
     const room = space && documentRoom(space.content, (peerId) => directory.isMember(peerId));
     const values = this.#values === undefined ? { room } : { room, values: this.#values };
     this.#removed.delete(documentId);
     try {
-      const document = await files.open(documentId, { keys, wallMs: () => clock.wallMs(), ...values });
+      const document = await files.open(documentId, { keys, random, wallMs: () => clock.wallMs(), ...values });
       this.#open.set(documentId, document);
       this.#keys.set(document, keys);
       this.sync.add(document, { gossip: this.#deps.discovery?.documentGossip });

@@ -33,7 +33,7 @@ export interface BootstrapOptions {
   readonly foundingNodeCount?: number | undefined;
 }
 
-/** One node of a cluster. `assembleNode` lists the services behind it, in the order in which they start. */
+/** One node of a cluster. `assembleNode` lists the features behind it, in the order in which they start. */
 export class AspenNode {
   readonly #node: AssembledNode;
   #hasFailed = false;
@@ -72,17 +72,17 @@ export class AspenNode {
    * leader. It stops with the node.
    */
   get store(): LargeValueStore {
-    return this.#node.localClient.store;
+    return this.#node.clients.local.store;
   }
 
   /** The documents of the cluster, for the program that runs this node. It reads and changes the copies of this node. */
   get documents(): DocumentClient {
-    return this.#node.localClient.documents;
+    return this.#node.clients.local.documents;
   }
 
   /** A whole client for the program that runs this node, which closes it before it stops the node. @internal */
   createClient(options?: LocalClientOptions): AspenClient {
-    return this.#node.localClient.createClient(options);
+    return this.#node.clients.local.createClient(options);
   }
 
   /**
@@ -108,7 +108,7 @@ export class AspenNode {
   }
 
   async start(): Promise<void> {
-    await startServices(this.#node.startOrder);
+    await startServices(this.#node.features);
     const { peerId, clusterId } = this.identity;
     this.#node.logger.log("info", "node started", { peerId, clusterId, addresses: this.addresses });
   }
@@ -149,11 +149,11 @@ export class AspenNode {
   }
 
   issueTicket({ access, keyPrefixes = [], ttlMs }: IssueTicketOptions): string {
-    return this.#node.issuer.issueClientTicket({ access, keyPrefixes, ttlMs });
+    return this.#node.clients.issuer.issueClientTicket({ access, keyPrefixes, ttlMs });
   }
 
   joinTicket(): string {
-    return this.#node.issuer.issueJoinTicket();
+    return this.#node.clients.issuer.issueJoinTicket();
   }
 
   /**
@@ -166,8 +166,8 @@ export class AspenNode {
   }
 
   async #stop(): Promise<void> {
-    const { startOrder, clock, logger } = this.#node;
-    await stopServices(startOrder, this.#hasFailed ? "failed" : "requested", clock);
+    const { features, clock, logger } = this.#node;
+    await stopServices(features, this.#hasFailed ? "failed" : "requested", clock);
     logger.log("info", "node stopped");
   }
 
@@ -184,14 +184,12 @@ export class AspenNode {
   /** Raft calls it after every change of role, term and leader. @internal */
   noteRole(role: NodeRole, term: Term, leader: NodeId | undefined): void {
     this.#node.leaderTerms.setLeading(role === "leader");
-    this.#node.activity.noteLeader(term, leader);
+    this.#node.clients.activity.noteLeader(term, leader);
   }
 
   /** Raft calls it after entries were applied. @internal */
   noteApplied(): void {
-    this.#node.tickets.noteApplied();
-    this.#node.watches.noteApplied();
-    this.#node.log.noteApplied();
+    for (const onApplied of this.#node.onApplied) onApplied();
   }
 
   /** Raft calls it when it has stopped because of a failure. @internal */

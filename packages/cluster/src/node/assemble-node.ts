@@ -1,71 +1,92 @@
-import { createFormation } from "../formation/create-formation.ts";
-import { transferLeadershipBeforeStop } from "../membership/leadership-transfer.ts";
+import { createAuthentication } from "../admission/create-authentication.ts";
+import { backupFeature } from "../backup/backup-feature.ts";
+import { blobsFeature } from "../blobs/blobs-feature.ts";
+import { createClientEntrance } from "../clients/client-entrance.ts";
+import { keysFeature } from "../clients/keys-feature.ts";
+import { comparisonFeature } from "../comparison/comparison-feature.ts";
+import { documentsFeature } from "../documents/documents-feature.ts";
+import type { NodeDocuments } from "../documents/node-documents.ts";
+import { formationFeature } from "../formation/formation-feature.ts";
+import { leasesFeature } from "../leases/leases-feature.ts";
+import { membershipFeature } from "../membership/membership-feature.ts";
+import { observationFeature } from "../observation/observation-feature.ts";
 import { servePeers } from "../peers/peer-service.ts";
-import type { RegistryKeeper } from "../registry/registry-keeper.ts";
-import { settled, type Service, type StopReason } from "../service.ts";
-import { createServices, type BasicServices } from "./create-services.ts";
-import { isInitialized, type NodeFoundation } from "./node-foundation.ts";
-import { serveClients } from "./serve-clients.ts";
+import { registryFeature } from "../registry/registry-feature.ts";
+import { LeaderTerms } from "../replication/leader-terms.ts";
+import { writeLevelFeature } from "../replication/write-level-feature.ts";
+import { secretsFeature } from "../secrets/secrets-feature.ts";
+import { serviceOf, settled } from "../service.ts";
+import { spaceFeature } from "../space/space-feature.ts";
+import { watchesFeature } from "../streams/watches-feature.ts";
+import { ticketsFeature } from "../tickets/tickets-feature.ts";
+import { merge, type Feature, type Needs } from "./feature.ts";
+import type { NodeFoundation } from "./node-foundation.ts";
 
-/** All services of a node, and the order in which they start and stop. */
 export type AssembledNode = ReturnType<typeof assembleNode>;
 
-/** Creates the services of a node and connects them. Nothing runs before `startServices`. */
+/** Creates the features of a node and connects them. Nothing runs before `startServices`. */
 export function assembleNode(foundation: NodeFoundation) {
-  const basic = createServices(foundation);
-  const served = serveClients(foundation, basic);
-  const { formation, formationService } = createFormation(foundation, basic, () => served.localClient.createClient());
-  servePeers({
-    ...foundation,
-    ...basic,
-    formation,
-    identity: foundation.identityStore.identity,
-    logger: foundation.logger.child({ part: "cluster" }),
-    isInitialized: () => isInitialized(foundation),
+  const node = { ...foundation, ...createAuthentication(foundation) };
+  const { raft, transport, state, clock, logger } = node;
+  const { registry, ...registration } = registryFeature(node);
+  const { writeLevel, ...writeLevels } = writeLevelFeature(node);
+  const clients = createClientEntrance(node, registry);
+  const { leases, ...leasing } = leasesFeature(node);
+  // Documents keep their content in the blob store, so each of the two uses the other.
+  const { largeValues, ...blobs } = blobsFeature(node, {
+    clients,
+    registry,
+    documents: (): NodeDocuments | undefined => documents,
   });
-  const localService = { name: "local client", stop: () => served.localClient.stop() };
-  const startOrder = [...startOrderOf(foundation, basic), localService, formationService];
-  return { ...foundation, ...basic, ...served, formation, startOrder };
-}
+  const { documents, ...sharing } = documentsFeature(node, { largeValues });
+  const { comparison, ...comparing } = comparisonFeature(node);
+  const { observe, ...observation } = observationFeature(node, { clients, registry, largeValues, comparison });
+  const { controller, founding, ...membership } = membershipFeature(node, { writeLevel });
+  const { formation, bootstrap, ...forming } = formationFeature(node, { clients, registry, controller, founding });
 
-/** Services start from top to bottom, and stop from bottom to top. */
-function startOrderOf(foundation: NodeFoundation, services: BasicServices): readonly Service[] {
-  const { raft, transport, knownPeers } = foundation;
-  const { connections, tickets, registry, leases, leaderTerms, promoter, observer, rotator, bootstrap } = services;
-  const { largeValues, documents } = services;
-  return [
-    { name: "stores", stop: () => closeStores(foundation, services) },
-    { name: "client tickets", stop: () => tickets.stop() },
-    { name: "peer connections", start: () => connections.start(), stop: () => connections.stop() },
-    { name: "transport", start: () => transport.start(), stop: () => transport.stop() },
+  // They start from top to bottom, and stop from bottom to top.
+  const list = [
+    { name: "stores", stop: () => closeStores(node) },
+    ticketsFeature(node, { clients, documents }),
+    serviceOf("peer connections", node.connections),
+    serviceOf("transport", transport),
     // Before consensus, which dials the members: the registry may know newer addresses.
-    { name: "node registry", start: () => registry.start(), stop: () => registry.stop() },
-    { name: "disk space", start: () => foundation.space.start(), stop: () => foundation.space.stop() },
-    { name: "consensus", start: () => raft.start(), stop: () => raft.stop() },
-    { name: "leader duties", stop: () => leaderTerms.setLeading(false) },
-    { name: "leases", stop: () => leases.stop() },
-    { name: "peer discovery", start: () => knownPeers?.start(), stop: () => knownPeers?.stop() },
-    { name: "learner promotion", start: () => promoter?.start(), stop: () => promoter?.stop() },
-    { name: "observation", start: () => observer?.start(), stop: () => observer?.stop() },
-    { name: "large values", start: () => largeValues?.start(), stop: () => largeValues?.stop() },
-    { name: "documents", start: () => documents?.start(), stop: () => documents?.stop() },
-    { name: "secret rotation", start: () => rotator.resume(), stop: () => rotator.stop() },
-    { name: "bootstrap", stop: () => bootstrap?.stop() },
-    { name: "departure", stop: (reason) => depart(foundation, registry, reason) },
-  ];
-}
+    registration,
+    spaceFeature(node, { documents }),
+    serviceOf("consensus", raft),
+    { name: "leader duties", stop: (): void => leaderTerms.setLeading(false) },
+    writeLevels,
+    leasing,
+    keysFeature(node, { leases, writeLevel, largeValues }),
+    watchesFeature(node, { clients }),
+    serviceOf("peer discovery", node.knownPeers),
+    membership,
+    observation,
+    blobs,
+    sharing,
+    backupFeature(node, { clients, largeValues, documents }),
+    secretsFeature(node),
+    forming,
+    { name: "local client", stop: () => clients.local.stop() },
+    comparing,
+  ] as const;
 
-/** Leaves the cluster in good order, so that it need not notice first that this node is gone. */
-async function depart(foundation: NodeFoundation, registry: RegistryKeeper, reason: StopReason): Promise<void> {
-  if (reason === "failed") return;
-  const { nodeId } = foundation.identityStore.identity;
-  await transferLeadershipBeforeStop({ ...foundation, nodeId });
-  await registry.leave();
+  const features: readonly Feature[] = list;
+  const duties = features.flatMap(({ leaderDuty }) => leaderDuty ?? []);
+  const leaderTerms: LeaderTerms = new LeaderTerms({ state, clock, logger, duties });
+  const onApplied = features.flatMap((feature) => feature.onApplied ?? []);
+  const listFeatures = () => features.flatMap(({ offers = [] }) => offers);
+  clients.serve(merge(list, "handlers"));
+  servePeers(transport, { ...merge(list, "peerHandlers"), listFeatures });
+  const reached = { clients, registry, leases, documents, observe, controller, formation, bootstrap };
+  return { ...node, ...reached, features, leaderTerms, onApplied };
 }
 
 /** Reports that the stores are closed only if that is so: another process opens them then. */
-async function closeStores(foundation: NodeFoundation, { keyring }: BasicServices): Promise<void> {
-  const { stateMachine, logStore, blobStore, onClosed } = foundation;
+async function closeStores(
+  node: Needs<"stateMachine" | "logStore" | "blobStore" | "keyring" | "onClosed">,
+): Promise<void> {
+  const { stateMachine, logStore, blobStore, keyring, onClosed } = node;
   await settled([stateMachine.close(), logStore.close(), keyring.close(), Promise.resolve(blobStore?.close())]);
   onClosed?.();
 }

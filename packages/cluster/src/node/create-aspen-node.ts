@@ -1,18 +1,17 @@
 import type { CommandResult, StorageFault } from "@aspenjs/api";
 import { createRaftNode, type RaftListener } from "@aspenjs/raft";
+import { BackgroundFaults } from "../background-faults.ts";
 import { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
 import { Crowd } from "../clients/crowd.ts";
 import { ComparisonPoint } from "../comparison/comparison-point.ts";
-import { createComparison } from "../comparison/create-comparison.ts";
 import { raftOptions, resolveNodeConfig, type NodeConfig } from "../node-config.ts";
 import { KnownPeers } from "../peers/known-peers.ts";
-import { LogClock } from "../replication/log-clock.ts";
 import { ConsensusGateway } from "../replication/consensus-gateway.ts";
+import { LogClock } from "../replication/log-clock.ts";
 import { tracedLogStore, tracedProposer, tracedStateMachine } from "../replication/trace-step.ts";
 import { SpaceGuard } from "../space/space-guard.ts";
-import { assembleNode } from "./assemble-node.ts";
-import type { NodeFoundation } from "./node-foundation.ts";
 import { AspenNode } from "./aspen-node.ts";
+import { assembleNode } from "./assemble-node.ts";
 import type { AspenNodeParts } from "./node-parts.ts";
 
 /** A node that is ready to be started, or the fault of storage that prevented creating it. */
@@ -28,7 +27,8 @@ export async function createAspenNode(
   given: AspenNodeParts,
   overrides: Partial<NodeConfig> = {},
 ): Promise<CreateAspenNodeOutcome> {
-  const { nodeId } = given.identityStore.identity;
+  const { identity } = given.identityStore;
+  const { nodeId } = identity;
   const config = resolveNodeConfig(nodeId, overrides);
   const parts = { ...given, logger: given.logger.child({ nodeId }) };
   const { transport, directory, logStore, stateMachine, discovery, clock, random, logger, observer } = parts;
@@ -41,7 +41,7 @@ export async function createAspenNode(
     if (knownPeers !== undefined) knownPeers.dialMembers();
     else transport.setDesiredPeers(directory.addressesOfOthers(nodeId));
   };
-  // All services need consensus, so it is created before the node that it reports to. It reports nothing before its start.
+  // All features need consensus, so it is created before the node that it reports to. It reports nothing before its start.
   const reportTo: { node?: AspenNode } = {};
   const listener: RaftListener = {
     onRoleChanged: (role, term, leader) => {
@@ -81,20 +81,10 @@ export async function createAspenNode(
   const state = new ConsensusGateway({ raft: tracedProposer(raft, parts.traceStep), machine: stateMachine, logClock });
   space.attach(raft);
   const foundation = { space, crowd, config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };
-  const node = createNode({ ...parts, ...foundation });
+  const faults = new BackgroundFaults(logger);
+  const node = new AspenNode(assembleNode({ ...parts, ...foundation, nodeId, identity, faults }));
   reportTo.node = node;
   return { kind: "created", node };
-}
-
-/** The comparison of states answers through the node's services, and uses one of them to call other members. */
-function createNode(foundation: NodeFoundation & { readonly comparisonPoint: ComparisonPoint }): AspenNode {
-  const { comparison, comparisonService } = createComparison({
-    ...foundation,
-    peers: { compare: (member, message) => assembled.peers.compare(member, message) },
-  });
-  const withComparison = { ...foundation, comparison };
-  const assembled = assembleNode(withComparison);
-  return new AspenNode({ ...assembled, startOrder: [...assembled.startOrder, comparisonService] });
 }
 
 function referencedBlobs({ blobStore, stateMachine, clock }: AspenNodeParts, config: NodeConfig) {

@@ -1,24 +1,29 @@
-import type { CommandResult, NodeRecord } from "@aspenjs/api";
+import type { CommandResult, NodeId, NodeRecord } from "@aspenjs/api";
 import { selectAddresses } from "@aspenjs/api/internal";
+import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { RaftNode } from "@aspenjs/raft";
-import type { Crowd } from "../clients/crowd.ts";
+import type { BackgroundFaults } from "../background-faults.ts";
 import type { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
-import type { StateComparison } from "../comparison/state-comparison.ts";
+import type { Crowd } from "../clients/crowd.ts";
+import type { ComparisonPoint } from "../comparison/comparison-point.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { KnownPeers } from "../peers/known-peers.ts";
-import type { LogClock } from "../replication/log-clock.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
+import type { LogClock } from "../replication/log-clock.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import type { AspenNodeParts } from "./node-parts.ts";
 
-/** What the services of a node are created from. */
+/** What the features of a node are created from. */
 export interface NodeFoundation extends AspenNodeParts {
+  readonly nodeId: NodeId;
+  readonly identity: NodeIdentity;
   readonly config: NodeConfig;
   readonly raft: RaftNode<CommandResult>;
   readonly logClock: LogClock;
   readonly space: SpaceGuard;
+  readonly faults: BackgroundFaults;
   readonly crowd: Crowd;
-  readonly comparison?: StateComparison;
+  readonly comparisonPoint: ComparisonPoint;
   readonly state: ConsensusGateway;
   readonly blobs: ReferencedBlobs | undefined;
   readonly knownPeers: KnownPeers | undefined;

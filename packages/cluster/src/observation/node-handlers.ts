@@ -3,14 +3,15 @@ import { WRITE_LEVELS, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs
 import { LARGE_VALUES, WITNESSED_READS } from "@aspenjs/protocol/internal";
 import type { BackgroundFaults } from "../background-faults.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
+import type { ClientEntrance } from "../clients/client-entrance.ts";
 import type { Handlers } from "../clients/request-handlers.ts";
 import type { StateComparison } from "../comparison/state-comparison.ts";
 import type { NodeConfig } from "../node-config.ts";
+import { MANY_CLIENTS } from "../peers/features.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import type { TicketChecker } from "../tickets/ticket-checker.ts";
-import type { ActivityRecorder } from "./activity-recorder.ts";
 
 export interface NodeHandlerDeps {
   readonly nodeId: NodeId;
@@ -21,26 +22,30 @@ export interface NodeHandlerDeps {
   readonly largeValues: LargeValues | undefined;
   readonly observe: () => Promise<NodeObservation>;
   readonly registry: RegistryKeeper;
-  readonly activity: ActivityRecorder;
-  readonly comparison?: StateComparison;
+  readonly clients: Pick<ClientEntrance, "activity" | "connected">;
+  readonly comparison: StateComparison;
   readonly faults: BackgroundFaults;
   readonly space: SpaceGuard;
 }
 
 /** Tells clients what this node can do, sees and has found. */
 export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
-  const { nodeId, config, state, tickets, largeValues, observe, registry, activity } = deps;
+  const { nodeId, config, state, tickets, largeValues, observe, registry, clients } = deps;
   const { inlineValueBytesMax } = config;
   return {
     exchangeFeatures({ features }, { incoming }) {
       if (features.includes(LARGE_VALUES)) tickets.noteLargeValues(incoming.peerId);
       tickets.noteWriteLevel(incoming.peerId, writeLevelOfFeatures(features));
       const writes = writeLevelFeatures(WRITE_LEVELS.coordination);
-      return { features: [...(largeValues?.features ?? []), WITNESSED_READS, ...writes], inlineValueBytesMax };
+      const advice = clients.connected.isOneOfMany(incoming.peerId) ? [MANY_CLIENTS] : [];
+      return {
+        features: [...(largeValues?.features ?? []), WITNESSED_READS, ...writes, ...advice],
+        inlineValueBytesMax,
+      };
     },
     observe: () => observe(),
     listNodes: () => registry.list(),
-    activity: () => activity.describe(),
+    activity: () => clients.activity.describe(),
     checkState: () => ({
       nodeId,
       damage: state.machine.damage?.message,
@@ -54,13 +59,8 @@ function stateDetails(deps: NodeHandlerDeps, keyPrefixes: readonly string[]): St
   const { comparison, largeValues, space, faults } = deps;
   const hashes = largeValues?.lost.hashes ?? [];
   const lostKeys = largeValues?.lost.keysOf(hashes, keyPrefixes) ?? [];
-  const compared = comparison?.details ?? {
-    matchedComparisons: 0,
-    failedComparisons: 0,
-    stateRepairs: 0,
-    disputedWith: [],
-  };
+
   const failingTasks = faults.failing.map((fault) => (keyPrefixes.length === 0 ? fault : { ...fault, reason: "" }));
   const found = { lostValues: hashes.length, lostKeys, ...(failingTasks.length === 0 ? {} : { failingTasks }) };
-  return { ...compared, ...found, space: space.describe() };
+  return { ...comparison.details, ...found, space: space.describe() };
 }

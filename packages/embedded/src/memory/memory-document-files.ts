@@ -1,37 +1,18 @@
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { DocumentFiles } from "@aspenjs/cluster";
-import { SharedDocument, type SortedStore } from "@aspenjs/docs-crdt";
-import { MemoryStore } from "@aspenjs/docs-crdt/memory";
-
-const ALL_ROWS = { from: Uint8Array.of(), before: Uint8Array.of(0xff, 0xff), limit: Infinity };
+import { MemoryDocumentFiles } from "@aspenjs/cluster/internal";
+import type { SortedRow } from "@aspenjs/docs-crdt";
 
 /** Keeps documents in memory. A backup holds each as an SQLite file, so it alone uses a temporary directory. */
-export function createMemoryDocumentFiles(): DocumentFiles {
-  const stores = new Map<string, SortedStore>();
-  let progress: Uint8Array | undefined;
-  return {
-    async open(documentId, options) {
-      const store = stores.get(documentId) ?? createStore();
-      stores.set(documentId, store);
-      return new SharedDocument(store, options);
-    },
-    async remove(documentId) {
-      stores.delete(documentId);
-    },
-    readProgress: async () => progress,
-    async writeProgress(bytes) {
-      progress = bytes;
-    },
-    createTemporaryDirectory: () => mkdtemp(join(tmpdir(), "aspen-backup-")),
-  };
-}
+export class RestorableDocumentFiles extends MemoryDocumentFiles {
+  override readonly temporary = undefined;
 
-function createStore(): SortedStore {
-  const store: SortedStore = new MemoryStore();
-  store.copyTo = async (path) => {
-    const rows = store.range(ALL_ROWS);
+  override createTemporaryDirectory(): Promise<string> {
+    return mkdtemp(join(tmpdir(), "aspen-backup-"));
+  }
+
+  protected override async writeCopy(path: string, rows: readonly SortedRow[]): Promise<void> {
     const { SqliteStore } = await import("@aspenjs/docs-crdt/sqlite");
     const copy = await SqliteStore.open(path);
     try {
@@ -42,6 +23,5 @@ function createStore(): SortedStore {
     } finally {
       await copy.close();
     }
-  };
-  return store;
+  }
 }

@@ -1,14 +1,13 @@
 import { AspenError, SILENT_LOGGER, type Clock, type KeyValueStateMachine, type Random } from "@aspenjs/api";
-import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
-import { createAspenNode, MemorySecretStore, NODE_CONFIG_DEFAULTS, PeerDirectory } from "@aspenjs/cluster";
-import type { AspenNode, IdentityStore } from "@aspenjs/cluster";
+import { createAspenNode, type AspenNode } from "@aspenjs/cluster";
+import { MemoryStorage } from "@aspenjs/cluster/internal";
 import { createMemoryLogStore } from "@aspenjs/log-store/memory";
-import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
+import { ClusterSecret } from "@aspenjs/protocol";
 import { assert } from "@aspenjs/runtime/internal";
 import type { MemoryQueries } from "@aspenjs/state-machine/internal/sqlite";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import type { MemoryNetwork } from "@aspenjs/transport/memory";
-import { createMemoryDocumentFiles } from "./memory-document-files.ts";
+import { RestorableDocumentFiles } from "./memory-document-files.ts";
 
 export const NODE_PEER_ID = "node";
 
@@ -24,20 +23,17 @@ export interface MemoryNodeParts {
  * It keeps no node registry, whose writes would take revisions at times that a test does not control.
  */
 export async function createMemoryNode({ network, ...parts }: MemoryNodeParts): Promise<AspenNode> {
-  const secret = ClusterSecret.generate(parts.random);
-  const directory = new PeerDirectory();
+  const stored = new MemoryStorage(1, NODE_PEER_ID, ClusterSecret.generate(parts.random)).open(parts.clock);
   const log = await createMemoryLogStore({ storeId: NODE_PEER_ID });
   assert(log.kind === "opened", "a new log in memory opens");
   const created = await createAspenNode({
+    ...stored,
     ...parts,
-    transport: network.createTransport(NODE_PEER_ID, { gate: directory }),
-    directory,
+    transport: network.createTransport(NODE_PEER_ID, { gate: stored.directory }),
     logStore: log.store,
     stateMachine: createStateMachine(),
-    blobStore: createMemoryBlobStore({ clock: parts.clock, graceMs: NODE_CONFIG_DEFAULTS.blobGraceMs }),
-    documentFiles: createMemoryDocumentFiles(),
-    identityStore: createIdentityStore(clusterIdOf(secret)),
-    secrets: new MemorySecretStore(secret),
+    documentFiles: new RestorableDocumentFiles(),
+    software: undefined,
     logger: SILENT_LOGGER,
   });
   assert(created.kind === "created", "stores in memory have no faults");
@@ -66,17 +62,4 @@ function createStateMachine(): KeyValueStateMachine {
     },
   };
   return Object.assign(machine, added);
-}
-
-function createIdentityStore(clusterId: string): IdentityStore {
-  let founding: string | undefined;
-  return {
-    identity: { nodeId: 1, peerId: NODE_PEER_ID, storeId: NODE_PEER_ID, clusterId },
-    get founding() {
-      return founding;
-    },
-    async recordFounding(digest) {
-      founding = digest;
-    },
-  };
 }

@@ -1,14 +1,14 @@
 import type { LogFields, Logger } from "@aspenjs/api";
 import { limitedLogger } from "@aspenjs/runtime/internal";
-import { AdmissionService } from "../admission/admission-service.ts";
-import { PeerConnections } from "../admission/peer-connections.ts";
-import { UnauthenticatedPeers } from "../admission/unauthenticated-peers.ts";
+import { AdmissionService } from "./admission-service.ts";
+import { PeerConnections } from "./peer-connections.ts";
+import { UnauthenticatedPeers } from "./unauthenticated-peers.ts";
 import { limits } from "../limits.ts";
 import { PeerClient } from "../peers/peer-client.ts";
 import { Keyring } from "../secrets/keyring.ts";
 import { RevokedTickets } from "../tickets/revoked-tickets.ts";
 import { TicketChecker } from "../tickets/ticket-checker.ts";
-import { isInitialized, type NodeFoundation } from "./node-foundation.ts";
+import { isInitialized, type NodeFoundation } from "../node/node-foundation.ts";
 
 export type Authentication = ReturnType<typeof createAuthentication>;
 

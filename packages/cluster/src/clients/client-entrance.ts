@@ -1,0 +1,50 @@
+import { limits } from "../limits.ts";
+import { LocalClient } from "../local-client/local-client.ts";
+import { localClientIdOf } from "../local-client/local-transport.ts";
+import type { Needs } from "../node/feature.ts";
+import { ActivityRecorder } from "../observation/activity-recorder.ts";
+import type { RegistryKeeper } from "../registry/registry-keeper.ts";
+import { TicketIssuer } from "../tickets/ticket-issuer.ts";
+import { ClientAccess } from "./client-access.ts";
+import { ConnectedClients, Places } from "./client-limits.ts";
+import { serveRequests } from "./client-service.ts";
+import type { Handlers } from "./request-handlers.ts";
+
+export type ClientEntrance = ReturnType<typeof createClientEntrance>;
+
+type Network = Needs<"transport" | "directory" | "unauthenticated" | "keyring" | "tickets" | "peerLogger">;
+
+/** Admits and counts clients. Features serve their streams on `local`, which also reaches the node's own program. */
+export function createClientEntrance(
+  node: Network & Needs<"raft" | "identity" | "config" | "observation" | "clock" | "random">,
+  registry: Pick<RegistryKeeper, "isRemoved">,
+) {
+  const { raft, transport, directory, tickets, identity, config, clock, random } = node;
+  const logger = node.peerLogger.child({ part: "client" });
+  const issuer = new TicketIssuer(node);
+  const local = new LocalClient({ transport, directory, issuer, clock, random, logger });
+  const places = new Places("clients", config.clientsMax ?? limits.clientsMax, logger);
+  const localClientId = localClientIdOf(transport.localPeerId);
+  const connected = new ConnectedClients(places, (peerId) => peerId === localClientId || directory.isNode(peerId));
+  transport.onPeerEvent(({ kind, peerId }) => {
+    if (kind === "disconnected") connected.remove(peerId);
+  });
+  const access = new ClientAccess({
+    clients: connected,
+    tickets,
+    directory,
+    identity,
+    leader: () => raft.view.leader,
+    assertApplying: () => raft.assertApplying(),
+    isRemoved: () => registry.isRemoved,
+    onGreeted: (peerId) => {
+      directory.noteGreeted(peerId);
+      node.unauthenticated.remove(peerId);
+    },
+  });
+  const openWatches = new Places("watches", config.watchesMax ?? limits.watchersMax, node.peerLogger);
+  const memoryBytes = node.observation?.memoryBytes ?? (() => undefined);
+  const activity = new ActivityRecorder({ nodeId: identity.nodeId, clock, memoryBytes, openWatches });
+  const serve = (handlers: Handlers): void => serveRequests({ transport: local, access, handlers, activity, clock });
+  return { issuer, local, connected, access, openWatches, activity, serve };
+}

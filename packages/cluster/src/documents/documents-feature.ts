@@ -1,0 +1,38 @@
+import type { LargeValues } from "../blobs/large-values.ts";
+import type { Needs } from "../node/feature.ts";
+import { DOCUMENTS } from "../peers/features.ts";
+import type { LeaderTerm } from "../replication/leader-terms.ts";
+import { serviceOf } from "../service.ts";
+import { documentHandlers } from "./document-handlers.ts";
+import { NodeDocuments } from "./node-documents.ts";
+import type { ContentQuestion } from "./proven-content.ts";
+
+type DocumentNeeds = Needs<"documentFiles" | "blobStore" | "space" | "discovery" | "faults" | "revoked" | "config"> &
+  Needs<"raft" | "state" | "transport" | "directory" | "peers" | "unauthenticated" | "clock" | "random" | "logger">;
+
+/** Without `documentFiles`, the node refuses all requests about documents. */
+export function documentsFeature(node: DocumentNeeds, { largeValues }: { largeValues: LargeValues | undefined }) {
+  const documents =
+    node.documentFiles &&
+    new NodeDocuments({
+      ...node,
+      files: node.documentFiles,
+      isLeading: () => node.raft.view.role === "leader",
+      blobStore: node.blobStore,
+      exchange: largeValues?.exchange,
+      largeValues,
+      logger: node.logger.child({ part: "documents" }),
+      onReader: (peerId) => {
+        node.directory.noteDocumentReader(peerId);
+        node.unauthenticated.remove(peerId);
+      },
+    });
+  return {
+    ...serviceOf("documents", documents),
+    handlers: documentHandlers(documents && { ...node, documents }),
+    peerHandlers: { hasDocumentContent: (question: ContentQuestion) => documents?.hasContent(question) === true },
+    offers: documents === undefined ? [] : [DOCUMENTS],
+    leaderDuty: (term: LeaderTerm) => documents?.transfers.begin(term),
+    documents,
+  };
+}

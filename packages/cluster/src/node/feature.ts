@@ -1,0 +1,31 @@
+import type { Authentication } from "../admission/create-authentication.ts";
+import type { Handlers } from "../clients/request-handlers.ts";
+import type { PeerHandlers } from "../peers/peer-service.ts";
+import type { LeaderDuty } from "../replication/leader-terms.ts";
+import type { Service } from "../service.ts";
+import type { NodeFoundation } from "./node-foundation.ts";
+
+/** What one feature adds to a node. `assembleNode` has the list of all. */
+export interface Feature extends Service {
+  readonly handlers?: Partial<Handlers>;
+  readonly peerHandlers?: Partial<PeerHandlers>;
+  /** The names by which other nodes learn that this one has the feature. */
+  readonly offers?: readonly string[];
+  readonly leaderDuty?: LeaderDuty;
+  readonly onApplied?: () => void;
+}
+
+type Shared = NodeFoundation & Authentication;
+
+/** The parts of a node that a feature uses. The other features that it uses are arguments of their own. */
+export type Needs<Name extends keyof Shared> = Pick<Shared, Name>;
+
+type Table = "handlers" | "peerHandlers";
+type Merged<Features, Name extends Table> = Features extends readonly [infer First, ...infer Rest]
+  ? (First extends Record<Name, infer Own> ? Own : unknown) & Merged<Rest, Name>
+  : unknown;
+
+/** The type of the result has each handler, so a node that lacks one does not compile. */
+export function merge<Features extends readonly Feature[], Name extends Table>(features: Features, name: Name) {
+  return Object.assign({}, ...features.map((feature) => feature[name])) as Merged<Features, Name>;
+}

@@ -1,0 +1,12 @@
+import type { NodeDocuments } from "../documents/node-documents.ts";
+import type { Needs } from "../node/feature.ts";
+import { serviceOf, type Service } from "../service.ts";
+
+/** The guard exists before the features, because consensus asks it for room. */
+export function spaceFeature(
+  { space }: Needs<"space">,
+  { documents }: { documents: NodeDocuments | undefined },
+): Service {
+  if (documents !== undefined) space.countDocuments(() => documents.open.map(({ document }) => document));
+  return serviceOf("disk space", space);
+}
