@@ -31,6 +31,11 @@ export interface NodeConfig extends LogRetention {
   readonly readsMax: number;
   /** Minimum time between a change of the membership and the next promotion that is not forced. */
   readonly membershipCooldownMs: number;
+  /**
+   * How many of the nodes that have a list of members vote. With a name for several nodes, it is also how many of them
+   * must run at the first start. Default: as many as vote now, and at least 3.
+   */
+  readonly voters?: number | undefined;
   /** The leader promotes learners that have caught up. */
   readonly isPromotingLearners: boolean;
   /**
@@ -78,6 +83,7 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
   proposalsMax: 8_192,
   readsMax: 65_536,
   membershipCooldownMs: 0,
+  voters: undefined,
   isPromotingLearners: false,
   clientsMax: limits.clientsMax,
   watchesMax: limits.watchersMax,
@@ -93,7 +99,7 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
 /** The defaults with these overrides. @throws AspenError `invalid_request`: the values are inconsistent */
 export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>): NodeConfig {
   const config = { ...NODE_CONFIG_DEFAULTS, ...overrides };
-  const limitProblem = spaceSettingsProblem(config) ?? clientProblem(config);
+  const limitProblem = spaceSettingsProblem(config) ?? clientProblem(config) ?? voterProblem(config);
   if (limitProblem !== undefined) throw new AspenError("invalid_request", limitProblem);
   const problem = raftOptionsProblem(raftOptions(nodeId, config)) ?? watchProblem(config) ?? blobProblem(config);
   if (problem === undefined) return config;
@@ -103,7 +109,7 @@ export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>
 
 export function raftOptions(nodeId: NodeId, config: NodeConfig): RaftNodeOptions {
   const { watchQueueBytesMax: _watching, membershipCooldownMs: _cooldown, ...most } = config;
-  const { clientsMax: _clients, watchesMax: _watches, ...others } = most;
+  const { clientsMax: _clients, watchesMax: _watches, voters: _voters, ...others } = most;
   const { inlineValueBytesMax: _inline, valueBytesMax: _bytes, valueReplicas: _replicas, ...more } = others;
   const { blobGraceMs: _grace, cacheBytesMax: _cache, reserveBytes: _reserve, quotaBytes: _quota, ...rest } = more;
   const { leaseDriftMs, retainedBytesMax, isPromotingLearners: _promoting, ...timing } = rest;
@@ -118,6 +124,11 @@ export function raftOptions(nodeId: NodeId, config: NodeConfig): RaftNodeOptions
 export function clientProblem({ clientsMax = 1, watchesMax = 1 }: Partial<NodeConfig>): string | undefined {
   const areValid = [clientsMax, watchesMax].every((max) => Number.isSafeInteger(max) && max >= 1);
   return areValid ? undefined : "clientsMax and watchesMax must be integers of at least 1";
+}
+
+function voterProblem({ voters = 1 }: NodeConfig): string | undefined {
+  const isValid = Number.isInteger(voters) && voters >= 1 && voters <= apiLimits.peersMax;
+  return isValid ? undefined : `voters must be an integer from 1 to ${apiLimits.peersMax}`;
 }
 
 function watchProblem({ watchQueueBytesMax }: NodeConfig): string | undefined {

@@ -132,6 +132,8 @@ export class MemoryCluster {
         documentFiles: overrides.hasNoDocuments === true ? undefined : parts.documentFiles,
         discovery: { ...parts.discovery, ...overrides.discovery },
         observation: "observation" in overrides ? overrides.observation : parts.observation,
+        // The observation of a test says how much room there is.
+        measureDisk: overrides.observation === undefined ? parts.measureDisk : undefined,
         software: overrides.software,
         random: this.random.child(peerId),
         logger: this.#logger({}),

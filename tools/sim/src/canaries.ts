@@ -2,6 +2,7 @@ import type { Canary } from "@aspenjs/canary";
 import { COORDINATION_CANARIES } from "./coordination-canaries.ts";
 import type { StateKind } from "./state-directory.ts";
 import { STORED_STATE_CANARIES } from "./stored-state-canaries.ts";
+import type { SuiteName } from "./suites.ts";
 
 /** A planted bug that a simulation must find. */
 export interface SimulationCanary extends Canary {
@@ -9,8 +10,8 @@ export interface SimulationCanary extends Canary {
   readonly why: string;
   /** Where the nodes keep their state. Default: memory. */
   readonly stateKind?: StateKind;
-  /** The runs with the primitives of coordination find it. */
-  readonly isCoordination?: boolean;
+  /** The kind of run that finds it. Default: the general one. */
+  readonly suite?: SuiteName;
 }
 
 const CORE = "packages/raft/src/core";
@@ -463,5 +464,5 @@ export const CANARIES: readonly SimulationCanary[] = [
     replace: "const timeUs = wallUs;",
   },
   ...STORED_STATE_CANARIES.map((canary) => ({ ...canary, stateKind: "sqlite" as const })),
-  ...COORDINATION_CANARIES.map((canary) => ({ ...canary, isCoordination: true })),
+  ...COORDINATION_CANARIES.map((canary) => ({ ...canary, suite: "coordination" as const })),
 ];

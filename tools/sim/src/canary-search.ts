@@ -43,7 +43,7 @@ async function searchCanary(
     isTwice: false,
     canary,
     stateKind: canary.stateKind,
-    isCoordination: canary.isCoordination,
+    suite: canary.suite,
     onResult: (result) => {
       seedCount += 1;
       if (result.violation !== undefined) found = result;

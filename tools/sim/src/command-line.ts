@@ -4,11 +4,12 @@ import { FAULT_POINTS, FAULTS } from "@aspenjs/simulation/internal";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { CANARIES } from "./canaries.ts";
 import { canaryTable, searchCanaries } from "./canary-search.ts";
-import { searchCoordination, showCoordination } from "./coordination-search.ts";
 import { readArtifact } from "./failure-report.ts";
 import { searchSeeds } from "./seed-search.ts";
 import { replayRun, showRun } from "./show-run.ts";
 import { STATE_KINDS, type StateKind } from "./state-directory.ts";
+import { searchSuite, showSuite } from "./suite-search.ts";
+import { SUITES, type SuiteName } from "./suites.ts";
 
 interface RunFlags {
   readonly seed?: number;
@@ -27,7 +28,7 @@ interface RunFlags {
   readonly keep: boolean;
 }
 
-type CoordinationFlags = Pick<RunFlags, "seed" | "from" | "seeds" | "workers" | "twice" | "trace">;
+type SuiteFlags = Pick<RunFlags, "seed" | "from" | "seeds" | "workers" | "twice" | "trace">;
 
 const FAILED_EXIT_CODE = 1;
 const SIGINT_EXIT_CODE = 130;
@@ -68,18 +69,20 @@ export function createCommandLine(): Command {
       // An interrupt has set its exit code already.
       if (!(await simulate(flags, program))) process.exitCode ??= FAILED_EXIT_CODE;
     });
-  program
-    .command("coordination")
-    .description("simulate programs that use locks, queues and the other primitives of coordination")
-    .option("--seed <n>", "simulate one seed in this process", parseWholeNumber)
-    .option("--from <n>", "first seed", parseWholeNumber, 1)
-    .option("--seeds <n>", "number of seeds", parsePositive, 100)
-    .option("--workers <n>", "number of processes", parsePositive, availableParallelism())
-    .option("--twice", "simulate each seed twice and compare the traces", false)
-    .option("--trace", "with --seed: print the trace", false)
-    .action(async (flags: CoordinationFlags) => {
-      if (!(await simulateCoordination(flags))) process.exitCode ??= FAILED_EXIT_CODE;
-    });
+  for (const suite of Object.keys(SUITES) as SuiteName[]) {
+    program
+      .command(suite)
+      .description(SUITES[suite].description)
+      .option("--seed <n>", "simulate one seed in this process", parseWholeNumber)
+      .option("--from <n>", "first seed", parseWholeNumber, 1)
+      .option("--seeds <n>", "number of seeds", parsePositive, 100)
+      .option("--workers <n>", "number of processes", parsePositive, availableParallelism())
+      .option("--twice", "simulate each seed twice and compare the traces", false)
+      .option("--trace", "with --seed: print the trace", false)
+      .action(async (flags: SuiteFlags) => {
+        if (!(await simulateSuite(suite, flags))) process.exitCode ??= FAILED_EXIT_CODE;
+      });
+  }
   program
     .command("canaries")
     .description("plant one bug after another and count the seeds until it is found")
@@ -133,9 +136,10 @@ async function simulate(flags: RunFlags, program: Command): Promise<boolean> {
 }
 
 /** @returns whether all runs passed */
-function simulateCoordination({ seed, from, seeds, workers, twice, trace }: CoordinationFlags): Promise<boolean> {
-  if (seed !== undefined) return showCoordination(seed, trace);
-  return searchCoordination({
+function simulateSuite(suite: SuiteName, { seed, from, seeds, workers, twice, trace }: SuiteFlags): Promise<boolean> {
+  if (seed !== undefined) return showSuite(suite, seed, trace);
+  return searchSuite({
+    suite,
     seeds: Array.from({ length: seeds }, (_, position) => from + position),
     workerCount: workers,
     isTwice: twice,

@@ -1,5 +1,6 @@
 import type { RunChoices, RunMetrics, Violation } from "@aspenjs/simulation";
 import type { StateKind } from "./state-directory.ts";
+import type { SuiteName } from "./suites.ts";
 
 /** The checker that compares two runs of one seed. */
 export const DETERMINISM = "determinism";
@@ -11,8 +12,8 @@ export interface SeedRequest {
   /** Simulate the seed twice and compare the traces. */
   readonly isTwice: boolean;
   readonly stateKind: StateKind;
-  /** Run the primitives of coordination, to which `choices` and `stateKind` do not apply. */
-  readonly isCoordination?: boolean;
+  /** Another kind of run than the general one, to which `choices` and `stateKind` do not apply. */
+  readonly suite?: SuiteName | undefined;
 }
 
 export interface SeedResult {
@@ -20,7 +21,7 @@ export interface SeedResult {
   readonly violation: Violation | undefined;
   /** Only a general run has these. */
   readonly metrics?: RunMetrics;
-  /** Only a run with the primitives of coordination has these. */
+  /** Only a run of a suite has these. */
   readonly counts?: Readonly<Record<string, number>>;
   readonly traceHash: string;
   /** CPU time. */

@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import { canaryLaunch, type Canary } from "@aspenjs/canary";
 import type { RunChoices } from "@aspenjs/simulation";
 import type { StateKind } from "./state-directory.ts";
+import type { SuiteName } from "./suites.ts";
 import type { SeedCrash, SeedRequest, SeedResult, WorkerMessage } from "./worker-message.ts";
 
 export interface WorkerOptions {
@@ -22,7 +23,7 @@ export interface SimulateSeedsOptions extends WorkerOptions {
   /** Default: memory. */
   readonly stateKind?: StateKind | undefined;
   /** Run the primitives of coordination instead of the general workload. */
-  readonly isCoordination?: boolean | undefined;
+  readonly suite?: SuiteName | undefined;
   readonly signal?: AbortSignal | undefined;
   /** @returns false to stop */
   readonly onResult: (result: SeedResult) => boolean;
@@ -72,7 +73,7 @@ export class SimulationWorker {
 
 /** Simulates seeds in several processes. @throws Error if a worker ends, or if a seed crashes without `onCrash` */
 export async function simulateSeeds(options: SimulateSeedsOptions): Promise<void> {
-  const { choices = {}, isTwice, stateKind = "memory", isCoordination = false, signal, onResult } = options;
+  const { choices = {}, isTwice, stateKind = "memory", suite, signal, onResult } = options;
   const crashes: SeedCrash[] = [];
   const onCrash = options.onCrash ?? ((crash) => void crashes.push(crash));
   const stopped = Promise.withResolvers<void>();
@@ -83,7 +84,7 @@ export async function simulateSeeds(options: SimulateSeedsOptions): Promise<void
   const remaining = options.seeds.values();
   const work = async (worker: SimulationWorker): Promise<void> => {
     for (const seed of remaining) {
-      const message = await worker.simulate({ seed, choices, isTwice, stateKind, isCoordination });
+      const message = await worker.simulate({ seed, choices, isTwice, stateKind, suite });
       if (message.kind === "crashed") onCrash(message.crash);
       else if (!onResult(message.result)) stop();
     }

@@ -1,8 +1,8 @@
 /** A process that simulates one seed after another for `worker-pool.ts`. */
 import { inspect } from "node:util";
 import { drawRunOptions, simulateRun, type Violation } from "@aspenjs/simulation";
-import { simulateCoordination } from "@aspenjs/simulation/internal";
 import { withStateDisks } from "./state-directory.ts";
+import { SUITES } from "./suites.ts";
 import { DETERMINISM, type SeedRequest, type SeedResult, type WorkerMessage } from "./worker-message.ts";
 
 type Report = Omit<SeedResult, "seed" | "cpuMs">;
@@ -27,10 +27,10 @@ async function answer(request: SeedRequest): Promise<void> {
   }
 }
 
-async function simulate({ seed, choices, isTwice, stateKind, isCoordination }: SeedRequest): Promise<SeedResult> {
+async function simulate({ seed, choices, isTwice, stateKind, suite }: SeedRequest): Promise<SeedResult> {
   const before = process.cpuUsage();
   const run = async (): Promise<Report> => {
-    if (isCoordination === true) return simulateCoordination(seed);
+    if (suite !== undefined) return SUITES[suite].simulate(seed);
     const options = drawRunOptions(seed, choices);
     const report = await withStateDisks(stateKind, (environment) => simulateRun(options, environment));
     return { violation: report.violation, metrics: report.metrics, traceHash: report.traceHash };

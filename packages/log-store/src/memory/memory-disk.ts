@@ -108,6 +108,13 @@ export class MemoryDisk {
     this.#rows = new Map();
   }
 
+  /** The durable content of another disk replaces that of this one. @internal */
+  copyFrom(source: MemoryDisk): void {
+    this.crash();
+    this.#header = source.#header;
+    this.#rows = new Map(source.#rows);
+  }
+
   /** Flips one bit of a row, counted from its first byte, which belongs to the hash. */
   flipEntryBit(index: LogIndex, bit: number): void {
     const row = this.#rows.get(index);

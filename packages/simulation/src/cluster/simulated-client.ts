@@ -67,7 +67,9 @@ export class SimulatedClient {
    * Creates a new endpoint for each connection. Must not be called concurrently.
    * @throws AspenError as `connectClient`
    */
-  async connect(options: CallOptions & Pick<ConnectOptions, "endpoint" | "testing"> = {}): Promise<AspenClient> {
+  async connect(
+    options: CallOptions & Partial<Pick<ConnectOptions, "endpoint" | "testing" | "ticket">> = {},
+  ): Promise<AspenClient> {
     const { process } = this;
     const transport = this.createEndpoint();
     await transport.start();

@@ -1,29 +1,32 @@
-import type {
-  KeyValueStateMachine,
-  LogFields,
-  Logger,
-  LogStore,
-  Membership,
-  NodeId,
-  NodeRecord,
-  PeerId,
-  StorageFault,
-  Transport,
+import {
+  AspenError,
+  type KeyValueStateMachine,
+  type LogFields,
+  type Logger,
+  type LogStore,
+  type Membership,
+  type NodeId,
+  type NodeRecord,
+  type PeerId,
+  type StorageFault,
+  type Transport,
 } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
-import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import {
   createAspenNode,
-  MemorySecretStore,
   PeerDirectory,
   type AspenNode,
   type IdentityStore,
   type NodeConfig,
+  type NodeDiscovery,
 } from "@aspenjs/cluster";
+import { MemoryStorage } from "@aspenjs/cluster/internal";
 import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
 import { PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
 import { decodeMessage, type RaftFailure } from "@aspenjs/raft";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { assert } from "@aspenjs/runtime/internal";
 import { Endpoint, type TransportLimits } from "@aspenjs/transport";
+import { decorate } from "../decorate.ts";
 import { observeLogStore } from "../disk/observed-log-store.ts";
 import { observeStateMachine } from "../disk/observed-state-machine.ts";
 import type { StateDisk } from "../disk/state-disk.ts";
@@ -87,6 +90,15 @@ export interface LostWrites {
   readonly isTorn: boolean;
 }
 
+/** Where a deploy runs a node, and the program around it. */
+export interface Placement {
+  readonly ipAddress: string;
+  readonly discovery: Pick<NodeDiscovery, "members" | "resolve">;
+  readonly config: Partial<NodeConfig>;
+  readonly onStarted: (node: AspenNode, process: SimulatedProcess) => void;
+  readonly onRefused: (error: AspenError) => void;
+}
+
 const DOWN: NodeState = { kind: "down" };
 
 /**
@@ -98,6 +110,10 @@ export class SimulatedNode {
   readonly machineClock: MachineClock;
   readonly logDisk: MemoryDisk;
   readonly stateDisk: StateDisk;
+  /** @internal */
+  storage: MemoryStorage;
+  /** For the next process. @internal */
+  placement: Placement | undefined;
   /** Its log was corrupted or erased. It may refuse to start, and the cluster has to replace it. */
   isDamaged = false;
   /** The machine never comes back. */
@@ -112,7 +128,6 @@ export class SimulatedNode {
   readonly #pace: Overrides<DiskPace>;
   #state: NodeState = DOWN;
   #hasStored = false;
-  #founding: string | undefined;
   #startCount = 0;
 
   constructor(
@@ -129,6 +144,7 @@ export class SimulatedNode {
     this.#diskRandom = random.child("disk");
     this.machineClock = new MachineClock(random.below(1_000_000_000), 0);
     this.stateDisk = stateDisk;
+    this.storage = new MemoryStorage(nodeId, this.peerId, environment.secret, environment.clusterId);
     this.#pace = new Overrides(pace);
     this.logDisk = new MemoryDisk({ sync: "manual", onTransaction: () => this.#scheduleSync() });
   }
@@ -185,7 +201,9 @@ export class SimulatedNode {
     network.noteRestart(this.peerId);
     process.clock.defer(() => {
       this.#boot(process).catch((error: unknown) => {
-        if (process.isAlive) this.#environment.onBug(this.name, error);
+        if (!process.isAlive) return;
+        if (this.placement !== undefined && error instanceof AspenError) this.placement.onRefused(error);
+        else this.#environment.onBug(this.name, error);
       });
     });
   }
@@ -217,8 +235,11 @@ export class SimulatedNode {
     this.#hasStored = true;
     const stateMachine = await this.stateDisk.open(this.#environment.time, opened.store);
     if (!process.isAlive) return;
-    const directory = new PeerDirectory();
-    const endpoint = new Endpoint(this.#environment.network.createBackend(process, this.peerId), {
+    const { placement } = this;
+    const config = { ...this.#drawConfig(), ...placement?.config };
+    const parts = this.storage.open(process.clock, config);
+    const { directory } = parts;
+    const endpoint = new Endpoint(this.#environment.network.createBackend(process, this.peerId, placement?.ipAddress), {
       gate: directory,
       clock: process.clock,
       random: process.random,
@@ -226,13 +247,13 @@ export class SimulatedNode {
     });
     const created = await createAspenNode(
       {
+        ...parts,
+        discovery: { ...parts.discovery, ...placement?.discovery },
         transport: this.#createLossyTransport(process, directory, endpoint),
-        directory,
         logStore: observeLogStore(opened.store, this.nodeId, this.#environment.observer, () => process.isAlive),
         stateMachine: this.#observeStateMachine(process, stateMachine),
         identityStore: this.#createIdentityStore(process),
-        secrets: new MemorySecretStore(this.#environment.secret),
-        clock: process.clock,
+
         random: process.random,
         logger: this.#createLogger(process, {}),
         onFailed: (failure) => this.#noteRaftFailure(process, failure),
@@ -249,13 +270,15 @@ export class SimulatedNode {
           },
         },
       },
-      this.#drawConfig(),
+      config,
     );
     if (!process.isAlive) return;
     if (created.kind === "fault") return this.#refuseStart(process, created.fault);
     this.#reportStart(opened.store, stateMachine);
     await created.node.start();
-    if (process.isAlive) this.#state = { kind: "up", process, node: created.node, endpoint, machine: stateMachine };
+    if (!process.isAlive) return;
+    this.#state = { kind: "up", process, node: created.node, endpoint, machine: stateMachine };
+    placement?.onStarted(created.node, process);
   }
 
   /** A restart may change settings. */
@@ -328,24 +351,18 @@ export class SimulatedNode {
   }
 
   #createIdentityStore(process: SimulatedProcess): IdentityStore {
-    const { nodeId, peerId } = this;
-    const founding = (): string | undefined => this.#founding;
-    return {
-      identity: { nodeId, peerId, storeId: peerId, clusterId: this.#environment.clusterId },
-      get founding() {
-        return founding();
-      },
-      recordFounding: (digest) =>
-        new Promise((resolve) => {
+    return decorate(this.storage, ["identity", "founding"], {
+      recordFounding: (digest: string) =>
+        new Promise<void>((resolve) => {
           if (!process.operate()) return;
           this.#environment.time.after(this.#drawSyncUs(), () => {
             process.run(() => {
-              this.#founding = digest;
+              this.storage.founding = digest;
               resolve();
             });
           });
         }),
-    };
+    });
   }
 
   #scheduleSync(): void {

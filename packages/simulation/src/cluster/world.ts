@@ -152,11 +152,15 @@ export class World {
 
   addNode(nodeId: NodeId): SimulatedNode {
     assert(!this.nodes.has(nodeId), "a node id is used once");
-    const random = this.random.child(`node ${nodeId}`);
-    const stateDisk = this.#options.createStateDisk?.(nodeId) ?? new VirtualStateDisk(this.#options.stateLimits);
-    const node = new SimulatedNode(this.#environment, nodeId, random, stateDisk, this.#options.pace);
+    const node = this.createNode(nodeId, `node ${nodeId}`);
     this.nodes.set(nodeId, node);
     return node;
+  }
+
+  /** A machine that faults do not reach. It may have the identity of another one. @internal */
+  createNode(nodeId: NodeId, label: string): SimulatedNode {
+    const stateDisk = this.#options.createStateDisk?.(nodeId) ?? new VirtualStateDisk(this.#options.stateLimits);
+    return new SimulatedNode(this.#environment, nodeId, this.random.child(label), stateDisk, this.#options.pace);
   }
 
   /** The effective membership of each node that knows one. */

@@ -22,8 +22,8 @@ import { scheduleModel } from "./models/schedule.ts";
 import { transactModel } from "./models/transact.ts";
 import type { Program } from "./program.ts";
 
-/** The result of a run with the primitives of coordination. It has passed if `violation` is `undefined`. */
-export interface CoordinationReport {
+/** The result of a run of coordination or of deploys. It has passed if `violation` is `undefined`. */
+export interface SuiteReport {
   readonly violation: Violation | undefined;
   readonly traceHash: string;
   /** How often each event and fault has happened. Those that a search must reach are there even with 0. */
@@ -81,7 +81,7 @@ const CLUSTER: Pick<WorldOptions, "config" | "quality" | "pace" | "driftPpmMax">
 export async function simulateCoordination(
   seed: number,
   onTraceLine?: (line: TraceLine) => void,
-): Promise<CoordinationReport> {
+): Promise<SuiteReport> {
   await compileHashFunctions();
   const run = new CoordinationRun(seed, onTraceLine);
   const { world, counts } = run;

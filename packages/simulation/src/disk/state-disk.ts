@@ -17,31 +17,31 @@ export interface StateDisk {
 }
 
 export class VirtualStateDisk implements StateDisk {
-  readonly #disk: MemoryStateDisk;
+  readonly disk: MemoryStateDisk;
   readonly #faults = new Overrides<StorageFault | undefined>(undefined);
 
   constructor(limits: Partial<StateLimits> = {}) {
-    this.#disk = new MemoryStateDisk({ ...stateMachineLimits, ...limits });
+    this.disk = new MemoryStateDisk({ ...stateMachineLimits, ...limits });
   }
 
   open(): Promise<KeyValueStateMachine> {
-    return Promise.resolve(createMemoryStateMachine({ disk: this.#disk }));
+    return Promise.resolve(createMemoryStateMachine({ disk: this.disk }));
   }
 
   kill(): void {
-    this.#disk.kill();
+    this.disk.kill();
   }
 
   cutPower(): void {
-    this.#disk.cutPower();
+    this.disk.cutPower();
   }
 
   breakDown(code: "disk_full" | "io_failed"): () => void {
     const end = this.#faults.add({ code, message: `simulated fault: ${code}` });
-    this.#disk.fail(this.#faults.current);
+    this.disk.fail(this.#faults.current);
     return () => {
       end();
-      this.#disk.fail(this.#faults.current);
+      this.disk.fail(this.#faults.current);
     };
   }
 }

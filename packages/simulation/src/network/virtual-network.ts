@@ -18,8 +18,7 @@ import { VirtualPipe } from "./virtual-pipe.ts";
 /** One direction between two peers. */
 export type Route = readonly [from: PeerId, to: PeerId];
 
-interface Listener {
-  readonly process: SimulatedProcess;
+interface Listener extends Endpoint {
   readonly onLink: (link: SessionLink) => void;
 }
 
@@ -35,11 +34,15 @@ interface VirtualEnd {
 }
 
 const ADDRESS_PREFIX = "/simulated/";
+const HOST_ADDRESS = /^\/(?:ip4|dns)\/([^/]+)\/tcp\/\d+(?:\/p2p\/(.+))?$/;
 
 export class VirtualNetwork {
   readonly conditions: NetworkConditions;
+  /** The IP addresses of each host name. A dial takes the first one. */
+  readonly names = new Map<string, readonly string[]>();
   readonly #time: VirtualTime;
-  readonly #listeners = new Map<PeerId, Listener>();
+  /** By IP address, or by peer id if the endpoint has none. */
+  readonly #listeners = new Map<string, Listener>();
   readonly #connections = new Set<Connection>();
 
   constructor(time: VirtualTime, random: SeededRandom, quality: RouteQuality) {
@@ -52,19 +55,20 @@ export class VirtualNetwork {
   }
 
   /** For one endpoint of a process. */
-  createBackend(process: SimulatedProcess, peerId: PeerId): SessionBackend {
+  createBackend(process: SimulatedProcess, peerId: PeerId, ipAddress?: string): SessionBackend {
+    const host = ipAddress ?? peerId;
     return {
       localPeerId: peerId,
-      addresses: [this.addressOf(peerId)],
+      addresses: [ipAddress === undefined ? this.addressOf(peerId) : `/ip4/${ipAddress}/tcp/7600/p2p/${peerId}`],
       start: (onLink) => {
-        this.#listeners.set(peerId, { process, onLink });
+        this.#listeners.set(host, { peerId, process, onLink });
         return Promise.resolve();
       },
       stop: () => {
-        if (this.#listeners.get(peerId)?.process === process) this.#listeners.delete(peerId);
+        if (this.#listeners.get(host)?.process === process) this.#listeners.delete(host);
         return Promise.resolve();
       },
-      peerIdOf,
+      peerIdOf: (address) => parseAddress(address).peerId,
       dial: (address, expected, signal) => this.#dial({ process, peerId, address, expected, signal }),
     };
   }
@@ -144,20 +148,22 @@ export class VirtualNetwork {
   #dial(call: DialCall): Promise<SessionLink> {
     const { process, peerId: from, address, expected, signal } = call;
     return new Promise((resolve, reject) => {
-      const to = peerIdOf(address);
-      if (expected !== undefined && expected !== to) {
+      const { host: name, peerId: named = expected } = parseAddress(address);
+      const host = this.names.get(name)?.[0] ?? name;
+      const to = this.#listeners.get(host)?.peerId ?? host;
+      if (expected !== undefined && expected !== named) {
         throw new AspenError("invalid_request", "the address names another peer");
       }
       if (!process.operate()) return;
       signal.addEventListener("abort", () => reject(signal.reason as Error), { once: true });
-      const refuse = (): void => {
-        this.#afterDelay(to, from, () =>
-          process.run(() => reject(new AspenError("unavailable", "no endpoint listens at this address"))),
-        );
-      };
+      const refuse = (error: AspenError): void => this.#afterDelay(to, from, () => process.run(() => reject(error)));
       this.#afterDelay(from, to, () => {
-        const listener = this.#listeners.get(to);
-        if (listener === undefined || this.conditions.isRefused(from, to)) return refuse();
+        const listener = this.#listeners.get(host);
+        if (listener?.peerId !== to || this.conditions.isRefused(from, to)) {
+          return refuse(new AspenError("unavailable", "no endpoint listens at this address"));
+        }
+        if (to === from) return refuse(new AspenError("unavailable", "itself", { details: { isOwnAddress: true } }));
+        if (to !== (named ?? to)) return refuse(new AspenError("unavailable", "another peer has answered"));
         listener.process.run(() => {
           const { dialled, accepted } = this.#connect(
             { peerId: from, process },
@@ -235,9 +241,12 @@ interface DialCall extends Endpoint {
   readonly signal: AbortSignal;
 }
 
-function peerIdOf(address: string): PeerId {
+function parseAddress(address: string): { readonly host: string; readonly peerId: PeerId | undefined } {
+  const [, host, named] = HOST_ADDRESS.exec(address) ?? [];
+  if (host !== undefined) return { host, peerId: named };
   if (!address.startsWith(ADDRESS_PREFIX) || address.length === ADDRESS_PREFIX.length) {
     throw new AspenError("invalid_request", "not a simulated address");
   }
-  return address.slice(ADDRESS_PREFIX.length);
+  const peerId = address.slice(ADDRESS_PREFIX.length);
+  return { host: peerId, peerId };
 }

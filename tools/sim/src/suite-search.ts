@@ -1,11 +1,11 @@
 import { traceText } from "@aspenjs/simulation";
-import { simulateCoordination } from "@aspenjs/simulation/internal";
+import { SUITES, type SuiteName } from "./suites.ts";
 import { Tally } from "./tally.ts";
 import { crashText, simulateSeeds, type SimulateSeedsOptions } from "./worker-pool.ts";
 
 /** Simulates one seed in this process. @returns whether it passed */
-export async function showCoordination(seed: number, isTraced: boolean): Promise<boolean> {
-  const { violation, counts, traceHash } = await simulateCoordination(seed, (line) => {
+export async function showSuite(suite: SuiteName, seed: number, isTraced: boolean): Promise<boolean> {
+  const { violation, counts, traceHash } = await SUITES[suite].simulate(seed, (line) => {
     if (isTraced) console.log(traceText(line));
   });
   for (const name of Object.keys(counts).toSorted()) console.log(`${String(counts[name]).padStart(9)} ${name}`);
@@ -15,14 +15,13 @@ export async function showCoordination(seed: number, isTraced: boolean): Promise
 }
 
 /** Simulates all seeds, also after a violation. @returns whether all passed, and reached all situations */
-export async function searchCoordination(
-  options: Pick<SimulateSeedsOptions, "seeds" | "workerCount" | "isTwice" | "signal">,
+export async function searchSuite(
+  options: Pick<SimulateSeedsOptions, "suite" | "seeds" | "workerCount" | "isTwice" | "signal">,
 ): Promise<boolean> {
   const tally = new Tally();
   let [doneCount, failedCount, cpuMs] = [0, 0, 0];
   await simulateSeeds({
     ...options,
-    isCoordination: true,
     onCrash: (crash) => console.log(crashText(crash)),
     onResult: ({ seed, violation, counts = {}, ...result }) => {
       doneCount += 1;

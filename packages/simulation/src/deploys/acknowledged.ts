@@ -1,0 +1,33 @@
+import { AspenError } from "@aspenjs/api";
+import type { Copy, Running } from "./copy.ts";
+import type { Deployment } from "./deployment.ts";
+import { DOCUMENT } from "./service-load.ts";
+
+/** Every large value that was acknowledged so far can be read. */
+export async function expectValues(deployment: Deployment): Promise<void> {
+  const unread = new Map(deployment.load.values);
+  await deployment.use("large-values", async ({ client }) => {
+    for (const [key, value] of unread) {
+      deployment.expect("large-values", (await client.get(key)) === value, `${key} is lost`);
+      unread.delete(key);
+    }
+  });
+}
+
+/** Every entry of the document that was acknowledged so far reaches this copy. */
+export async function expectEntries(deployment: Deployment, copy: Copy): Promise<void> {
+  const unread = new Map(deployment.load.entries);
+  const read = async ({ client }: Running): Promise<void> => {
+    for (const [key, value] of unread) {
+      const entry = await client.documents.open(DOCUMENT).get(key);
+      expectSoon(new TextDecoder().decode(entry?.value) === value, `${key} is missing`);
+      unread.delete(key);
+    }
+  };
+  await deployment.use("documents", read, copy);
+}
+
+/** Makes `Deployment.use` try again. */
+export function expectSoon(holds: boolean, problem: string): void {
+  if (!holds) throw new AspenError("unavailable", problem);
+}

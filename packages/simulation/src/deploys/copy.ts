@@ -1,0 +1,128 @@
+import { AspenError } from "@aspenjs/api";
+import type { AspenClient } from "@aspenjs/client";
+import type { AspenNode, NodeConfig } from "@aspenjs/cluster";
+import { assert } from "@aspenjs/runtime/internal";
+import type { MemoryStateDisk } from "@aspenjs/state-machine/memory";
+import type { CrashKind, SimulatedNode } from "../cluster/simulated-node.ts";
+import type { World } from "../cluster/world.ts";
+import { VirtualStateDisk } from "../disk/state-disk.ts";
+import type { SimulatedProcess } from "../machine/simulated-process.ts";
+
+/** The program in one process of a copy, from the moment at which its node is ready. */
+export interface Running {
+  readonly name: string;
+  readonly client: AspenClient;
+  readonly process: SimulatedProcess;
+  isClosing: boolean;
+}
+
+export interface CopyEvents {
+  onWaiting(copy: Copy, reason: string): void;
+  onReady(running: Running): void;
+}
+
+/** One copy of a service: a data directory, and a program that opens and closes a node on it, as `open` does. */
+export class Copy {
+  readonly machine: SimulatedNode;
+  /** Its name is `copy-N`, and its address `10.0.0.N`. */
+  host: number;
+  refusal: AspenError | undefined;
+  waitsFor = "";
+  readonly #world: World;
+  readonly #events: CopyEvents;
+  #running: Running | undefined;
+  #endOutage: () => void;
+
+  constructor(world: World, machine: SimulatedNode, host: number, events: CopyEvents) {
+    this.#world = world;
+    this.machine = machine;
+    this.host = host;
+    this.#events = events;
+    this.#endOutage = machine.outages.add(true);
+  }
+
+  get running(): Running | undefined {
+    return this.#running?.process.isAlive === true && !this.#running.isClosing ? this.#running : undefined;
+  }
+
+  get isDown(): boolean {
+    return this.machine.process === undefined;
+  }
+
+  get stateDisk(): MemoryStateDisk {
+    assert(this.machine.stateDisk instanceof VirtualStateDisk, "deploys run on virtual disks");
+    return this.machine.stateDisk.disk;
+  }
+
+  /** After a crash that a fault causes, the copy starts again in the same way. */
+  open(members: readonly string[], config: Partial<NodeConfig>): void {
+    this.refusal = undefined;
+    this.machine.placement = {
+      ipAddress: `10.0.0.${this.host}`,
+      discovery: { members, resolve: async (member) => this.#resolve(member) },
+      config,
+      onStarted: (node, process) => void this.#form(node, process),
+      onRefused: (error) => this.#refuse(error),
+    };
+    this.#endOutage();
+    this.machine.start();
+  }
+
+  close(): void {
+    const { running } = this;
+    const { node, process } = this.machine;
+    if (node === undefined || process === undefined) return this.kill();
+    this.#world.trace.note("life", this.machine.name, "closes");
+    if (running !== undefined) running.isClosing = true;
+    const close = async (): Promise<void> => {
+      await running?.client.close();
+      await node.stop();
+      if (process.isAlive) this.kill();
+    };
+    process.run(() => void close());
+  }
+
+  kill(kind: CrashKind = "killed"): void {
+    this.#endOutage();
+    this.#endOutage = this.machine.outages.add(true);
+    this.#world.endProcess(this.machine, kind);
+  }
+
+  /** Takes the log and the state of another copy, as a snapshot of its volume has them. Its content is not copied. */
+  copyFrom(source: Copy): void {
+    this.machine.logDisk.copyFrom(source.machine.logDisk);
+    this.stateDisk.replace(source.stateDisk.bytes());
+    this.stateDisk.snapshot = undefined;
+    this.machine.storage.founding = source.machine.storage.founding;
+  }
+
+  #resolve(member: string): readonly string[] {
+    const [, , name = ""] = member.split("/");
+    const ipAddresses = this.#world.network.names.get(name) ?? [];
+    if (ipAddresses.length === 0) throw new AspenError("unavailable", `getaddrinfo ENOTFOUND ${name}`);
+    return ipAddresses.map((ipAddress) => `/ip4/${ipAddress}/tcp/7600`);
+  }
+
+  async #form(node: AspenNode, process: SimulatedProcess): Promise<void> {
+    try {
+      await node.formCluster((reason) => {
+        this.waitsFor = reason;
+        this.#events.onWaiting(this, reason);
+      });
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      if (process.isAlive && error.code !== "shutting_down") this.#refuse(error);
+      return;
+    }
+    if (!process.isAlive) return;
+    this.#world.trace.note("life", this.machine.name, "is ready");
+    this.#running = { name: this.machine.name, client: node.createClient(), process, isClosing: false };
+    this.#events.onReady(this.#running);
+  }
+
+  #refuse(error: AspenError): void {
+    this.#world.trace.note("life", this.machine.name, `is refused: ${error.message}`);
+    this.refusal = error;
+    this.kill();
+  }
+}

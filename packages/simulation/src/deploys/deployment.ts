@@ -1,0 +1,181 @@
+import type { NodeId } from "@aspenjs/api";
+import { MemorySecretStore } from "@aspenjs/cluster";
+import type { ClusterSecret } from "@aspenjs/protocol";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { assert, sleep } from "@aspenjs/runtime/internal";
+import { ignoreAspenErrors } from "../cluster/simulated-client.ts";
+import type { CrashKind } from "../cluster/simulated-node.ts";
+import type { World } from "../cluster/world.ts";
+import { Copy, type CopyEvents, type Running } from "./copy.ts";
+import { ServiceLoad } from "./service-load.ts";
+
+const POLL_MS = 50;
+const PATIENCE_MS = 90_000;
+const NAME_DELAY_MS_MAX = 600;
+
+/** Ends the steps of a run that has a violation. */
+export class RunOver extends Error {}
+
+/** What an orchestrator does and knows. It starts and stops copies, and never changes the membership itself. */
+export class Deployment implements CopyEvents {
+  readonly world: World;
+  readonly random: SeededRandom;
+  readonly load: ServiceLoad;
+  readonly counts: Record<string, number> = {};
+  /** Whether all copies share one name. Otherwise each gets the list of the names that are wanted at its start. */
+  readonly hasOneName: boolean;
+  readonly voterCount: number;
+  /** The copies that should run. */
+  copies: Copy[] = [];
+  /** Stopped copies whose directories are kept. */
+  readonly retired: Copy[] = [];
+  /** While this is set, a majority runs and can be reached. */
+  isHealthy = false;
+  secret: ClusterSecret | undefined;
+  #copyCount = 0;
+  #hostCount = 0;
+
+  constructor(world: World) {
+    this.world = world;
+    this.random = world.random.child("deploys");
+    this.hasOneName = this.random.below(2) === 0;
+    this.voterCount = this.random.pick([3, 3, 3, 3, 5]);
+    this.load = new ServiceLoad(world, (event) => this.count(event));
+  }
+
+  get voters(): readonly NodeId[] {
+    return this.world.leader?.membership?.voters ?? [];
+  }
+
+  count(event: string): void {
+    this.counts[event] = (this.counts[event] ?? 0) + 1;
+  }
+
+  expect(checker: string, holds: boolean, problem: string): void {
+    if (!holds) this.world.fail(checker, problem);
+  }
+
+  onWaiting({ machine }: Copy, reason: string): void {
+    this.expect("advice", !this.isHealthy || !reason.includes("recover"), `${machine.name} is told: ${reason}`);
+  }
+
+  onReady(running: Running): void {
+    this.load.start(running);
+  }
+
+  newHost(): number {
+    this.#hostCount += 1;
+    return this.#hostCount;
+  }
+
+  /** A copy with an empty directory, or with a clone of another one. It is not started. */
+  add(host = this.newHost(), original?: Copy): Copy {
+    const { world } = this;
+    this.#copyCount += 1;
+    // The lowest id founds a cluster, and must not always be that of the first copy.
+    const machine =
+      original === undefined
+        ? world.addNode(100 * this.random.between(1, 9) + this.#copyCount + 1_000 * Math.floor(this.#copyCount / 100))
+        : world.createNode(original.machine.nodeId, `clone ${this.#copyCount}`);
+    if (this.secret !== undefined) machine.storage.secrets = new MemorySecretStore(this.secret);
+    const copy = new Copy(world, machine, host, this);
+    if (original !== undefined) copy.copyFrom(original);
+    this.copies.push(copy);
+    return copy;
+  }
+
+  start(copy: Copy, { listed = this.copies, hasNumber = this.hasOneName } = {}): void {
+    const names = this.hasOneName ? ["app"] : listed.map(({ host }) => `copy-${host}`);
+    copy.open(
+      names.map((name) => `/dns/${name}/tcp/7600`),
+      hasNumber ? { voters: this.voterCount } : {},
+    );
+    this.#updateNames();
+  }
+
+  async stop(copies: readonly Copy[], how: "close" | CrashKind): Promise<void> {
+    for (const copy of copies) {
+      if (how === "close") copy.close();
+      else copy.kill(how);
+    }
+    await this.until("liveness", () => (copies.every(({ isDown }) => isDown) ? undefined : "a copy does not close"));
+  }
+
+  async remove(copies: readonly Copy[], how: "close" | CrashKind): Promise<void> {
+    this.copies = this.copies.filter((copy) => !copies.includes(copy));
+    this.#updateNames();
+    await this.stop(copies, how);
+  }
+
+  /** The readiness probe, which is all that a deploy waits for. */
+  ready(): Promise<void> {
+    return this.until("liveness", () => {
+      const refused = this.copies.find(({ refusal }) => refusal !== undefined);
+      this.expect("advice", refused === undefined, `${refused?.machine.name} is refused: ${refused?.refusal?.message}`);
+      const waiting = this.copies.find(({ running }) => running === undefined);
+      return waiting && `${waiting.machine.name} is not ready: ${waiting.waitsFor}`;
+    });
+  }
+
+  /** Waits until the cluster has its number of voters, and all of them run. */
+  async votersRun(): Promise<void> {
+    await this.ready();
+    await this.until("members", () => {
+      const running = this.copies.filter(({ machine }) => this.voters.includes(machine.nodeId));
+      const isChanging = this.world.leader?.membership?.outgoingVoters.length !== 0;
+      if (!isChanging && running.length === this.voterCount && this.voters.length === this.voterCount) return undefined;
+      return `${running.length} of the voters [${this.voters.join(", ")}] run, and ${this.voterCount} should vote`;
+    });
+  }
+
+  /** Runs calls in the program of a copy. They are repeated while they fail with an `AspenError`. */
+  async use<Value>(
+    checker: string,
+    work: (running: Running) => Promise<Value>,
+    copy = this.random.pick(this.copies),
+  ): Promise<Value> {
+    const { running } = copy;
+    assert(running !== undefined, "a copy is used while it is ready");
+    const results: Value[] = [];
+    let problem = "a call does not end";
+    const repeat = async (): Promise<void> => {
+      while (results.length === 0) {
+        await ignoreAspenErrors(
+          async () => results.push(await work(running)),
+          ({ message }) => (problem = message),
+        );
+        await sleep(running.process.clock, 500);
+      }
+    };
+    running.process.run(() => void repeat());
+    await this.until(checker, () => (results.length > 0 ? undefined : `${running.name}: ${problem}`));
+    return results[0] as Value;
+  }
+
+  async until(checker: string, problem: () => string | undefined): Promise<void> {
+    for (let waitedMs = 0, last = problem(); last !== undefined; waitedMs += POLL_MS, last = problem()) {
+      this.expect(checker, waitedMs < PATIENCE_MS, `after ${PATIENCE_MS / 1_000} s: ${last}`);
+      await this.pass(POLL_MS);
+    }
+  }
+
+  /** @throws RunOver */
+  async pass(durationMs: number): Promise<void> {
+    if (this.world.violation !== undefined) throw new RunOver();
+    await this.world.time.pass(durationMs * 1_000);
+  }
+
+  /** The DNS learns of a change late, and gives the addresses of a name in any order. */
+  #updateNames(): void {
+    this.world.time.after(this.random.below(NAME_DELAY_MS_MAX * 1_000), () => {
+      const { names } = this.world.network;
+      const started = this.copies.filter(({ machine }) => machine.placement !== undefined);
+      names.clear();
+      for (const { host } of started) names.set(`copy-${host}`, [`10.0.0.${host}`]);
+      names.set("app", this.random.shuffled([...names.values()].flat()));
+    });
+  }
+}
+
+/** Something that happens to a deployment whose copies are all ready. */
+export type Step = (deployment: Deployment) => Promise<void>;

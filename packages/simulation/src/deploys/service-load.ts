@@ -1,0 +1,86 @@
+import { sleep } from "@aspenjs/runtime/internal";
+import { ignoreAspenErrors } from "../cluster/simulated-client.ts";
+import type { World } from "../cluster/world.ts";
+import type { Running } from "./copy.ts";
+
+export const DOCUMENT = "notes";
+const THINK_MS_MAX = 2_500;
+const LARGE_BYTES = [1_500, 1_500, 5_000, 20_000];
+
+/** What every copy of the service does while it is ready, and what the cluster has acknowledged to them. */
+export class ServiceLoad {
+  readonly values = new Map<string, string>();
+  readonly entries = new Map<string, string>();
+  /** Some faults go away by themselves while the log grows. */
+  isPaused = false;
+  readonly #world: World;
+  readonly #count: (event: string) => void;
+  readonly #numbers = new Set<number>();
+  #highest = 0;
+  #keyCount = 0;
+  #hasDocument = false;
+
+  constructor(world: World, count: (event: string) => void) {
+    this.#world = world;
+    this.#count = count;
+  }
+
+  start(running: Running): void {
+    void this.#work(running);
+    void ignoreAspenErrors(() => this.#watch(running));
+  }
+
+  async putLargeValue({ client, process }: Running): Promise<void> {
+    const key = `large/${(this.#keyCount += 1)}`;
+    const value = key.padEnd(process.random.pick(LARGE_BYTES), ".");
+    await client.put(key, value);
+    this.values.set(key, value);
+    this.#count("acknowledged: large values");
+  }
+
+  async putEntry({ client, process }: Running): Promise<void> {
+    if (!this.#hasDocument && (await client.documents.list()).length === 0) await client.documents.create(DOCUMENT);
+    this.#hasDocument = true;
+    const key = `entry/${(this.#keyCount += 1)}`;
+    const value = key.padEnd(process.random.pick([10, 10, 5_000]), ".");
+    await client.documents.open(DOCUMENT).put(key, value);
+    this.entries.set(key, value);
+    this.#count("acknowledged: document entries");
+  }
+
+  async #work(running: Running): Promise<void> {
+    const { clock, random } = running.process;
+    await ignoreAspenErrors(() => this.#takeNumber(running));
+    const calls = [() => this.#takeNumber(running), () => this.putLargeValue(running), () => this.putEntry(running)];
+    while (!running.isClosing) {
+      if (!this.isPaused) await ignoreAspenErrors(random.pick(calls));
+      await sleep(clock, random.below(THINK_MS_MAX));
+    }
+  }
+
+  /** Two clusters, or one that has lost a write, give out a number again. */
+  async #takeNumber({ client, name }: Running): Promise<void> {
+    const before = this.#highest;
+    const number = await client.counter("invoices").add(1);
+    if (number <= before || this.#numbers.has(number)) {
+      this.#world.fail("one-cluster", `${name} got the number ${number}, and ${this.#highest} was given out already`);
+    }
+    this.#numbers.add(number);
+    this.#highest = Math.max(this.#highest, number);
+    this.#count("acknowledged: numbers");
+  }
+
+  async #watch({ client, name }: Running): Promise<void> {
+    let last: number | undefined;
+    for await (const { changes } of await client.store.watch({ filter: { kind: "prefix", prefix: "counter/" } })) {
+      for (const change of changes) {
+        const version = change.kind === "put" ? change.entry.version : 0;
+        if (last !== undefined && version !== last + 1) {
+          this.#world.fail("watch-order", `${name} saw version ${version} of the counter after ${last}`);
+        }
+        last = version;
+        this.#count("changes watched");
+      }
+    }
+  }
+}

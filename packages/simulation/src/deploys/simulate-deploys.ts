@@ -1,0 +1,83 @@
+import { NEVER, ratio, SeededRandom } from "@aspenjs/runtime/deterministic";
+import { compileHashFunctions, World, type WorldOptions } from "../cluster/world.ts";
+import type { SuiteReport } from "../coordination/simulate-coordination.ts";
+import { watchRejections } from "../event-loop/rejections.ts";
+import type { TraceLine } from "../observation/trace.ts";
+import { expectEntries, expectValues } from "./acknowledged.ts";
+import { DEPLOY_STEPS, expectMembers } from "./deploy-steps.ts";
+import { Deployment, RunOver, type Step } from "./deployment.ts";
+import { FEATURE_STEPS } from "./feature-steps.ts";
+import { FIRST_STARTS } from "./first-starts.ts";
+import { TROUBLE_STEPS } from "./trouble-steps.ts";
+
+const STEPS = { ...DEPLOY_STEPS, ...TROUBLE_STEPS, ...FEATURE_STEPS };
+const STEP_COUNT = 4;
+
+/** Copies of a service embed whole nodes, and come and go under load. No operator changes the membership. */
+export async function simulateDeploys(seed: number, onTraceLine?: (line: TraceLine) => void): Promise<SuiteReport> {
+  await compileHashFunctions();
+  const world = new World({ ...drawCluster(new SeededRandom(seed).child("options")), seed, onTraceLine });
+  const deployment = new Deployment(world);
+  const { counts } = deployment;
+  for (const name of Object.keys(FIRST_STARTS)) counts[`first start: ${name}`] = 0;
+  for (const name of Object.keys(STEPS)) counts[`step: ${name}`] = 0;
+  counts["changes watched"] = 0;
+  await watchRejections(
+    (error) => world.failWith("uncaught", error, "unhandled rejection: "),
+    () =>
+      run(deployment, seed).catch((error: unknown) => {
+        if (!(error instanceof RunOver)) throw error;
+      }),
+  );
+  counts["simulated ms"] = Math.round(world.time.nowUs / 1_000);
+  return { violation: world.violation, traceHash: world.trace.digest(world.time.eventCount), counts };
+}
+
+async function run(deployment: Deployment, seed: number): Promise<void> {
+  const { world, random } = deployment;
+  const take = async (kind: string, [name, step]: readonly [string, Step]): Promise<void> => {
+    world.trace.note("operator", kind, name);
+    deployment.count(`${kind}: ${name}`);
+    await step(deployment);
+    await deployment.votersRun();
+    deployment.isHealthy = true;
+    await deployment.pass(random.below(2_000));
+  };
+  await take("first start", random.pick(Object.entries(FIRST_STARTS)));
+  const steps = Object.entries(STEPS);
+  // Consecutive seeds begin with different steps, so a few of them take every step.
+  const first = steps.slice(seed % steps.length).slice(0, 1);
+  for (const step of [...first, ...random.shuffled(steps)].slice(0, STEP_COUNT)) await take("step", step);
+  deployment.load.isPaused = true;
+  await expectMembers(deployment);
+  await deployment.votersRun();
+  await expectValues(deployment);
+  for (const copy of deployment.copies) await expectEntries(deployment, copy);
+}
+
+function drawCluster(random: SeededRandom): Omit<WorldOptions, "seed"> {
+  return {
+    config: {
+      tickMs: 50,
+      heartbeatMs: 200,
+      compactionEntries: random.pick([10, 40, 10_000]),
+      retainedEntriesMin: random.pick([0, 10]),
+      inlineValueBytesMax: 1_000,
+      blobGraceMs: random.pick([10_000, 300_000]),
+      quotaBytes: random.pick([undefined, 2 ** 30]),
+    },
+    quality: {
+      delayUsMin: 200,
+      delayUsMax: random.pick([1_000, 6_000, 20_000]),
+      slow: ratio(1, 100),
+      slowUsMax: 80_000,
+      loss: NEVER,
+      corruption: NEVER,
+      bytesPerMs: random.pick([0, 300]),
+    },
+    pace: { syncUsMin: 100, syncUsMax: 5_000, workUsMax: random.pick([0, 3_000]) },
+    driftPpmMax: undefined,
+    // The checkers of consensus have runs of their own, and assume that no directory is cloned or rolled back.
+    observers: [],
+  };
+}

@@ -1,0 +1,15 @@
+import { simulateCoordination, simulateDeploys } from "@aspenjs/simulation/internal";
+
+/** The kinds of run besides the general one. A seed is their only option. */
+export const SUITES = {
+  coordination: {
+    simulate: simulateCoordination,
+    description: "simulate programs that use locks, queues and the other primitives of coordination",
+  },
+  deploys: {
+    simulate: simulateDeploys,
+    description: "simulate copies of a service that are started, replaced, cloned and scaled",
+  },
+};
+
+export type SuiteName = keyof typeof SUITES;
