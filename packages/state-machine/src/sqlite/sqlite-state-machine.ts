@@ -263,9 +263,9 @@ export class SqliteStateMachine implements KeyValueStateMachine {
       if (this.#blocked !== undefined) return { kind: "fault", fault: this.#blocked };
       const { live } = this.#phase;
       const { latest, takingPath: targetPath } = snapshots;
-      if (latest?.isVerified === true && isSameLogId(latest.meta.lastIncluded, live.storedThrough)) {
-        return { kind: "taken", meta: latest.meta };
-      }
+      const isCurrent = latest !== undefined && isSameLogId(latest.meta.lastIncluded, live.storedThrough);
+      // The caller may ask because a follower has refused this file.
+      if (isCurrent && (await this.#verifyLatest())) return { kind: "taken", meta: latest.meta };
       const { historyBytes } = live.space;
       const copy = await this.#maintain({ kind: "copy", databasePath, targetPath, historyBytes });
       try {
@@ -299,13 +299,15 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     if (this.#parts.damage.isTotal) return undefined;
     if (this.#parts.snapshots.latest?.isVerified === false) await this.#exclusive.run(() => this.#verifyLatest());
     for (;;) {
+      this.#assertOpen();
       const { latest } = this.#parts.snapshots;
       if (latest === undefined) return undefined;
       try {
         return await SnapshotFileSource.open(latest);
       } catch (error) {
-        // A newer snapshot may have replaced this one meanwhile. Any other error is a fault.
-        if (latest === this.#parts.snapshots.latest) throw storageFaultError(this.#fail(error).fault);
+        // A newer snapshot may have replaced this one meanwhile.
+        if (latest !== this.#parts.snapshots.latest) continue;
+        if (await this.#exclusive.run(() => this.#verifyLatest())) throw storageFaultError(this.#fail(error).fault);
       }
     }
   }
@@ -411,18 +413,18 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   }
 
   /** Once per process: a snapshot that an earlier process has taken may have been damaged on disk. */
-  async #verifyLatest(): Promise<void> {
-    const { latest } = this.#parts.snapshots;
-    if (latest === undefined || latest.isVerified || this.#phase.kind !== "open") return;
-    const outcome = await this.#maintain({ kind: "digest", path: latest.path });
-    if (outcome.kind === "fault") throw storageFaultError(outcome.fault);
-    if (Buffer.compare(outcome.result, latest.meta.digest) === 0) return this.#parts.snapshots.markVerified();
-    this.#parts.logger.log(
-      "error",
-      "the latest snapshot does not match its digest and was removed",
-      describe(latest.meta),
-    );
-    await this.#parts.snapshots.dropLatest();
+  async #verifyLatest(): Promise<boolean> {
+    const { snapshots, logger } = this.#parts;
+    const { latest } = snapshots;
+    if (latest === undefined) return false;
+    const outcome = await this.#maintenance.run<"digest">({ kind: "digest", path: latest.path });
+    const isWhole = outcome.kind !== "fault" && Buffer.compare(outcome.result, latest.meta.digest) === 0;
+    if (isWhole) snapshots.markVerified();
+    else if (this.#phase.kind === "open") {
+      logger.log("error", "the latest snapshot does not match its digest and was removed", describe(latest.meta));
+      await snapshots.dropLatest().catch((error: unknown) => this.#fail(error));
+    }
+    return isWhole;
   }
 
   async #maintain<Kind extends MaintenanceTask["kind"]>(

@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { KeyValueStateMachine } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
@@ -180,6 +180,23 @@ test("a state that was marked as damaged answers nothing, also after a restart, 
   await installFrom(donor, machine);
   expect([machine.damage, await machine.checksum()]).toEqual([undefined, await truth.checksum()]);
   await Promise.all([donor.close(), machine.close()]);
+});
+
+test.each([
+  ["changed", (path) => writeFileSync(path, readFileSync(path).fill(7, 5_000, 5_010))],
+  ["cut short", (path) => writeFileSync(path, readFileSync(path).subarray(0, 5_000))],
+  ["deleted", (path) => rmSync(path)],
+])("a snapshot file that was %s is made again, also without a new entry", async (name, damage) => {
+  copy();
+  const machine = await openMachine({ directory, maintenance: "inline" });
+  await takenSnapshot(machine);
+  damage(globSync(join(directory, "snapshots/*")).find((path) => readFileSync(path).includes("SQLite format")));
+  await (await machine.openSnapshot())?.close();
+  await takenSnapshot(machine);
+  const follower = await openMachine({ directory: join(root, name), maintenance: "inline" });
+  await installFrom(machine, follower);
+  expect(await follower.checksum()).toBe(await truth.checksum());
+  await Promise.all([follower.close(), machine.close()]);
 });
 
 test("blocks of keys are split and joined, and scans and counts agree with those in memory", async () => {

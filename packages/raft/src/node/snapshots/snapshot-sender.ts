@@ -39,6 +39,8 @@ export interface SnapshotSenderDeps {
 export class SnapshotSender {
   readonly #deps: SnapshotSenderDeps;
   readonly #sending = new Map<NodeId, AbortController>();
+  /** The latest snapshot was refused or could not be read, so it may be damaged. */
+  #isInDoubt = false;
 
   constructor(deps: SnapshotSenderDeps) {
     this.#deps = deps;
@@ -114,11 +116,12 @@ export class SnapshotSender {
     }
   }
 
-  /** The latest snapshot if it includes this entry, otherwise a new one. */
+  /** The latest snapshot if it includes this entry and is not in doubt, otherwise a new one. */
   async #openSource(indexMin: LogIndex): Promise<SnapshotSource> {
     const { stateMachine } = this.#deps;
     const latest = stateMachine.latestSnapshot;
-    if (latest === undefined || latest.lastIncluded.index < indexMin) {
+    if (latest === undefined || latest.lastIncluded.index < indexMin || this.#isInDoubt) {
+      this.#isInDoubt = false;
       const outcome = await stateMachine.takeSnapshot();
       if (outcome.kind === "fault") {
         throw new AspenError("internal", outcome.fault.message, { cause: outcome.fault });
@@ -155,6 +158,7 @@ export class SnapshotSender {
       if (!report.isInstalled) throw new AspenError("internal", `the follower refused it: ${report.reason}`);
       return report.matched;
     } catch (error) {
+      if (AspenError.isCode(error, "internal")) this.#isInDoubt = true;
       stream.abort(error instanceof Error ? error : new Error(String(error)));
       throw error;
     } finally {
