@@ -71,3 +71,11 @@ export function errorOfHandler(error: unknown, logger: Logger, protocol: string)
 export function errorFrom(reason: unknown): Error {
   return reason instanceof Error ? reason : new Error(String(reason), { cause: reason });
 }
+
+/** The peer at an address has the key of this endpoint. It is this endpoint, or runs on a clone of its directory. */
+export function sameIdentityError(isOwnAddress: boolean): AspenError {
+  const message = isOwnAddress
+    ? "the address leads to this node itself"
+    : "another process there runs on a clone of this node's directory";
+  return new AspenError("unavailable", message, { details: { isOwnAddress } });
+}

@@ -206,7 +206,19 @@ export class Group implements RaftPeers {
       const message = `the secret differs from that of ${refusing.join(" and ")}: give all nodes the same secret`;
       throw new AspenError("unauthorized", message);
     }
+    const [first] = this.#seats;
+    if (
+      this.#founders === undefined &&
+      others.length === 0 &&
+      /^\/dns\w*\/(?!localhost\/)/.test(first?.address ?? "")
+    ) {
+      throw sharedNameError(first?.name);
+    }
     for (const seat of this.#seats) {
+      if (seat.error?.details["isOwnAddress"] === false) {
+        const message = `${seat.name} and this node have copies of one directory: give each a directory of its own`;
+        throw new AspenError("invalid_request", message);
+      }
       const twin = this.#seats.find(({ peerId }) => peerId !== undefined && peerId === seat.peerId);
       if (twin === undefined || twin === seat) continue;
       const message = `${twin.name} and ${seat.name} in peers are the same node, or have copies of one directory`;
@@ -252,6 +264,12 @@ export class Group implements RaftPeers {
     const isFound = seated.every((peerId) => members.includes(peerId) || isThere(peerId));
     if (isLost && isFound) await raft.changeMembership(votersOf(seated)).catch(ignoreRefusal);
   }
+}
+
+/** Each copy of a service would find itself, or any one other, at a name that all share. */
+export function sharedNameError(name: string | undefined): AspenError {
+  const remedy = "list each node by an address of its own, or give only the directory to run alone";
+  return new AspenError("invalid_request", `${name} in peers may stand for several nodes: ${remedy}`);
 }
 
 /** The next round looks at the membership again. */

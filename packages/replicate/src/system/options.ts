@@ -2,7 +2,7 @@ import { lookup } from "node:dns/promises";
 import type { ClusterSecret } from "@aspenjs/protocol";
 import { parseListenAddress, parseNodeAddress, SECRET_ADVICE, secretOf } from "@aspenjs/protocol/internal";
 import { assertOptions, invalid } from "../arguments.ts";
-import type { PeerEntry } from "../group/group.ts";
+import { sharedNameError, type PeerEntry } from "../group/group.ts";
 import { limits } from "../limits.ts";
 import { reasonOf } from "../machine/user-state.ts";
 import type { ReplicateOptions } from "../replicated.ts";
@@ -53,6 +53,7 @@ export async function networkOf(options: ReplicateOptions): Promise<Network> {
     throw invalid(`peers need a secret. ${SECRET_ADVICE}`);
   }
   const names = new Map(peers.map((name) => [within("peers", () => parseNodeAddress(name.trim())), name.trim()]));
+  if (names.size === 1) await assertOneMachine([...names.keys()].join());
   // Not every machine has IPv6, so a port alone includes it only if a peer needs it.
   const hasIp6 = [...names.keys()].some((address) => address.startsWith("/ip6/"));
   const addresses = given
@@ -63,6 +64,15 @@ export async function networkOf(options: ReplicateOptions): Promise<Network> {
     secret: within("secret", () => secretOf(secret)),
     listen: await Promise.all(addresses.map(withIpAddress)),
   };
+}
+
+async function assertOneMachine(address: string): Promise<void> {
+  const host = /^\/dns[46]?\/(?!localhost\/)([^/]+)/.exec(address)?.[1];
+  // The name may resolve only later.
+  const found = host === undefined ? [] : await lookup(host, { all: true }).catch(() => []);
+  if (found.some((one) => found.some((other) => other.family === one.family && other.address !== one.address))) {
+    throw sharedNameError(host);
+  }
 }
 
 async function withIpAddress(address: string): Promise<string> {

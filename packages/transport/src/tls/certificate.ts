@@ -2,23 +2,25 @@
  * The X.509 certificate with which an endpoint proves its peer id to TLS. Its key is the endpoint's Ed25519 key. A
  * handshake completes only with a signature of that key, so the certificate needs no other contents, and no issuer.
  */
-import { X509Certificate, sign } from "node:crypto";
+import { randomBytes, sign, X509Certificate } from "node:crypto";
 import type { PeerId } from "@aspenjs/api";
 import { peerIdOfPublicKey } from "@aspenjs/codec/internal";
 import type { IdentityKey } from "../links/identity.ts";
 
-// All certificates are equal but for key and signature, which have a fixed length. This is their DER encoding.
-const VERSION_3 = "a003020102";
-const SERIAL_NUMBER = "020101";
+// All certificates are equal but for serial number, key and signature, which have a fixed length. This is their DER
+// encoding.
+/** Up to the random bytes of the serial number, which tell apart two endpoints with one key. */
+const HEAD = Buffer.from("308189a003020102020901", "hex");
+const SERIAL_BYTES = 8;
 const ED25519 = "300506032b6570";
 const COMMON_NAME_ASPEN = "3010310e300c06035504030c05617370656e";
 /** From 1970 to the end of 9999: an identity does not expire, and a wrong clock must not end a cluster. */
 const VALIDITY = "3020170d3730303130313030303030305a180f39393939313233313233353935395a";
 const SIGNED_PART = Buffer.from(
-  `308181${VERSION_3}${SERIAL_NUMBER}${ED25519}${COMMON_NAME_ASPEN}${VALIDITY}${COMMON_NAME_ASPEN}302a${ED25519}032100`,
+  `${ED25519}${COMMON_NAME_ASPEN}${VALIDITY}${COMMON_NAME_ASPEN}302a${ED25519}032100`,
   "hex",
 );
-const CERTIFICATE = Buffer.from("3081ce", "hex");
+const CERTIFICATE = Buffer.from("3081d6", "hex");
 const SIGNATURE = Buffer.from(`${ED25519}034100`, "hex");
 
 /** PEM texts, as `node:tls` takes them. */
@@ -28,7 +30,7 @@ export interface TlsIdentity {
 }
 
 export function createTlsIdentity({ key, publicKey }: IdentityKey): TlsIdentity {
-  const signedPart = Buffer.concat([SIGNED_PART, publicKey]);
+  const signedPart = Buffer.concat([HEAD, randomBytes(SERIAL_BYTES), SIGNED_PART, publicKey]);
   const certificate = Buffer.concat([CERTIFICATE, signedPart, SIGNATURE, sign(null, signedPart, key)]);
   const cert = `-----BEGIN CERTIFICATE-----\n${certificate.toString("base64")}\n-----END CERTIFICATE-----\n`;
   return { key: key.export({ type: "pkcs8", format: "pem" }).toString(), cert };

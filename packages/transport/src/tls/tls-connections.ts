@@ -2,15 +2,15 @@
  * TLS 1.3 on plain TCP sockets. Both sides show a certificate, and the key in it is their peer id. A connection becomes
  * a link only after that, so nothing is read from a peer that has not proved who it is (TI1 of SPEC.md).
  */
-import { constants } from "node:crypto";
+import { constants, X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { connect, createSecureContext, createServer, type Server, type TLSSocket } from "node:tls";
 import { AspenError, type PeerId } from "@aspenjs/api";
-import type { SessionLink } from "../session-backend.ts";
-import { forbidden } from "../transport-error.ts";
 import type { LinkParts } from "../links/link-parts.ts";
 import type { TcpAddress } from "../links/tcp-address.ts";
+import type { SessionLink } from "../session-backend.ts";
+import { forbidden, sameIdentityError } from "../transport-error.ts";
 import { createTlsIdentity, decodeCertificate } from "./certificate.ts";
 import { TlsLink } from "./tls-link.ts";
 
@@ -97,11 +97,11 @@ export class TlsConnections {
         socket.destroy();
         return undefined;
       }
-      const peerId = this.#peerOf(socket);
+      // On the side that dials, Node.js returns the certificate only once.
+      const certificate = socket.getPeerX509Certificate();
+      const peerId = this.#peerOf(certificate);
       if (peerId === this.#options.identity.peerId) {
-        throw new AspenError("unavailable", "the address leads to this node itself", {
-          details: { isOwnAddress: true },
-        });
+        throw sameIdentityError(certificate?.serialNumber === new X509Certificate(this.#settings.cert).serialNumber);
       }
       if (peerId === undefined || (expected !== undefined && peerId !== expected)) {
         throw new AspenError("unavailable", "another peer has answered");
@@ -151,7 +151,8 @@ export class TlsConnections {
 
   #onIncoming(socket: TLSSocket): void {
     this.#onSecured.get(nameOf(socket))?.();
-    const peerId = socket.alpnProtocol === TLS_SESSION_PROTOCOL ? this.#peerOf(socket) : undefined;
+    const peerId =
+      socket.alpnProtocol === TLS_SESSION_PROTOCOL ? this.#peerOf(socket.getPeerX509Certificate()) : undefined;
     const isOther = peerId !== undefined && peerId !== this.#options.identity.peerId;
     if (this.#onLink === undefined || !isOther || this.#options.isRefused(peerId)) {
       socket.destroy();
@@ -161,8 +162,7 @@ export class TlsConnections {
   }
 
   /** The peer that has proved its id. */
-  #peerOf(socket: TLSSocket): PeerId | undefined {
-    const certificate = socket.getPeerX509Certificate();
+  #peerOf(certificate: X509Certificate | undefined): PeerId | undefined {
     if (certificate === undefined) return undefined;
     return decodeCertificate(certificate, this.#options.clock.wallMs());
   }
