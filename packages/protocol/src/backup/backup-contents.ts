@@ -1,13 +1,14 @@
 /** The rows in the parts of a backup. SPEC.md, section 11. */
 import type { KeyValueEntry, LeaseId, ValueBlob } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { assert } from "@aspenjs/runtime/internal";
 import { blobCells, readBlob } from "../blobs/blob-cells.ts";
 import { keyIdCell, readKeyId } from "../documents/document-cells.ts";
 import { keyValueEntryRow, readKeyValueEntry } from "../fields/key-value-entry.ts";
 import { leaseIdCell, leaseTtlCell, readLeaseId, readLeaseTtl } from "../fields/lease.ts";
 import { protocolLimits } from "../limits.ts";
 import { NODE_REGISTRY_KEY } from "../nodes/node-registry.ts";
+import { ROSTER_KEY } from "../nodes/roster.ts";
 import { SECRET_ROTATION_KEY } from "../secrets/secret-rotation.ts";
 import { REVOCATIONS_KEY } from "../tickets/revocation-list.ts";
 import { SESSION_KEY_KEY } from "../tickets/session-key.ts";
@@ -23,6 +24,7 @@ export interface BackupLease {
 /** (PB4) They describe the nodes, secrets and clients of one cluster. */
 export const KEYS_WITHOUT_BACKUP: readonly string[] = [
   NODE_REGISTRY_KEY,
+  ROSTER_KEY,
   SECRET_ROTATION_KEY,
   REVOCATIONS_KEY,
   SESSION_KEY_KEY,

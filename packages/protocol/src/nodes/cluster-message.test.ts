@@ -64,6 +64,20 @@ const GOLDEN: readonly (readonly [string, ClusterMessage, string])[] = [
     { kind: "hasDocumentContent", documentId: "ef".repeat(32), hash: blob.hash, prefix: "a" },
     `85010f5820${"ef".repeat(32)}5820${blob.hash}6161`,
   ],
+  [
+    "announceCopy",
+    {
+      kind: "announceCopy",
+      node: { nodeId: 2, peerId: "p2", addresses: [] },
+      phase: "complete",
+      voters: 3,
+      unlisted: [4],
+      isNew: true,
+    },
+    "87011083026270328002038104f5",
+  ],
+  ["fetchContent", { kind: "fetchContent", voters: [1, 2] }, "830111820102"],
+  ["hasOnlyName", { kind: "hasOnlyName", addresses: ["/a"] }, "83011281622f61"],
 ];
 
 const message: fc.Arbitrary<ClusterMessage> = fc.oneof(

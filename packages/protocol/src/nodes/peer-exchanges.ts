@@ -52,6 +52,7 @@ const ACCEPTED = 0;
 const REFUSED = 1;
 
 const SECRET = cell((secret: ClusterSecret) => secret.bytes(), readSecret);
+const NODE_IDS = list(limits.peersMax, ID);
 const ADDED_BY = optional(TICKET_ID);
 const PREPARE_INIT_ANSWER: Field<PrepareInitAnswer> = { cells: prepareInitAnswerCells, read: readPrepareInitAnswer };
 const CHECKSUM_ANSWER: Field<ChecksumAnswer> = { cells: checksumAnswerCells, read: readChecksumAnswer };
@@ -76,7 +77,7 @@ export const PEER_EXCHANGES = [
     answer: PREPARE_INIT_ANSWER,
     tag: 0,
   },
-  // To the leader, from a node that wants to join.
+  // From a node that wants to join to any member, which passes it on to the leader.
   { request: message("joinAsLearner", { node: NODE_RECORD }), answer: CLUSTER_STATE, tag: 1 },
   {
     request: message("describe"),
@@ -141,6 +142,27 @@ export const PEER_EXCHANGES = [
     answer: BOOLEAN,
     tag: 15,
   },
+  // From a node with a list of members to any member, which passes it on to the leader. The leader adds the node if it
+  // is no member, and answers what it has to wait for before it is ready, or may leave.
+  {
+    request: message("announceCopy", {
+      node: NODE_RECORD,
+      /** `empty`: it has no log. `fetching`: it lacks content. */
+      phase: enumeration(["empty", "fetching", "complete", "leaving"] as const),
+      /** Its setting. */
+      voters: optional(ID),
+      /** The members that its list does not lead to, although every address answers. */
+      unlisted: NODE_IDS,
+      /** It has started with an empty directory, and is not ready yet. */
+      isNew: BOOLEAN,
+    }),
+    answer: optional(cell((reason: string) => errorMessageCell(reason), readErrorMessage)),
+    tag: 16,
+  },
+  // Answered when the member has the large values and documents that it must store with these voters.
+  { request: message("fetchContent", { voters: NODE_IDS }), answer: NOTHING, tag: 17 },
+  // Asks a new node whether its list of members consists of this name.
+  { request: message("hasOnlyName", { addresses: ADDRESSES }), answer: BOOLEAN, tag: 18 },
 ] as const;
 
 function checksumAnswerCells(answer: ChecksumAnswer): Row {

@@ -27,6 +27,9 @@ export const target = defineTarget<ClusterMessage>({
       `830104815820${"05".repeat(32)}`,
       "85010581622f618265302e312e3001f4",
       "83010681622f61",
+      "87011083026270328002038104f5",
+      "830111820102",
+      "83011281622f61",
     ),
   values: fc.oneof(
     clusterState.map(({ clusterId, membership }) => ({ kind: "prepareInit" as const, clusterId, membership })),
