@@ -50,6 +50,8 @@ export const limits = {
   coolDownMsMax: 2_000,
   /** For asking a node for the members, when another one named a leader that the client does not know. */
   refreshTimeoutMs: 1_000,
+  /** How often a client that makes calls asks for the members. */
+  membersPeriodMs: 2_000,
   /** The durations of reads with and without witnesses are compared in groups of this size. */
   witnessGroupReads: 32,
   /** After this many groups with witnesses, one group of ordinary reads is measured again. */

@@ -11,7 +11,6 @@
  * CV5  A transfer that has ended holds no timer, even if the program never reads on.
  */
 import { AspenError, type ErrorCode, type TransferOptions, type TransportStream } from "@aspenjs/api";
-import { abandonedError } from "@aspenjs/runtime/internal";
 import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import {
   encodeBlobStreamRequest,
@@ -19,8 +18,9 @@ import {
   type BlobStreamRequest,
   type ProtocolId,
 } from "@aspenjs/protocol/internal";
-import { deadlineOf } from "../calls/pending-call.ts";
-import { backOffMs, isOutsideCluster } from "../calls/retry-policy.ts";
+import { abandonedError } from "@aspenjs/runtime/internal";
+import { deadlineOf, reasonText } from "../calls/pending-call.ts";
+import { backOffMs, isOutsideCluster, namesMissingVoters } from "../calls/retry-policy.ts";
 import type { Endpoint } from "../connections/endpoint-selector.ts";
 import type { NodeConnection } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
@@ -97,6 +97,7 @@ export class Transfer {
   #next: Endpoint | undefined;
   #restartedAt = 0;
   #waits = 0;
+  #missingVoters: AspenError | undefined;
   #refusal: AspenError | undefined;
 
   constructor(
@@ -183,8 +184,10 @@ export class Transfer {
     const isOutside = isOutsideCluster(error);
     if (FINAL.has(error.code) && !isOutside) throw error;
     const { endpoints, clock, random } = this.#options;
+    if (this.#failingSinceMs === undefined) this.#missingVoters = undefined;
+    if (namesMissingVoters(error)) this.#missingVoters = error;
     this.#failingSinceMs ??= clock.nowMs();
-    if (clock.nowMs() - this.#failingSinceMs >= this.#deadlineMs) throw this.#refusal ?? error;
+    if (clock.nowMs() - this.#failingSinceMs >= this.#deadlineMs) throw this.#refusal ?? this.#missingVoters ?? error;
     if (!error.retryable && !isOutside) this.#refusal ??= error;
     if (staysOnNode) this.#next = this.#endpoint;
     else if (endpoints.hasUntried(this.#tried, clock.nowMs())) return;
@@ -265,7 +268,7 @@ export class Transfer {
     const { clock } = this.#options;
     const silentMs = this.#waiting > 0 ? clock.nowMs() - this.#heardMs : 0;
     if (silentMs >= this.#deadlineMs) {
-      const message = `the transfer made no progress for ${this.#deadlineMs} ms`;
+      const message = `the transfer made no progress for ${this.#deadlineMs} ms${reasonText(undefined, this.#missingVoters)}`;
       return this.end(new AspenError("timeout", message, { details: { deadlineMs: this.#deadlineMs } }));
     }
     if (silentMs >= limits.streamSilenceMs) this.#drop(new AspenError("unavailable", "the node stopped answering"));

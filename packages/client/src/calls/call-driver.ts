@@ -76,6 +76,7 @@ export class CallDriver {
   readonly #memberRefreshes = new Map<NodeId, Promise<void>>();
   /** The requests that each peer has not answered. */
   readonly #bytesUnderWay = new Map<PeerId, number>();
+  #membersDueMs: number | undefined;
   #isClosed = false;
   #failure: AspenError | undefined;
 
@@ -252,6 +253,7 @@ export class CallDriver {
       }
       call.policy.onAnswered();
       connections.noteAnswer(connection);
+      this.#followMembers(connection, sentMs);
       if (routing.prefers === "documentNode") this.#options.endpoints.noteDocumentNode(connection.nodeId);
       return { kind: "answer", answer: readAnswer(kind, bytes) };
     } catch (error) {
@@ -299,6 +301,16 @@ export class CallDriver {
       await call.waitAtMost(limits.refreshTimeoutMs, this.#refreshMembers(connection));
     }
     if (endpoints.nodeEndpoint(hint) !== undefined) endpoints.learnLeader(hint);
+  }
+
+  /** A deploy may replace all other members before the node that this client uses, and then that one. */
+  #followMembers(connection: NodeConnection, nowMs: number): void {
+    if (nowMs < (this.#membersDueMs ??= nowMs + limits.membersPeriodMs)) return;
+    const { endpoints, connections } = this.#options;
+    this.#membersDueMs = nowMs + limits.membersPeriodMs;
+    // A client inside a node always has that one, and one of many stays connected to all.
+    if (endpoints.isPinned || endpoints.hasNearest || connections.isOneOfMany) return;
+    void this.#refreshMembers(connection);
   }
 
   /** Asks a node for the members. All calls share one request per node. */

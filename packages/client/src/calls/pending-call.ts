@@ -4,11 +4,11 @@
  * still pending.
  */
 import { AspenError, type CallOptions, type CancelTimer, type Clock, type ErrorCode } from "@aspenjs/api";
-import { abandonedError, assert } from "@aspenjs/runtime/internal";
 import type { Repeatability } from "@aspenjs/protocol/internal";
+import { abandonedError, assert } from "@aspenjs/runtime/internal";
 import type { Candidates } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";
-import { RetryPolicy } from "./retry-policy.ts";
+import { namesMissingVoters, RetryPolicy } from "./retry-policy.ts";
 
 /** Errors that mean that the cluster has no leader at the moment. */
 const LEADERLESS: ReadonlySet<ErrorCode> = new Set(["unavailable", "not_leader", "shutting_down"]);
@@ -41,6 +41,7 @@ export function deadlineOf(options: CallOptions | undefined, deadlineMsDefault: 
 
 /** For the message of an error at a deadline: how the last attempt ended, and why a node refused an earlier one. */
 export function reasonText(lastError: AspenError | undefined, lastRefusal: AspenError | undefined): string {
+  if (namesMissingVoters(lastRefusal) && lastError?.code === "unavailable") return `; ${lastRefusal?.message}`;
   const last = lastError === undefined ? "" : `; the last attempt ended with ${lastError.code}: ${lastError.message}`;
   if (lastRefusal === undefined || lastRefusal === lastError) return last;
   return `${last}; a node had refused with ${lastRefusal.code}: ${lastRefusal.message}`;

@@ -151,7 +151,7 @@ export class RetryPolicy {
     status: EndpointStatus,
   ): RetryDecision {
     this.#lastError = failure.error;
-    if (!NO_REFUSAL.has(failure.error.code)) this.#lastRefusal = failure.error;
+    if (!NO_REFUSAL.has(failure.error.code) || namesMissingVoters(failure.error)) this.#lastRefusal = failure.error;
     this.#areAllOutside &&= isOutsideCluster(failure.error) || isUndialable(failure.error);
     const decision = this.#decide(endpoint, nodeId, failure, status);
     return decision.kind === "giveUp" ? { kind: "giveUp", error: this.#withOutcome(decision.error) } : decision;
@@ -267,6 +267,11 @@ export class RetryPolicy {
 /** Whether the node was removed from the cluster, or belongs to another one. */
 export function isOutsideCluster(error: AspenError): boolean {
   return deniesMembership(error) || isOfOtherCluster(error);
+}
+
+/** Such an answer explains the failed attempts at the other nodes. */
+export function namesMissingVoters(error: AspenError | undefined): boolean {
+  return error?.details["missingVoters"] !== undefined;
 }
 
 /** Whether the transport cannot dial this kind of address. */

@@ -82,6 +82,10 @@ export class EndpointSelector {
     return this.#leader;
   }
 
+  get hasNearest(): boolean {
+    return this.#nearestSeed !== undefined;
+  }
+
   get members(): readonly Endpoint[] {
     return [...this.#nodes.values()];
   }

@@ -47,7 +47,7 @@ export interface ShareOptions extends CallOptions {
 export interface ClusterDocument {
   readonly name: string;
   get(key: string, options?: CallOptions): Promise<DocumentValue | undefined>;
-  /** Resolves when the value is durable on the answering node. */
+  /** Resolves when the value is durable on the answering node, and on another voter if one can be reached. */
   put(key: string, value: string | Uint8Array, options?: CallOptions): Promise<void>;
   delete(key: string, options?: CallOptions): Promise<void>;
   /** Makes up to 1,000 changes together, all or none. */
