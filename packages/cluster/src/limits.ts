@@ -51,6 +51,22 @@ const bounds = {
   surveyPeriodMs: 2_000,
   /** How long a node that cannot belong to the listed cluster still answers. */
   refusalLingerMs: 3_000,
+  /** How long a node that starts waits for a silent address, at which its clone might run. */
+  cloneProbeMs: 2_000,
+  /** A founder that has not used an agreement for this long does not use it any more. */
+  foundingMs: 15_000,
+  /** How often a copy repeats its announcement. The leader believes one for three times as long. */
+  announcementPeriodMs: 5_000,
+  /** A voter that is silent for this long, and for three election timeouts, gives its vote to another copy. */
+  voterAwayMs: 5_000,
+  /** A copy without a vote that is silent for this long is no longer a member, until it comes back. */
+  copyGoneMs: 20_000,
+  /** What a node that stops spends on handing over its vote and its content. */
+  departureMs: 20_000,
+  /** It gives up sooner if it reaches neither the leader nor most voters for this long. */
+  departureContactMs: 2_000,
+  /** How long a change of a document waits for a second member. A client repeats a request after 800 ms. */
+  documentHandOnMs: 500,
   /** Discovered peers that a node without a cluster contacts in one round. */
   peersInSightMax: 64,
   /** How often a node checks each other member, and how long it waits for the answer. */

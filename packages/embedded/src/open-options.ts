@@ -15,9 +15,14 @@ export interface OpenOptions {
   readonly listen?: string | number | readonly (string | number)[] | undefined;
   /**
    * The addresses of all nodes of the cluster, such as `["a:7600", "b:7600", "c:7600"]`. The node's own address may be
-   * among them. Needs `listen` and `secret`.
+   * among them. A name stands for all its addresses. Needs `listen` and `secret`.
    */
   readonly peers?: readonly string[] | undefined;
+  /**
+   * How many copies vote. Further copies serve without a vote, and take over that of a voter that leaves. With one name
+   * for all copies, the first start needs this number, and waits for as many. Default: 3, or as many as vote now.
+   */
+  readonly voters?: number | undefined;
   /** The same on all nodes, and at least 32 characters or bytes long. `openssl rand -hex 32` prints one. */
   readonly secret?: string | Uint8Array | undefined;
   /** The addresses that tickets and other nodes get, if not those of `listen`: a forwarded port, for example. */
@@ -77,6 +82,10 @@ const RULES: Readonly<Record<keyof OpenOptions, Rule>> = {
   peers: [
     `an array of at most ${PEERS_MAX} addresses`,
     (value) => isTextList(value) && (value as []).length <= PEERS_MAX,
+  ],
+  voters: [
+    `an integer from 1 to ${PEERS_MAX}`,
+    (value) => Number.isInteger(value) && Number(value) >= 1 && Number(value) <= PEERS_MAX,
   ],
   secret: ["a string or a Uint8Array", (value) => isText(value) || value instanceof Uint8Array],
   announce: ["an address or an array of them", (value) => isText(value) || isTextList(value)],

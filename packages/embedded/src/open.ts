@@ -7,7 +7,7 @@ import { checkOptions, type OpenOptions } from "./open-options.ts";
  *
  * The node keeps the process running. `close` stops it and releases the directory. `nodeId` is the id of the node in
  * this process.
- * @throws AspenError `invalid_request` for wrong options; `conflict` if the directory is in use, or `peers` names another
+ * @throws AspenError `invalid_request` for wrong options; `conflict` if the directory or a clone of it is in use, or `peers` names another
  * cluster; `unauthorized` if all other nodes have another secret; `timeout`, which says what was missing; `corrupt`,
  * `disk_full` or `forbidden` if the directory cannot be used
  * @example

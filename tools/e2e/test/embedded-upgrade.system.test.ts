@@ -1,11 +1,11 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { open, type AspenClient, type OpenOptions } from "@aspenjs/embedded";
-import { expect, onTestFinished, test } from "vitest";
+import { connect, open, type AspenClient, type OpenOptions } from "@aspenjs/embedded";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { freePorts } from "../../workspace/free-ports.ts";
 import { eventually, within } from "../src/bounded-wait.ts";
 import { hasRelease, installRelease, LAST_RELEASE } from "../src/earlier-release.ts";
@@ -91,4 +91,32 @@ test("copies of the last release are upgraded in turn: no call fails, nothing is
     await expectAllWork(aspen, [...earlier, ...running]);
     expect((await aspen.cluster.currentState()).membership.voters).toHaveLength(3);
   }
+}, 900_000);
+
+test("a new copy joins copies of the last release whose leader it does not list, and takes that one's vote", async ({
+  skip,
+}) => {
+  skip(!(await hasRelease(LAST_RELEASE)), `this clone lacks the commit ${LAST_RELEASE.commit}`);
+  const { embedded } = await installRelease(LAST_RELEASE);
+  const root = await mkdtemp(join(tmpdir(), "aspen-upgrade-"));
+  onTestFinished(() => rm(root, { recursive: true }));
+  const [added = "", ...peers] = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
+  const shared = { secret: "5a".repeat(32), deadlineMs: STEP_MS_MAX, callDeadlineMs: 60_000 };
+  const earlier = peers.map((listen, place) =>
+    startCopy(embedded, `earlier-${place}`, { ...shared, peers, listen, directory: join(root, String(place)) }),
+  );
+  await Promise.all(earlier.map((copy) => copy.advance()));
+  await using observer = await connect(await readFile(join(root, "0/ticket"), "utf8"));
+  const leader = await vi.waitUntil(() => observer.cluster.getLeader(), STEP_MS_MAX);
+  const place = peers.findIndex((peer) => leader.addresses[0]?.includes(`/${peer.split(":")[1]}/`));
+  await using aspen = await open({
+    ...shared,
+    peers: peers.with(place, added),
+    listen: added,
+    directory: join(root, "new"),
+  });
+  await earlier[place]?.stop();
+  const voters = async () => (await aspen.cluster.currentState()).membership.voters;
+  await expect.poll(voters, { timeout: STEP_MS_MAX }).toContain(aspen.nodeId);
+  expect(await voters()).toHaveLength(3);
 }, 900_000);

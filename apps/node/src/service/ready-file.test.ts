@@ -5,8 +5,11 @@ import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { keepReadyFile, readinessCheck, resetReadyFile, type WatchedNode } from "./ready-file.ts";
 
-type State = ReturnType<WatchedNode["metrics"]> & { readonly committedIndex: number | "no quorum" };
-const CAUGHT_UP: State = { role: "follower", leader: 2, appliedIndex: 10, committedIndex: 10 };
+type State = ReturnType<WatchedNode["metrics"]> & {
+  readonly isDependable: boolean;
+  readonly committedIndex: number | "no quorum";
+};
+const CAUGHT_UP: State = { isDependable: true, leader: 2, appliedIndex: 10, committedIndex: 10 };
 
 function nodeWith(state: () => State): WatchedNode {
   const scan = async () => {
@@ -14,7 +17,7 @@ function nodeWith(state: () => State): WatchedNode {
     if (appliedIndex === "no quorum") throw new AspenError("timeout", "no leader");
     return { appliedIndex } as Awaited<ReturnType<WatchedNode["store"]["scan"]>>;
   };
-  return { store: { scan }, metrics: state };
+  return { store: { scan }, metrics: state, isDependable: () => state().isDependable };
 }
 
 function scratchPath(): string {
@@ -26,9 +29,9 @@ function scratchPath(): string {
 test.each<[string, Partial<State>, boolean]>([
   ["a voter that has caught up", {}, true],
   ["a voter that is behind", { committedIndex: 11 }, false],
-  ["a leader without a quorum", { role: "leader", committedIndex: "no quorum" }, false],
+  ["a leader without a quorum", { committedIndex: "no quorum" }, false],
   ["a node without a leader", { leader: undefined }, false],
-  ["a learner", { role: "learner" }, false],
+  ["a node without its content or a vote", { isDependable: false }, false],
 ])("%s", async (_, change, isReady) => {
   const node = nodeWith(() => ({ ...CAUGHT_UP, ...change }));
   const check = readinessCheck(node, new AbortController().signal);

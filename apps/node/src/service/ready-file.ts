@@ -7,7 +7,8 @@ import { limits } from "../limits.ts";
 
 export interface WatchedNode {
   readonly store: Pick<KeyValueStore, "scan">;
-  metrics(): Pick<NodeMetrics, "role" | "leader" | "appliedIndex">;
+  metrics(): Pick<NodeMetrics, "leader" | "appliedIndex">;
+  isDependable(): boolean;
 }
 
 const ANY_KEY = { range: { kind: "prefix", prefix: "" }, limit: 1, keysOnly: true } as const;
@@ -34,20 +35,13 @@ export async function resetReadyFile(path: string): Promise<void> {
   }
 }
 
-/**
- * Returns a check of whether the node votes and has caught up. A learner is not ready: a quorum would be lost if it were
- * taken for the voter that it replaces.
- */
+/** Returns a check of whether the node has caught up with the log and the content, and votes unless no vote is free. */
 export function readinessCheck(node: WatchedNode, signal: AbortSignal): () => Promise<boolean> {
   let earlierIndex: number | undefined;
-  const isVoting = (): boolean => {
-    const { role, leader } = node.metrics();
-    return leader !== undefined && (role === "leader" || role === "follower");
-  };
   return async () => {
     const before = earlierIndex;
     earlierIndex = undefined;
-    if (!isVoting()) return false;
+    if (node.metrics().leader === undefined || !node.isDependable()) return false;
     try {
       // A quorum confirms a linearizable read, so its index includes all that was committed.
       const { appliedIndex } = await node.store.scan(ANY_KEY, { deadlineMs: limits.readyReadMsMax, signal });

@@ -225,7 +225,7 @@ function kubernetesContainer(version: string): string {
             tcpSocket: { port: aspen }
             periodSeconds: 5
             failureThreshold: 180
-          # The node renews this file while it is a voter that has caught up. Only then does an update stop the next pod.
+          # The node renews this file while it has all its data and votes or could. Only then does an update stop the next pod.
           readinessProbe:
             exec:
               command: [sh, -c, "find ${READY_FILE} -newermt '15 seconds ago' | grep -q ."]

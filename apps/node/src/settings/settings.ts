@@ -89,7 +89,7 @@ export const SETTINGS = {
     section: "top",
     default: undefined,
     unset: "none",
-    help: "empty file that the node renews every second while it is a voter that has caught up, for readiness probes",
+    help: "empty file that the node renews every second while it has all its data and votes or could, for readiness probes",
   },
   heartbeatMs: {
     ...MILLISECONDS,
@@ -236,6 +236,14 @@ export const SETTINGS = {
     min: 0,
     default: defaults.membershipCooldownMs,
     help: "minimum time between promotions or removals without --force",
+  },
+  voters: {
+    ...COUNT,
+    section: "membership",
+    unit: "nodes",
+    default: undefined,
+    unset: "3, or as many as vote now",
+    help: "how many of the nodes with peers vote; with one name for all of them, the first start waits for this many",
   },
   promoteLearners: {
     kind: "switch",

@@ -7,6 +7,7 @@ import {
   type PeerAddress,
   type PeerGate,
   type PeerId,
+  type Transport,
 } from "@aspenjs/api";
 import { selectAddresses } from "@aspenjs/api/internal";
 import { BLOBS_PROTOCOL } from "@aspenjs/blobs";
@@ -34,6 +35,8 @@ export class PeerDirectory implements RaftPeers, PeerGate {
   #nodeIds = new Map<PeerId, NodeId>();
   /** Addresses from the node registry, which may be newer than those of the membership. */
   #latestAddresses: ReadonlyMap<PeerId, readonly string[]> = new Map();
+  /** What connected nodes have said of themselves. The registry has it a few seconds later. */
+  readonly #describedAddresses = new Map<PeerId, readonly string[]>();
   readonly #admitted = new Map<PeerId, NodeId>();
   /** Clients that have shown a valid ticket. */
   readonly #greeted = new Set<PeerId>();
@@ -79,6 +82,7 @@ export class PeerDirectory implements RaftPeers, PeerGate {
   /** Call it when the connection has ended: on the next one the peer has to authenticate itself again. */
   forget(peerId: PeerId): void {
     this.#admitted.delete(peerId);
+    this.#describedAddresses.delete(peerId);
     this.#greeted.delete(peerId);
     this.#documentReaders.delete(peerId);
   }
@@ -113,6 +117,24 @@ export class PeerDirectory implements RaftPeers, PeerGate {
     const before = this.#latestAddresses;
     this.#latestAddresses = new Map(nodes.map(({ peerId, addresses }) => [peerId, addresses]));
     return nodes.some(({ peerId, addresses }) => before.get(peerId)?.join("\n") !== addresses.join("\n"));
+  }
+
+  noteDescribed({ peerId, addresses }: PeerAddress): void {
+    this.#describedAddresses.set(peerId, addresses);
+  }
+
+  /**
+   * The members as a ticket names them, also right after they have moved. A ticket has room for only a few, and a copy
+   * that has left is a learner for a while, so voters come first.
+   */
+  membersForTicket(own: Pick<Transport, "localPeerId" | "addresses">): readonly PeerAddress[] {
+    const rank = ({ nodeId }: NodeRecord): number => Number(!this.#membership.voters.includes(nodeId));
+    return this.members
+      .toSorted((left, right) => rank(left) - rank(right))
+      .map(({ peerId, addresses }) => {
+        const current = peerId === own.localPeerId ? own.addresses : (this.#describedAddresses.get(peerId) ?? []);
+        return { peerId, addresses: [...new Set([...current, ...addresses])] };
+      });
   }
 
   /** The members, with their latest addresses. */

@@ -10,6 +10,7 @@
 import { createHash } from "node:crypto";
 import {
   AspenError,
+  isMember,
   type Clock,
   type Logger,
   type NodeId,
@@ -19,8 +20,8 @@ import {
   type Transport,
   type ValueBlob,
 } from "@aspenjs/api";
-import { abandonedError } from "@aspenjs/runtime/internal";
 import type { BlobExchange, BlobStore, FetchProgress } from "@aspenjs/blobs";
+import { abandonedError } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
@@ -69,11 +70,10 @@ export class BlobCopies {
   }
 
   /** (KZ2) A learner that may become one of few voters is a home too. */
-  isHome(hash: string): boolean {
+  isHome(hash: string, voters = this.#deps.directory.membership.voters): boolean {
     const { nodeId, directory, replicas = REPLICAS_DEFAULT } = this.#deps;
-    const { voters, learners } = directory.membership;
-    if (learners.includes(nodeId)) return voters.length <= replicas;
-    return this.#ranked(hash).slice(0, replicas).includes(nodeId);
+    if (voters.length <= replicas) return isMember(directory.membership, nodeId);
+    return this.#ranked(hash, voters).slice(0, replicas).includes(nodeId);
   }
 
   /** Changes when blobs may have other homes. */
@@ -93,7 +93,7 @@ export class BlobCopies {
     const members = JSON.stringify(voters);
     const before = this.#confirmed.get(blob.hash);
     if (before?.members === members && clock.nowMs() - before.atMs < this.#confirmedMs) return;
-    const ranked = this.#ranked(blob.hash);
+    const ranked = this.#ranked(blob.hash, voters);
     const wanted = Math.min(replicas ?? REPLICAS_DEFAULT, voters.length);
     const needed = replicas === undefined ? Math.floor(wanted / 2) + 1 : wanted;
     // This node has the content already, or serves the others from one place.
@@ -109,6 +109,8 @@ export class BlobCopies {
     };
     const asking = Promise.all(Array.from({ length: Math.max(0, wanted - asked.count) }, askNext));
     await asked.wait(asking, signal);
+    // A new voter has fetched only what keys named before, and an old one may leave.
+    if (JSON.stringify(directory.membership.voters) !== members) return this.spread(blob, ticketId, signal);
     this.#forgetOldConfirmations();
     this.#confirmed.set(blob.hash, { atMs: clock.nowMs(), members });
   }
@@ -204,10 +206,9 @@ export class BlobCopies {
   }
 
   /** All voters that are not lost, the best first. */
-  #ranked(hash: string): NodeId[] {
-    const { directory, isLost } = this.#deps;
-    const { voters } = directory.membership;
-    const present = voters.filter((voter) => !isLost(voter));
+  #ranked(hash: string, voters: readonly NodeId[]): NodeId[] {
+    const { nodeId, isLost } = this.#deps;
+    const present = voters.filter((voter) => voter === nodeId || !isLost(voter));
     const ranks = new Map(present.map((voter) => [voter, rankOf(voter, hash)]));
     return present.toSorted((left, right) => ((ranks.get(left) ?? "") < (ranks.get(right) ?? "") ? 1 : -1));
   }

@@ -12,15 +12,18 @@ import {
   type BlobRepairs,
   type Clock,
   type Logger,
+  type NodeId,
   type ValueBlob,
 } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
+import { abandonedError } from "@aspenjs/runtime/internal";
 import type { BackgroundFaults } from "../background-faults.ts";
 import { limits } from "../limits.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { BlobCopies } from "./blob-copies.ts";
 import type { BlobsUnderWay } from "./blobs-under-way.ts";
-import { isLostError, type LostValues } from "./lost-values.ts";
+import { fetchEach } from "./fetch-each.ts";
+import { awayMembersOf, isLostError, type LostValues } from "./lost-values.ts";
 import type { ReferencedBlobs } from "./referenced-blobs.ts";
 
 export interface BlobKeeperDeps {
@@ -36,6 +39,14 @@ export interface BlobKeeperDeps {
   /** Resolves when the content of all documents is protected from removal. @throws AspenError */
   readonly protectDocuments: () => Promise<void>;
   readonly graceMs: number;
+}
+
+export interface ContentRequest {
+  readonly voters: readonly NodeId[];
+  readonly signal: AbortSignal;
+  readonly isOnline: (nodeId: NodeId) => boolean;
+  /** At most this many blobs are still to be fetched. */
+  readonly onLeft: (count: number) => void;
 }
 
 export type CollectedBlobs = Omit<BlobCollection, "nodeId">;
@@ -97,6 +108,24 @@ export class BlobKeeper {
     else this.#missing.set(hash, blob);
   }
 
+  /** Fetches all blobs of which this node is a home with these voters, except those that no running member has. */
+  async fetchAll({ voters, signal, isOnline, onLeft }: ContentRequest): Promise<void> {
+    const { references, copies, lost, clock } = this.#deps;
+    if (!references.isScanned) await references.scan();
+    const { blobs } = references;
+    let left = blobs.length;
+    await fetchEach(blobs, clock, async (blob) => {
+      if (signal.aborted) throw abandonedError(signal);
+      left -= 1;
+      const isNamed = (): boolean => references.keysOf(blob.hash).length > 0;
+      if ((await copies.isHere(blob)) || !copies.isHome(blob.hash, voters) || !isNamed()) return;
+      onLeft(left + 1);
+      await lost.fetch(blob, { signal }).catch((error: unknown) => {
+        if (isNamed() && !isLostError(error) && awayMembersOf(error)?.some(isOnline) !== false) throw error;
+      });
+    });
+  }
+
   /** @throws AspenError `unavailable` if this node does not know the current state */
   async collect(isDryRun: boolean): Promise<CollectedBlobs> {
     const { store, state, references, underWay } = this.#deps;
@@ -152,26 +181,28 @@ export class BlobKeeper {
     if (isReview) faults.clear(REVIEW);
   }
 
-  /** Repairs a few blobs at a time, because newly referenced ones may be more urgent. */
+  /** A round ends when most fetches fail, or after so long that garbage and new references need attention. */
   async #repair(): Promise<void> {
-    const { references, lost, logger, faults } = this.#deps;
-    const batch = [...this.#missing.values()].slice(0, limits.blobRepairsMax);
-    await Promise.all(
-      batch.map(async (blob) => {
-        this.#missing.delete(blob.hash);
-        this.#unstored.delete(blob.hash);
-        if (references.find(blob.hash) === undefined) return;
-        try {
-          await lost.fetch(blob, { signal: this.#stopping.signal });
-          this.#noteMended();
-        } catch (error) {
-          // The health check reports lost values separately, with their keys.
-          if (isLostError(error)) logger.log("debug", "fetching a lost blob will be retried", { hash: blob.hash });
-          else if (faults.note(REPAIR, error)) this.#unstored.add(blob.hash);
-          if (!this.#stopping.signal.aborted) this.#missing.set(blob.hash, blob);
-        }
-      }),
-    );
+    const { references, lost, clock, logger, faults } = this.#deps;
+    const endMs = clock.nowMs() + limits.blobCollectMs;
+    let failuresLeft: number = limits.blobRepairsMax;
+    await fetchEach([...this.#missing.values()], clock, async (blob) => {
+      if (failuresLeft <= 0 || clock.nowMs() > endMs || this.#stopping.signal.aborted) return;
+      this.#missing.delete(blob.hash);
+      this.#unstored.delete(blob.hash);
+      if (references.find(blob.hash) === undefined) return;
+      try {
+        await lost.fetch(blob, { signal: this.#stopping.signal });
+        failuresLeft += 1;
+        this.#noteMended();
+      } catch (error) {
+        failuresLeft -= 1;
+        // The health check reports lost values separately, with their keys.
+        if (isLostError(error)) logger.log("debug", "fetching a lost blob will be retried", { hash: blob.hash });
+        else if (faults.note(REPAIR, error)) this.#unstored.add(blob.hash);
+        if (!this.#stopping.signal.aborted) this.#missing.set(blob.hash, blob);
+      }
+    });
     if (this.#unstored.size === 0) faults.clear(REPAIR);
   }
 

@@ -8,7 +8,9 @@ import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import { serviceOf } from "../service.ts";
 import { LargeValues } from "./large-values.ts";
 
-type BlobNeeds = Needs<"blobStore" | "blobs" | "space" | "measureDisk" | "observation" | "discovery" | "faults"> &
+type BlobNeeds = Needs<
+  "blobStore" | "blobs" | "space" | "measureDisk" | "observation" | "discovery" | "faults" | "roster"
+> &
   Needs<"nodeId" | "raft" | "state" | "transport" | "directory" | "peers" | "config" | "clock" | "logger">;
 
 interface Uses {
@@ -36,7 +38,7 @@ export function blobsFeature(node: BlobNeeds, uses: Uses) {
     verifyBlobs: ({ isStarting }) => blobs().verify(isStarting),
   };
   const peerHandlers = {
-    keepBlob: async ({ blob, ticketId }, { peerId }) => void (await blobs().keep(peerId, blob, ticketId)),
+    keepBlob: ({ blob, ticketId }, { peerId }) => blobs().keep(peerId, blob, ticketId),
     collectMemberBlobs: ({ isDryRun }) => blobs().collectHere(isDryRun),
     deleteMemberBlob: ({ hash }) => blobs().deleteHere(hash),
     verifyMemberBlobs: ({ isStarting }) => blobs().verifyHere(isStarting),

@@ -12,6 +12,7 @@ function gateBeside(listFeatures: () => Promise<readonly string[]>, spread = asy
     state: new LoneConsensus(createVirtualClock()).state,
     copies: { spread },
     directory: { members },
+    roster: { has: () => false },
     localPeerId: "peer-1",
     peers: { listFeatures },
     mayRead: () => true,

@@ -3,7 +3,7 @@
  *
  * Invariants
  * KQ1  Without the confirmation of every member, in the replicated state, no reference is proposed. Members that have
- *      confirmed once need not be up later.
+ *      confirmed once need not be up later, and neither do copies on the roster, whose release knows references.
  * KQ2  A client with key prefixes can only name blobs that it has added, or that its keys name.
  */
 import { AspenError, type NodeRecord, type ValueBlob } from "@aspenjs/api";
@@ -14,6 +14,7 @@ import {
   LARGE_VALUES,
 } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
+import type { CopyRoster } from "../membership/copy-roster.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
@@ -29,6 +30,7 @@ export interface LargeValueGateDeps {
   readonly state: ConsensusGateway;
   readonly copies: Pick<BlobCopies, "spread">;
   readonly directory: Pick<PeerDirectory, "members">;
+  readonly roster: Pick<CopyRoster, "has">;
   readonly localPeerId: string;
   readonly peers: Pick<PeerClient, "listFeatures">;
   readonly mayRead: (hash: string, ticket: BlobClientTicket) => boolean;
@@ -123,6 +125,7 @@ export class LargeValueGate {
       if (!(error instanceof AspenError)) throw error;
       // Only an earlier release does not know the message. A node that has just started may refuse it for a moment.
       if (error.code !== "invalid_request") {
+        if (this.#deps.roster.has(member.nodeId)) return;
         throw new AspenError("unavailable", `${prefix} does not answer. Start it`, { details, cause: error });
       }
     }

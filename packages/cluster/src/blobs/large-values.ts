@@ -5,9 +5,9 @@ import {
   type BlobRepairs,
   type BlobState,
   type BlobVerification,
-  type MemberBlobVerification,
   type Clock,
   type Logger,
+  type MemberBlobVerification,
   type NodeId,
   type NodeRecord,
   type PeerId,
@@ -22,12 +22,13 @@ import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { BackgroundFaults } from "../background-faults.ts";
 import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
+import type { CopyRoster } from "../membership/copy-roster.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import { BlobCopies } from "./blob-copies.ts";
-import { BlobKeeper, type CollectedBlobs } from "./blob-keeper.ts";
+import { BlobKeeper, type CollectedBlobs, type ContentRequest } from "./blob-keeper.ts";
 import { BlobScrub } from "./blob-scrub.ts";
 import { BlobsUnderWay } from "./blobs-under-way.ts";
 import { LargeValueGate, type BlobClientTicket } from "./large-value-gate.ts";
@@ -53,6 +54,7 @@ export interface LargeValuesDeps {
   readonly protectDocuments: () => Promise<void>;
   readonly config: NodeConfig;
   readonly leader: () => NodeId | undefined;
+  readonly roster: Pick<CopyRoster, "has">;
   readonly isLost: (nodeId: NodeId) => boolean;
   readonly availableBytes: () => Promise<number | undefined>;
   /** Whether a peer that is not a node may read this blob, because a document that it shares names it. */
@@ -203,6 +205,10 @@ export class LargeValues {
     this.#underWay.keep(blob, ticketId);
     await this.#copies.fetchHere(blob, [peerId]);
     this.#underWay.keep(blob, ticketId);
+  }
+
+  fetchAll(request: ContentRequest): Promise<void> {
+    return this.#keeper.fetchAll(request);
   }
 
   collectHere(isDryRun: boolean): Promise<CollectedBlobs> {

@@ -130,7 +130,13 @@ export function isLostError(error: unknown): boolean {
 function awayError(keys: readonly string[], away: readonly NodeId[], cause: AspenError): AspenError {
   const problem = `no member that answers has the content of ${keysText(keys)}`;
   const remedy = `Start the nodes that are away (${away.join(", ")}), or remove them if they are gone for good`;
-  return new AspenError("unavailable", `${problem}. ${remedy}`, { cause });
+  return new AspenError("unavailable", `${problem}. ${remedy}`, { cause, details: { away: away.join() } });
+}
+
+/** The only members that may have the content, if that is why a fetch has failed. */
+export function awayMembersOf(error: unknown): readonly NodeId[] | undefined {
+  const away = error instanceof AspenError ? error.details["away"] : undefined;
+  return typeof away === "string" ? away.split(",").map(Number) : undefined;
 }
 
 function keysText(keys: readonly string[]): string {

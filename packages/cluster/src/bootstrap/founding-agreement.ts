@@ -4,12 +4,15 @@ import { encodeRow } from "@aspenjs/codec";
 import { membershipToRow } from "@aspenjs/codec/internal";
 import type { IdentityStore } from "@aspenjs/data-directory";
 import { FOUNDING_LEARNED } from "@aspenjs/data-directory/internal";
+import type { ListAgreement } from "../formation/list-agreement.ts";
 
 /**
- * Agrees to found a cluster with certain members. A node agrees to one founding membership ever, and remembers it by
- * its digest, so that two founders cannot make two clusters with the same node.
+ * Agrees to found a cluster with certain members. A node agrees to one founding membership, and remembers it by its
+ * digest, so that two founders cannot make two clusters with the same node.
  */
 export class FoundingAgreement {
+  /** Set for a node with a list of members, which may change before the cluster exists. */
+  list: ListAgreement | undefined;
   readonly #store: IdentityStore;
   readonly #otherCluster: () => string | undefined;
   /** The last answer. The next one waits until it is on the disk. */
@@ -28,16 +31,22 @@ export class FoundingAgreement {
     return answer;
   }
 
+  /** A founder calls it in the turn in which it writes the first entry. @throws AspenError `unavailable` */
+  assertAgreed(membership: Membership): void {
+    this.list?.assertCurrent(membership);
+  }
+
   async #agree(membership: Membership): Promise<string | undefined> {
     const { identity, founding } = this.#store;
     const digest = createHash("sha256")
       .update(encodeRow([identity.clusterId, membershipToRow(membership)]))
       .digest("hex");
+    this.list?.agree(membership, founding !== undefined && founding !== digest && founding !== FOUNDING_LEARNED);
     if (founding === digest) return undefined;
     if (founding === FOUNDING_LEARNED) {
       return `this node has found the cluster ${identity.clusterId} and only joins it; to start anew, remove its data directory`;
     }
-    if (founding !== undefined) {
+    if (founding !== undefined && this.list === undefined) {
       return "this node has agreed to another founding membership; to start anew, remove its data directory";
     }
     const otherCluster = this.#otherCluster();

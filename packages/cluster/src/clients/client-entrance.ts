@@ -18,11 +18,13 @@ type Network = Needs<"transport" | "directory" | "unauthenticated" | "keyring" |
 export function createClientEntrance(
   node: Network & Needs<"raft" | "identity" | "config" | "observation" | "clock" | "random">,
   registry: Pick<RegistryKeeper, "isRemoved">,
+  explain: (error: unknown) => unknown,
 ) {
   const { raft, transport, directory, tickets, identity, config, clock, random } = node;
   const logger = node.peerLogger.child({ part: "client" });
   const issuer = new TicketIssuer(node);
-  const local = new LocalClient({ transport, directory, issuer, clock, random, logger });
+  const refuse = (error: unknown): Promise<never> => Promise.reject(explain(error));
+  const local = new LocalClient({ transport, directory, issuer, refuse, clock, random, logger });
   const places = new Places("clients", config.clientsMax ?? limits.clientsMax, logger);
   const localClientId = localClientIdOf(transport.localPeerId);
   const connected = new ConnectedClients(places, (peerId) => peerId === localClientId || directory.isNode(peerId));
@@ -45,6 +47,7 @@ export function createClientEntrance(
   const openWatches = new Places("watches", config.watchesMax ?? limits.watchersMax, node.peerLogger);
   const memoryBytes = node.observation?.memoryBytes ?? (() => undefined);
   const activity = new ActivityRecorder({ nodeId: identity.nodeId, clock, memoryBytes, openWatches });
-  const serve = (handlers: Handlers): void => serveRequests({ transport: local, access, handlers, activity, clock });
-  return { issuer, local, connected, access, openWatches, activity, serve };
+  const serve = (handlers: Handlers): void =>
+    serveRequests({ transport: local, access, handlers, refuse, activity, clock });
+  return { issuer, local, connected, access, openWatches, activity, refuse, serve };
 }

@@ -17,12 +17,14 @@ export interface ClientServiceDeps {
   readonly transport: Pick<Transport, "handle">;
   readonly access: ClientAccess;
   readonly handlers: Handlers;
+  /** Rejects with the error of a handler, and what the node knows about its cause. */
+  readonly refuse: (error: unknown) => Promise<never>;
   readonly activity: Pick<ActivityRecorder, "noteAnswer">;
   readonly clock: Pick<Clock, "nowMs">;
 }
 
 /** Serves `/aspen/client/1`: checks each request as the definition of its operation says, and calls its handler. */
-export function serveRequests({ transport, access, handlers, activity, clock }: ClientServiceDeps): void {
+export function serveRequests({ transport, access, handlers, refuse, activity, clock }: ClientServiceDeps): void {
   // `Handlers` has matched each handler with the request and the answer of its kind.
   const byKind = new Map(Object.entries(handlers)) as ReadonlyMap<string, Handler<RequestKind>>;
 
@@ -42,7 +44,7 @@ export function serveRequests({ transport, access, handlers, activity, clock }: 
       if (ticket.knowsLargeValues !== true) assertWithoutBlobs(answer);
       activity.noteAnswer(request.kind, clock.nowMs() - startMs);
       return encodeClientAnswer<RequestKind>(request.kind, answer);
-    });
+    }, refuse);
   }
 
   transport.handle(PROTOCOL_IDS.client, { onRequest });

@@ -10,6 +10,7 @@ import { parseNodeAddress } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
+import { resolveMember } from "./name-lookup.ts";
 
 /** Where a node searches for peers. Connected peers tell each other the addresses of others in any case. */
 export interface DiscoveryOptions {
@@ -21,7 +22,7 @@ export interface DiscoveryOptions {
   readonly peers?: readonly string[];
   /**
    * The addresses of all members, for `formCluster`: `host:port`, or multiaddrs that need no peer id. The node's own
-   * address may be among them.
+   * address may be among them. A name stands for all its addresses.
    */
   readonly members?: readonly string[];
   /** Names with `dnsaddr` text records, and names of SRV records. */
@@ -94,7 +95,8 @@ export async function openDiscovery(options: DiscoveryOptions, context: Discover
     gossip.setOwnAddresses(transport.addresses);
   };
   const greet = (hearer: PeerId): void => gossip.greet(hearer);
-  return { book, sources, members, content: dht, dht, documentGossip, greet, changeCluster, close: () => file.close() };
+  const list = { members, resolve: resolveMember };
+  return { book, sources, ...list, content: dht, dht, documentGossip, greet, changeCluster, close: () => file.close() };
 }
 
 /** New nodes search under the id that they derive from the secret, so members with another id answer there too. */

@@ -1,5 +1,5 @@
 /** The requests that link a document to peers outside of the cluster, or to its keys. None of them outlasts its client ticket. */
-import { AspenError, type Clock, type DocumentSettingsChange, type Random } from "@aspenjs/api";
+import { AspenError, type Clock, type DocumentSettingsChange, type Random, type Transport } from "@aspenjs/api";
 import { decodeDocumentTicket, type SharedDocument } from "@aspenjs/docs-crdt";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import type {
@@ -18,7 +18,8 @@ import { assertMayTransfer, isTransferred } from "./transfer-scope.ts";
 
 export interface DocumentAccessDeps {
   readonly documents: NodeDocuments;
-  readonly directory: Pick<PeerDirectory, "members">;
+  readonly directory: Pick<PeerDirectory, "membersForTicket">;
+  readonly transport: Pick<Transport, "localPeerId" | "addresses">;
   readonly clock: Clock;
   readonly random: Random;
 }
@@ -83,7 +84,7 @@ function mayWiden({ imported }: CatalogedDocument, change: DocumentSettingsChang
 
 /** @returns the ticket @throws AspenError */
 export async function shareDocument(
-  { documents, directory, clock }: DocumentAccessDeps,
+  { documents, directory, transport, clock }: DocumentAccessDeps,
   document: SharedDocument,
   { grants, ttlMs }: ShareDocumentRequest,
   shown: ShownTicket,
@@ -92,7 +93,7 @@ export async function shareDocument(
   assertEndsInTime(shown, expiresAtMs);
   const ticket = document.createTicket({
     grants: grants.map((grant) => (expiresAtMs === undefined ? grant : { ...grant, expiresAtMs })),
-    peers: ticketPeersOf(directory.members),
+    peers: ticketPeersOf(directory.membersForTicket(transport)),
   });
   const issued = { author: decodeDocumentTicket(ticket).author.id, issuerId: shown.id, expiresAtMs };
   await documents.tickets.record(document.id, issued, (author) => document.replica.set.isRevoked(author));

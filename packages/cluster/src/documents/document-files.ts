@@ -16,10 +16,11 @@ export interface DocumentFiles {
   writeProgress(bytes: Uint8Array): Promise<void>;
   /** An empty directory that only this user can read. The caller removes it, or else the next start does. */
   createTemporaryDirectory(): Promise<string>;
-  /** For temporary directories that are not in the file system. @internal */
+  /** For temporary directories that are not in the file system. */
   readonly temporary?: TemporaryFiles | undefined;
 }
 
+/** Reads and removes the copies that `copyTo` of a document has written. */
 export interface TemporaryFiles {
   sizeOf(path: string): Promise<number>;
   read(path: string): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;

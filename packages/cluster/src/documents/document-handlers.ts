@@ -7,8 +7,6 @@ import {
   type DocumentSynchronization,
   type DocumentValue,
   type KeyOrigin,
-  type Random,
-  type Transport,
 } from "@aspenjs/api";
 import { documentScopeKey } from "@aspenjs/api/internal";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
@@ -22,27 +20,20 @@ import {
   type FollowDocumentRequest,
   type ScanDocumentRequest,
 } from "@aspenjs/protocol/internal";
-import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { Handlers, RequestContext } from "../clients/request-handlers.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
-import { addDocument, changeDocument, shareDocument } from "./document-access.ts";
+import { addDocument, changeDocument, shareDocument, type DocumentAccessDeps } from "./document-access.ts";
 import { heldBackOf } from "./held-back.ts";
-import type { NodeDocuments } from "./node-documents.ts";
 import { isContentAwaited } from "./proven-content.ts";
 import { assertInTransferScope, assertMayTransfer, isTransferred } from "./transfer-scope.ts";
 import { documentOfOrigin } from "./transfers/document-of-origin.ts";
 import type { TransferredDocument as OpenDocument } from "./transfers/key-comparison.ts";
 
-export interface DocumentHandlerDeps {
-  readonly documents: NodeDocuments;
+export interface DocumentHandlerDeps extends DocumentAccessDeps {
   readonly state: ConsensusGateway;
   readonly space?: SpaceGuard;
-  readonly transport: Pick<Transport, "localPeerId">;
-  readonly directory: Pick<PeerDirectory, "members">;
-  readonly clock: Clock;
-  readonly random: Random;
 }
 
 /** More than fits is left for the next page. */
@@ -101,6 +92,8 @@ export function documentHandlers(available: DocumentHandlerDeps | undefined): Ha
     async writeDocument(request, context) {
       const { document } = await find(request, context);
       await document.write(request.changes);
+      const keys = request.changes.flatMap(({ kind, key }) => (kind === "put" ? key : []));
+      await deps().documents.members.handOn(document, keys);
     },
     async followDocument(request, context) {
       const { document } = await find(request, context);

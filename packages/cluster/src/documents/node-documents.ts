@@ -4,6 +4,7 @@ import {
   type CancelTimer,
   type Clock,
   type Logger,
+  type NodeRecord,
   type PeerId,
   type Random,
   type Transport,
@@ -28,6 +29,7 @@ import { DocumentPeers } from "./document-peers.ts";
 import { DocumentRepairs } from "./document-repairs.ts";
 import { DocumentTickets, type DocumentTicketsDeps } from "./document-tickets.ts";
 import { DocumentValues } from "./document-values.ts";
+import { MemberCopies } from "./member-copies.ts";
 import { hasContent, provenExchange, type ContentQuestion } from "./proven-content.ts";
 import type { TransferredDocument as OpenDocument } from "./transfers/key-comparison.ts";
 import { KeyTransfers } from "./transfers/key-transfers.ts";
@@ -61,6 +63,7 @@ export class NodeDocuments {
   readonly catalog: DocumentCatalog;
   readonly sync: DocumentSync;
   readonly peers: DocumentPeers;
+  readonly members: MemberCopies;
   readonly tickets: DocumentTickets;
   readonly transfers: KeyTransfers;
   readonly temporary: TemporaryFiles | undefined;
@@ -104,6 +107,8 @@ export class NodeDocuments {
       mayShare: (peerId, documentId) => deps.directory.isNode(peerId) || this.endOf(documentId) === undefined,
       onReader: (peerId, documentId, reader) => this.peers.noteReader(peerId, documentId, reader),
     });
+    const knowsDocuments = (member: NodeRecord) => this.peers.knowsDocuments(this.sync, member);
+    this.members = new MemberCopies({ ...deps, sync: this.sync, knowsDocuments });
     this.#repairs = new DocumentRepairs({ ...deps, peers: this.peers, sync: this.sync });
   }
 

@@ -1,72 +1,134 @@
-import { AspenError } from "@aspenjs/api";
 import type { PrepareInitAnswer, PrepareInitMessage } from "@aspenjs/protocol/internal";
+import { asAspenError } from "../background-faults.ts";
 import { ClusterBootstrap } from "../bootstrap/cluster-bootstrap.ts";
 import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
 import type { ClientEntrance } from "../clients/client-entrance.ts";
+import { limits } from "../limits.ts";
 import { transferLeadershipBeforeStop } from "../membership/leadership-transfer.ts";
 import type { LocalController } from "../membership/local-controller.ts";
-import type { Needs } from "../node/feature.ts";
+import type { MemberContent } from "../membership/member-content.ts";
+import { withinDeadline } from "../membership/waiting.ts";
+import type { Feature, Needs } from "../node/feature.ts";
 import { isInitialized, recordOf } from "../node/node-foundation.ts";
-import type { PeerHandlers } from "../peers/peer-service.ts";
+import type { NodeObserver } from "../observation/node-observer.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
-import type { StopReason } from "../service.ts";
 import { ClusterFormation } from "./cluster-formation.ts";
-import type { FormationView } from "./formation-plan.ts";
+import { cloneError, withoutPeerId, type FormationView } from "./formation-plan.ts";
+import { LeaderCalls } from "./leader-calls.ts";
 import { MemberSurvey } from "./member-survey.ts";
+import { VoterKeeper } from "./voter-keeper.ts";
 
-type FormationNeeds = Needs<"nodeId" | "identity" | "identityStore" | "discovery" | "knownPeers"> &
+type FormationNeeds = Needs<
+  "nodeId" | "identity" | "identityStore" | "discovery" | "knownPeers" | "state" | "roster" | "config"
+> &
   Needs<"raft" | "transport" | "directory" | "peers" | "clock" | "logger">;
 
 interface Uses {
   readonly clients: ClientEntrance;
   readonly registry: RegistryKeeper;
   readonly controller: LocalController;
+  readonly content: MemberContent;
+  readonly observer: NodeObserver | undefined;
   readonly founding: FoundingAgreement;
 }
 
 /** How a node founds, joins and leaves a cluster. */
-export function formationFeature(node: FormationNeeds, { clients, registry, controller, founding }: Uses) {
-  const { nodeId, identity, raft, transport, peers, discovery, knownPeers, clock } = node;
-  const createClient = () => clients.local.createClient();
-  const survey = new MemberSurvey({
-    addresses: discovery?.members ?? [],
-    transport,
-    peers,
-    clock,
-    onFound: (peer) => knownPeers?.note({ ...peer, source: "static", expiresAtMs: Number.POSITIVE_INFINITY }),
-  });
-  const view = (): FormationView => ({
-    self: recordOf(node),
-    reports: survey.reports,
-    membership: isInitialized(node) ? raft.view.membership.membership : undefined,
-    connectedPeers: transport.connectedPeers,
-    hasLeader: raft.view.leader !== undefined,
-    isRemoved: registry.list().some((node) => node.nodeId === nodeId && node.status === "removed"),
-    obstacle: knownPeers?.foundingObstacle,
-  });
+export function formationFeature(node: FormationNeeds, uses: Uses) {
+  const { identity, discovery, knownPeers } = node;
+  const { clients, controller, founding } = uses;
   const logger = node.logger.child({ part: "formation" });
-  const formation = new ClusterFormation({ survey, view, peers, controller, createClient, clock, logger });
-  const bootstrap = createBootstrap(node, controller);
-  const peerHandlers = {
-    describe: () => ({ ...recordOf(node), isInitialized: isInitialized(node), clusterId: identity.clusterId }),
-    prepareInit: (message) => prepareMember(node, founding, formation, message),
-    joinAsLearner: (message, { peerId }) => {
-      if (message.node.peerId !== peerId) {
-        throw new AspenError("forbidden", "a node can only ask to join itself, under its own peer id");
-      }
-      logger.log("info", "a node asks to join", { nodeId: message.node.nodeId, peerId });
-      return controller.addLearner(message.node);
+  const survey = new MemberSurvey({
+    ...node,
+    addresses: discovery?.members ?? [],
+    resolve: discovery?.resolve,
+    onFound(peer, description) {
+      knownPeers?.note({ ...peer, source: "static", expiresAtMs: Number.POSITIVE_INFINITY });
+      node.directory.noteDescribed(description);
     },
-  } satisfies Partial<PeerHandlers>;
-  const stop = async (reason: StopReason): Promise<void> => {
-    formation.stop();
-    survey.stop();
-    bootstrap?.stop();
-    if (reason === "failed") return;
-    await transferLeadershipBeforeStop(node);
-    await registry.leave();
+  });
+  let startMs = Infinity;
+  let keeper: VoterKeeper | undefined;
+  const view = (): FormationView => viewOf(node, uses, survey, startMs);
+  const calls = new LeaderCalls({ ...node, view, keeper: () => keeper, clients });
+  const formation = new ClusterFormation({ ...node, ...uses, survey, view, calls, logger });
+  const bootstrap = createBootstrap(node, controller);
+  const feature = {
+    name: "formation",
+    start() {
+      startMs = node.clock.nowMs();
+      survey.start();
+    },
+    async stop(reason) {
+      formation.stop();
+      survey.stop();
+      bootstrap?.stop();
+      if (reason !== "failed") await depart(node, uses, formation);
+    },
+    leaderDuty: (term) => void (keeper = new VoterKeeper({ ...node, controller, logger }, term)),
+    peerHandlers: {
+      describe: () => ({ ...recordOf(node), isInitialized: isInitialized(node), clusterId: identity.clusterId }),
+      hasOnlyName: ({ addresses }) => addresses.join() === discovery?.members?.join(),
+      prepareInit: (message) => prepareMember(node, founding, message),
+      announceCopy: (message, { peerId }) => calls.receive(message, peerId),
+      joinAsLearner: (message, { peerId }) => {
+        logger.log("info", "a node asks to join", { nodeId: message.node.nodeId, peerId: message.node.peerId });
+        return calls.atLeader(message, peerId, () => controller.addLearner(message.node));
+      },
+    },
+  } satisfies Feature;
+  const cloneCheck = { name: "clone check", start: () => assertNoClone(node, survey) };
+  return { ...feature, formation, bootstrap, cloneCheck, explain: (error: unknown) => calls.explain(error) };
+}
+
+function viewOf(
+  node: FormationNeeds,
+  { registry, observer }: Uses,
+  { reports }: MemberSurvey,
+  startMs: number,
+): FormationView {
+  const { membership, leader } = node.raft.view;
+  const silent = observer?.silentPeers ?? [];
+  return {
+    self: recordOf(node),
+    reports,
+    membership: isInitialized(node) ? node.directory.withLatestAddresses(membership.membership) : undefined,
+    connectedPeers: node.transport.connectedPeers.filter((peerId) => !silent.includes(peerId)),
+    hasLeader: leader !== undefined,
+    isRemoved: registry.list().some(({ nodeId, status }) => nodeId === node.nodeId && status === "removed"),
+    voters: node.config.voters,
+    invited: node.roster.value.invited,
+    isStarting: node.clock.nowMs() - startMs < limits.memberSilenceMs,
+    obstacle: node.knownPeers?.foundingObstacle,
   };
-  return { name: "formation", start: () => survey.start(), stop, peerHandlers, formation, bootstrap };
+}
+
+/** A clone would take over the connections of the original, and vote a second time. @throws AspenError `conflict` */
+async function assertNoClone(node: FormationNeeds, survey: MemberSurvey): Promise<void> {
+  if (!isInitialized(node)) return;
+  const { nodes } = node.directory.withLatestAddresses(node.raft.view.membership.membership);
+  // The clone of a lone node is a cluster of its own, unless its list says otherwise.
+  const former = nodes.length > 1 ? (nodes.find(({ nodeId }) => nodeId === node.nodeId)?.addresses ?? []) : [];
+  const address = await survey.findClone(former.map(withoutPeerId));
+  if (address !== undefined) throw cloneError(address);
+}
+
+/** Leaves in good order, so that the cluster loses nothing if this node never comes back. */
+async function depart(node: FormationNeeds, { content, registry }: Uses, formation: ClusterFormation): Promise<void> {
+  await transferLeadershipBeforeStop(node);
+  const { term } = node.raft.view.hardState;
+  const end = new AbortController();
+  await withinDeadline(node.clock, { deadlineMs: limits.departureMs }, "the hand-over", async () => {
+    await formation.handOverVote(end.signal);
+    if (!end.signal.aborted) await content.handOver(limits.departureMs);
+  }).catch((error: unknown) => {
+    node.logger.log("warn", "this node stops without a complete hand-over; keep its directory", {
+      reason: asAspenError(error).message,
+    });
+  });
+  end.abort();
+  // Another node that stops may have made this one the leader.
+  if (node.raft.view.hardState.term > term) await transferLeadershipBeforeStop(node);
+  await registry.leave();
 }
 
 function createBootstrap(node: FormationNeeds, controller: LocalController): ClusterBootstrap | undefined {
@@ -87,7 +149,6 @@ function createBootstrap(node: FormationNeeds, controller: LocalController): Clu
 async function prepareMember(
   node: FormationNeeds,
   founding: FoundingAgreement,
-  formation: ClusterFormation,
   { clusterId, membership }: PrepareInitMessage,
 ): Promise<PrepareInitAnswer> {
   const { identity } = node;
@@ -102,7 +163,6 @@ async function prepareMember(
   if (isInitialized(node)) {
     return { kind: "refused", code: "already_initialized", reason: "this node belongs to a cluster already" };
   }
-  formation.assertFounding(membership);
   const refusal = await founding.agree(membership);
   if (refusal !== undefined) return { kind: "refused", code: "already_initialized", reason: refusal };
   return { kind: "accepted" };

@@ -4,13 +4,19 @@
  *
  * Invariants
  * MF1  A cluster is founded only when every listed address leads to a node without a cluster, and each of them has the
- *      same members in mind. A node that has lost its directory therefore joins, or waits, but founds nothing.
+ *      same members in mind. A node that has lost its directory therefore joins, or waits, but founds nothing. With
+ *      a name for several nodes, the setting `voters` must say how many to wait for.
  * MF2  A node that ran alone, or with one other, is not ready until a majority of the members are its voters, and is
- *      refused if it meets another cluster before that. So of two such directories at most one becomes ready.
- * MF3  A node that has joined becomes a voter. It replaces a voter only if the list is as long as the voters are many,
- *      every address answers, and that voter is at none of them and is not connected.
- */
-import { AspenError, isVoter, type Membership, type NodeId, type NodeRecord, type PeerId } from "@aspenjs/api";
+ *      refused if it meets another cluster before that. So of two such directories at most one becomes ready. */
+import {
+  AspenError,
+  isMember,
+  isVoter,
+  type Membership,
+  type NodeId,
+  type NodeRecord,
+  type PeerId,
+} from "@aspenjs/api";
 import { shortAddress, type NodeDescription } from "@aspenjs/protocol/internal";
 import { planBootstrap } from "../bootstrap/bootstrap-plan.ts";
 import type { AddressReport } from "./member-survey.ts";
@@ -23,6 +29,12 @@ export interface FormationView {
   readonly connectedPeers: readonly PeerId[];
   readonly hasLeader: boolean;
   readonly isRemoved: boolean;
+  /** The setting. */
+  readonly voters?: number | undefined;
+  /** Copies that were members, and may come back. */
+  readonly invited?: readonly NodeId[];
+  /** The node has had no time to connect to the others. */
+  readonly isStarting?: boolean;
   /** Why other discovery may have missed a cluster. */
   readonly obstacle?: string | undefined;
 }
@@ -30,123 +42,188 @@ export interface FormationView {
 export type FormationPlan =
   | { readonly kind: "found"; readonly members: readonly NodeRecord[] }
   | { readonly kind: "join"; readonly addresses: readonly string[] }
-  | { readonly kind: "promote"; readonly replace: NodeId | undefined }
   | { readonly kind: "wait"; readonly reason: string }
-  /** The node is a learner that can be used. Whom it replaces is not known while a listed node is missing. */
-  | { readonly kind: "serve" }
+  /** As far as this node can tell. The leader has the last word. */
   | { readonly kind: "ready" }
   | { readonly kind: "refuse"; readonly error: AspenError };
 
 /** From this many voters on, a cluster can lose one, and is taken to be the one that its list means. */
 const ESTABLISHED_VOTERS = 3;
 
-const REMOVED = "this node was removed from its cluster; to join it again, start with an empty directory";
+export const REMOVED =
+  "this node was removed from its cluster, or peers leads to another one; to join, start with an empty directory";
 const ODD_SECRET = "all other nodes of the list have another secret than this one; give every node the same secret";
 const KEEP_ONE = "Clusters are never merged: keep one of the directories, and start the other nodes with empty ones";
-export const MAJORITY_ADVICE = 'a majority of the voters must run; if they are lost for good, use "aspen-node recover"';
+const NUMBER_ADVICE =
+  'a name in peers may stand for any number of copies. Say how many found the cluster, with "voters: 3" or "--voters 3"';
+const MAJORITY_ADVICE = 'a majority of the voters must run; if they are lost for good, use "aspen-node recover"';
 
 export function planFormation(view: FormationView): FormationPlan {
   const { self, membership, reports } = view;
   if (view.isRemoved) return refuse("forbidden", REMOVED);
+  const clone = reports.find(({ kind }) => kind === "clone");
+  if (clone !== undefined) return { kind: "refuse", error: cloneError(clone.address) };
   const others = reports.filter(({ kind }) => kind !== "self");
   if (others.length > 1 && others.every(({ kind }) => kind === "otherSecret")) {
-    return refuse("unauthorized", `${ODD_SECRET} (${others.map(({ address }) => shortAddress(address)).join(", ")})`);
+    return refuse("unauthorized", `${ODD_SECRET} (${others.map((report) => nameOf(report, reports)).join(", ")})`);
   }
   if (membership === undefined) return planEntry(view);
   if (isVoter(membership, self.nodeId)) return planVoter(view, membership);
-  if (!view.hasLeader) return waitForLeader(view, membership);
-  return membership.learners.includes(self.nodeId) ? planPromotion(view, membership) : wait("this node is catching up");
+  if (!view.hasLeader) return waitForLeader(view);
+  return membership.learners.includes(self.nodeId) ? { kind: "ready" } : wait("this node is catching up");
+}
+
+export function cloneError(address: string): AspenError {
+  const problem = `the node at ${shortAddress(address)} runs on a clone of this directory`;
+  return new AspenError(
+    "conflict",
+    `${problem}. Keep one of the two directories, and start the other node with an empty one`,
+  );
 }
 
 /** The peers that this node would found a cluster with, itself included. `undefined` while it would found none (MF1). */
-export function foundingPeers({ self, reports }: FormationView): ReadonlySet<PeerId> | undefined {
+export function foundingPeers(view: FormationView): ReadonlySet<PeerId> | undefined {
+  const { self, reports, membership, voters = Infinity } = view;
   const nodes = answeringNodes(reports);
-  if (missingOf(reports).length > 0 || nodes.some(({ isInitialized }) => isInitialized)) return undefined;
+  if (membership !== undefined || missingOf(reports).length > 0 || nodes.some(({ isInitialized }) => isInitialized)) {
+    return undefined;
+  }
+  if (isCountUnknown(reports) && nodes.length + 1 < voters) return undefined;
   return new Set([self, ...nodes].map(({ peerId }) => peerId));
 }
 
-function planEntry({ self, reports, obstacle }: FormationView): FormationPlan {
+function planEntry(view: FormationView): FormationPlan {
+  const { self, reports, obstacle, voters } = view;
   const others = answeringNodes(reports);
   const plan = planBootstrap({ self, others, obstacle, foundingNodeCount: others.length + 1 });
   if (plan.kind === "join") return plan;
   const missing = missingOf(reports);
-  if (missing.length > 0) return wait(`the first start needs every listed node, or a member: ${missing.join("; ")}`);
+  if (missing.length > 0) {
+    const advice = voters === undefined && isCountUnknown(reports) ? `; ${NUMBER_ADVICE}` : "";
+    return wait(`the first start needs every listed node, or a member: ${missing.join("; ")}${advice}`);
+  }
+  if (foundingPeers(view) === undefined) {
+    if (voters === undefined) return refuse("invalid_request", NUMBER_ADVICE);
+    return wait(
+      `the first start needs ${voters} copies, and peers leads to ${others.length + 1}; a name must resolve to the address of each copy, also before it is ready`,
+    );
+  }
   if (plan.kind === "found" || obstacle !== undefined) return plan;
   return wait(`${plan.reason}; it needs the same list, and must reach every node on it`);
 }
 
+/** Whether a name leads to several nodes, or may do so later because so far the list leads only to this one. */
+function isCountUnknown(reports: readonly AddressReport[]): boolean {
+  const isAlone = reports.every(({ kind }) => kind === "self");
+  const nodeAt = (report: AddressReport) =>
+    report.kind === "node" ? report.node.peerId : report.kind === "self" ? "" : report.address;
+  return reports.some((report) => {
+    if (report.kind === "node" && report.hasSameName === true) return true;
+    if (isAlone) return /^\/dns\w*\/(?!localhost\/)/.test(report.name ?? "");
+    const isHeard = report.name !== undefined && (report.kind === "node" || report.kind === "self");
+    return (
+      isHeard &&
+      reports.some(
+        (other) => other.name === report.name && other.kind !== "unasked" && nodeAt(other) !== nodeAt(report),
+      )
+    );
+  });
+}
+
 function planVoter(view: FormationView, membership: Membership): FormationPlan {
   const { reports } = view;
-  const count = memberCount(reports);
+  const count = Math.max(memberCount(reports), isCountUnknown(reports) ? (view.voters ?? 0) : 0);
   const needed = Math.min(Math.floor(count / 2) + 1, ESTABLISHED_VOTERS);
-  if (membership.voters.length < needed) {
-    const stranger = reports.find((report) => isOfOtherCluster(report, membership));
+  if (membership.nodes.length < needed || membership.voters.length < Math.min(needed, view.voters ?? needed)) {
+    const stranger = reports.find((report) => isOfOtherCluster(report, membership, view.invited));
     if (stranger !== undefined) {
       return refuse(
         "conflict",
-        `this directory and ${shortAddress(stranger.address)} belong to different clusters. ${KEEP_ONE}`,
+        `this directory and ${nameOf(stranger, reports)} belong to different clusters. ${KEEP_ONE}`,
       );
     }
     const state = `the cluster of this directory has ${membership.voters.length} of the ${needed} voters that the list needs`;
     return wait([state, ...missingOf(reports)].join("; "));
   }
-  if (!view.hasLeader) return waitForLeader(view, membership);
+  if (!view.hasLeader) return waitForLeader(view);
   return membership.outgoingVoters.length > 0 ? wait("the voters are being changed") : { kind: "ready" };
 }
 
 /** Clusters with one secret may have the same id. A sole voter has added every node of its cluster, so it knows them. */
-function isOfOtherCluster(report: AddressReport, { voters, nodes }: Membership): boolean {
+function isOfOtherCluster(
+  report: AddressReport,
+  { voters, nodes }: Membership,
+  invited: readonly NodeId[] = [],
+): boolean {
   if (report.kind !== "node") return report.kind === "refusing";
+  if (invited.includes(report.node.nodeId)) return false;
   return voters.length === 1 && report.node.isInitialized && !nodes.some(({ peerId }) => peerId === report.node.peerId);
 }
 
-function planPromotion(view: FormationView, membership: Membership): FormationPlan {
-  const { reports } = view;
-  if (reports.length === 0) return { kind: "ready" };
-  if (reports.some(({ kind }) => kind === "unasked")) return wait(missingOf(reports).join("; "));
-  const [absent] = absentVoters(view, membership);
-  if (absent === undefined) return { kind: "promote", replace: undefined };
-  if (missingOf(reports).length > 0) return { kind: "serve" };
-  return { kind: "promote", replace: membership.voters.length === memberCount(reports) ? absent : undefined };
+function waitForLeader(view: FormationView): FormationPlan {
+  return wait(missingMajority(view) ?? "the voters are electing a leader");
 }
 
-function waitForLeader(view: FormationView, membership: Membership): FormationPlan {
-  const absent = absentVoters(view, membership);
-  if (absent.length * 2 < membership.voters.length) return wait("the voters are electing a leader");
-  const missing = missingOf(view.reports);
-  const names = missing.length > 0 ? missing : absent.map((nodeId) => `node ${nodeId} is not connected`);
-  return wait(
-    [`${absent.length} of ${membership.voters.length} voters are missing`, ...names, MAJORITY_ADVICE].join("; "),
+/** Says who is missing, if this node cannot reach a majority of the voters. */
+export function missingMajority(view: FormationView): string | undefined {
+  const { membership, reports } = view;
+  const absent = absentMembers(view).filter(({ nodeId }) => membership?.voters.includes(nodeId));
+  if (membership === undefined || absent.length === 0 || absent.length * 2 < membership.voters.length) return undefined;
+  const missing = missingOf(reports);
+  const names = absent.map(
+    ({ nodeId, addresses: [address] }) =>
+      `node ${nodeId}${address === undefined ? "" : ` at ${shortAddress(withoutPeerId(address))}`} does not answer`,
   );
+  // A node with a log that this one does not know may be a later member of a healthy cluster.
+  const isStale = answeringNodes(reports).some((node) => node.isInitialized && !isMember(membership, node.nodeId));
+  const advice = isStale || view.isStarting === true ? [] : [MAJORITY_ADVICE];
+  const count = `${absent.length} of ${membership.voters.length} voters are missing`;
+  return [count, ...missing, ...(missing.length < absent.length ? names : []), ...advice].join("; ");
 }
 
-function absentVoters({ self, reports, connectedPeers }: FormationView, { voters, nodes }: Membership): NodeId[] {
-  const present = new Set([self.peerId, ...connectedPeers, ...answeringNodes(reports).map(({ peerId }) => peerId)]);
-  return nodes
-    .filter(({ nodeId, peerId }) => voters.includes(nodeId) && !present.has(peerId))
-    .map(({ nodeId }) => nodeId);
+/** The members that the list does not lead to. While an address is silent, any of them may be there. */
+export function unlistedMembers(view: FormationView): NodeId[] {
+  const listed = answeringNodes(view.reports).map(({ nodeId }) => nodeId);
+  if (missingOf(view.reports).length > 0) return [];
+  return absentMembers(view).flatMap(({ nodeId }) => (listed.includes(nodeId) ? [] : nodeId));
+}
+
+function absentMembers({ self, connectedPeers, membership }: FormationView): NodeRecord[] {
+  const present = new Set([self.peerId, ...connectedPeers]);
+  return membership?.nodes.filter(({ peerId }) => !present.has(peerId)) ?? [];
+}
+
+export function withoutPeerId(address: string): string {
+  return address.replace(/\/p2p\/[^/]+$/, "");
+}
+
+function nameOf({ address, name = address }: AddressReport, reports: readonly AddressReport[]): string {
+  const hasSeveral = reports.filter((report) => report.name === name).length > 1;
+  return shortAddress(name) + (hasSeveral ? ` at ${shortAddress(address)}` : "");
 }
 
 /** Each once, also if it has several addresses in the list. */
-function answeringNodes(reports: readonly AddressReport[]): NodeDescription[] {
+export function answeringNodes(reports: readonly AddressReport[]): NodeDescription[] {
   const nodes = reports.flatMap((report) => (report.kind === "node" ? [report.node] : []));
   return [...new Map(nodes.map((node) => [node.peerId, node])).values()];
 }
 
 /** An address without an answer counts as another member, which never makes a majority smaller. */
-function memberCount(reports: readonly AddressReport[]): number {
+export function memberCount(reports: readonly AddressReport[]): number {
   return 1 + answeringNodes(reports).length + missingOf(reports).length;
 }
 
 function missingOf(reports: readonly AddressReport[]): string[] {
   return reports.flatMap((report) => {
-    const name = shortAddress(report.address);
+    const name = nameOf(report, reports);
     switch (report.kind) {
       case "self":
       case "node":
         return [];
       case "unasked":
         return `${name} has not answered yet`;
+      case "clone":
+        return `${name} runs on a clone of this directory`;
       case "otherSecret":
         return `${name} has another secret`;
       case "unreachable":

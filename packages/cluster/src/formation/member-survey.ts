@@ -1,15 +1,19 @@
 import { AspenError, type Clock, type PeerAddress, type PeerId, type Transport } from "@aspenjs/api";
+import { selectAddresses } from "@aspenjs/api/internal";
 import type { NodeDescription } from "@aspenjs/protocol/internal";
 import { sleep } from "@aspenjs/runtime/internal";
+import { asAspenError } from "../background-faults.ts";
 import { limits } from "../limits.ts";
+import type { NodeDiscovery } from "../peers/known-peers.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 
-/** What this node has last found at one address of its list of members. */
-export type AddressReport = { readonly address: string } & (
-  | { readonly kind: "unasked" | "self" | "otherSecret" }
+/** What this node has last found at one address. `name` is the entry of its list that has led there. */
+export type AddressReport = { readonly address: string; readonly name?: string } & (
+  | { readonly kind: "unasked" | "self" | "otherSecret" | "clone" }
   /** `refusing`: it has the secret, and does not admit this node. */
   | { readonly kind: "unreachable" | "refusing"; readonly reason: string }
-  | { readonly kind: "node"; readonly node: NodeDescription }
+  /** `hasSameName`: the lists of both nodes consist of one name, so it is not the name of one node. */
+  | { readonly kind: "node"; readonly node: NodeDescription; readonly hasSameName?: boolean }
 );
 
 const HAD_OTHER_SECRET = "; it had another secret when it last answered";
@@ -17,10 +21,11 @@ const HAD_OTHER_SECRET = "; it had another secret when it last answered";
 export interface MemberSurveyDeps {
   /** Multiaddrs, with or without peer ids. */
   readonly addresses: readonly string[];
+  readonly resolve?: NodeDiscovery["resolve"];
   readonly transport: Pick<Transport, "addresses" | "connectedPeers" | "localPeerId" | "probe">;
-  readonly peers: Pick<PeerClient, "describe">;
+  readonly peers: Pick<PeerClient, "describe" | "request">;
   readonly clock: Clock;
-  readonly onFound: (peer: PeerAddress) => void;
+  readonly onFound: (peer: PeerAddress, node: NodeDescription) => void;
 }
 
 /**
@@ -29,34 +34,83 @@ export interface MemberSurveyDeps {
  */
 export class MemberSurvey {
   readonly #deps: MemberSurveyDeps;
-  readonly #reports: Map<string, AddressReport>;
+  /** By the entry of the list, and by each of its addresses. */
+  readonly #reports: Map<string, Map<string, AddressReport>>;
   readonly #stopping = new AbortController();
   /** Someone waits for the reports, so they are renewed often, also for peers that stay connected. */
   isUrgent = false;
 
   constructor(deps: MemberSurveyDeps) {
     this.#deps = deps;
-    this.#reports = new Map(deps.addresses.map((address) => [address, { address, kind: "unasked" }]));
+    this.#reports = new Map(
+      deps.addresses.map((address) => [address, new Map([[address, { address, kind: "unasked" }]])]),
+    );
   }
 
   get reports(): readonly AddressReport[] {
-    return [...this.#reports.values()];
+    return [...this.#reports].flatMap(([name, byAddress]) => {
+      const all = [...byAddress.values()].map((report) => ({ ...report, name }));
+      // A machine may have an IPv6 address and listen only on IPv4, or the other way round.
+      const heard = new Set(all.filter(({ kind }) => kind !== "unreachable" && kind !== "unasked").map(familyOf));
+      return all.filter((report) => heard.size === 0 || heard.has(familyOf(report)) || report.kind === "unasked");
+    });
   }
 
   start(): void {
-    for (const report of this.#reports.values()) void this.#follow(report);
+    for (const [name, reports] of this.#reports) void this.#followName(name, reports);
   }
 
   stop(): void {
     this.#stopping.abort();
   }
 
-  async #follow(first: AddressReport): Promise<void> {
+  /** The first of the listed and these addresses at which a clone of this node answers. Opens no session. */
+  async findClone(more: readonly string[]): Promise<string | undefined> {
+    const clones: string[] = [];
+    const end = new AbortController();
+    const probe = (address: string) =>
+      this.#peerAt(address, end.signal).catch((error: unknown) => void (isClone(error) && clones.push(address)));
+    // An address that fails in another way is the business of the survey.
+    const probes = [...this.#deps.addresses, ...more].map(async (name) =>
+      Promise.all((await this.#resolve(name)).map(probe)),
+    );
+    await Promise.race([Promise.allSettled(probes), sleep(this.#deps.clock, limits.cloneProbeMs, end.signal)]);
+    end.abort();
+    return clones[0];
+  }
+
+  async #followName(name: string, reports: Map<string, AddressReport>): Promise<void> {
     // A signal of its own, because Node.js warns of more than ten listeners on one.
     const signal = AbortSignal.any([this.#stopping.signal]);
-    for (let report = first; !signal.aborted && report.kind !== "self";) {
-      report = await this.#ask(report, signal);
-      this.#reports.set(report.address, report);
+    for (let followed: readonly string[] = []; !signal.aborted;) {
+      const found = await this.#resolve(name).catch(asAspenError);
+      const addresses = found instanceof AspenError ? [] : found;
+      for (const address of reports.keys()) if (!addresses.includes(address)) reports.delete(address);
+      if (found instanceof AspenError) reports.set(name, { address: name, kind: "unreachable", reason: found.message });
+      for (const address of addresses) if (!followed.includes(address)) void this.#follow(address, reports);
+      followed = addresses;
+      await sleep(this.#deps.clock, this.isUrgent ? limits.formationPeriodMs : limits.surveyPeriodMs, signal);
+    }
+  }
+
+  /** A node may be unable to reach, or to look up, the name that it announces. */
+  async #resolve(name: string): Promise<readonly string[]> {
+    const resolving = this.#deps.resolve?.(name) ?? Promise.resolve([name]);
+    if (!this.#isOwn(name)) return resolving;
+    const addresses = await resolving.catch(() => []);
+    return new Set(addresses.map((address) => familyOf({ address }))).size < addresses.length ? addresses : [name];
+  }
+
+  async #follow(address: string, reports: Map<string, AddressReport>): Promise<void> {
+    const signal = AbortSignal.any([this.#stopping.signal]);
+    let report: AddressReport = { address, kind: "unasked" };
+    reports.set(address, report);
+    while (!signal.aborted && report.kind !== "self") {
+      const next: AddressReport = await this.#ask(report, signal);
+      // The name no longer has this address.
+      if (reports.get(address) !== report) return;
+      report = next;
+      reports.set(address, report);
       // Both nodes log each refusal.
       const isSoon = this.isUrgent && report.kind !== "otherSecret" && report.kind !== "refusing";
       await sleep(this.#deps.clock, isSoon ? limits.formationPeriodMs : limits.surveyPeriodMs, signal);
@@ -74,9 +128,11 @@ export class MemberSurvey {
       const suffix = `/p2p/${peerId}`;
       const peer = { peerId, addresses: [address.endsWith(suffix) ? address : `${address}${suffix}`] };
       const node = await peers.describe(peer);
-      if (!isConnected && !signal.aborted) onFound(peer);
-      return { address, kind: "node", node };
+      if (!isConnected && !signal.aborted) onFound(peer, node);
+      return { address, kind: "node", node, hasSameName: await this.#hasSameName(node) };
     } catch (error) {
+      if (signal.aborted) return last;
+      if (isClone(error)) return { address, kind: "clone" };
       if (!(error instanceof AspenError)) throw error;
       if (error.details["isOwnAddress"] === true) return { address, kind: "self" };
       if (error.code === "unauthorized") return { address, kind: "otherSecret" };
@@ -88,12 +144,38 @@ export class MemberSurvey {
     }
   }
 
+  /** A load balancer, or a DNS server that answers in turns, shows each node only one of the others. */
+  async #hasSameName({ peerId, isInitialized }: NodeDescription): Promise<boolean> {
+    const { addresses, peers } = this.#deps;
+    if (isInitialized || addresses.length > 1) return false;
+    return peers
+      .request(peerId, { kind: "hasOnlyName", addresses: selectAddresses(addresses) })
+      .catch((error: unknown) => {
+        // An earlier release does not know the question.
+        if (AspenError.isCode(error, "invalid_request")) return false;
+        throw error;
+      });
+  }
+
+  #isOwn(address: string): boolean {
+    return this.#deps.transport.addresses.some((own) => own === address || own.startsWith(`${address}/p2p/`));
+  }
+
   /** A probe opens no session. A second session with a connected peer would replace the first one. */
   async #peerAt(address: string, signal: AbortSignal): Promise<PeerId> {
     const { transport } = this.#deps;
-    const isOwn = transport.addresses.some((own) => own === address || own.startsWith(`${address}/p2p/`));
-    return isOwn ? transport.localPeerId : transport.probe(address, { deadlineMs: limits.dialMs, signal });
+    return this.#isOwn(address)
+      ? transport.localPeerId
+      : transport.probe(address, { deadlineMs: limits.dialMs, signal });
   }
+}
+
+function familyOf({ address }: { readonly address: string }): string | undefined {
+  return address.split("/")[1];
+}
+
+function isClone(error: unknown): boolean {
+  return error instanceof AspenError && error.details["isOwnAddress"] === false;
 }
 
 /** The system's error says the most: `connect ECONNREFUSED …` or `getaddrinfo ENOTFOUND …`. */

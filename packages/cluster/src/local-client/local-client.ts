@@ -6,6 +6,7 @@ import {
   type ProtocolHandlers,
   type Random,
   type Transport,
+  type TransportStream,
 } from "@aspenjs/api";
 import { createClient, type AspenClient, type ConnectClientOptions, type DocumentClient } from "@aspenjs/client";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
@@ -16,6 +17,8 @@ export interface LocalClientDeps {
   readonly transport: Transport;
   readonly directory: PeerDirectory;
   readonly issuer: TicketIssuer;
+  /** Rejects with the error of a stream, and what the node knows about its cause. */
+  readonly refuse: (error: unknown) => Promise<never>;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -45,7 +48,12 @@ export class LocalClient {
   }
 
   /** Serves a protocol to other peers and to this client. */
-  handle(protocol: string, handlers: ProtocolHandlers): void {
+  handle(protocol: string, given: ProtocolHandlers): void {
+    const { onStream } = given;
+    const serve = async (stream: TransportStream) => onStream?.(stream);
+    const handlers: ProtocolHandlers = onStream
+      ? { ...given, onStream: (stream) => serve(stream).catch(this.#deps.refuse) }
+      : given;
     this.#deps.transport.handle(protocol, handlers);
     this.#handlers.set(protocol, handlers);
   }

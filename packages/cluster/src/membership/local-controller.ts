@@ -23,11 +23,11 @@ import {
 import {
   assertNodeRecord,
   requireVoter,
+  selectAddresses,
   withLearner,
   withoutNode,
   withPromoted,
   withVoters,
-  selectAddresses,
 } from "@aspenjs/api/internal";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { RaftNode } from "@aspenjs/raft";
@@ -37,6 +37,7 @@ import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { WriteLevelKeeper } from "../replication/write-level-keeper.ts";
+import type { MemberContent } from "./member-content.ts";
 import { assertPromotable } from "./promotion.ts";
 import { waitUntil, withinDeadline } from "./waiting.ts";
 
@@ -47,6 +48,7 @@ export interface LocalControllerDeps {
   readonly identity: NodeIdentity;
   readonly clock: Clock;
   readonly config: NodeConfig;
+  readonly content: Pick<MemberContent, "prepare">;
   readonly founding: FoundingAgreement;
   readonly writeLevel: Pick<WriteLevelKeeper, "found" | "checkNewMember">;
   readonly transport?: Pick<Transport, "addresses">;
@@ -55,7 +57,7 @@ export interface LocalControllerDeps {
 /**
  * Changes and describes the cluster from one of its nodes. Only the leader can change the membership; other nodes
  * refuse with `not_leader` and name it. Consensus makes each change safe. This class first checks whether the nodes
- * that a change names can be reached, belong to this cluster, and have caught up.
+ * that a change names can be reached, belong to this cluster, and have caught up with the log and the content.
  */
 export class LocalController implements ClusterController {
   readonly #deps: LocalControllerDeps;
@@ -65,8 +67,9 @@ export class LocalController implements ClusterController {
     this.#deps = deps;
   }
 
-  init(members: readonly NodeRecord[], options: CallOptions = {}): Promise<ClusterState> {
-    return this.#bounded("founding the cluster", options, () => this.#init(members, options));
+  /** @param voterCount the members after this many become learners */
+  init(members: readonly NodeRecord[], options: CallOptions = {}, voterCount = members.length): Promise<ClusterState> {
+    return this.#bounded("founding the cluster", options, () => this.#init(members, options, voterCount));
   }
 
   addLearner(node: NodeRecord, options: AddLearnerOptions = {}): Promise<ClusterState> {
@@ -80,14 +83,20 @@ export class LocalController implements ClusterController {
 
   changeMembership(voters: readonly NodeId[], options: ChangeMembershipOptions = {}): Promise<ClusterState> {
     return this.#bounded("changing the membership", options, async () => {
-      await this.#change((present) => withVoters(present, voters, options.retainRemovedAsLearners === true));
+      const before = this.#membershipAsLeader().voters.join();
+      await this.#changeWithContent(options, (latest) => {
+        if (latest.voters.join() === before) {
+          return withVoters(latest, voters, options.retainRemovedAsLearners === true);
+        }
+        throw new AspenError("conflict", "another call has changed the voters meanwhile", { retryable: true });
+      });
       return this.currentState();
     });
   }
 
   removeNode(nodeId: NodeId, options: CallOptions = {}): Promise<ClusterState> {
     return this.#bounded(`removing node ${nodeId}`, options, async () => {
-      await this.#change((present) => withoutNode(present, nodeId));
+      await this.#changeWithContent(options, (present) => withoutNode(present, nodeId));
       return this.currentState();
     });
   }
@@ -134,7 +143,7 @@ export class LocalController implements ClusterController {
     return withinDeadline(this.#deps.clock, options, what, work);
   }
 
-  async #init(members: readonly NodeRecord[], options: CallOptions): Promise<ClusterState> {
+  async #init(members: readonly NodeRecord[], options: CallOptions, voterCount: number): Promise<ClusterState> {
     const membership = this.#foundingMembership(members);
     const { raft, peers, founding, identity } = this.#deps;
     const others = membership.nodes.filter((record) => record.nodeId !== identity.nodeId);
@@ -144,7 +153,8 @@ export class LocalController implements ClusterController {
     if (refusal !== undefined) throw new AspenError("already_initialized", refusal);
     for (const record of others) await peers.prepareMember(record, membership);
     await this.#deps.writeLevel.found(membership.nodes, async () => {
-      await raft.bootstrap(membership);
+      founding.assertAgreed(membership);
+      await raft.bootstrap(membershipOf(membership.voters.slice(0, voterCount), membership.voters, members));
       await this.#waitUntil(deadlineOf(options), "a leader is elected", () => raft.view.leader);
     });
     return this.currentState();
@@ -184,7 +194,7 @@ export class LocalController implements ClusterController {
       isForced,
     });
     if (!isForced) this.#assertCooledDown();
-    await this.#change(promote);
+    await (isForced ? this.#change(promote) : this.#changeWithContent(options, promote));
     return this.currentState();
   }
 
@@ -219,6 +229,13 @@ export class LocalController implements ClusterController {
       throw new AspenError("unavailable", "no leader is known", { details: { outcome: "not_applied" } });
     }
     throw new AspenError("not_leader", `node ${view.leader} leads`, { details: { leader: view.leader } });
+  }
+
+  async #changeWithContent(options: CallOptions, next: (present: Membership) => Membership): Promise<void> {
+    const before = this.#membershipAsLeader();
+    // The caller learns what is missing only if this ends before the deadline.
+    await this.#deps.content.prepare(before, next(before), Math.ceil(0.9 * deadlineOf(options)));
+    await this.#change(next);
   }
 
   /**

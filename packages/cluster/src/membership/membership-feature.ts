@@ -1,20 +1,38 @@
 import { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
-import type { Needs } from "../node/feature.ts";
-import { serviceOf } from "../service.ts";
+import type { Feature, Needs } from "../node/feature.ts";
+import { FETCHES_CONTENT } from "../peers/features.ts";
 import { clusterHandlers } from "./cluster-handlers.ts";
 import { LearnerPromoter } from "./learner-promoter.ts";
 import { LocalController, type LocalControllerDeps } from "./local-controller.ts";
+import { MemberContent, type MemberContentDeps } from "./member-content.ts";
 
-type MembershipNeeds = Needs<"identity" | "identityStore" | "knownPeers"> &
+type MembershipNeeds = Needs<"identity" | "identityStore" | "knownPeers" | "nodeId" | "state" | "roster"> &
   Needs<"raft" | "transport" | "directory" | "peers" | "config" | "clock" | "logger">;
 
-export function membershipFeature(node: MembershipNeeds, uses: Pick<LocalControllerDeps, "writeLevel">) {
+export function membershipFeature(
+  node: MembershipNeeds,
+  uses: Pick<LocalControllerDeps, "writeLevel"> & Pick<MemberContentDeps, "registry" | "largeValues" | "documents">,
+) {
   const { raft, config, clock, logger } = node;
   const founding = new FoundingAgreement(node.identityStore, () => node.knownPeers?.otherCluster);
-  const controller = new LocalController({ ...node, ...uses, founding });
-  const learners = () => (raft.view.role === "leader" ? raft.view.membership.membership.learners : []);
+  const content = new MemberContent({ ...node, ...uses });
+  const controller = new LocalController({ ...node, ...uses, founding, content });
+  // The leader gives votes to the copies on the roster in another way.
+  const learners = () =>
+    raft.view.role === "leader" ? node.directory.membership.learners.filter((nodeId) => !node.roster.has(nodeId)) : [];
   const promoter = config.isPromotingLearners
     ? new LearnerPromoter({ controller, clock, logger, learners })
     : undefined;
-  return { ...serviceOf("learner promotion", promoter), handlers: clusterHandlers(controller), controller, founding };
+  const feature = {
+    name: "membership",
+    start: () => promoter?.start(),
+    stop: () => {
+      promoter?.stop();
+      content.stop();
+    },
+    handlers: clusterHandlers(controller),
+    peerHandlers: { fetchContent: ({ voters }, { signal }) => content.fetch({ voters, signal }) },
+    offers: [FETCHES_CONTENT],
+  } satisfies Feature;
+  return { ...feature, controller, founding, content };
 }

@@ -30,6 +30,7 @@ function electNode() {
     peers: { identify: async () => {}, prepareMember: async () => {} },
     directory: { withLatestAddresses: (given) => given },
     identity: { nodeId: 1, peerId: "peer-1", storeId: "store", clusterId: "cluster" },
+    content: { prepare: async () => {} },
     clock,
     config: NODE_CONFIG_DEFAULTS,
     writeLevel: undefined as unknown as LocalControllerDeps["writeLevel"],

@@ -42,7 +42,7 @@ export class MemoryStorage implements IdentityStore {
     return {
       clock,
       directory: new PeerDirectory(),
-      identityStore: this,
+      identityStore: this as IdentityStore,
       secrets: this.secrets,
       blobStore: new BlobStore({ ...this.blobs, wallMs: () => clock.wallMs(), options: { graceMs } }),
       documentFiles: this.documents,

@@ -132,15 +132,25 @@ export class AspenNode {
   }
 
   /**
-   * Makes this node a voter of the cluster that `discovery.members` lists: it founds that cluster with the others, or
+   * Makes this node a member of the cluster that `discovery.members` lists: it founds that cluster with the others, or
    * joins it. Without a list, a new node founds a cluster alone. Call it after every start. It waits until the cluster
-   * has a leader, or the node is stopped.
+   * has a leader, and this node has its large values and documents, and a vote if one is free.
    * @param onWaiting is told what the node waits for, whenever that changes
    * @throws AspenError `conflict`: the list names another cluster; `unauthorized`: all others have another secret;
-   * `forbidden`: the node was removed; `shutting_down`
+   * `forbidden`: the node was removed; `invalid_request`: the setting `voters` is needed; `shutting_down`
    */
   formCluster(onWaiting: (reason: string) => void = () => {}): Promise<void> {
     return this.#node.formation.run(onWaiting);
+  }
+
+  /** What the user should know about the cluster that `formCluster` has found. @internal */
+  get formationWarning(): string | undefined {
+    return this.#node.formation.warning;
+  }
+
+  /** Whether this node has its content, and votes or could take over a vote. @internal */
+  isDependable(): boolean {
+    return this.#node.formation.isDependable();
   }
 
   /** Former name of `bootstrap`. */
@@ -157,7 +167,8 @@ export class AspenNode {
   }
 
   /**
-   * Transfers leadership if it can, ends what is under way, and closes everything. Each step has a time limit.
+   * Hands over leadership, vote and content if it can, ends what is under way, and closes everything.
+   * Each step has a time limit.
    * @throws AspenError `internal`, naming the parts that did not stop
    */
   stop(): Promise<void> {

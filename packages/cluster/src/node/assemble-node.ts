@@ -30,19 +30,19 @@ export function assembleNode(foundation: NodeFoundation) {
   const { raft, transport, state, clock, logger } = node;
   const { registry, ...registration } = registryFeature(node);
   const { writeLevel, ...writeLevels } = writeLevelFeature(node);
-  const clients = createClientEntrance(node, registry);
+  const clients = createClientEntrance(node, registry, (error): unknown => explain(error));
   const { leases, ...leasing } = leasesFeature(node);
   // Documents keep their content in the blob store, so each of the two uses the other.
-  const { largeValues, ...blobs } = blobsFeature(node, {
-    clients,
-    registry,
-    documents: (): NodeDocuments | undefined => documents,
-  });
+  const findDocuments = (): NodeDocuments | undefined => documents;
+  const { largeValues, ...blobs } = blobsFeature(node, { clients, registry, documents: findDocuments });
   const { documents, ...sharing } = documentsFeature(node, { largeValues });
   const { comparison, ...comparing } = comparisonFeature(node);
-  const { observe, ...observation } = observationFeature(node, { clients, registry, largeValues, comparison });
-  const { controller, founding, ...membership } = membershipFeature(node, { writeLevel });
-  const { formation, bootstrap, ...forming } = formationFeature(node, { clients, registry, controller, founding });
+  const observation = observationFeature(node, { clients, registry, largeValues, comparison });
+  const { observe, observer } = observation;
+  const membership = membershipFeature(node, { writeLevel, registry, largeValues, documents });
+  const { controller, founding, content } = membership;
+  const forming = formationFeature(node, { clients, registry, controller, founding, content, observer });
+  const { formation, bootstrap, cloneCheck, explain } = forming;
 
   // They start from top to bottom, and stop from bottom to top.
   const list = [
@@ -50,6 +50,8 @@ export function assembleNode(foundation: NodeFoundation) {
     ticketsFeature(node, { clients, documents }),
     serviceOf("peer connections", node.connections),
     serviceOf("transport", transport),
+    // Before anything opens a session.
+    cloneCheck,
     // Before consensus, which dials the members: the registry may know newer addresses.
     registration,
     spaceFeature(node, { documents }),
@@ -60,10 +62,10 @@ export function assembleNode(foundation: NodeFoundation) {
     keysFeature(node, { leases, writeLevel, largeValues }),
     watchesFeature(node, { clients }),
     serviceOf("peer discovery", node.knownPeers),
-    membership,
     observation,
     blobs,
     sharing,
+    membership,
     backupFeature(node, { clients, largeValues, documents }),
     secretsFeature(node),
     forming,

@@ -4,6 +4,7 @@ import { BackgroundFaults } from "../background-faults.ts";
 import { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
 import { Crowd } from "../clients/crowd.ts";
 import { ComparisonPoint } from "../comparison/comparison-point.ts";
+import { CopyRoster } from "../membership/copy-roster.ts";
 import { raftOptions, resolveNodeConfig, type NodeConfig } from "../node-config.ts";
 import { KnownPeers } from "../peers/known-peers.ts";
 import { ConsensusGateway } from "../replication/consensus-gateway.ts";
@@ -81,8 +82,8 @@ export async function createAspenNode(
   const state = new ConsensusGateway({ raft: tracedProposer(raft, parts.traceStep), machine: stateMachine, logClock });
   space.attach(raft);
   const foundation = { space, crowd, config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };
-  const faults = new BackgroundFaults(logger);
-  const node = new AspenNode(assembleNode({ ...parts, ...foundation, nodeId, identity, faults }));
+  const shared = { nodeId, identity, faults: new BackgroundFaults(logger), roster: new CopyRoster(state) };
+  const node = new AspenNode(assembleNode({ ...parts, ...foundation, ...shared }));
   reportTo.node = node;
   return { kind: "created", node };
 }

@@ -6,6 +6,7 @@ import type { BackgroundFaults } from "../background-faults.ts";
 import type { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
 import type { Crowd } from "../clients/crowd.ts";
 import type { ComparisonPoint } from "../comparison/comparison-point.ts";
+import type { CopyRoster } from "../membership/copy-roster.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { KnownPeers } from "../peers/known-peers.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
@@ -22,6 +23,7 @@ export interface NodeFoundation extends AspenNodeParts {
   readonly logClock: LogClock;
   readonly space: SpaceGuard;
   readonly faults: BackgroundFaults;
+  readonly roster: CopyRoster;
   readonly crowd: Crowd;
   readonly comparisonPoint: ComparisonPoint;
   readonly state: ConsensusGateway;

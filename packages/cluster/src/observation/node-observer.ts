@@ -90,6 +90,11 @@ export class NodeObserver {
     return { nodeId, diskAvailableBytes: await diskAvailableBytes(), peers, reach: this.#reachability.describe() };
   }
 
+  /** Members that did not answer the last check. Their connections may still be open. */
+  get silentPeers(): readonly PeerId[] {
+    return [...this.#peers.values()].flatMap(({ peerId, contact }) => (contact === "silent" ? peerId : []));
+  }
+
   #contactAll(): void {
     const { members, nodeId, clock } = this.#deps;
     const others = members().filter((record) => record.nodeId !== nodeId);

@@ -31,5 +31,5 @@ export function observationFeature(
     tryAddresses: ({ addresses }, { peerId }) => prober.probe(peerId, addresses),
   } satisfies Partial<PeerHandlers>;
   const handlers = nodeHandlers({ ...node, ...uses, observe });
-  return { ...serviceOf("observation", observer), handlers, peerHandlers, observe };
+  return { ...serviceOf("observation", observer), handlers, peerHandlers, observe, observer };
 }

@@ -7,6 +7,9 @@ export const SESSION_NUMBERS = "sessionNumbers";
 /** Documents, which members keep equal among themselves; see `documents/document-peers.ts`. */
 export const DOCUMENTS = "documents";
 
+/** The node answers `fetchContent`; see `membership/member-content.ts`. */
+export const FETCHES_CONTENT = "fetchesContent";
+
 /** The node's data directory has format 1, so that release 0.1.0 can still use it; see `write-level-keeper.ts`. */
 export const FIRST_DATA_FORMAT = "firstDataFormat";
 

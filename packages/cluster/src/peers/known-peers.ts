@@ -24,7 +24,7 @@ export interface NodeDiscovery {
   readonly sources: readonly PeerDiscovery[];
   /** The addresses of all members, with or without this node, for `formCluster`. They need no peer ids. */
   readonly members?: readonly string[] | undefined;
-  /** All addresses that an entry of `members` stands for now. Default: the entry alone. @throws AspenError @internal */
+  /** All addresses that an entry of `members` stands for now. Default: the entry alone. @throws AspenError */
   readonly resolve?: ((member: string) => Promise<readonly string[]>) | undefined;
   /** Where other nodes say which content they have. */
   readonly content?: ContentProviders | undefined;

@@ -63,7 +63,7 @@ export class PeerClient {
   async prepareMember(record: NodeRecord, membership: Membership): Promise<void> {
     await this.identify(record);
     const { clusterId } = this.#deps;
-    const answer = await this.#request(record.peerId, { kind: "prepareInit", clusterId, membership });
+    const answer = await this.request(record.peerId, { kind: "prepareInit", clusterId, membership });
     if (answer.kind === "refused") throw new AspenError(answer.code, `node ${record.nodeId}: ${answer.reason}`);
   }
 
@@ -75,33 +75,33 @@ export class PeerClient {
       if (answering !== peerId) throw new AspenError("not_found", `another peer answers at the addresses of ${peerId}`);
     }
     await admission.admit(peerId);
-    return this.#request(peerId, { kind: "describe" });
+    return this.request(peerId, { kind: "describe" });
   }
 
   /** Sends secrets for a connected member to store. @returns whether it holds them now @throws AspenError */
   async sendSecrets({ peerId }: NodeRecord, secrets: readonly ClusterSecret[]): Promise<boolean> {
-    const { isHolding } = await this.#request(peerId, { kind: "holdSecrets", secrets });
+    const { isHolding } = await this.request(peerId, { kind: "holdSecrets", secrets });
     return isHolding;
   }
 
   /** What a connected member understands. @throws AspenError `invalid_request`: its release does not know this message */
   listFeatures({ peerId }: NodeRecord): Promise<readonly string[]> {
-    return this.#request(peerId, { kind: "listFeatures" }, limits.featuresMs);
+    return this.request(peerId, { kind: "listFeatures" }, limits.featuresMs);
   }
 
   /** Resolves when the member has the blob and protects it. @throws AspenError what the member refuses with */
   async keepBlob({ peerId }: NodeRecord, blob: ValueBlob, ticketId: string | undefined): Promise<void> {
-    await this.#request(peerId, { kind: "keepBlob", blob, ticketId }, limits.blobFetchMs);
+    await this.request(peerId, { kind: "keepBlob", blob, ticketId }, limits.blobFetchMs);
   }
 
   /** @throws AspenError */
   collectBlobs({ peerId }: NodeRecord, isDryRun: boolean): Promise<Omit<BlobCollection, "nodeId">> {
-    return this.#request(peerId, { kind: "collectMemberBlobs", isDryRun }, limits.callMsDefault);
+    return this.request(peerId, { kind: "collectMemberBlobs", isDryRun }, limits.callMsDefault);
   }
 
   /** @throws AspenError `invalid_request`: its release does not know this message */
   verifyBlobs({ peerId }: NodeRecord, isStarting: boolean): Promise<BlobVerification> {
-    return this.#request(peerId, { kind: "verifyMemberBlobs", isStarting });
+    return this.request(peerId, { kind: "verifyMemberBlobs", isStarting });
   }
 
   /** @throws AspenError `invalid_request`: its release does not know this message */
@@ -109,7 +109,7 @@ export class PeerClient {
     peerId: PeerId,
     question: Omit<Extract<ClusterMessage, { kind: "hasDocumentContent" }>, "kind">,
   ): Promise<boolean> {
-    return this.#request(peerId, { kind: "hasDocumentContent", ...question });
+    return this.request(peerId, { kind: "hasDocumentContent", ...question });
   }
 
   /** A step of the comparison of states. @throws AspenError `invalid_request`: its release does not know this message */
@@ -117,12 +117,12 @@ export class PeerClient {
     { peerId }: NodeRecord,
     message: Message,
   ): Promise<ClusterMessageAnswerOf<Message>> {
-    return this.#request(peerId, message);
+    return this.request(peerId, message);
   }
 
   /** @returns whether the member had it @throws AspenError `conflict` while a key or a write needs it */
   deleteBlob({ peerId }: NodeRecord, hash: string): Promise<boolean> {
-    return this.#request(peerId, { kind: "deleteMemberBlob", hash });
+    return this.request(peerId, { kind: "deleteMemberBlob", hash });
   }
 
   /**
@@ -137,7 +137,7 @@ export class PeerClient {
       try {
         const peerId = await transport.connect(address, { deadlineMs: limits.dialMs });
         await admission.admit(peerId);
-        await this.#request(peerId, { kind: "joinAsLearner", node: self }, limits.callMsDefault);
+        await this.request(peerId, { kind: "joinAsLearner", node: self }, limits.callMsDefault);
         return;
       } catch (error) {
         if (error instanceof AspenError && !error.retryable) refusal ??= error;
@@ -170,7 +170,8 @@ export class PeerClient {
     throw new AspenError("unavailable", `${name} cannot be reached at any of its addresses`, { cause: failure });
   }
 
-  async #request<Message extends ClusterMessage>(
+  /** Sends a message to a connected peer that has admitted this node. @throws AspenError */
+  async request<Message extends ClusterMessage>(
     peerId: PeerId,
     message: Message,
     deadlineMs: number = limits.clusterCallMs,

@@ -9,10 +9,11 @@ import {
 } from "@aspenjs/protocol/internal";
 
 type Kind = ClusterMessage["kind"];
+type OrVoid<Answer> = [Answer] extends [undefined] ? void : Answer;
 type PeerHandler<Message extends ClusterMessage> = (
   message: Message,
   incoming: Pick<IncomingRequest, "peerId" | "signal">,
-) => ClusterMessageAnswerOf<Message> | Promise<ClusterMessageAnswerOf<Message>>;
+) => ClusterMessageAnswerOf<Message> | Promise<OrVoid<ClusterMessageAnswerOf<Message>>>;
 
 /** One handler for each of these kinds of message. A handler throws, or rejects, with `AspenError`. */
 export type PeerHandlers<Kinds extends Kind = Kind> = {

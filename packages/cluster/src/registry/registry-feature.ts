@@ -1,3 +1,4 @@
+import { AspenError } from "@aspenjs/api";
 import type { Needs } from "../node/feature.ts";
 import type { PeerHandlers } from "../peers/peer-service.ts";
 import { serviceOf } from "../service.ts";
@@ -5,18 +6,27 @@ import { RegistryKeeper } from "./registry-keeper.ts";
 
 export function registryFeature(
   node: Needs<
-    "nodeId" | "software" | "raft" | "state" | "directory" | "transport" | "dialMembers" | "clock" | "logger"
+    "nodeId" | "software" | "roster" | "raft" | "state" | "directory" | "transport" | "dialMembers" | "clock" | "logger"
   >,
 ) {
   const registry = new RegistryKeeper({
     ...node,
     software: node.software,
+    isInvited: (nodeId) => node.roster.isInvited(nodeId),
     consensus: () => node.raft.metrics(),
     logger: node.logger.child({ part: "registry" }),
     onAddressesChanged: node.dialMembers,
   });
   const peerHandlers: PeerHandlers<"report"> = {
-    report: (report, { peerId }) => void registry.receive(peerId, report),
+    async report(report, { peerId }) {
+      if (node.raft.view.role === "leader" && !node.directory.isMember(peerId)) {
+        // A leader that was replaced does not know the latest members.
+        await node.state.freshen("linearizable");
+        const isInvited = node.roster.isInvited(node.directory.nodeIdOf(peerId) ?? 0);
+        if (isInvited) throw new AspenError("unavailable", "this copy has to join again");
+      }
+      registry.receive(peerId, report);
+    },
   };
   return { ...serviceOf("node registry", registry), peerHandlers, registry };
 }

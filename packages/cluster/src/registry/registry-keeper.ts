@@ -18,6 +18,7 @@
 import {
   AspenError,
   findNodeRecord,
+  isMember,
   type CancelTimer,
   type Clock,
   type Logger,
@@ -60,6 +61,8 @@ export interface RegistryKeeperDeps {
   /** What this node runs. `undefined`: it lists the registry, and takes no part in keeping it. */
   readonly software: NodeSoftware | undefined;
   readonly consensus: () => Pick<NodeMetrics, "role" | "term" | "leader" | "peers">;
+  /** Such a copy joins again by itself, so it does not count as removed. */
+  readonly isInvited?: (nodeId: NodeId) => boolean;
   readonly state: ConsensusGateway;
   readonly directory: Pick<PeerDirectory, "membership" | "peerIdOf" | "noteAddresses">;
   readonly transport: Pick<Transport, "addresses" | "localPeerId" | "request">;
@@ -132,12 +135,18 @@ export class RegistryKeeper {
 
   /** All members and removed nodes, as far as this node has applied the registry. Never throws. */
   list(): readonly RegisteredNode[] {
-    const { consensus, directory } = this.#deps;
+    const { consensus, directory, state, nodeId, isInvited } = this.#deps;
     this.#refreshIfReadable();
     const registry = this.#registry.value;
     const { leader, term } = consensus();
     const nodes = listedNodes(registry, directory.membership, leader !== undefined && registry?.term === term);
-    return this.#isRemoved ? this.#withOwnRemoval(nodes) : nodes;
+    if (this.#isRemoved) return this.#withOwnRemoval(nodes);
+    // A snapshot brings the registry a moment before consensus learns its membership.
+    const isJoining = () =>
+      isMember(state.machine.appliedState.membership.membership, nodeId) || isInvited?.(nodeId) === true;
+    return nodes.map((node) =>
+      node.nodeId === nodeId && node.status === "removed" && isJoining() ? { ...node, status: "starting" } : node,
+    );
   }
 
   /** The registry does not name a node that was removed soon after it had joined. */
@@ -223,8 +232,7 @@ export class RegistryKeeper {
     const { leader, term } = consensus();
     const peerId = leader === undefined || leader === nodeId ? undefined : directory.peerIdOf(leader);
     const reported = JSON.stringify([term, leader, report]);
-    const isMember = findNodeRecord(directory.membership, nodeId) !== undefined;
-    if (peerId === undefined || reported === this.#reported || !isMember) return;
+    if (peerId === undefined || reported === this.#reported || !isMember(directory.membership, nodeId)) return;
     try {
       const body = encodeClusterMessage({ kind: "report", ...report });
       await transport.request(peerId, PROTOCOL_IDS.cluster, body, { deadlineMs });

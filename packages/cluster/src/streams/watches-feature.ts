@@ -22,6 +22,7 @@ export function watchesFeature(
   const { local: transport, access, openWatches } = clients;
   const watches = new WatchHub(state.machine);
   const log = new LogFeed(raft);
+  const freshen = () => state.freshen("linearizable").catch(clients.refuse);
   const hasLeader = () => raft.view.leader !== undefined;
   const knowsLargeValues = (peerId: PeerId) => tickets.ticketWith("read", peerId).knowsLargeValues === true;
   serveWatches({
@@ -32,7 +33,7 @@ export function watchesFeature(
     logger: peerLogger.child({ part: "watch" }),
     authorize: (peerId, filter) => access.authorizeStream(WATCH_STREAM, peerId, filter).id,
     knowsLargeValues,
-    freshRevision: async () => (await state.freshen("linearizable")).revision,
+    freshRevision: async () => (await freshen()).revision,
     hasLeader,
     queueBytesMax: config.watchQueueBytesMax,
   });
@@ -47,7 +48,7 @@ export function watchesFeature(
     },
     knowsLargeValues,
     isEarlierClient: (peerId) => (tickets.ticketWith("read", peerId).writeLevel ?? 0) === 0,
-    freshIndex: async () => (await state.freshen("linearizable")).appliedState.lastApplied.index,
+    freshIndex: async () => (await freshen()).appliedState.lastApplied.index,
     committedIndex: () => raft.view.committed,
     hasLeader,
   });

@@ -10,8 +10,8 @@ import { assertEndsInTime, issuedTicketId } from "./ticket-lineage.ts";
 export interface TicketIssuerDeps {
   readonly identity: NodeIdentity;
   readonly keyring: Keyring;
-  readonly directory: Pick<PeerDirectory, "members">;
-  readonly transport: Pick<Transport, "addresses">;
+  readonly directory: Pick<PeerDirectory, "membersForTicket">;
+  readonly transport: Pick<Transport, "localPeerId" | "addresses">;
   readonly clock: Pick<Clock, "wallMs">;
   readonly random: Random;
 }
@@ -65,15 +65,10 @@ export class TicketIssuer {
     return keyring.preferred;
   }
 
-  /**
-   * The first address of every member, then the second ones, and so on: the ticket works while any node is up. For this
-   * node, the current addresses are used: right after a start at another address, the cluster does not know them yet.
-   */
+  /** The first address of every member, then the second ones, and so on: the ticket works while any node is up. */
   #memberAddresses(): readonly string[] {
-    const { directory, transport, identity } = this.#deps;
-    const members = directory.members.map(({ nodeId, addresses }) => {
-      return nodeId === identity.nodeId ? [...new Set([...transport.addresses, ...addresses])] : addresses;
-    });
+    const { directory, transport } = this.#deps;
+    const members = directory.membersForTicket(transport).map(({ addresses }) => addresses);
     return selectAddressesOfNodes(
       members.length > 0 ? members : [transport.addresses],
       protocolLimits.ticketAddressesMax,

@@ -16,8 +16,9 @@ import { wrongCall, type CheckedOptions } from "../open-options.ts";
 import { Opening } from "../opening.ts";
 
 export async function openNode(given: CheckedOptions): Promise<AspenClient & { readonly nodeId: number }> {
+  const config = configOf({ ...given.config, voters: given.voters ?? given.config?.voters });
   // The program may change its working directory while the node runs.
-  const options = { ...given, directory: resolve(given.directory), config: configOf(given.config) };
+  const options = { ...given, directory: resolve(given.directory), config };
   const failure = new AbortController();
   const warn = (reason: string): void =>
     process.emitWarning(`open in ${options.directory} is still waiting: ${reason}`, "AspenWarning");
@@ -31,6 +32,8 @@ export async function openNode(given: CheckedOptions): Promise<AspenClient & { r
     await node.start();
     await writeNodeFile(options.directory, node);
     await opening.form(node);
+    const warning = options.logger === undefined ? node.formationWarning : undefined;
+    if (warning !== undefined) process.emitWarning(warning, "AspenWarning");
     const client = owningClient(node, options, failure.signal);
     stop = () => client.close();
     await opening.confirm(client);
@@ -46,7 +49,7 @@ export async function openNode(given: CheckedOptions): Promise<AspenClient & { r
   }
 }
 
-function configOf(given: Partial<NodeConfig> = {}): NodeConfig {
+function configOf(given: Partial<NodeConfig>): NodeConfig {
   const entries = Object.entries(given).filter(([, value]) => value !== undefined);
   for (const [name, value] of entries) {
     if (!Object.hasOwn(NODE_CONFIG_DEFAULTS, name)) {

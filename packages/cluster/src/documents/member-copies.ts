@@ -1,0 +1,117 @@
+/**
+ * Keeps the entries of documents on more than one member while members come and go.
+ *
+ * Invariant
+ * DP3  A client's change is answered when another voter has it too, with its content. Documents need no quorum, so it is
+ *      also answered if no other voter is connected, or after `documentHandOnMs`.
+ */
+import { AspenError, type Clock, type NodeRecord, type Transport } from "@aspenjs/api";
+import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
+import { sleep } from "@aspenjs/runtime/internal";
+import type { PeerDirectory } from "../admission/peer-directory.ts";
+import { fetchEach } from "../blobs/fetch-each.ts";
+import type { LargeValues } from "../blobs/large-values.ts";
+import { limits } from "../limits.ts";
+import type { PeerClient } from "../peers/peer-client.ts";
+import { hasContent } from "./proven-content.ts";
+
+export interface MemberCopiesDeps {
+  readonly transport: Pick<Transport, "connectedPeers">;
+  readonly directory: Pick<PeerDirectory, "membership">;
+  readonly peers: Pick<PeerClient, "hasDocumentContent">;
+  readonly largeValues: Pick<LargeValues, "fetch"> | undefined;
+  readonly clock: Clock;
+  readonly sync: DocumentSync;
+  readonly knowsDocuments: (member: NodeRecord) => Promise<boolean>;
+}
+
+const CONTENT_POLL_MS = 5;
+
+export class MemberCopies {
+  readonly #deps: MemberCopiesDeps;
+
+  constructor(deps: MemberCopiesDeps) {
+    this.#deps = deps;
+  }
+
+  /** (DP3) Call it after these keys were written. */
+  async handOn(document: SharedDocument, keys: readonly string[]): Promise<void> {
+    const { clock, directory, transport } = this.#deps;
+    const { nodes, voters } = directory.membership;
+    const others = nodes.filter(
+      ({ nodeId, peerId }) => voters.includes(nodeId) && transport.connectedPeers.includes(peerId),
+    );
+    if (others.length === 0) return;
+    const end = new AbortController();
+    const handTo = async (member: NodeRecord): Promise<void> => {
+      while (!end.signal.aborted) {
+        try {
+          await this.#synchronize(document, member);
+          return await this.#awaitContent(document, keys, member, end.signal);
+        } catch (error) {
+          if (!(error instanceof AspenError)) throw error;
+          // It may not have opened a new document yet.
+          await sleep(clock, limits.pollMs);
+        }
+      }
+    };
+    await Promise.race([...others.map(handTo), sleep(clock, limits.documentHandOnMs, end.signal)]).finally(() =>
+      end.abort(),
+    );
+  }
+
+  /** Exchanges entries with these members, and fetches the content that they have. @throws AspenError */
+  async equalize(document: SharedDocument, members: readonly NodeRecord[]): Promise<void> {
+    const { clock, peers, largeValues } = this.#deps;
+    for (const member of members) {
+      await this.#synchronize(document, member).catch((error: unknown) => {
+        // The member has no copy that it can use.
+        if (!AspenError.isCode(error, "not_found")) throw error;
+      });
+    }
+    const { replica } = document;
+    await fetchEach(Array.from(replica.set.blobs.missingPositions()), clock, async (position) => {
+      const entry = replica.set.blobs.isMissing(position) ? replica.set.readAt(position)?.entry : undefined;
+      if (entry?.content.kind !== "blob" || largeValues === undefined) return;
+      const { hash, byteLength } = entry.content;
+      // (KTK4) Content that no member has is with an author who may stay offline.
+      const question = { documentId: document.id, hash, prefix: entry.grant?.prefix ?? "" };
+      const answers = await Promise.all(
+        members.map(({ peerId }) => peers.hasDocumentContent(peerId, question).catch(asUnknown)),
+      );
+      if (!answers.includes(true)) return;
+      await largeValues.fetch({ hash, byteLength });
+      await replica.inTurn(() => replica.setMissing(position, hash, false));
+    });
+  }
+
+  async #synchronize(document: SharedDocument, member: NodeRecord): Promise<void> {
+    const { sync, knowsDocuments } = this.#deps;
+    const isEqual = () => sync.statusOf(document).some((status) => status.peerId === member.peerId && status.isEqual);
+    if (!(await knowsDocuments(member))) return;
+    // The first call may join a comparison that began before the last change.
+    for (let count = 0; count < 2 && !isEqual(); count += 1) await sync.synchronize(document, member.peerId);
+  }
+
+  async #awaitContent(
+    document: SharedDocument,
+    keys: readonly string[],
+    { peerId }: NodeRecord,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { peers, clock } = this.#deps;
+    for (const key of keys) {
+      const content = document.get(key)?.content;
+      if (content?.kind !== "blob") continue;
+      const question = { documentId: document.id, hash: content.hash, prefix: key };
+      const isCurrent = (): boolean => !signal.aborted && hasContent(document, question);
+      while (isCurrent() && !(await peers.hasDocumentContent(peerId, question))) await sleep(clock, CONTENT_POLL_MS);
+    }
+  }
+}
+
+/** A member of an earlier release does not know the question. Its content arrives in the background. */
+function asUnknown(error: unknown): false {
+  if (AspenError.isCode(error, "invalid_request")) return false;
+  throw error;
+}

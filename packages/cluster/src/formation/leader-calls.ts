@@ -1,0 +1,152 @@
+import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
+import { clientTicketBytes, decodeClientAnswer, encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
+import {
+  deniesMembership,
+  notLeaderError,
+  type ClusterMessageAnswerOf,
+  type JoinAsLearnerMessage,
+} from "@aspenjs/protocol/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import { asAspenError } from "../background-faults.ts";
+import type { ClientEntrance } from "../clients/client-entrance.ts";
+import { limits } from "../limits.ts";
+import type { Needs } from "../node/feature.ts";
+import { answeringNodes, missingMajority, type FormationView } from "./formation-plan.ts";
+import type { VoterKeeper } from "./voter-keeper.ts";
+import { VOTERS_DEFAULT, type Announcement } from "./voter-plan.ts";
+
+export interface LeaderCallsDeps extends Needs<"raft" | "directory" | "transport" | "peers" | "knownPeers" | "clock"> {
+  readonly view: () => FormationView;
+  readonly keeper: () => VoterKeeper | undefined;
+  readonly clients: Pick<ClientEntrance, "local" | "issuer">;
+}
+
+/** Takes the messages of copies to the leader, which their lists may not name. */
+export class LeaderCalls {
+  readonly #deps: LeaderCallsDeps;
+  /** Thousands of requests may fail at once. */
+  #missing: { readonly text: string | undefined; readonly untilMs: number } | undefined;
+
+  constructor(deps: LeaderCallsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Announces this node. @returns what it has to wait for @throws AspenError */
+  async announce(announcement: Announcement): Promise<string | undefined> {
+    const { view, peers } = this.#deps;
+    const { hasLeader, reports, self } = view();
+    const members = answeringNodes(reports).toSorted(
+      (left, right) => Number(right.isInitialized) - Number(left.isInitialized),
+    );
+    const calls = hasLeader
+      ? [() => this.receive(announcement, self.peerId)]
+      : members.map(
+          ({ peerId }) =>
+            () =>
+              peers.request(peerId, announcement),
+        );
+    const errors: AspenError[] = [];
+    for (const call of calls) {
+      try {
+        return await call();
+      } catch (error) {
+        errors.push(asAspenError(error));
+      }
+    }
+    if (errors.some(({ code }) => code === "invalid_request")) return this.#askEarlierRelease(announcement, members);
+    throw errors.find(({ retryable }) => !retryable) ?? errors[0] ?? new AspenError("unavailable", "no member answers");
+  }
+
+  receive(announcement: Announcement, sender: PeerId): Promise<string | undefined> {
+    const { transport, knownPeers } = this.#deps;
+    const { node } = announcement;
+    return this.atLeader(announcement, sender, () => {
+      const keeper = this.#deps.keeper();
+      if (keeper === undefined || keeper.isOver) throw new AspenError("unavailable", "the leader was just elected");
+      const hasMoved = sender !== node.peerId && !transport.connectedPeers.includes(node.peerId);
+      if (hasMoved) knownPeers?.note({ ...node, source: "static", expiresAtMs: Infinity });
+      return keeper.receive(announcement);
+    });
+  }
+
+  /** Answers on the leader. Another member passes the message on, unless it was passed on already. @throws AspenError */
+  async atLeader<Message extends Announcement | JoinAsLearnerMessage>(
+    message: Message,
+    sender: PeerId,
+    answer: () => Promise<ClusterMessageAnswerOf<Message>>,
+  ): Promise<ClusterMessageAnswerOf<Message>> {
+    const { raft, directory, peers } = this.#deps;
+    const isOwn = message.node.peerId === sender;
+    if (!isOwn && !directory.isMember(sender)) {
+      throw new AspenError("forbidden", "a node can only ask to join itself, under its own peer id");
+    }
+    const { role, leader } = raft.view;
+    if (role === "leader") return answer();
+    const peerId = leader === undefined ? undefined : directory.peerIdOf(leader);
+    if (peerId === undefined) throw this.explain(new AspenError("unavailable", "no leader is known"));
+    if (!isOwn) throw notLeaderError(leader);
+    return peers.request(peerId, message).catch((error: unknown) => {
+      // A leader of an earlier release takes the message only from the node itself.
+      throw AspenError.isCode(error, "forbidden") && !deniesMembership(error) ? notLeaderError(leader) : error;
+    });
+  }
+
+  /** Adds who is missing to an error that the lack of a majority may have caused. */
+  explain(error: unknown): unknown {
+    if (!AspenError.isCode(error, "unavailable") && !AspenError.isCode(error, "not_leader")) return error;
+    const { raft, view, clock } = this.#deps;
+    if (this.#missing === undefined || clock.nowMs() >= this.#missing.untilMs) {
+      const { role, leader } = raft.view;
+      const text = leader === undefined || role === "leader" ? missingMajority(view()) : undefined;
+      this.#missing = { text, untilMs: clock.nowMs() + limits.pollMs };
+    }
+    const missing = this.#missing.text;
+    if (missing === undefined) return error;
+    return new AspenError(error.code, `${error.message}: ${missing}`, {
+      details: { ...error.details, missingVoters: true },
+    });
+  }
+
+  /** Earlier releases tell only their clients where the leader is. */
+  async #leaderKnownTo(peerId: PeerId): Promise<readonly PeerAddress[]> {
+    const { clients, transport } = this.#deps;
+    const ticket = clientTicketBytes(
+      clients.issuer.issueClientTicket({ access: "read", keyPrefixes: [], ttlMs: undefined }),
+    );
+    assert(ticket.kind === "bytes", "a node can read its own ticket");
+    const deadlineMs = limits.clusterCallMs;
+    const hello = encodeClientCall({ deadlineMs, request: { kind: "hello", ticket: ticket.bytes } });
+    const { nodes, leader } = decodeClientAnswer(
+      "hello",
+      await transport.request(peerId, PROTOCOL_IDS.client, hello, { deadlineMs }),
+    );
+    return nodes.filter(({ nodeId }) => nodeId === leader);
+  }
+
+  /** Under a leader of release 0.3.0 or earlier, a copy joins and takes a free vote by itself. */
+  async #askEarlierRelease(
+    { node, phase, voters = VOTERS_DEFAULT, unlisted }: Announcement,
+    members: readonly PeerAddress[],
+  ): Promise<string | undefined> {
+    const { directory, peers, clients } = this.#deps;
+    const { membership } = directory;
+    if (phase === "empty") {
+      const [leader] = await Promise.allSettled(members.slice(0, 1).map(({ peerId }) => this.#leaderKnownTo(peerId)));
+      await peers.joinAsLearner(
+        node,
+        [...(leader?.status === "fulfilled" ? leader.value : []), ...members].flatMap(({ addresses }) => addresses),
+      );
+    }
+    if (phase !== "complete" || !membership.learners.includes(node.nodeId)) return undefined;
+    const replace = unlisted.find((nodeId) => membership.voters.includes(nodeId));
+    if (replace === undefined && membership.voters.length >= voters) return undefined;
+    const client = clients.local.createClient();
+    const options = { ...(replace !== undefined && { replace }), deadlineMs: limits.clusterCallMs };
+    try {
+      await client.cluster.promoteLearner(node.nodeId, options);
+    } finally {
+      await client.close();
+    }
+    return "the members are being changed";
+  }
+}

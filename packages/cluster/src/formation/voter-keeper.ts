@@ -1,0 +1,185 @@
+import {
+  AspenError,
+  findNodeRecord,
+  memberIds,
+  type ClusterController,
+  type NodeId,
+  type NodeRecord,
+} from "@aspenjs/api";
+import { notMemberError } from "@aspenjs/protocol/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import { limits } from "../limits.ts";
+import type { Needs } from "../node/feature.ts";
+import type { LeaderTerm } from "../replication/leader-terms.ts";
+import { obstacleOf, planChange, type Announcement, type Member, type VoterChange } from "./voter-plan.ts";
+
+export interface VoterKeeperDeps extends Needs<
+  "nodeId" | "raft" | "state" | "roster" | "transport" | "config" | "clock" | "logger"
+> {
+  readonly controller: ClusterController;
+}
+
+interface Heard {
+  readonly announcement: Announcement;
+  readonly atMs: number;
+  /** When the copy first announced this phase. */
+  readonly sinceMs: number;
+}
+
+/** Carries out `planChange` during one term of this node as the leader, one change at a time. */
+export class VoterKeeper {
+  readonly #deps: VoterKeeperDeps;
+  readonly #term: LeaderTerm;
+  readonly #heard = new Map<NodeId, Heard>();
+  readonly #substitutes = new Map<NodeId, NodeId>();
+  #isBusy = false;
+  #change: VoterChange | undefined;
+  /** A change that has just failed is not repeated at once. */
+  #failure: (VoterChange & { readonly message: string; readonly atMs: number }) | undefined;
+
+  constructor(deps: VoterKeeperDeps, term: LeaderTerm) {
+    this.#deps = deps;
+    this.#term = term;
+    this.#repeat();
+  }
+
+  get isOver(): boolean {
+    return this.#term.isOver;
+  }
+
+  /** @returns what the copy has to wait for @throws AspenError `forbidden`: it was removed */
+  async receive(announcement: Announcement): Promise<string | undefined> {
+    const { roster, clock } = this.#deps;
+    const { node, phase } = announcement;
+    const { nodeId } = node;
+    if (!this.#isMember(node)) return phase === "leaving" ? undefined : this.#add(announcement);
+    const [before, atMs] = [this.#heard.get(nodeId), clock.nowMs()];
+    const sinceMs = before?.announcement.phase === phase ? before.sinceMs : atMs;
+    this.#heard.set(nodeId, { announcement, atMs, sinceMs });
+    void this.#step();
+    const members = this.#members();
+    const copy = members.find((member) => member.nodeId === nodeId);
+    assert(copy !== undefined, "the leader knows each member");
+    const isInvolved =
+      this.#change?.promoted?.includes(nodeId) === true ||
+      (phase === "leaving" && copy.isVoter && this.#change !== undefined);
+    if (isInvolved || !this.#isCommitted) return "the members are being changed";
+    if (phase !== "leaving" && (!copy.isCopy || roster.isInvited(nodeId))) return "the leader records this copy";
+    const obstacle = obstacleOf(copy, members, atMs - sinceMs);
+    return obstacle !== undefined && this.#failure !== undefined ? `${obstacle}: ${this.#failure.message}` : obstacle;
+  }
+
+  /** Only an invitation shows that a log belongs to this cluster: other clusters may have the same secret and id. */
+  async #add({ node, phase }: Announcement): Promise<string> {
+    const { state, roster, controller, logger } = this.#deps;
+    await state.freshen("linearizable");
+    if (!this.#isMember(node)) {
+      if (phase !== "empty" && !roster.isInvited(node.nodeId)) throw notMemberError();
+      await roster.invite(node.nodeId);
+      await controller.addLearner(node);
+      logger.log("info", "a copy has joined", { member: node.nodeId });
+    }
+    return "this node is catching up";
+  }
+
+  #isMember({ nodeId, peerId }: NodeRecord): boolean {
+    return findNodeRecord(this.#deps.raft.view.membership.membership, nodeId)?.peerId === peerId;
+  }
+
+  get #isCommitted(): boolean {
+    const { membership, committed } = this.#deps.raft.view;
+    return membership.logId.index <= committed && membership.membership.outgoingVoters.length === 0;
+  }
+
+  #repeat(): void {
+    void this.#step();
+    this.#term.setTimer(limits.promotionPollMs, () => this.#repeat());
+  }
+
+  async #step(): Promise<void> {
+    const { clock, logger } = this.#deps;
+    const isPausing = clock.nowMs() - (this.#failure?.atMs ?? -Infinity) < limits.formationPeriodMs;
+    if (this.#isBusy || isPausing || !this.#isCommitted) return;
+    this.#isBusy = true;
+    try {
+      await this.#record();
+      this.#change = this.isOver ? undefined : planChange(this.#members());
+      if (this.#change !== undefined) await this.#carryOut(this.#change);
+      this.#failure = undefined;
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      const level = error.message === this.#failure?.message ? "debug" : "info";
+      logger.log(level, "the members cannot be changed yet", { ...this.#change, reason: error.message });
+      this.#failure = { ...this.#change, message: error.message, atMs: clock.nowMs() };
+    } finally {
+      [this.#isBusy, this.#change] = [false, undefined];
+    }
+  }
+
+  /** A member's invitation ends, so that it stays out if an operator removes it. */
+  #record(): Promise<void> {
+    const { raft, roster, clock } = this.#deps;
+    const ids = memberIds(raft.view.membership.membership);
+    for (const [nodeId, { atMs }] of this.#heard) {
+      if (!ids.includes(nodeId) || clock.nowMs() - atMs > 3 * limits.announcementPeriodMs) this.#heard.delete(nodeId);
+    }
+    for (const nodeId of this.#substitutes.keys()) if (!ids.includes(nodeId)) this.#substitutes.delete(nodeId);
+    const heard = [...this.#heard.keys()];
+    return roster.update(({ members, invited }) => ({
+      members: ids.filter((nodeId) => members.includes(nodeId) || heard.includes(nodeId)),
+      invited: invited.filter((nodeId) => !heard.includes(nodeId)),
+    }));
+  }
+
+  async #carryOut(change: VoterChange): Promise<void> {
+    const { raft, roster, controller, logger } = this.#deps;
+    const { promoted = [], demoted = [], forgotten } = change;
+    if (forgotten !== undefined) await roster.invite(forgotten);
+    if (demoted.length > 0) {
+      const staying = raft.view.membership.membership.voters.filter((voter) => !demoted.includes(voter));
+      await controller.changeMembership([...staying, ...promoted], {
+        retainRemovedAsLearners: forgotten === undefined,
+      });
+    } else if (promoted[0] !== undefined) await controller.promoteLearner(promoted[0]);
+    else if (forgotten !== undefined) await controller.removeNode(forgotten);
+    logger.log("info", "the members follow the copies", {
+      promoted: promoted.join(),
+      demoted: demoted.join(),
+      forgotten,
+    });
+    for (const [position, nodeId] of promoted.entries()) {
+      const owner = demoted[position];
+      if (owner !== undefined && this.#substitutes.get(nodeId) !== owner) this.#substitutes.set(owner, nodeId);
+      this.#substitutes.delete(nodeId);
+    }
+  }
+
+  /** The leader comes first. A copy whose promotion has just failed comes last, so that another one is tried. */
+  #members(): readonly Member[] {
+    const { raft, roster, transport, config, nodeId: leader } = this.#deps;
+    const { membership, leading } = raft.view;
+    const { peers } = raft.metrics();
+    const { connectedPeers } = transport;
+    const awayMs = Math.max(limits.voterAwayMs, 3 * config.electionMsMax);
+    const members = membership.membership.nodes.map(({ nodeId, peerId }): Member => {
+      const flow = leading?.peers.find((peer) => peer.nodeId === nodeId)?.flow;
+      const contactMs = flow === "lost" ? undefined : peers.find((peer) => peer.nodeId === nodeId)?.lastContactMs;
+      // Consensus counts in ticks.
+      const silenceMs = nodeId === leader ? 0 : (contactMs ?? Infinity) + config.tickMs;
+      const isPresent = nodeId === leader || (connectedPeers.includes(peerId) && silenceMs < config.electionMsMax);
+      return {
+        nodeId,
+        isVoter: membership.membership.voters.includes(nodeId),
+        isCopy: roster.has(nodeId),
+        presence: isPresent ? "present" : silenceMs < awayMs ? "silent" : "away",
+        silenceMs,
+        isFollowing: flow === "replicate",
+        announced: this.#heard.get(nodeId)?.announcement,
+        substitute: this.#substitutes.get(nodeId),
+      };
+    });
+    const rank = ({ nodeId }: Member): number =>
+      nodeId === leader ? -1 : Number(this.#failure?.promoted?.includes(nodeId) === true);
+    return members.toSorted((left, right) => rank(left) - rank(right));
+  }
+}

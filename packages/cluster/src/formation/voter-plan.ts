@@ -1,0 +1,114 @@
+/**
+ * Decides how the leader changes the membership as copies come and go. A copy is a node with a list of members.
+ *
+ * Invariants
+ * MF3  A voter loses its vote only to a copy that has caught up, so the number of voters never drops by itself. A voter
+ *      that comes back while the same node leads gets its vote back.
+ * MF5  A copy without a vote is not ready while a voter is missing, since a deploy would then stop the next one.
+ */
+import type { NodeId } from "@aspenjs/api";
+import type { ClusterMessage } from "@aspenjs/protocol/internal";
+import { limits } from "../limits.ts";
+
+export type Announcement = Extract<ClusterMessage, { readonly kind: "announceCopy" }>;
+
+/** What the leader knows of a member, or of itself. */
+export interface Member {
+  readonly nodeId: NodeId;
+  readonly isVoter: boolean;
+  readonly isCopy: boolean;
+  /** `present`: it has just answered. `away`: it has been silent for longer than a restart takes. */
+  readonly presence: "present" | "silent" | "away";
+  readonly silenceMs: number;
+  /** It gets the latest entries, and no snapshot. */
+  readonly isFollowing: boolean;
+  readonly announced: Omit<Announcement, "kind" | "node"> | undefined;
+  /** The voter that has taken over its vote. */
+  readonly substitute: NodeId | undefined;
+}
+
+export interface VoterChange {
+  /** Each takes the vote of the demoted node at the same position, if there is one. */
+  readonly promoted?: readonly NodeId[];
+  readonly demoted?: readonly NodeId[];
+  readonly forgotten?: NodeId;
+}
+
+export const VOTERS_DEFAULT = 3;
+
+export function planChange(members: readonly Member[]): VoterChange | undefined {
+  const voters = members.filter(({ isVoter }) => isVoter);
+  const spares = members.filter(
+    (member) =>
+      isSpare(member) && member.presence === "present" && member.isFollowing && member.announced?.phase === "complete",
+  );
+  const [spare] = spares;
+  const isUnlisted = ({ nodeId, presence }: Member): boolean =>
+    presence !== "present" &&
+    spares.some(({ announced }) => announced?.isNew === true && announced.unlisted.includes(nodeId));
+  const unlisted = voters.find(isUnlisted)?.nodeId;
+  const old = [...new Set([...voters.filter(({ presence }) => presence === "away"), ...voters.filter(isLeaving)])];
+  const shortage = wantedVoters(members) - voters.length;
+  if (spare !== undefined) {
+    if (unlisted !== undefined) return { promoted: [spare.nodeId], demoted: [unlisted], forgotten: unlisted };
+    // In one change, because copies that stop together have little time.
+    const firstOf = (all: readonly Member[]) =>
+      all.slice(0, Math.min(old.length, spares.length)).map(({ nodeId }) => nodeId);
+    if (old.length > 0) return { promoted: firstOf(spares), demoted: firstOf(old) };
+    if (shortage > 0) return { promoted: [spare.nodeId] };
+  }
+  const back = spares.find(({ substitute }) => voters.some(({ nodeId }) => nodeId === substitute));
+  if (back?.substitute !== undefined) return { promoted: [back.nodeId], demoted: [back.substitute] };
+  // Without the vote of a node that runs, a silent one might be needed for the majority.
+  const surplus = voters.find(({ presence }) => presence !== "present") ?? old[0] ?? voters.at(-1);
+  if (shortage < 0 && surplus !== undefined) return { demoted: [surplus.nodeId] };
+  const gone = members.find((member) => isGone(member, members));
+  return gone && { forgotten: gone.nodeId };
+}
+
+/** Copies of earlier releases are not on the roster. They are known by a vote that was taken over, and by the lists. */
+function isGone(
+  { nodeId, isVoter, isCopy, presence, silenceMs, substitute }: Member,
+  members: readonly Member[],
+): boolean {
+  if (isVoter || presence !== "away" || silenceMs < limits.copyGoneMs) return false;
+  return isCopy || (substitute !== undefined && members.some(({ announced }) => announced?.unlisted.includes(nodeId)));
+}
+
+/**
+ * What a copy has to wait for before it is ready, or before it may leave.
+ * @param askingMs since when it asks. A voter that has not answered since may have just been stopped.
+ */
+export function obstacleOf(copy: Member, members: readonly Member[], askingMs: number): string | undefined {
+  if (isLeaving(copy)) {
+    // A copy that is silent for a moment may be all that is left after a scale-down.
+    const hasSuccessor = members.some((member) => isSpare(member) && member.presence !== "away");
+    return copy.isVoter && hasSuccessor ? "another copy takes over the vote" : undefined;
+  }
+  if (copy.isVoter || copy.announced?.phase !== "complete") return undefined;
+  const voters = members.filter(({ isVoter }) => isVoter);
+  const isNeeded =
+    voters.length < wantedVoters(members) ||
+    voters.some((voter) => isLeaving(voter) || voter.nodeId === copy.substitute);
+  if (isNeeded) return "this copy is about to become a voter";
+  // MF5
+  return voters.some(({ silenceMs }) => silenceMs > askingMs) ? "the leader checks whether all voters run" : undefined;
+}
+
+/** The highest number that any member asks for, so it drops only when all have the lower setting. */
+function wantedVoters(members: readonly Member[]): number {
+  const count = members.filter(({ isVoter }) => isVoter).length;
+  const wishes = members.map(({ announced, isVoter, presence }) => {
+    if (announced !== undefined) return announced.voters ?? Math.max(VOTERS_DEFAULT, count);
+    return isVoter && presence !== "away" ? count : 0;
+  });
+  return Math.max(...wishes);
+}
+
+function isSpare(member: Member): boolean {
+  return !member.isVoter && member.isCopy && !isLeaving(member);
+}
+
+function isLeaving({ announced }: Member): boolean {
+  return announced?.phase === "leaving";
+}

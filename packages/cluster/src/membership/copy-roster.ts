@@ -1,0 +1,46 @@
+import { AspenError, type NodeId } from "@aspenjs/api";
+import { mustDecode } from "@aspenjs/codec/internal";
+import { decodeRoster, encodeRoster, ROSTER_KEY, type Roster } from "@aspenjs/protocol/internal";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
+import { SystemValue } from "../replication/system-value.ts";
+
+/** The replicated list of the copies, so that a new leader knows those that are away too. */
+export class CopyRoster {
+  readonly #stored: SystemValue<Roster>;
+
+  constructor(state: ConsensusGateway) {
+    const decode = (bytes: Uint8Array) =>
+      mustDecode(decodeRoster, bytes, "unsupported", "a newer release wrote the roster");
+    this.#stored = new SystemValue(state, { key: ROSTER_KEY, decode, encode: encodeRoster, onChange: () => {} });
+  }
+
+  /** While the state cannot be read, this is the roster as it was last read, and `update` fails. */
+  get value(): Roster {
+    try {
+      this.#stored.refresh();
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+    }
+    return this.#stored.value ?? { members: [], invited: [] };
+  }
+
+  has(nodeId: NodeId): boolean {
+    return this.value.members.includes(nodeId) || this.isInvited(nodeId);
+  }
+
+  isInvited(nodeId: NodeId): boolean {
+    return this.value.invited.includes(nodeId);
+  }
+
+  invite(nodeId: NodeId): Promise<void> {
+    return this.update(({ members, invited }) => ({ members, invited: [...new Set([...invited, nodeId])] }));
+  }
+
+  /** Writes only a change. @throws AspenError as `SystemValue.update` */
+  async update(change: (roster: Roster) => Roster): Promise<void> {
+    await this.#stored.update(() => {
+      const next = change(this.value);
+      return JSON.stringify(next) === JSON.stringify(this.value) ? undefined : next;
+    });
+  }
+}
