@@ -1,5 +1,6 @@
 import type { Canary } from "@aspenjs/canary";
 import { COORDINATION_CANARIES } from "./coordination-canaries.ts";
+import { DEPLOY_CANARIES } from "./deploy-canaries.ts";
 import type { StateKind } from "./state-directory.ts";
 import { STORED_STATE_CANARIES } from "./stored-state-canaries.ts";
 import type { SuiteName } from "./suites.ts";
@@ -362,7 +363,7 @@ export const CANARIES: readonly SimulationCanary[] = [
     name: "watch-begins-behind-the-cluster",
     why: "a new watch may start before revisions that were acknowledged",
     file: "packages/cluster/src/streams/watches-feature.ts",
-    find: 'freshRevision: async () => (await state.freshen("linearizable")).revision,',
+    find: "freshRevision: async () => (await freshen()).revision,",
     replace: 'freshRevision: async () => (await state.freshen("stale")).revision,',
   },
   {
@@ -464,5 +465,6 @@ export const CANARIES: readonly SimulationCanary[] = [
     replace: "const timeUs = wallUs;",
   },
   ...STORED_STATE_CANARIES.map((canary) => ({ ...canary, stateKind: "sqlite" as const })),
+  ...DEPLOY_CANARIES.map((canary) => ({ ...canary, suite: "deploys" as const })),
   ...COORDINATION_CANARIES.map((canary) => ({ ...canary, suite: "coordination" as const })),
 ];

@@ -13,7 +13,7 @@ import {
 } from "@aspenjs/api";
 import {
   createAspenNode,
-  PeerDirectory,
+  type PeerDirectory,
   type AspenNode,
   type IdentityStore,
   type NodeConfig,

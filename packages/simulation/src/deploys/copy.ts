@@ -38,6 +38,9 @@ export class Copy {
     this.machine = machine;
     this.host = host;
     this.#events = events;
+    // Documents hold back entries from the future, so these wall clocks differ by less than a second.
+    const { machineClock } = machine;
+    machineClock.jumpWall(-1_000 * Math.floor(machineClock.localUs(0) / 1_000_000));
     this.#endOutage = machine.outages.add(true);
   }
 

@@ -12,7 +12,10 @@ export const DEPLOY_STEPS: Readonly<Record<string, Step>> = {
 
   async "scale down at once"(deployment) {
     const surplus = await surplusOf(deployment);
+    if (deployment.random.below(3) > 0) disturb(deployment);
     await deployment.remove(surplus, "close");
+    // The last pause ends.
+    await deployment.pass(3_000);
     deployment.retired.push(...surplus);
   },
 
@@ -144,6 +147,18 @@ export async function addContent(deployment: Deployment, copy?: Copy): Promise<v
     for (let count = 0; count < 15; count += 1) await deployment.load.putLargeValue(running);
   };
   await deployment.use("liveness", add, copy);
+}
+
+/** Programs that shut down are busy, and connections break. */
+function disturb({ world, random, copies }: Deployment): void {
+  for (const { machine } of copies) {
+    world.time.after(random.below(100_000), () => {
+      if (random.below(2) === 0) {
+        for (const { machine: other } of copies)
+          if (other !== machine) world.network.reset(machine.peerId, other.peerId);
+      } else if (machine.process !== undefined) world.time.after(random.below(2_500_000), machine.process.pause());
+    });
+  }
 }
 
 async function surplusOf(deployment: Deployment): Promise<readonly Copy[]> {

@@ -39,7 +39,8 @@ export class ServiceLoad {
   }
 
   async putEntry({ client, process }: Running): Promise<void> {
-    if (!this.#hasDocument && (await client.documents.list()).length === 0) await client.documents.create(DOCUMENT);
+    const isThere = this.#hasDocument || (await client.documents.list()).some(({ name }) => name === DOCUMENT);
+    if (!isThere) await client.documents.create(DOCUMENT);
     this.#hasDocument = true;
     const key = `entry/${(this.#keyCount += 1)}`;
     const value = key.padEnd(process.random.pick([10, 10, 5_000]), ".");
@@ -72,7 +73,9 @@ export class ServiceLoad {
 
   async #watch({ client, name }: Running): Promise<void> {
     let last: number | undefined;
-    for await (const { changes } of await client.store.watch({ filter: { kind: "prefix", prefix: "counter/" } })) {
+    for await (const { changes } of await client.store.watch({
+      filter: { kind: "prefix", prefix: "coordination/counter/" },
+    })) {
       for (const change of changes) {
         const version = change.kind === "put" ? change.entry.version : 0;
         if (last !== undefined && version !== last + 1) {

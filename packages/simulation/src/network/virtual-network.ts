@@ -9,6 +9,7 @@
 import { AspenError, type PeerId } from "@aspenjs/api";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SessionBackend, SessionLink } from "@aspenjs/transport";
+import { sameIdentityError } from "@aspenjs/transport/internal";
 import type { SimulatedProcess } from "../machine/simulated-process.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";
 import { NetworkConditions, type RouteQuality } from "./network-conditions.ts";
@@ -162,7 +163,7 @@ export class VirtualNetwork {
         if (listener?.peerId !== to || this.conditions.isRefused(from, to)) {
           return refuse(new AspenError("unavailable", "no endpoint listens at this address"));
         }
-        if (to === from) return refuse(new AspenError("unavailable", "itself", { details: { isOwnAddress: true } }));
+        if (to === from) return refuse(sameIdentityError(listener.process === process));
         if (to !== (named ?? to)) return refuse(new AspenError("unavailable", "another peer has answered"));
         listener.process.run(() => {
           const { dialled, accepted } = this.#connect(

@@ -7,7 +7,7 @@ import type { LogDelivery } from "../../observation/client-events.ts";
 
 /**
  * A log subscription delivers every committed entry once, in order and as it was applied, even when nodes die and the
- * client continues at another one. It leaves out only the entries that record log time for leases.
+ * client continues at another one. It leaves out only the entries that the nodes write for themselves.
  */
 export class LogOrder implements ClusterObserver {
   readonly name = "log-order";
@@ -73,7 +73,7 @@ export class LogOrder implements ClusterObserver {
 function isHidden({ payload }: LogEntry): boolean {
   if (payload.kind !== "command") return false;
   const { action } = decodeLogCommand(payload.command);
-  return action.kind === "raiseWriteLevel" || (action.kind === "delete" && action.key.startsWith(SYSTEM_KEY_PREFIX));
+  return action.kind === "raiseWriteLevel" || ("key" in action && action.key.startsWith(SYSTEM_KEY_PREFIX));
 }
 
 function expectedRecord({ index, term, payload }: LogEntry): LogRecord {

@@ -1,0 +1,17 @@
+import { expect, test } from "vitest";
+import { simulateDeploys } from "../src/deploys/simulate-deploys.ts";
+
+test("copies that are all replaced lose nothing, and a seed repeats exactly", async () => {
+  const first = await simulateDeploys(5);
+  expect(first.violation).toBeUndefined();
+  expect(first.counts["step: replace all, the old one first"]).toBeGreaterThan(0);
+  expect(await simulateDeploys(5)).toEqual(first);
+});
+
+test.each([
+  [277, "voters that close together keep trying while their connections break"],
+  [967, "voters that close together wait for a copy that is silent for a moment"],
+  [1082, "a ticket that is made right after all copies have moved has their new addresses"],
+])("seed %i: %s", async (seed) => {
+  expect((await simulateDeploys(seed)).violation).toBeUndefined();
+});

@@ -1,0 +1,98 @@
+/** Bugs in the features of a node, which the runs of deploys find. */
+import type { Canary } from "@aspenjs/canary";
+
+const CLUSTER = "packages/cluster/src";
+
+export const DEPLOY_CANARIES: readonly (Canary & { readonly why: string })[] = [
+  {
+    name: "leases-have-no-leader",
+    why: "a leader ends no key whose time to live has passed",
+    file: `${CLUSTER}/leases/leases-feature.ts`,
+    find: "(term) => leases.beginTerm(term)",
+    replace: "() => {}",
+  },
+  {
+    name: "voter-lacks-large-values",
+    why: "a copy votes before it has the large values, which are lost when all are replaced",
+    file: `${CLUSTER}/membership/member-content.ts`,
+    find: "await largeValues?.fetchAll({ voters, signal, isOnline, onLeft });",
+    replace: "",
+  },
+  {
+    name: "document-content-is-garbage",
+    why: "the garbage collection removes the large values of documents",
+    file: `${CLUSTER}/documents/document-values.ts`,
+    find: "for (const reference of document.references())",
+    replace: "for (const reference of [])",
+  },
+  {
+    name: "document-entry-on-one-member",
+    why: "an acknowledged entry is lost with the disk of the member that took it",
+    file: `${CLUSTER}/documents/member-copies.ts`,
+    find: "if (others.length === 0) return;",
+    replace: "return;",
+  },
+  {
+    name: "wrong-state-is-kept",
+    why: "a member keeps a state that differs from that of the majority",
+    file: `${CLUSTER}/comparison/state-comparison.ts`,
+    find: "return this.#replace(verdict.sources, index);",
+    replace: "return;",
+  },
+  {
+    name: "full-member-is-ignored",
+    why: "the leader takes data for which another member has no room",
+    file: `${CLUSTER}/space/space-guard.ts`,
+    find: "this.#refusalOf(cost, cost)",
+    replace: "this.#refusalOf(cost, undefined)",
+  },
+  {
+    name: "founders-are-guessed",
+    why: "each copy that finds itself at a shared name founds a cluster",
+    file: `${CLUSTER}/formation/formation-plan.ts`,
+    find: "isCountUnknown(reports) && nodes.length + 1 < voters",
+    replace: "false",
+  },
+  {
+    name: "clone-is-taken-for-this-node",
+    why: "clones of one directory run side by side",
+    file: "packages/transport/src/transport-error.ts",
+    find: "details: { isOwnAddress }",
+    replace: "details: { isOwnAddress: true }",
+  },
+  {
+    name: "voters-leave-with-their-votes",
+    why: "scaling down takes the majority away",
+    file: `${CLUSTER}/formation/formation-feature.ts`,
+    find: "await formation.handOverVote(end.signal);",
+    replace: "",
+  },
+  {
+    name: "joining-copy-counts-as-removed",
+    why: "a copy that gets the registry before the membership is told that it was removed",
+    file: `${CLUSTER}/registry/registry-keeper.ts`,
+    find: "&& isJoining()",
+    replace: "&& false",
+  },
+  {
+    name: "damaged-snapshot-is-sent-again",
+    why: "a new copy never gets a whole snapshot",
+    file: "packages/raft/src/node/snapshots/snapshot-sender.ts",
+    find: "this.#isInDoubt = true;",
+    replace: ";",
+  },
+  {
+    name: "backup-lacks-document-content",
+    why: "a backup leaves out the large values of documents",
+    file: `${CLUSTER}/backup/backup-source.ts`,
+    find: "if (blob !== undefined) all.set(hash, blob);",
+    replace: "",
+  },
+  {
+    name: "next-secret-is-not-sent",
+    why: "the cluster retires its secret although only the leader has the next one",
+    file: `${CLUSTER}/secrets/secrets-feature.ts`,
+    find: "node.peers.sendSecrets(member, secrets)",
+    replace: "Promise.resolve(true)",
+  },
+];
