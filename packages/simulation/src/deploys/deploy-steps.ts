@@ -46,6 +46,11 @@ export const DEPLOY_STEPS: Readonly<Record<string, Step>> = {
 
   "replace all, the old one first": (deployment) =>
     replaceAll(deployment, async (old, how) => {
+      const writeAndDie = async (running: Running): Promise<void> => {
+        await deployment.load.putEntry(running);
+        if (how !== "close") deployment.world.time.after(0, () => old.kill(how));
+      };
+      await deployment.use("documents", writeAndDie, old);
       await deployment.remove([old], how);
       deployment.start(deployment.add(deployment.random.pick([old.host, undefined])));
       await deployment.ready();
