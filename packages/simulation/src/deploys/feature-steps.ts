@@ -1,6 +1,7 @@
 import { encodeDirectoryIndex } from "@aspenjs/blobs/internal";
 import { MemoryStorage } from "@aspenjs/cluster/internal";
 import { ClusterSecret, readBackup } from "@aspenjs/protocol";
+import { ignoreAspenErrors } from "../cluster/simulated-client.ts";
 import { expectSoon } from "./acknowledged.ts";
 import { Copy, type Running } from "./copy.ts";
 import type { Deployment, Step } from "./deployment.ts";
@@ -8,6 +9,15 @@ import type { Deployment, Step } from "./deployment.ts";
 /** Uses of the other features. Most have a copy replaced half-way. */
 export const FEATURE_STEPS: Readonly<Record<string, Step>> = {
   async "back up"(deployment) {
+    // The node that makes the backup then has entries whose content has not arrived.
+    for (const { running } of deployment.copies) {
+      running?.process.run(
+        () =>
+          void ignoreAspenErrors(async () => {
+            for (let count = 0; count < 15; count += 1) await deployment.load.putEntry(running);
+          }),
+      );
+    }
     await deployment.use("backup", async (running) => {
       await deployment.load.putEntry(running);
       await deployment.load.putLargeValue(running);
