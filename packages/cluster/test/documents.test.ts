@@ -48,8 +48,9 @@ test("a program reads and changes the copy of the node that it runs", async () =
   const notes = cluster.node(follower).documents.open("notes");
   // The program's client knows the leader from now on.
   await cluster.node(follower).store.get({ key: "a" });
-  for (const nodeId of [leader, other])
+  for (const nodeId of [leader, other]) {
     cluster.network.partition(`peer-${follower}`, `peer-${nodeId}`, { how: "reset", direction: "both" });
+  }
   await notes.put("title", "Trees");
   const titles = await Promise.all(copies.map(({ documents }) => documents.open("notes").get("title")));
   expect(titles.map(textOf)).toEqual(["Trees", undefined, undefined]);

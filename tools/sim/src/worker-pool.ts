@@ -35,6 +35,9 @@ const WORKER = fileURLToPath(new URL("worker.ts", import.meta.url));
 /** There is one worker for each core, so helper threads of V8 would only compete with other workers. */
 const WORKER_FLAGS = ["--single-threaded"];
 
+/** Node.js never frees a signal of `AbortSignal.any` that has a listener. A killed node leaves some, and with them its run. */
+const SEEDS_PER_PROCESS = 40;
+
 /** A child process that simulates one seed at a time. */
 export class SimulationWorker {
   readonly #process: ChildProcess;
@@ -80,10 +83,19 @@ export async function simulateSeeds(options: SimulateSeedsOptions): Promise<void
   const stop = (): void => stopped.resolve();
   signal?.addEventListener("abort", stop, { once: true });
   const workers = Array.from({ length: options.workerCount }, () => new SimulationWorker(options));
+  let isOver = false;
   // All workers take their seeds from one iterator.
   const remaining = options.seeds.values();
-  const work = async (worker: SimulationWorker): Promise<void> => {
+  const work = async (first: SimulationWorker, position: number): Promise<void> => {
+    let [worker, count] = [first, 0];
     for (const seed of remaining) {
+      if (isOver) return;
+      count += 1;
+      if (count % SEEDS_PER_PROCESS === 0) {
+        worker.stop();
+        worker = new SimulationWorker(options);
+        workers[position] = worker;
+      }
       const message = await worker.simulate({ seed, choices, isTwice, stateKind, suite });
       if (message.kind === "crashed") onCrash(message.crash);
       else if (!onResult(message.result)) stop();
@@ -92,6 +104,7 @@ export async function simulateSeeds(options: SimulateSeedsOptions): Promise<void
   try {
     await Promise.race([Promise.all(workers.map(work)), stopped.promise]);
   } finally {
+    isOver = true;
     signal?.removeEventListener("abort", stop);
     for (const worker of workers) worker.stop();
   }

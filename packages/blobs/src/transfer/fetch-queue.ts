@@ -26,11 +26,17 @@ export class FetchQueue {
       throw new AspenError("resource_exhausted", `${limits.waitingFetchesMax} fetches wait already`);
     }
     await new Promise<void>((resolve) => {
-      const fetch: WaitingFetch = { priority, start: resolve };
+      // A cancelled fetch begins at once, to end at once.
+      const onAbort = (): void => this.#startNow(fetch);
+      const start = (): void => {
+        // Node.js never frees a signal of `AbortSignal.any` that has a listener.
+        signal?.removeEventListener("abort", onAbort);
+        resolve();
+      };
+      const fetch: WaitingFetch = { priority, start };
       const position = this.#waiting.findIndex((other) => other.priority < priority);
       this.#waiting.splice(position === -1 ? this.#waiting.length : position, 0, fetch);
-      // A cancelled fetch begins at once, to end at once.
-      signal?.addEventListener("abort", () => this.#startNow(fetch), { once: true });
+      signal?.addEventListener("abort", onAbort);
       this.#startNext();
     });
   }

@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { AspenError, type Clock, type PeerAddress, type PeerId, type Transport } from "@aspenjs/api";
 import { selectAddresses } from "@aspenjs/api/internal";
 import type { NodeDescription } from "@aspenjs/protocol/internal";
@@ -42,6 +43,8 @@ export class MemberSurvey {
 
   constructor(deps: MemberSurveyDeps) {
     this.#deps = deps;
+    // Each name and address has a listener.
+    setMaxListeners(0, this.#stopping.signal);
     this.#reports = new Map(
       deps.addresses.map((address) => [address, new Map([[address, { address, kind: "unasked" }]])]),
     );
@@ -80,8 +83,7 @@ export class MemberSurvey {
   }
 
   async #followName(name: string, reports: Map<string, AddressReport>): Promise<void> {
-    // A signal of its own, because Node.js warns of more than ten listeners on one.
-    const signal = AbortSignal.any([this.#stopping.signal]);
+    const { signal } = this.#stopping;
     for (let followed: readonly string[] = []; !signal.aborted;) {
       const found = await this.#resolve(name).catch(asAspenError);
       const addresses = found instanceof AspenError ? [] : found;
@@ -102,7 +104,7 @@ export class MemberSurvey {
   }
 
   async #follow(address: string, reports: Map<string, AddressReport>): Promise<void> {
-    const signal = AbortSignal.any([this.#stopping.signal]);
+    const { signal } = this.#stopping;
     let report: AddressReport = { address, kind: "unasked" };
     reports.set(address, report);
     while (!signal.aborted && report.kind !== "self") {

@@ -159,8 +159,9 @@ function disturb({ world, random, copies }: Deployment): void {
   for (const { machine } of copies) {
     world.time.after(random.below(100_000), () => {
       if (random.below(2) === 0) {
-        for (const { machine: other } of copies)
+        for (const { machine: other } of copies) {
           if (other !== machine) world.network.reset(machine.peerId, other.peerId);
+        }
       } else if (machine.process !== undefined) world.time.after(random.below(2_500_000), machine.process.pause());
     });
   }

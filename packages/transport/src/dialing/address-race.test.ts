@@ -1,3 +1,4 @@
+import { getEventListeners } from "node:events";
 import { AspenError, type PeerEvent } from "@aspenjs/api";
 import { describe, expect, test } from "vitest";
 import type { Endpoint } from "../endpoint.ts";
@@ -242,4 +243,12 @@ describe("a desired peer with several addresses", () => {
     expect(logged.toSorted()).toEqual(["a dial failed /memory/other", "a dial failed /memory/right/old"]);
     await stop();
   });
+});
+
+test("a dial that has ended leaves no listener on its signal", async () => {
+  const { race, dials } = createRace();
+  const { signal } = new AbortController();
+  const dialled = race.dial("a", signal).catch(codeOf);
+  dials.get("a")?.reject(new AspenError("unavailable", "refused"));
+  expect([await dialled, getEventListeners(signal, "abort")]).toEqual(["unavailable", []]);
 });

@@ -47,7 +47,10 @@ export class AddressRace {
     const known = this.#attempts.get(address);
     const attempt = known ?? { address, outcome: Promise.withResolvers(), callers: 0, controller: undefined };
     attempt.callers += 1;
-    signal?.addEventListener("abort", () => this.#removeCaller(attempt, callerGaveUp(signal)), { once: true });
+    const onAbort = (): void => signal && this.#removeCaller(attempt, callerGaveUp(signal));
+    const stopListening = (): void => signal?.removeEventListener("abort", onAbort);
+    signal?.addEventListener("abort", onAbort, { once: true });
+    attempt.outcome.promise.then(stopListening, stopListening);
     if (known === undefined) {
       this.#attempts.set(address, attempt);
       this.#startNext();
