@@ -62,6 +62,30 @@ describe("json", () => {
     expect(refusalOf(() => json().encode(value as JsonValue))?.code).toBe("invalid_request");
   });
 
+  test.each([
+    ["a Promise, which JSON cannot hold: await it first", Promise.resolve(1)],
+    ["a Map", new Map([["a", 1]])],
+    ["a Set", new Set([1])],
+    ["an Error", Object.assign(new Error("lost"), { code: "kept" })],
+    ["an invalid Date", new Date(Number.NaN)],
+    ["of the class RegExp", /a/],
+    ["of the class ArrayBuffer", new ArrayBuffer(1)],
+    ["of the class URLSearchParams", new URLSearchParams("a=1")],
+    ["of the class Array Iterator", [1].values()],
+  ] as [string, unknown][])("a value is refused if it is %s", (what, user) => {
+    expect(() => json<unknown>().encode(user)).toThrow(`the value is ${what}`);
+    expect(() => json<unknown>().encode([{ user }])).toThrow(`the member "user" is ${what}`);
+  });
+
+  test("objects that show their content are written as JSON.stringify does", () => {
+    class User {
+      name = "Ada";
+    }
+    const map = Object.assign(new Map(), { toJSON: () => 1 });
+    const values = [new User(), Object.create(null), new Date(0), map, Uint8Array.of(1), new Uint8Array(), null];
+    expect(json<unknown>().encode(values)).toEqual(toBytes(JSON.stringify(values)));
+  });
+
   test.each(["", "{", "undefined", "{'a':1}", "\uFEFF1"])("%j cannot be read", (written) => {
     expect(refusalOf(() => json().decode(toBytes(written)))).toMatchObject({ code: "unsupported", retryable: false });
   });
@@ -122,7 +146,7 @@ test("types follow the codec", () => {
   expectTypeOf(json()).toEqualTypeOf<Codec<JsonValue>>();
   expectTypeOf(json(treeSchema)).toEqualTypeOf<Codec<Tree>>();
   // @ts-expect-error: a map is not a JSON value
-  expect(() => json().encode(new Map())).not.toThrow();
+  expect(() => json().encode(new Map())).toThrow(AspenError);
   // @ts-expect-error: a height is missing
   expect(() => json(treeSchema).encode({ name: "aspen" })).toThrow(AspenError);
 });

@@ -16,6 +16,7 @@ export type JsonValue =
 /** Limits of an error's details. */
 const ISSUES_SHOWN_MAX = 10;
 const ISSUES_LENGTH_MAX = 1_000;
+const NAME_LENGTH_MAX = 100;
 
 /**
  * JSON with sorted member names, so that equal values give equal bytes. A schema is any synchronous validator that
@@ -53,7 +54,10 @@ function stringify(value: unknown): string {
   return written;
 }
 
-function inOrder(_name: string, value: unknown): unknown {
+function inOrder(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
+  if (value === null && kindOf(this[name]) === "Date") {
+    throw contentError(name, "an invalid Date", "check how it is computed");
+  }
   if (typeof value === "number" && !Number.isFinite(value)) {
     throw new AspenError("invalid_request", `${value} has no JSON form`);
   }
@@ -66,7 +70,33 @@ function inOrder(_name: string, value: unknown): unknown {
     return value;
   }
   const members = Object.entries(value);
+  if (!isPlain) assertNoHiddenContent(name, value, members.length);
   return Object.fromEntries(members.sort(([left], [right]) => (left < right ? -1 : 1)));
+}
+
+/** JSON has only the enumerable members of an object, so most built-in classes would be stored as `{}`. */
+function assertNoHiddenContent(name: string, value: object, memberCount: number): void {
+  const kind = kindOf(value);
+  if (kind === "Promise") throw contentError(name, "a Promise", "await it first");
+  if (kind === "Map") throw contentError(name, "a Map", "use Object.fromEntries(map)");
+  if (kind === "Set") throw contentError(name, "a Set", "use [...set]");
+  if (kind === "Error" && !Object.keys(value).includes("message")) {
+    throw contentError(name, "an Error", "use { name: error.name, message: error.message }");
+  }
+  // The items of a typed array are its members.
+  if (memberCount === 0 && kind !== "Object" && !("length" in value)) {
+    throw contentError(name, `of the class ${kind}`, "convert it to text, an array or a plain object");
+  }
+}
+
+/** Unlike `instanceof`, it also works for objects of another realm. */
+function kindOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice("[object ".length, -1);
+}
+
+function contentError(name: string, what: string, remedy: string): AspenError {
+  const place = name === "" ? "the value" : `the member ${JSON.stringify(name.slice(0, NAME_LENGTH_MAX))}`;
+  return new AspenError("invalid_request", `${place} is ${what}, which JSON cannot hold: ${remedy}`);
 }
 
 function parse(written: string): unknown {
