@@ -1,7 +1,7 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { argumentChecks } from "./arguments/argument-checks.ts";
 export { STORE_SIGNATURES } from "./arguments/store-signatures.ts";
-export { encodeValueBlob, VALUE_BLOB_START, withValueBlob } from "./blobs/blob-reference.ts";
+export { BLOB_SHARE_PREFIX, encodeValueBlob, VALUE_BLOB_START, withValueBlob } from "./blobs/blob-reference.ts";
 export { blobReaderOf, withWholeValues } from "./blobs/whole-values.ts";
 export { contactOfFailure } from "./cluster/peer-contact.ts";
 export {

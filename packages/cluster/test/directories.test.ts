@@ -57,6 +57,20 @@ test("a ticket for a directory reads its files, and nothing else", async () => {
   await expect(reader.blobs.get(other.hash)).rejects.toMatchObject({ code: "not_found" });
 });
 
+test("KY3: deleting the key of a ticket ends its access to a directory and to the files at once", async () => {
+  const { hash } = await client.blobs.add(stream, { isDirectory: true, tag: "site" });
+  const blobs = (await client.blobs.list({ limit: 1_000 })).items.filter(({ byteLength }) => byteLength > 0);
+  expect(blobs.length).toBeGreaterThan(1);
+  const reader = await cluster.connect(await client.blobs.ticket(hash));
+  expect(await readDirectory(reader, hash)).toBe(true);
+  await client.deletePrefix("blob-shares/");
+  const next = await cluster.connect(await client.blobs.ticket(hash));
+  for (const { hash: each, byteLength } of blobs) {
+    expect(await next.store.readBlob({ hash: each, byteLength })).toHaveLength(byteLength);
+    await expect(reader.store.readBlob({ hash: each, byteLength })).rejects.toMatchObject({ code: "not_found" });
+  }
+});
+
 test("with a ticket for some keys, no sequence can be named: it could list the blobs of others", async () => {
   const secret = await client.blobs.add(new SeededRandom(9).bytes(100_000), { tag: "secret" });
   const limited = await cluster.connect(cluster.ticket({ id: "22".repeat(16), access: "write", keyPrefixes: ["a/"] }));

@@ -52,3 +52,6 @@ export function withValueBlob(entry: KeyValueEntry): KeyValueEntry {
   const blob = decodeValueBlob(entry.value);
   return blob === undefined ? entry : { ...entry, value: NO_BYTES, blob };
 }
+
+/** The keys by which blob tickets reach their blobs. */
+export const BLOB_SHARE_PREFIX = "blob-shares/";

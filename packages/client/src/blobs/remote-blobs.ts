@@ -12,7 +12,7 @@ import {
   type ValueBlob,
   type ValueSource,
 } from "@aspenjs/api";
-import { assertUserKey, encodeContinuation } from "@aspenjs/api/internal";
+import { assertUserKey, BLOB_SHARE_PREFIX, encodeContinuation } from "@aspenjs/api/internal";
 import { openDirectory, parseBlobHash, type BlobReads } from "@aspenjs/blobs";
 import { decodeClientTicket, protocolLimits } from "@aspenjs/protocol";
 import { bytesToHex } from "@aspenjs/runtime/internal";
@@ -35,10 +35,9 @@ import { writeBlob } from "./write-blob.ts";
 
 /** Prefixes of the keys of tags, and of blobs that a ticket shares. */
 const TAG_PREFIX = "blob-tags/";
-const SHARED_PREFIX = "blob-shares/";
 const SHARE_ID_BYTES = 16;
 /** The tickets of release 0.2.0 for one blob have a common key, which ends with the hash. */
-const OWN_SHARE_KEY = new RegExp(`^${SHARED_PREFIX}[0-9a-f]{64}/[0-9a-f]{${2 * SHARE_ID_BYTES}}$`);
+const OWN_SHARE_KEY = new RegExp(`^${BLOB_SHARE_PREFIX}[0-9a-f]{64}/[0-9a-f]{${2 * SHARE_ID_BYTES}}$`);
 
 /** The key by which this ticket alone keeps a blob. `undefined` for any other text. */
 export function shareKeyOf(ticket: string): string | undefined {
@@ -137,7 +136,7 @@ export class RemoteBlobs implements BlobClient {
   async ticket(hash: string, { ttlMs, ...options }: CallOptions & { readonly ttlMs?: number } = {}): Promise<string> {
     const blob = await this.#nameable(hash, options);
     // Each ticket has a key of its own, which ends with it. Its length is fixed, so no other key begins with it.
-    const key = `${SHARED_PREFIX}${blob.hash}/${bytesToHex(this.#random.bytes(SHARE_ID_BYTES))}`;
+    const key = `${BLOB_SHARE_PREFIX}${blob.hash}/${bytesToHex(this.#random.bytes(SHARE_ID_BYTES))}`;
     const request = issueTicketRequest({
       access: "read",
       keyPrefixes: [key],

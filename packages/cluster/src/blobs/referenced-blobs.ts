@@ -5,6 +5,7 @@
  * KY1  Once the state was scanned, every blob that an applied entry names is here, and held in the store.
  * KY2  A blob that was named here may be one that no key names any more. `refresh` compares with the state.
  * KY3  A key counts for `graceMs` after it has stopped naming a blob, so that watches and slow readers find the content.
+ *      The key of a blob ticket then only keeps the blob: deleting it takes the access back at once.
  */
 import {
   AspenError,
@@ -19,7 +20,7 @@ import {
   type StateMachine,
   type ValueBlob,
 } from "@aspenjs/api";
-import { isWrite, VALUE_BLOB_START, visitCommandValues } from "@aspenjs/api/internal";
+import { BLOB_SHARE_PREFIX, isWrite, VALUE_BLOB_START, visitCommandValues } from "@aspenjs/api/internal";
 import type { BlobHold, BlobStore } from "@aspenjs/blobs";
 import { decodeLogCommand, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol/internal";
 import { InterceptedMachine } from "../replication/intercepted-machine.ts";
@@ -143,7 +144,7 @@ export class ReferencedBlobs {
     const named = this.#named.get(hash);
     if (named === undefined) return false;
     this.#compare(hash, named);
-    return [...named.keys.keys()].some(isVisible);
+    return [...named.keys.keys()].some((key) => isVisible(key) && !this.#isEndedShare(key, hash));
   }
 
   /** The sequences whose children such keys name. */
@@ -151,7 +152,9 @@ export class ReferencedBlobs {
     const hashes: string[] = [];
     for (const [hash, { blob, keys }] of this.#named) {
       if (blob.format === undefined) continue;
-      if ([...keys].some(([key, { isSequence }]) => isSequence && isVisible(key))) hashes.push(hash);
+      if ([...keys].some(([key, { isSequence }]) => isSequence && isVisible(key) && !this.#isEndedShare(key, hash))) {
+        hashes.push(hash);
+      }
     }
     return hashes;
   }
@@ -233,6 +236,10 @@ export class ReferencedBlobs {
     if (keys.size > 0) return;
     hold.release();
     this.#named.delete(hash);
+  }
+
+  #isEndedShare(key: string, hash: string): boolean {
+    return key.startsWith(BLOB_SHARE_PREFIX) && !this.#names(key, hash);
   }
 
   #names(key: string, hash: string): boolean {
