@@ -1,7 +1,7 @@
-import { copyFile, statfs } from "node:fs/promises";
+import { copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { fileLength, isPresent } from "@aspenjs/runtime/internal/fs";
+import { diskSpace, fileLength, isPresent } from "@aspenjs/runtime/internal/fs";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import { SqliteCatalog } from "../sqlite/sqlite-catalog.ts";
 import { BlobStore, type ListedBlob } from "../store/blob-store.ts";
@@ -41,8 +41,8 @@ export async function examineBlobStore(options: ExamineBlobStoreOptions): Promis
   const [catalogBytes, logBytes] = await Promise.all([fileLength(original), fileLength(`${original}-wal`)]);
   if (catalogBytes === undefined) return { kind: "missing" };
   const neededBytes = catalogBytes + (logBytes ?? 0);
-  const { bavail, bsize } = await statfs(scratchDirectory);
-  if (bavail * bsize < neededBytes) return { kind: "noRoom", neededBytes, availableBytes: bavail * bsize };
+  const { availableBytes } = await diskSpace(scratchDirectory);
+  if (availableBytes < neededBytes) return { kind: "noRoom", neededBytes, availableBytes };
   try {
     await copyFile(original, copy);
     if (logBytes !== undefined) await copyFile(`${original}-wal`, `${copy}-wal`);

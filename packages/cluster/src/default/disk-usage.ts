@@ -1,6 +1,6 @@
-import { readdir, statfs } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { fileLength, ifPresent } from "@aspenjs/runtime/internal/fs";
+import { diskSpace, fileLength, ifPresent } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "@aspenjs/data-directory";
 import type { DiskUsage } from "../space/space-budget.ts";
 
@@ -8,13 +8,12 @@ import type { DiskUsage } from "../space/space-budget.ts";
 export async function measureDataDirectory(directory: string): Promise<DiskUsage> {
   const { log, state, blobs, documents } = dataPaths(directory);
   const [snapshots, documentFiles] = await Promise.all([fileSizes(join(state, "snapshots")), fileSizes(documents)]);
-  const parts = await Promise.all([log, state, blobs, documents].map((part) => ifPresent(statfs(part))));
-  let fullest = await statfs(directory);
-  for (const part of parts) if (part && part.bavail * part.bsize < fullest.bavail * fullest.bsize) fullest = part;
-  if (fullest.blocks === 0) throw new Error(`the file system of ${directory} does not report its size`);
+  const parts = await Promise.all([log, state, blobs, documents].map((part) => ifPresent(diskSpace(part))));
+  let fullest = await diskSpace(directory);
+  for (const part of parts) if (part && part.availableBytes < fullest.availableBytes) fullest = part;
+  if (fullest.totalBytes === 0) throw new Error(`the file system of ${directory} does not report its size`);
   return {
-    totalBytes: fullest.blocks * fullest.bsize,
-    availableBytes: fullest.bavail * fullest.bsize,
+    ...fullest,
     walBytes: (await fileLength(join(state, "state.sqlite-wal"))) ?? 0,
     snapshotBytes: totalOf(snapshots, () => true),
     incomingBytes: totalOf(snapshots, (name) => name.startsWith("incoming")),

@@ -1,13 +1,13 @@
-import { copyFile, rm, statfs } from "node:fs/promises";
+import { copyFile, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { fileLength, ifPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
-import BetterSqlite3 from "better-sqlite3";
+import { diskSpace, fileLength, ifPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { findInconsistency } from "../document/consistency.ts";
 import { SharedDocument } from "../document/shared-document.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
 import type { KeyId } from "../keys/key-id.ts";
 import { SqliteStore } from "./sqlite-store.ts";
+import BetterSqlite3 from "better-sqlite3";
 
 /** Which file to examine, and where a temporary copy may go. */
 export interface ExamineDocumentOptions {
@@ -32,8 +32,8 @@ export async function examineDocument(options: ExamineDocumentOptions): Promise<
   const { path, scratchDirectory } = options;
   const copy = join(scratchDirectory, basename(path));
   const neededBytes = ((await fileLength(path)) ?? 0) + ((await fileLength(`${path}-wal`)) ?? 0);
-  const { bavail, bsize } = await statfs(scratchDirectory);
-  if (bavail * bsize < neededBytes) return { kind: "noRoom", neededBytes, availableBytes: bavail * bsize };
+  const { availableBytes } = await diskSpace(scratchDirectory);
+  if (availableBytes < neededBytes) return { kind: "noRoom", neededBytes, availableBytes };
   try {
     await copyFile(path, copy);
     for (const suffix of ["-wal", "-synced"]) await ifPresent(copyFile(path + suffix, copy + suffix));

@@ -1,3 +1,4 @@
+import type { StatsFs } from "node:fs";
 import { open, stat, statfs } from "node:fs/promises";
 
 /** The error code of the operating system, such as `ENOENT`; an empty string for other errors. */
@@ -29,10 +30,18 @@ export async function isPresent(path: string): Promise<boolean> {
   return (await fileLength(path)) !== undefined;
 }
 
-/** The free space of the disk that holds this path, without what is reserved for root. */
+/** The size of the disk that holds this path, and its free space without what is reserved for root. */
+export async function diskSpace(
+  path: string,
+): Promise<{ readonly totalBytes: number; readonly availableBytes: number }> {
+  const { blocks, bavail, bsize, frsize }: StatsFs & { frsize?: number } = await statfs(path);
+  // Blocks are counted in `frsize`, which older versions of Node.js do not report. `bsize` is the best size of a transfer.
+  const blockBytes = frsize || bsize;
+  return { totalBytes: blocks * blockBytes, availableBytes: bavail * blockBytes };
+}
+
 export async function availableBytes(path: string): Promise<number> {
-  const { bavail, bsize } = await statfs(path);
-  return bavail * bsize;
+  return (await diskSpace(path)).availableBytes;
 }
 
 /** The beginning of a file. Also reads pipes, such as `<(…)` in a shell, which return their content in parts. */

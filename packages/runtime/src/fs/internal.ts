@@ -14,6 +14,7 @@ export {
 } from "./durable-file.ts";
 export {
   availableBytes,
+  diskSpace,
   fileLength,
   ifPresent,
   isMissingFile,
