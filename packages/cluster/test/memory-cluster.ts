@@ -147,6 +147,12 @@ export class MemoryCluster {
     return created.node;
   }
 
+  setAvailableBytes(nodeId: NodeId, availableBytes: number): void {
+    const disks = this.#disks.get(`peer-${nodeId}`);
+    if (disks === undefined) throw new Error(`node ${nodeId} has no disk`);
+    disks.storage.availableBytes = availableBytes;
+  }
+
   /** Stops the node, and starts it again with its disks. */
   async restartNode(nodeId: NodeId, overrides: NodeOverrides = {}): Promise<AspenNode> {
     await this.node(nodeId).stop();

@@ -29,6 +29,8 @@ export interface OwnReading extends SpaceReport {
   readonly budget: Budget;
   readonly disk: DiskUsage;
   readonly mark: LedgerMark;
+  /** Nothing was applied since the log and the WAL were shrunk, so waiting frees no space. */
+  readonly isReclaimed: boolean;
 }
 
 /** Keep-alives and sessions continue at all times, and must not keep a node from settling. */
@@ -89,8 +91,11 @@ export class OwnSpace {
       const disk = await measureDisk();
       const budget = budgetOf({ disk, state, blobBytes, documentUsedBytes: this.#deps.documentUsedBytes() }, config);
       const previous = this.reading?.space;
-      const space = spaceOf(budget, previous, reclaimed === this.#reclaimed && this.#isSettled(budget));
-      this.reading = { space, budget, disk, appliedIndex, mark: ledger.withoutUnapplied(begun, appliedIndex) };
+      const isSettled = reclaimed === this.#reclaimed && this.#isSettled(budget);
+      const space = spaceOf(budget, previous, isSettled);
+      const mark = ledger.withoutUnapplied(begun, appliedIndex);
+      const isReclaimed = isSettled && appliedIndex === reclaimed?.index;
+      this.reading = { space, budget, disk, appliedIndex, mark, isReclaimed };
       this.#hasWarned = false;
       if ((space.status === "full") === (previous?.status === "full")) return;
       const fields = {

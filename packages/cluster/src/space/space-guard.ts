@@ -2,7 +2,8 @@
  * Decides what may reach the disks of the cluster.
  *
  * Invariants
- * FS4  Commands that add no data may use the reserve. They wait only while the disk is about to be really full.
+ * FS4  Commands that add no data may use the reserve. When the disk is about to be really full, they wait while the node
+ *      reclaims space, and are refused if that is not enough.
  * FS5  A node takes no entries and no snapshot that do not fit its disk, whatever the sender knows. It falls behind instead.
  */
 import {
@@ -22,7 +23,7 @@ import { MemberSpace, type MemberReading, type MemberSpaceDeps } from "./member-
 import { OwnSpace, type OwnReading, type OwnSpaceDeps } from "./own-space.ts";
 import { costOfWrite, verdictOf, type Cost } from "./space-budget.ts";
 import { SpaceLedger } from "./space-ledger.ts";
-import { mebibytes, spaceRefusal } from "./space-refusal.ts";
+import { floorRefusal, mebibytes, spaceRefusal } from "./space-refusal.ts";
 import { encodeSpaceReport } from "./space-report.ts";
 
 export interface SpaceGuardDeps
@@ -161,8 +162,10 @@ export class SpaceGuard {
     const reading = this.#own?.reading;
     if (reading === undefined || cost.diskBytes <= this.#spareBytes(reading)) return undefined;
     this.#refreshSoon();
-    const kind = reading.space.status === "full" && cost.diskBytes > reading.disk.availableBytes ? "refuse" : "retry";
-    return spaceRefusal(this.#deps.nodeId, reading.space, { kind, limit: "reserve" });
+    const { space, disk, budget, isReclaimed } = reading;
+    const isFinal = space.status === "full" && cost.diskBytes > (isReclaimed ? budget.spareBytes : disk.availableBytes);
+    if (isFinal) return floorRefusal(this.#deps.nodeId, disk.availableBytes);
+    return spaceRefusal(this.#deps.nodeId, space, { kind: "retry", limit: "reserve" });
   }
 
   /** A final refusal of any member comes before another member's request to retry. */

@@ -22,6 +22,16 @@ export function spaceRefusal(
   return new AspenError("resource_exhausted", message, { details, retryable: false });
 }
 
+/** Even a deletion has to be written to the log first. */
+export function floorRefusal(nodeId: NodeId, availableBytes: number): AspenError {
+  const problem = `the disk of node ${nodeId} has ${mebibytes(availableBytes)} free, which is too little for any write, also for a deletion`;
+  const message = `${problem}. Remove other files from that disk, or enlarge it; writes then resume by themselves`;
+  return new AspenError("resource_exhausted", message, {
+    details: { nodeId, limit: "reserve", outcome: "not_applied" },
+    retryable: false,
+  });
+}
+
 /** Earlier releases refuse large values with `disk_full`. */
 export function isLackOfSpace({ code, details }: AspenError): boolean {
   return code === "disk_full" || (code === "resource_exhausted" && details["limit"] !== undefined);
