@@ -29,7 +29,7 @@ export interface MemoryHostOptions {
   /** By default the node observes no peers. */
   readonly observation?: NodeObservation;
   /** By default the state is whole. */
-  readonly backup?: AspenClient["backup"];
+  readonly backup?: (...options: Parameters<AspenClient["backup"]>) => ReturnType<AspenClient["backup"]>;
   readonly stateCheck?: StateCheck;
   /** The node registry, empty by default. */
   readonly nodes?: readonly RegisteredNode[];
@@ -189,7 +189,7 @@ export class MemoryHost {
       rotateSecret:
         this.#options.rotateSecret ??
         (() => Promise.reject(new AspenError("unsupported", "secrets are not supported"))),
-      backup: this.#options.backup ?? (() => unsupportedBackup()),
+      backup: (this.#options.backup ?? (() => unsupportedBackup())) as AspenClient["backup"],
       close,
       [Symbol.asyncDispose]: close,
     };

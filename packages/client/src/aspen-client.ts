@@ -75,6 +75,11 @@ export interface AspenClient extends Primitives, TextStore, AsyncDisposable {
    */
   rotateSecret(step: RotateSecretOptions, options?: CallOptions): Promise<SecretRotationStatus>;
   /**
+   * Writes a backup to a file that only its owner can read. An earlier file is replaced when the new one is complete.
+   * @throws AspenError `unsupported` unless the client is from `open`, or from `connect` on Node.js
+   */
+  backup(path: string, options?: BackupOptions): Promise<void>;
+  /**
    * The bytes of a backup of the whole cluster, as of one moment after this call: keys with their revisions, leases and the
    * content of large values. They are the file that `aspen-node restore` reads. What arrives is checked, and the last piece
    * comes only if all of it is complete. Needs a ticket with access `admin` to all keys.

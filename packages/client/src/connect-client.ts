@@ -1,6 +1,7 @@
 import { AspenError, SILENT_LOGGER, type Clock, type Logger, type Random } from "@aspenjs/api";
 import { clientTicketBytes, decodeClientTicket, ticketError, ticketKindOf, type ClientTicket } from "@aspenjs/protocol";
 import type { AspenClient } from "./aspen-client.ts";
+import type { WriteFile } from "./backup/remote-backup.ts";
 import { ValueStreams } from "./blobs/value-streams.ts";
 import { CallDriver } from "./calls/call-driver.ts";
 import { deadlineOf } from "./calls/pending-call.ts";
@@ -35,6 +36,8 @@ export interface ConnectClientOptions {
   readonly ownsTransport?: boolean;
   /** Aborts, with an `AspenError`, when the node in this process has failed. All calls then fail with it. @internal */
   readonly failure?: AbortSignal;
+  /** For `backup(path)`, because this module also runs in browsers. @internal */
+  readonly writeFile?: WriteFile;
   /** What `openMemory` needs to control time, and to know when the process may exit. @internal */
   readonly testing?: {
     /** The clocks of leases, locks and the like; see `StoreEnvironment`. */
@@ -132,6 +135,7 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
     clock,
     ...options.testing?.clocks,
     random,
+    writeFile: options.writeFile,
     ownsTransport: options.ownsTransport ?? false,
   });
   return { driver, client };

@@ -27,7 +27,7 @@ import type { Primitives } from "@aspenjs/coordination";
 import { clientPrimitives } from "@aspenjs/coordination/internal";
 import { encodeClientCall, PROTOCOL_IDS, type SecretRotationStatus } from "@aspenjs/protocol";
 import type { AspenClient } from "./aspen-client.ts";
-import { readRemoteBackup, type BackupOptions } from "./backup/remote-backup.ts";
+import { namesFile, readRemoteBackup, type BackupOptions, type WriteFile } from "./backup/remote-backup.ts";
 import type { BlobClient } from "./blobs/blob-client.ts";
 import { RemoteBlobs, shareKeyOf } from "./blobs/remote-blobs.ts";
 import { ValueReferences } from "./blobs/value-references.ts";
@@ -75,6 +75,7 @@ export interface RemoteClientParts {
   readonly clock: Clock;
   readonly retryClock?: Clock | undefined;
   readonly random: Random;
+  readonly writeFile: WriteFile | undefined;
   /** `close` stops the transport too. */
   readonly ownsTransport: boolean;
 }
@@ -165,7 +166,33 @@ export class RemoteClient extends CallsAndPrimitives implements AspenClient {
     throw new AspenError("unavailable", "the connection changed to another node during the call");
   }
 
-  async *backup(options?: BackupOptions): AsyncGenerator<Uint8Array, void> {
+  backup(path: string, options?: BackupOptions): Promise<void>;
+  backup(options?: BackupOptions): AsyncGenerator<Uint8Array, void>;
+  backup(first?: string | BackupOptions, options?: BackupOptions): Promise<void> | AsyncGenerator<Uint8Array, void> {
+    if (typeof first === "string") return this.#writeBackup(first, options);
+    // A caller that expects a file never reads the bytes, and would get no error either.
+    if (options !== undefined || namesFile(first)) {
+      throw new AspenError(
+        "invalid_request",
+        'the path must be a string, and come first. Example: await backup("nightly.backup")',
+      );
+    }
+    return this.#backupBytes(first);
+  }
+
+  async #writeBackup(path: string, options: BackupOptions | undefined): Promise<void> {
+    CLIENT_SIGNATURES.backup(options);
+    const { writeFile } = this.#parts;
+    if (writeFile === undefined) {
+      throw new AspenError(
+        "unsupported",
+        "this client writes no files. Example: await writeFile(path, client.backup())",
+      );
+    }
+    await writeFile(path, this.#backupBytes(options), options?.signal);
+  }
+
+  async *#backupBytes(options: BackupOptions | undefined): AsyncGenerator<Uint8Array, void> {
     CLIENT_SIGNATURES.backup(options);
     yield* readRemoteBackup(this.#parts.streams, options ?? {});
   }

@@ -27,6 +27,17 @@ export interface BackupOptions extends TransferOptions {
   readonly onDigest?: (digest: string) => void;
 }
 
+export type WriteFile = (
+  path: string,
+  pieces: AsyncIterable<Uint8Array>,
+  signal: AbortSignal | undefined,
+) => Promise<void>;
+
+/** Whether the argument is a URL, a stream, or options with a path. */
+export function namesFile(argument: unknown): boolean {
+  return ["href", "write", "path", "file"].some((name) => name in Object(argument));
+}
+
 /**
  * Reads a backup from one node. Another node is tried only as long as nothing has arrived, because each makes a backup of its
  * own.

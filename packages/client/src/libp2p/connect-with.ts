@@ -1,6 +1,7 @@
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createClientTransport } from "@aspenjs/transport/client";
 import type { AspenClient } from "../aspen-client.ts";
+import type { WriteFile } from "../backup/remote-backup.ts";
 import { connectClient } from "../connect-client.ts";
 import type { ConnectOptions } from "./connect-arguments.ts";
 import { RenewedTicket, type TicketSource } from "./renewed-ticket.ts";
@@ -9,7 +10,10 @@ import { RenewedTicket, type TicketSource } from "./renewed-ticket.ts";
 const GATE = { mayConnect: () => true, mayUse: () => true };
 
 /** A client with a transport of its own. The export condition `browser` selects the transport over WebSockets. */
-export async function connectWith(ticket: string | TicketSource, options: ConnectOptions): Promise<AspenClient> {
+export async function connectWith(
+  ticket: string | TicketSource,
+  options: ConnectOptions & { readonly writeFile?: WriteFile },
+): Promise<AspenClient> {
   const clock = createSystemClock();
   const random = createSystemRandom();
   const { logger } = options;

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { findDefaultTicket, TICKET_FILE_BYTES_MAX, type FoundTicket } from "@aspenjs/protocol/internal";
 import { ifPresent, readTextFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
 import type { AspenClient } from "../aspen-client.ts";
 import { givenTicket, readOptions, type ConnectOptions, type ConnectParameters } from "./connect-arguments.ts";
 import { connectWith } from "./connect-with.ts";
@@ -27,7 +28,7 @@ export function connect(
  */
 export function connect(ticket: string | TicketSource | undefined, options?: ConnectOptions): Promise<AspenClient>;
 export async function connect(...parameters: ConnectParameters): Promise<AspenClient> {
-  const options = readOptions(parameters);
+  const options = { ...readOptions(parameters), writeFile: writePrivateOutput };
   if ("ticket" in options) return connectWith(givenTicket(options.ticket, REMEDY), options);
   const { text, source } = await defaultTicket();
   try {

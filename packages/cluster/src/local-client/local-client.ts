@@ -24,7 +24,7 @@ export interface LocalClientDeps {
   readonly logger: Logger;
 }
 
-export type LocalClientOptions = Pick<ConnectClientOptions, "deadlineMs" | "failure">;
+export type LocalClientOptions = Pick<ConnectClientOptions, "deadlineMs" | "failure" | "writeFile">;
 
 /** The client of the program that runs this node. It is created when the program first asks for its store. */
 export class LocalClient {

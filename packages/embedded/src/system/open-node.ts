@@ -10,6 +10,7 @@ import { faultError } from "@aspenjs/data-directory/internal";
 import { writeNodeFile } from "@aspenjs/data-directory/internal/fs";
 import { TICKET_FILE_NAME } from "@aspenjs/protocol/internal";
 import { makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { wrongCall, type CheckedOptions } from "../open-options.ts";
@@ -97,6 +98,7 @@ async function assertAloneOrListening(node: AspenNode, { directory, listen }: Ch
 function owningClient(node: AspenNode, { callDeadlineMs }: CheckedOptions, failure: AbortSignal): AspenClient {
   const client = node.createClient({
     failure,
+    writeFile: writePrivateOutput,
     ...(callDeadlineMs === undefined ? {} : { deadlineMs: callDeadlineMs }),
   });
   const closeClient = client.close.bind(client);

@@ -13,3 +13,4 @@ export type { OutputFile, OutputFileOptions } from "./output-file.ts";
 export type { OutputTarget } from "./output-target.ts";
 export type { StagedDirectoryOptions } from "./staged-directory.ts";
 export type { StagedFileOptions, StagedOutput } from "./staged-file.ts";
+export { writePrivateOutput } from "./private-output.ts";
