@@ -114,7 +114,12 @@ export class RemoteBlobs implements BlobClient {
 
   async delete(hash: string, options?: CallOptions): Promise<void> {
     const request = { kind: "deleteBlob", hash: parseBlobHash(hash) } as const;
-    if ((await this.#driver.call(request, options)) > 0) return;
+    const isDeleted = await this.#driver.run({ ...options, repeatability: "repeatable" }, async (call) => {
+      const count = await this.#driver.request(call, request.kind, () => request);
+      // An attempt whose answer came too late leaves nothing for the next one to delete.
+      return count > 0 || call.policy.mayHaveTakenEffect;
+    });
+    if (isDeleted) return;
     throw new AspenError("not_found", `no node has blob ${request.hash}`);
   }
 
