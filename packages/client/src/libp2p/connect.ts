@@ -2,8 +2,8 @@ import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { findDefaultTicket, TICKET_FILE_BYTES_MAX, type FoundTicket } from "@aspenjs/protocol/internal";
 import { ifPresent, readTextFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
-import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
 import type { AspenClient } from "../aspen-client.ts";
+import type { WriteFile } from "../backup/remote-backup.ts";
 import { givenTicket, readOptions, type ConnectOptions, type ConnectParameters } from "./connect-arguments.ts";
 import { connectWith } from "./connect-with.ts";
 import type { TicketSource } from "./renewed-ticket.ts";
@@ -28,7 +28,7 @@ export function connect(
  */
 export function connect(ticket: string | TicketSource | undefined, options?: ConnectOptions): Promise<AspenClient>;
 export async function connect(...parameters: ConnectParameters): Promise<AspenClient> {
-  const options = { ...readOptions(parameters), writeFile: writePrivateOutput };
+  const options = { ...readOptions(parameters), writeFile };
   if ("ticket" in options) return connectWith(givenTicket(options.ticket, REMEDY), options);
   const { text, source } = await defaultTicket();
   try {
@@ -38,6 +38,12 @@ export async function connect(...parameters: ConnectParameters): Promise<AspenCl
     const { code, message, retryable, details, cause } = error;
     throw new AspenError(code, `${message} (the ticket is from ${source})`, { retryable, details, cause });
   }
+}
+
+/** Loaded on demand, because every command of the command line loads this module. */
+async function writeFile(...parameters: Parameters<WriteFile>): Promise<void> {
+  const { writePrivateOutput } = await import("@aspenjs/runtime/internal/output");
+  await writePrivateOutput(...parameters);
 }
 
 async function defaultTicket(): Promise<FoundTicket> {
