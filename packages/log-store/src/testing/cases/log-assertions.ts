@@ -1,4 +1,5 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { deepEqual, equal, fail } from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
 import {
   AssertionFailure,
   type LogEntry,
@@ -17,7 +18,11 @@ function plain(entry: LogEntry): LogEntry {
 }
 
 export function assertSameEntries(actual: readonly LogEntry[], expected: readonly LogEntry[]): void {
-  deepEqual(actual.map(plain), expected.map(plain));
+  equal(actual.length, expected.length);
+  const wanted = expected.map(plain);
+  // `deepEqual` would describe the difference byte by byte, which takes gigabytes for a large command.
+  const wrong = actual.find((entry, position) => !isDeepStrictEqual(plain(entry), wanted[position]));
+  if (wrong !== undefined) fail(`entry ${wrong.index} differs from the expected one`);
 }
 
 export function assertSameLog(store: LogStore, model: ModelLog): void {
