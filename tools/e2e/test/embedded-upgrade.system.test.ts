@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { connect, open, type AspenClient, type OpenOptions } from "@aspenjs/embedded";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi, type TestContext } from "vitest";
 import { freePorts } from "../../workspace/free-ports.ts";
 import { eventually, within } from "../src/bounded-wait.ts";
 import { hasRelease, installRelease, LAST_RELEASE } from "../src/earlier-release.ts";
@@ -55,13 +55,18 @@ async function expectAllWork(aspen: AspenClient, copies: readonly ReturnType<typ
   }
 }
 
-test("copies of the last release are upgraded in turn: no call fails, nothing is lost, each job counts once", async ({
-  skip,
-}) => {
+async function prepareLastRelease(skip: TestContext["skip"]) {
   skip(!(await hasRelease(LAST_RELEASE)), `this clone lacks the commit ${LAST_RELEASE.commit}`);
   const { embedded } = await installRelease(LAST_RELEASE);
   const root = await mkdtemp(join(tmpdir(), "aspen-upgrade-"));
   onTestFinished(() => rm(root, { recursive: true }));
+  return { embedded, root };
+}
+
+test("copies of the last release are upgraded in turn: no call fails, nothing is lost, each job counts once", async ({
+  skip,
+}) => {
+  const { embedded, root } = await prepareLastRelease(skip);
   const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
   const shared = { peers, secret: "5a".repeat(32), deadlineMs: STEP_MS_MAX, callDeadlineMs: 60_000 };
   const earlier = peers.map((listen, place) =>
@@ -96,10 +101,7 @@ test("copies of the last release are upgraded in turn: no call fails, nothing is
 test("a new copy joins copies of the last release whose leader it does not list, and takes that one's vote", async ({
   skip,
 }) => {
-  skip(!(await hasRelease(LAST_RELEASE)), `this clone lacks the commit ${LAST_RELEASE.commit}`);
-  const { embedded } = await installRelease(LAST_RELEASE);
-  const root = await mkdtemp(join(tmpdir(), "aspen-upgrade-"));
-  onTestFinished(() => rm(root, { recursive: true }));
+  const { embedded, root } = await prepareLastRelease(skip);
   const [added = "", ...peers] = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
   const shared = { secret: "5a".repeat(32), deadlineMs: STEP_MS_MAX, callDeadlineMs: 60_000 };
   const earlier = peers.map((listen, place) =>
