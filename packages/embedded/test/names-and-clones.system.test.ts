@@ -31,7 +31,7 @@ async function shareName(addresses: readonly string[]) {
   });
 }
 
-test("one name and a number make one cluster, although nobody listens at its IPv6 address", async () => {
+test("one name and a number make one cluster, although no copy listens on its IPv6 address", async () => {
   const optionsOf = await shareName([...HOSTS, "::1"]);
   const copies = await Promise.all(HOSTS.map((host) => openForTest({ ...optionsOf(host), voters: 3 })));
   const numbers = await Promise.all(copies.map((copy) => copy.counter("invoices").add(1)));

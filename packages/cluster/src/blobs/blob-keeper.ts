@@ -194,7 +194,7 @@ export class BlobKeeper {
       try {
         await lost.fetch(blob, { signal: this.#stopping.signal });
         failuresLeft += 1;
-        this.#noteMended();
+        this.#noteRepaired();
       } catch (error) {
         failuresLeft -= 1;
         // The health check reports lost values separately, with their keys.
@@ -206,7 +206,7 @@ export class BlobKeeper {
     if (this.#unstored.size === 0) faults.clear(REPAIR);
   }
 
-  #noteMended(): void {
+  #noteRepaired(): void {
     for (const hash of this.#damaged) {
       if (this.#deps.store.status(hash).kind !== "complete") continue;
       this.#damaged.delete(hash);

@@ -207,7 +207,7 @@ test("MF3: a voter hands its vote over when it stops, and gets it back after a r
   expect(await membershipAt(1)).toMatchObject({ voters: [1, 2, 3], learners: [4] });
 });
 
-test("MF3: a voter that nobody can replace stays one", async () => {
+test("MF3: a voter keeps its vote if no copy can replace it", async () => {
   await formThree();
   await cluster.node(3).stop();
   await cluster.pass(60_000);
