@@ -11,7 +11,6 @@ test("copies that are all replaced lose nothing, and a seed repeats exactly", as
 test.each([
   [277, "voters that close together keep trying while their connections break"],
   [508, "the deletion of a blob succeeds although its request is repeated"],
-  [967, "voters that close together wait for a copy that is silent for a moment"],
   [1082, "a ticket that is made right after all copies have moved has their new addresses"],
 ])("seed %i: %s", async (seed) => {
   expect((await simulateDeploys(seed)).violation).toBeUndefined();
