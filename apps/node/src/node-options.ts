@@ -108,7 +108,12 @@ function bootstrapOf(values: SettingValues): NodeOptions["bootstrap"] {
 function nodeConfigOf(values: SettingValues): NodeConfig {
   const leaseDriftMs = values.leaseDriftMs === "off" ? undefined : values.leaseDriftMs;
   // This does not compile if a field has no setting of its name.
-  const all: NodeConfig = { ...values, leaseDriftMs, isPromotingLearners: values.promoteLearners };
+  const all: NodeConfig = {
+    ...values,
+    leaseDriftMs,
+    isPromotingLearners: values.promoteLearners,
+    isClockUnreliable: values.unreliableClock,
+  };
   const fields = Object.entries(all).filter(([name]) => name in NODE_CONFIG_DEFAULTS);
   return { ...NODE_CONFIG_DEFAULTS, ...Object.fromEntries(fields) };
 }

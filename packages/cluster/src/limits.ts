@@ -104,6 +104,8 @@ const bounds = {
   leasePollMs: 200,
   /** Leases that one log entry ends. A node does nothing else while it applies the entry. */
   expiryBatchMax: 1_000,
+  /** Writes and reads that wait for a new leader to delete the expired keys. */
+  heldCallsMax: 65_536,
   /** The least time between two entries that end leases, unless more than a batch is due. */
   expirySpacingMs: 25,
   /** A lease ends this long after its deadline: the answer to its owner's last keep-alive may still be on the way. */

@@ -45,6 +45,11 @@ export interface NodeConfig extends LogRetention {
   readonly clientsMax?: number | undefined;
   /** Watches of all clients of this node; one ticket gets nine tenths of them. Default 100,000. */
   readonly watchesMax?: number | undefined;
+  /**
+   * For machines whose wall clock may be wrong at their start: times to live, delays and rate limits then pause while the
+   * cluster has no leader. Set it on all nodes. Default `false`.
+   */
+  readonly isClockUnreliable?: boolean | undefined;
   /** Changes that may be queued for one client. Beyond it the client's watches read the history later. */
   readonly watchQueueBytesMax: number;
   /** Larger values are stored as blobs. At most 1 MiB. */
@@ -85,6 +90,7 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
   membershipCooldownMs: 0,
   voters: undefined,
   isPromotingLearners: false,
+  isClockUnreliable: false,
   clientsMax: limits.clientsMax,
   watchesMax: limits.watchersMax,
   watchQueueBytesMax: limits.watchQueueBytesMax,
@@ -109,7 +115,7 @@ export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>
 
 export function raftOptions(nodeId: NodeId, config: NodeConfig): RaftNodeOptions {
   const { watchQueueBytesMax: _watching, membershipCooldownMs: _cooldown, ...most } = config;
-  const { clientsMax: _clients, watchesMax: _watches, voters: _voters, ...others } = most;
+  const { clientsMax: _clients, watchesMax: _watches, voters: _voters, isClockUnreliable: _clock, ...others } = most;
   const { inlineValueBytesMax: _inline, valueBytesMax: _bytes, valueReplicas: _replicas, ...more } = others;
   const { blobGraceMs: _grace, cacheBytesMax: _cache, reserveBytes: _reserve, quotaBytes: _quota, ...rest } = more;
   const { leaseDriftMs, retainedBytesMax, isPromotingLearners: _promoting, ...timing } = rest;

@@ -72,6 +72,7 @@ export {
   type PrepareInitMessage,
   type ReportMessage,
 } from "./nodes/cluster-message.ts";
+export { CLOCK_RECORD_KEY, decodeClockRecord, encodeClockRecord, type ClockRecord } from "./nodes/clock-record.ts";
 export { decodeRoster, encodeRoster, ROSTER_KEY, type Roster } from "./nodes/roster.ts";
 export { decodeNodeRegistry, encodeNodeRegistry, NODE_REGISTRY_KEY, type NodeRegistry } from "./nodes/node-registry.ts";
 export type { PrepareInitAnswer } from "./nodes/peer-exchanges.ts";

@@ -18,5 +18,6 @@ export function decorate<Target, Name extends keyof Target, Own extends object>(
 /** What a state machine answers at once, from memory. */
 export const INSTANT_READS = [
   ...(["appliedState", "damage", "fault", "revision", "logTimeMs", "firstRevision", "latestSnapshot"] as const),
-  ...(["get", "scan", "lease", "leases", "leasesDueBy", "leaseKeys", "changesFrom", "hasExpiryIndex"] as const),
+  ...(["get", "scan", "lease", "leases", "leasesDueBy", "keyLeasesDueBy", "leaseKeys"] as const),
+  ...(["changesFrom", "hasExpiryIndex"] as const),
 ];

@@ -95,4 +95,18 @@ export const DEPLOY_CANARIES: readonly (Canary & { readonly why: string })[] = [
     find: "node.peers.sendSecrets(member, secrets)",
     replace: "Promise.resolve(true)",
   },
+  {
+    name: "downtime-does-not-count",
+    why: "keys outlive their time while the cluster is off",
+    file: `${CLUSTER}/time/time-keeper.ts`,
+    find: "logClock.advance(gapMs);",
+    replace: "",
+  },
+  {
+    name: "fastest-clock-decides",
+    why: "one clock that has jumped ends keys early",
+    file: `${CLUSTER}/time/clock-offsets.ts`,
+    find: "gapMs: ofMajority(known)",
+    replace: "gapMs: Math.max(...known)",
+  },
 ];

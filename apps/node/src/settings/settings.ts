@@ -331,6 +331,12 @@ export const SETTINGS = {
     default: DRIFT_BOUNDS_DEFAULT.alertMs,
     help: "log an error if they differ by this much; the safety of data does not depend on wall clocks",
   },
+  unreliableClock: {
+    kind: "switch",
+    section: "observation",
+    default: false,
+    help: "do not count downtime towards times to live and delays, because the wall clock may be wrong",
+  },
   tracing: {
     kind: "switch",
     section: "observation",

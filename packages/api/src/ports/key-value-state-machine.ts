@@ -62,6 +62,11 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
   leases(after: LeaseId, limit: number): readonly StoredLease[];
   /** Leases whose deadline is at or before this log time, in the order of their ids. */
   leasesDueBy(logTimeMs: number, limit: number): readonly LeaseId[];
+  /**
+   * The same for the leases of keys with a time to live. Without this method, such keys get the grace of granted leases
+   * after a change of leader.
+   */
+  keyLeasesDueBy?(logTimeMs: number, limit: number): readonly LeaseId[];
   leaseKeys(leaseId: LeaseId, limit: number): LeaseKeys;
   /**
    * Changes from this revision on: about `bytesMax` bytes at most, but at least one revision. `compacted` below

@@ -5,7 +5,7 @@ import { readHandlers } from "./read-handlers.ts";
 import { writeHandlers, type WriteHandlerDeps } from "./write-handlers.ts";
 
 export function keysFeature(
-  node: Needs<"nodeId" | "raft" | "state" | "space" | "directory" | "peers" | "tickets" | "clock" | "random">,
+  node: Needs<"nodeId" | "raft" | "state" | "gate" | "space" | "directory" | "peers" | "tickets" | "clock" | "random">,
   uses: Pick<WriteHandlerDeps, "leases" | "writeLevel" | "largeValues">,
 ) {
   const { nodeId, state, space, directory, peers, clock, random } = node;

@@ -28,19 +28,21 @@ import { LeaseAccess } from "../leases/lease-access.ts";
 import type { LeaseKeeper } from "../leases/lease-keeper.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { TicketChecker } from "../tickets/ticket-checker.ts";
+import type { TermGate } from "../time/term-gate.ts";
 import type { Handlers, RequestContext } from "./request-handlers.ts";
 import { WitnessPolicy } from "./witness-policy.ts";
 
 export interface ReadHandlerDeps {
   readonly raft: { readonly view: RaftView };
   readonly state: ConsensusGateway;
+  readonly gate: Pick<TermGate, "isOpen">;
   readonly leases: LeaseKeeper;
   readonly tickets: Pick<TicketChecker, "clientCount">;
   readonly clock: Pick<Clock, "nowMs">;
 }
 
 /** Reads go to the state machine, once it is as fresh as the client asks for. */
-export function readHandlers(deps: ReadHandlerDeps): Handlers<"reads"> {
+export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "getTime"> {
   const { raft, state, leases } = deps;
   const witnessPolicy = new WitnessPolicy(deps.clock, deps.tickets);
   return {
@@ -59,7 +61,8 @@ export function readHandlers(deps: ReadHandlerDeps): Handlers<"reads"> {
         throw new AspenError("resource_exhausted", "this node has too many clients for reads with witnesses");
       }
       const { machine } = state;
-      const term = termToWitness(raft.view, machine.appliedState.lastApplied.index, witnesses);
+      const { index } = machine.appliedState.lastApplied;
+      const term = deps.gate.isOpen ? termToWitness(raft.view, index, witnesses) : undefined;
       if (term === undefined) await state.freshen("linearizable");
       return { term, ...labelOf(machine, "linearizable"), entry: machine.get(key) };
     },

@@ -2,12 +2,12 @@
  * Renews leases for clients, and ends expired leases while this node leads. Both go through the log.
  *
  * Invariants
- * KL1  Under a new leader a lease keeps its remaining time, because log time stands still while no node leads. If little
- *      is left, the holder gets a grace to reconnect. The graces of successive leaders do not add up.
+ * KL1  If a lease has little or no time left under a new leader, its holder gets a grace to reconnect. The graces of
+ *      successive leaders do not add up. A key with a time to live has no holder, and gets none.
  * KL2  A lease lives at least its whole time from the call of a keep-alive, and from this node's answer to it.
  * KL3  Leases are measured in log time. Where an end is applied, the state machine checks again that the lease is due,
  *      so one that was renewed in the meantime stays.
- * KL4  While there are leases, the leader of an idle cluster records log time, from which the next leader continues.
+ * KL4  While there are leases, the leader of an idle cluster records log time, by which followers tell what is left.
  * KL5  Leases that are due together end in batches, one at a time, so that other writes get their turn in between.
  * KL6  The grace goes on while other holders return to the new leader, because many of them have to wait for each other. It
  *      grows with their number, so a few holders do not keep the lease of a dead one.
@@ -27,15 +27,16 @@ import { writeRefusalError } from "@aspenjs/api/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { afterInputIfLate, DeadlineTimer } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
 import type { LogClock } from "../replication/log-clock.ts";
-import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import {
   graceEndMs,
   isInherited,
   NO_RETURNS,
   RETURN_GRACE_MS_MAX,
   shouldRecordTime,
+  type Outage,
   type TermStart,
 } from "./lease-timing.ts";
 
@@ -53,6 +54,8 @@ export interface LeaseKeeperDeps {
   readonly isExact?: boolean;
   /** Whether so many peers are connected that their keep-alives are a load. */
   readonly isCrowded?: () => boolean;
+  /** `undefined` if log time does not count downtime. */
+  readonly outage?: () => Outage | undefined;
   readonly logger: Logger;
 }
 
@@ -87,7 +90,8 @@ export class LeaseKeeper {
   beginTerm(term: LeaderTerm): void {
     this.#keptUntilMs = new Map();
     this.#term = term;
-    this.#start = { readyMs: this.#nowMs(), recordedMs: this.#deps.state.machine.logTimeMs };
+    const outage = this.#deps.outage?.() ?? { recordedMs: this.#deps.state.machine.logTimeMs, resumedMs: 0 };
+    this.#start = { ...outage, readyMs: this.#nowMs() };
     this.#returns = NO_RETURNS;
     this.#pollLater(term, this.#start);
   }
@@ -230,8 +234,10 @@ export class LeaseKeeper {
     const { machine } = state;
     const nowMs = this.#nowMs();
     for (const [leaseId, untilMs] of this.#keptUntilMs) if (untilMs <= nowMs) this.#keptUntilMs.delete(leaseId);
-    const dueBy = (logTimeMs: number) => machine.leasesDueBy(logTimeMs - limits.leaseGraceMs, limits.expiryBatchMax);
-    const leaseIds = dueBy(nowMs).filter((leaseId) => this.#endMs(leaseId, start) <= nowMs);
+    const due = [...this.#endsOfDue(nowMs, start)]
+      .filter(([, endMs]) => endMs <= nowMs)
+      .slice(0, limits.expiryBatchMax);
+    const leaseIds = due.map(([leaseId]) => leaseId).sort((left, right) => left - right);
     if (leaseIds.length > 0) {
       const ended = await this.#propose({ kind: "expireLeases", leaseIds });
       if (ended.length > 0) logger.log("debug", "leases expired", { count: ended.length });
@@ -241,16 +247,27 @@ export class LeaseKeeper {
       await state.propose(RECORD_TIME);
     }
     const pollMs = nowMs + limits.leasePollMs;
-    const nextMs = Math.min(pollMs, ...dueBy(pollMs).map((leaseId) => this.#endMs(leaseId, start)));
+    const nextMs = Math.min(pollMs, ...this.#endsOfDue(pollMs, start).values());
     return Math.max(1, nextMs - this.#nowMs());
   }
 
-  /** The log time from which this leader may end the lease. */
-  #endMs(leaseId: LeaseId, start: TermStart): number {
+  /** Some leases that are due by this log time, and when each may end. */
+  #endsOfDue(logTimeMs: number, start: TermStart): Map<LeaseId, number> {
+    const { machine } = this.#deps.state;
+    const query = [logTimeMs - limits.leaseGraceMs, limits.expiryBatchMax] as const;
+    const ends = new Map(machine.leasesDueBy(...query).map((leaseId) => [leaseId, this.#endMs(leaseId, start)]));
+    if (this.#deps.outage?.() === undefined || Math.max(...ends.values()) <= logTimeMs) return ends;
+    // KL1
+    for (const leaseId of machine.keyLeasesDueBy?.(...query) ?? []) ends.set(leaseId, this.#endMs(leaseId));
+    return ends;
+  }
+
+  /** The log time from which this leader may end the lease. Without `start`, it gets no grace. */
+  #endMs(leaseId: LeaseId, start?: TermStart): number {
     const lease = this.#deps.state.machine.lease(leaseId);
     // KL7
     if (lease === undefined || this.#waiting.has(leaseId)) return Infinity;
-    const dueMs = Math.max(lease.deadlineMs, graceEndMs(lease, start, this.#returns));
+    const dueMs = Math.max(lease.deadlineMs, start === undefined ? 0 : graceEndMs(lease, start, this.#returns));
     return Math.max(dueMs + limits.leaseGraceMs, this.#keptUntilMs.get(leaseId) ?? 0);
   }
 

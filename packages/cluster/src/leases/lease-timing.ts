@@ -9,14 +9,26 @@ export const RETURN_GAP_MS = 2_000;
 const GRACE_PER_RETURN_MS = 20;
 export const RETURN_GRACE_MS_MAX = 60_000;
 
-/** While there are leases, a change of leader loses about this much of the time that has passed. */
+/** While there are leases, the log time of followers is at most this much behind. */
 export const UNRECORDED_MS_MAX = 1_000;
 
-export interface TermStart {
+/** What a leader has found at its election. */
+export interface Outage {
+  /** The latest time in the log. */
+  readonly recordedMs: number;
+  /** Holders have had a leader to return to from this time until `recordedMs`. */
+  readonly resumedMs: number;
+}
+
+export interface TermStart extends Outage {
   /** When the leader had caught up and could serve keep-alives. */
   readonly readyMs: number;
-  /** The latest time in the log at that moment. */
-  readonly recordedMs: number;
+}
+
+/** A grace that another outage has interrupted continues where it was. */
+export function nextResumedMs({ recordedMs, resumedMs }: Outage, nowMs: number): number {
+  const servedMs = recordedMs - resumedMs;
+  return servedMs < RECONNECT_GRACE_MS ? nowMs - servedMs : nowMs;
 }
 
 /** The leases of earlier terms that were renewed in this one. */
@@ -37,8 +49,8 @@ export function isInherited({ ttlMs, deadlineMs }: StoredLease, { recordedMs }: 
  * change every few seconds would keep it for ever.
  */
 export function graceEndMs(lease: StoredLease, start: TermStart, returns: Returns): number {
-  const { readyMs, recordedMs } = start;
-  const overdueMs = Math.max(0, recordedMs - lease.deadlineMs);
+  const { readyMs, recordedMs, resumedMs } = start;
+  const overdueMs = Math.max(0, recordedMs - Math.max(lease.deadlineMs, resumedMs));
   const graceMs = Math.min(lease.ttlMs, RECONNECT_GRACE_MS);
   const { count, lastMs } = isInherited(lease, start) ? returns : NO_RETURNS;
   const earnedMs = Math.min(RETURN_GRACE_MS_MAX, graceMs + count * GRACE_PER_RETURN_MS);

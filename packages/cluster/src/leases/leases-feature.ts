@@ -1,10 +1,14 @@
 import type { Needs } from "../node/feature.ts";
 import type { LeaderDuty } from "../replication/leader-terms.ts";
-import { LeaseKeeper } from "./lease-keeper.ts";
+import { LeaseKeeper, type LeaseKeeperDeps } from "./lease-keeper.ts";
 
-export function leasesFeature(node: Needs<"state" | "logClock" | "testClock" | "crowd" | "clock" | "logger">) {
+export function leasesFeature(
+  node: Needs<"state" | "logClock" | "testClock" | "crowd" | "clock" | "logger">,
+  { outage }: Required<Pick<LeaseKeeperDeps, "outage">>,
+) {
   const leases = new LeaseKeeper({
     ...node,
+    outage,
     isExact: node.testClock !== undefined,
     isCrowded: () => node.crowd.isLarge,
     logger: node.logger.child({ part: "leases" }),

@@ -194,6 +194,7 @@ export class AspenNode {
 
   /** Raft calls it after every change of role, term and leader. @internal */
   noteRole(role: NodeRole, term: Term, leader: NodeId | undefined): void {
+    this.#node.time.noteRole(role === "leader", term);
     this.#node.leaderTerms.setLeading(role === "leader");
     this.#node.clients.activity.noteLeader(term, leader);
   }
@@ -207,6 +208,7 @@ export class AspenNode {
   noteFailure(failure: RaftFailure): void {
     const { logger, onFailed } = this.#node;
     this.#hasFailed = true;
+    this.#node.time.noteRole(false, this.#node.raft.view.hardState.term);
     const reason = failure.kind === "storage" ? failure.fault.message : String(failure.error);
     logger.log("error", "the node has failed and takes no further part", { kind: failure.kind, reason });
     onFailed?.(failure);

@@ -19,6 +19,7 @@ import { serviceOf, settled } from "../service.ts";
 import { spaceFeature } from "../space/space-feature.ts";
 import { watchesFeature } from "../streams/watches-feature.ts";
 import { ticketsFeature } from "../tickets/tickets-feature.ts";
+import { timeFeature } from "../time/time-feature.ts";
 import { merge, type Feature, type Needs } from "./feature.ts";
 import type { NodeFoundation } from "./node-foundation.ts";
 
@@ -31,7 +32,8 @@ export function assembleNode(foundation: NodeFoundation) {
   const { registry, ...registration } = registryFeature(node);
   const { writeLevel, ...writeLevels } = writeLevelFeature(node);
   const clients = createClientEntrance(node, registry, (error): unknown => explain(error));
-  const { leases, ...leasing } = leasesFeature(node);
+  const { time, ...timing } = timeFeature(node);
+  const { leases, ...leasing } = leasesFeature(node, time);
   // Documents keep their content in the blob store, so each of the two uses the other.
   const findDocuments = (): NodeDocuments | undefined => documents;
   const { largeValues, ...blobs } = blobsFeature(node, { clients, registry, documents: findDocuments });
@@ -56,6 +58,7 @@ export function assembleNode(foundation: NodeFoundation) {
     registration,
     spaceFeature(node, { documents }),
     serviceOf("consensus", raft),
+    timing,
     { name: "leader duties", stop: (): void => leaderTerms.setLeading(false) },
     writeLevels,
     leasing,
@@ -80,7 +83,7 @@ export function assembleNode(foundation: NodeFoundation) {
   const listFeatures = () => features.flatMap(({ offers = [] }) => offers);
   clients.serve(merge(list, "handlers"));
   servePeers(transport, { ...merge(list, "peerHandlers"), listFeatures });
-  const reached = { clients, registry, leases, documents, observe, controller, formation, bootstrap };
+  const reached = { clients, registry, time, leases, documents, observe, controller, formation, bootstrap };
   return { ...node, ...reached, features, leaderTerms, onApplied };
 }
 

@@ -12,6 +12,7 @@ import type { KnownPeers } from "../peers/known-peers.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { LogClock } from "../replication/log-clock.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
+import type { TermGate } from "../time/term-gate.ts";
 import type { AspenNodeParts } from "./node-parts.ts";
 
 /** What the features of a node are created from. */
@@ -21,6 +22,7 @@ export interface NodeFoundation extends AspenNodeParts {
   readonly config: NodeConfig;
   readonly raft: RaftNode<CommandResult>;
   readonly logClock: LogClock;
+  readonly gate: TermGate;
   readonly space: SpaceGuard;
   readonly faults: BackgroundFaults;
   readonly roster: CopyRoster;

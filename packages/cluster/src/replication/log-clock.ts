@@ -2,7 +2,8 @@ import type { Clock } from "@aspenjs/api";
 
 /**
  * Log time, which the leader stamps on commands. It continues from the last log time applied here and advances with the
- * monotonic clock, so it never follows a wall clock and never goes back. The state machine keeps the maximum.
+ * monotonic clock, so it never goes back. A new leader adds the time that has passed (`time/time-keeper.ts`).
+ * The state machine keeps the maximum.
  *
  * A new leader may still have to apply entries of a much later log time that were committed before its election. This
  * clock jumps ahead to them. Otherwise log time would stand still until the clock had caught up, and no lease would
@@ -22,6 +23,10 @@ export class LogClock {
   /** Call it when this node is elected. */
   start(): void {
     this.#startFrom(this.#applied.logTimeMs);
+  }
+
+  advance(gapMs: number): void {
+    this.#baseMs += gapMs;
   }
 
   nowMs(): number {

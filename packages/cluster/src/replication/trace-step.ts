@@ -15,7 +15,7 @@ export interface TracedStep {
 /** Calls `work`, and returns what it returns. */
 export type TraceStep = <Result>(step: TracedStep, work: () => Promise<Result>) => Promise<Result>;
 
-type Proposer = Pick<RaftNode<CommandResult>, "propose" | "readIndex">;
+export type Proposer = Pick<RaftNode<CommandResult>, "propose" | "readIndex">;
 
 export function tracedProposer(raft: Proposer, trace: TraceStep | undefined): Proposer {
   if (trace === undefined) return raft;

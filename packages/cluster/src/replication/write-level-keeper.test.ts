@@ -35,7 +35,7 @@ test("KWL2: a new cluster takes new commands from its first write, also without 
   await cluster.form(1, 2, 3);
   await cluster.node(1).stop();
   const { store } = await cluster.connectTo(2);
-  expect(await store.write(SWAP)).toMatchObject({ outcome: "ok", revision: 1 });
+  expect(await store.write(SWAP)).toMatchObject({ outcome: "ok" });
 });
 
 test("KWL1, KWL2: a mixed cluster names the members to upgrade, and turns the commands on after that", async () => {

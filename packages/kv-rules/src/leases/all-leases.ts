@@ -34,9 +34,10 @@ export class AllLeases {
   /**
    * In the order of their numbers. If there are too many, those of the lease table are chosen first, so that a lock does
    * not wait for a million keys, and then those with the earliest deadlines.
+   * @param isKeysOnly leaves out granted leases
    */
-  dueBy(logTimeMs: number, leasesMax: number): readonly LeaseId[] {
-    const due = this.#leases.dueBy(logTimeMs, leasesMax);
+  dueBy(logTimeMs: number, leasesMax: number, isKeysOnly = false): readonly LeaseId[] {
+    const due = this.#leases.dueBy(logTimeMs, leasesMax, isKeysOnly);
     const indexed = this.#leases.expiry.dueBy(this.#table, logTimeMs, leasesMax - due.length);
     return indexed.length === 0 ? due : [...due, ...indexed].sort((left, right) => left - right);
   }

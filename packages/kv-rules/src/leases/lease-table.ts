@@ -156,9 +156,11 @@ export class LeaseTable {
   }
 
   /** In the order of their numbers. */
-  dueBy(logTimeMs: number, leasesMax: number): readonly LeaseId[] {
+  dueBy(logTimeMs: number, leasesMax: number, isKeysOnly = false): readonly LeaseId[] {
     const due: LeaseId[] = [];
-    for (const [leaseId, lease] of this.#leases) if (this.#deadlineOf(lease) <= logTimeMs) due.push(leaseId);
+    for (const [leaseId, lease] of this.#leases) {
+      if (this.#deadlineOf(lease) <= logTimeMs && (lease.isOwnedByKey || !isKeysOnly)) due.push(leaseId);
+    }
     return due.sort((left, right) => left - right).slice(0, leasesMax);
   }
 

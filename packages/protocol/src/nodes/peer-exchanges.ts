@@ -163,6 +163,8 @@ export const PEER_EXCHANGES = [
   { request: message("fetchContent", { voters: NODE_IDS }), answer: NOTHING, tag: 17 },
   // Asks a new node whether its list of members consists of this name.
   { request: message("hasOnlyName", { addresses: ADDRESSES }), answer: BOOLEAN, tag: 18 },
+  // To the leader, before a member's first read in a term. Answered when the leader has deleted the keys that have expired.
+  { request: message("awaitLeader"), answer: NOTHING, tag: 19 },
 ] as const;
 
 function checksumAnswerCells(answer: ChecksumAnswer): Row {

@@ -165,6 +165,7 @@ const GOLDEN: readonly (readonly [string, number, ClientRequest, string])[] = [
   ["synchronizeDocument", 100, { kind: "synchronizeDocument", name: "a" }, "8401182b18646161"],
   ["getWitnessed", 100, { kind: "getWitnessed", key: "k", witnesses: ["p"] }, "8501182e1864616b816170"],
   ["getTerm", 100, { kind: "getTerm" }, "8301182f1864"],
+  ["getTime", 100, { kind: "getTime" }, "830118331864"],
   ["checkStateDetails", 100, { kind: "checkStateDetails" }, "830118301864"],
   ["revokeDocumentTicket", 100, { kind: "revokeDocumentTicket", name: "a", ticket: "b" }, "85011831186461616162"],
   ["listHeldBack", 100, { kind: "listHeldBack" }, "830118321864"],

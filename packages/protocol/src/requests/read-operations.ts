@@ -8,8 +8,8 @@ import {
   type SqlCell,
   type Term,
 } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
+import { assert } from "@aspenjs/runtime/internal";
 import { keyRangeRow, readKeyRange } from "../fields/key-range.ts";
 import { leaseIdCell, readLeaseId } from "../fields/lease.ts";
 import { readPeerId } from "../fields/node-identity.ts";
@@ -22,6 +22,7 @@ import {
   list,
   message,
   nested,
+  NUMBER,
   optional,
   text,
   type Field,
@@ -132,6 +133,16 @@ export const READ_OPERATIONS = [
     access: "read",
     scope: () => "noKeys",
     routing: ROUTING.member,
+    retry: "repeatable",
+  }),
+  // The date by the clocks of the voters, in milliseconds since 1970. None if the cluster does not trust them.
+  operation({
+    request: message("getTime"),
+    answer: optional(NUMBER),
+    tag: 51,
+    access: "read",
+    scope: () => "noKeys",
+    routing: ROUTING.state,
     retry: "repeatable",
   }),
   // Reads at least one key, and all at one revision. The answer has an entry for each key, in their order.

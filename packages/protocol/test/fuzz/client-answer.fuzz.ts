@@ -109,6 +109,7 @@ export const target = defineTarget<Answered>({
     answers("getMulti", getMultiResult),
     answers("getWitnessed", witnessedResult),
     answers("getTerm", termAnswer),
+    answers("getTime", fc.option(fc.nat(), { nil: undefined })),
     answers("keepLeaseAlive", leaseStatus),
     answers("getLease", getLeaseResult),
     answers("listLeases", listLeasesResult),

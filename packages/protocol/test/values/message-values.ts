@@ -371,6 +371,7 @@ const requestByKind: { readonly [Kind in RequestKind]: fc.Arbitrary<Omit<Request
     plain,
   ),
   getTerm: fc.constant({}),
+  getTime: fc.constant({}),
   scan: fc.record(
     {
       range: keyRange,

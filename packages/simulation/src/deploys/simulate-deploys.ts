@@ -6,6 +6,7 @@ import type { TraceLine } from "../observation/trace.ts";
 import { expectEntries, expectValues } from "./acknowledged.ts";
 import { DEPLOY_STEPS, expectMembers } from "./deploy-steps.ts";
 import { Deployment, RunOver, type Step } from "./deployment.ts";
+import { passDowntime } from "./downtime.ts";
 import { FEATURE_STEPS } from "./feature-steps.ts";
 import { FIRST_STARTS } from "./first-starts.ts";
 import { TROUBLE_STEPS } from "./trouble-steps.ts";
@@ -53,6 +54,7 @@ async function run(deployment: Deployment, seed: number): Promise<void> {
   await deployment.votersRun();
   await expectValues(deployment);
   for (const copy of deployment.copies) await expectEntries(deployment, copy);
+  await passDowntime(deployment);
 }
 
 function drawCluster(random: SeededRandom): Omit<WorldOptions, "seed"> {

@@ -113,6 +113,10 @@ class MemoryStateMachine implements KeyValueStateMachine {
     return this.#allLeases().page(after, limit);
   }
 
+  keyLeasesDueBy(logTimeMs: number, limit: number): readonly LeaseId[] {
+    return this.#allLeases().dueBy(logTimeMs, limit, true);
+  }
+
   leasesDueBy(logTimeMs: number, limit: number): readonly LeaseId[] {
     return this.#allLeases().dueBy(logTimeMs, limit);
   }

@@ -225,6 +225,10 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     return this.#read(({ leases }) => leases.page(after, limit));
   }
 
+  keyLeasesDueBy(logTimeMs: number, limit: number): readonly LeaseId[] {
+    return this.#read(({ leases }) => leases.dueBy(logTimeMs, limit, true));
+  }
+
   leasesDueBy(logTimeMs: number, limit: number): readonly LeaseId[] {
     return this.#read(({ leases }) => leases.dueBy(logTimeMs, limit));
   }

@@ -49,11 +49,14 @@ async function setKey(client: AspenClient, key: string, text = key): Promise<voi
   await client.store.write({ kind: "set", key, value: bytes(text) }, { deadlineMs: 30_000 });
 }
 
-/** Subscribers do not get entry 3, which raises the write level. */
-function firstIndices(count: number): readonly number[] {
-  return Array.from({ length: count }, (_, position) => position + (position < 2 ? 1 : 2));
+/** Subscribers do not get the entries that record the clocks, one in each term, or the one that raises the write level. */
+function firstIndices(records: readonly LogRecord[]): readonly number[] {
+  let index = 0;
+  return records.map((record, position) => {
+    const followsElection = records[position - 1]?.kind === "blank" && record.kind !== "blank";
+    return (index += 1 + Number(followsElection) + Number(position === 2));
+  });
 }
-
 describe("the log of a three-node cluster", () => {
   test("can be read from its first entry on, and as it grows, from every node", async () => {
     await cluster.form(1, 2, 3);
@@ -63,7 +66,7 @@ describe("the log of a three-node cluster", () => {
     expect(subscription.fromIndex).toBe(1);
     await setKey(client, "b");
     const { records, batch } = await recordsUntil(subscription, setsKey("b"));
-    expect(records.map(({ index }) => index)).toEqual(firstIndices(records.length));
+    expect(records.map(({ index }) => index)).toEqual(firstIndices(records));
     expect(records[0]).toMatchObject({ kind: "membership", membership: { voters: [1, 2, 3] } });
     expect(records.filter(({ kind }) => kind === "blank").length).toBeGreaterThan(0);
     expect(records.find(setsKey("a"))).toMatchObject({
@@ -119,7 +122,7 @@ describe("the log of a three-node cluster", () => {
     await writing;
     await setKey(client, "end");
     const { records } = await following;
-    expect(records.map(({ index }) => index)).toEqual(firstIndices(records.length));
+    expect(records.map(({ index }) => index)).toEqual(firstIndices(records));
     expect(written.length).toBeGreaterThan(50);
     expect(writesOf(records)).toEqual([...written, "end"]);
     expect(new Set(records.map(({ term }) => term)).size).toBeGreaterThan(2);
@@ -143,8 +146,8 @@ describe("the log of a three-node cluster", () => {
     await setKey(client, "last");
     await using second = await other.log.subscribe({ fromIndex: throughIndex + 1 });
     const { records } = await recordsUntil(second, setsKey("last"));
-    const indices = [...(value?.records ?? []), ...records].map(({ index }) => index);
-    expect(indices).toEqual(firstIndices(indices.length));
+    const all = [...(value?.records ?? []), ...records];
+    expect(all.map(({ index }) => index)).toEqual(firstIndices(all));
   });
 });
 

@@ -1,0 +1,66 @@
+import { AspenError, type Term } from "@aspenjs/api";
+import { asAspenError } from "../background-faults.ts";
+import type { Outage } from "../leases/lease-timing.ts";
+import { endOverdue } from "../leases/overdue-leases.ts";
+import { limits } from "../limits.ts";
+import { withinDeadline } from "../membership/waiting.ts";
+import type { Feature, Needs } from "../node/feature.ts";
+import { ConsensusGateway } from "../replication/consensus-gateway.ts";
+import { LeaderTerms, type LeaderDuty, type LeaderTerm } from "../replication/leader-terms.ts";
+import { TimeKeeper } from "./time-keeper.ts";
+
+type TimeNeeds = Needs<"nodeId" | "config" | "raft" | "state" | "gate" | "logClock" | "testClock"> &
+  Needs<"transport" | "peers" | "clock" | "logger">;
+
+/** What a new leader does before it serves, and the date of the cluster. */
+export function timeFeature(node: TimeNeeds) {
+  const { raft, gate, logClock, peers, clock } = node;
+  const logger = node.logger.child({ part: "time" });
+  const state = new ConsensusGateway({ raft, machine: node.state.machine, logClock });
+  const isCounting = node.config.isClockUnreliable !== true && node.testClock === undefined;
+  let current: { readonly term: LeaderTerm; readonly keeper: TimeKeeper; outage?: Outage } | undefined;
+  gate.askLeader = ({ peerId }) => peers.request(peerId, { kind: "awaitLeader" });
+
+  const openTerm: LeaderDuty = async (term) => {
+    if (current?.term !== term) current = { term, keeper: new TimeKeeper({ ...node, state, logger }, term) };
+    const own = current;
+    own.outage ??= await own.keeper.catchUp();
+    try {
+      await own.keeper.record();
+      const isAlone = raft.view.membership.membership.voters.length === 1;
+      const isReachable = node.transport.addresses.length > 0;
+      await endOverdue({ state, logClock, logger }, term, { ...own.outage, isAlone, isReachable });
+    } catch (error) {
+      // A full disk or a damaged page must not keep all other keys from being read.
+      if (!(error instanceof AspenError) || ["not_leader", "unavailable", "shutting_down"].includes(error.code)) {
+        throw error;
+      }
+      logger.log("warn", "expired keys cannot be deleted now, and can still be read", { reason: error.message });
+    }
+    if (!term.isOver) gate.open();
+  };
+  const terms = new LeaderTerms({ state, clock, logger, duties: isCounting ? [openTerm] : [] });
+
+  const noteRole = (isLeading: boolean, term: Term): void => {
+    gate.noteRole(isLeading, term);
+    terms.setLeading(isLeading);
+    if (isLeading && !isCounting) gate.open();
+  };
+  const feature = {
+    name: "time",
+    async stop(reason) {
+      // A lone node would take a change of its clock since the last poll for downtime.
+      if (reason !== "failed" && raft.view.membership.membership.voters.length === 1) {
+        await withinDeadline(clock, { deadlineMs: limits.clusterCallMs }, "the write", async () =>
+          current?.keeper.record(),
+        ).catch((error: unknown) =>
+          logger.log("warn", "the clock cannot be recorded", { reason: asAspenError(error).message }),
+        );
+      }
+      noteRole(false, raft.view.hardState.term);
+    },
+    handlers: { getTime: () => gate.asLeader(() => current?.keeper.wallMs()) },
+    peerHandlers: { awaitLeader: () => gate.asLeader(() => undefined) },
+  } satisfies Feature;
+  return { ...feature, time: { noteRole, outage: () => current?.outage } };
+}

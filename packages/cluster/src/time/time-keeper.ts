@@ -1,0 +1,186 @@
+/**
+ * Makes log time count the time in which no node has led, or nothing was written. One instance serves one term.
+ *
+ * Invariants
+ * KTI1  The leader keeps each member's wall clock, as an offset from log time, in the replicated state. A clock that is set
+ *       while a leader runs changes only its offset.
+ * KTI2  A new leader adds the time that a majority of the voters has measured, each on its own clock.
+ * KTI3  It does so before the first command of its term, and deletes the expired keys before any node answers a read.
+ * KTI4  A record is void if commands of a later term follow it. Their leader did not count time, as in earlier releases.
+ */
+import { AspenError, memberIds, type Membership, type NodeId, type NodeRecord } from "@aspenjs/api";
+import { mustDecode } from "@aspenjs/codec/internal";
+import { CLOCK_RECORD_KEY, decodeClockRecord, encodeClockRecord, type ClockRecord } from "@aspenjs/protocol/internal";
+import { sleep } from "@aspenjs/runtime/internal";
+import { nextResumedMs, type Outage } from "../leases/lease-timing.ts";
+import { limits } from "../limits.ts";
+import type { Needs } from "../node/feature.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
+import type { LeaderTerm } from "../replication/leader-terms.ts";
+import {
+  AGREEMENT_MS,
+  hasMoved,
+  measureGap,
+  nextOffsets,
+  ofMajority,
+  type Reading,
+  type Readings,
+} from "./clock-offsets.ts";
+
+export interface TimeKeeperDeps extends Needs<"nodeId" | "raft" | "logClock" | "peers" | "clock" | "logger"> {
+  /** Does not wait at the gate. */
+  readonly state: ConsensusGateway;
+}
+
+const CLOCK_POLL_MS = 1_000;
+/** How long a new leader waits for a further voter to settle a disagreement of clocks, and for a majority to answer. */
+const DISAGREEMENT_WAIT_MS = 3_000;
+const MAJORITY_WAIT_MS = 10_000;
+const LARGE_GAP_MS = 60_000;
+/** The leader's own clock is more exact than the offsets, so it tells the date if it is this close to the majority. */
+const OWN_CLOCK_MS = 250;
+
+export class TimeKeeper {
+  readonly #deps: TimeKeeperDeps;
+  readonly #term: LeaderTerm;
+  #record: ClockRecord | undefined;
+  #isRecorded = false;
+
+  constructor(deps: TimeKeeperDeps, term: LeaderTerm) {
+    this.#deps = deps;
+    this.#term = term;
+  }
+
+  /** (KTI2) Call it once, when all entries of earlier terms are applied. */
+  async catchUp(): Promise<Outage> {
+    const { raft, state, logClock, logger } = this.#deps;
+    const { voters } = this.#membership;
+    const before = this.#storedRecord();
+    const recordedMs = state.machine.logTimeMs;
+    // A lone node may run for only a moment each time, so it gives a grace once, and its downtime counts against it.
+    const outage = { recordedMs, resumedMs: voters.length === 1 ? 0 : (before?.resumedMs ?? 0) };
+    const readings = await this.#readVoters(before);
+    if (this.#term.isOver) return outage;
+    const { gapMs, gapMsMax, formerOffsetMs } = measureGap(before, voters, readings);
+    logClock.advance(gapMs);
+    if (gapMs >= LARGE_GAP_MS) logger.log("info", "time has passed since the last write, and it counts", { gapMs });
+    if (gapMsMax - gapMs >= LARGE_GAP_MS || (formerOffsetMs !== undefined && gapMs === 0)) {
+      logger.log("warn", "a wall clock was changed, so keys may expire late; check the clocks", { gapMs, gapMsMax });
+    }
+    for (const [nodeId, { lowMs, highMs }] of readings) {
+      readings.set(nodeId, { lowMs: lowMs - gapMs, highMs: highMs - gapMs });
+    }
+    this.#record = {
+      term: raft.view.hardState.term,
+      resumedMs: nextResumedMs(outage, logClock.nowMs()),
+      offsetsMs: nextOffsets(before, memberIds(this.#membership), readings),
+      formerOffsetMs,
+    };
+    this.#pollLater();
+    return outage;
+  }
+
+  /** (KTI1) Writes only a change. @throws AspenError as `RaftNode.propose` */
+  async record(readings: Readings = this.#readOwn()): Promise<void> {
+    if (this.#record === undefined || this.#term.isOver) return;
+    if (this.#isRecorded && !hasMoved(this.#record, readings)) return;
+    this.#record = { ...this.#record, offsetsMs: nextOffsets(this.#record, memberIds(this.#membership), readings) };
+    this.#isRecorded = false;
+    await this.#deps.state.propose({ kind: "set", key: CLOCK_RECORD_KEY, value: encodeClockRecord(this.#record) });
+    this.#isRecorded = true;
+  }
+
+  /** The date that the clocks of a majority of the voters have reached. */
+  wallMs(): number {
+    const { clock, logClock } = this.#deps;
+    const offsetsMs = this.#membership.voters.flatMap((nodeId) => this.#record?.offsetsMs.get(nodeId) ?? []);
+    const [ownMs, agreedMs] = [Math.floor(clock.wallMs()), logClock.nowMs() + ofMajority(offsetsMs)];
+    return offsetsMs.length < 2 || Math.abs(agreedMs - ownMs) < OWN_CLOCK_MS ? ownMs : agreedMs;
+  }
+
+  get #membership(): Membership {
+    return this.#deps.raft.view.membership.membership;
+  }
+
+  /** (KTI4) */
+  #storedRecord(): ClockRecord | undefined {
+    const { state, raft, logger } = this.#deps;
+    try {
+      const entry = state.machine.get(CLOCK_RECORD_KEY);
+      const record = entry && mustDecode(decodeClockRecord, entry.value, "unsupported", "a newer release wrote it");
+      if (record === undefined) return undefined;
+      for (let index = raft.view.applied; ; index -= 1) {
+        const read = raft.readCommitted(index, 1);
+        const last = read.kind === "entries" ? read.entries[0] : undefined;
+        if ((last ?? raft.view.purged).term <= record.term) return record;
+        if (last === undefined || last.payload.kind === "command") return undefined;
+      }
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      logger.log("warn", "the record of the clocks cannot be read, so keys may expire late", { reason: error.message });
+      return undefined;
+    }
+  }
+
+  async #readVoters(record: ClockRecord | undefined): Promise<Map<NodeId, Reading>> {
+    const { clock } = this.#deps;
+    const { voters } = this.#membership;
+    const startMs = clock.nowMs();
+    const readings = this.#readOwn();
+    const isEnough = (): boolean => {
+      const waitedMs = clock.nowMs() - startMs;
+      if (this.#term.isOver || waitedMs >= MAJORITY_WAIT_MS) return true;
+      if (2 * voters.filter((nodeId) => readings.has(nodeId)).length <= voters.length) return false;
+      const { gapMs, gapMsMax } = measureGap(record, voters, readings);
+      return gapMsMax - gapMs < AGREEMENT_MS || waitedMs >= DISAGREEMENT_WAIT_MS;
+    };
+    // The first record has all members that run. Later leaders do not wait for the one that has failed.
+    if (record === undefined) await this.#readOthers(readings);
+    while (record !== undefined && !isEnough()) {
+      await this.#readOthers(readings, isEnough);
+      if (!isEnough()) await sleep(clock, limits.pollMs);
+    }
+    // A copy, because more answers may arrive.
+    return new Map(readings);
+  }
+
+  #readOwn(): Map<NodeId, Reading> {
+    const { nodeId, clock, logClock } = this.#deps;
+    const [beforeMs, wallMs] = [logClock.nowMs(), Math.floor(clock.wallMs())];
+    return new Map([[nodeId, { lowMs: wallMs - logClock.nowMs(), highMs: wallMs - beforeMs }]]);
+  }
+
+  /** Adds the members that answer. The observation of peers reports those that do not. */
+  async #readOthers(readings: Map<NodeId, Reading>, isEnough = (): boolean => false): Promise<void> {
+    const { peers, logClock } = this.#deps;
+    const enough = Promise.withResolvers<void>();
+    const ask = async ({ nodeId, peerId }: NodeRecord): Promise<void> => {
+      const sentMs = logClock.nowMs();
+      try {
+        const { answeredAtMs } = await peers.request(peerId, { kind: "compareClocks" }, CLOCK_POLL_MS);
+        readings.set(nodeId, { lowMs: answeredAtMs - logClock.nowMs(), highMs: answeredAtMs - sentMs });
+      } catch (error) {
+        if (!(error instanceof AspenError)) throw error;
+      }
+      if (isEnough()) enough.resolve();
+    };
+    const missing = this.#membership.nodes.filter(({ nodeId }) => !readings.has(nodeId));
+    await Promise.race([enough.promise, Promise.all(missing.map(ask))]);
+  }
+
+  #pollLater(): void {
+    this.#term.setTimer(CLOCK_POLL_MS, () => void this.#poll());
+  }
+
+  async #poll(): Promise<void> {
+    const readings = this.#readOwn();
+    try {
+      await this.#readOthers(readings);
+      await this.record(readings);
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      this.#deps.logger.log("debug", "the clocks cannot be recorded now", { reason: error.message });
+    }
+    this.#pollLater();
+  }
+}

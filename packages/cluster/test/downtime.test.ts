@@ -1,0 +1,150 @@
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { MemoryCluster } from "./memory-cluster.ts";
+
+const HOUR_MS = 3_600_000;
+const YEAR_MS = 8_760 * HOUR_MS;
+const value = new Uint8Array();
+
+let cluster: MemoryCluster;
+/** Nodes read `wallAheadMs` whenever they look at their clock. */
+let machines;
+
+beforeEach(() => {
+  cluster = new MemoryCluster();
+  machines = [0, 1, 2, 3].map(() => ({ wallAheadMs: 0, keepsDisks: true }));
+});
+
+afterEach(() => cluster.close());
+
+async function form(nodeIds) {
+  for (const nodeId of nodeIds) await cluster.startNode(nodeId, machines[nodeId]);
+  await cluster.node(1).controller.init(cluster.records(nodeIds));
+}
+
+async function switchOff(offMs, meanwhile = () => {}, started = [...cluster.nodes.keys()]) {
+  await Promise.all([...cluster.nodes.values()].map((node) => node.stop()));
+  meanwhile();
+  await cluster.pass(offMs);
+  for (const nodeId of started) await cluster.startNode(nodeId, machines[nodeId]);
+}
+
+const store = (nodeId = 1) => cluster.node(nodeId).store;
+const put = (key, ttlMs) => store().write({ kind: "set", key, value, ttlMs });
+
+async function hoursLeft(key, nodeId = 1) {
+  const { entry } = await store(nodeId).get({ key });
+  return entry && (await store(nodeId).getLease({ leaseId: entry.leaseId })).lease.remainingMs / HOUR_MS;
+}
+
+test.each([[[1]], [[1, 2, 3]]])(
+  "KTI3: on the nodes %j, the first calls after a night find no expired key",
+  async (nodeIds) => {
+    await form(nodeIds);
+    await Promise.all(Array.from({ length: 3_500 }, (_, number) => put(`short/${number}`, HOUR_MS)));
+    await put("long", 10 * HOUR_MS);
+    await switchOff(8 * HOUR_MS);
+    const range = { kind: "prefix", prefix: "short/" };
+    const [deletion, ...scans] = await Promise.all([
+      store().write({ kind: "delete", key: "short/3499" }),
+      ...nodeIds.map((nodeId) => store(nodeId).scan({ range, limit: 0 })),
+    ]);
+    expect(deletion.deletedCount).toBe(0);
+    expect(scans.map(({ count }) => count)).toEqual(nodeIds.map(() => 0));
+    expect(await hoursLeft("long")).toBeCloseTo(2);
+    expect(cluster.lines.filter(({ fields }) => fields.gapMs >= 8 * HOUR_MS)).toHaveLength(1);
+  },
+);
+
+test.each([1, 2, 3].flatMap((nodeId) => [YEAR_MS, -YEAR_MS].map((byMs) => [nodeId, byMs])))(
+  "KTI2: the clock of node %i, set by %i ms during the night, changes nothing",
+  async (nodeId, byMs) => {
+    await form([1, 2, 3]);
+    await put("key", 10 * HOUR_MS);
+    await switchOff(8 * HOUR_MS, () => (machines[nodeId].wallAheadMs = byMs));
+    expect(await hoursLeft("key")).toBeCloseTo(2);
+  },
+);
+
+test("KTI2: of two nodes that disagree, the shorter time counts, with a warning", async () => {
+  await form([1, 2, 3]);
+  await put("key", 10 * HOUR_MS);
+  await switchOff(HOUR_MS, () => (machines[1].wallAheadMs = YEAR_MS), [1, 2]);
+  expect(await hoursLeft("key")).toBeCloseTo(9);
+  expect(cluster.lines.some(({ level, message }) => level === "warn" && message.includes("expire late"))).toBe(true);
+});
+
+test.each([
+  [[1], 0],
+  [[1, 2, 3], 2_000],
+])("KTI1: clocks that are set while the nodes %j run end nothing", async (nodeIds, runMs) => {
+  await form(nodeIds);
+  await put("key", 10 * HOUR_MS);
+  for (const nodeId of nodeIds) machines[nodeId].wallAheadMs = nodeId * YEAR_MS;
+  await cluster.pass(runMs);
+  await switchOff(HOUR_MS);
+  expect(await hoursLeft("key")).toBeCloseTo(9);
+});
+
+test("a lone node that starts once with its clock behind does not take the correction for downtime", async () => {
+  await form([1]);
+  await put("key", 10 * HOUR_MS);
+  await switchOff(HOUR_MS, () => (machines[1].wallAheadMs = -YEAR_MS));
+  expect(await hoursLeft("key")).toBeCloseTo(10);
+  await switchOff(HOUR_MS);
+  expect(await hoursLeft("key")).toBeCloseTo(9);
+  await switchOff(HOUR_MS, () => (machines[1].wallAheadMs = 0));
+  expect(await hoursLeft("key")).toBeCloseTo(7);
+});
+
+test("KTI4: with an unreliable clock time stands still, and what it has left out is not added later", async () => {
+  await form([1]);
+  await put("key", 10 * HOUR_MS);
+  await switchOff(20 * HOUR_MS, () => (machines[1].config = { isClockUnreliable: true }));
+  expect(await hoursLeft("key")).toBeCloseTo(10);
+  await put("later", HOUR_MS);
+  await switchOff(0, () => (machines[1].config = {}));
+  expect(await hoursLeft("later")).toBeCloseTo(1);
+});
+
+test("idle time counts across a change of leader, and an idle cluster writes nothing", async () => {
+  await form([1, 2, 3]);
+  const step = { kind: "move", from: "a", limit: 0 };
+  const tell = () => store(2).write({ kind: "transaction", compares: [], success: [step], failure: [] });
+  const before = await tell();
+  await cluster.pass(30_000);
+  expect((await store().get({ key: "a" })).revision).toBe(before.revision);
+  await cluster.node(1).stop();
+  expect((await tell()).results[0].logTimeMs - before.results[0].logTimeMs).toBeGreaterThan(29_900);
+});
+
+test("KL1: a holder has its grace after two outages in a row, and the lease of a dead one ends", async () => {
+  await form([1, 2, 3]);
+  for (const leaseId of [1, 2]) await store().write({ kind: "leaseGrant", leaseId, ttlMs: 10_000 });
+  await cluster.pass(6_000);
+  for (let outages = 0; outages < 2; outages += 1) {
+    await switchOff(HOUR_MS);
+    await store().get({ key: "a" });
+    await cluster.pass(1_000);
+  }
+  await store().keepLeaseAlive(1);
+  await cluster.pass(5_000);
+  expect((await store().listLeases()).leases).toMatchObject([{ leaseId: 1 }]);
+});
+
+test("a lone node that runs for a moment at a time gives the grace once", async () => {
+  await form([1]);
+  await store().write({ kind: "leaseGrant", ttlMs: 10_000 });
+  await switchOff(HOUR_MS);
+  expect((await store().listLeases()).leases).toHaveLength(1);
+  await switchOff(0);
+  expect((await store().listLeases()).leases).toEqual([]);
+});
+
+test("KL1: a key that is due just after a start gets no grace", async () => {
+  await form([1]);
+  await put("key", HOUR_MS);
+  await switchOff(HOUR_MS - 2_000);
+  expect(await hoursLeft("key")).toBeGreaterThan(0);
+  await cluster.pass(2_100);
+  expect(await hoursLeft("key")).toBeUndefined();
+});

@@ -1,0 +1,40 @@
+import { limits, SYSTEM_KEY_PREFIX, type NodeId, type Term } from "@aspenjs/api";
+import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+
+/** How the wall clocks of the members relate to log time. SPEC.md, section 6. */
+export interface ClockRecord {
+  /** The term of the leader that wrote it. */
+  readonly term: Term;
+  /** The log time from which the holders of leases have had a leader to return to. */
+  readonly resumedMs: number;
+  /** Each member's wall clock minus log time. */
+  readonly offsetsMs: ReadonlyMap<NodeId, number>;
+  /** The offset of a lone node before it started with a clock that had gone back. */
+  readonly formerOffsetMs: number | undefined;
+}
+
+export const CLOCK_RECORD_KEY = `${SYSTEM_KEY_PREFIX}clocks`;
+
+const VERSION = 1;
+
+export function encodeClockRecord({ term, resumedMs, offsetsMs, formerOffsetMs }: ClockRecord): Uint8Array {
+  return encodeRow([VERSION, term, resumedMs, [...offsetsMs], formerOffsetMs ?? null]);
+}
+
+/** @throws DecodeError on anything that `encodeClockRecord` does not write */
+export function decodeClockRecord(bytes: Uint8Array): ClockRecord {
+  const row = decodeRow(bytes, limits.valueBytesMax);
+  row.integer("version", VERSION, VERSION);
+  const [term, resumedMs] = [row.integer("term"), row.integer("resumedMs")];
+  const offsets = row.list("offsets", limits.peersMax, (items) => {
+    const pair = items.row("offset");
+    const offset = [pair.integer("nodeId", 1), pair.integer("offsetMs", Number.MIN_SAFE_INTEGER)] as const;
+    pair.end();
+    return offset;
+  });
+  const formerOffsetMs = row.optional((cells) => cells.integer("formerOffsetMs", Number.MIN_SAFE_INTEGER));
+  row.end();
+  const offsetsMs = new Map(offsets);
+  if (offsetsMs.size < offsets.length) throw new DecodeError("a member has two offsets");
+  return { term, resumedMs, offsetsMs, formerOffsetMs };
+}
