@@ -17,12 +17,14 @@ export class BlobReferences {
   readonly #ids: Table;
   /** The positions of entries without their content, in the order in which they came. */
   readonly #missing: Table;
+  readonly #keptHashes: () => Iterable<string>;
   /** `undefined` until it is counted again. */
   #missingCount: number | undefined;
   /** How many entries with a large value were removed since the copy was opened. Their content may be garbage. */
   removedCount = 0;
 
-  constructor(store: SortedStore) {
+  constructor(store: SortedStore, keptHashes: () => Iterable<string>) {
+    this.#keptHashes = keptHashes;
     this.#hashes = new Table(store, "v");
     this.#ids = new Table(store, "h");
     this.#missing = new Table(store, "f");
@@ -82,12 +84,14 @@ export class BlobReferences {
     for (const { key } of this.#hashes.rows(ALL_IDS)) yield key;
   }
 
-  /** Each hash once. */
+  /** Each hash once, with those of entries that are set aside (DG5). */
   *hashes(): Generator<string> {
+    const kept = new Set(this.#keptHashes());
+    yield* kept;
     let last = "";
     for (const { key } of this.#ids.rows({ from: NO_BYTES, before: BEHIND_HASHES })) {
       const hash = bytesToHex(key.subarray(0, HASH_BYTES));
-      if (hash !== last) yield hash;
+      if (hash !== last && !kept.has(hash)) yield hash;
       last = hash;
     }
   }

@@ -39,6 +39,12 @@ interface LargeValue {
   readonly isHidden: boolean;
 }
 
+/** Keeps some of the entries that revocations remove, and needs their large values. */
+interface EntryKeeper {
+  noteRevoked(head: EntryHead, revocation: Entry): void;
+  blobHashes(): Iterable<string>;
+}
+
 export class EntrySet {
   readonly blobs: BlobReferences;
   readonly #store: SortedStore;
@@ -53,16 +59,18 @@ export class EntrySet {
   #deletions = new PrefixDeletions();
   /** The last time of which entries are kept, by revoked author. */
   readonly #revocations = new Map<KeyId, number>();
+  readonly #keeper: EntryKeeper | undefined;
   #lastPosition: number;
 
-  constructor(store: SortedStore) {
+  constructor(store: SortedStore, keeper?: EntryKeeper) {
+    this.#keeper = keeper;
     this.#store = store;
     this.#sums = new Table(store, "b");
     this.#heads = new Table(store, "e");
     this.#entries = new Table(store, "c");
     this.#authors = new Table(store, "a");
     this.#rules = new Table(store, "d");
-    this.blobs = new BlobReferences(store);
+    this.blobs = new BlobReferences(store, () => keeper?.blobHashes() ?? []);
     // A file shows damage to its sums when it is opened. A page should not read them all before it shows one key.
     if (sharingOf(store) === undefined) this.#fingerprints = new FingerprintIndex(this.#heads, this.#sums);
     this.#readRules();
@@ -137,7 +145,7 @@ export class EntrySet {
     }
     this.fingerprints.add(id, hash);
     if (entry.content.kind === "deletePrefix") this.#applyDeletion(id, entry, head);
-    if (entry.content.kind === "revoke") this.#applyRevocation(id, entry.key, entry.content.keepUntilUs);
+    if (entry.content.kind === "revoke") this.#applyRevocation(id, entry, entry.content.keepUntilUs);
     return true;
   }
 
@@ -233,11 +241,14 @@ export class EntrySet {
     }
   }
 
-  #applyRevocation(id: Uint8Array, author: KeyId, keepUntilUs: number): void {
+  #applyRevocation(id: Uint8Array, revocation: Entry, keepUntilUs: number): void {
+    const author = revocation.key;
     this.#revocations.set(author, keepUntilUs);
     this.#rules.put(id);
     for (const written of this.headsOf(author, ALL_IDS)) {
-      if (written.head.timeUs > keepUntilUs) this.#remove(written.id, written.head, author);
+      if (written.head.timeUs <= keepUntilUs) continue;
+      this.#keeper?.noteRevoked(written.head, revocation);
+      this.#remove(written.id, written.head, author);
     }
   }
 

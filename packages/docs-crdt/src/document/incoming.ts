@@ -18,6 +18,7 @@ export interface IncomingDeps {
   readonly set: EntrySet;
   readonly clock: HybridClock;
   readonly problemOf: (entry: Entry) => EntryRefusal | undefined;
+  readonly onAdded: (signed: SignedEntry) => void;
 }
 
 export class Incoming {
@@ -91,7 +92,9 @@ export class Incoming {
     this.#deps.clock.observe(signed.entry.timeUs);
     // A revocation may allow what another one has refused.
     if (signed.entry.content.kind === "revoke") this.#refused.clear();
-    return this.#deps.set.add(signed, false);
+    const isNew = this.#deps.set.add(signed, false);
+    if (isNew) this.#deps.onAdded(signed);
+    return isNew;
   }
 
   #count(reason: EntryRefusal): void {

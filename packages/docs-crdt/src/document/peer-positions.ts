@@ -30,6 +30,11 @@ export class PeerPositions {
     return this.#unsaved.size > 0;
   }
 
+  /** No peer is known to have the entries after this position. */
+  get highest(): number {
+    return Math.max(0, ...this.#positions.values());
+  }
+
   /** `undefined`: the two were never equal, or too long ago. */
   of(peer: string): number | undefined {
     return this.#positions.get(peer);

@@ -19,10 +19,11 @@ import {
   newMembership,
   type Membership,
 } from "./membership.ts";
-import { coveringPrefixes, isInScope } from "./scope.ts";
 import { News } from "./news.ts";
+import { OwnChanges } from "./own-changes.ts";
 import { PeerPositions } from "./peer-positions.ts";
 import { preloadFingerprints } from "./preloading.ts";
+import { coveringPrefixes, isInScope } from "./scope.ts";
 
 export interface ReplicaOptions {
   /** Makes this a copy of the document of the ticket. Without it, a new document is created, or the stored one opened. */
@@ -58,6 +59,7 @@ export class Replica {
   readonly clock: HybridClock;
   readonly incoming: Incoming;
   readonly peerPositions: PeerPositions;
+  readonly own: OwnChanges;
   readonly news = new News();
   /** Signals that the content of an existing entry has arrived, or was found to be missing. */
   readonly arrivals = new News();
@@ -73,25 +75,30 @@ export class Replica {
     this.#store = store;
     this.#settings = new Table(store, "m");
     const stored = this.#settings.get(MEMBERSHIP);
-    this.membership = membershipFor(stored, ticket, keys) ?? newMembership(random);
+    const known = stored && decodeMembership(stored);
+    this.membership = membershipFor(known, ticket, keys) ?? newMembership(random);
     const peers = this.#settings.get(PEERS) ?? encodePeers([]);
     this.peers = ticket === undefined ? (decodePeers(peers) ?? []) : decodeDocumentTicket(ticket).peers;
     this.prefixes = coveringPrefixes(this.membership.grants.map(({ prefix }) => prefix));
     this.clock = new HybridClock(wallMs, this.#readClock());
-    this.set = new EntrySet(store);
+    this.own = new OwnChanges(this, store, keys !== undefined);
+    this.set = new EntrySet(store, this.own);
     this.incoming = new Incoming({
       store,
       set: this.set,
       clock: this.clock,
       problemOf: (entry) =>
         isInScope(this.prefixes, entry) ? entryProblem(this.checker, this.membership.document, entry) : "outOfScope",
+      onAdded: (signed) => this.own.noteReceived(signed),
     });
     this.peerPositions = new PeerPositions(store);
-    this.#durablePosition = this.set.lastPosition;
     this.change(() => {
       this.#setSetting(MEMBERSHIP, encodeMembership(this.membership));
       this.#setSetting(PEERS, encodePeers(this.peers));
+      if (known !== undefined && known.author.id !== this.membership.author.id) this.own.noteReplaced(known.author.id);
     });
+    // Whoever opens a store flushes it, with the entries that a new ticket has signed again.
+    this.#durablePosition = this.set.lastPosition;
     sharingOf(store)?.follow({
       onChange: (rows) => this.#reload(rows, false),
       onUndo: (rows) => this.#reload(rows, true),
@@ -258,6 +265,7 @@ export class Replica {
     try {
       return this.#store.transaction(() => {
         const result = run();
+        this.own.settle();
         this.set.save();
         this.peerPositions.save();
         if (this.clock.latestUs !== this.#storedClockUs) this.#settings.put(CLOCK, numberBytes(this.clock.latestUs));
@@ -295,10 +303,12 @@ export class Replica {
   #reload(changed: ChangedRows, isUndo: boolean): void {
     try {
       this.incoming.reload(changed, this.set.reload(changed));
+      this.own.reload(changed);
       this.clock.observe(this.#readClock());
       if (this.set.blobs.reload(changed)) this.arrivals.announce();
       if (isUndo) {
         this.#undoCount += 1;
+        this.#durablePosition = this.set.lastPosition;
         this.peerPositions.reload();
       }
       if (isUndo || this.set.lastPosition > this.#durablePosition) this.#noteDurable(this.set.lastPosition);
@@ -320,14 +330,13 @@ export class Replica {
 }
 
 function membershipFor(
-  stored: Uint8Array | undefined,
+  known: Membership | undefined,
   ticket: string | undefined,
   keys: Uint8Array | undefined,
 ): Membership | undefined {
   const copied = keys === undefined ? undefined : decodeMembership(keys);
   const given = copied ?? (ticket === undefined ? undefined : membershipOfTicket(ticket));
-  if (stored === undefined) return given;
-  const known = decodeMembership(stored);
+  if (known === undefined) return given;
   if (given === undefined) return known;
   if (given.document !== known.document) {
     throw new AspenError("conflict", "this store holds a different document than the requested one");

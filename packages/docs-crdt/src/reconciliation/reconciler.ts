@@ -83,7 +83,8 @@ export class Reconciler {
     const { set } = this.#replica;
     const { lastPosition } = set;
     const accepted = this.#other.accept(entries);
-    this.#other.noteReceived(lastPosition, set.lastPosition);
+    // Own entries that were signed again follow those that came (DG4).
+    this.#other.noteReceived(lastPosition, lastPosition + accepted);
     for (const bytes of entries) this.#differences?.noteReceived(this.#replica, bytes);
     const isOpening = this.isOpening(parts);
     if (isOpening || (isFirst && parts.length > 0)) {

@@ -60,8 +60,9 @@ export async function reconcile(
     const { position, isConfirmed } = await compareOrSend(session, hasNewsFirst);
     const differences = new Differences(position);
     if (!isConfirmed && isEqual?.() !== true) await compare(session, false, differences);
-    const heldBack = await borrow(() => conclude(differences, position));
-    if (heldBack === "again") continue;
+    const reasons = await borrow(() => conclude(differences, position));
+    if (reasons === "again") continue;
+    const heldBack = [...reasons, ...other.replica.own.heldBack];
     return { ...totals, ...(heldBack.length > 0 && { heldBack }), ...(redatedEntries > 0 && { redatedEntries }) };
   }
 }

@@ -77,7 +77,8 @@ export class PeerCopy {
 
   noteEqual(): void {
     this.#equalAtMs = this.#deps.clock.wallMs();
-    this.#heldBack = undefined;
+    const { heldBack } = this.#document.replica.own;
+    this.#heldBack = heldBack.length === 0 ? undefined : heldBack;
   }
 
   /** Whether the peer has proved that it may read the document. */

@@ -2,6 +2,7 @@
 import { parseUpdateMeta } from "yjs";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { Entry } from "../entries/entry.ts";
+import type { KeyId } from "../keys/key-id.ts";
 import { StoredUpdates } from "./stored-updates.ts";
 
 /** `NAME/SESSION/NUMBER`. The last two parts have no slash, so a key belongs to one name only. */
@@ -18,6 +19,8 @@ export class YjsEntries {
   /** The name of this document, and of the nested documents to which its edits refer. */
   readonly #included: Set<string>;
   readonly #stored = new StoredUpdates();
+  /** By author, the time of the newest entry that was read. */
+  readonly #newestUs = new Map<KeyId, number>();
   /** For each Yjs client, the documents below and the clock up to which they have its edits. Read when first needed. */
   #clocksBelow: Map<number, Map<string, number>> | undefined;
 
@@ -29,7 +32,7 @@ export class YjsEntries {
 
   /** All updates of the document that this copy has. */
   load(): readonly Uint8Array[] {
-    return this.#updatesOf(this.#name);
+    return [...this.#included].flatMap((name) => this.#updatesOf(name));
   }
 
   /** The number of the next entry of a session, whose keys begin with this prefix. */
@@ -45,7 +48,7 @@ export class YjsEntries {
   add(entry: Entry): Uint8Array | undefined {
     const name = nameOf(entry.key);
     if (name === undefined) return undefined;
-    if (this.#included.has(name)) return this.#stored.add(entry);
+    if (this.#included.has(name)) return this.#read(entry);
     if (this.#clocksBelow !== undefined) this.#noteBelow(entry, this.#clocksBelow);
     return undefined;
   }
@@ -68,12 +71,22 @@ export class YjsEntries {
     return [];
   }
 
+  /** Whether this entry is a revocation that removes one that was read. */
+  isUndoing({ key, content }: Entry): boolean {
+    return content.kind === "revoke" && (this.#newestUs.get(key) ?? 0) > content.keepUntilUs;
+  }
+
+  #read(entry: Entry): Uint8Array | undefined {
+    this.#newestUs.set(entry.author, Math.max(entry.timeUs, this.#newestUs.get(entry.author) ?? 0));
+    return this.#stored.add(entry);
+  }
+
   #updatesOf(name: string): readonly Uint8Array[] {
     const updates: Uint8Array[] = [];
     // A session begins with a digit, so most documents below are not even listed.
     for (const digit of DIGITS) {
       for (const entry of this.#list(`${name}/${digit}`)) {
-        const update = nameOf(entry.key) === name ? this.#stored.add(entry) : undefined;
+        const update = nameOf(entry.key) === name ? this.#read(entry) : undefined;
         if (update !== undefined) updates.push(update);
       }
     }

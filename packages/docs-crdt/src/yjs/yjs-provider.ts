@@ -1,10 +1,10 @@
 /**
  * Keeps a Yjs document in a shared one. Each session adds its edits below a key of its own, so that no copy replaces what
- * another one has written. Keeps the invariants DM1 to DM5 of SPEC.md.
+ * another one has written. Keeps the invariants DM1 to DM6 of SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
 import { BACKGROUND_CLOCK, warn } from "@aspenjs/api/internal";
-import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, transact } from "yjs";
+import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, getState, transact } from "yjs";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { assertKey, type Entry } from "../entries/entry.ts";
 import { isMarked } from "../pages/copy-marks.ts";
@@ -48,6 +48,8 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
   #edits: EditQueue | undefined;
   #rescued: RescuedEdits | undefined;
   #leave: (() => void) | undefined;
+  /** Whether a revocation may have removed edits that the Yjs document has. */
+  #isInDoubt = false;
 
   /** @param key the Yjs document takes the keys `KEY/SESSION/NUMBER`. Other ones may have keys below it */
   constructor(document: SharedDocument, key: string, doc: Doc, options: YjsProviderOptions<Awareness> = {}) {
@@ -69,10 +71,14 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     return this.#edits?.isEmpty === false;
   }
 
-  /** Resolves when all edits are durable in this copy. */
+  /**
+   * Resolves when all edits are durable in this copy.
+   * @throws AspenError `conflict` while the Yjs document has edits that a revocation has removed
+   */
   async flush(): Promise<void> {
     await this.whenSynced;
     await this.#edits?.flush();
+    if (this.#isInDoubt) this.#assertStored();
   }
 
   /** Leaves the awareness of others at once, stores the last edits, and ends. It closes nothing that it was given. */
@@ -88,7 +94,8 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
 
   async #end(): Promise<void> {
     try {
-      await this.flush();
+      await this.whenSynced;
+      await this.#edits?.flush();
     } finally {
       this.#doc.off("update", this.#onUpdate);
       this.#doc.off("destroy", this.#onDestroy);
@@ -172,16 +179,33 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
    * too, so a second document with the stored updates tells which of them are new.
    */
   #addFormerEdits(stored: readonly Uint8Array[]): void {
-    const known = new Doc({ gc: false });
-    transact(known, () => stored.forEach((update) => applyUpdate(known, update)));
+    const known = docOf(stored);
     known.on("update", (update: Uint8Array) => this.#onUpdate(update, undefined));
     applyUpdate(known, encodeStateAsUpdate(this.#doc, encodeStateVector(known)));
     known.destroy();
   }
 
+  /** Yjs cannot take edits back, and other copies cannot apply what is typed next to edits that they lack (DM6). */
+  #assertStored(): void {
+    const stored = this.#applyAll(this.#entries.load());
+    const unsaved = this.#edits?.unsaved;
+    const known = docOf(unsaved === undefined ? stored : [...stored, unsaved]);
+    const { store } = this.#doc;
+    this.#isInDoubt = [...store.clients.keys()].some((id) => getState(known.store, id) < getState(store, id));
+    known.destroy();
+    if (!this.#isInDoubt) return;
+    const problem = "a revocation has removed edits of this Yjs document, so further edits may reach no other copy";
+    const remedy = "with a new Y.Doc to drop the removed edits, or with this one to store them again";
+    throw new AspenError("conflict", `${problem}. Start a new provider: ${remedy}`);
+  }
+
   async #follow(after: number): Promise<void> {
     try {
       for await (const { entry } of this.#document.changes({ after, signal: this.#stopping.signal })) {
+        if (this.#entries.isUndoing(entry)) {
+          this.#isInDoubt = true;
+          this.flush().catch(this.#onError);
+        }
         if (!this.#isShown(entry)) continue;
         const update = this.#entries.add(entry);
         // An entry of a document below may be what edits wait for.
@@ -231,6 +255,12 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
       return false;
     }
   }
+}
+
+function docOf(updates: readonly Uint8Array[]): Doc {
+  const doc = new Doc({ gc: false });
+  transact(doc, () => updates.forEach((update) => applyUpdate(doc, update)));
+  return doc;
 }
 
 /** A copy that the user has deleted must leave no text behind. */

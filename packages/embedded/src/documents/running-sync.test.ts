@@ -3,12 +3,13 @@ import { BlobExchange } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import {
   DocumentSync,
+  SharedDocument,
   synchronize,
   type DocumentOptions,
   type TicketOptions,
   type ValueStore,
 } from "@aspenjs/docs-crdt";
-import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { createMemoryDocument, MemoryStore } from "@aspenjs/docs-crdt/memory";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { expect, test } from "vitest";
@@ -52,11 +53,11 @@ function createScene() {
   };
   const device = { isOffline: false };
   const startCopy = async (
-    options: DocumentOptions = {},
+    { store = new MemoryStore(), ...options }: DocumentOptions & { store?: MemoryStore } = {},
     terms: TicketOptions = {},
     adapt?: (transport: Transport) => void,
   ) => {
-    const document = createMemoryDocument({ ticket: owner.createTicket({ peers, ...terms }), wallMs, ...options });
+    const document = new SharedDocument(store, { ticket: owner.createTicket({ peers, ...terms }), wallMs, ...options });
     const transport = network.createTransport("page", { gate });
     adapt?.(transport);
     const wakers = new Set<() => void>();
@@ -237,6 +238,27 @@ test.each([
   await clock.advance(limits.syncCheckMs + 1_000);
   expect(copy.sync.getSnapshot()).toMatchObject(failure(code, text));
 });
+
+test.each(["write", "read"] as const)(
+  "a new ticket to %s is synced only when older changes have arrived",
+  async (access) => {
+    const { clock, owner, startMember, startCopy } = createScene();
+    const [member, store] = [await startMember("a"), new MemoryStore()];
+    const before = new SharedDocument(store, { ticket: owner.createTicket(), wallMs: () => clock.wallMs() + 1 });
+    await member.document.revoke(before.author);
+    await before.put("card", "made offline");
+    const copy = await startCopy({ store }, { grants: [{ access }] });
+    if (access === "write") await copy.synced();
+    else await expect(copy.synced()).rejects.toThrow("keeps 1 change that its ticket does not allow");
+    expect(member.document.get("card") !== undefined).toBe(access === "write");
+    await member.document.put("title", "Trees");
+    await clock.advance(120_000);
+    expect([copy.seen.includes("synced"), await copy.document.readText("title")]).toEqual([
+      access === "write",
+      "Trees",
+    ]);
+  },
+);
 
 test("a busy peer is no failure for an idle copy, but it is for one with changes", async () => {
   const { clock, startMember, startCopy } = createScene();

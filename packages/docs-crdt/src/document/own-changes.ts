@@ -1,0 +1,128 @@
+/** Carries the changes of a copy over to its next ticket. Keeps the invariants DG4 and DG5 of SPEC.md. */
+import { equalBytes, joinBytes } from "@aspenjs/runtime/internal";
+import { US_PER_MS } from "../entries/entry-check.ts";
+import type { EntryHead } from "../entries/entry-head.ts";
+import { ALL_IDS, entryId } from "../entries/entry-id.ts";
+import { signEntry, storedEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
+import { keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
+import type { SortedStore } from "../ports/sorted-store.ts";
+import type { ChangedRows } from "../ports/store-sharing.ts";
+import { NO_BYTES } from "../rows/byte-order.ts";
+import { Table } from "../rows/table.ts";
+import type { EntrySet } from "./entry-set.ts";
+import { changesText } from "./held-back.ts";
+import type { Membership } from "./membership.ts";
+import type { PeerPositions } from "./peer-positions.ts";
+import { isInScope } from "./scope.ts";
+
+/** The parts of a `Replica` that this needs. */
+interface Copy {
+  readonly membership: Membership;
+  readonly prefixes: readonly string[];
+  readonly set: EntrySet;
+  readonly peerPositions: PeerPositions;
+}
+
+export class OwnChanges {
+  /** Why changes of this copy cannot reach its peers. */
+  heldBack: readonly string[] = [];
+  readonly #copy: Copy;
+  /** The authors of this copy's tickets, once it has had more than one. */
+  readonly #authors: Table;
+  /** By id, the hashes of entries that another holder of such a ticket has written. It may be a thief. */
+  readonly #foreign: Table | undefined;
+  /** By id, the entries that wait for a ticket that allows them, each after a byte that says whether its content is here. */
+  readonly #aside: Table;
+  readonly #known: Set<KeyId>;
+  #isDue = true;
+
+  /** @param hasEquals other copies write with the same keys, and their changes count as this one's */
+  constructor(copy: Copy, store: SortedStore, hasEquals: boolean) {
+    this.#copy = copy;
+    this.#authors = new Table(store, "o");
+    this.#aside = new Table(store, "n");
+    this.#foreign = hasEquals || copy.membership.owner !== undefined ? undefined : new Table(store, "r");
+    this.#known = new Set([copy.membership.author.id]);
+    this.reload("all");
+  }
+
+  /** After changes that this object has not written. */
+  reload(changed: ChangedRows): void {
+    if (this.#authors.isAmong(changed)) {
+      for (const { key } of this.#authors.rows(ALL_IDS)) this.#known.add(keyText(key));
+    }
+    if (!this.#aside.isAmong(changed)) return;
+    this.#isDue = true;
+    this.#describe();
+  }
+
+  /** The copy was opened with a ticket of another author. Like all that writes here, it needs a transaction. */
+  noteReplaced(former: KeyId): void {
+    const { set, membership, prefixes, peerPositions } = this.#copy;
+    this.#known.add(former);
+    for (const author of [former, membership.author.id]) this.#authors.put(keyBytes(author));
+    if (prefixes.includes("")) return;
+    for (const { position, signed } of set.entriesAfter(peerPositions.highest)) {
+      if (this.#known.has(signed.entry.author) && !isInScope(prefixes, signed.entry)) this.#setAside(signed, position);
+    }
+  }
+
+  noteReceived({ entry, hash }: SignedEntry): void {
+    if (this.#known.has(entry.author)) this.#foreign?.put(entryId(entry), hash);
+  }
+
+  /** Before a revocation removes the entry. What the owner may have seen by then, it removes on purpose. */
+  noteRevoked(head: EntryHead, revocation: Entry): void {
+    const { set, peerPositions } = this.#copy;
+    if (!this.#known.has(revocation.key)) return;
+    const isUnseen = head.timeUs > revocation.timeUs || head.position > peerPositions.highest;
+    if (isUnseen) this.#setAside(set.read(head), head.position);
+  }
+
+  /** Signs again what the ticket allows. Entries keep their times, so they replace nothing that was written since. */
+  settle(): void {
+    if (!this.#isDue) return;
+    this.#isDue = false;
+    const { set, membership } = this.#copy;
+    const { author, document } = membership;
+    const grants = set.isRevoked(author.id) ? [] : membership.grants;
+    for (const { key: id, value } of this.#aside.rows(ALL_IDS)) {
+      const { entry } = storedEntry(value.subarray(1));
+      const grant = grants.find(({ access, prefix, expiresAtMs = Number.POSITIVE_INFINITY }) => {
+        return access === "write" && entry.key.startsWith(prefix) && entry.timeUs <= expiresAtMs * US_PER_MS;
+      });
+      if (grant === undefined) continue;
+      set.add(signEntry(author, document, { ...entry, author: author.id, grant }), value[0] === 1);
+      this.#aside.delete(id);
+    }
+    this.#describe();
+  }
+
+  /** For a repair. No peer has these rows. */
+  copyFrom(store: SortedStore): void {
+    for (const { key } of new Table(store, "o").rows(ALL_IDS)) this.#authors.put(key);
+    for (const { key, value } of new Table(store, "n").rows(ALL_IDS)) this.#aside.put(key, value);
+    this.reload("all");
+  }
+
+  *blobHashes(): Generator<string> {
+    for (const { value } of this.#aside.rows(ALL_IDS)) {
+      const { content } = storedEntry(value.subarray(1)).entry;
+      if (content.kind === "blob") yield content.hash;
+    }
+  }
+
+  #setAside({ entry, hash, bytes }: SignedEntry, position: number): void {
+    const id = entryId(entry);
+    if (equalBytes(this.#foreign?.get(id) ?? NO_BYTES, hash)) return;
+    this.#aside.put(id, joinBytes([Uint8Array.of(this.#copy.set.blobs.isMissing(position) ? 0 : 1), bytes]));
+    this.#isDue = true;
+  }
+
+  #describe(): void {
+    const { length } = Array.from(this.#aside.rows(ALL_IDS));
+    const remedy = "open it with a ticket that may write those keys, or delete the copy to give them up";
+    this.heldBack =
+      length === 0 ? [] : [`this copy keeps ${changesText(length)} that its ticket does not allow: ${remedy}`];
+  }
+}
