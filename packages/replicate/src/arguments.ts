@@ -29,6 +29,10 @@ export function saveInitial(machine: AnyMachine): Uint8Array {
   if (types.isAsyncFunction(machine.apply)) {
     throw invalid("apply must be synchronous. Do I/O before submit or after it");
   }
+  const { version = 0 } = machine;
+  if (!Number.isInteger(version) || version < 0 || version >= 1e15) {
+    throw invalid("version is an integer of at least 0 and at most 15 digits, as in { version: 2, initial, apply }");
+  }
   const kinds = `${typeof machine.save} ${typeof machine.load}`;
   if (kinds !== "function function" && kinds !== "undefined undefined") {
     throw invalid("give both save and load as functions, or neither for a state that is plain JSON");

@@ -8,6 +8,10 @@ export const limits = {
   /** The commands of one log entry. The first one may exceed the bytes. */
   batchCommandsMax: 1_024,
   batchBytesMax: MIB,
+  /** The batches that one confirmation names. Only a log of release 0.3.0 has more that are unconfirmed. */
+  checksumsMax: 20_000,
+  /** How long `close` waits for the confirmation that its snapshot needs. */
+  closingMs: 1_000,
   /** Commands of this node that wait for their turn. */
   waitingCommandsMax: 1_000_000,
   waitingBytesMax: 256 * MIB,

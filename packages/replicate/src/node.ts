@@ -4,6 +4,7 @@ import { createRaftNode, type RaftFailure, type RaftNode, type RaftNodeOptions }
 import { sleep } from "@aspenjs/runtime/internal";
 import { readArguments, submissionOf } from "./arguments.ts";
 import { Notifier, onAbort, runCall, withOutcome, type CallDeps } from "./calls/call.ts";
+import { Confirmer } from "./calls/confirmer.ts";
 import { Proposer } from "./calls/proposer.ts";
 import { Submitter } from "./calls/submitter.ts";
 import { Group, type GroupDeps } from "./group/group.ts";
@@ -11,10 +12,12 @@ import { nodeIdOf } from "./group/node-id.ts";
 import { limits } from "./limits.ts";
 import { Replica, type ReplicaDeps } from "./machine/replica.ts";
 import { reasonOf } from "./machine/user-state.ts";
+import { sessionName } from "./machine/version.ts";
 import type { Replicated, SubmitOptions } from "./replicated.ts";
 import { encodeEntry } from "./wire/entry.ts";
 
-export interface NodeDeps extends Omit<GroupDeps, "stopped" | "onFailed">, Omit<ReplicaDeps, "onBatch" | "onChange"> {
+export interface NodeDeps
+  extends Omit<GroupDeps, "stopped" | "onFailed">, Omit<ReplicaDeps, "confirm" | "onBatch" | "onChange" | "onFailed"> {
   /** The saved first state. */
   readonly initial: Uint8Array;
   readonly snapshot: Uint8Array | undefined;
@@ -32,6 +35,7 @@ interface Parts {
   readonly group: Group;
   readonly raft: RaftNode<undefined>;
   readonly proposer: Proposer;
+  readonly confirmer: Confirmer;
   readonly submitter: Submitter;
 }
 
@@ -45,6 +49,16 @@ export async function startNode(deps: NodeDeps, options: CallOptions): Promise<R
 export function faultError({ code, message, cause }: StorageFault): AspenError {
   if (code === "corrupt" || code === "disk_full") return new AspenError(code, message, { cause });
   return new AspenError(code === "in_use" ? "conflict" : "internal", message, { cause });
+}
+
+async function readIndex(raft: RaftNode<undefined>): Promise<boolean> {
+  try {
+    await raft.readIndex("quorum");
+    return true;
+  } catch (error) {
+    if (!(error instanceof AspenError)) throw error;
+    return false;
+  }
 }
 
 class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
@@ -63,7 +77,7 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
   constructor(deps: NodeDeps) {
     this.#deps = deps;
     this.#nodeId = nodeIdOf(deps.transport.localPeerId);
-    this.#session = Buffer.from(deps.random.bytes(12)).toString("base64");
+    this.#session = sessionName(deps.random, deps.machine);
     this.#calls = { clock: deps.clock, stopped: this.#stopping.signal };
   }
 
@@ -116,10 +130,12 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
   async read(first?: unknown, second?: unknown): Promise<unknown> {
     const { select, options } = readArguments("read", first, second, ["signal", "deadlineMs"]);
     const deadlineMs = options.deadlineMs ?? limits.callDeadlineMs;
+    let value: unknown;
+    const take = (): void => void (value = this.readLocal(select));
     await runCall(this.#calls, { ...options, deadlineMs }, async (hasEnded) => {
-      while (!hasEnded() && !(await this.#catchUp())) await this.#pause();
+      while (!hasEnded() && !(await this.#catchUp(take))) await this.#pause();
     });
-    return this.readLocal(select);
+    return value;
   }
 
   readLocal(first?: unknown): unknown {
@@ -164,13 +180,16 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
     const deps = this.#deps;
     const [nodeId, session] = [this.#nodeId, this.#session];
     const onFailed = (error: unknown) => this.#fail(error);
+    const confirm = (through?: number): Promise<boolean> => confirmer.confirm(through);
     const replica = new Replica(
       {
         ...deps,
+        confirm,
+        onFailed,
         onBatch: (batch) => submitter.noteApplied(batch),
         onChange: () => {
-          const own = replica.state.sessionOf(nodeId);
-          if (own !== undefined) submitter.noteApplied(own);
+          // Saves the leader's own commands a round of heartbeats.
+          if (proposer.isLeading) confirm().catch(onFailed);
           this.#version += 1;
           this.#changed.notify();
         },
@@ -200,10 +219,11 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
     );
     if (created.kind === "fault") throw faultError(created.fault);
     const raft = created.node;
-    const proposer = new Proposer(deps.transport, group, raft);
+    const proposer = new Proposer(deps.transport, group, raft, confirm);
+    const confirmer = new Confirmer({ ...deps, nodeId, session, replica, proposer, readIndex: () => readIndex(raft) });
     const catchUp = () => this.#catchUp();
     const submitter: Submitter = new Submitter({ ...this.#calls, nodeId, session, proposer, catchUp, onFailed });
-    return { replica, group, raft, proposer, submitter };
+    return { replica, group, raft, proposer, confirmer, submitter };
   }
 
   /** Ends the session of the last run of this node. It also shows that this node is up to date and can write. */
@@ -221,15 +241,15 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
     }
   }
 
-  /** @returns whether the local state has everything that was committed before the call */
-  async #catchUp(): Promise<boolean> {
-    try {
-      await this.#running.raft.readIndex("quorum");
-      return true;
-    } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
-      return false;
-    }
+  /**
+   * @param take looks at the state that is then confirmed
+   * @returns whether the local state has everything that was committed before the call
+   */
+  async #catchUp(take?: () => void): Promise<boolean> {
+    const parts = this.#parts;
+    if (parts === undefined || !(await readIndex(parts.raft))) return false;
+    take?.();
+    return await parts.confirmer.confirm();
   }
 
   /** Many calls may wait, so it does not listen for the end of the node. */
@@ -246,15 +266,26 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
     void this.close().then(report, report);
   }
 
+  /** Once Raft has stopped, the last commands cannot be confirmed any more. */
+  async #saveWhileRunning({ replica }: Parts): Promise<void> {
+    const saved = new AbortController();
+    await Promise.race([replica.takeSnapshot(), sleep(this.#deps.clock, limits.closingMs, saved.signal)]);
+    saved.abort();
+  }
+
   async #close(): Promise<void> {
     this.#stopping.abort(this.#failure ?? new AspenError("shutting_down", "this node is closed", { retryable: false }));
     // Raft reports a failure from within its own turn.
     await Promise.resolve();
     try {
+      if (this.#failure === undefined && this.#parts?.group.isStarting === false) {
+        await this.#saveWhileRunning(this.#parts);
+      }
+      this.#parts?.confirmer.stop();
       await this.#parts?.raft.stop();
       await this.#deps.transport.stop();
       await this.#parts?.group.stop();
-      if (this.#failure === undefined) await this.#parts?.replica.close();
+      await (this.#failure === undefined ? this.#parts?.replica.close() : this.#parts?.replica.abandon());
     } finally {
       await this.#deps.release();
     }

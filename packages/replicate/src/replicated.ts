@@ -10,6 +10,8 @@ export interface Transition<State, Result> {
 
 /** A state machine. Every node runs the same one. */
 export interface Machine<State, Command, Result> {
+  /** An integer, 0 by default. Once every node has started with a version, lower ones are refused with `conflict`. */
+  readonly version?: number;
   /** The state of a new group. It is ignored once the group has a state. */
   readonly initial: State;
   /**
@@ -37,6 +39,8 @@ export interface ReplicateOptions extends CallOptions {
   readonly onWaiting?: ((reason: string) => void) | undefined;
   /** Called if the node stops by itself, or cannot save or load the state. By default it emits a process warning. */
   readonly onError?: ((error: AspenError) => void) | undefined;
+  /** Calls `onError` once and goes on, where the node would stop because a command has another outcome than it had first. */
+  readonly acceptChangedOutcomes?: boolean | undefined;
   /** Gets the log of the node. By default there is none. */
   readonly logger?: Logger | undefined;
 }

@@ -32,6 +32,7 @@ class Stored {
 }
 
 interface StartOptions<State, Command, Result> extends CallOptions {
+  readonly acceptChangedOutcomes?: boolean;
   readonly secret?: string;
   readonly peers?: readonly string[];
   readonly machine?: Machine<State, Command, Result>;
@@ -112,6 +113,7 @@ export class MemoryGroup<State, Command, Result> {
     const deps = {
       ...{ clock: this.clock, random: this.random, logger: SILENT_LOGGER, gate, transport, machine },
       ...{ founders: stored.founders, snapshot: stored.snapshot, logStore: opened.store },
+      acceptChangedOutcomes: options.acceptChangedOutcomes,
       initial: saveInitial(machine),
       admissionKey: ClusterSecret.parse(secret.repeat(32)).admissionKey(),
       peers: peers.map((peer) => ({ name: peer, address: peer })),

@@ -17,7 +17,12 @@ export class Proposer {
   /** Ends the request to a leader that has been replaced. It may never answer. */
   #reign = new AbortController();
 
-  constructor(transport: Transport, peers: RaftPeers, raft: RaftNode<undefined>) {
+  constructor(
+    transport: Transport,
+    peers: RaftPeers,
+    raft: RaftNode<undefined>,
+    confirm: (through?: number) => Promise<unknown>,
+  ) {
     this.#transport = transport;
     this.#peers = peers;
     this.#raft = raft;
@@ -25,8 +30,9 @@ export class Proposer {
       onRequest: async ({ peerId, body }) => {
         if (peers.nodeIdOf(peerId) === undefined) throw new AspenError("forbidden", "not a node of this group");
         // An entry that cannot be read would stop every node.
-        mustDecode(decodeEntry, body, "invalid_request", "not an entry");
-        await raft.propose(body);
+        const entry = mustDecode(decodeEntry, body, "invalid_request", "not an entry");
+        if (entry.kind !== "confirm") await raft.propose(body);
+        await confirm(entry.kind === "confirm" ? entry.through : undefined);
         return DONE;
       },
     });

@@ -1,7 +1,7 @@
 import { isMember, LOG_ID_ZERO, MEMBERSHIP_EMPTY, type AppliedState, type LogEntry } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
-import { decodeEntry, type Entry } from "../wire/entry.ts";
+import { decodeEntry, type Confirmation, type Entry } from "../wire/entry.ts";
 import type { Outcome, Session, Snapshot } from "../wire/snapshot.ts";
 import { IdTable } from "./id-table.ts";
 import { UserState, type AnyMachine } from "./user-state.ts";
@@ -47,6 +47,10 @@ export class ReplicaState {
     return this.#user;
   }
 
+  get sessions(): readonly Session[] {
+    return [...this.#sessions.values()];
+  }
+
   sessionOf(nodeId: number): Session | undefined {
     return this.#sessions.get(nodeId);
   }
@@ -62,10 +66,10 @@ export class ReplicaState {
     };
   }
 
-  apply({ term, index, payload }: LogEntry): AppliedBatch | undefined {
+  apply({ term, index, payload }: LogEntry): AppliedBatch | Confirmation | undefined {
     const lastApplied = { term, index };
     let { membership } = this.applied;
-    let batch: AppliedBatch | undefined;
+    let result: AppliedBatch | Confirmation | undefined;
     if (payload.kind === "membership") {
       membership = { logId: lastApplied, membership: payload.membership };
       for (const nodeId of this.#sessions.keys()) {
@@ -74,10 +78,10 @@ export class ReplicaState {
     } else if (payload.kind === "command") {
       const entry = decodeEntry(payload.command);
       if (entry.kind === "open") this.#open(entry);
-      else batch = this.#applyBatch(entry);
+      else result = entry.kind === "confirm" ? entry : this.#applyBatch(entry);
     }
     this.applied = { lastApplied, membership };
-    return batch;
+    return result;
   }
 
   /** A repeated or late entry names a session that has been replaced, and so cannot reset the current one. */

@@ -18,15 +18,22 @@ import { mustDecode } from "@aspenjs/codec/internal";
 import { concatBytes } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { decodeSnapshot, encodeSnapshot, metaOf, type Snapshot } from "../wire/snapshot.ts";
+import { OutcomeCheck } from "./outcome-check.ts";
 import { EMPTY_SNAPSHOT, ReplicaState, type AppliedBatch } from "./replica-state.ts";
 import { reasonOf, type AnyMachine } from "./user-state.ts";
+import { assertVersion } from "./version.ts";
 
 export interface ReplicaDeps {
   readonly machine: AnyMachine;
   /** Replaces the stored snapshot, atomically and durably. */
   readonly writeSnapshot: (bytes: Uint8Array) => Promise<void>;
   readonly onError: (error: AspenError) => void;
+  readonly acceptChangedOutcomes?: boolean | undefined;
+  /** Whether all that is applied now gets confirmed. */
+  readonly confirm: () => Promise<boolean>;
+  /** The batch is confirmed. */
   readonly onBatch: (batch: AppliedBatch) => void;
+  readonly onFailed: (error: unknown) => void;
   readonly onChange: () => void;
 }
 
@@ -41,7 +48,11 @@ export class Replica implements StateMachine<undefined> {
   /** Snapshots are written one after another. */
   #writing: Promise<unknown> = Promise.resolve();
   #nextSnapshot: Promise<TakeSnapshotOutcome> | undefined;
+  /** Apart from `#writing`: a snapshot that waits for its confirmation must not hold up one that is installed. */
+  #taking: Promise<unknown> = Promise.resolve();
+  #hasDiffered = false;
   state: ReplicaState;
+  check: OutcomeCheck;
   fault: StorageFault | undefined;
   /** Whether the last attempt to save the state has failed. */
   isUnsaveable = false;
@@ -51,6 +62,7 @@ export class Replica implements StateMachine<undefined> {
     this.#deps = deps;
     const snapshot = stored === undefined ? EMPTY_SNAPSHOT : readSnapshot(stored);
     this.state = loadState(deps.machine, snapshot);
+    this.check = new OutcomeCheck(snapshot.lastApplied.index);
     this.#latest = stored && { meta: metaOf(snapshot, stored), bytes: stored };
   }
 
@@ -69,6 +81,7 @@ export class Replica implements StateMachine<undefined> {
     } catch (cause) {
       const message = `the state cannot be restored (${reasonOf(cause)}). ${SAME_MACHINE}`;
       this.fault = { code: "io_failed", message, cause };
+      if (AspenError.isCode(cause, "conflict")) this.#deps.onFailed(cause);
       return Promise.resolve({ kind: "fault", fault: this.fault });
     }
     if (isChanged) this.#deps.onChange();
@@ -77,14 +90,27 @@ export class Replica implements StateMachine<undefined> {
 
   /** @returns whether a command was applied */
   #applyEntry(entry: LogEntry): boolean {
-    const batch = this.state.apply(entry);
+    const result = this.state.apply(entry);
     const { payload } = entry;
     this.#unsnapshottedBytes += ENTRY_WEIGHT_BYTES + (payload.kind === "command" ? payload.command.byteLength : 0);
-    if (batch === undefined) return false;
-    // After a restart, a corrected `apply` must not find the refused command in the log, and apply it on this node alone.
-    if (batch.outcomes.some((outcome) => "cause" in outcome)) void this.takeSnapshot();
-    this.#deps.onBatch(batch);
-    return batch.outcomes.some(({ kind }) => kind === "applied");
+    if (result === undefined) assertVersion(this.#deps.machine, this.state.sessions);
+    else if ("through" in result) {
+      for (const batch of this.check.confirm(entry.index, result, (problem) => this.#noteDiffering(problem))) {
+        // After a restart, a corrected `apply` would stop at the refused command if that were still to be applied.
+        if (batch.outcomes.some((outcome) => "cause" in outcome)) void this.takeSnapshot();
+        this.#deps.onBatch(batch);
+      }
+    } else {
+      this.check.add(entry.index, result, this.state.user.checksum);
+      return result.outcomes.some(({ kind }) => kind === "applied");
+    }
+    return false;
+  }
+
+  #noteDiffering(problem: string): void {
+    if (this.#deps.acceptChangedOutcomes !== true) throw new AspenError("conflict", `${problem}. ${SAME_OUTCOMES}`);
+    if (!this.#hasDiffered) this.#deps.onError(new AspenError("conflict", `${problem}. This node keeps its own`));
+    this.#hasDiffered = true;
   }
 
   /** A large state waits for as many bytes of commands, so that snapshots cost no more than the log. */
@@ -102,28 +128,38 @@ export class Replica implements StateMachine<undefined> {
   }
 
   takeSnapshot(): Promise<TakeSnapshotOutcome> {
-    return (this.#nextSnapshot ??= this.#inTurn(async () => {
-      this.#nextSnapshot = undefined;
-      if (this.fault !== undefined) return { kind: "fault", fault: this.fault };
-      const { applied } = this.state;
-      if (this.#latest?.meta.lastIncluded.index === applied.lastApplied.index) {
-        return { kind: "taken", meta: this.#latest.meta };
-      }
-      let bytes: Uint8Array;
-      try {
-        bytes = encodeSnapshot(this.state.toSnapshot());
-        if (bytes.byteLength > limits.snapshotBytesMax) throw new RangeError("it is larger than 1 GiB");
-      } catch (cause) {
-        const message = `the state cannot be saved, so the log is kept and grows: ${reasonOf(cause)}`;
-        if (!this.isUnsaveable) this.#deps.onError(new AspenError("invalid_request", message, { cause }));
-        this.isUnsaveable = true;
-        return { kind: "fault", fault: { code: "io_failed", message, cause } };
-      }
-      this.isUnsaveable = false;
-      const meta = metaOf(applied, bytes);
-      const fault = await this.#store(meta, bytes);
-      return fault === undefined ? { kind: "taken", meta } : { kind: "fault", fault };
-    }));
+    this.#nextSnapshot ??= this.#taking.then(() => this.#take());
+    this.#taking = this.#nextSnapshot;
+    return this.#nextSnapshot;
+  }
+
+  async #take(): Promise<TakeSnapshotOutcome> {
+    this.#nextSnapshot = undefined;
+    if (this.fault !== undefined) return { kind: "fault", fault: this.fault };
+    const { applied } = this.state;
+    if (this.#latest?.meta.lastIncluded.index === applied.lastApplied.index) {
+      return { kind: "taken", meta: this.#latest.meta };
+    }
+    let bytes: Uint8Array;
+    try {
+      bytes = encodeSnapshot(this.state.toSnapshot());
+      if (bytes.byteLength > limits.snapshotBytesMax) throw new RangeError("it is larger than 1 GiB");
+    } catch (cause) {
+      const message = `the state cannot be saved, so the log is kept and grows: ${reasonOf(cause)}`;
+      if (!this.isUnsaveable) this.#deps.onError(new AspenError("invalid_request", message, { cause }));
+      this.isUnsaveable = true;
+      return { kind: "fault", fault: { code: "io_failed", message, cause } };
+    }
+    this.isUnsaveable = false;
+    const meta = metaOf(applied, bytes);
+    if (!(await this.#deps.confirm())) {
+      return { kind: "fault", fault: { code: "io_failed", message: "the last commands are not confirmed" } };
+    }
+    const fault = await this.#inTurn(async () => {
+      const isNewest = applied.lastApplied.index >= this.#durable.index;
+      return this.fault ?? (isNewest ? await this.#store(meta, bytes) : undefined);
+    });
+    return fault === undefined ? { kind: "taken", meta } : { kind: "fault", fault };
   }
 
   openSnapshot(): Promise<SnapshotSource | undefined> {
@@ -158,7 +194,13 @@ export class Replica implements StateMachine<undefined> {
   /** Leaves nothing to apply again, so that the next start may have another version of `apply`. */
   async close(): Promise<void> {
     await this.takeSnapshot();
+    await this.abandon();
+  }
+
+  /** Resolves when nothing is being written. */
+  async abandon(): Promise<void> {
     this.fault ??= { code: "io_failed", message: "the node is closed" };
+    await this.#writing;
   }
 
   get #durable(): SnapshotMeta["lastIncluded"] {
@@ -171,7 +213,8 @@ export class Replica implements StateMachine<undefined> {
       state = loadState(this.#deps.machine, readSnapshot(bytes));
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      this.#deps.onError(error);
+      if (error.code === "conflict") this.#deps.onFailed(error);
+      else this.#deps.onError(error);
       return { kind: "rejected", reason: reasonOf(error) };
     }
     if (state.applied.lastApplied.index !== meta.lastIncluded.index) {
@@ -180,6 +223,8 @@ export class Replica implements StateMachine<undefined> {
     const fault = this.fault ?? (await this.#store(metaOf(state.applied, bytes), bytes));
     if (fault !== undefined) return { kind: "fault", fault };
     this.state = state;
+    this.check = new OutcomeCheck(meta.lastIncluded.index);
+    for (const session of state.sessions) this.#deps.onBatch(session);
     this.#deps.onChange();
     return { kind: "installed" };
   }
@@ -203,6 +248,9 @@ export class Replica implements StateMachine<undefined> {
   }
 }
 
+const SAME_OUTCOMES =
+  "The machine has changed, or apply is not deterministic. Nothing is lost: start this node with the machine that " +
+  "applied the command first, or pass acceptChangedOutcomes: true to go on with another state";
 const SAME_MACHINE = "All nodes must run the same deterministic machine, whose load reads what earlier versions saved";
 
 function readSnapshot(bytes: Uint8Array): Snapshot {
@@ -210,6 +258,10 @@ function readSnapshot(bytes: Uint8Array): Snapshot {
 }
 
 function loadState(machine: AnyMachine, snapshot: Snapshot): ReplicaState {
+  assertVersion(
+    machine,
+    snapshot.sessions.map(([, session]) => session),
+  );
   try {
     return new ReplicaState(machine, snapshot);
   } catch (cause) {

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual, types } from "node:util";
+import { crc32 } from "node:zlib";
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import { limits } from "../limits.ts";
 import type { Machine } from "../replicated.ts";
@@ -33,6 +34,11 @@ export class UserState {
   /** Whether each command is checked for leaving a state that JSON cannot keep. A large state is checked when saved. */
   get isChecked(): boolean {
     return this.#isChecked;
+  }
+
+  /** 0 unless the state is checked: saving any other one for each batch would cost too much. */
+  get checksum(): number {
+    return this.#isChecked ? crc32(this.#checkpoint) : 0;
   }
 
   get unsavedCharacters(): number {

@@ -14,6 +14,7 @@ const OPTION_NAMES = [
   "secret",
   "onWaiting",
   "onError",
+  "acceptChangedOutcomes",
   "logger",
   "signal",
   "deadlineMs",
@@ -38,6 +39,9 @@ export async function networkOf(options: ReplicateOptions): Promise<Network> {
   }
   for (const name of ["onWaiting", "onError"] as const) {
     if (options[name] !== undefined && typeof options[name] !== "function") throw invalid(`${name} must be a function`);
+  }
+  if (typeof (options.acceptChangedOutcomes ?? false) !== "boolean") {
+    throw invalid("acceptChangedOutcomes is true or false");
   }
   if (!isTexts(peers) || peers.length > limits.peersMax) {
     throw invalid(`peers is an array of at most ${limits.peersMax} addresses, as in ${EXAMPLE}`);

@@ -17,8 +17,9 @@ import { networkOf } from "./options.ts";
 /**
  * Runs a state machine on this node, and keeps it the same as on its peers. Resolves when this node is up to date and
  * can accept commands, which may have to wait for other nodes.
- * @throws AspenError `invalid_request`, `conflict` (the directory is in use), `unauthorized` (the peers have another
- * secret), `unavailable` (the port is taken), `corrupt`, `unsupported` (a later format), `timeout`
+ * @throws AspenError `invalid_request`, `conflict` (the directory is in use, or the machine does not fit the state),
+ * `unauthorized` (the peers have another secret), `unavailable` (the port is taken), `corrupt`,
+ * `unsupported` (a later format), `timeout`
  * @example
  * const apply = (count: number, by: number) => ({ state: count + by, result: count + by });
  * await using counter = await replicate({ initial: 0, apply }, { directory: "data" });
@@ -48,6 +49,7 @@ export async function replicate<State, Command, Result = undefined>(
       ...directory,
       machine: machine as AnyMachine,
       initial,
+      acceptChangedOutcomes: options.acceptChangedOutcomes,
       transport,
       admissionKey,
       peers,

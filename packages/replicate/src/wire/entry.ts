@@ -8,7 +8,14 @@ export interface Submission {
   readonly id: string | undefined;
 }
 
+/** What a node that had applied the log up to `through` has made of the unconfirmed batches. */
+export interface Confirmation {
+  readonly through: number;
+  readonly checksums: readonly (readonly [index: number, checksum: number])[];
+}
+
 export type Entry =
+  | ({ readonly kind: "confirm"; readonly nodeId: number; readonly session: string } & Confirmation)
   /** Replaces the session `previous` of a node. The first one of a group also sets the state. */
   | {
       readonly kind: "open";
@@ -27,11 +34,16 @@ export type Entry =
 
 const OPEN = 0;
 const BATCH = 1;
+/** A confirmation is written as the replacement of this session, which no node has. So release 0.3.0 passes over it. */
+const CONFIRMATION = "outcomes/1";
 export const SESSION_BYTES_MAX = 32;
 export const ENTRY_BYTES_MAX = limits.valueBytesMax + limits.batchBytesMax;
 
 export function encodeEntry(entry: Entry): Uint8Array {
   const { nodeId, session } = entry;
+  if (entry.kind === "confirm") {
+    return encodeRow([OPEN, nodeId, session, CONFIRMATION, encodeRow([entry.through, entry.checksums])]);
+  }
   if (entry.kind === "open") return encodeRow([OPEN, nodeId, session, entry.previous ?? null, entry.initial ?? null]);
   const submissions = entry.submissions.map(({ command, id }) => [command, id ?? null]);
   return encodeRow([BATCH, nodeId, session, entry.sequence, submissions]);
@@ -45,12 +57,28 @@ export function decodeEntry(bytes: Uint8Array): Entry {
   return entry;
 }
 
+function readConfirmation(bytes: Uint8Array): Confirmation {
+  const row = decodeRow(bytes, limits.valueBytesMax, 16 * limits.checksumsMax);
+  const through = row.integer("through");
+  const checksums = row.list("checksums", limits.checksumsMax, (items) => {
+    const item = items.row("batch");
+    const pair = [item.integer("index"), item.integer("checksum")] as const;
+    item.end();
+    return pair;
+  });
+  row.end();
+  return { through, checksums };
+}
+
 function readEntry(row: RowReader): Entry {
   const kind = row.integer("kind", OPEN, BATCH);
   const nodeId = row.integer("nodeId", 1);
   const session = row.text("session", SESSION_BYTES_MAX);
   if (kind === OPEN) {
     const previous = row.optional((cells) => cells.text("previous", SESSION_BYTES_MAX));
+    if (previous === CONFIRMATION) {
+      return { kind: "confirm", nodeId, session, ...readConfirmation(row.bytes("confirmation", limits.valueBytesMax)) };
+    }
     const initial = row.optional((cells) => cells.bytes("initial", limits.valueBytesMax));
     return { kind: "open", nodeId, session, previous, initial };
   }

@@ -3,6 +3,7 @@ import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { decodeEntry, encodeEntry, ENTRY_BYTES_MAX, type Entry } from "../../src/wire/entry.ts";
 
 const SAMPLES: readonly Entry[] = [
+  { kind: "confirm", nodeId: 1, session: "s", through: 9, checksums: [[8, 123_456]] },
   { kind: "open", nodeId: 1, session: "s", previous: undefined, initial: Uint8Array.of(48) },
   {
     kind: "batch",
