@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { isShortage, shortageError, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 const FULL_CODES: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG", "SQLITE_FULL"]);
 /** The statements are fixed and valid, so only a damaged file makes SQLite reject them. */
@@ -19,9 +19,12 @@ export function storageError(error: unknown): Error {
     return new AspenError("disk_full", `the disk of the document is full: ${message}`, { cause: error });
   }
   if (DAMAGE_CODES.test(code)) return damagedError(message, error);
-  if (code.startsWith("SQLITE_BUSY")) {
-    return new AspenError("conflict", "the document is open already, in this process or another", { cause: error });
-  }
+  if (code.startsWith("SQLITE_BUSY")) return openAlreadyError(error);
+  if (isShortage(error)) return shortageError(error);
   if (code === "EEXIST") return new AspenError("conflict", `the file exists already: ${message}`, { cause: error });
   return new AspenError("internal", `the document cannot use its disk: ${message}`, { cause: error });
+}
+
+export function openAlreadyError(cause?: unknown): AspenError {
+  return new AspenError("conflict", "the document is open already, in this process or another", { cause });
 }

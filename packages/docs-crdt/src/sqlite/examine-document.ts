@@ -70,7 +70,8 @@ async function examineCopy(path: string, documentId: KeyId): Promise<DocumentExa
 function problemOf(error: unknown): DocumentExamination {
   if (!(error instanceof Error)) throw error;
   const { message, cause } = error;
-  const isOfSystem = !(error instanceof AspenError) || ["disk_full", "internal"].includes(error.code);
+  const isOfSystem =
+    !(error instanceof AspenError) || ["disk_full", "internal", "resource_exhausted"].includes(error.code);
   const code = systemErrorCode(error instanceof AspenError ? cause : error);
   const isDamaged = !isOfSystem || /^SQLITE_(CORRUPT|NOTADB)/.test(code);
   return isDamaged ? { kind: "damaged", problem: message } : { kind: "unreadable", problem: `${code}: ${message}` };

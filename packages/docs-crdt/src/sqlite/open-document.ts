@@ -5,6 +5,8 @@ import { SqliteStore } from "./sqlite-store.ts";
 export interface SqliteDocumentOptions extends DocumentOptions {
   /** A file for this document alone. Created if it is missing. One process at a time has it open. */
   readonly path: string;
+  /** A lock of the caller keeps other processes out of the directory. On Linux, this saves starting a process to lock the file. */
+  readonly isDirectoryLocked?: boolean;
 }
 
 /**
@@ -15,8 +17,12 @@ export interface SqliteDocumentOptions extends DocumentOptions {
  * const notes = await openDocument({ path: "notes.sqlite" });
  * await notes.put("title", "Trees");
  */
-export async function openDocument({ path, ...options }: SqliteDocumentOptions): Promise<SharedDocument> {
-  const store = await SqliteStore.open(path);
+export async function openDocument({
+  path,
+  isDirectoryLocked = false,
+  ...options
+}: SqliteDocumentOptions): Promise<SharedDocument> {
+  const store = await SqliteStore.open(path, { isDirectoryLocked });
   try {
     const document = new SharedDocument(store, { wallMs: () => Date.now(), ...options });
     // The keys of a new document exist nowhere else.

@@ -17,9 +17,10 @@ import {
 } from "@aspenjs/runtime/internal/fs";
 import { findOutputTarget } from "@aspenjs/runtime/internal/output";
 import BetterSqlite3, { type Database } from "better-sqlite3";
+import { takeClaim } from "@aspenjs/runtime/internal/locks";
 import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts";
 import { LAST } from "../rows/byte-order.ts";
-import { damagedError, storageError } from "./document-error.ts";
+import { damagedError, openAlreadyError, storageError } from "./document-error.ts";
 import { openTable } from "./file-format.ts";
 
 /** Keeps the rows of a document in an SQLite file. A commit is durable after the next `flush`. */
@@ -27,37 +28,46 @@ export class SqliteStore implements SortedStore {
   readonly #database: Database;
   readonly #table: CheckedTable;
   readonly #log: FileHandle;
+  readonly #unlock: () => void;
   #isChanged = false;
   #flushing: Promise<void> = Promise.resolve();
   #fault: Error | undefined;
   #damage: AspenError | undefined;
   #usedBytes = 0;
 
-  private constructor(database: Database, table: CheckedTable, log: FileHandle) {
+  private constructor(database: Database, table: CheckedTable, log: FileHandle, unlock: () => void) {
     this.#database = database;
     this.#table = table;
     this.#log = log;
+    this.#unlock = unlock;
   }
 
   /** @throws AspenError `conflict` if it is open already, `disk_full`, `corrupt`, or `unsupported` for a later format */
-  static async open(namedPath: string): Promise<SqliteStore> {
+  static async open(namedPath: string, options: { readonly isDirectoryLocked?: boolean } = {}): Promise<SqliteStore> {
     let database: Database | undefined;
+    let log: FileHandle | undefined;
+    let unlock: (() => void) | undefined;
     try {
       await makeDirectory(dirname(namedPath));
       const path = await databasePath(namedPath);
+      // Before SQLite, which would take the write-ahead log away from an owner that has lost its lock of the file.
+      unlock = options.isDirectoryLocked === true ? () => {} : await takeClaim(`${path}-claim`);
+      if (unlock === undefined) throw openAlreadyError();
       createEmptyFile(path);
       database = withFullSync(new BetterSqlite3(path, { timeout: 0 }));
-      // Holds the lock of the file until the process ends, so that there is one writer.
+      // Holds the lock of the file, which earlier releases look for.
       database.pragma("locking_mode = EXCLUSIVE");
       database.pragma("journal_mode = WAL");
       database.pragma("synchronous = NORMAL");
       const table = openTable(database);
-      const log = await open(`${path}-wal`, "r+");
+      log = await open(`${path}-wal`, "r+");
       await log.sync();
       await syncDirectory(dirname(path));
-      return new SqliteStore(database, table, log);
+      return new SqliteStore(database, table, log, unlock);
     } catch (error) {
       database?.close();
+      unlock?.();
+      await log?.close();
       throw storageError(error);
     }
   }
@@ -145,8 +155,12 @@ export class SqliteStore implements SortedStore {
   async close(): Promise<void> {
     await this.#flushing.catch(() => {});
     this.#database.close();
-    await this.#log.close();
-    this.#onDisk(() => this.#table.close());
+    try {
+      await this.#log.close();
+      this.#onDisk(() => this.#table.close());
+    } finally {
+      this.#unlock();
+    }
   }
 
   #onDisk<Result>(work: () => Result): Result {

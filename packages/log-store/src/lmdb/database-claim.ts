@@ -48,6 +48,7 @@ function holderIds(database: RowDatabase): readonly number[] {
 }
 
 export function claimedFault(directory: string, processIds: readonly number[]): StorageFault {
-  const holders = [...new Set(processIds)].join(", ");
-  return { code: "in_use", message: `the log in ${directory} is open already, in process ${holders}` };
+  const holders =
+    processIds.length === 0 ? "this or another process" : `process ${[...new Set(processIds)].join(", ")}`;
+  return { code: "in_use", message: `the log in ${directory} is open already, in ${holders}` };
 }

@@ -15,7 +15,7 @@ export class LmdbDisk implements RowDisk {
   readonly #file: string;
   readonly #hasher: ChainHasher;
   readonly #logger: Logger;
-  readonly #onClosed: () => void;
+  readonly #onClosed: () => Promise<void> | void;
   readonly #deadRows = new DeadRows();
   /** The header of the last committed change; `undefined` until the store is created or adopted. */
   #header: LogHeader | undefined;
@@ -25,7 +25,7 @@ export class LmdbDisk implements RowDisk {
     readonly file: string;
     readonly hasher: ChainHasher;
     readonly logger: Logger;
-    readonly onClosed: () => void;
+    readonly onClosed: () => Promise<void> | void;
   }) {
     this.#database = options.database;
     this.#file = options.file;
@@ -92,7 +92,7 @@ export class LmdbDisk implements RowDisk {
 
   async close(): Promise<void> {
     await this.#database.close();
-    this.#onClosed();
+    await this.#onClosed();
   }
 
   /** No row is put and removed at once: rows that are put are live under `header`, rows that are removed are not. */

@@ -9,6 +9,7 @@ import {
   type StorageOutcome,
 } from "@aspenjs/api";
 import { isPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
+import { lockDirectory } from "@aspenjs/runtime/internal/locks";
 import { limits } from "../limits.ts";
 import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import type { ChainedLogStore } from "../store/chained-log-store.ts";
@@ -40,8 +41,8 @@ export interface LmdbLogStoreOptions extends LogStoreIdentity {
 /** Hash, key and heads of one row, besides the encoded entry. */
 const ROW_OVERHEAD_BYTES = 64;
 
-/** Real paths of the directories that this process has open. LMDB must not open a file twice in one process. */
-const openDirectories = new Set<string>();
+/** How long to wait for a process that is just ending. */
+const LOCK_PATIENCE_MS = 1_900;
 
 /**
  * Opens the log of one node, or creates it. It first reads and verifies the whole log. A log that is damaged, belongs to another
@@ -124,21 +125,25 @@ async function openFile(options: LmdbLogStoreOptions): Promise<OpenedFile | { ki
   const hasher = await loadChainHasher();
   let directory: string;
   let isNew: boolean;
+  let release: (() => Promise<void>) | undefined;
   try {
     isNew = !(await isPresent(join(options.directory, DATABASE_FILE)));
     if (isNew && options.mustExist === true) return { kind: "fault", fault: missingFault(options) };
     await makeDirectory(options.directory);
     directory = await realpath(options.directory);
+    // Before LMDB, which resets its reader table when the owner has lost its POSIX locks, or is this process.
+    release = await lockDirectory(directory, "aspen-log", LOCK_PATIENCE_MS);
+    // The owner until now may have created it.
+    isNew &&= !(await isPresent(join(directory, DATABASE_FILE)));
   } catch (error) {
+    await release?.();
     return { kind: "fault", fault: lmdbFault(`cannot use ${options.directory}`, error) };
   }
-  if (openDirectories.has(directory)) return { kind: "fault", fault: claimedFault(directory, [process.pid]) };
-  openDirectories.add(directory);
+  if (release === undefined) return { kind: "fault", fault: claimedFault(directory, []) };
   const mapBytes = options.mapBytes ?? MAP_BYTES_DEFAULT;
-  const release = (): void => void openDirectories.delete(directory);
   const database = await openDatabase({ ...options, hasher, directory, mapBytes, isNew });
   if ("fault" in database) {
-    release();
+    await release();
     return database;
   }
   const file = join(directory, DATABASE_FILE);

@@ -29,7 +29,7 @@ describe.concurrent("opening a log", () => {
       const [said] = await once(holder.stdout, "data");
       expect(String(said)).toBe("opened\n");
       const fault = await faultOf(await openLmdbLogStore({ directory, storeId: STORE_ID }));
-      expect(fault.message).toContain(`in process ${holder.pid}`);
+      expect(fault.message).toContain("in this or another process");
       holder.kill("SIGKILL");
       await once(holder, "close");
       await (await openLmdb(directory)).close();

@@ -359,7 +359,7 @@ describe("the files of the SQLite state machine", () => {
   test("when a second machine gets past the lock, the other one stops before it stores an entry again", async () => {
     const { replica, log } = await openFilled(subject);
     await replica.machine.flush();
-    await rm(join(replica.directory, "state.lock"));
+    for (const name of ["state.lock", "state.lock-claim"]) await rm(join(replica.directory, name), { force: true });
     const intruder = await openMachine({ directory: replica.directory, maintenance: "inline" });
     const entry = log.set("a", "once");
     await applied(intruder, [entry]);

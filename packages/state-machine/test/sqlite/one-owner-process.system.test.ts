@@ -47,8 +47,9 @@ test("readers share a lock, and readers and writers lock each other out", async 
   const path = join(directory, "some.lock");
   const writer = await FileLock.forWriting(path, 0);
   expect(FileLock.forReading(path)).toBeUndefined();
-  expect(await readdir(directory)).toEqual(["some.lock"]);
+  expect(await readdir(directory)).not.toContain("some.lock-journal");
   writer?.release();
+  expect(await readdir(directory)).toEqual(["some.lock"]);
   const readers = [FileLock.forReading(path), FileLock.forReading(path)];
   expect(readers).not.toContain(undefined);
   expect(await FileLock.forWriting(path, 0)).toBeUndefined();

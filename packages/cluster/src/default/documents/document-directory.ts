@@ -1,7 +1,14 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { ifPresent, makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import {
+  ifPresent,
+  isShortage,
+  makeDirectory,
+  replaceFile,
+  shortageError,
+  systemErrorCode,
+} from "@aspenjs/runtime/internal/fs";
 import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
 import { openDocument, repairDocument, type RepairDocumentOptions } from "@aspenjs/docs-crdt/sqlite";
 import type { DocumentFiles } from "../../documents/document-files.ts";
@@ -19,7 +26,7 @@ export class DocumentDirectory implements DocumentFiles {
   }
 
   open(documentId: string, options: DocumentOptions): Promise<SharedDocument> {
-    return openDocument({ path: this.#pathOf(documentId), ...options });
+    return openDocument({ path: this.#pathOf(documentId), isDirectoryLocked: true, ...options });
   }
 
   repair(documentId: string, options: Omit<RepairDocumentOptions, "path">): Promise<void> {
@@ -71,6 +78,7 @@ async function onDisk<Result>(work: () => Promise<Result>): Promise<Result> {
   } catch (error) {
     const code = systemErrorCode(error);
     if (!(error instanceof Error) || error instanceof AspenError || code === "") throw error;
+    if (isShortage(error)) throw shortageError(error);
     const isFull = code === "ENOSPC" || code === "EDQUOT";
     throw new AspenError(isFull ? "disk_full" : "internal", `the directory of documents: ${error.message}`, {
       cause: error,

@@ -1,23 +1,18 @@
-/** Locks a directory without native code: by the name of a socket on Linux, and by a flag of `open` elsewhere. */
+/** Locks a directory without native code: by the name of a socket and a claim on Linux, and by a flag of `open` elsewhere. */
 import { constants } from "node:fs";
 import { open, stat } from "node:fs/promises";
 import { createServer } from "node:net";
 import { join } from "node:path";
+import { addClaim, BSD_LOCK_FLAGS } from "./claim.ts";
 import { PRIVATE_FILE_MODE } from "../durable-file.ts";
 import { systemErrorCode } from "../file-access.ts";
 import { withPatience } from "./patience.ts";
 
 const CLAIM_FILE = "claim";
 
-/** Flags of `open` that lock the file: `O_EXLOCK | O_NONBLOCK` of macOS and BSD, and `UV_FS_O_EXLOCK` of Node.js on Windows. */
-const LOCKING_FLAGS: Partial<Record<NodeJS.Platform, number>> = {
-  darwin: 0x24,
-  freebsd: 0x24,
-  openbsd: 0x24,
-  netbsd: 0x24,
-  win32: 0x1000_0000,
-};
-const HELD_CODES = ["EADDRINUSE", "EAGAIN", "EWOULDBLOCK", "EBUSY"];
+/** Flags of `open` that lock the file. On Windows it is `UV_FS_O_EXLOCK` of Node.js. */
+const LOCKING_FLAGS = process.platform === "win32" ? 0x1000_0000 : BSD_LOCK_FLAGS;
+const HELD_CODES = process.platform === "linux" ? ["EADDRINUSE"] : ["EAGAIN", "EWOULDBLOCK", "EBUSY"];
 
 type Release = () => Promise<void>;
 
@@ -28,9 +23,12 @@ type Release = () => Promise<void>;
 export function lockDirectory(directory: string, name: string, patienceMs: number): Promise<Release | undefined> {
   return withPatience(patienceMs, async () => {
     try {
-      const release = process.platform === "linux" ? await claimName(directory, name) : await claimFile(directory);
+      const release =
+        process.platform === "linux"
+          ? await addClaim(join(directory, CLAIM_FILE), await claimName(directory, name))
+          : await claimFile(directory);
       let released: Promise<void> | undefined;
-      return () => (released ??= release());
+      return release && (() => (released ??= release()));
     } catch (error) {
       if (HELD_CODES.includes(systemErrorCode(error))) return undefined;
       throw error;
@@ -55,7 +53,7 @@ async function claimName(directory: string, name: string): Promise<Release> {
 }
 
 async function claimFile(directory: string): Promise<Release> {
-  const flags = constants.O_RDWR | constants.O_CREAT | (LOCKING_FLAGS[process.platform] ?? 0);
+  const flags = constants.O_RDWR | constants.O_CREAT | LOCKING_FLAGS;
   const handle = await open(join(directory, CLAIM_FILE), flags, PRIVATE_FILE_MODE);
   return () => handle.close();
 }

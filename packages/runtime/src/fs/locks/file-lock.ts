@@ -1,8 +1,10 @@
 /**
  * A kernel lock on an empty file, for one writer or for any number of readers. SQLite takes one on any file, within a
- * process and between processes, without writing to it. No other code may open the file while it is locked: under POSIX,
- * closing any handle to it would release the lock.
+ * process and between processes, without writing to it. Under POSIX, closing any handle to the file releases that lock,
+ * so a writer also holds a claim.
  */
+import { access, constants } from "node:fs/promises";
+import { addClaim, takeClaim } from "./claim.ts";
 import type { SqlDatabase } from "../checked-table/sql-database.ts";
 import { createEmptyFile } from "../durable-file.ts";
 import { systemErrorCode } from "../file-access.ts";
@@ -18,13 +20,23 @@ type LockFile = Pick<SqlDatabase, "exec"> & { close(): unknown };
  */
 export async function lockFile(path: string, open: OpenLockFile, patienceMs = 0): Promise<(() => void) | undefined> {
   createEmptyFile(path);
-  // The journal in memory keeps SQLite from creating a journal file next to the lock file.
-  return withPatience(patienceMs, () => take(open(path, false), "PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE"));
+  return withPatience(patienceMs, () =>
+    // The journal in memory keeps SQLite from creating a journal file next to the lock file.
+    addClaim(`${path}-claim`, take(open(path, false), "PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE")),
+  );
 }
 
 /** Locks out writers. The file must exist. @returns `undefined` when a writer has locked it */
 export function lockFileForReading(path: string, open: OpenLockFile): (() => void) | undefined {
   return take(open(path, true), "BEGIN; SELECT count(*) FROM sqlite_schema");
+}
+
+/** Whether a writer has the file, even one that has lost its POSIX lock. A directory that cannot be changed tells nothing. */
+export async function isFileClaimed(path: string): Promise<boolean> {
+  if ((await access(`${path}-claim`, constants.W_OK).catch(systemErrorCode)) !== undefined) return false;
+  const release = await takeClaim(`${path}-claim`, true);
+  release?.();
+  return release === undefined;
 }
 
 function take(file: LockFile, statements: string): (() => void) | undefined {

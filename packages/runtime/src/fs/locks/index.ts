@@ -3,6 +3,7 @@
  * cannot replace each other: earlier releases hold the same locks on the same directories.
  * @packageDocumentation
  */
+export { takeClaim } from "./claim.ts";
 export { lockCommand } from "./command-lock.ts";
 export { lockDirectory } from "./directory-lock.ts";
-export { lockFile, lockFileForReading } from "./file-lock.ts";
+export { isFileClaimed, lockFile, lockFileForReading } from "./file-lock.ts";

@@ -1,0 +1,61 @@
+/**
+ * For images without the command `flock`, such as distroless ones. One child process holds POSIX locks for this thread, and
+ * ends with it. What the program does with the files cannot release the locks of another process.
+ */
+import { spawn, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { basename } from "node:path";
+
+/** A signal to the whole group must not end it while its parent still closes the stores. */
+const SCRIPT = `
+const { DatabaseSync } = require("node:sqlite"), held = new Map();
+process.title = "aspen-locks";
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP", "SIGUSR2"]) process.on(signal, () => {});
+process.on("message", ({ id, path }) => {
+  let problem;
+  try {
+    if (path) held.set(id, new DatabaseSync(path)).get(id).exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
+  } catch (error) { problem = error.message; }
+  if (!path || problem) { held.get(id)?.close(); held.delete(id); }
+  if (path) process.send({ problem });
+});`;
+
+type Answer = { readonly problem?: string };
+
+let keeper: Promise<ChildProcess> | undefined;
+let lastId = 0;
+/** The keeper answers in order. */
+const waiting: ((answer: Answer) => void)[] = [];
+
+/** @returns a function that releases the lock; `undefined` when it is held */
+export async function lockInKeeper(path: string): Promise<(() => void) | undefined> {
+  const child = await (keeper ??= startKeeper().catch((error: unknown) => {
+    keeper = undefined;
+    throw error;
+  }));
+  const id = (lastId += 1);
+  child.ref();
+  // The end of the process reports a broken channel.
+  child.send({ id, path }, () => {});
+  const { problem } = await new Promise<Answer>((resolve) => void waiting.push(resolve));
+  if (waiting.length === 0) child.unref();
+  if (problem === undefined) return () => void child.send({ id }, () => {});
+  if (problem === "database is locked") return undefined;
+  throw new Error(problem);
+}
+
+async function startKeeper(): Promise<ChildProcess> {
+  // A single executable would run the whole program again.
+  if (!/^node(js)?$/.test(basename(process.execPath))) throw new Error("the command flock is missing");
+  const child = spawn(process.execPath, ["-e", SCRIPT], { env: {}, stdio: ["ignore", "ignore", "ignore", "ipc"] });
+  await once(child, "spawn");
+  child.on("message", (answer: Answer) => waiting.shift()?.(answer));
+  child.on("exit", () => {
+    keeper = undefined;
+    const problem = "the process aspen-locks has ended";
+    process.emitWarning(`${problem}: restart this program, or another container may open its stores`);
+    for (const settle of waiting.splice(0)) settle({ problem });
+  });
+  child.channel?.unref();
+  return child;
+}
