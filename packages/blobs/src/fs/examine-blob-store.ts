@@ -1,7 +1,7 @@
 import { copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { diskSpace, fileLength, isPresent } from "@aspenjs/runtime/internal/fs";
+import { diskSpace, fileLength, isPresent, isShortage, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import { SqliteCatalog } from "../sqlite/sqlite-catalog.ts";
 import { BlobStore, type ListedBlob } from "../store/blob-store.ts";
@@ -58,6 +58,7 @@ export async function examineBlobStore(options: ExamineBlobStoreOptions): Promis
       await store.close();
     }
   } catch (error) {
+    if (isShortage(error) || systemErrorCode(error) === "SQLITE_CANTOPEN") throw storageError(error);
     return { kind: "unreadable", problem: storageError(error).message };
   }
 }
@@ -82,7 +83,7 @@ async function examineContent(
         onProgress(doneBytes, bytesTotal);
       }
     } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
+      if (!(error instanceof AspenError) || isShortage(error)) throw error;
       damaged.push(hash);
     }
     doneBytes = before + byteLength;

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { isShortage, shortageError, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 const FULL_CODES: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG", "SQLITE_FULL"]);
 
@@ -15,6 +15,7 @@ export async function onDisk<Result>(work: () => Promise<Result>): Promise<Resul
 /** A failed disk operation as callers see it. Errors that have a code of their own already stay as they are. */
 export function storageError(error: unknown): AspenError {
   if (error instanceof AspenError) return error;
+  if (isShortage(error)) return shortageError(error);
   const code = systemErrorCode(error);
   const message = error instanceof Error ? error.message : String(error);
   if (FULL_CODES.has(code)) {

@@ -54,7 +54,7 @@ async function damageIn(
     }
     return damaged;
   } catch (error) {
-    if (!(error instanceof AspenError)) throw error;
+    if (!(error instanceof AspenError) || error.code === "resource_exhausted") throw error;
     // The file is too short, or the disk cannot read a sector.
     if (end - start === 1) return selected;
   }

@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { diskSpace, fileLength, ifPresent } from "@aspenjs/runtime/internal/fs";
+import { diskSpace, fileLength, ifPresent, isShortage } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "@aspenjs/data-directory";
 import type { DiskUsage } from "../space/space-budget.ts";
 
@@ -24,7 +24,12 @@ export async function measureDataDirectory(directory: string): Promise<DiskUsage
 type FileSizes = readonly { readonly name: string; readonly size: number }[];
 
 async function fileSizes(directory: string): Promise<FileSizes> {
-  const names = (await ifPresent(readdir(directory))) ?? [];
+  const names =
+    (await ifPresent(readdir(directory)).catch((error: unknown) => {
+      // The other calls need no descriptor. Without a measurement, the node would not keep its reserve.
+      if (isShortage(error)) return undefined;
+      throw error;
+    })) ?? [];
   return Promise.all(names.map(async (name) => ({ name, size: (await fileLength(join(directory, name))) ?? 0 })));
 }
 

@@ -29,6 +29,7 @@ import type { RaftFailure } from "@aspenjs/raft";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport, relaysAmong } from "@aspenjs/transport/libp2p";
+import { isShortage } from "@aspenjs/runtime/internal/fs";
 import { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import { clientProblem, NODE_CONFIG_DEFAULTS, type NodeConfig } from "../node-config.ts";
@@ -288,7 +289,15 @@ export class NodeBuilder {
     return {
       driftBounds,
       diskAvailableBytes: () => availableBytes(dataDirectory).catch(() => undefined),
-      memoryBytes: () => process.memoryUsage.rss(),
+      memoryBytes: () => {
+        try {
+          return process.memoryUsage.rss();
+        } catch (error) {
+          // On Linux it opens a file.
+          if (isShortage(error)) return undefined;
+          throw error;
+        }
+      },
     };
   }
 

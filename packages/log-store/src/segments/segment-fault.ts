@@ -1,10 +1,8 @@
 import type { StorageFault } from "@aspenjs/api";
-import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { isShortage, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { corruptFault, interruptedFault } from "../store/storage-faults.ts";
 
 const DISK_FULL_CODES = ["ENOSPC", "EDQUOT"];
-/** Too many open files, no memory, no permission: they say nothing about the data. */
-const RESOURCE_CODES = ["EMFILE", "ENFILE", "ENOMEM", "EAGAIN"];
 
 /** The file has fewer bytes than the log. */
 export class SegmentCutError extends Error {
@@ -16,7 +14,7 @@ export function segmentFault(action: string, error: unknown): StorageFault {
   const code = systemErrorCode(error);
   const message = `${action}: ${error instanceof Error ? error.message : String(error)}`;
   if (DISK_FULL_CODES.includes(code)) return { code: "disk_full", message, cause: error };
-  if (RESOURCE_CODES.includes(code)) return interruptedFault(message, error);
+  if (isShortage(error)) return interruptedFault(message, error);
   if (error instanceof SegmentCutError) return corruptFault(message, error);
   return { code: "io_failed", message, cause: error };
 }

@@ -6,7 +6,8 @@
  *   LS5  Before the first answer from a new segment, the one before it is sealed. So a lost segment is noticed.
  */
 import { rm } from "node:fs/promises";
-import { syncDirectory } from "@aspenjs/runtime/internal/fs";
+import type { Logger } from "@aspenjs/api";
+import { outlastShortage, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { StoredRow } from "../rows/stored-row.ts";
 import { NextSegment } from "./next-segment.ts";
 import { SegmentFile } from "./segment-file.ts";
@@ -34,6 +35,7 @@ const SCRATCH_BYTES = 262_144;
 export interface SegmentWriterOptions {
   readonly directory: string;
   readonly salt: number;
+  readonly logger: Logger;
   /** A segment ends before it grows beyond this size, unless it has one frame only. */
   readonly segmentBytes: number;
 }
@@ -103,12 +105,14 @@ export class SegmentWriter {
     const head = { salt, position };
     writeSegmentHead(bytes, head);
     writeFrame(bytes.subarray(SEGMENT_HEAD_BYTES), head, SEGMENT_HEAD_BYTES, header, rows);
-    const begun = this.#next.take() ?? (await SegmentFile.create(path + STAGED_SUFFIX));
+    // A new log that cannot be created fails to open instead.
+    const wait = previous === undefined ? { signal: AbortSignal.abort() } : this.#options;
+    const begun = this.#next.take() ?? (await outlastShortage(() => SegmentFile.create(path + STAGED_SUFFIX), wait));
     try {
       await begun.grow(Math.max(Math.min(FIRST_BYTES, segmentBytes), bytes.byteLength + RESERVE_BYTES));
       await begun.write(bytes, 0);
       await begun.place(path, position);
-      await syncDirectory(directory);
+      await outlastShortage(() => syncDirectory(directory), wait);
       if (previous !== undefined) {
         const offset = position - previous.position;
         await previous.write(writeSeal({ salt, position: previous.position }, offset), offset);

@@ -2,7 +2,14 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, type Logger, type LogStore, type PeerId } from "@aspenjs/api";
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
-import { assertChecksum, ifPresent, makeDirectory, replaceFile, withChecksum } from "@aspenjs/runtime/internal/fs";
+import {
+  assertChecksum,
+  ifPresent,
+  makeDirectory,
+  outlastShortage,
+  replaceFile,
+  withChecksum,
+} from "@aspenjs/runtime/internal/fs";
 import { lockDirectory } from "@aspenjs/runtime/internal/locks";
 import { generateIdentity } from "@aspenjs/transport/libp2p";
 import type { PeerEntry } from "../group/group.ts";
@@ -59,8 +66,9 @@ export async function openDirectory(path: string, peers: readonly PeerEntry[], l
       founders: record.group?.founders,
       logStore: opened.store,
       snapshot,
-      writeFounders: (founders) => writeRecord(path, { ...record, group: { founders, peers } }),
-      writeSnapshot: (bytes) => replaceFile(join(path, SNAPSHOT_FILE), bytes),
+      writeFounders: (founders) =>
+        outlastShortage(() => writeRecord(path, { ...record, group: { founders, peers } }), { logger }),
+      writeSnapshot: (bytes) => outlastShortage(() => replaceFile(join(path, SNAPSHOT_FILE), bytes), { logger }),
       release: async () => {
         try {
           await opened.store.close();

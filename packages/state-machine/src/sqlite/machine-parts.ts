@@ -13,6 +13,8 @@ export interface MachineParts extends Pick<
   "databasePath" | "limits" | "checkpointAfterBytes" | "setTimer"
 > {
   /** The lock on the directory. */
+  /** Ends the waits for a shortage to pass. */
+  readonly closing?: AbortController;
   readonly lock: Pick<FileLock, "release">;
   readonly live: LiveState;
   readonly snapshots: SnapshotDirectory;

@@ -11,6 +11,7 @@ import type { FlushLimits } from "./flushing/flush-plan.ts";
 import { LiveState } from "./flushing/live-state.ts";
 import { InlineMaintenance } from "./maintenance/inline-maintenance.ts";
 import { MaintenanceThread } from "./maintenance/maintenance-thread.ts";
+import { PatientMaintenance } from "./maintenance/patient-maintenance.ts";
 import { compactMostlyFreeState, isWorthwhile } from "./maintenance/state-compaction.ts";
 import { SnapshotDirectory } from "./snapshots/snapshot-directory.ts";
 import { storageFaultOf } from "./state-fault.ts";
@@ -126,10 +127,16 @@ async function openMachine(
   }
   const checkpointAfterBytes = options.checkpointAfterBytes ?? stateMachineLimits.checkpointAfterBytes;
   assert(checkpointAfterBytes > 0, "checkpointAfterBytes is positive");
+  const closing = new AbortController();
+  const maintenanceOf = (script: "writing-worker" | "maintenance-worker"): PatientMaintenance =>
+    new PatientMaintenance(isInline ? new InlineMaintenance() : new MaintenanceThread(script), {
+      logger,
+      signal: closing.signal,
+    });
   const machine = new SqliteStateMachine({
-    ...{ databasePath, lock, live, snapshots, damage, sqlProcesses, logger, checkpointAfterBytes },
-    writing: isInline ? new InlineMaintenance() : new MaintenanceThread("writing-worker"),
-    newMaintenance: () => (isInline ? new InlineMaintenance() : new MaintenanceThread("maintenance-worker")),
+    ...{ databasePath, lock, live, snapshots, damage, sqlProcesses, logger, checkpointAfterBytes, closing },
+    writing: maintenanceOf("writing-worker"),
+    newMaintenance: () => maintenanceOf("maintenance-worker"),
     // Simulations run on virtual time, and choose nothing at random.
     limits: { ...(isInline ? stateMachineLimits : spreadLimits(cacheBytesMax)), ...options.flushBounds },
     setTimer: isInline ? undefined : setIdleTimer,

@@ -1,6 +1,7 @@
 import { open, type FileHandle } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
 import { isMissingFile } from "@aspenjs/runtime/internal/fs";
+import { storageError } from "../storage-error.ts";
 import { PAIR_BYTES } from "../../blake3/blake3.ts";
 import type { OpenContent } from "../../ports/content-files.ts";
 import { outboardBytesOf } from "../../tree/geometry.ts";
@@ -70,6 +71,6 @@ async function openExisting(path: string): Promise<FileHandle> {
     if (isMissingFile(error)) {
       throw new AspenError("corrupt", `a file of the blob store is missing: ${path}`, { cause: error });
     }
-    throw error;
+    throw storageError(error);
   }
 }

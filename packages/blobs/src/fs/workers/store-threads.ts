@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import { AspenError } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
-import { threadCode } from "@aspenjs/runtime/internal/fs";
+import { shortageError, threadCode } from "@aspenjs/runtime/internal/fs";
 import { Blake3 } from "../../blake3/blake3.ts";
 import type { HashedSpan } from "../../tree/span.ts";
 import { storageError } from "../storage-error.ts";
@@ -77,7 +77,11 @@ export class StoreThreads {
     const end = (cause?: unknown): void => {
       const position = this.#threads.indexOf(thread);
       if (position !== -1) this.#threads.splice(position, 1);
-      const error = new AspenError("shutting_down", "a thread of the blob store has ended", { cause });
+      // The script catches the errors of its tasks, so a thread that fails could not start or had no memory.
+      const error =
+        cause instanceof Error
+          ? shortageError(cause)
+          : new AspenError("shutting_down", "a thread of the blob store has ended", { cause });
       for (const settled of waiting.splice(0)) settled.reject(error);
     };
     worker.on("error", end);

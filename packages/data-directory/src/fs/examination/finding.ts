@@ -83,7 +83,7 @@ export type Finding =
  * to its copy of the state.
  */
 const SHORTAGE_START =
-  /^(EMFILE|ENFILE|ENOMEM|EAGAIN|ENOBUFS|SQLITE_(NOMEM|CANTOPEN|IOERR_(NOMEM|SHM\w+|WRITE|TRUNCATE|FSYNC)))\b/;
+  /^(Error: )?(EMFILE|ENFILE|ENOMEM|EAGAIN|ENOBUFS|SQLITE_(NOMEM|CANTOPEN|IOERR_(NOMEM|SHM\w+|WRITE|TRUNCATE|FSYNC)))\b/;
 
 /**
  * @param problem begins with the code of the error

@@ -7,6 +7,7 @@
  */
 import { closeSync, constants, openSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { crc32 } from "node:zlib";
+import { isShortage } from "../shortage.ts";
 import { PRIVATE_FILE_MODE } from "../durable-file.ts";
 import { isMissingFile } from "../file-access.ts";
 
@@ -37,7 +38,13 @@ export class SyncedCount {
     const record = Buffer.alloc(RECORD_BYTES);
     record.writeDoubleLE(count);
     record.writeUInt32LE(crc32(record.subarray(0, COUNT_BYTES)), COUNT_BYTES);
-    this.#descriptor ??= openSync(this.#path, constants.O_WRONLY | constants.O_CREAT, PRIVATE_FILE_MODE);
+    try {
+      this.#descriptor ??= openSync(this.#path, constants.O_WRONLY | constants.O_CREAT, PRIVATE_FILE_MODE);
+    } catch (error) {
+      // The older count is still true, and the next sync records its own.
+      if (isShortage(error)) return;
+      throw error;
+    }
     writeSync(this.#descriptor, record, 0, RECORD_BYTES, 0);
   }
 

@@ -57,11 +57,25 @@ export function emptyWal(database: Database): void {
 }
 
 /** Another connection to a file that a writer has open, for checkpoints and long reads. */
-export function openBeside(path: string): Database {
+export function openBeside(path: string, setUp = ""): Database {
   const database = openAny(path, { fileMustExist: true });
-  database.pragma("synchronous = NORMAL");
-  database.pragma("wal_autocheckpoint = 0");
-  return database;
+  try {
+    database.pragma("synchronous = NORMAL");
+    database.pragma("wal_autocheckpoint = 0");
+    database.exec(setUp);
+    return database;
+  } catch (error) {
+    database.close();
+    throw error;
+  }
+}
+
+/**
+ * Has all its files when it returns, so that no shortage of descriptors can end a transaction. The empty change fails if
+ * SQLite has silently opened the file for reading only, as it does when its first attempt gets no descriptor.
+ */
+export function openFlusher(path: string): Database {
+  return openBeside(path, "PRAGMA temp_store = MEMORY; DELETE FROM applied WHERE 0");
 }
 
 /** For a new file that is of no use before it is complete and synced. */

@@ -54,13 +54,20 @@ export class MaintenanceThread implements Maintenance {
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB_MAX[this.#script] },
     });
     worker.unref();
-    worker.on("message", (outcome: AnyMaintenanceOutcome) => {
+    let hasStarted = false;
+    worker.on("message", (outcome: AnyMaintenanceOutcome | "started") => {
+      hasStarted = true;
+      if (outcome === "started") return;
       const settle = this.#waiting.shift();
       assert(settle !== undefined, "every outcome belongs to a task");
       if (this.#waiting.length === 0) worker.unref();
       settle(outcome);
     });
-    worker.on("error", (cause) => this.#end(worker, "the maintenance thread failed", cause));
+    worker.on("error", (cause) => {
+      // Without a free descriptor, Node.js may also report a module as missing.
+      const notStarted = `ERR_WORKER_INIT_FAILED: the maintenance thread cannot start: ${String(cause)}`;
+      this.#end(worker, hasStarted ? "the maintenance thread failed" : notStarted, cause);
+    });
     worker.on("exit", () => this.#end(worker, "the maintenance thread ended", undefined));
     this.#worker = worker;
     return worker;

@@ -1,6 +1,6 @@
 import type { StorageFault } from "@aspenjs/api";
 import type { Database } from "better-sqlite3";
-import { openBeside } from "../database/open-database.ts";
+import { openFlusher } from "../database/open-database.ts";
 import { withDatabase } from "../database/state-files.ts";
 import { readNumber } from "../database/state-schema.ts";
 import { statementRunner, type BoundStatement } from "../database/statements.ts";
@@ -37,7 +37,7 @@ export class WritingWork {
 
   run(task: WritingTask): WritingResults[WritingTask["kind"]] {
     if (task.kind === "write") return this.#write(task);
-    return withDatabase(openBeside(task.databasePath), (database) => {
+    return withDatabase(openFlusher(task.databasePath), (database) => {
       database.pragma("busy_timeout = 0");
       const { busy, log, checkpointed } = checkpoint(database, task.mode);
       return { isComplete: busy === 0 && log === checkpointed };
@@ -52,7 +52,7 @@ export class WritingWork {
 
   #write({ databasePath, statements, memtable }: WriteTask): WritingResults["write"] {
     try {
-      const database = (this.#transaction ??= openBeside(databasePath));
+      const database = (this.#transaction ??= openFlusher(databasePath));
       if (!database.inTransaction) database.exec("BEGIN IMMEDIATE");
       statements.forEach(statementRunner(database));
       if (memtable === undefined) return { kind: "written" };

@@ -2,6 +2,7 @@
  * The script of the thread that flushes. It loads little: every node under load has this thread.
  */
 import { parentPort } from "node:worker_threads";
+import { openEmpty } from "../database/open-database.ts";
 import { diskFaultOf, withoutCause } from "../sqlite-fault.ts";
 import { yieldToEventLoop } from "./thread-priority.ts";
 import { buffersOf, WritingWork, type WritingTask } from "./writing-work.ts";
@@ -9,6 +10,9 @@ import { buffersOf, WritingWork, type WritingTask } from "./writing-work.ts";
 yieldToEventLoop();
 const port = parentPort;
 const work = new WritingWork();
+// SQLite is loaded with the first database.
+openEmpty().close();
+port?.postMessage("started");
 
 port?.on("message", (task: WritingTask) => {
   try {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { AspenError, compareKeys, type LeaseId, type SnapshotContents, type SnapshotReader } from "@aspenjs/api";
 import { decodeBackupEntries, encodeBackupEntries } from "@aspenjs/protocol/internal";
 import { firstWhere } from "@aspenjs/runtime/internal";
-import { PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
+import { isShortage, PRIVATE_FILE_MODE, shortageError } from "@aspenjs/runtime/internal/fs";
 import { storageFaultError } from "../../storage-fault-error.ts";
 import { contentCrc } from "../database/checksums.ts";
 import type { ExportedPart, StateExport } from "../maintenance/export-state.ts";
@@ -30,7 +30,10 @@ export class ExportReader implements SnapshotReader {
   static async open(folder: string, fill: (descriptor: number) => Promise<StateExport>): Promise<ExportReader> {
     readerCount += 1;
     const path = join(folder, `reading-${readerCount}`);
-    const file = await open(path, "w+", PRIVATE_FILE_MODE).catch(throwDiskError);
+    const file = await open(path, "w+", PRIVATE_FILE_MODE).catch((error: unknown) => {
+      if (isShortage(error)) throw shortageError(error);
+      return throwDiskError(error);
+    });
     try {
       await rm(path).catch(throwDiskError);
       return new ExportReader(file, await fill(file.fd));

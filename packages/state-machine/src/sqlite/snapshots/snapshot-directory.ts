@@ -11,7 +11,7 @@
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogIndex, Logger, SnapshotMeta } from "@aspenjs/api";
-import { fileLength, makeDirectory, replaceFile, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { fileLength, makeDirectory, outlastShortage, replaceFile, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { isSameSnapshot } from "../../snapshots/snapshot-meta.ts";
 import { createPrivateFile } from "../database/open-database.ts";
 import { removeDatabase } from "../database/state-files.ts";
@@ -59,8 +59,8 @@ export class SnapshotDirectory {
     this.#highestNumber += 1;
     const finalPath = snapshotPath(this.#path, this.#highestNumber);
     await rename(path, finalPath);
-    await syncDirectory(this.#path);
-    await replaceFile(snapshotMetaPath(finalPath), sealSnapshotMeta(meta));
+    await this.#patiently(() => syncDirectory(this.#path));
+    await this.#patiently(() => replaceFile(snapshotMetaPath(finalPath), sealSnapshotMeta(meta)));
     const replaced = this.#latest;
     this.#latest = { meta, path: finalPath, isVerified: true };
     if (replaced !== undefined) await removeSnapshot(replaced.path);
@@ -87,14 +87,14 @@ export class SnapshotDirectory {
 
   /** Prepares to receive a snapshot. @returns how many bytes of it were received earlier */
   async beginIncoming(meta: SnapshotMeta): Promise<number> {
-    const earlier = await readSnapshotMeta(this.#incomingMetaPath);
+    const earlier = await this.#patiently(() => readSnapshotMeta(this.#incomingMetaPath));
     if (earlier !== undefined && isSameSnapshot(earlier, meta)) {
       const byteLength = await fileLength(this.incomingPath);
       if (byteLength !== undefined && byteLength <= meta.byteLength) return byteLength;
     }
     await this.dropIncoming();
-    await replaceFile(this.#incomingMetaPath, sealSnapshotMeta(meta));
-    await createPrivateFile(this.incomingPath);
+    await this.#patiently(() => replaceFile(this.#incomingMetaPath, sealSnapshotMeta(meta)));
+    await this.#patiently(() => createPrivateFile(this.incomingPath));
     return 0;
   }
 
@@ -110,6 +110,10 @@ export class SnapshotDirectory {
   async dropIncoming(): Promise<void> {
     await rm(this.#incomingMetaPath, { force: true });
     await removeDatabase(this.incomingPath);
+  }
+
+  #patiently<Result>(work: () => Promise<Result>): Promise<Result> {
+    return outlastShortage(work, { logger: this.#logger });
   }
 
   async #recover(): Promise<void> {

@@ -8,6 +8,7 @@ import {
   type StorageOutcome,
 } from "@aspenjs/api";
 import { EarlySyncs } from "@aspenjs/runtime/internal/output";
+import { outlastShortage } from "@aspenjs/runtime/internal/fs";
 import { SerialQueue } from "../serial-queue.ts";
 
 /** The machine that receives the snapshot. */
@@ -48,7 +49,7 @@ export class SnapshotFileSink implements SnapshotSink {
     receivedBytes: number,
     installer: SnapshotInstaller,
   ): Promise<SnapshotFileSink> {
-    return new SnapshotFileSink(meta, await open(path, "r+"), receivedBytes, installer);
+    return new SnapshotFileSink(meta, await outlastShortage(() => open(path, "r+")), receivedBytes, installer);
   }
 
   get receivedBytes(): number {

@@ -8,7 +8,7 @@ import {
   type SnapshotSource,
 } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
-import { isPresent } from "@aspenjs/runtime/internal/fs";
+import { isPresent, outlastShortage } from "@aspenjs/runtime/internal/fs";
 import { stateMachineLimits } from "../../limits.ts";
 import { storageFaultError } from "../../storage-fault-error.ts";
 import { MaintenanceThread } from "../maintenance/maintenance-thread.ts";
@@ -31,7 +31,7 @@ export class SnapshotFileSource implements SnapshotSource {
   }
 
   static async open(snapshot: StoredSnapshot): Promise<SnapshotFileSource> {
-    return new SnapshotFileSource(snapshot, await open(snapshot.path, "r"));
+    return new SnapshotFileSource(snapshot, await outlastShortage(() => open(snapshot.path, "r")));
   }
 
   async read(offset: number, length: number): Promise<SnapshotReadOutcome> {

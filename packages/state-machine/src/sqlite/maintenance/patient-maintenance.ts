@@ -1,0 +1,73 @@
+import { access, constants } from "node:fs/promises";
+import { AspenError } from "@aspenjs/runtime";
+import { isShortage, outlastShortage, systemErrorCode, type ShortageWait } from "@aspenjs/runtime/internal/fs";
+import { storageFaultOf } from "../state-fault.ts";
+import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance.ts";
+
+/** Only the message of a fault comes from another thread. It begins with the code, and names the system call. */
+const FAULT_START = /^(?<code>\w+): (?:.*?, (?<syscall>\w+))?/;
+/** SQLite does not say why it cannot open a file, and after a failure it tries to open it for reading only. */
+const NOT_OPENED = /^SQLITE_(CANTOPEN|READONLY)/;
+
+/** Repeats the tasks that have met a shortage (MQ3). A wait that the signal ends gives the fault `closed`. */
+export class PatientMaintenance implements Maintenance {
+  readonly #inner: Maintenance;
+  readonly #wait: ShortageWait;
+
+  constructor(inner: Maintenance, wait: ShortageWait) {
+    this.#inner = inner;
+    this.#wait = wait;
+  }
+
+  async run<Kind extends MaintenanceTask["kind"]>(
+    task: Extract<MaintenanceTask, { kind: Kind }>,
+  ): Promise<MaintenanceOutcome<Kind>> {
+    const known: MaintenanceTask = task;
+    if (known.kind === "write") {
+      // A write gives its memory away, so an empty one gets the thread and the files first.
+      const begun = await this.#repeat<"write">({ ...known, statements: [], memtable: undefined }, known.databasePath);
+      const isReady = begun.kind === "done" && begun.result.kind === "written";
+      return isReady ? this.#inner.run(task) : (begun as MaintenanceOutcome<Kind>);
+    }
+    if (known.kind === "checksum" || known.kind === "export" || known.kind === "insert") return this.#inner.run(task);
+    return this.#repeat(task, "path" in known ? known.path : known.databasePath);
+  }
+
+  close(): Promise<void> {
+    return this.#inner.close();
+  }
+
+  #repeat<Kind extends MaintenanceTask["kind"]>(
+    task: Extract<MaintenanceTask, { kind: Kind }>,
+    path: string,
+  ): Promise<MaintenanceOutcome<Kind>> {
+    return outlastShortage(async () => {
+      const outcome = await this.#inner.run(task);
+      if (outcome.kind === "fault") await throwIfShortage(outcome.fault.message, path);
+      return outcome;
+    }, this.#wait).catch((error: unknown) => {
+      if (!isShortage(error)) throw error;
+      return { kind: "fault", fault: { code: "closed", message: String(error) } };
+    });
+  }
+}
+
+/** Opens the state that a snapshot has just replaced. Nothing else is left to answer from, so it waits out a shortage. */
+export function reopenPatiently<State>(path: string, open: () => Promise<State>, wait: ShortageWait): Promise<State> {
+  return outlastShortage(
+    () =>
+      open().catch(async (error: unknown) => {
+        await throwIfShortage(storageFaultOf(error).message, path);
+        throw error;
+      }),
+    wait,
+  );
+}
+
+/** @param message of a fault @param path the database of the work that has failed */
+async function throwIfShortage(message: string, path: string): Promise<void> {
+  const isPassing = NOT_OPENED.test(message)
+    ? (await access(path, constants.R_OK | constants.W_OK).catch(systemErrorCode)) === undefined
+    : isShortage(Object.assign(new Error(message), FAULT_START.exec(message)?.groups));
+  if (isPassing) throw new AspenError("resource_exhausted", message);
+}
