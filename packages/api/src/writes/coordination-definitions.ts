@@ -39,7 +39,7 @@ export const MOVE: Definition<MoveStep> = {
     }
   },
   scope: { from: is.readKey, to: is.readKey },
-  // A node that is short of space must still let workers empty a queue.
+  // It adds no key and no value. Nodes count separately by how much it makes keys longer.
   addsData: () => false,
   describe: ({ from, to, limit }, text) =>
     to === undefined ? `take ${limit} of ${text.key(from)}` : `move ${limit} of ${text.key(from)} to ${text.key(to)}`,

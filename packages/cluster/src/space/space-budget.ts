@@ -96,7 +96,7 @@ export function budgetOf(measurement: Measurement, settings: SpaceSettings): Bud
     Math.floor(baseBytes / 2),
   );
   const reserveBytes = baseBytes + copyBytes;
-  const dataBytes = Math.max(0, usedBytes + pendingBytes - historyBytes) + blobBytes + documentUsedBytes;
+  const dataBytes = keyBytesOf(state) + blobBytes + documentUsedBytes;
   const { quotaBytes } = settings;
   return {
     baseBytes,
@@ -106,6 +106,10 @@ export function budgetOf(measurement: Measurement, settings: SpaceSettings): Bud
     spareBytes: disk.availableBytes - owedBytes - pendingBytes - floorBytes,
     quota: quotaBytes === undefined ? undefined : { quotaBytes, usedBytes: dataBytes },
   };
+}
+
+export function keyBytesOf(state: StateUsage | undefined): number {
+  return state === undefined ? 0 : Math.max(0, state.usedBytes + state.pendingBytes - (state.historyBytes ?? 0));
 }
 
 function quotaRoomOf({ quota }: Pick<NodeSpace, "quota">): number {

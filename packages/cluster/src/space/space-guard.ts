@@ -5,6 +5,8 @@
  * FS4  Commands that add no data may use the reserve. When the disk is about to be really full, they wait while the node
  *      reclaims space, and are refused if that is not enough.
  * FS5  A node takes no entries and no snapshot that do not fit its disk, whatever the sender knows. It falls behind instead.
+ * FS6  A full cluster takes what emptying it needs, within a bounded headroom: the keys of workers and locks, and writes
+ *      that replace about as much as they add.
  */
 import {
   AspenError,
@@ -19,15 +21,18 @@ import { addsData } from "@aspenjs/api/internal";
 import type { BlobStore } from "@aspenjs/blobs";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { ContentSpace } from "./content-space.ts";
+import { Headroom } from "./headroom.ts";
 import { MemberSpace, type MemberReading, type MemberSpaceDeps } from "./member-space.ts";
 import { OwnSpace, type OwnReading, type OwnSpaceDeps } from "./own-space.ts";
 import { costOfWrite, verdictOf, type Cost } from "./space-budget.ts";
 import { SpaceLedger } from "./space-ledger.ts";
 import { floorRefusal, mebibytes, spaceRefusal } from "./space-refusal.ts";
 import { encodeSpaceReport } from "./space-report.ts";
+import { growthOf, movedBytesMax, type StoredKeys } from "./write-growth.ts";
 
 export interface SpaceGuardDeps
-  extends Omit<MemberSpaceDeps, "ledger" | "transport">, Pick<OwnSpaceDeps, "stateMachine" | "config" | "logger"> {
+  extends Omit<MemberSpaceDeps, "ledger" | "transport">, Pick<OwnSpaceDeps, "config" | "logger"> {
+  readonly stateMachine: OwnSpaceDeps["stateMachine"] & StoredKeys;
   /** Without it the guard admits everything, and sends nothing. */
   readonly measureDisk?: OwnSpaceDeps["measureDisk"] | undefined;
   readonly transport: Pick<Transport, "connectedPeers" | "request" | "handle">;
@@ -55,6 +60,7 @@ export class SpaceGuard {
   readonly #members: MemberSpace;
   #documentUsedBytes: () => number | undefined = () => undefined;
   #consensus: Consensus | undefined;
+  #headroom: Headroom | undefined;
   #refreshedBytes = 0;
   #refreshedMs = -Infinity;
   #isRefreshDue = false;
@@ -113,21 +119,48 @@ export class SpaceGuard {
     return this.#own?.reading?.space;
   }
 
-  /** (FS1, FS4) Call it before a command is proposed. @throws AspenError `resource_exhausted` */
+  /** (FS1, FS4, FS6) Call it before a command is proposed. @throws AspenError `resource_exhausted` */
   admitWrite(command: WriteCommand, commandBytes: number): void {
     // Another node answers with the name of the leader.
     if (this.#own === undefined || this.#consensus?.view.role !== "leader") return;
     const byteLength = commandBytes + ENTRY_OVERHEAD_BYTES;
-    const cost = costOfWrite(byteLength);
-    const refusal = addsData(command) ? this.#refusalOf(cost, cost) : this.#refusalAtFloor(cost);
-    if (refusal !== undefined) throw refusal;
-    this.#ledger.logBytes += byteLength;
+    let chargedBytes = byteLength + movedBytesMax(command);
+    const cost = costOfWrite(chargedBytes);
+    if (chargedBytes === byteLength && !addsData(command)) this.#assertAboveFloor(cost);
+    else if (this.#refusalOf(cost, cost) === undefined) this.#headroom = undefined;
+    else chargedBytes = this.#admitByGrowth(command, byteLength);
+    this.#ledger.logBytes += chargedBytes;
     this.#noteCharged();
+  }
+
+  /** (FS6) Reads the keys of a command that may not fit. @returns the bytes to charge */
+  #admitByGrowth(command: WriteCommand, commandBytes: number): number {
+    const { stateMachine, clock } = this.#deps;
+    const growth = growthOf(command, stateMachine);
+    const grownBytes = growth.upkeepBytes + growth.dataBytes;
+    const byteLength = Math.max(commandBytes, grownBytes);
+    const cost = costOfWrite(byteLength);
+    const refusal = this.#refusalOf(cost, cost);
+    if (refusal === undefined) return byteLength;
+    this.#headroom ??= new Headroom(stateMachine.space, clock.nowMs());
+    const isFreeing = grownBytes <= 0 && !addsData(command);
+    const verdict = this.#headroom.take(growth, stateMachine.space, clock.nowMs());
+    if (verdict === "refuse" && !isFreeing) throw refusal;
+    if (verdict === "retry") throw new AspenError(refusal.code, refusal.message, { details: refusal.details });
+    this.#assertAboveFloor(cost);
+    return byteLength;
+  }
+
+  #assertAboveFloor(cost: Cost): void {
+    const refusal = this.#refusalAtFloor(cost);
+    if (refusal !== undefined) throw refusal;
   }
 
   /** (FS5) */
   admitEntries(byteLength: number): boolean {
     if (this.#own === undefined) return true;
+    // Another node leads, and the keys may have any size when this one leads again.
+    this.#headroom = undefined;
     const isDropping = this.#refusalAtFloor(costOfWrite(byteLength)) !== undefined;
     if (isDropping && !this.#isDropping) {
       this.#deps.logger.log("warn", "the disk has no room for log entries: this node falls behind until it has");

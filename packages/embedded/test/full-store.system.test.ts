@@ -1,0 +1,79 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { open } from "../src/index.ts";
+
+type Store = Awaited<ReturnType<typeof open>>;
+
+const FULL = { code: "resource_exhausted", retryable: false };
+const JOB = "x".repeat(10_000);
+
+/** Starts again with a quota that other keys exceed, so that it stays full whatever the test frees. */
+async function fullStore(fill: (aspen: Store) => Promise<unknown>): Promise<Store> {
+  const directory = mkdtempSync(join(tmpdir(), "aspen-full-store-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const first = await open({ directory });
+  await Promise.all(Array.from({ length: 200 }, (_, number) => first.put(`ballast/${number}`, JOB)));
+  await fill(first);
+  await first.close();
+  const aspen = await open({ directory, config: { quotaBytes: 2 ** 20 }, callDeadlineMs: 30_000 });
+  onTestFinished(() => aspen.close());
+  await vi.waitFor(() => expect(aspen.put("more", "data")).rejects.toMatchObject(FULL));
+  return aspen;
+}
+
+test("FS6: a new worker empties a full queue, with groups, retries, dead letters and results", async () => {
+  const aspen = await fullStore(async (first) => {
+    for (const kind of ["plain", "grouped", "retried", "dead", "writes"]) {
+      const options = { attempts: 2, backoff: { delayMs: 1 }, ...(kind === "grouped" && { group: "g" }) };
+      for (let count = 0; count < 10; count += 1) await first.queue("jobs").add([kind, JOB], options);
+    }
+    await first.queue("jobs").add([], { id: "unwanted" });
+    await first.queue("jobs").schedule("yearly", { cron: "0 0 1 1 *" }, []);
+  });
+  const queue = aspen.queue<string[]>("jobs");
+  await queue.schedule("yearly", { cron: "0 0 1 1 *" }, []);
+  expect(await queue.remove("unwanted")).toBe(true);
+  await expect(queue.add([])).rejects.toMatchObject(FULL);
+  const errors = new Set<string>();
+  const worker = queue.work(
+    ([kind], { attempt, tx }) => {
+      if (kind === "dead" || (kind === "retried" && attempt === 1)) throw new Error("no");
+      if (kind === "writes") tx.add("sum", 1);
+    },
+    { onError: (error) => void errors.add(String(error)) },
+  );
+  await queue.untilEmpty();
+  await worker.close();
+  expect([await queue.counts(), [...errors]]).toMatchObject([{ waiting: 0, dead: 10 }, ["Error: no"]]);
+});
+
+test("FS6: a clean-up takes a lock, and shrinks and deletes values", async () => {
+  const aspen = await fullStore(async (first) => {
+    await first.put("large", JOB.repeat(200));
+    await first.documents.create("notes");
+    await first.documents.open("notes").put("title", "Trees");
+  });
+  const hold = await aspen.lock("clean-up");
+  await aspen.put("ballast/0", "short");
+  await expect(aspen.put("ballast/0", JOB)).rejects.toMatchObject(FULL);
+  await aspen.delete("large");
+  await aspen.documents.open("notes").delete("title");
+  await aspen.documents.remove("notes");
+  await hold.release();
+});
+
+test("FS6: longer keys and keys with a lease count", async () => {
+  const { store } = await fullStore(async () => {});
+  const none = { kind: "transaction", compares: [], failure: [] } as const;
+  const move = (to: string) => store.write({ ...none, success: [{ kind: "move", from: "ballast/", to, limit: 200 }] });
+  await expect(move("long".repeat(200))).rejects.toMatchObject(FULL);
+  await move("short/");
+  const { leaseId } = await store.write({ kind: "leaseGrant", ttlMs: 600_000 });
+  const append = { kind: "append", prefix: "leased/", value: new Uint8Array(1_000), leaseId } as const;
+  const addMebibyte = async () => {
+    for (let count = 0; count < 50; count += 1) await store.write({ ...none, success: Array(20).fill(append) });
+  };
+  await expect(addMebibyte()).rejects.toMatchObject(FULL);
+});
