@@ -1,4 +1,4 @@
-import { rm } from "node:fs/promises";
+import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import {
   AspenError,
@@ -330,4 +330,12 @@ describe("a query", () => {
       retryable: true,
     });
   });
+});
+
+test("after the program has read its own files, a query leaves the memory that the machine has mapped alone", async () => {
+  await rows("SELECT 1");
+  const path = join(directory, "state/state.sqlite-shm");
+  const before = await readFile(path);
+  expect(await rows("SELECT value_text FROM kv WHERE key = 'a/1'")).toEqual([["one"]]);
+  expect(before.equals(await readFile(path))).toBe(true);
 });

@@ -10,7 +10,7 @@ const OPTIONS = {
   // A node without a console would open a window for each process.
   windowsHide: true,
   // Queries must not see the environment of the node.
-  env: process.platform === "win32" ? { SystemRoot: process.env["SystemRoot"] } : {},
+  env: process.platform === "win32" ? { SystemRoot: process.env["SystemRoot"] } : { SQLITE_USE_URI: "1" },
 } as const satisfies SpawnOptions;
 
 /** Waits for a line, and becomes the program that its arguments name. Without its parent it reads the end, and exits. */

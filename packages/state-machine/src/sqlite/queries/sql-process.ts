@@ -8,11 +8,13 @@
  *
  * The first query waits for this process, so it imports little, and gets its limits as arguments.
  */
+import { closeSync, existsSync, openSync, readSync } from "node:fs";
+import { pathToFileURL } from "node:url";
 import { Worker } from "node:worker_threads";
 import { assert } from "@aspenjs/runtime/internal";
 import { threadCode } from "@aspenjs/runtime/internal/fs";
 import { SqlStatementGate } from "./sql-statement-gate.ts";
-import { performSqlTask, type SqlProcessMessage, type SqlTask } from "./sql-task.ts";
+import { performSqlTask, type SqlProcessMessage, type SqlTask, type SqlTaskOutcome } from "./sql-task.ts";
 import type { SqlWatchdogOptions } from "./sql-watchdog.ts";
 
 assert(process.send !== undefined, "the query process has a channel to its parent");
@@ -27,9 +29,34 @@ const watchdog = new Worker(threadCode("sql-watchdog", import.meta.url), {
 });
 const gate = new SqlStatementGate();
 
+const WAL_HEADER_BYTES = 32;
+
+/**
+ * A program that reads its own files loses the locks that say that it has mapped the index of the WAL. SQLite would then
+ * truncate that file here, which kills the program with SIGBUS. With `readonly_shm` it builds an index of its own instead.
+ * Such a reader cannot keep the WAL from beginning anew, so the query is repeated if that has happened.
+ */
+function answer(task: SqlTask): SqlTaskOutcome {
+  if (process.platform === "win32") return performSqlTask(task, gate);
+  const databasePath = `${pathToFileURL(task.databasePath).href}?readonly_shm=1`;
+  for (;;) {
+    const before = walHeader(task);
+    const outcome = performSqlTask({ ...task, databasePath }, gate);
+    if (before === walHeader(task) || (before === "" && outcome.kind === "read")) return outcome;
+  }
+}
+
+function walHeader({ databasePath }: SqlTask): string {
+  if (!existsSync(`${databasePath}-wal`)) return "";
+  const [file, header] = [openSync(`${databasePath}-wal`, "r"), Buffer.alloc(WAL_HEADER_BYTES)];
+  const length = readSync(file, header);
+  closeSync(file);
+  return header.toString("hex", 0, length);
+}
+
 process.on("message", (task: SqlTask) => {
   watchdog.postMessage({ deadlineMs: task.deadlineMs });
-  const outcome = performSqlTask(task, gate);
+  const outcome = answer(task);
   watchdog.postMessage({ deadlineMs: undefined });
   send(outcome);
 });

@@ -148,7 +148,8 @@ function sqliteProblem(error: Error & { readonly code: string }): AspenError {
   const options = { cause: error };
   // The state has no virtual table, so this is about an argument of the query, and must not mark the node as damaged.
   if (error.code === "SQLITE_CORRUPT_VTAB") return new AspenError("invalid_request", error.message, options);
-  switch (code) {
+  // A reader of the WAL's index may have to wait for the writer to bring it up to date.
+  switch (error.code.startsWith("SQLITE_READONLY_") ? "SQLITE_BUSY" : code) {
     case "SQLITE_TOOBIG":
       return new AspenError("batch_too_large", error.message, options);
     case "SQLITE_NOMEM":
