@@ -11,6 +11,7 @@ import { link, mkdir, open, rename, rm, stat, type FileHandle } from "node:fs/pr
 import { dirname, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isPresent, systemErrorCode } from "./file-access.ts";
+import { outlastShortage } from "./shortage.ts";
 import { withSuffix } from "./staged-name.ts";
 
 export const PRIVATE_FILE_MODE = 0o600;
@@ -50,7 +51,8 @@ export async function makeDirectory(path: string): Promise<void> {
   const firstCreated = await createDirectories(target);
   if (firstCreated === undefined) return;
   for (let created = target; ; created = dirname(created)) {
-    await syncDirectory(dirname(created));
+    // A later call would find the directory, and not sync its name.
+    await outlastShortage(() => syncDirectory(dirname(created)));
     if (created === firstCreated || created === dirname(created)) return;
   }
 }

@@ -40,8 +40,17 @@ export class ContentBuilder {
   }
 
   static async create(tools: BuilderTools, dataPath: string, outboardPath: string): Promise<ContentBuilder> {
-    const data = await open(dataPath, "wx+", PRIVATE_FILE_MODE);
-    return new ContentBuilder(tools, data, await open(outboardPath, "wx+", PRIVATE_FILE_MODE));
+    return ContentBuilder.over(tools, await open(dataPath, "wx+", PRIVATE_FILE_MODE), outboardPath);
+  }
+
+  /** Takes over the open data file, even when it fails. */
+  static async over(tools: BuilderTools, data: FileHandle, outboardPath: string): Promise<ContentBuilder> {
+    try {
+      return new ContentBuilder(tools, data, await open(outboardPath, "wx+", PRIVATE_FILE_MODE));
+    } catch (error) {
+      await data.close();
+      throw error;
+    }
   }
 
   async append(bytes: Uint8Array): Promise<void> {

@@ -117,6 +117,7 @@ export async function stageFile(tools: StageTools, path: string, isReferenced: b
     throw new AspenError("value_too_large", `a blob has at most ${limits.blobBytesMax} bytes`);
   }
   const names = await tools.newNames();
+  let builder: ContentBuilder | undefined;
   try {
     if (!isReferenced) {
       await copyContent(path, names.dataPath);
@@ -126,8 +127,7 @@ export async function stageFile(tools: StageTools, path: string, isReferenced: b
     const data = await open(dataPath, isReferenced ? "r" : "r+");
     // The copy has the permissions of its source.
     if (!isReferenced) await data.chmod(PRIVATE_FILE_MODE);
-    const outboard = await open(names.outboardPath, "wx+", PRIVATE_FILE_MODE);
-    const builder = new ContentBuilder(tools, data, outboard);
+    builder = await ContentBuilder.over(tools, data, names.outboardPath);
     const byteLength = isReferenced ? Number(before.size) : (await data.stat()).size;
     await builder.extendTo(byteLength);
     const hash = await builder.finish();
@@ -137,6 +137,7 @@ export async function stageFile(tools: StageTools, path: string, isReferenced: b
     assertUnchanged(path, before, await stat(path, { bigint: true }));
     return { hash, byteLength, place: { kind: "external", file: names.file, path, modifiedMs: mtimeMs } };
   } catch (error) {
+    await builder?.close();
     await removeFiles(names);
     throw storageError(error);
   }
