@@ -2,7 +2,7 @@
  * A lock that reaches into other containers, and stays when the program reads or copies its own files: `flock` on an empty
  * file. It belongs to the open file, so the command `flock` can take it on a descriptor of this process, and end.
  *
- * CL1  Only the holder removes the file, before it unlocks. A lock counts if its file still has the name afterwards.
+ * Only the holder removes the file, before it unlocks. A lock counts if its file still has the name afterwards.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
