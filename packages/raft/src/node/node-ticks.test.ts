@@ -33,3 +33,16 @@ test("the node wakes for the tick that is due, and is late only when it was paus
   ticks.arm(10);
   expect(ticks.isLate).toBe(false);
 });
+
+test("RS5: a tick has passed when its timer fires, however its time was rounded", async () => {
+  for (let tenths = 1; tenths < 10; tenths += 1) {
+    const clock = createVirtualClock();
+    await clock.advance(4_090 + tenths / 10);
+    const taken: number[] = [];
+    const ticks = new NodeTicks(clock, 10, () => void taken.push(ticks.take()));
+    ticks.start();
+    ticks.arm(1);
+    await clock.advance(11);
+    expect(taken).toEqual([1]);
+  }
+});

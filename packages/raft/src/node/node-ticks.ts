@@ -28,7 +28,10 @@ export class NodeTicks {
 
   /** Since the core was last told the time. */
   get elapsed(): number {
-    return Math.floor((this.#clock.nowMs() - this.#toldMs) / this.#tickMs);
+    const nowMs = this.#clock.nowMs();
+    const ticks = Math.floor((nowMs - this.#toldMs) / this.#tickMs);
+    // The sum in `arm` may round down. A virtual clock would then wake the node at the same moment for ever.
+    return this.#toldMs + (ticks + 1) * this.#tickMs <= nowMs ? ticks + 1 : ticks;
   }
 
   /** Whether this process was busy or paused when the core should have acted. Messages may wait to be read. */
