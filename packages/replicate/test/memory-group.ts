@@ -122,7 +122,8 @@ export class MemoryGroup<State, Command, Result> {
       writeFounders: async (founders: readonly PeerId[]) => void (stored.founders = founders),
       writeSnapshot: async (bytes: Uint8Array) => {
         if (stored.isFull) throw Object.assign(new Error("no space"), { code: "ENOSPC" });
-        if (!crash.signal.aborted) stored.snapshot = bytes;
+        crash.signal.throwIfAborted();
+        stored.snapshot = bytes;
       },
       release: () => opened.store.close(),
       raft: { compactionEntries: 8, retainedEntriesMin: 2, retainedBytesMax: 200 },
