@@ -43,8 +43,8 @@ export const DEPLOY_CANARIES: readonly (Canary & { readonly why: string })[] = [
     name: "full-member-is-ignored",
     why: "the leader takes data for which another member has no room",
     file: `${CLUSTER}/space/space-guard.ts`,
-    find: "this.#refusalOf(cost, cost)",
-    replace: "this.#refusalOf(cost, undefined)",
+    find: "this.#refusalOf(cost, cost) === undefined",
+    replace: "this.#refusalOf(cost, undefined) === undefined",
   },
   {
     name: "founders-are-guessed",
