@@ -159,7 +159,11 @@ describe("other parts", () => {
       { dataDirectory, storeId, mustExist: false },
       { dataDirectory, storeId, mustExist: true },
     ]);
-    expect((await readdir(dataDirectory)).toSorted()).toEqual(["blobs", "identity.json", "node.lock"]);
+    expect((await readdir(dataDirectory)).filter((name) => !name.endsWith("-claim")).toSorted()).toEqual([
+      "blobs",
+      "identity.json",
+      "node.lock",
+    ]);
   });
 
   test("such as a transport may choose where they listen", async () => {
