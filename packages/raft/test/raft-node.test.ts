@@ -148,7 +148,11 @@ describe("RaftNode", () => {
     const isApplied = () => damaged.machine.appliedState.lastApplied.index === damaged.raft.view.last.index;
     await cluster.until(isApplied, "the leader applies the first entry of its term");
     const fault = { code: "corrupt", message: "a row is damaged" } as const;
-    Object.assign(damaged.machine, { apply: async () => ({ kind: "damaged", fault }) });
+    const refusable = {
+      index: damaged.raft.view.last.index + 1,
+      prepare: () => expect.unreachable("the others apply the write"),
+    };
+    Object.assign(damaged.machine, { apply: async () => ({ kind: "damaged", fault, refusable }) });
     const write = cluster.set(damaged, "a", "1");
     await expect(cluster.clock.settle(write)).rejects.toMatchObject({ details: { outcome: "unknown" } });
     const refusal = { code: "unavailable", details: { outcome: "not_applied" } };
@@ -163,6 +167,15 @@ describe("RaftNode", () => {
     await cluster.until(() => damaged.raft.view.leader === third, "the other voter is elected");
     await cluster.clock.settle(cluster.set(await cluster.leader(), "a", "3"));
     expect(damaged.failures).toEqual([]);
+  });
+
+  test("no node joins one that has refused a write of its log", async () => {
+    const cluster = new NodeCluster(12);
+    await cluster.form(1);
+    const { machine, raft } = await cluster.leader();
+    Object.assign(machine, { damage: { code: "corrupt", message: "a row is damaged", isFinal: true } });
+    const nodes = [...raft.view.membership.membership.nodes, { nodeId: 2, peerId: "second", addresses: [] }];
+    await expect(raft.changeMembership({ voters: [1], learners: [2], nodes })).rejects.toThrow("no node can join");
   });
 
   test("without a quorum reads and writes are not answered, and the leader steps down", async () => {

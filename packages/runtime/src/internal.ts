@@ -15,6 +15,7 @@ export {
 } from "./collections/bytes.ts";
 export { concatBytes } from "./collections/concat-bytes.ts";
 export { firstWhere } from "./collections/first-where.ts";
+export { undoFlippedBit } from "./collections/flipped-bit.ts";
 export { freeBytes } from "./collections/free-bytes.ts";
 export { NumberMap } from "./collections/number-map.ts";
 export { TermRuns } from "./collections/term-runs.ts";

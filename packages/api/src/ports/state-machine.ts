@@ -18,7 +18,15 @@ export type ApplyOutcome<Result> =
    * An entry needs a part of the state that is damaged. Nothing of the batch was applied, and no later one will be, until
    * a snapshot replaces the state. Everything else can still be read.
    */
-  | { readonly kind: "damaged"; readonly fault: StorageFault }
+  | {
+      readonly kind: "damaged";
+      readonly fault: StorageFault;
+      /**
+       * The only member of a cluster may refuse the write at `index` instead. `prepare` makes the damage final, durably. The
+       * machine then takes the batch again, with a blank entry in place of the write.
+       */
+      readonly refusable?: { readonly index: number; prepare(): Promise<void> };
+    }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
 /** Up to which entry the state is durable. The log must keep all later entries. */
@@ -43,8 +51,11 @@ export type TakeSnapshotOutcome =
  */
 export interface StateMachine<Result> {
   readonly appliedState: AppliedState;
-  /** The first damage that was found in the state. Calls that do not need the damaged part still succeed. */
-  readonly damage?: StorageFault | undefined;
+  /**
+   * The first damage that was found in the state. Calls that do not need the damaged part still succeed. With `isFinal`, a
+   * write of the log was refused, so no other replica may apply this log.
+   */
+  readonly damage?: (StorageFault & { readonly isFinal?: true }) | undefined;
   /** The machine has ended by itself, perhaps between two calls. Every later call gets this fault. */
   readonly fault?: StorageFault | undefined;
   apply(entries: readonly LogEntry[]): Promise<ApplyOutcome<Result>>;

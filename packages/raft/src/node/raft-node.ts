@@ -10,25 +10,28 @@ import {
   type SnapshotMeta,
   type StorageFault,
 } from "@aspenjs/api";
-import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { DecodeError } from "@aspenjs/codec";
+import { assert, unreachable } from "@aspenjs/runtime/internal";
 import type { Effect } from "../core/effect.ts";
 import type { MembershipTarget, RaftEvent, Token } from "../core/event.ts";
 import { RaftCore } from "../core/raft-core.ts";
 import type { RaftStart } from "../core/raft.ts";
 import type { RaftView } from "../core/view.ts";
 import { decodeMessage } from "../wire/message-codec.ts";
+import { limits } from "./limits.ts";
 import { Applier } from "./log/applier.ts";
 import { readCommittedEntries, type CommittedRead } from "./log/committed-log.ts";
 import { Compactor } from "./log/compactor.ts";
-import { LatencyRecorder } from "./metrics/latency-recorder.ts";
-import { limits } from "./limits.ts";
-import { NodeTicks } from "./node-ticks.ts";
 import { LogPipeline } from "./log/log-pipeline.ts";
-import { MembershipWaiters } from "./pending/membership-waiters.ts";
+import { LatencyRecorder } from "./metrics/latency-recorder.ts";
 import { describeNode } from "./metrics/node-metrics.ts";
+import { NodeTicks } from "./node-ticks.ts";
+import { MembershipWaiters } from "./pending/membership-waiters.ts";
 import { ProposalQueue, type UnsealedCommand } from "./pending/proposal-queue.ts";
 import { ProposalTable } from "./pending/proposal-table.ts";
+import { ReadTable, type ReadMode } from "./pending/read-table.ts";
+import { refusalError, unknownOutcomeError } from "./pending/refusal-error.ts";
+import { TransferTable } from "./pending/transfer-table.ts";
 import {
   raftOptionsProblem,
   resolveOptions,
@@ -37,14 +40,11 @@ import {
   type RaftNodeOptions,
   type RaftTiming,
 } from "./raft-node-options.ts";
-import { ReadTable, type ReadMode } from "./pending/read-table.ts";
 import { recover } from "./recovery.ts";
-import { refusalError, unknownOutcomeError } from "./pending/refusal-error.ts";
 import { sendMessage } from "./send-message.ts";
 import { serveSnapshots, type SnapshotService } from "./snapshots/snapshot-service.ts";
-import { StateDamage, stuckStateError } from "./state-damage.ts";
+import { loneDamageError, StateDamage, stuckStateError } from "./state-damage.ts";
 import { StepScheduler } from "./step-scheduler.ts";
-import { TransferTable } from "./pending/transfer-table.ts";
 
 /** A node that is ready to be started, or the fault of storage that prevented creating it. */
 export type CreateRaftNodeOutcome<Result> =
@@ -122,6 +122,14 @@ export class RaftNode<Result> {
       onResults: (entries, results) => this.#proposals.settle(entries, results),
       onApplied: (through) => this.#noteApplied(through),
       onFault: (fault) => this.#fail({ kind: "storage", fault }),
+      refusals: {
+        isAllowed: (index) => {
+          const { logId, membership } = this.#core.view.membership;
+          const isAlone = membership.nodes.length === 1 && logId.index < index && this.#onPlaced.size === 0;
+          return isAlone && this.#proposals.isAwaited(index);
+        },
+        onRefused: (index) => this.#proposals.reject(index, loneDamageError("this write needs the damaged part")),
+      },
       // Another leader applies what is committed. This node continues voting, and keeps the log.
       onStuck: () => {
         this.#proposals.rejectAll(unknownOutcomeError());
@@ -217,6 +225,7 @@ export class RaftNode<Result> {
   /** Resolves with the new membership when the change is committed, including its joint phase. */
   async changeMembership(target: MembershipTarget): Promise<Membership> {
     this.#assertRunning();
+    if (target.nodes.length > 1 && this.#deps.stateMachine.damage?.isFinal) throw loneDamageError("no node can join");
     const token = this.#nextToken();
     const placed = this.#proposals.add(token, 0);
     const committed = new Promise<Membership>((resolve, reject) => {
@@ -350,7 +359,7 @@ export class RaftNode<Result> {
       const graceTicks = Math.round((this.#deps.electionGraceMs?.() ?? 0) / this.#timing.tickMs);
       events.unshift({ kind: "tick", elapsedTicks, graceTicks });
     }
-    events.push(...this.#damage.takeEvents());
+    events.push(...this.#damage.takeEvents(this.#core));
     const proposals = this.#proposing.take(this.#applier.applied);
     if (proposals.length > 0) events.push({ kind: "propose", proposals });
     for (const mode of ["quorum", "lease"] as const) {

@@ -25,6 +25,8 @@ export async function recover(logStore: LogStore, stateMachine: StateMachine<unk
   const { damage, appliedState } = stateMachine;
   const { membership } = appliedState;
   let { lastApplied } = appliedState;
+  const hasPeers = membership.membership.nodes.length > 1;
+  const advice = hasPeers ? "; remove this node from the cluster and let it join again as a new one" : "";
   if (damage !== undefined && lastApplied.index < logStore.state.purged.index) {
     // Only another voter can supply the state. Until then the node votes and keeps its log, and applies nothing.
     const { voters, outgoingVoters } = membership.membership;
@@ -34,7 +36,7 @@ export async function recover(logStore: LogStore, stateMachine: StateMachine<unk
   if (lastApplied.index < logStore.state.purged.index) {
     return corrupt(
       `the state machine ends at entry ${lastApplied.index}, but the log starts behind ${logStore.state.purged.index}: ` +
-        "its file was lost or replaced; remove this node from the cluster and let it join again as a new one",
+        `its file was lost or replaced${advice}`,
     );
   }
   if (!holds(logStore, lastApplied)) {
@@ -43,8 +45,7 @@ export async function recover(logStore: LogStore, stateMachine: StateMachine<unk
     if (lastApplied.index <= committed || installed === undefined || !isSameLogId(installed, lastApplied)) {
       return corrupt(
         `the state machine ends at entry ${lastApplied.index} of term ${lastApplied.term}, which the log does not hold: it ` +
-          `ends at entry ${last.index} of term ${last.term}. It was replaced by an older one, or has lost its end; remove ` +
-          "this node from the cluster and let it join again as a new one",
+          `ends at entry ${last.index} of term ${last.term}. It was replaced by an older one, or has lost its end${advice}`,
       );
     }
     const outcome = await logStore.reset(lastApplied);

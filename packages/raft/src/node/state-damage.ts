@@ -1,5 +1,6 @@
 import { AspenError, type Logger, type Membership, type StateMachine } from "@aspenjs/api";
 import type { RaftEvent } from "../core/event.ts";
+import type { RaftCore } from "../core/raft-core.ts";
 
 /** Tells the core when the state machine has found its state damaged, and when a snapshot has replaced that state. */
 export class StateDamage {
@@ -14,15 +15,17 @@ export class StateDamage {
     this.#logger = logger;
   }
 
-  takeEvents(): readonly RaftEvent[] {
+  takeEvents(core: Pick<RaftCore, "view">): readonly RaftEvent[] {
     const { damage } = this.#stateMachine;
     const isDamaged = damage !== undefined;
     if (isDamaged === this.#isReported) return [];
     this.#isReported = isDamaged;
     if (isDamaged) {
       const message =
-        "the state of this node is damaged, so it leaves leading to the other voters until a snapshot replaces the state; " +
-        "check its disk";
+        core.view.membership.membership.nodes.length === 1
+          ? loneDamageError("calls that need the damaged part fail").message
+          : "the state of this node is damaged, so it leaves leading to the other voters until a snapshot replaces the state; " +
+            "check its disk";
       this.#logger.log("error", message, { reason: damage.message });
     } else this.#logger.log("info", "a snapshot has replaced the damaged state");
     return [{ kind: "stateDamaged", isDamaged, isBehindLog: this.#isBehindLog() }];
@@ -35,6 +38,13 @@ export function stuckStateError({ nodes }: Membership): AspenError {
   const details = { outcome: "not_applied" };
   if (nodes.length > 1) return new AspenError("unavailable", problem, { details });
   // Waiting would not help: no other member can answer, or send a snapshot.
-  const remedy = 'Stop the node, and run "aspen doctor --data DIR", which prints the steps to repair it';
-  return new AspenError("corrupt", `${problem}. ${remedy}`, { details });
+  return loneDamageError("cannot follow the log any more");
+}
+
+/** For callers of the only member of a cluster. */
+export function loneDamageError(consequence: string): AspenError {
+  const remedy =
+    'Stop the node, and run "aspen-node recover --new-cluster --data-dir DIR", which saves all that is readable';
+  const message = `the state of this node is damaged, and ${consequence}. ${remedy}`;
+  return new AspenError("corrupt", message, { details: { outcome: "not_applied" } });
 }

@@ -1,9 +1,14 @@
 import { readFile, rm } from "node:fs/promises";
-import type { Logger, StorageFault } from "@aspenjs/api";
-import { replaceFile } from "@aspenjs/runtime/internal/fs";
+import type { Logger, StateMachine, StorageFault } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+import { replaceFile, isShortage } from "@aspenjs/runtime/internal/fs";
 
 /** Starts the message of damage that concerns the whole state. */
 const TOTAL = "the state must be replaced: ";
+/** Ends the message when the state lacks a write that the log has. Only a recovery removes such a record. */
+export const FINAL_DAMAGE = "; writes were refused";
+
+type Damage = StateMachine<unknown>["damage"];
 
 /**
  * The first damage that was found in the state. A file next to the state keeps it, so that the next start knows of it
@@ -12,22 +17,25 @@ const TOTAL = "the state must be replaced: ";
 export class DamageRecord {
   readonly #path: string;
   readonly #logger: Logger;
-  #fault: StorageFault | undefined;
+  #fault: Damage;
   /** One write after the other. */
   #writing: Promise<void> = Promise.resolve();
 
   private constructor(path: string, logger: Logger, fault: StorageFault | undefined) {
     this.#path = path;
     this.#logger = logger;
-    this.#fault = fault;
+    this.#fault = fault?.message.endsWith(FINAL_DAMAGE) === true ? { ...fault, isFinal: true } : fault;
   }
 
   static async open(path: string, logger: Logger): Promise<DamageRecord> {
-    const message = await readFile(path, "utf8").catch(() => undefined);
+    const message = await readFile(path, "utf8").catch((error: unknown) => {
+      if (isShortage(error)) throw error;
+      return undefined;
+    });
     return new DamageRecord(path, logger, message === undefined ? undefined : { code: "corrupt", message });
   }
 
-  get fault(): StorageFault | undefined {
+  get fault(): Damage {
     return this.#fault;
   }
 
@@ -38,11 +46,21 @@ export class DamageRecord {
 
   /** @param isKept `false` for a problem that the next start finds again by itself, unless it was fixed */
   noteTotal(message: string, isKept = true): void {
-    if (!this.isTotal) this.#set({ code: "corrupt", message: TOTAL + message }, isKept);
+    const end = this.#fault?.isFinal ? FINAL_DAMAGE : "";
+    if (!this.isTotal) this.#set({ ...this.#fault, code: "corrupt", message: TOTAL + message + end }, isKept);
   }
 
   note(fault: StorageFault): void {
     if (this.#fault === undefined) this.#set(fault, true);
+  }
+
+  /** Takes effect at once, and is durable when it resolves. */
+  async makeFinal(): Promise<void> {
+    assert(this.#fault !== undefined, "damage was noted");
+    if (this.#fault.isFinal) return;
+    this.#fault = { ...this.#fault, message: this.#fault.message + FINAL_DAMAGE, isFinal: true };
+    await this.#writing;
+    await replaceFile(this.#path, this.#fault.message);
   }
 
   #set(fault: StorageFault, isKept: boolean): void {
@@ -53,7 +71,7 @@ export class DamageRecord {
 
   /** The damaged state was replaced or repaired. */
   clear(): void {
-    if (this.#fault === undefined) return;
+    if (this.#fault === undefined || this.#fault.isFinal) return;
     this.#fault = undefined;
     this.#write(() => rm(this.#path, { force: true }));
   }

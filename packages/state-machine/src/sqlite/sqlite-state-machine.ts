@@ -29,18 +29,16 @@ import {
   type StoredLease,
   type TakeSnapshotOutcome,
 } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
 import { scanTable } from "@aspenjs/kv-rules";
-import { decodeEntries } from "../decoded-entry.ts";
-import { stateMachineLimits } from "../limits.ts";
+import { assert } from "@aspenjs/runtime/internal";
+import { decodeEntries, type DecodedEntry } from "../decoded-entry.ts";
 import { snapshotOrderProblem } from "../snapshots/snapshot-meta.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
-import { damagedIndex } from "./database/key-blocks.ts";
 import { removeDatabase, stagedPath, swapState } from "./database/state-files.ts";
 import { FileReaders } from "./file-readers.ts";
 import { isExpensive } from "./flushing/flush-plan.ts";
 import { Flusher } from "./flushing/flusher.ts";
-import { LiveState } from "./flushing/live-state.ts";
+import { isExpiry, LiveState } from "./flushing/live-state.ts";
 import {
   BUG,
   CLOSED,
@@ -52,9 +50,11 @@ import {
 } from "./machine-parts.ts";
 import { InlineMaintenance } from "./maintenance/inline-maintenance.ts";
 import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance/maintenance.ts";
+import { PatientMaintenance, reopenPatiently } from "./maintenance/patient-maintenance.ts";
 import { SerialQueue } from "./serial-queue.ts";
 import { SnapshotFileSink } from "./snapshots/snapshot-file-sink.ts";
 import { SnapshotFileSource } from "./snapshots/snapshot-file-source.ts";
+import { logFieldsOf } from "./snapshots/snapshot-meta-file.ts";
 import { isDamagedPart } from "./sqlite-fault.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { prepareState } from "./upgrade/prepare-state.ts";
@@ -79,7 +79,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     this.#maintenance = parts.newMaintenance();
     this.#phase = { kind: "open", live };
     this.#committed = committedOf(live.state);
-    const inline = new InlineMaintenance();
+    const inline = new PatientMaintenance(new InlineMaintenance(), { ...parts, signal: parts.closing?.signal });
     this.#flusher = new Flusher({
       ...parts,
       write: async (task, isSmall) => {
@@ -104,11 +104,10 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   }
 
   get appliedState(): AppliedState {
-    const { lastApplied, membership } = this.#committed;
-    return { lastApplied, membership };
+    return { lastApplied: this.#committed.lastApplied, membership: this.#committed.membership };
   }
 
-  get damage(): StorageFault | undefined {
+  get damage(): KeyValueStateMachine["damage"] {
     return this.#parts.damage.fault;
   }
 
@@ -170,7 +169,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
       this.#flusher.noteApplied();
       return { kind: "applied", results };
     } catch (error) {
-      return isDamagedPart(error) ? this.#stopApplying(live, error) : this.#fail(error);
+      return isDamagedPart(error) ? this.#stopApplying(live, decoded.entries, error) : this.#fail(error);
     }
   }
 
@@ -234,11 +233,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   }
 
   leaseKeys(leaseId: LeaseId, limit: number): LeaseKeys {
-    return this.#read(({ leases, table }) => {
-      const [keyCount, keys] = [leases.keyCount(leaseId), table.leaseKeys(leaseId, limit)];
-      if (keys.length !== Math.min(limit, keyCount)) throw damagedIndex();
-      return { keyCount, keys };
-    });
+    return this.#read((live) => live.leaseKeys(leaseId, limit));
   }
 
   changesFrom(revision: Revision, bytesMax: number): ChangePage {
@@ -281,7 +276,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
         // The node may purge the log up to the snapshot: after a power cut the state must not be behind it.
         await live.sync();
         await snapshots.promote(targetPath, copy.result);
-        logger.log("info", "a snapshot was taken", describe(copy.result));
+        logger.log("info", "a snapshot was taken", logFieldsOf(copy.result));
         return { kind: "taken", meta: copy.result };
       } catch (error) {
         return this.#fail(error);
@@ -337,12 +332,11 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   }
 
   async close(): Promise<void> {
+    this.#parts.closing?.abort();
     await this.#receiving.run(async () => this.#sink?.close());
     await this.#exclusive.run(async () => {
       if (this.#phase.kind === "open") {
-        const { table, options } = this.#phase.live;
-        const isLeftToLog = options.log !== undefined && table.rowCount > stateMachineLimits.flushedAtCloseKeysMax;
-        await (isLeftToLog ? this.#flusher.settled() : this.#flusher.flush());
+        await (this.#phase.live.isLeftToLog ? this.#flusher.settled() : this.#flusher.flush());
       }
       const phase = this.#phase;
       this.#phase = { kind: "closed" };
@@ -377,7 +371,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
       if (problem !== undefined) return await this.#reject(problem);
       if (this.#phase.kind !== "open") return this.#refusal();
       await snapshots.dropIncoming();
-      logger.log("info", "a snapshot was installed", describe(meta));
+      logger.log("info", "a snapshot was installed", logFieldsOf(meta));
       return { kind: "installed" };
     } catch (error) {
       return this.#fail(error);
@@ -399,7 +393,8 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     live.emptyWal();
     await live.close();
     await swapState(databasePath);
-    const installed = await LiveState.open((await prepareState(databasePath, {})).database, live.options);
+    const reopen = async () => LiveState.open((await prepareState(databasePath, {})).database, live.options);
+    const installed = await reopenPatiently(databasePath, reopen, this.#parts);
     this.#committed = committedOf(installed.state);
     this.#readers.noteReplaced();
     damage.clear();
@@ -422,10 +417,11 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     const { latest } = snapshots;
     if (latest === undefined) return false;
     const outcome = await this.#maintenance.run<"digest">({ kind: "digest", path: latest.path });
+    if (outcome.kind === "fault" && outcome.fault.code === "closed") this.#endWith(outcome.fault);
     const isWhole = outcome.kind !== "fault" && Buffer.compare(outcome.result, latest.meta.digest) === 0;
     if (isWhole) snapshots.markVerified();
     else if (this.#phase.kind === "open") {
-      logger.log("error", "the latest snapshot does not match its digest and was removed", describe(latest.meta));
+      logger.log("error", "the latest snapshot does not match its digest and was removed", logFieldsOf(latest.meta));
       await snapshots.dropLatest().catch((error: unknown) => this.#fail(error));
     }
     return isWhole;
@@ -454,21 +450,28 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     }
   }
 
-  /** (MQ7) */
   #noteDamage(fault: StorageFault): Faulted {
     this.#parts.damage.note(fault);
     return { kind: "fault", fault };
   }
 
   /** (MQ7) */
-  #stopApplying(live: LiveState, error: unknown): ApplyOutcome<CommandResult> {
+  #stopApplying(live: LiveState, entries: readonly DecodedEntry[], error: unknown): ApplyOutcome<CommandResult> {
+    const { index } = live.state.lastApplied;
     try {
       live.restore(this.#committed.lastApplied.index);
     } catch (loadError) {
       return this.#fail(loadError);
     }
     this.#isStuck = true;
-    return { kind: "damaged", fault: this.#noteDamage(storageFaultOf(error)).fault };
+    const { fault } = this.#noteDamage(storageFaultOf(error));
+    // Without the entry that ends them, keys would outlive their time.
+    if (entries.some((entry) => entry.index === index && isExpiry(entry))) return { kind: "damaged", fault };
+    const prepare = (): Promise<void> => {
+      this.#isStuck = false;
+      return this.#parts.damage.makeFinal();
+    };
+    return { kind: "damaged", fault, refusable: { index, prepare } };
   }
 
   #assertOpen(): LiveState {
@@ -494,8 +497,4 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     if (this.#phase.kind === "installing") this.#phase = { kind: "faulted", fault, live: undefined };
     return this.#refusal();
   }
-}
-
-function describe({ lastIncluded, byteLength }: SnapshotMeta): { index: number; term: number; byteLength: number } {
-  return { index: lastIncluded.index, term: lastIncluded.term, byteLength };
 }

@@ -1,7 +1,16 @@
-import type { Clock, LogEntry, LogId, LogIndex, LogStore, StateMachine, StorageFault } from "@aspenjs/api";
+import type {
+  ApplyOutcome,
+  Clock,
+  LogEntry,
+  LogId,
+  LogIndex,
+  LogStore,
+  StateMachine,
+  StorageFault,
+} from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
-import type { LatencyRecorder } from "../metrics/latency-recorder.ts";
 import { limits } from "../limits.ts";
+import type { LatencyRecorder } from "../metrics/latency-recorder.ts";
 
 export interface ApplierDeps<Result> {
   readonly logStore: LogStore;
@@ -15,6 +24,12 @@ export interface ApplierDeps<Result> {
   readonly onFault: (fault: StorageFault) => void;
   /** The state machine can apply no more entries: its state is damaged. */
   readonly onStuck: () => void;
+  /** Without it, an entry that needs a damaged part of the state is never refused. */
+  readonly refusals?: {
+    /** Whether no other node has the entry or is about to get it, and no caller was told that it took effect. */
+    isAllowed(index: LogIndex): boolean;
+    onRefused(index: LogIndex): void;
+  };
 }
 
 /**
@@ -115,10 +130,16 @@ export class Applier<Result> {
   }
 
   async #applySlice(): Promise<boolean> {
-    const entries = this.#readSlice();
+    let entries = this.#readSlice();
     if (entries === undefined) return false;
     const startMs = this.#deps.clock.nowMs();
-    const outcome = await this.#deps.stateMachine.apply(entries);
+    let outcome = await this.#deps.stateMachine.apply(entries);
+    const refusable = outcome.kind === "damaged" && entries[0]?.index === this.applied + 1 && outcome.refusable;
+    if (refusable && this.#deps.refusals?.isAllowed(refusable.index) === true) {
+      await refusable.prepare();
+      entries = entries.slice(0, refusable.index - this.applied);
+      outcome = await this.#applyWithout(refusable.index, entries);
+    }
     if (outcome.kind === "fault") {
       this.#fail(outcome.fault);
       return false;
@@ -135,6 +156,22 @@ export class Applier<Result> {
     this.#deps.onResults(entries, outcome.results);
     this.#deps.onApplied(this.applied);
     return true;
+  }
+
+  /** The refusal counts only when the state is durable beyond the entry, because a restart would apply it again. */
+  async #applyWithout(index: LogIndex, entries: readonly LogEntry[]): Promise<ApplyOutcome<Result>> {
+    const { stateMachine, refusals } = this.#deps;
+    const outcome = await stateMachine.apply(
+      entries.map((entry) => (entry.index === index ? { ...entry, payload: { kind: "blank" } } : entry)),
+    );
+    if (outcome.kind !== "applied") return outcome;
+    const flushed = await stateMachine.flush();
+    if (flushed.kind === "fault") return flushed;
+    if (flushed.durable.index < index) {
+      return { kind: "damaged", fault: { code: "corrupt", message: "the state cannot be stored" } };
+    }
+    refusals?.onRefused(index);
+    return outcome;
   }
 
   #readSlice(): readonly LogEntry[] | undefined {

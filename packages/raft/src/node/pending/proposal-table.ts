@@ -57,6 +57,14 @@ export class ProposalTable<Result> {
     return true;
   }
 
+  isAwaited(index: LogIndex): boolean {
+    return this.#placed.get(index) !== undefined;
+  }
+
+  reject(index: LogIndex, error: Error): void {
+    this.#take(index)?.reject(error);
+  }
+
   /** These entries were applied. Each has its result at the same position. */
   settle(entries: readonly LogId[], results: readonly (Result | undefined)[]): void {
     for (let position = 0; position < entries.length && this.#placed.size > 0; position += 1) {

@@ -6,7 +6,9 @@
  * The first row belongs to the table. It links to the first key, and its value is the number of commits.
  */
 import { existsSync } from "node:fs";
+import { undoFlippedBit } from "../../collections/flipped-bit.ts";
 import type { AspenError } from "../../errors/aspen-error.ts";
+import { systemErrorCode } from "../file-access.ts";
 import { EDGE, linkChecksum, valueChecksum, type RowKey } from "./row-checksums.ts";
 import type { SqlDatabase } from "./sql-database.ts";
 import { SyncedCount } from "./synced-count.ts";
@@ -56,6 +58,12 @@ export class CheckedTable {
     return new SyncedCount(database.name).read() > 0;
   }
 
+  /** The row in cells that were read from a damaged file. A flipped bit of its value is corrected, so verify the value too. */
+  static salvagedRow([key, , sum, value]: readonly unknown[]): CheckedRow | undefined {
+    if (!(key instanceof Uint8Array && value instanceof Uint8Array && typeof sum === "number")) return undefined;
+    return undoFlippedBit(value, valueChecksum(key, value) ^ sum) ? { key, value } : undefined;
+  }
+
   /** @param damaged makes the error for a problem, with the remedy for this kind of file */
   constructor(database: SqlDatabase, damaged: (problem: string) => AspenError) {
     this.#database = database;
@@ -64,6 +72,12 @@ export class CheckedTable {
     database.exec("PRAGMA secure_delete = ON; PRAGMA cell_size_check = ON");
     const schema = database.prepare("SELECT sql AS value FROM sqlite_schema WHERE name = 'checked_rows'").get();
     if ((schema as Cells | undefined)?.value !== SCHEMA) throw damaged("its schema has changed");
+    try {
+      database.exec("DELETE FROM checked_rows WHERE 0");
+    } catch (error) {
+      // The stores have opened the file for writing before.
+      throw systemErrorCode(error) === "SQLITE_READONLY" ? damaged("its header forbids writing") : error;
+    }
     this.#statements = prepareStatements(database);
     this.#synced = new SyncedCount(database.name);
     const count = this.#valueOf(EDGE, this.#statements.value.get(EDGE) as Cells | undefined);

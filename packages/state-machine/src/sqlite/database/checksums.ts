@@ -1,6 +1,7 @@
 /** SQLite does not detect a flipped bit in a row, so every row has a checksum. */
 import { crc32 } from "node:zlib";
 import type { KeyValueEntry } from "@aspenjs/api";
+import { undoFlippedBit } from "@aspenjs/runtime/internal";
 import type { ChangeChunk } from "../../history/change-chunk.ts";
 import type { SavedChanges } from "../../history/change-row.ts";
 import { DamagedEntryError } from "../sqlite-fault.ts";
@@ -33,6 +34,16 @@ export function entryChecksum(entry: KeyValueEntry, format: StateFormat): number
 export function matchesEntryChecksum(entry: KeyValueEntry, format: StateFormat, checksum: number): boolean {
   if (entryChecksum(entry, format) === checksum) return true;
   return entry.value.byteLength === 0 && withNumbers(0, entry, format) === checksum;
+}
+
+/** Up to this length, other damage is taken for a flipped bit in at most one of 8,192 cases. */
+const CORRECTED_BYTES_MAX = 65_536;
+
+/** Changes the value in place if one flipped bit explains the checksum. @returns whether the entry matches it now */
+export function correctValue(entry: KeyValueEntry, format: StateFormat, checksum: number): boolean {
+  if (entry.value.byteLength > CORRECTED_BYTES_MAX) return false;
+  undoFlippedBit(entry.value, entryChecksum(entry, format) ^ checksum);
+  return matchesEntryChecksum(entry, format, checksum);
 }
 
 function withNumbers(crc: number, entry: KeyValueEntry, format: StateFormat): number {

@@ -3,7 +3,7 @@ import type { EntryOrder, KeyBounds } from "@aspenjs/kv-rules";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Database, Statement } from "better-sqlite3";
 import { CorruptStateError, DamagedEntryError } from "../sqlite-fault.ts";
-import { CRC32_RANGE, matchesEntryChecksum, numbersChecksum, plainBytes } from "./checksums.ts";
+import { correctValue, CRC32_RANGE, matchesEntryChecksum, numbersChecksum, plainBytes } from "./checksums.ts";
 import { ENTRIES_BY_INDEX, EntryRows, type EntryRow } from "./entry-rows.ts";
 import { EXPIRY_SQL, indexedLeaseCount } from "./expiry-sql.ts";
 import { ABOVE_ALL_KEYS, damagedIndex, KeyBlocks, type UpperBound } from "./key-blocks.ts";
@@ -32,6 +32,7 @@ export class EntryTable {
   readonly #statements = new Map<string, Statement>();
   readonly #get: Statement<[string], EntryRow>;
   #rows: EntryRows | undefined;
+  #isCorrecting = false;
 
   /** The connection must not see a later commit while this table is used. */
   constructor(database: Database) {
@@ -52,6 +53,16 @@ export class EntryTable {
     if (row !== undefined) return this.#verified(row, false);
     if (this.#blocks?.has(key) === true) throw damagedIndex();
     return undefined;
+  }
+
+  /** Meanwhile a flipped bit in the value of a key with a lease is corrected, instead of failing the read. */
+  whileCorrecting<Result>(work: () => Result): Result {
+    this.#isCorrecting = true;
+    try {
+      return work();
+    } finally {
+      this.#isCorrecting = false;
+    }
   }
 
   count(bounds: KeyBounds): number {
@@ -126,7 +137,9 @@ export class EntryTable {
     const [key, , modRevision, , , checksum] = row;
     const isIntact = keysOnly
       ? this.#format < 6 || numbersChecksum(entry) === Math.floor(checksum / CRC32_RANGE)
-      : typeof key === "string" && matchesEntryChecksum(entry, this.#format, checksum);
+      : typeof key === "string" &&
+        (matchesEntryChecksum(entry, this.#format, checksum) ||
+          (this.#isCorrecting && entry.leaseId !== undefined && correctValue(entry, this.#format, checksum)));
     // The write level has revision 1 even in a store that has none yet.
     if (isIntact && modRevision <= Math.max(1, this.#revision) && hasNumbers(entry)) return entry;
     throw new DamagedEntryError(`the entry at revision ${modRevision} does not match its checksum`);
@@ -139,13 +152,16 @@ export class EntryTable {
   }
 }
 
-function entryIn([key, createRevision, modRevision, version, leaseId]: EntryRow, value: Uint8Array): KeyValueEntry {
+export function entryIn(
+  [key, createRevision, modRevision, version, leaseId]: EntryRow,
+  value: Uint8Array,
+): KeyValueEntry {
   const entry = { key, value, createRevision, modRevision, version };
   return leaseId === null ? entry : { ...entry, leaseId };
 }
 
 /** A flipped bit can give a cell another type. */
-function hasNumbers({ createRevision, modRevision, version, leaseId = 1 }: KeyValueEntry): boolean {
+export function hasNumbers({ createRevision, modRevision, version, leaseId = 1 }: KeyValueEntry): boolean {
   return isPositive(createRevision) && isPositive(modRevision) && isPositive(version) && isPositive(leaseId);
 }
 

@@ -187,6 +187,6 @@ function encodeMembership(membership: StoredMembership): Uint8Array {
   return encodeRow(storedMembershipToRow(membership));
 }
 
-function decodeMembership(bytes: Uint8Array): StoredMembership {
+export function decodeMembership(bytes: Uint8Array): StoredMembership {
   return readMembership(decodeRow(bytes, stateMachineLimits.membershipRowBytesMax));
 }

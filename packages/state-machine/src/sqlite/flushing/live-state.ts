@@ -1,12 +1,13 @@
 import { open, type FileHandle } from "node:fs/promises";
-import type { CommandResult, LogEntry, LogId, LogIndex, LogStore } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import type { CommandResult, LeaseId, LeaseKeys, LogEntry, LogId, LogIndex, LogStore } from "@aspenjs/api";
 import { AllLeases } from "@aspenjs/kv-rules";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Database } from "better-sqlite3";
 import { decodeEntries, type DecodedEntry } from "../../decoded-entry.ts";
 import { stateMachineLimits } from "../../limits.ts";
 import { ReplicaState, type SavedState } from "../../replica-state.ts";
 import { EntryTable, leaseKeyCounts } from "../database/entry-table.ts";
+import { damagedIndex } from "../database/key-blocks.ts";
 import { emptyWal } from "../database/open-database.ts";
 import { formatOf, spaceOf, type FileSpace, type StateFormat } from "../database/state-schema.ts";
 import { loadState, StateTables } from "../database/state-tables.ts";
@@ -57,6 +58,7 @@ export class LiveState {
   readonly #frozen: Frozen[] = [];
   /** A backup may still read them after their flush, so their memory is not used again (MQ10). */
   readonly #lent = new WeakSet<Memtable>();
+  #file: EntryTable;
   #stored: TableBelow;
   #storedThrough: LogId;
   #fileSpace: FileSpace;
@@ -78,7 +80,8 @@ export class LiveState {
     if (saved.revision === 0 && saved.lastApplied.index === 0) this.#cache.beginWhole();
     this.#state = state;
     this.#tables = new StateTables(database, saved);
-    this.#stored = cached(new EntryTable(database), this.#cache);
+    this.#file = new EntryTable(database);
+    this.#stored = cached(this.#file, this.#cache);
     this.#storedThrough = saved.lastApplied;
     this.#fileSpace = spaceOf(database);
     this.#active = this.#newMemtable(this.#stored);
@@ -111,6 +114,17 @@ export class LiveState {
     return new AllLeases(this.#state.leases, this.#active);
   }
 
+  leaseKeys(leaseId: LeaseId, limit: number): LeaseKeys {
+    const [keyCount, keys] = [this.leases.keyCount(leaseId), this.#active.leaseKeys(leaseId, limit)];
+    if (keys.length !== Math.min(limit, keyCount)) throw damagedIndex();
+    return { keyCount, keys };
+  }
+
+  /** Whether closing skips the flush, and the next start replays the log. */
+  get isLeftToLog(): boolean {
+    return this.options.log !== undefined && this.#active.rowCount > stateMachineLimits.flushedAtCloseKeysMax;
+  }
+
   /** The last entry that the file has. */
   get storedThrough(): LogId {
     return this.#storedThrough;
@@ -134,7 +148,7 @@ export class LiveState {
 
   /** @param decoded the same entries */
   apply(entries: readonly LogEntry[], decoded: readonly DecodedEntry[]): (CommandResult | undefined)[] {
-    const results = decoded.map((entry) => this.#state.apply(entry, this.#active));
+    const results = decoded.map((entry) => this.#applyOne(entry));
     for (const entry of entries) {
       if (entry.payload.kind === "command") this.#logBytes += entry.payload.command.byteLength;
       if (this.options.log === undefined) this.#heldEntries.push(entry);
@@ -188,7 +202,8 @@ export class LiveState {
     const flushed = this.#frozen.shift();
     assert(flushed !== undefined, "a memtable was frozen");
     this.readAnew();
-    this.#stored = cached(new EntryTable(this.#database), this.#cache);
+    this.#file = new EntryTable(this.#database);
+    this.#stored = cached(this.#file, this.#cache);
     this.#storedThrough = flushed.through;
     this.#fileSpace = spaceOf(this.#database);
     this.#heldEntries = this.#heldEntries.filter(({ index }) => index > flushed.through.index);
@@ -223,6 +238,12 @@ export class LiveState {
     this.#database.close();
   }
 
+  /** An expiry cannot be refused, and only moves the values of its keys to the history. */
+  #applyOne(entry: DecodedEntry): CommandResult | undefined {
+    if (!isExpiry(entry)) return this.#state.apply(entry, this.#active);
+    return this.#file.whileCorrecting(() => this.#state.apply(entry, this.#active));
+  }
+
   #load(): { readonly saved: SavedState; readonly state: ReplicaState } {
     const keyCounts = leaseKeyCounts(this.#database);
     const saved = loadState(this.#database, keyCounts);
@@ -241,7 +262,7 @@ export class LiveState {
     while (this.#state.lastApplied.index < through) {
       const outcome = decodeEntries(this.#readEntries(this.#state.lastApplied.index + 1, through));
       assert(outcome.kind === "decoded" && outcome.entries.length > 0, "MQ2: the log has what the file lacks");
-      for (const entry of outcome.entries) this.#state.apply(entry, this.#active);
+      for (const entry of outcome.entries) this.#applyOne(entry);
     }
   }
 
@@ -251,4 +272,8 @@ export class LiveState {
     if (outcome.kind === "fault") throw new FaultError(outcome.fault);
     return outcome.kind === "entries" ? outcome.entries : [];
   }
+}
+
+export function isExpiry({ payload }: DecodedEntry): boolean {
+  return payload.kind === "command" && payload.command.action.kind === "expireLeases";
 }

@@ -26,3 +26,10 @@ export async function readSnapshotMeta(path: string): Promise<SnapshotMeta | und
   if (contentCrc(row) !== bytes.readUInt32BE(0)) return undefined;
   return tryDecode(decodeSnapshotMeta, row);
 }
+
+export function logFieldsOf({
+  lastIncluded,
+  byteLength,
+}: SnapshotMeta): Record<"index" | "term" | "byteLength", number> {
+  return { index: lastIncluded.index, term: lastIncluded.term, byteLength };
+}
