@@ -5,6 +5,7 @@ export default defineConfig({
     index: "src/index.ts",
     internal: "src/internal.ts",
     "fs/index": "src/fs/index.ts",
+    "fs/internal": "src/fs/internal.ts",
     // Started by path, so it must stay next to the adapter under this name.
     "fs/store-worker": "src/fs/workers/store-worker.ts",
     "memory/index": "src/memory/index.ts",

@@ -8,6 +8,7 @@ export default defineConfig({
     "libp2p/index": "src/libp2p/index.ts",
     "memory/index": "src/memory/index.ts",
     "sqlite/index": "src/sqlite/index.ts",
+    "sqlite/internal": "src/sqlite/internal.ts",
     "testing/index": "src/testing/index.ts",
     "yjs/index": "src/yjs/index.ts",
   },

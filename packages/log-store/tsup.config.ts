@@ -9,6 +9,7 @@ export default defineConfig({
     "lmdb/probe": "src/lmdb/audit/probe.ts",
     "memory/index": "src/memory/index.ts",
     "segments/index": "src/segments/index.ts",
+    "segments/internal": "src/segments/internal.ts",
     "testing/index": "src/testing/index.ts",
   },
   format: ["esm"],

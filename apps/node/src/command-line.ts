@@ -65,7 +65,9 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     });
   program
     .command("recover")
-    .description("make a stopped node the first of a new cluster, when a majority of the voters is lost for good")
+    .description(
+      "make a stopped node the first of a new cluster, when a majority is lost for good or the only node is damaged",
+    )
     .requiredOption("--new-cluster", "confirms that the node leaves its cluster")
     .option("--yes", "do not ask")
     .usage("--new-cluster --data-dir <path> [--yes]")
@@ -170,6 +172,7 @@ const RECOVER_NOTES = `
 Check first whether the other voters can be started again: a cluster works as soon as a majority of them runs, and loses
 nothing. The command prints what the node has and what may be lost, and then asks. The old log and state stay in a folder of
 the data directory, and undo-recovery puts them back. Choose the node with the highest "last" entry in "aspen doctor".
+Of damaged files it saves all that is readable, and lists what is lost.
 
 Examples:
   aspen-node recover --new-cluster --data-dir /var/lib/aspen`;

@@ -2,9 +2,15 @@ import { isJoint, isVoter, type NodeId } from "@aspenjs/api";
 import type { RecoveryPreview } from "@aspenjs/data-directory/fs";
 
 /** What the old cluster needs to work again without a recovery. */
-export function oldClusterText(preview: Pick<RecoveryPreview, "nodeId" | "clusterId" | "membership">): string {
+export function oldClusterText(
+  preview: Pick<RecoveryPreview, "nodeId" | "clusterId" | "membership">,
+  isDamaged = false,
+): string {
   const { nodeId, clusterId, membership } = preview;
   const { voters, outgoingVoters } = membership;
+  if (isDamaged && voters.every((voter) => voter === nodeId)) {
+    return "Its files are damaged, and it keeps all that is readable.";
+  }
   if (voters.length === 0) {
     return "It has never had the data of a cluster, so the new one would be empty: check that this is the right directory.";
   }

@@ -6,6 +6,7 @@ import {
   undoRecovery,
   type RecoveryPreview,
 } from "@aspenjs/data-directory/fs";
+import { printable } from "@aspenjs/operator/internal";
 import { interruptionSignal } from "./interruption.ts";
 import type { OfflineCommand } from "./offline-command.ts";
 import { oldClusterText } from "./old-cluster-text.ts";
@@ -33,20 +34,20 @@ export async function recover({ options, logger, write }: OfflineCommand, isConf
     } finally {
       if (!isWanted) await recovery.discard();
     }
-    return isWanted ? recovery.commit() : undefined;
+    return isWanted ? { ...(await recovery.commit()), preview: recovery.preview } : undefined;
   });
   if (recovered === undefined) {
     write("nothing was changed");
     return false;
   }
   write(`node ${recovered.nodeId} is the only voter of the new cluster ${recovered.clusterId}`);
-  write(
-    `the old log and state are in ${recovered.oldFiles}; "aspen-node undo-recovery" puts them back; ` +
-      "delete them when the new cluster works",
-  );
-  write(
-    "start the node as before; tickets of the old cluster are refused, and other nodes join with empty directories",
-  );
+  const { oldFiles, preview } = recovered;
+  const kept = preview.damage?.length
+    ? `the original files are in ${oldFiles}`
+    : `the old log and state are in ${oldFiles}; "aspen-node undo-recovery" puts them back`;
+  write(`${kept}; delete them when the new cluster works`);
+  const others = preview.membership.nodes.length > 1 ? ", and other nodes join with empty directories" : "";
+  write(`start the node as before; tickets of the old cluster are refused${others}`);
   if (clusterId !== undefined) write(IGNORED_CLUSTER_ID);
   return true;
 }
@@ -59,29 +60,37 @@ export async function undo({ options: { dataDirectory }, logger, write }: Offlin
 }
 
 function previewLines(preview: RecoveryPreview, nowMs: number): readonly string[] {
-  const { nodeId, missing, uncertainEntries, lastNewsMs } = preview;
+  const { nodeId, membership, missing, uncertainEntries, lastNewsMs, damage = [], lostKeys = [] } = preview;
+  const isAlone = membership.nodes.length <= 1;
+  const isDamaged = damage.length > 0 || preview.isStateDamaged === true;
+  const where = isAlone ? "which is lost" : "which is on other nodes only";
   const lines = [
-    `Node ${nodeId} becomes the only voter of a new cluster. ${oldClusterText(preview)}`,
+    `Node ${nodeId} becomes the only voter of a new cluster. ${oldClusterText(preview, isDamaged)}`,
     `  It has:      ${preview.keyCount} keys, ${preview.leaseCount} leases, ${preview.blobCount} large values and ` +
       `${preview.documentCount} documents, ` +
       `from the log up to entry ${preview.lastIndex}.`,
-    `  Uncertain:   ${uncertainEntries === 1 ? "1 entry" : `${uncertainEntries} entries`} at the end of its log may ` +
-      "never have been committed. It keeps them.",
-    `  May be lost: ${lossText(lastNewsMs, nowMs)}`,
+    ...damage.map((note) => `  Damaged:     ${printable(note)}.`),
+    ...lostKeys.map((key) => `  Lost key:    ${printable(JSON.stringify(key))}`),
   ];
-  if (preview.isStateDamaged === true) {
-    lines.push("  Damaged:     this node had found its state damaged or wrong. Prefer another node, or a backup.");
+  if (!isAlone) {
+    lines.push(
+      `  Uncertain:   ${uncertainEntries === 1 ? "1 entry" : `${uncertainEntries} entries`} at the end of its log may ` +
+        "never have been committed. It keeps them.",
+      `  May be lost: ${lossText(lastNewsMs, nowMs)}`,
+    );
+    if (isDamaged) {
+      lines.push("  Damaged:     the data of this node is damaged or wrong. Prefer another node, or a backup.");
+    }
   }
   if (preview.missingDocuments.length > 0) {
     const names = preview.missingDocuments.map((name) => JSON.stringify(name)).join(", ");
-    lines.push(`  Missing:     the content of the documents ${names}, which is on other nodes only.`);
+    lines.push(`  Missing:     the content of the documents ${names}, ${where}.`);
   }
   if (missing.blobCount === 0) return [...lines, "  Missing:     no large values."];
-  const more = missing.keyCount > missing.keys.length ? " and others" : "";
   return [
     ...lines,
-    `  Missing:     the content of ${missing.blobCount} large values, ${missing.byteLength} bytes, which is on other nodes ` +
-      `only. Their ${missing.keyCount} keys remain: ${missing.keys.map((key) => JSON.stringify(key)).join(", ")}${more}`,
+    `  Missing:     the content of ${missing.blobCount} large values, ${missing.byteLength} bytes, ${where}. ` +
+      `Their ${missing.keyCount} keys remain: ${missing.keys.map((key) => JSON.stringify(key)).join(", ")}`,
   ];
 }
 

@@ -1,10 +1,19 @@
 import { randomBytes } from "node:crypto";
+import { createReadStream } from "node:fs";
 import { readdir, rm, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
-import { ifPresent, makeDirectory, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { abandonedError, assert } from "@aspenjs/runtime/internal";
+import {
+  ifPresent,
+  isMissingFile,
+  makeDirectory,
+  replaceFile,
+  syncDirectory,
+  systemErrorCode,
+} from "@aspenjs/runtime/internal/fs";
 import { Blake3 } from "../blake3/blake3.ts";
+import { hashText } from "../hash/blob-hash.ts";
 import type { BlobRecord } from "../ports/catalog.ts";
 import type {
   ContentFiles,
@@ -13,6 +22,7 @@ import type {
   PartialContent,
   StagedContent,
 } from "../ports/content-files.ts";
+import { BlobHasher, type HashedContent } from "../tree/blob-hasher.ts";
 import { FileContent } from "./content/file-content.ts";
 import { FileStage, removeFiles, stageFile, type FileNames, type StageTools } from "./content/file-stage.ts";
 import { PartialFile } from "./content/partial-file.ts";
@@ -20,8 +30,8 @@ import { onDisk } from "./storage-error.ts";
 import type { StoreThreads } from "./workers/store-threads.ts";
 
 const NAME_BYTES = 16;
-const DATA = ".data";
-const OUTBOARD = ".outboard";
+export const DATA = ".data";
+export const OUTBOARD = ".outboard";
 
 /** Two files for each blob, in 256 folders. */
 export class FsContentFiles implements ContentFiles {
@@ -55,6 +65,14 @@ export class FsContentFiles implements ContentFiles {
       throw new AspenError("corrupt", `${place.path} has changed since it was added by reference. Add it again`);
     }
     return FileContent.open(byteLength, place.path, outboardPath);
+  }
+
+  async rebuildTree(file: string, hash: string, signal?: AbortSignal): Promise<boolean> {
+    const { dataPath, outboardPath } = this.#namesOf(file);
+    const hashed = await onDisk(() => hashFile(this.#blake3, dataPath, signal));
+    if (hashed === undefined || hashText(hashed.hash) !== hash) return false;
+    await onDisk(() => replaceFile(outboardPath, hashed.outboard));
+    return true;
   }
 
   async createPartial(byteLength: number): Promise<{ readonly file: string; readonly content: PartialContent }> {
@@ -118,4 +136,19 @@ export class FsContentFiles implements ContentFiles {
     const start = join(this.#directory, file.slice(0, 2), file);
     return { file, dataPath: `${start}${DATA}`, outboardPath: `${start}${OUTBOARD}` };
   }
+}
+
+/** @returns `undefined` if the file is missing, or the disk cannot read it */
+export async function hashFile(blake3: Blake3, path: string, signal?: AbortSignal): Promise<HashedContent | undefined> {
+  const hasher = new BlobHasher(blake3);
+  try {
+    for await (const piece of createReadStream(path)) {
+      if (signal?.aborted === true) throw abandonedError(signal);
+      hasher.update(piece as Buffer);
+    }
+  } catch (error) {
+    if (isMissingFile(error) || systemErrorCode(error) === "EIO") return undefined;
+    throw error;
+  }
+  return hasher.finish();
 }

@@ -35,6 +35,8 @@ export interface ContentFiles {
   /** Adds a file of this machine without reading it through this process, where the store can do that. */
   stagePath?(path: string, isReferenced: boolean): Promise<FinishedContent>;
   open(record: BlobRecord): Promise<OpenContent>;
+  /** Computes the hash tree from the content again. @returns whether the content is intact, and has its tree now */
+  rebuildTree?(file: string, hash: string, signal?: AbortSignal): Promise<boolean>;
   createPartial(byteLength: number): Promise<{ readonly file: string; readonly content: PartialContent }>;
   openPartial(file: string, byteLength: number): Promise<PartialContent>;
   remove(file: string): Promise<void>;

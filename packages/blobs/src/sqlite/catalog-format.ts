@@ -31,15 +31,17 @@ interface TagRow {
 }
 
 export function damagedCatalogError(problem: string, cause?: unknown): AspenError {
-  const remedy = "Move the directory of the blob store aside; a node then fetches its blobs from the other members";
-  return new AspenError("corrupt", `the catalog of the blob store is damaged: ${problem}. ${remedy}`, { cause });
+  return new AspenError("corrupt", `the catalog of the blob store is damaged: ${problem}`, { cause });
 }
 
 /** @throws AspenError `corrupt`, `unsupported` */
 export function openTable(database: Database): CheckedTable {
   const version = Number(database.pragma("user_version", { simple: true }));
   if (version > FORMAT_VERSION) {
-    throw new AspenError("unsupported", `the blob store has format ${version}: a newer release wrote it`);
+    throw new AspenError(
+      "unsupported",
+      `the blob store has format ${version}: a newer release wrote it. If none has, the file is damaged: run "aspen doctor --data DIR"`,
+    );
   }
   if (version === 0) {
     if (CheckedTable.hasSyncedCommits(database)) throw damagedCatalogError("it has lost its content");

@@ -232,7 +232,8 @@ export class BlobStore {
   /**
    * Compares a complete blob, or some bytes of it, with its hash. What is damaged counts as missing from then on, and the
    * next fetch brings it (WS6). A file that was added by reference belongs to the user, and keeps its record.
-   * @returns the damaged bytes; 0 if the content was removed or added again meanwhile
+   * @returns the damaged bytes; 0 if the content was removed or added again meanwhile, or if only its hash tree was
+   * damaged, which is rebuilt
    */
   async verify(hash: BlobHash, options: VerifyOptions = {}): Promise<number> {
     const record = this.catalog.find(parseBlobHash(hash));
@@ -241,7 +242,9 @@ export class BlobStore {
     const groups = { start: 0, end: groupCountOf(byteLength) };
     const damaged = await this.#damageOf(record, options);
     const damagedBytes = damaged === undefined ? byteLength : Math.min(byteLength, damaged.groupCount * GROUP_BYTES);
-    if (damagedBytes === 0 || !this.#isStillDamaged(record)) return 0;
+    if (damagedBytes === 0) return 0;
+    if (place.kind === "file" && (await this.files.rebuildTree?.(place.file, record.hash, options.signal))) return 0;
+    if (!this.#isStillDamaged(record)) return 0;
     if (place.kind === "external") return damagedBytes;
     if (damaged === undefined || place.kind === "inline") {
       this.catalog.write([{ kind: "remove", hash: record.hash }]);

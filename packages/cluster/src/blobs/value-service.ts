@@ -97,6 +97,11 @@ export class ValueService {
     try {
       if (request.kind === "read") await this.#read(stream, request, ticket, working);
       else await this.#write(stream, request, ticket, working);
+    } catch (error) {
+      // A file of the blob is missing or too short.
+      if (request.kind !== "read" || !AspenError.isCode(error, "corrupt") || "reason" in error.details) throw error;
+      await this.#deps.verify(request.blob.hash, {});
+      throw repairingError(request.blob.hash);
     } finally {
       working.stop();
       this.#streamCount -= 1;
@@ -154,7 +159,7 @@ export class ValueService {
   async #onDamage({ hash, byteLength }: ValueBlob, group: number): Promise<never> {
     const start = group * GROUP_BYTES;
     await this.#deps.verify(hash, { start, end: Math.min(byteLength, start + DOUBTED_BYTES) });
-    throw new AspenError("unavailable", `the copy of blob ${hash} on this node is damaged, and is being repaired`);
+    throw repairingError(hash);
   }
 
   async #write(
@@ -235,6 +240,10 @@ class WorkingSigns {
       });
     });
   }
+}
+
+function repairingError(hash: string): AspenError {
+  return new AspenError("unavailable", `the copy of blob ${hash} on this node is damaged, and is being repaired`);
 }
 
 function decodeOrRefuse(header: Uint8Array): BlobStreamRequest {

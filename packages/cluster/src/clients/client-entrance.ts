@@ -1,3 +1,4 @@
+import { AspenError } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 import { LocalClient } from "../local-client/local-client.ts";
 import { localClientIdOf } from "../local-client/local-transport.ts";
@@ -23,7 +24,10 @@ export function createClientEntrance(
   const { raft, transport, directory, tickets, identity, config, clock, random } = node;
   const logger = node.peerLogger.child({ part: "client" });
   const issuer = new TicketIssuer(node);
-  const refuse = (error: unknown): Promise<never> => Promise.reject(explain(error));
+  const refuse = (error: unknown): Promise<never> =>
+    Promise.reject(
+      raft.view.membership.membership.nodes.length === 1 ? withLoneAdvice(explain(error)) : explain(error),
+    );
   const local = new LocalClient({ transport, directory, issuer, refuse, clock, random, logger });
   const places = new Places("clients", config.clientsMax ?? limits.clientsMax, logger);
   const localClientId = localClientIdOf(transport.localPeerId);
@@ -50,4 +54,17 @@ export function createClientEntrance(
   const serve = (handlers: Handlers): void =>
     serveRequests({ transport: local, access, handlers, refuse, activity, clock });
   return { issuer, local, connected, access, openWatches, activity, refuse, serve };
+}
+
+/** No other member can answer instead, or repair the damage. A lost value has a remedy of its own. */
+function withLoneAdvice(error: unknown): unknown {
+  if (
+    !AspenError.isCode(error, "corrupt") ||
+    "reason" in error.details ||
+    error.message.includes("aspen-node recover")
+  ) {
+    return error;
+  }
+  const remedy = 'If this persists, stop the node, and run "aspen-node recover --new-cluster --data-dir DIR"';
+  return new AspenError("corrupt", `${error.message}. ${remedy}`, { cause: error, details: error.details });
 }

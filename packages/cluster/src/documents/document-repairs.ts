@@ -73,8 +73,10 @@ export class DocumentRepairs {
       const pauseMs = Math.max(backoffMs, PAUSE_FACTOR * (clock.nowMs() - startMs));
       this.#failed.set(documentId, { count: count + 1, nextMs: clock.nowMs() + pauseMs, error });
       const remedy =
-        `if this persists, stop the node and move documents/${documentId}.sqlite* out of its data directory. ` +
-        "It then fetches the document from the other members; changes that only this copy had are lost";
+        this.#deps.directory.members.length <= 1
+          ? 'stop the node, and run "aspen-node recover --new-cluster --data-dir DIR", which saves all that is readable'
+          : `if this persists, stop the node and move documents/${documentId}.sqlite* out of its data directory. ` +
+            "It then fetches the document from the other members; changes that only this copy had are lost";
       logger.log("error", "a damaged document was not repaired", { name, reason: error.message, remedy });
     }
   }

@@ -220,7 +220,7 @@ export class NodeDocuments {
     for (const { name, documentId } of this.catalog.documents) {
       if (this.#open.has(documentId)) continue;
       const cause = this.#problems.get(documentId);
-      const message = `this node cannot use its copy of the document "${name}"; ask another node`;
+      const message = `this node cannot use its copy of the document "${name}"${this.#deps.directory.members.length > 1 ? "; ask another node" : ""}`;
       throw new AspenError(cause?.code ?? "unavailable", `${message}: ${cause?.message ?? "it is closed"}`, { cause });
     }
     const { open } = this;
@@ -332,7 +332,7 @@ export class NodeDocuments {
     const isDamaged = cause.code === "corrupt";
     const remedy = isDamaged ? "repairs its copy if it can, and otherwise logs what to do" : "keeps trying to open it";
     const problem = `this node cannot use its copy of the document "${name}": ${cause.message}`;
-    const message = `${problem}. Ask another node. This node ${remedy}`;
+    const message = `${problem}. ${this.#deps.directory.members.length > 1 ? "Ask another node. " : ""}This node ${remedy}`;
     this.#problems.set(documentId, new AspenError(cause.code, message, { cause }));
     if (isDamaged) this.#repairs.startIfDue(row);
   }

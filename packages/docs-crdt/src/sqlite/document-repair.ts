@@ -9,7 +9,8 @@ import { rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
-import { syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { compareBytes } from "@aspenjs/runtime/internal";
+import { CheckedTable, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { compareAge, headOf } from "../entries/entry-head.ts";
@@ -62,6 +63,35 @@ export async function repairDocument({ path, fetch, ...options }: RepairDocument
   }
 }
 
+/**
+ * Makes a new copy at `path` of the records of a damaged file, whatever is lost. Signatures verify the entries.
+ * @returns the keys whose entries are lost, and how many more the fingerprints have counted; `undefined` without those
+ */
+export async function salvageDocument(
+  options: SqliteDocumentOptions,
+  records: Iterable<{ readonly cells: readonly unknown[] }>,
+): Promise<{ readonly lostKeys: readonly string[]; readonly unnamedCount: number | undefined }> {
+  const rows = Array.from(records).flatMap(({ cells }) => CheckedTable.salvagedRow(cells) ?? []);
+  rows.sort((left, right) => compareBytes(left.key, right.key));
+  const rowsOf = (table: string) => rows.filter(({ key }) => key[0] === table.charCodeAt(0));
+  const heads = rowsOf("e").map(({ key, value }) => ({ id: key.subarray(1), head: headOf(value) }));
+  const copy = await openDocument(options);
+  try {
+    copy.replica.set.skipTo(heads.reduce((last, { head }) => Math.max(last, head.position), 0));
+    copy.replica.accept(rowsOf("c").map(({ value }) => value));
+    await copy.replica.flush();
+    const lost = heads.filter((found) => !hasEntry(copy, found));
+    const counted = rowsOf("b").reduce((sum, { value }) => sum + numberAt(value, 0), 0);
+    const unnamedCount = counted - copy.entryCount - lost.length;
+    return {
+      lostKeys: lost.map(({ id }) => (isRevocationId(id) ? "(a revocation)" : keyOfId(id))),
+      unnamedCount: counted === 0 || unnamedCount < 0 ? undefined : unnamedCount,
+    };
+  } finally {
+    await copy.close();
+  }
+}
+
 /** @returns the heads of the entries that cannot be read */
 async function salvage(path: string, copy: SharedDocument): Promise<readonly FoundHead[]> {
   const store = await SqliteStore.open(path);
@@ -80,6 +110,7 @@ async function salvage(path: string, copy: SharedDocument): Promise<readonly Fou
       lost.push(...heads.slice(from, from + ENTRIES_PER_TURN).filter((found) => !hasEntry(copy, found)));
       await turn();
     }
+    copy.replica.change(() => copy.replica.own.copyFrom(store));
     return lost;
   } finally {
     await store.close();

@@ -24,7 +24,10 @@ export function openTable(database: Database): CheckedTable {
   } else if (version === 1) {
     database.transaction(() => upgrade(database))();
   } else if (version > FORMAT_VERSION) {
-    throw new AspenError("unsupported", "a newer release wrote this document. Upgrade to open it");
+    throw new AspenError(
+      "unsupported",
+      'a newer release wrote this document. Upgrade to open it. If none has, the file is damaged: run "aspen doctor --data DIR"',
+    );
   }
   return new CheckedTable(database, damagedError);
 }

@@ -44,7 +44,9 @@ export async function openNode(given: CheckedOptions): Promise<AspenClient & { r
     return Object.assign(client, { nodeId: node.identity.nodeId });
   } catch (error) {
     await stop?.().catch((cause: unknown) => logStopFailure(options, cause));
-    throw explained(error, options.directory);
+    throw AspenError.isCode(error, "corrupt") && error !== failure.signal.reason
+      ? new AspenError("corrupt", error.message + damageAdvice(options), { cause: error.cause })
+      : explained(error, options.directory);
   } finally {
     opening.end();
   }
@@ -77,7 +79,7 @@ async function buildNode(
       const error = cause.kind === "storage" ? faultError(cause.fault) : cause.error;
       const reason = error instanceof Error ? error.message : String(error);
       const code = cause.kind === "storage" && error instanceof AspenError ? error.code : "internal";
-      const message = `the node in ${directory} has stopped: ${reason}`;
+      const message = `the node in ${directory} has stopped: ${reason}${code === "corrupt" ? damageAdvice(options) : ""}`;
       failure.abort(new AspenError(code, message, { retryable: false, cause: error }));
     },
   });
@@ -134,6 +136,12 @@ async function report(client: AspenClient, options: CheckedOptions, error: Aspen
 /** The failure that made the node stop is the one that the program gets. */
 function logStopFailure({ logger }: CheckedOptions, cause: unknown): void {
   logger?.log("error", "the node did not stop in good order", { reason: String(cause) });
+}
+
+function damageAdvice({ directory, listen }: CheckedOptions): string {
+  if (listen.length > 0) return `. Run "npx aspen doctor --data ${directory}", which prints the steps to repair it`;
+  const command = `npx aspen-node recover --new-cluster --data-dir ${directory}`;
+  return `. Run "${command}": it saves all that is readable, keeps the original files, and lists what is lost`;
 }
 
 function explained(error: unknown, directory: string): unknown {

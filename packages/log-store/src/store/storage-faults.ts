@@ -1,6 +1,6 @@
 import type { StorageFault } from "@aspenjs/api";
 
-const ADVICE = "do not repair it by hand: set the directory aside and let the node join again as a new learner";
+const ADVICE = "keep the files, and do not repair them by hand";
 
 /** A node without entries that it once confirmed can help to elect a leader that lacks committed entries. */
 export function corruptFault(problem: string, cause?: unknown): StorageFault {

@@ -39,7 +39,7 @@ describe("a damaged file", () => {
       await writeFile(file, bytes);
       const fault = await faultOf(await openLmdbLogStore({ directory, storeId: STORE_ID }));
       expect(fault.code).toBe("corrupt");
-      expect(fault.message).toMatch(/^entry 23: the row does not match its hash.*join again as a new learner$/);
+      expect(fault.message).toMatch(/^entry 23: the row does not match its hash.*do not repair them by hand$/);
     }));
 
   test("`verify` finds a bit that flips while the store is open, and the store refuses writes afterwards", () =>

@@ -124,11 +124,10 @@ function dataText(
   switch (finding.kind) {
     case "damaged":
       return {
-        problem: `has found its copy of the data damaged (${finding.damage}): it does not answer from that part, and leaves leading to other nodes`,
+        problem: `has found its copy of the data damaged (${finding.damage}): it does not answer from that part`,
         remedy:
-          "check its disk; the node replaces its copy by itself once the other voters answer and agree; if it does not, " +
-          'stop the node and run "aspen doctor" with its data directory, which prints the steps to repair it, ' +
-          `or remove it with "aspen cluster remove ${finding.nodeId}", and let it join again with an empty data directory`,
+          "check its disk; in a cluster with other voters, the node replaces its copy by itself once they answer and agree; " +
+          'otherwise stop the node and run "aspen doctor" with its data directory, which prints the steps to repair it',
       };
     case "stateDisputed":
       return {

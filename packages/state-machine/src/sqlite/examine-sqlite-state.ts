@@ -2,18 +2,18 @@
  * Examines the state of a stopped node. SQLite cannot read a file in WAL mode without writing files next to it,
  * so it reads a copy, and the original stays as it is.
  */
-import { constants, copyFile } from "node:fs/promises";
+import { chmod, constants, copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogId, Revision, StoredMembership } from "@aspenjs/api";
-import { availableBytes, fileLength } from "@aspenjs/runtime/internal/fs";
+import { availableBytes, fileLength, PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../history/change-row.ts";
 import { openWriter } from "./database/open-database.ts";
 import { assertIntact, checkSchema, formatOf } from "./database/state-schema.ts";
 import { verifyState } from "./maintenance/verify-state.ts";
 import { CorruptStateError } from "./sqlite-fault.ts";
-import { storageFaultOf } from "./state-fault.ts";
 import { STATE_FILE } from "./state-directory.ts";
+import { storageFaultOf } from "./state-fault.ts";
 import { stateFileNames } from "./upgrade/change-files.ts";
 import { importChanges, planImport } from "./upgrade/import-changes.ts";
 
@@ -75,10 +75,12 @@ export async function examineSqliteState(options: ExamineSqliteStateOptions): Pr
     onProgress("copying");
     await copyFile(original, copy, constants.COPYFILE_FICLONE);
     for (const path of companions) await copyFile(path, copy + path.slice(original.length), constants.COPYFILE_FICLONE);
+    // A copy that SQLite does not write then has a damaged header.
+    for (const name of stateFileNames(scratchDirectory)) await chmod(join(scratchDirectory, name), PRIVATE_FILE_MODE);
     return { kind: "intact", byteLength, ...(await examineFile(copy, onProgress)) };
   } catch (error) {
     // One of our statements failed: the file does not have the tables that its schema promises.
-    if (error instanceof SqliteError && error.code === "SQLITE_ERROR") {
+    if (error instanceof SqliteError && /^SQLITE_(ERROR|READONLY)$/.test(error.code)) {
       return { kind: "damaged", problem: error.message };
     }
     const { code, message } = storageFaultOf(error);
@@ -103,6 +105,7 @@ async function examineDatabase(
 ): Promise<StateContent> {
   onProgress("structure");
   checkSchema(database);
+  database.exec("DELETE FROM applied WHERE 0");
   assertIntact(database, "integrity_check");
   onProgress("rows");
   if (formatOf(database) === 5) {

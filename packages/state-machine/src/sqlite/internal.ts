@@ -3,3 +3,5 @@ export { FileLock } from "./file-lock.ts";
 export { SqliteStateBuilder, type FoundingState } from "./sqlite-state-builder.ts";
 export { stateFileNames } from "./upgrade/change-files.ts";
 export { MemoryQueries } from "./queries/memory-queries.ts";
+export { FINAL_DAMAGE } from "./damage-record.ts";
+export { foldWal, salvageMembership, salvageState } from "./salvage-state.ts";

@@ -89,12 +89,14 @@ test("when a majority has lost its data, the recovery from the node with most is
 test("a damaged document is fetched again, unless no other node can have it", () => {
   const found: Finding = { severity: "damage", kind: "documentDamaged", path: "/d/documents/a.sqlite", problem: "x" };
   expect(doctorReport([nodeWith([found])]).table(VIEW)).toContain("it fetches the document from the other members");
-  expect(doctorReport([nodeWith([found], { voters: [2] })]).table(VIEW)).toContain("aspen-node restore");
+  expect(doctorReport([nodeWith([found], { voters: [2] })]).table(VIEW)).toContain(
+    "aspen-node recover --new-cluster --data-dir /d",
+  );
 });
 
 test("the only voter is not to be replaced", () => {
   const text = doctorReport([nodeWith([LOG_DAMAGED], { voters: [2] })]).table(VIEW);
-  expect(text).toContain("do not change anything in /d: this is the only voter");
+  expect(text).toContain("aspen-node recover --new-cluster --data-dir /d");
   expect(text).not.toContain("cluster remove");
 });
 
@@ -136,8 +138,8 @@ test("damaged blobs are fetched again, unless no other node can have them", () =
   expect(text).toContain(`damage: 1 blob in /d/blobs is damaged: ${hash}`);
   expect(text).toContain("start the node: it fetches the damaged parts from the other members");
   const alone = doctorReport([nodeWith([damaged], { voters: [2] })]).table(VIEW);
-  expect(alone).toContain("store the content again");
-  expect(alone).not.toContain("other members\n");
+  expect(alone).toContain("aspen-node recover --new-cluster --data-dir /d");
+  expect(alone).not.toContain("other members");
 });
 
 test("a change of the voters that is only in the log needs the old majority too", () => {

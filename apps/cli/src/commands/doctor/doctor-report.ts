@@ -108,7 +108,7 @@ function contextOf(
 ): FindingContext {
   const membership = currentMembership({ examination });
   const voters = membership && [...membership.voters, ...membership.outgoingVoters];
-  const isOnlyVoter = voters && voters.length > 0 && voters.every((voter) => voter === nodeId);
+  const isOnlyVoter = voters && voters.length > 0 && voters.every((voter) => voter === (nodeId ?? voters[0]));
   return { directory, nodeId, isOnlyVoter, pid, isRunByUp, isMajorityLost: lostMajority !== undefined };
 }
 

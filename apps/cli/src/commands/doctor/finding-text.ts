@@ -41,12 +41,11 @@ const REFUSED_READS =
   "If it needs the damaged part to start, it does not start.";
 const NO_ACTION = ["nothing: the next start repairs it"];
 
-/** It replaces what is damaged. */
-const ADD_AGAIN = [
-  "while the node runs, store the content again: aspen blob add FILE, or aspen kv put KEY --file FILE",
-];
-
-const RESTORE_BACKUP = 'restore a backup with "aspen-node restore", which makes a new cluster';
+/** What the only voter repairs with a recovery. */
+const RECOVERED: ReadonlySet<DoctorFinding["kind"]> = new Set([
+  ...(["identityMissing", "identityDamaged", "logMissing", "logDamaged", "logBehindState", "entriesMissing"] as const),
+  ...(["stateDamaged", "blobsDamaged", "blobCatalogDamaged", "documentDamaged"] as const),
+]);
 
 const REPAIRED_BY_NODE = [
   "start the node: it fetches the damaged parts from the other members, at once when a client reads them",
@@ -108,26 +107,23 @@ const DAMAGE: Pick<Texts, KindsOf<"damage">> = {
     meaning: `${NO_START} The log has lost entries, or was restored from a backup. ${UNSAFE_VOTES}`,
     remedy: rejoinSteps(context),
   }),
-  blobsDamaged: ({ path, count, hashes }, context) => ({
+  blobsDamaged: ({ path, count, hashes }) => ({
     problem: `${formatCount(count)} ${count === 1 ? "blob" : "blobs"} in ${path} ${count === 1 ? "is" : "are"} damaged: ${hashes.join(", ")}${count > hashes.length ? " and others" : ""}`,
     meaning: "The node starts, and serves everything else. Clients read these blobs from other members that have them.",
-    remedy: context.isOnlyVoter === true ? ADD_AGAIN : REPAIRED_BY_NODE,
+    remedy: REPAIRED_BY_NODE,
   }),
-  blobCatalogDamaged: ({ path, problem }, context) => ({
+  blobCatalogDamaged: ({ path, problem }) => ({
     problem: `the list of the blobs in ${path} cannot be read: ${problem}`,
     meaning: `${NO_START} Its log and its state are not affected.`,
-    remedy: context.isOnlyVoter === true ? [`restore ${path} from a backup`] : refetchSteps(path),
+    remedy: refetchSteps(path),
   }),
-  documentDamaged: ({ path, problem }, context) => ({
+  documentDamaged: ({ path, problem }) => ({
     problem: `the document in ${path} is damaged: ${problem}`,
     meaning: "The node starts, and serves everything else. Clients can use the document on other members.",
-    remedy:
-      context.isOnlyVoter === true
-        ? [`do not change anything in ${path}: no other member is sure to have the document`, RESTORE_BACKUP]
-        : [
-            `stop the node; move ${path} to another place, with all files that start with this name`,
-            "start the node: it fetches the document from the other members",
-          ],
+    remedy: [
+      `stop the node; move ${path} to another place, with all files that start with this name`,
+      "start the node: it fetches the document from the other members",
+    ],
   }),
   unreadable: ({ path, problem }, context) => ({
     problem: `cannot read ${path}: ${problem}`,
@@ -233,22 +229,29 @@ const TEXTS: Texts = { ...DAMAGE, ...OMISSIONS, ...NOTICES };
 export function findingText(finding: DoctorFinding, context: FindingContext): FindingText {
   // The compiler cannot relate the kind of the finding to the parameter of its function.
   const text = TEXTS[finding.kind] as (finding: DoctorFinding, context: FindingContext) => FindingText;
-  return text(finding, context);
+  const general = text(finding, context);
+  if (context.isOnlyVoter !== true || !RECOVERED.has(finding.kind)) return general;
+  const meaning = "This is the only voter. It refuses what needs the damaged part, and may not start.";
+  return { ...general, meaning, remedy: recoverySteps(context) };
+}
+
+function recoverySteps({ directory }: FindingContext): readonly string[] {
+  return [
+    `aspen-node recover --new-cluster --data-dir ${commandWord(directory)}`,
+    "it saves all that is readable, keeps the original files, and lists what is lost before it asks to go on",
+  ];
 }
 
 /** How a node whose data is unsafe or incomplete rejoins the cluster with an empty directory. */
 function rejoinSteps(context: FindingContext & { readonly isMissing?: boolean }): readonly string[] {
   const { directory, nodeId, isOnlyVoter, isRunByUp, isMissing = false } = context;
-  if (isOnlyVoter === true) {
-    return [
-      `do not change anything in ${directory}: this is the only voter, so no other node is sure to have all data`,
-      "restore the whole directory from a backup",
-      "or create a new cluster, and import the keys from state/state.sqlite, which SQLite can read",
-    ];
-  }
+  if (isOnlyVoter === true) return [`keep ${directory}, and restore a backup with "aspen-node restore"`];
   if (context.isMajorityLost) return ["keep what is left: the end of this report says how to continue"];
   const id = nodeId ?? "ID";
   return [
+    ...(isOnlyVoter === undefined && !isMissing
+      ? ["if this is the only node:", ...recoverySteps(context), "otherwise:"]
+      : []),
     `aspen cluster remove ${id}    (while the other nodes run)`,
     ...(isMissing
       ? []

@@ -39,7 +39,7 @@ export function findLostMajority(nodes: readonly ExaminedNode[]): LostMajority |
 
 /** A membership takes effect when it is in the log, whether it is committed or not. */
 export function currentMembership({ examination }: Pick<ExaminedNode, "examination">): Membership | undefined {
-  return examination.log?.membership ?? examination.state?.membership;
+  return examination.log?.membership ?? examination.state?.membership ?? examination.damagedMembership;
 }
 
 export function lostMajorityText({ lost, voters, needed, directory }: LostMajority, style: Style): string {

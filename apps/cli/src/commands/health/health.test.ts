@@ -95,7 +95,7 @@ describe("health", () => {
     expect(reached.output).toBe("node 1, leader: healthy\n");
   });
 
-  test("a damaged state is a fault, with the way to replace the node", async () => {
+  test("a damaged state is a fault, with the way to repair it", async () => {
     const host = new MemoryHost({
       stateCheck: { nodeId: 1, damage: "an entry does not match its checksum", damagedBlobs: 0, repairedBlobs: 0 },
     });
@@ -103,9 +103,7 @@ describe("health", () => {
     for (const words of [["health"], ["health", "--cluster"]]) {
       const run = await host.run(...words);
       expect(run.exitCode).toBe(1);
-      expect(run.output).toMatch(
-        /fault: has found its copy of the data damaged \(an entry .+\n.+aspen cluster remove 1/,
-      );
+      expect(run.output).toMatch(/fault: has found its copy of the data damaged \(an entry .+\n.+aspen doctor/);
     }
   });
 

@@ -6,7 +6,7 @@
 import { AspenError } from "@aspenjs/api";
 import { assertChecksum, withChecksum } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "../../data-paths.ts";
-import { readPrivateFile } from "./private-file.ts";
+import { readPrivateFile, throwAsDamage } from "./private-file.ts";
 
 /** Paths relative to the directory, with `/` between names. */
 export interface PendingChanges {
@@ -31,7 +31,7 @@ export function formatDirectoryRecord({ version, pending, fields }: DirectoryRec
 /** @returns `undefined` if the directory has no identity @throws AspenError `corrupt`, `forbidden` */
 export async function readDirectoryRecord(directory: string): Promise<DirectoryRecord | undefined> {
   const { identity } = dataPaths(directory);
-  const text = await readPrivateFile(identity);
+  const text = await readPrivateFile(identity).catch((error: unknown) => throwAsDamage(identity, error));
   return text === undefined ? undefined : parseDirectoryRecord(identity, text);
 }
 

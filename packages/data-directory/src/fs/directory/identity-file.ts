@@ -1,7 +1,7 @@
 import { AspenError, type NodeId, type Random } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
-import { isPresent, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { isPresent, replaceFile, systemErrorCode, outlastShortage } from "@aspenjs/runtime/internal/fs";
 import { protocolLimits } from "@aspenjs/protocol";
 import { generateIdentity, readIdentity } from "@aspenjs/transport/libp2p";
 import type { LogStoreKind } from "../../log-store-kind.ts";
@@ -138,7 +138,7 @@ export class IdentityFile implements IdentityStore {
   }
 
   async #update(record: IdentityRecord): Promise<void> {
-    await replaceFile(this.#path, formatIdentityRecord(record));
+    await outlastShortage(() => replaceFile(this.#path, formatIdentityRecord(record)));
     this.#record = record;
   }
 }
@@ -148,12 +148,12 @@ async function assertUnused(directory: string): Promise<void> {
   const { log, state, identity } = dataPaths(directory);
   for (const path of [log, state]) {
     if (!(await isPresent(path))) continue;
-    const advice = "put it back from a copy, or remove the node from the cluster and start with an empty directory";
+    const advice = "put it back from a copy, if there is one";
     throw new AspenError("corrupt", `${identity} is gone, but ${path} is there: ${advice}`);
   }
 }
 
 /** 53 random bits, so that two nodes of a cluster do not get the same id. */
-function randomNodeId(random: Random): NodeId {
+export function randomNodeId(random: Random): NodeId {
   return random.below(2 ** 32) * 2 ** 21 + random.below(2 ** 21 - 1) + 1;
 }

@@ -29,3 +29,9 @@ export async function readPrivateFile(path: string): Promise<string | undefined>
   if (text === undefined) throw new AspenError("invalid_request", `${path} is not a text file in UTF-8 or UTF-16`);
   return text;
 }
+
+/** For a file that the node has written itself, whose wrong content is damage and not a wrong argument. */
+export function throwAsDamage(path: string, error: unknown): never {
+  if (!AspenError.isCode(error, "invalid_request")) throw error;
+  throw new AspenError("corrupt", `${path} is damaged`, { cause: error });
+}

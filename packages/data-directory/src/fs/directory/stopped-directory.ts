@@ -13,6 +13,7 @@ export class StoppedDirectory {
   readonly #path: string;
   readonly #owners: FileOwners;
   #lock: FileLock | undefined;
+  #isIdentityLost = false;
 
   private constructor(path: string, owners: FileOwners, lock: FileLock) {
     this.#path = path;
@@ -27,6 +28,20 @@ export class StoppedDirectory {
     const directory = await StoppedDirectory.lock(path);
     await upgradeDirectory(path, logger).catch((error: unknown) => directory.closeAfter(error));
     return directory;
+  }
+
+  /** As `ofNode`, also if the identity is damaged or missing. `record` is then `undefined`. */
+  static async forRecovery(path: string, logger: Logger) {
+    const { identity, state } = dataPaths(path);
+    if (!(await isPresent(identity)) && !(await isPresent(state))) throw noNodeError(path);
+    const stopped = await StoppedDirectory.lock(path);
+    try {
+      await upgradeDirectory(path, logger);
+      return { stopped, record: await stopped.readIdentity() };
+    } catch (error) {
+      stopped.#isIdentityLost = AspenError.isCode(error, "corrupt") || AspenError.isCode(error, "not_found");
+      return stopped.#isIdentityLost ? { stopped, record: undefined } : stopped.closeAfter(error);
+    }
   }
 
   /** Creates the directory if it is missing. @throws AspenError `conflict`: another process uses it */
@@ -61,7 +76,7 @@ export class StoppedDirectory {
     this.#lock = undefined;
     try {
       await this.#owners.restore();
-      await discardStaged(this.#path);
+      await discardStaged(this.#path, this.#isIdentityLost);
     } finally {
       lock.release();
     }

@@ -9,9 +9,9 @@
  */
 import { access, constants } from "node:fs/promises";
 import type { LogId, LogIndex, Membership, NodeId, Revision, Term } from "@aspenjs/api";
-import { isPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { examineBlobStore, type BlobStoreExamination } from "@aspenjs/blobs/fs";
 import type { LogExamination } from "@aspenjs/log-store/segments";
+import { isPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { FileLock } from "@aspenjs/state-machine/internal/sqlite";
 import {
   examineSnapshots,
@@ -19,17 +19,19 @@ import {
   type StateExamination,
   type StateExaminationStep,
 } from "@aspenjs/state-machine/sqlite";
-import { limits } from "../../limits.ts";
+import { isFileClaimed } from "@aspenjs/runtime/internal/locks";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
+import { limits } from "../../limits.ts";
 import { availableBytes } from "../directory/data-directory.ts";
 import { logStoreOf } from "../directory/identity-record.ts";
+import { examineNodeLog } from "../directory/node-log.ts";
+import { readableMembership } from "../directory/sqlite-records.ts";
 import { blobFindings } from "./blob-findings.ts";
 import { examineDocuments, type ExaminedDocuments } from "./examine-documents.ts";
 import type { Finding } from "./finding.ts";
 import { fitFindings } from "./fit-findings.ts";
-import { examineIdentity, type IdentityExamination } from "./identity-examination.ts";
+import { examineIdentity, secretFindings, type IdentityExamination } from "./identity-examination.ts";
 import { permissionFindings } from "./permission-findings.ts";
-import { examineNodeLog } from "../directory/node-log.ts";
 
 export interface ExaminationTask {
   readonly directory: string;
@@ -81,6 +83,8 @@ export interface DirectoryExamination {
   readonly state: ExaminedState | undefined;
   readonly blobs?: ExaminedBlobs | undefined;
   readonly documents?: ExaminedDocuments | undefined;
+  /** The membership of a damaged state, if it is still readable. */
+  readonly damagedMembership?: Membership | undefined;
   /** Damage first. */
   readonly findings: readonly Finding[];
 }
@@ -108,12 +112,19 @@ export async function examine(
   const permissions = await permissionFindings(directory, paths);
   const stores = await examineStores(task, paths, identity, onProgress);
   const disk = await diskFindings(directory, stores.state?.byteLength ?? 0);
-  const findings = [...identity.findings, ...permissions, ...stores.findings, ...disk];
+  const findings = [
+    ...identity.findings,
+    ...(await secretFindings(paths)),
+    ...permissions,
+    ...stores.findings,
+    ...disk,
+  ];
   return {
     directory,
     nodeId: identity.record === undefined ? undefined : Number(identity.record.nodeId),
     version: identity.version,
     ...{ blobs: undefined, documents: undefined, ...stores },
+    ...(findings.some(({ kind }) => kind === "stateDamaged") && { damagedMembership: readableMembership(directory) }),
     findings: SEVERITIES.flatMap((severity) => findings.filter((finding) => finding.severity === severity)),
   };
 }
@@ -140,6 +151,7 @@ async function examineStores(
   const lock = hasLock ? FileLock.forReading(paths.lock) : undefined;
   if (hasLock && lock === undefined) return IN_USE;
   try {
+    if (await isFileClaimed(paths.lock)) return IN_USE;
     if (record === undefined && version !== undefined) return NO_STORES;
     return await examineParts(task, paths, record, onProgress);
   } finally {

@@ -1,12 +1,15 @@
 import { readFile } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
-import { isMissingFile, isPresent } from "@aspenjs/runtime/internal/fs";
+import { ClusterSecret } from "@aspenjs/protocol";
+import { isMissingFile, isPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { readIdentity } from "@aspenjs/transport/libp2p";
 import type { DataPaths } from "../../data-paths.ts";
 import { parseDirectoryRecord } from "../directory/directory-record.ts";
+import { parseIdentityRecord, type IdentityRecord } from "../directory/identity-record.ts";
+import { readPrivateFile } from "../directory/private-file.ts";
+import { parseSecretRecord } from "../secrets/secret-record.ts";
 import { currentVersion, isUpgradeNeeded } from "../upgrade/directory-upgrade.ts";
 import { unreadableFinding, type Finding } from "./finding.ts";
-import { parseIdentityRecord, type IdentityRecord } from "../directory/identity-record.ts";
 
 export interface IdentityExamination {
   /** `undefined` if this release cannot read it. */
@@ -34,6 +37,22 @@ export async function examineIdentity({ identity: path, log, state }: DataPaths)
       : { severity: "notice", kind: "neverStarted" };
     return { ...unknown, findings: [finding] };
   }
+}
+
+/** The secrets count as a part of the identity. Who may read them is a finding of its own. */
+export async function secretFindings({ ownSecret, secrets }: Pick<DataPaths, "ownSecret" | "secrets">) {
+  const findings: Extract<Finding, { kind: "identityDamaged" }>[] = [];
+  for (const path of [ownSecret, secrets]) {
+    try {
+      const text = await readPrivateFile(path);
+      if (text !== undefined) void (path === secrets ? parseSecretRecord(path, text) : ClusterSecret.parse(text));
+    } catch (error) {
+      if (AspenError.isCode(error, "forbidden") || systemErrorCode(error) === "EACCES") continue;
+      if (!(error instanceof AspenError)) throw error;
+      findings.push({ severity: "damage", kind: "identityDamaged", path, problem: `${path} holds no valid secret` });
+    }
+  }
+  return findings;
 }
 
 /** @throws AspenError `corrupt` */

@@ -1,13 +1,8 @@
 /** The identity, log and state that a recovery or its undoing replaces. They stay in a folder of the data directory. */
+import { existsSync } from "node:fs";
 import { constants, copyFile, link, mkdir, readdir } from "node:fs/promises";
-import { join } from "node:path";
-import {
-  isMissingFile,
-  isPresent,
-  PRIVATE_DIRECTORY_MODE,
-  syncDirectory,
-  syncFile,
-} from "@aspenjs/runtime/internal/fs";
+import { dirname, join } from "node:path";
+import { isMissingFile, PRIVATE_DIRECTORY_MODE, syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
 import { stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
 import { dataPaths } from "../../data-paths.ts";
 import type { PendingChanges } from "../directory/directory-record.ts";
@@ -21,9 +16,9 @@ const OUTDATED = ["state/state.sqlite-shm", "state/snapshots", "log/raft-log.mdb
 /** The files of log and state, relative to the directory. */
 export async function storeFiles(directory: string): Promise<readonly string[]> {
   const { log, state } = dataPaths(directory);
-  const damage = (await isPresent(join(state, "state.damage"))) ? ["state.damage"] : [];
+  const names = existsSync(state) ? [...stateFileNames(state), "state.damage"] : [];
   return [
-    ...[...stateFileNames(state), ...damage].map((name) => `state/${name}`),
+    ...names.filter((name) => existsSync(join(state, name))).map((name) => `state/${name}`),
     ...(await logFileNames(log)).map((name) => `log/${name}`),
   ];
 }
@@ -42,22 +37,25 @@ export function folderName(name: KeptFolderName, number: number): string {
 /**
  * Stages a new folder with the current files, so that it appears with the commit and never without it.
  * @param staged the files that take their place
+ * @param others more files to keep: `outdated` ones leave their place, and `linked` ones stay
  */
 export async function keepCurrentFiles(
   directory: string,
   name: KeptFolderName,
   staged: readonly string[],
+  others: Readonly<Record<"outdated" | "linked", readonly string[]>> = { outdated: [], linked: [] },
 ): Promise<PendingChanges & { readonly folder: string }> {
   const folder = folderName(name, (await lastFolderNumber(directory, name)) + 1);
-  const current = await storeFiles(directory);
-  await linkFiles(directory, join(dataPaths(directory).staging, folder), ["identity.json", ...current]);
+  const current = [...(await storeFiles(directory)), ...others.outdated];
+  const identity = existsSync(dataPaths(directory).identity) ? ["identity.json"] : [];
+  await linkFiles(directory, join(dataPaths(directory).staging, folder), [...identity, ...current, ...others.linked]);
   const removed = [...OUTDATED, ...current.filter((path) => !staged.includes(path))];
   return { folder, replaced: [...staged, folder], removed };
 }
 
 /** Durable when it resolves. Files that cannot be linked are copied. */
 export async function linkFiles(from: string, to: string, paths: readonly string[]): Promise<void> {
-  const folders = await makeStoreFolders(to);
+  const folders = await makeStoreFolders(to, paths);
   for (const path of paths) {
     await link(join(from, path), join(to, path)).catch(async (error: unknown) => {
       if (isMissingFile(error)) throw error;
@@ -70,12 +68,16 @@ export async function linkFiles(from: string, to: string, paths: readonly string
 
 /** File systems that can share the blocks do. */
 export async function copyFiles(from: string, to: string, paths: readonly string[]): Promise<void> {
-  await makeStoreFolders(to);
+  await makeStoreFolders(to, paths);
   for (const path of paths) await copyFile(join(from, path), join(to, path), constants.COPYFILE_FICLONE);
 }
 
-async function makeStoreFolders(directory: string): Promise<readonly string[]> {
+async function makeStoreFolders(directory: string, paths: readonly string[]): Promise<readonly string[]> {
   const { log, state } = dataPaths(directory);
-  for (const folder of [log, state]) await mkdir(folder, { recursive: true, mode: PRIVATE_DIRECTORY_MODE });
-  return [log, state];
+  const folders = new Set([log, state]);
+  for (const path of paths) {
+    for (let folder = dirname(path); folder !== "."; folder = dirname(folder)) folders.add(join(directory, folder));
+  }
+  for (const folder of folders) await mkdir(folder, { recursive: true, mode: PRIVATE_DIRECTORY_MODE });
+  return [...folders];
 }

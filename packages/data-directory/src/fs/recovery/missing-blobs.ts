@@ -2,21 +2,18 @@ import { decodeValueBlob, type KeyValueEntry, type ValueBlob } from "@aspenjs/ap
 import { openBlobStore } from "@aspenjs/blobs/fs";
 import { isPresent } from "@aspenjs/runtime/internal/fs";
 
-/** Large values whose content is on other nodes only. */
+/** Large values whose content is damaged, or on other nodes only. */
 export interface MissingValues {
   readonly blobCount: number;
   readonly byteLength: number;
   readonly keyCount: number;
-  /** The first of the keys, in their order. */
+  /** In their order. */
   readonly keys: readonly string[];
 }
-
-const KEYS_SHOWN_MAX = 10;
 
 export class MissingBlobs {
   readonly #blobs: ReadonlyMap<string, ValueBlob>;
   readonly #keys: string[] = [];
-  #keyCount = 0;
 
   private constructor(blobs: readonly ValueBlob[]) {
     this.#blobs = new Map(blobs.map((blob) => [blob.hash, blob]));
@@ -24,18 +21,16 @@ export class MissingBlobs {
 
   /** @param directory of the blobs of a stopped node */
   static async find(directory: string, named: readonly ValueBlob[]): Promise<MissingBlobs> {
-    if (named.length === 0 || !(await isPresent(directory))) return new MissingBlobs(named);
-    const store = await openBlobStore({ directory });
-    try {
-      return new MissingBlobs(named.filter(({ hash }) => store.status(hash).kind !== "complete"));
-    } finally {
-      await store.close();
-    }
+    const missing = await incompleteBlobs(
+      directory,
+      named.map(({ hash }) => hash),
+    );
+    return new MissingBlobs(named.filter(({ hash }) => missing.has(hash)));
   }
 
   get values(): MissingValues {
     const byteLength = [...this.#blobs.values()].reduce((sum, blob) => sum + blob.byteLength, 0);
-    return { blobCount: this.#blobs.size, byteLength, keyCount: this.#keyCount, keys: this.#keys };
+    return { blobCount: this.#blobs.size, byteLength, keyCount: this.#keys.length, keys: this.#keys };
   }
 
   noteEntries(entries: readonly KeyValueEntry[]): void {
@@ -43,8 +38,17 @@ export class MissingBlobs {
     for (const { key, value } of entries) {
       const blob = decodeValueBlob(value);
       if (blob === undefined || !this.#blobs.has(blob.hash)) continue;
-      this.#keyCount += 1;
-      if (this.#keys.length < KEYS_SHOWN_MAX) this.#keys.push(key);
+      this.#keys.push(key);
     }
+  }
+}
+
+export async function incompleteBlobs(directory: string, hashes: readonly string[]): Promise<ReadonlySet<string>> {
+  if (hashes.length === 0 || !(await isPresent(directory))) return new Set(hashes);
+  const store = await openBlobStore({ directory });
+  try {
+    return new Set(hashes.filter((hash) => store.status(hash).kind !== "complete"));
+  } finally {
+    await store.close();
   }
 }

@@ -1,6 +1,5 @@
 import { join } from "node:path";
-import type { KeyValueStateMachine } from "@aspenjs/api";
-import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/internal";
+import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import { isPresent } from "@aspenjs/runtime/internal/fs";
 
 export interface RecoveredDocuments {
@@ -10,9 +9,10 @@ export interface RecoveredDocuments {
 }
 
 /** @param directory of the copies of documents */
-export async function findDocuments(directory: string, machine: KeyValueStateMachine): Promise<RecoveredDocuments> {
-  const catalog = machine.get(DOCUMENT_CATALOG_KEY);
-  const documents = catalog === undefined ? [] : decodeDocumentCatalog(catalog.value).documents;
+export async function findDocuments(
+  directory: string,
+  documents: readonly CatalogedDocument[],
+): Promise<RecoveredDocuments> {
   const missingDocuments: string[] = [];
   for (const { name, documentId } of documents) {
     if (!(await isPresent(join(directory, `${documentId}.sqlite`)))) missingDocuments.push(name);

@@ -1,5 +1,5 @@
 /**
- * Makes a node whose cluster has lost its majority the only voter of a new cluster.
+ * Makes a node the only voter of a new cluster, when its cluster has lost its majority, or its only copy is damaged.
  *
  * The new state and log are built next to the old ones, from copies. Only `commit` changes what the next start finds,
  * and it keeps the old files in a folder of their own. Blobs stay where they are: both clusters name the same ones.
@@ -7,36 +7,39 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import {
-  AspenError,
   SILENT_LOGGER,
   type KeyValueStateMachine,
   type Logger,
   type LogIndex,
-  type LogStore,
+  type LogState,
   type Membership,
   type NodeId,
-  type SnapshotContents,
   type SnapshotReader,
 } from "@aspenjs/api";
 import { leasePagesOf } from "@aspenjs/api/internal";
+import {
+  decodeBackupEntries,
+  decodeDocumentCatalog,
+  decodeNodeRegistry,
+  DOCUMENT_CATALOG_KEY,
+  NODE_REGISTRY_KEY,
+} from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
-import { replaceFile } from "@aspenjs/runtime/internal/fs";
-import { decodeBackupEntries, decodeNodeRegistry, NODE_REGISTRY_KEY } from "@aspenjs/protocol/internal";
-import { stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
-import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
+import { isPresent, replaceFile } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
-import { dataPaths, type DataPaths } from "../../data-paths.ts";
+import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
-import { currentVersion, upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { assertRoom, bytesOfFiles } from "../directory/disk-room.ts";
-import { formatIdentityRecord, logStoreField, logStoreOf, type IdentityRecord } from "../directory/identity-record.ts";
-import { logFileNames, openNodeLog } from "../directory/node-log.ts";
+import { formatIdentityRecord, logStoreField, type IdentityRecord } from "../directory/identity-record.ts";
+import { STATE_PATH } from "../directory/sqlite-records.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
-import { faultError } from "../../fault-error.ts";
+import { currentVersion, upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { FoundedNode, randomId, type Founded, type OldState } from "./founded-node.ts";
-import { copyFiles, keepCurrentFiles, storeFiles } from "./kept-files.ts";
+import { keepCurrentFiles, storeFiles } from "./kept-files.ts";
 import { MissingBlobs, type MissingValues } from "./missing-blobs.ts";
 import { findDocuments, type RecoveredDocuments } from "./missing-documents.ts";
+import { withOldState, type Losses, type OldStateTask } from "./old-state.ts";
+import { CATALOG_PATH, salvageFiles, salvageIdentity, type SalvagedFiles } from "./salvaged-files.ts";
 
 /** Which surviving node is to become the first node of a new cluster. */
 export interface PrepareRecoveryOptions {
@@ -68,6 +71,10 @@ export interface RecoveryPreview extends RecoveredDocuments {
   readonly missing: MissingValues;
   /** The node had found its state damaged, or different from that of the others. */
   readonly isStateDamaged?: boolean;
+  /** One sentence for each damaged part, and for each loss that `lostKeys` and `missing` do not name. */
+  readonly damage?: readonly string[];
+  /** Keys whose stored entries cannot be read. The end of the log may have written some of them again. */
+  readonly lostKeys?: readonly string[];
 }
 
 /** The first node of a cluster that was recovered from a data directory. */
@@ -84,7 +91,6 @@ export interface PreparedRecovery {
   discard(): Promise<void>;
 }
 
-const READ_BYTES = 1_048_576;
 const LEASES_PER_READ = 10_000;
 /** The copies of the state that exist at the same time. */
 const STATE_COPIES = 2;
@@ -95,18 +101,24 @@ const STATE_COPIES = 2;
  * copies would not fit; `disk_full`, `corrupt`, `forbidden`, `unsupported`
  */
 export async function prepareRecovery(options: PrepareRecoveryOptions): Promise<PreparedRecovery> {
-  const stopped = await StoppedDirectory.ofNode(options.directory, options.logger ?? SILENT_LOGGER);
-  return prepare(options, stopped).catch((error: unknown) => stopped.closeAfter(error));
+  const { stopped, record } = await StoppedDirectory.forRecovery(options.directory, options.logger ?? SILENT_LOGGER);
+  return prepare(options, stopped, record).catch((error: unknown) => stopped.closeAfter(error));
 }
 
-async function prepare(options: PrepareRecoveryOptions, stopped: StoppedDirectory): Promise<PreparedRecovery> {
+async function prepare(
+  options: PrepareRecoveryOptions,
+  stopped: StoppedDirectory,
+  identity: IdentityRecord | undefined,
+): Promise<PreparedRecovery> {
   const { directory, logger = SILENT_LOGGER } = options;
-  const { state, log } = dataPaths(directory);
-  const record = await stopped.readIdentity();
-  const stateBytes = await bytesOfFiles(state, stateFileNames(state));
-  const logBytes = await bytesOfFiles(log, await logFileNames(log));
+  const record = identity ?? (await salvageIdentity(directory));
+  const losses: Losses = { notes: identity ? [] : ["identity.json is lost, so the node gets a new key"], keys: [] };
   // The log may hold entries that the state does not have yet.
-  await assertRoom(directory, "the recovery", STATE_COPIES * (stateBytes + logBytes));
+  await assertRoom(
+    directory,
+    "the recovery",
+    STATE_COPIES * (await bytesOfFiles(directory, await storeFiles(directory))),
+  );
   const random = createSystemRandom();
   // Members of the old cluster that reach this node get a clear refusal, because they find the peer that they look for.
   const next = {
@@ -126,11 +138,17 @@ async function prepare(options: PrepareRecoveryOptions, stopped: StoppedDirector
     await node.state.discard();
     return stopped.closeAfter(error);
   };
-  const { old, preview } = await takeOldState(options, record, node).catch(fail);
+  const task = { directory, copies: join(dataPaths(directory).staging, "old"), record, losses, signal: options.signal };
+  const { old, preview, files } = await takeOldState(task, node).catch(fail);
   const commit = async (): Promise<RecoveredNode> => {
     let oldFiles = "";
     const founded = await node.commit(old, async (newLog) => {
-      const changes = await keepCurrentFiles(directory, "before-recovery", ["state/state.sqlite", ...newLog]);
+      const changes = await keepCurrentFiles(
+        directory,
+        "before-recovery",
+        [STATE_PATH, ...newLog, ...files.replaced],
+        files,
+      );
       oldFiles = join(directory, changes.folder);
       return changes;
     });
@@ -147,98 +165,45 @@ async function prepare(options: PrepareRecoveryOptions, stopped: StoppedDirector
 
 interface TakenState {
   readonly old: OldState;
+  readonly files: SalvagedFiles;
   readonly preview: RecoveryPreview;
 }
 
 /** Gives the entries to the new node. */
-async function takeOldState(
-  options: PrepareRecoveryOptions,
-  record: IdentityRecord,
-  node: FoundedNode,
-): Promise<TakenState> {
-  const { directory, signal } = options;
+async function takeOldState(task: OldStateTask, node: FoundedNode): Promise<TakenState> {
+  const { directory, copies, record, losses, signal } = task;
   const paths = dataPaths(directory);
-  const copies = join(paths.staging, "old");
   try {
-    const all = await storeFiles(directory);
-    // With the mark the copy would refuse all reads. What is read here is verified.
-    const files = all.filter((path) => path !== "state/state.damage");
-    const isStateDamaged = files.length < all.length;
-    await copyFiles(directory, copies, files);
-    const { reader, preview } = await snapshotOldState(paths, dataPaths(copies), record, signal);
+    const { reader, documents, summary } = await withOldState(task, async (machine, log) => {
+      const catalog = machine.get(DOCUMENT_CATALOG_KEY);
+      assert(machine.openReader !== undefined, "a state in SQLite can be read for a backup");
+      return {
+        documents: catalog === undefined ? [] : decodeDocumentCatalog(catalog.value).documents,
+        summary: summaryOf(record, log, machine),
+        reader: await machine.openReader(),
+      };
+    });
     try {
-      const missing = await MissingBlobs.find(paths.blobs, reader.contents.blobs);
+      const { keyCount, blobs } = reader.contents;
+      const files = await salvageFiles(task, documents);
+      const catalogOwner = files.replaced.includes(CATALOG_PATH) ? dataPaths(paths.staging) : paths;
+      const missing = await MissingBlobs.find(catalogOwner.blobs, blobs);
       await takeEntries(reader, node, missing, signal);
       const leases: OldState["leases"][number][] = [];
       for await (const page of leasePagesOf(reader, LEASES_PER_READ)) leases.push(...page);
-      return {
-        old: { ...reader.contents, leases, wallMs: preview.lastNewsMs },
-        preview: { ...preview, missing: missing.values, isStateDamaged },
+      const preview = {
+        ...summary,
+        ...(await findDocuments(paths.documents, documents)),
+        ...{ keyCount, leaseCount: leases.length, blobCount: blobs.length, missing: missing.values },
+        ...{ damage: [...new Set(losses.notes)], lostKeys: losses.keys },
+        isStateDamaged: await isPresent(join(paths.state, "state.damage")),
       };
+      return { old: { ...reader.contents, leases, wallMs: summary.lastNewsMs }, preview, files };
     } finally {
       await reader.close();
     }
   } finally {
     await rm(copies, { recursive: true, force: true });
-  }
-}
-
-interface OldSnapshot {
-  readonly reader: SnapshotReader;
-  readonly preview: Omit<RecoveryPreview, "missing">;
-}
-
-/**
- * Applies the rest of the log to a copy of the state. Only the reader's temporary file remains of the copies, since the next one needs
- * space.
- */
-async function snapshotOldState(
-  paths: DataPaths,
-  copies: DataPaths,
-  record: IdentityRecord,
-  signal?: AbortSignal,
-): Promise<OldSnapshot> {
-  const { storeId } = record;
-  const log = await openNodeLog({ directory: copies.log, logStore: logStoreOf(record), storeId, mustExist: true });
-  try {
-    const state = await openSqliteStateMachine({ directory: copies.state, log });
-    if (state.kind === "fault") throw faultError(state.fault);
-    const { machine } = state;
-    try {
-      await applyRest(log, machine, signal);
-      const documents = await findDocuments(paths.documents, machine);
-      assert(machine.openReader !== undefined, "a state in SQLite can be read for a backup");
-      const reader = await machine.openReader();
-      return { reader, preview: { ...previewOf(record, log, machine, reader.contents), ...documents } };
-    } finally {
-      await machine.close();
-    }
-  } finally {
-    await log.close();
-    for (const name of stateFileNames(copies.state)) await rm(join(copies.state, name), { force: true });
-    await rm(copies.log, { recursive: true, force: true });
-  }
-}
-
-/**
- * All entries, also those that this node does not know to be committed: an acknowledged write may be among them, and no other
- * node is left that could have decided otherwise.
- */
-async function applyRest(log: LogStore, machine: KeyValueStateMachine, signal?: AbortSignal): Promise<void> {
-  const { purged, last } = log.state;
-  const applied = machine.appliedState.lastApplied.index;
-  if (applied < purged.index) {
-    const message = `the state ends at entry ${applied}, and the log begins after entry ${purged.index}`;
-    throw new AspenError("corrupt", `${message}: recover from the directory of another node`);
-  }
-  for (let next = applied + 1; next <= last.index;) {
-    signal?.throwIfAborted();
-    const read = log.read(next, last.index + 1, READ_BYTES);
-    if (read.kind === "fault") throw faultError(read.fault);
-    if (read.kind === "purged") throw new AspenError("corrupt", `the log lacks entry ${next}`);
-    const outcome = await machine.apply(read.entries);
-    if (outcome.kind !== "applied") throw faultError(outcome.fault);
-    next += read.entries.length;
   }
 }
 
@@ -256,19 +221,13 @@ async function takeEntries(
   }
 }
 
-function previewOf(
-  { nodeId, clusterId }: IdentityRecord,
-  log: LogStore,
-  machine: KeyValueStateMachine,
-  { keyCount, leases, leaseCount = leases.length, blobs }: SnapshotContents,
-): Omit<RecoveryPreview, keyof RecoveredDocuments | "missing"> {
-  const { last, committed } = log.state;
+function summaryOf({ nodeId, clusterId }: IdentityRecord, log: LogState | undefined, machine: KeyValueStateMachine) {
   return {
     nodeId: Number(nodeId),
     clusterId,
     membership: machine.appliedState.membership.membership,
-    ...{ keyCount, leaseCount, blobCount: blobs.length, lastIndex: last.index },
-    uncertainEntries: Math.max(0, last.index - committed),
+    lastIndex: machine.appliedState.lastApplied.index,
+    uncertainEntries: log === undefined ? 0 : Math.max(0, log.last.index - log.committed),
     lastNewsMs: lastNewsMs(machine),
   };
 }

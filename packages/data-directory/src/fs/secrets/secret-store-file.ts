@@ -1,9 +1,9 @@
 import { AspenError, type Logger, type Random } from "@aspenjs/api";
-import { isPresent, replaceFile } from "@aspenjs/runtime/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
-import type { HeldSecrets, SecretStore } from "../../secret-store.ts";
+import { isPresent, replaceFile, isShortage, shortageError } from "@aspenjs/runtime/internal/fs";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
-import { readPrivateFile } from "../directory/private-file.ts";
+import type { HeldSecrets, SecretStore } from "../../secret-store.ts";
+import { readPrivateFile, throwAsDamage } from "../directory/private-file.ts";
 import { readOrCreateSecretFile } from "./secret-file.ts";
 import { formatSecretRecord, parseSecretRecord } from "./secret-record.ts";
 
@@ -42,7 +42,7 @@ export class SecretStoreFile implements SecretStore {
    */
   static async open({ directory, secret, logger }: SecretStoreFileOptions): Promise<SecretStoreFile> {
     const paths = dataPaths(directory);
-    const text = await readPrivateFile(paths.secrets);
+    const text = await readPrivateFile(paths.secrets).catch((error: unknown) => throwAsDamage(paths.secrets, error));
     if (text === undefined) return new SecretStoreFile(paths, { secrets: [secret], retired: [] });
     const file = new SecretStoreFile(paths, parseSecretRecord(paths.secrets, text));
     const { secrets, retired } = file.held;
@@ -69,6 +69,7 @@ export class SecretStoreFile implements SecretStore {
       await this.#updateOwnSecret();
     } catch (cause) {
       if (cause instanceof AspenError) throw cause;
+      if (isShortage(cause)) throw shortageError(cause);
       throw new AspenError("internal", `${this.#paths.secrets} cannot be written`, { cause });
     }
   }
@@ -93,7 +94,11 @@ export class SecretStoreFile implements SecretStore {
 export async function readOrCreateOwnSecret(directory: string, random: Random): Promise<ClusterSecret> {
   const paths = dataPaths(directory);
   const text = (await isPresent(paths.ownSecret)) ? undefined : await readPrivateFile(paths.secrets);
-  if (text === undefined) return readOrCreateSecretFile(paths.ownSecret, random);
+  if (text === undefined) {
+    return readOrCreateSecretFile(paths.ownSecret, random).catch((error: unknown) =>
+      throwAsDamage(paths.ownSecret, error),
+    );
+  }
   const [present] = parseSecretRecord(paths.secrets, text).secrets;
   if (present === undefined) throw new AspenError("unauthorized", NO_VALID_SECRET);
   return present;

@@ -131,8 +131,11 @@ async function removeLeftovers(staging: string, logger: Logger): Promise<void> {
 }
 
 /** Removes the staging directory, unless a commit still needs its files. */
-export async function discardStaged(directory: string): Promise<void> {
-  const record = await readDirectoryRecord(directory);
+export async function discardStaged(directory: string, isIdentityLost = false): Promise<void> {
+  const record = await readDirectoryRecord(directory).catch((error: unknown) => {
+    if (isIdentityLost && AspenError.isCode(error, "corrupt")) return undefined;
+    throw error;
+  });
   if (record !== undefined && (record.pending !== undefined || record.version > currentVersion())) return;
   await rm(dataPaths(directory).staging, { recursive: true, force: true });
 }
@@ -158,7 +161,8 @@ async function replaceIdentity(directory: string, record: DirectoryRecord): Prom
 
 function laterVersionError(directory: string, version: number, known: number): AspenError {
   const versions = `${directory} has format version ${version}; this release knows versions up to ${known}`;
-  return new AspenError("unsupported", `${versions}. Run a release that is as new as the one that wrote it`);
+  const damage = `If no later release has used it, "version" in its identity.json is damaged: set it to ${known}`;
+  return new AspenError("unsupported", `${versions}. Run a release that is as new as the one that wrote it. ${damage}`);
 }
 
 async function commitStep(directory: string, step: UpgradeStep, { version, fields }: DirectoryRecord): Promise<void> {

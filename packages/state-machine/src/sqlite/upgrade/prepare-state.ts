@@ -29,11 +29,14 @@ export interface PreparedState {
 /** Creates the state file, or upgrades one of an earlier release. It may be interrupted at any moment. */
 export async function prepareState(path: string, options: PrepareOptions): Promise<PreparedState> {
   await createPrivateFile(path);
-  const database = openWriter(path);
+  let database: Database | undefined;
   try {
+    database = openWriter(path);
     const isNew = isSchemaMissing(database);
     if (isNew) createEmptyState(database, options.format !== 3);
     checkSchema(database);
+    // The file may be written, as `createPrivateFile` has shown. A damaged header can make SQLite refuse that.
+    database.exec("DELETE FROM applied WHERE 0");
     const isEarlier = formatOf(database) < 6 && !isNew;
     const problem = isEarlier ? upgrade(database, options) : undefined;
     if (problem !== undefined) return { database, problem };
@@ -44,9 +47,11 @@ export async function prepareState(path: string, options: PrepareOptions): Promi
     await syncDirectory(dirname(path));
     return { database, problem };
   } catch (error) {
-    database.close();
+    database?.close();
     // One of our statements failed: the file does not have the tables that its schema promises.
-    throw error instanceof SqliteError && error.code === "SQLITE_ERROR" ? new CorruptStateError(error.message) : error;
+    throw error instanceof SqliteError && /^SQLITE_(ERROR|READONLY)$/.test(error.code)
+      ? new CorruptStateError(error.message)
+      : error;
   }
 }
 

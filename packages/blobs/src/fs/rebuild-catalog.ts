@@ -1,0 +1,42 @@
+import { readdir, readFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { ifPresent, makeDirectory, replaceFile } from "@aspenjs/runtime/internal/fs";
+import { GROUP_BYTES } from "../blake3/blake3.ts";
+import { hashText } from "../hash/blob-hash.ts";
+import { DATA, hashFile, OUTBOARD } from "./fs-content-files.ts";
+import { CATALOG_FILE, CONTENT_FOLDER, openBlobStore } from "./open-blob-store.ts";
+
+/**
+ * Derives the catalog and the hash trees of a store without tags from its content. Damaged content gets another hash, which
+ * nothing names.
+ * @param records those of the old catalog, which holds the small blobs
+ * @returns the files in `target` that are to replace those in `directory`
+ */
+export async function rebuildCatalog(
+  directory: string,
+  target: string,
+  records: Iterable<{ readonly cells: readonly unknown[] }>,
+): Promise<readonly string[]> {
+  const written = [CATALOG_FILE];
+  const store = await openBlobStore({ directory: target });
+  try {
+    for (const { cells } of records) {
+      const [, content] = cells;
+      if (content instanceof Uint8Array && content.byteLength <= GROUP_BYTES) await store.add(content);
+    }
+    for (const name of (await ifPresent(readdir(join(directory, CONTENT_FOLDER), { recursive: true }))) ?? []) {
+      const hashed = name.endsWith(DATA) && (await hashFile(store.blake3, join(directory, CONTENT_FOLDER, name)));
+      if (!hashed || store.status(hashText(hashed.hash)).kind === "complete") continue;
+      const file = basename(name, DATA);
+      await store.addFinished({ ...hashed, place: { kind: "file", file } });
+      const tree = `${CONTENT_FOLDER}/${dirname(name)}/${file}${OUTBOARD}`;
+      if ((await ifPresent(readFile(join(directory, tree))))?.equals(hashed.outboard) === true) continue;
+      await makeDirectory(dirname(join(target, tree)));
+      await replaceFile(join(target, tree), hashed.outboard);
+      written.push(tree);
+    }
+    return written;
+  } finally {
+    await store.close();
+  }
+}

@@ -1,0 +1,155 @@
+/**
+ * Reads the records of a SQLite file page by page (https://sqlite.org/fileformat2.html). SQLite itself gives up at a damaged
+ * header, schema or inner page, and so loses all that lies below. Nothing is verified here: the stores have checksums.
+ */
+import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
+import { join } from "node:path";
+import type { Membership } from "@aspenjs/api";
+import { salvageMembership } from "@aspenjs/state-machine/internal/sqlite";
+
+export interface SqliteRecord {
+  /** `undefined` in an index, and in a table without row ids. */
+  readonly rowId: number | undefined;
+  readonly cells: readonly unknown[];
+}
+
+interface Pages {
+  readonly count: number;
+  /** The first page has the number 1. Those outside of the file are zeros. */
+  read(number: number): Buffer;
+}
+
+const [INNER_INDEX, INNER_TABLE, INDEX_LEAF, TABLE_LEAF] = [2, 5, 10, 13];
+const PAGE_KINDS = [INNER_INDEX, INNER_TABLE, INDEX_LEAF, TABLE_LEAF];
+const [SMALL_PAGE_BYTES, LARGE_PAGE_BYTES] = [4_096, 16_384];
+/** By serial type. 7 is a float, and 8 and 9 are the numbers 0 and 1. */
+const NUMBER_BYTES = [0, 1, 2, 3, 4, 6, 8, 8, 0, 0, 0, 0];
+
+export const STATE_PATH = "state/state.sqlite";
+/** The tables and indexes that every format of the state has. */
+const STATE_ROOTS = 8;
+
+export function stateRecords(directory: string): Iterable<SqliteRecord> {
+  return sqliteRecords(join(directory, STATE_PATH), STATE_ROOTS);
+}
+
+/** The membership in a state file that may be damaged. */
+export function readableMembership(directory: string): Membership | undefined {
+  return salvageMembership(stateRecords(directory))?.membership;
+}
+
+/**
+ * A missing file has no records. The WAL is not read.
+ * @param rootCount for a file whose free pages keep old rows: this many pages after the first are the roots of its tables
+ */
+export function* sqliteRecords(path: string, rootCount = Infinity): Generator<SqliteRecord> {
+  if (!existsSync(path)) return;
+  const file = openSync(path, "r");
+  try {
+    const pages = pagesOf(file);
+    for (const number of usedPages(pages, rootCount)) {
+      const page = pages.read(number);
+      if (page[0] === INNER_TABLE) continue;
+      for (const offset of cellOffsets(page)) {
+        try {
+          yield recordAt(pages, page, offset);
+        } catch (error) {
+          // The cell leads outside of its page or record. The stores notice that it is missing.
+          if (!(error instanceof RangeError)) throw error;
+        }
+      }
+    }
+  } finally {
+    closeSync(file);
+  }
+}
+
+function pagesOf(file: number): Pages {
+  const read = (position: number, byteLength: number): Buffer => {
+    const bytes = Buffer.alloc(byteLength);
+    if (position >= 0) readSync(file, bytes, 0, byteLength, position);
+    return bytes;
+  };
+  const start = read(0, SMALL_PAGE_BYTES + 1);
+  const guessed = PAGE_KINDS.includes(start.readUInt8(SMALL_PAGE_BYTES)) ? SMALL_PAGE_BYTES : LARGE_PAGE_BYTES;
+  const pageBytes = [SMALL_PAGE_BYTES, LARGE_PAGE_BYTES].find((size) => size === start.readUInt16BE(16)) ?? guessed;
+  return {
+    count: Math.ceil(fstatSync(file).size / pageBytes),
+    read: (number) => read((number - 1) * pageBytes, pageBytes),
+  };
+}
+
+/** All but the free pages. If their list is damaged, only those that the roots lead to: no deleted key may come back. */
+function usedPages(pages: Pages, rootCount: number): Iterable<number> {
+  const all = Array.from({ length: pages.count - 1 }, (_, position) => position + 2);
+  const header = pages.read(1);
+  const free = new Set<number>();
+  for (let next = header.readUInt32BE(32); next !== 0 && !free.has(next);) {
+    const trunk = pages.read(next);
+    free.add(next);
+    const end = Math.min(trunk.byteLength, 8 + 4 * trunk.readUInt32BE(4));
+    for (let at = 8; at < end; at += 4) free.add(trunk.readUInt32BE(at));
+    next = trunk.readUInt32BE(0);
+  }
+  const isListWhole = header.readUInt32BE(28) > 0 && free.size === header.readUInt32BE(36);
+  if (isListWhole) return all.filter((number) => !free.has(number));
+  const reached = new Set(all.slice(0, rootCount));
+  for (const number of reached) {
+    const page = pages.read(number);
+    if (page[0] !== INNER_INDEX && page[0] !== INNER_TABLE) continue;
+    for (const offset of [8, ...cellOffsets(page)]) reached.add(page.readUInt32BE(offset));
+  }
+  return reached;
+}
+
+function cellOffsets(page: Buffer): readonly number[] {
+  const kind = page.readUInt8(0);
+  if (!PAGE_KINDS.includes(kind)) return [];
+  const length = Math.min(page.readUInt16BE(3), page.byteLength / 4);
+  const offsets = Array.from({ length }, (_, cell) => page.readUInt16BE((kind < INDEX_LEAF ? 12 : 8) + 2 * cell));
+  // Before the start of the content lie the remains of deleted cells.
+  return offsets.filter((offset) => offset >= page.readUInt16BE(5) && offset + 4 <= page.byteLength);
+}
+
+function recordAt(pages: Pages, page: Buffer, offset: number): SqliteRecord {
+  const { byteLength: pageBytes, 0: kind } = page;
+  const [byteLength, afterLength] = varintAt(page, kind === INNER_INDEX ? offset + 4 : offset);
+  const [rowId, start] = kind === TABLE_LEAF ? varintAt(page, afterLength) : [undefined, afterLength];
+  const share = (parts: number): number => Math.floor(((pageBytes - 12) * parts) / 255) - 23;
+  const localMax = kind === TABLE_LEAF ? pageBytes - 35 : share(64);
+  const filling = share(32) + ((byteLength - share(32)) % (pageBytes - 4));
+  const localBytes = [byteLength, filling].find((size) => size <= localMax) ?? share(32);
+  const pieces = [page.subarray(start, start + localBytes)];
+  let next = localBytes < byteLength ? page.readUInt32BE(start + localBytes) : 0;
+  for (let left = byteLength - localBytes; left > 0; left -= pageBytes - 4) {
+    if (next === 0 || pieces.length > pages.count) throw new RangeError("the record is incomplete");
+    const overflow = pages.read(next);
+    pieces.push(overflow.subarray(4));
+    next = overflow.readUInt32BE(0);
+  }
+  return { rowId, cells: cellsOf(Buffer.concat(pieces, byteLength)) };
+}
+
+function cellsOf(record: Buffer): readonly unknown[] {
+  const [headerBytes, first] = varintAt(record, 0);
+  const cells: unknown[] = [];
+  for (let at = first, start = headerBytes; at < headerBytes;) {
+    const [type, next] = varintAt(record, at);
+    const bytes = record.subarray(start, start + (NUMBER_BYTES[type] ?? Math.floor((type - 12) / 2)));
+    if (type >= 12) cells.push(type % 2 === 0 ? bytes : bytes.toString());
+    else if (type === 7) cells.push(bytes.readDoubleBE());
+    else if (type === 0 || type >= 8) cells.push(type >= 8 ? type - 8 : null);
+    else cells.push(type === 6 ? Number(bytes.readBigInt64BE()) : bytes.readIntBE(0, bytes.byteLength));
+    [at, start] = [next, start + bytes.byteLength];
+  }
+  return cells;
+}
+
+/** Eight bytes hold every safe integer. */
+function varintAt(bytes: Buffer, start: number): readonly [value: number, end: number] {
+  for (let at = start, value = 0; at < start + 8; at += 1) {
+    value = value * 128 + (bytes.readUInt8(at) & 127);
+    if (bytes.readUInt8(at) < 128) return [value, at + 1];
+  }
+  throw new RangeError("the number is too large");
+}

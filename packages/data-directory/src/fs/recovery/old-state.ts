@@ -1,0 +1,208 @@
+/** Applies the rest of the log to a copy of the state. Where one of the two is damaged, it takes what is readable. */
+import { readFile, rename, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { setImmediate as turn } from "node:timers/promises";
+import {
+  AspenError,
+  type KeyValueStateMachine,
+  type LogEntry,
+  type LogId,
+  type LogIndex,
+  type LogState,
+  type LogStore,
+} from "@aspenjs/api";
+import { salvageSegments } from "@aspenjs/log-store/internal/segments";
+import { decodeLogCommand, DOCUMENT_CATALOG_KEY, encodeLogCommand } from "@aspenjs/protocol/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import { ifPresent } from "@aspenjs/runtime/internal/fs";
+import { FINAL_DAMAGE, foldWal, salvageState, stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
+import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
+import { dataPaths } from "../../data-paths.ts";
+import { faultError } from "../../fault-error.ts";
+import { logStoreOf, type IdentityRecord } from "../directory/identity-record.ts";
+import { examineNodeLog, openNodeLog } from "../directory/node-log.ts";
+import { STATE_PATH, stateRecords } from "../directory/sqlite-records.ts";
+import { copyFiles, storeFiles } from "./kept-files.ts";
+
+/** What damage has cost. */
+export interface Losses {
+  /** One sentence for each damaged part, and for each loss that is not in `keys`. */
+  readonly notes: string[];
+  readonly keys: string[];
+}
+
+export interface OldStateTask {
+  readonly directory: string;
+  /** A folder for copies. */
+  readonly copies: string;
+  readonly record: IdentityRecord;
+  readonly losses: Losses;
+  readonly signal: AbortSignal | undefined;
+}
+
+const TURN_ENTRIES = 4_096;
+const READ_BYTES = 1_048_576;
+/** Each lost entry is replaced by a blank one. A state that lacks more belongs to another time. */
+const LOST_ENTRIES_MAX = 10_000_000;
+const UNSTORED =
+  "writes that the state file did not hold yet may be lost. After an orderly stop there are usually none, and after a " +
+  "crash those of up to a minute";
+
+/**
+ * Tries the state as it is, then one that is made of the whole log, then what is readable of it.
+ * @param read verifies the state. Only the files that it has opened remain of the copies, since the next copy needs space
+ */
+export async function withOldState<Result>(
+  task: OldStateTask,
+  read: (machine: KeyValueStateMachine, log: LogState | undefined) => Promise<Result>,
+): Promise<Result> {
+  const { directory, losses } = task;
+  const copies = dataPaths(task.copies);
+  const files = await storeFiles(directory);
+  const copy = (start: string) =>
+    copyFiles(
+      directory,
+      task.copies,
+      files.filter((path) => path.startsWith(start)),
+    );
+  await copy("log/");
+  const log = await openOldLog(task);
+  const attempt = async (replay: "exact" | "lossy" | "none"): Promise<Result> => {
+    let machine: KeyValueStateMachine | undefined;
+    try {
+      const state = await openSqliteStateMachine({
+        directory: copies.state,
+        ...(log && replay === "exact" && { log }),
+      });
+      if (state.kind === "fault") throw faultError(state.fault);
+      machine = state.machine;
+      return await read(machine, replay === "none" ? undefined : await applyRest(task, log, machine, replay));
+    } finally {
+      await machine?.close();
+      for (const name of [...stateFileNames(copies.state), "state.damage"]) {
+        await rm(join(copies.state, name), { force: true });
+      }
+    }
+  };
+  try {
+    // With the record of damage the copy would refuse all reads.
+    await copy(STATE_PATH);
+    return await attempt("exact").catch(async (error: unknown) => {
+      if (!AspenError.isCode(error, "corrupt")) throw error;
+      losses.notes.push(`the state cannot be used as it is: ${error.message}`);
+      const mark = await ifPresent(readFile(join(directory, "state/state.damage"), "utf8"));
+      if (log?.state.purged.index === 0 && mark?.endsWith(FINAL_DAMAGE) !== true) return attempt("exact");
+      await copy(STATE_PATH);
+      return attempt((await salvageCopy(task)) ? "lossy" : "none");
+    });
+  } finally {
+    await log?.close();
+    await rm(copies.log, { recursive: true, force: true });
+  }
+}
+
+/** @returns `undefined` if it is damaged. The intact log of another node is refused */
+async function openOldLog({ copies, record, losses }: OldStateTask): Promise<LogStore | undefined> {
+  const [directory, logStore] = [dataPaths(copies).log, logStoreOf(record)];
+  try {
+    return await openNodeLog({ directory, logStore, storeId: record.storeId, mustExist: true });
+  } catch (error) {
+    const found = AspenError.isCode(error, "corrupt")
+      ? (await examineNodeLog(logStore, { directory })).kind
+      : undefined;
+    if (found !== "damaged" && found !== "missing") throw error;
+    losses.notes.push(`the log is ${found}`);
+    return undefined;
+  }
+}
+
+/** @returns whether the state still knows its place in the log */
+async function salvageCopy({ directory, copies, losses: { notes, keys } }: OldStateTask): Promise<boolean> {
+  const [path, salvaged, { state }] = [join(copies, STATE_PATH), join(copies, "salvaged"), dataPaths(copies)];
+  foldWal(path);
+  const [first] = stateRecords(copies);
+  if (first === undefined) {
+    throw new AspenError("corrupt", `nothing is left of ${join(directory, STATE_PATH)}: restore a backup`);
+  }
+  const { lostKeys, correctedKeys, ranges, hasPosition } = salvageState(salvaged, () => stateRecords(copies));
+  for (const name of stateFileNames(state)) await rm(join(state, name), { force: true });
+  await rename(salvaged, path);
+  for (const key of lostKeys) keys.push(key);
+  for (const key of correctedKeys) notes.push(`a flipped bit in the value of ${JSON.stringify(key)} was corrected`);
+  for (const { lower, upper, lostCount } of ranges) {
+    const range = `keys from ${JSON.stringify(lower)} to ${upper === undefined ? "the last one" : JSON.stringify(upper)}`;
+    notes.push(
+      lostCount === undefined
+        ? `the ${range} could not be counted: check them`
+        : `${lostCount} ${range} are lost with their names`,
+    );
+  }
+  if (lostKeys.includes(DOCUMENT_CATALOG_KEY)) notes.push("the list of documents is lost, so the new cluster has none");
+  if (!hasPosition) notes.push(`the state has lost its place in the log, so ${UNSTORED}`);
+  return hasPosition;
+}
+
+/**
+ * All entries, also those that this node does not know to be committed: an acknowledged write may be among them, and no other
+ * node is left that could have decided otherwise.
+ */
+async function applyRest(
+  { copies, losses: { notes }, signal }: OldStateTask,
+  log: LogStore | undefined,
+  machine: KeyValueStateMachine,
+  replay: "exact" | "lossy",
+): Promise<LogState | undefined> {
+  const applied = (): LogId => machine.appliedState.lastApplied;
+  const start = applied().index;
+  const { state, entries } = log
+    ? { state: log.state, entries: entriesAfter(log, start) }
+    : await salvageSegments(dataPaths(copies).log, start);
+  const apply = async (entry: LogEntry): Promise<void> => {
+    if (entry.index % TURN_ENTRIES === 0) await turn();
+    signal?.throwIfAborted();
+    const outcome = await machine.apply([entry]);
+    if (outcome.kind !== "applied") throw faultError(outcome.fault);
+    if (replay === "lossy" && outcome.results[0]?.kind === "sessionExpired") {
+      notes.push(`log entry ${entry.index} is lost with its session`);
+    }
+  };
+  let repeated: Set<string> | undefined;
+  const skipThrough = async (last: LogIndex): Promise<void> => {
+    const lack = `the log entries ${applied().index + 1} to ${last} are lost`;
+    if (replay === "exact" || last - start > LOST_ENTRIES_MAX) throw new AspenError("corrupt", lack);
+    notes.push(`${lack}: the keys that they wrote have earlier values, and later conditions may turn out differently`);
+    repeated ??= new Set();
+    while (applied().index < last) {
+      await apply({ ...applied(), index: applied().index + 1, payload: { kind: "blank" } });
+    }
+  };
+  for (const entry of entries) {
+    if (entry.index > applied().index + 1) await skipThrough(entry.index - 1);
+    await apply(repeated === undefined ? entry : withoutSession(entry, repeated));
+  }
+  if (state === undefined) notes.push(`the end of the log cannot be read, so ${UNSTORED}`);
+  else if (state.last.index > applied().index) await skipThrough(state.last.index);
+  return state;
+}
+
+function* entriesAfter(log: LogStore, index: LogIndex): Generator<LogEntry> {
+  const { purged, last } = log.state;
+  for (let next = Math.max(index, purged.index) + 1; next <= last.index;) {
+    const read = log.read(next, last.index + 1, READ_BYTES);
+    if (read.kind === "fault") throw faultError(read.fault);
+    assert(read.kind === "entries", "nothing purges the copy of the log");
+    yield* read.entries;
+    next += read.entries.length;
+  }
+}
+
+/** A lost entry may have opened the session. Repeated writes are then recognised here. */
+function withoutSession(entry: LogEntry, seen: Set<string>): LogEntry {
+  if (entry.payload.kind !== "command") return entry;
+  const { session, ...command } = decodeLogCommand(entry.payload.command);
+  if (session === undefined) return entry;
+  const name = `${session.sessionId} ${session.sequence}`;
+  if (seen.has(name) || command.action.kind === "closeSession") return { ...entry, payload: { kind: "blank" } };
+  seen.add(name);
+  return { ...entry, payload: { kind: "command", command: encodeLogCommand(command) } };
+}

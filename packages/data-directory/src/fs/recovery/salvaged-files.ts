@@ -1,0 +1,129 @@
+/** Replacements for the damaged files besides log and state. They are staged, and the originals are kept. */
+import { existsSync } from "node:fs";
+import { readdir } from "node:fs/promises";
+import { basename, join } from "node:path";
+import { AspenError } from "@aspenjs/api";
+import { examineBlobStore } from "@aspenjs/blobs/fs";
+import { rebuildCatalog } from "@aspenjs/blobs/internal/fs";
+import { salvageDocument } from "@aspenjs/docs-crdt/internal/sqlite";
+import { examineDocument } from "@aspenjs/docs-crdt/sqlite";
+import { hasSegmentLog } from "@aspenjs/log-store/segments";
+import type { CatalogedDocument } from "@aspenjs/protocol/internal";
+import { ifPresent, makeDirectory } from "@aspenjs/runtime/internal/fs";
+import { createSystemRandom } from "@aspenjs/runtime/system";
+import { foldWal } from "@aspenjs/state-machine/internal/sqlite";
+import { generateIdentity } from "@aspenjs/transport/libp2p";
+import { dataPaths, type DataPaths } from "../../data-paths.ts";
+import { randomNodeId } from "../directory/identity-file.ts";
+import type { IdentityRecord } from "../directory/identity-record.ts";
+import { examineNodeLog } from "../directory/node-log.ts";
+import { readableMembership, sqliteRecords, type SqliteRecord } from "../directory/sqlite-records.ts";
+import { secretFindings } from "../examination/identity-examination.ts";
+import { currentVersion } from "../upgrade/directory-upgrade.ts";
+import { copyFiles } from "./kept-files.ts";
+import { incompleteBlobs } from "./missing-blobs.ts";
+import type { OldStateTask } from "./old-state.ts";
+
+export interface SalvagedFiles {
+  readonly replaced: string[];
+  /** Moved to the folder of the old files. */
+  readonly outdated: string[];
+  /** Linked into that folder, because the new cluster may remove them as garbage. */
+  readonly linked: string[];
+}
+
+export const CATALOG_PATH = "blobs/catalog.sqlite";
+
+export async function salvageFiles(
+  task: OldStateTask,
+  documents: readonly CatalogedDocument[],
+): Promise<SalvagedFiles> {
+  const {
+    directory,
+    copies: scratchDirectory,
+    losses: { notes },
+    signal,
+  } = task;
+  const paths = dataPaths(directory);
+  const files: SalvagedFiles = { replaced: [], outdated: await damagedSecrets(paths, notes), linked: [] };
+  const recordsOf = async (path: string): Promise<Iterable<SqliteRecord>> => {
+    const found = ["", "-wal", "-shm", "-synced"]
+      .map((end) => path + end)
+      .filter((file) => existsSync(join(directory, file)));
+    files.outdated.push(...found);
+    await copyFiles(directory, scratchDirectory, found);
+    foldWal(join(scratchDirectory, path));
+    return sqliteRecords(join(scratchDirectory, path));
+  };
+  for (const { name, documentId, keys } of documents) {
+    signal?.throwIfAborted();
+    const path = `documents/${documentId}.sqlite`;
+    if (!existsSync(join(directory, path))) continue;
+    const found = await examineDocument({ path: join(directory, path), documentId, scratchDirectory });
+    if (found.kind === "intact") continue;
+    if (found.kind === "noRoom") throw noRoomError(path);
+    if (found.kind === "unreadable" && !found.problem.startsWith("SQLITE_ERROR")) {
+      throw new AspenError("internal", `${path} cannot be read: ${found.problem}`);
+    }
+    await makeDirectory(dataPaths(paths.staging).documents);
+    const { lostKeys, unnamedCount } = await salvageDocument(
+      { path: join(paths.staging, path), keys },
+      await recordsOf(path),
+    );
+    files.replaced.push(path);
+    const document = `the document ${JSON.stringify(name)}`;
+    notes.push(`${document} was rebuilt: ${found.problem}`);
+    for (const key of lostKeys) notes.push(`${document} has lost ${JSON.stringify(key)}`);
+    if (unnamedCount === undefined) notes.push(`the entries of ${document} could not be counted: check them`);
+    else if (unnamedCount > 0) notes.push(`${document} has lost ${unnamedCount} entries with their names`);
+  }
+  const below = async (folder: string): Promise<string[]> =>
+    ((await ifPresent(readdir(join(directory, folder), { recursive: true }))) ?? []).map((name) => `${folder}/${name}`);
+  const content = (await below("blobs/content")).filter((path) => path.includes("."));
+  const blobs = await examineBlobStore({ directory: paths.blobs, scratchDirectory });
+  if (blobs.kind === "noRoom") throw noRoomError(CATALOG_PATH);
+  const isEmpty = blobs.kind === "missing" || (blobs.kind === "examined" && blobs.blobCount === 0);
+  const damaged = blobs.kind === "examined" ? blobs.damaged : [];
+  if (blobs.kind === "unreadable" || damaged.length > 0 || (isEmpty && content.length > 0)) {
+    const staged = dataPaths(paths.staging).blobs;
+    for (const path of await rebuildCatalog(paths.blobs, staged, await recordsOf(CATALOG_PATH))) {
+      files.replaced.push(`blobs/${path}`);
+    }
+    notes.push("the catalog and the hash trees of large values were rebuilt from their content");
+    for (const hash of await incompleteBlobs(staged, damaged)) notes.push(`the content of blob ${hash} is lost`);
+  }
+  const unlisted = (await below("documents")).filter(
+    (path) => path.includes(".sqlite") && !documents.some(({ documentId }) => path.includes(documentId)),
+  );
+  return notes.length === 0 ? files : { ...files, linked: [...content, ...unlisted] };
+}
+
+function noRoomError(path: string): AspenError {
+  return new AspenError("resource_exhausted", `there is no room for a copy of ${path}; free disk space`, {
+    retryable: false,
+  });
+}
+
+/** The new cluster refuses old tickets and members anyway, so it can have a new secret. */
+async function damagedSecrets({ ownSecret, secrets }: DataPaths, notes: string[]): Promise<string[]> {
+  const damaged = (await secretFindings({ ownSecret, secrets })).map(({ path }) => basename(path));
+  for (const name of damaged) {
+    notes.push(`${name} is lost: the node uses the secret that it is given, or makes a new one`);
+  }
+  return damaged;
+}
+
+/** A new cluster needs nothing of the old identity. Only the id of the node is kept, if it is known. */
+export async function salvageIdentity(directory: string): Promise<IdentityRecord> {
+  const { log } = dataPaths(directory);
+  const found = await examineNodeLog(undefined, { directory: log });
+  const membership = (found.kind === "intact" ? found.membership : undefined) ?? readableMembership(directory);
+  const only = membership?.nodes.length === 1 ? membership.nodes[0]?.nodeId : undefined;
+  return {
+    ...{ version: currentVersion(), clusterId: "(unknown)", founding: null, isLogExpected: true },
+    nodeId: String(only ?? randomNodeId(createSystemRandom())),
+    storeId: found.kind === "intact" ? found.storeId : "(unknown)",
+    privateKey: Buffer.from((await generateIdentity()).privateKey).toString("base64"),
+    logStore: found.kind === "intact" && !(await hasSegmentLog(log)) ? "lmdb" : undefined,
+  };
+}

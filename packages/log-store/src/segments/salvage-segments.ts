@@ -1,0 +1,70 @@
+/** Searches damaged segments for rows. A row counts if it follows from the hash before it, or if its frame is intact. */
+import { readFile } from "node:fs/promises";
+import { crc32 } from "node:zlib";
+import type { LogEntry, LogIndex, LogState } from "@aspenjs/api";
+import { tryDecode } from "@aspenjs/codec/internal";
+import { undoFlippedBit } from "@aspenjs/runtime/internal";
+import { ifPresent } from "@aspenjs/runtime/internal/fs";
+import { loadChainHasher } from "../rows/chain-hasher.ts";
+import { decodeEntry } from "../rows/entry-codec.ts";
+import { decodeHeader, emptyHeader } from "../rows/log-header.ts";
+import { isLinked, rowEntryBytes, rowHash } from "../rows/stored-row.ts";
+import {
+  alignedOffset,
+  FRAME_HEAD_BYTES,
+  readDurableEnd,
+  ROW_HEAD_BYTES,
+  SEGMENT_HEAD_BYTES,
+} from "./segment-format.ts";
+import { findSegments } from "./segment-log.ts";
+
+interface SalvagedLog {
+  /** In order, with gaps where entries are lost. */
+  readonly entries: readonly LogEntry[];
+  /** `undefined` if the end of the log is lost. */
+  readonly state: LogState | undefined;
+}
+
+/** @param after earlier entries are not returned */
+export async function salvageSegments(directory: string, after: LogIndex): Promise<SalvagedLog> {
+  const hasher = await loadChainHasher();
+  const entries: LogEntry[] = [];
+  const dropAfter = (index: LogIndex): void => {
+    while ((entries.at(-1)?.index ?? 0) > index) entries.pop();
+  };
+  let state: LogState | undefined;
+  let previous = emptyHeader("salvaged").base;
+  for (const { path, position } of (await ifPresent(findSegments(directory))) ?? []) {
+    const bytes = await readFile(path);
+    let [intactEnd, headerEnd] = [0, 0];
+    for (let at = SEGMENT_HEAD_BYTES; at + FRAME_HEAD_BYTES <= bytes.byteLength; at += 1) {
+      if (at % FRAME_HEAD_BYTES === 0 && bytes.readDoubleLE(at + 8) === position + at) {
+        const end = at + bytes.readUInt32LE(at + 4);
+        const body = bytes.subarray(at + FRAME_HEAD_BYTES, end);
+        const difference = crc32(body) ^ bytes.readUInt32LE(at + 16);
+        if (difference === 0) intactEnd = end;
+        else undoFlippedBit(body, difference);
+        // A seal has no header, so the log has no known end until the next segment is read.
+        state = tryDecode(
+          (header) => decodeHeader(hasher, header).state,
+          body.subarray(0, bytes.readUInt16LE(at + 20)),
+        );
+        headerEnd = alignedOffset(end);
+        dropAfter(state?.last.index ?? Infinity);
+      }
+      const index = bytes.readDoubleLE(at);
+      if (index < 1 || !Number.isSafeInteger(index)) continue;
+      const row = bytes.subarray(at + ROW_HEAD_BYTES, at + ROW_HEAD_BYTES + bytes.readUInt32LE(at + 8));
+      const entry = tryDecode(decodeEntry, rowEntryBytes(row));
+      if (entry?.index !== index) continue;
+      const isIntact = at < intactEnd || isLinked(hasher, previous, row);
+      previous = rowHash(row);
+      if (!isIntact) continue;
+      dropAfter(index - 1);
+      if (index > after) entries.push(entry);
+      at += ROW_HEAD_BYTES + row.byteLength - 1;
+    }
+    if (headerEnd === 0 || headerEnd < readDurableEnd(bytes)) state = undefined;
+  }
+  return { entries, state };
+}

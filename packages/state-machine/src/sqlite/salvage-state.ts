@@ -1,0 +1,216 @@
+/**
+ * Makes an intact state of the records that were found in a damaged file. The shape of a record suggests its table, and its
+ * checksum proves it. The indexes are rebuilt, after they have named the entries that are lost. The history is dropped.
+ */
+import { existsSync } from "node:fs";
+import { compareKeys, type KeyValueEntry, type LeaseId, type StoredMembership } from "@aspenjs/api";
+import { WRITE_LEVEL_KEY, WRITE_LEVEL_MAX } from "@aspenjs/api/internal";
+import { encodeRow } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec/internal";
+import type { KeyBounds, SavedLease } from "@aspenjs/kv-rules";
+import { blockIn, EXPIRY_LAYOUT, expiryEntries, leasesIn, writeLevelEntry } from "@aspenjs/kv-rules/internal";
+import { firstWhere } from "@aspenjs/runtime/internal";
+import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import type { Database } from "better-sqlite3";
+import { decodeChunk } from "../history/change-chunk.ts";
+import { SAVED_STATE_EMPTY } from "../replica-state.ts";
+import { decodeSession } from "../sessions/session-row.ts";
+import { isBackedUp } from "../snapshots/backed-up-keys.ts";
+import { storageFaultError } from "../storage-fault-error.ts";
+import {
+  chunkCrc,
+  contentCrc,
+  correctValue,
+  CRC32_RANGE,
+  entryChecksum,
+  matchesChecksum,
+  matchesEntryChecksum,
+  type AppliedRow,
+  type LeaseRow,
+} from "./database/checksums.ts";
+import type { EntryRow } from "./database/entry-rows.ts";
+import { entryIn, hasNumbers } from "./database/entry-table.ts";
+import { insertEntries } from "./database/entry-writer.ts";
+import { ABOVE_ALL_KEYS, blockRow, type KeyBlock } from "./database/key-blocks.ts";
+import { openBeside, openBuilder } from "./database/open-database.ts";
+import { withDatabase } from "./database/state-files.ts";
+import { completeFormat } from "./database/state-format.ts";
+import { createSchema } from "./database/state-schema.ts";
+import { decodeMembership, insertState } from "./database/state-tables.ts";
+import { statementRunner, type Cell } from "./database/statements.ts";
+import { storageFaultOf } from "./state-fault.ts";
+
+interface FoundRecord {
+  /** `undefined` in an index. */
+  readonly rowId: number | undefined;
+  readonly cells: readonly unknown[];
+}
+
+interface StateLosses {
+  /** System keys too, if a backup would have them. */
+  readonly lostKeys: readonly string[];
+  readonly correctedKeys: readonly string[];
+  /** Ranges with other keys than the file had counted. Without `lostCount`, the count itself is lost. */
+  readonly ranges: readonly (KeyBounds & { readonly lostCount?: number })[];
+  /** If not, the log cannot be applied to the state. */
+  readonly hasPosition: boolean;
+}
+
+/** Moves the WAL of a SQLite file into it. That happens when it is closed, even if its schema is damaged. */
+export function foldWal(path: string): void {
+  try {
+    if (existsSync(`${path}-wal`) && existsSync(path)) openBeside(path).close();
+  } catch (error) {
+    if (!/^SQLITE_(CORRUPT|NOTADB|ERROR)/.test(systemErrorCode(error))) throw error;
+  }
+}
+
+export function salvageMembership(records: Iterable<FoundRecord>): StoredMembership | undefined {
+  for (const { rowId, cells } of records) {
+    // No session has this id, because the first entry of a log is a membership.
+    const content = rowId === 1 ? contentOf(cells) : undefined;
+    if (content !== undefined) return decodeMembership(content);
+  }
+  return undefined;
+}
+
+/** @param path of the new file @param records can be called again @throws AspenError */
+export function salvageState(path: string, records: () => Iterable<FoundRecord>): StateLosses {
+  try {
+    return withDatabase(openBuilder(path), (database) => {
+      createSchema(database);
+      return database.transaction(() => fill(database, records))();
+    });
+  } catch (error) {
+    throw storageFaultError(storageFaultOf(error));
+  }
+}
+
+function fill(database: Database, records: () => Iterable<FoundRecord>): StateLosses {
+  const correctedKeys = copyEntries(database, records());
+  const { lost, applied, newest, leases, blocks } = readOthers(database, records());
+  const ranges = unprovedRanges(database, blocks, lost);
+  const highest = database.prepare<[], number>("SELECT max(mod_revision) FROM entries").pluck().get() ?? 1;
+  const [term, index, stored, logTimeMs, extendedAtMs] = applied ?? [1, 1, newest.revision, newest.logTimeMs, 0];
+  const revision = Math.max(stored, highest, 1);
+  if (lost.includes(WRITE_LEVEL_KEY)) insertEntries(database, [writeLevelEntry(WRITE_LEVEL_MAX)], 6);
+  const { listed, unboundKeys } = matchLeases(database, leases);
+  insertState(database, {
+    ...{ lastApplied: { term, index }, revision, logTimeMs, leases: { leases: listed, extendedAtMs } },
+    membership: salvageMembership(records()) ?? SAVED_STATE_EMPTY.membership,
+    changes: [{ revision, logTimeMs, content: encodeRow([]) }],
+  });
+  completeFormat(database);
+  const lostKeys = [...lost, ...unboundKeys].filter(isBackedUp).sort(compareKeys);
+  return { lostKeys, correctedKeys: correctedKeys.filter(isBackedUp), ranges, hasPosition: applied !== undefined };
+}
+
+/** Also notes their old row ids. @returns the keys whose values were corrected */
+function copyEntries(database: Database, records: Iterable<FoundRecord>): string[] {
+  database.exec("CREATE TEMP TABLE copied (id INTEGER PRIMARY KEY)");
+  const note = database.prepare("INSERT OR IGNORE INTO copied VALUES (?)");
+  const newer = database.prepare("SELECT 1 FROM entries WHERE key = ? AND mod_revision >= ?");
+  const insert = database.prepare("INSERT OR REPLACE INTO entries VALUES (?, ?, ?, ?, ?, ?, ?)");
+  const corrected: string[] = [];
+  for (const { rowId, cells } of records) {
+    if (!/^tnnn[n-]nb$/.test(shapeOf(cells))) continue;
+    const [key, , modRevision, , , checksum, value] = cells as Required<EntryRow>;
+    const entry = entryIn(cells as EntryRow, value);
+    const format = checksum < CRC32_RANGE ? 3 : 6;
+    if (!hasNumbers(entry) || newer.get(key, modRevision) !== undefined) continue;
+    if (!matchesEntryChecksum(entry, format, checksum)) {
+      if (!correctValue(entry, format, checksum)) continue;
+      corrected.push(key);
+    }
+    insert.run(...cells.with(5, entryChecksum(entry, 6)));
+    if (Number.isSafeInteger(rowId)) note.run(rowId);
+  }
+  return corrected;
+}
+
+/** Copies the sessions, which the rest of the log needs. */
+function readOthers(database: Database, records: Iterable<FoundRecord>) {
+  // If only one of the two is missing, the damage is in the index.
+  const copied = database.prepare("SELECT 1 FROM entries WHERE key = ? UNION ALL SELECT 1 FROM copied WHERE id = ?");
+  const run = statementRunner(database);
+  const [lost, leases, blocks] = [new Set<string>(), new Map<LeaseId, SavedLease>(), new Map<string, KeyBlock>()];
+  let applied: AppliedRow | undefined;
+  let newest = { revision: 0, logTimeMs: 0 };
+  for (const { rowId = 0, cells } of records) {
+    const shape = shapeOf(cells);
+    if (shape === "tn" && copied.get(...cells) === undefined) lost.add(cells[0] as string);
+    else if (shape === "-nnnnnn" && matchesChecksum(cells.slice(1) as AppliedRow)) {
+      applied = cells.slice(1) as AppliedRow;
+    } else if (shape === "-nnnn" && matchesChecksum(cells.with(0, rowId) as LeaseRow)) {
+      const [, ttlMs, deadlineMs, isOwned] = cells as LeaseRow;
+      leases.set(rowId, { leaseId: rowId, ttlMs, deadlineMs, isOwnedByKey: isOwned === 1 });
+    } else if (shape === "-nb") {
+      const [, crc, content] = cells as [null, number, Uint8Array];
+      const chunk = { lastRevision: rowId, content };
+      if (rowId > newest.revision && chunkCrc(chunk) === crc) newest = decodeChunk(chunk).at(-1) ?? newest;
+      else if (contentOf(cells) && isSession(content, rowId)) run(["saveSession", rowId, content, crc]);
+    } else if (/^t[t-]nnnbn$/.test(shape)) {
+      const [lower, upper, keyCount, keySum, revision, filter, crc] = cells as ReturnType<typeof blockRow>;
+      const block = { lower, upper: upper ?? undefined, keyCount, keySum, filter };
+      if (blockRow(block, revision)[6] === crc) blocks.set(lower, block);
+    }
+  }
+  return { lost: [...lost].sort(compareKeys), applied, newest, leases, blocks: [...blocks.values()] };
+}
+
+function isSession(content: Uint8Array, sessionId: number): boolean {
+  return tryDecode(decodeSession, content)?.sessionId === sessionId;
+}
+
+/** @param lost in order */
+function unprovedRanges(database: Database, blocks: KeyBlock[], lost: readonly string[]): StateLosses["ranges"] {
+  const count = database.prepare<Cell[], number>("SELECT count(*) FROM entries WHERE key >= ? AND key < ?").pluck();
+  const lostBelow = (bound?: string) => firstWhere(lost, (key) => bound !== undefined && compareKeys(key, bound) >= 0);
+  const ranges: StateLosses["ranges"][number][] = [];
+  let next: string | undefined = "";
+  for (const { lower, upper, keyCount } of blocks.sort((left, right) => compareKeys(left.lower, right.lower))) {
+    if (next !== undefined && next !== lower) ranges.push({ lower: next, upper: lower });
+    const lostCount = keyCount - (count.get(lower, upper ?? ABOVE_ALL_KEYS) ?? 0) - lostBelow(upper) + lostBelow(lower);
+    if (lostCount !== 0) ranges.push({ lower, upper, ...(lostCount > 0 && { lostCount }) });
+    next = upper;
+  }
+  return next === undefined ? ranges : [...ranges, { lower: next, upper: undefined }];
+}
+
+/** Drops the leases of lost keys, and the keys of lost leases, which would never end. */
+function matchLeases(database: Database, leases: ReadonlyMap<LeaseId, SavedLease>) {
+  const { blocks, deadlines } = EXPIRY_LAYOUT;
+  const bound = database.prepare<[], LeaseId>("SELECT lease_id FROM entries WHERE lease_id IS NOT NULL");
+  const unmatched = new Set(bound.pluck().all());
+  const listed = [...leases.values()].filter(({ leaseId, isOwnedByKey }) => unmatched.delete(leaseId) || !isOwnedByKey);
+  const take = database.prepare<Cell[], KeyValueEntry>(
+    "DELETE FROM entries WHERE key >= ? AND key < ? RETURNING key, value",
+  );
+  take.all(deadlines.lower, deadlines.upper);
+  const indexed = take
+    .all(blocks.lower, blocks.upper)
+    .flatMap(({ key, value }) => leasesIn(blockIn(key), value))
+    .filter(({ leaseId }) => unmatched.delete(leaseId))
+    .sort((left, right) => left.leaseId - right.leaseId);
+  // The next free number stays, if it was saved.
+  const saved = database.prepare("SELECT 1 FROM entries WHERE key = ?");
+  insertEntries(
+    database,
+    [...expiryEntries(indexed)].filter(({ key }) => saved.get(key) === undefined),
+    6,
+  );
+  const drop = database.prepare<[LeaseId], string>("DELETE FROM entries WHERE lease_id = ? RETURNING key").pluck();
+  return { listed, unboundKeys: [...unmatched].flatMap((leaseId) => drop.all(leaseId)) };
+}
+
+/** That of a session or of the membership. */
+function contentOf([, crc, content]: readonly unknown[]): Uint8Array | undefined {
+  return content instanceof Uint8Array && content.byteLength > 0 && contentCrc(content) === crc ? content : undefined;
+}
+
+/** A letter for each cell: null, text, number or bytes. */
+function shapeOf(cells: readonly unknown[]): string {
+  return cells
+    .map((cell) => (cell === null ? "-" : cell instanceof Uint8Array ? "b" : typeof cell === "string" ? "t" : "n"))
+    .join("");
+}
