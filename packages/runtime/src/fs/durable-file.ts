@@ -11,7 +11,6 @@ import { link, mkdir, open, rename, rm, stat, type FileHandle } from "node:fs/pr
 import { dirname, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isPresent, systemErrorCode } from "./file-access.ts";
-import { outlastShortage } from "./shortage.ts";
 import { withSuffix } from "./staged-name.ts";
 
 export const PRIVATE_FILE_MODE = 0o600;
@@ -24,6 +23,8 @@ const RENAME_ATTEMPTS_MAX = 100;
 const RENAME_RETRY_MS = 20;
 /** Makes the staged names of this process unique. */
 let creationCount = 0;
+/** For each target, the first new directory while the names are not synced, such as for lack of a descriptor. */
+const unsynced = new Map<string, string>();
 
 async function withHandle<Result>(handle: FileHandle, use: (handle: FileHandle) => Promise<Result>): Promise<Result> {
   try {
@@ -48,13 +49,14 @@ export async function syncDirectory(path: string): Promise<void> {
 /** Creates the directory and its missing parents. Syncs each new name in its parent (AF2). */
 export async function makeDirectory(path: string): Promise<void> {
   const target = resolve(path);
-  const firstCreated = await createDirectories(target);
+  const firstCreated = (await createDirectories(target)) ?? unsynced.get(target);
   if (firstCreated === undefined) return;
+  unsynced.set(target, firstCreated);
   for (let created = target; ; created = dirname(created)) {
-    // A later call would find the directory, and not sync its name.
-    await outlastShortage(() => syncDirectory(dirname(created)));
-    if (created === firstCreated || created === dirname(created)) return;
+    await syncDirectory(dirname(created));
+    if (created === firstCreated || created === dirname(created)) break;
   }
+  unsynced.delete(target);
 }
 
 /**
