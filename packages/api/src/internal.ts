@@ -11,7 +11,7 @@ export {
   documentScopeKey,
 } from "./documents/document-name.ts";
 export { integerOf } from "./entries/integer-value.ts";
-export { assertKeyRange, prefixEnd } from "./entries/key-range.ts";
+export { assertKeyRange, isKeyInRange, prefixEnd } from "./entries/key-range.ts";
 export { assertUserKey, utf8ByteLength } from "./entries/key.ts";
 export { assertLeaseBinding, assertLeaseId, assertLeaseTtl } from "./leases/lease-validation.ts";
 export { assertLogSubscription } from "./log/log-subscription-validation.ts";

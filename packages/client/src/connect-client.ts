@@ -129,7 +129,7 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
     log,
     streams: new ValueStreams(shared),
     connections,
-    session: new WriteSession(driver, random),
+    session: new WriteSession(driver, clock, random),
     transport,
     logger,
     clock,

@@ -31,6 +31,10 @@ export const limits = {
   smallRequestBytesMax: 64 * 1_024,
   /** Requests above that size take turns, so that those under way have no more than this together. */
   largeRequestsBytesMax: 8 * 1_048_576,
+  /** A write that has arrived before an earlier one this often waits for the answer to that one. */
+  earlyArrivalsMax: 4,
+  /** So do all writes for this long, after a cluster with a node of an earlier release could not order them. */
+  unorderedClusterMs: 10_000,
   /** The slowest link on which the largest write needs one attempt. Large requests wait longer for their answer by this. */
   linkBytesPerSecondMin: 1_048_576,
   /** How fast a node handles large requests, at least. Small calls wait for it, and back-offs of large ones grow by it. */

@@ -94,9 +94,8 @@ export class RemoteKeyValueStore implements LargeValueStore {
       store: (value) => writeBlob(this.#streams, value, options),
       find: (key) => this.#references.get(key, options),
     });
-    const sent = storing === undefined ? command : await storing;
-    assertWriteCommand(sent);
-    const result = await this.#session.write(sent, options);
+    if (storing === undefined) assertWriteCommand(command);
+    const result = await this.#session.write(command, options, storing);
     return resultWithValueBlobs(result) as WriteResultOf<Command>;
   }
 
@@ -105,11 +104,11 @@ export class RemoteKeyValueStore implements LargeValueStore {
     const { source, byteLength, ...target } = request;
     assertUserKey(target.key);
     assertLeaseBinding(target);
-    const blob = await writeBlob(this.#streams, source, {
+    const blob = writeBlob(this.#streams, source, {
       ...options,
       ...(byteLength === undefined ? {} : { byteLength }),
     });
-    return { ...(await this.#references.set(target, blob, options)), byteLength: blob.byteLength };
+    return { ...(await this.#references.set(target, blob, options)), byteLength: (await blob).byteLength };
   }
 
   async get(request: GetRequest, options?: CallOptions): Promise<GetResult> {

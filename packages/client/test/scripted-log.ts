@@ -43,7 +43,8 @@ export class ScriptedLog {
     if (first !== undefined) return first;
     const ahead = reference.sequence - session.acknowledgedThrough;
     if (ahead <= 0) return { kind: "sequenceRefused", reason: "acknowledged" };
-    if (ahead > protocolLimits.sessionWindowMax) return { kind: "sequenceRefused", reason: "tooFarAhead" };
+    const isEarly = reference.after?.some((sequence) => !session.results.has(sequence)) === true;
+    if (isEarly || ahead > protocolLimits.sessionWindowMax) return { kind: "sequenceRefused", reason: "tooFarAhead" };
     const result = this.#apply(command);
     session.results.set(reference.sequence, result);
     return result;

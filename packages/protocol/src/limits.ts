@@ -111,6 +111,8 @@ export const protocolLimits = {
   errorMessageBytesMax: ERROR_MESSAGE_BYTES_MAX,
   /** The sequence of a write is at most this much higher than what its client has acknowledged. */
   sessionWindowMax: 1_024,
+  /** Earlier writes that one write may name. With these, the head of a session's row still has one byte. */
+  earlierWritesMax: 16,
   nonceBytes: 32,
   proofBytes: 32,
   secretBytesMin: 32,

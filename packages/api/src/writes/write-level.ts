@@ -15,9 +15,11 @@ export const WRITE_LEVELS = {
   coordination: 1,
   /** The leases of keys with a time to live are in the expiry index, and do not count towards the limit of leases. */
   expiryIndex: 2,
+  /** A write may name earlier writes of its session that it must follow. */
+  writeOrder: 3,
 } as const;
 
-export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.expiryIndex;
+export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.writeOrder;
 
 /** Its value is the level, as one byte. Without this key the level is 0. */
 export const WRITE_LEVEL_KEY = `${SYSTEM_KEY_PREFIX}write-level`;

@@ -83,7 +83,9 @@ async function replaceValues(
     if (use === "stored") references.set(value, encodeValueBlob(await store(value)));
     else if (!(await isInline(value, key, find))) references.set(value, encodeValueBlob(blobOf(value)));
   }
-  return mapCommandValues(command, (value) => references.get(value) ?? value);
+  const replaced = mapCommandValues(command, (value) => references.get(value) ?? value);
+  assertWriteCommand(replaced);
+  return replaced;
 }
 
 /** (CZ3) A value of up to 1 MiB may have been stored in either form, by other settings or an earlier release. */

@@ -72,7 +72,7 @@ export class RemoteBlobs implements BlobClient {
 
   async add(source: ValueSource, { tag, ...options }: AddBlobOptions = {}): Promise<ValueBlob> {
     if (tag !== undefined) assertTagName(tag);
-    const blob = await writeBlob(this.#streams, source, options);
+    const blob = writeBlob(this.#streams, source, options);
     if (tag !== undefined) await this.#references.set({ key: TAG_PREFIX + tag }, blob, options);
     return blob;
   }
@@ -182,9 +182,9 @@ class RemoteBlobTags implements BlobTags {
 
   async set(name: string, hash: string, options?: CallOptions): Promise<BlobTag> {
     assertTagName(name);
-    const blob = await this.#existing(hash, options);
+    const blob = this.#existing(hash, options);
     await this.#references.set({ key: TAG_PREFIX + name }, blob, options);
-    return { name, ...blob };
+    return { name, ...(await blob) };
   }
 
   async get(name: string, options?: CallOptions): Promise<BlobTag | undefined> {

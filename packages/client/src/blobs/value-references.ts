@@ -14,18 +14,16 @@ export class ValueReferences {
     this.#session = session;
   }
 
-  /** Sets a key to a blob that the cluster has. */
+  /** Sets a key to a blob once the cluster has it. Later writes to the key wait for that. */
   async set(
     { key, leaseId, ttlMs, keepLifetime = false }: LeaseBinding & { readonly key: string },
-    blob: ValueBlob,
+    blob: ValueBlob | Promise<ValueBlob>,
     options: CallOptions | undefined,
   ): Promise<SetResult> {
     const binding = { ...(leaseId === undefined ? {} : { leaseId }), ...(ttlMs === undefined ? {} : { ttlMs }) };
-    const result = await this.#session.write(
-      { kind: "set", key, value: encodeValueBlob(blob), keepLifetime, ...binding },
-      options,
-    );
-    return result as SetResult;
+    const command = { kind: "set", key, value: new Uint8Array(0), keepLifetime, ...binding } as const;
+    const storing = Promise.resolve(blob).then((stored) => ({ ...command, value: encodeValueBlob(stored) }));
+    return (await this.#session.write(command, options, storing)) as SetResult;
   }
 
   async get(key: string, options: CallOptions | undefined): Promise<KeyValueEntry | undefined> {

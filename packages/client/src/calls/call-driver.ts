@@ -151,6 +151,13 @@ export class CallDriver {
     assert(call.policy.repeatability === retry, "a call is repeated as the definition of its operation says");
     let endpoint = this.#chooseFirst(call, routing);
     for (;;) {
+      for (let wait = call.order?.wait(); wait !== undefined; wait = call.order?.wait()) {
+        await wait;
+        call.assertPending();
+        // The earlier write has looked for the leader meanwhile.
+        call.policy.beginRound();
+        endpoint = this.#chooseFirst(call, routing);
+      }
       const outcome = await this.#attempt(call, endpoint, kind, routing, request);
       call.assertPending();
       if (outcome.kind === "answer") return outcome.answer;
@@ -243,6 +250,7 @@ export class CallDriver {
     const deadlineMs = Math.max(patienceMs, crowdMs);
     const { signal } = call;
     call.policy.onSent(body.byteLength);
+    call.order?.onSent?.(body.byteLength);
     this.#countBytes(connection.peerId, body.byteLength);
     const sentMs = this.#options.clock.nowMs();
     try {

@@ -21,6 +21,13 @@ export interface SharedCall {
   lastRefusal(): AspenError | undefined;
 }
 
+/** Keeps the attempts of a write behind those of earlier writes. */
+export interface AttemptOrder {
+  /** `undefined` if the next attempt may start. Otherwise ask again when the promise has resolved. */
+  wait(): Promise<void> | undefined;
+  onSent?(requestBytes: number): void;
+}
+
 export interface PendingCallOptions {
   readonly clock: Clock;
   readonly deadlineMs: number;
@@ -55,6 +62,7 @@ export class PendingCall {
   blockedBy: SharedCall | undefined;
   /** Runs when the call ends, before its promise settles. */
   onEnd: (() => void) | undefined;
+  order: AttemptOrder | undefined;
   readonly expiresAtMs: number;
   readonly #options: PendingCallOptions;
   readonly #onAbort: (() => void) | undefined;

@@ -116,8 +116,10 @@ export class RetryPolicy {
     this.#requestBytes = requestBytes;
   }
 
+  /** If the call sends another request, the node that has answered is a candidate again. */
   onAnswered(): void {
     this.#isInFlight = false;
+    this.beginRound();
   }
 
   /**
@@ -208,7 +210,7 @@ export class RetryPolicy {
       this.#noteTried(endpoint);
       if (status.hasUntried(this.tried)) return TRY_NEXT;
       if (!this.#hasMember) return { kind: "giveUp", error };
-      this.#beginRound();
+      this.beginRound();
       return BACK_OFF;
     }
     const mayRepeat = this.repeatability === "repeatable" || (isWithoutEffect && error.code === "unavailable");
@@ -240,7 +242,7 @@ export class RetryPolicy {
       this.#hintsFollowed += 1;
       return { kind: "followHint", leader: hint };
     }
-    if (!status.hasUntried(this.tried)) this.#beginRound();
+    if (!status.hasUntried(this.tried)) this.beginRound();
     return BACK_OFF;
   }
 
@@ -250,12 +252,12 @@ export class RetryPolicy {
     if (status.hasUntried(this.tried)) return TRY_NEXT;
     const areAllOutside = this.#areAllOutside;
     const refusal = this.#isTicketAccepted ? undefined : this.#ticketRefusal;
-    this.#beginRound();
+    this.beginRound();
     if (areAllOutside) return { kind: "giveUp", error };
     return refusal === undefined ? BACK_OFF : { kind: "giveUp", error: refusal };
   }
 
-  #beginRound(): void {
+  beginRound(): void {
     this.#tried = undefined;
     this.#areAllOutside = true;
     this.#hasMember = false;

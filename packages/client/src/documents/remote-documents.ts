@@ -11,9 +11,9 @@ import {
   type KeyOrigin,
 } from "@aspenjs/api";
 import { assertDocumentName, assertUserKey, utf8ByteLength } from "@aspenjs/api/internal";
-import { abandonedError } from "@aspenjs/runtime/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import type { DocumentPosition } from "@aspenjs/protocol/internal";
+import { abandonedError } from "@aspenjs/runtime/internal";
 import type { CallDriver } from "../calls/call-driver.ts";
 import { limits } from "../limits.ts";
 import type {
@@ -24,17 +24,20 @@ import type {
   DocumentListRequest,
   ShareOptions,
 } from "./document-client.ts";
+import { DocumentWrites } from "./document-writes.ts";
 
 export class RemoteDocuments implements DocumentClient {
   readonly #driver: CallDriver;
+  readonly #writes: DocumentWrites;
 
   constructor(driver: CallDriver) {
     this.#driver = driver;
+    this.#writes = new DocumentWrites(driver);
   }
 
   open(name: string): ClusterDocument {
     assertDocumentName(name);
-    return new RemoteDocument(this.#driver, name);
+    return new RemoteDocument(this.#driver, this.#writes, name);
   }
 
   async list(options?: CallOptions): Promise<readonly DocumentStatus[]> {
@@ -88,8 +91,10 @@ export class RemoteDocuments implements DocumentClient {
 class RemoteDocument implements ClusterDocument {
   readonly name: string;
   readonly #driver: CallDriver;
+  readonly #writes: DocumentWrites;
 
-  constructor(driver: CallDriver, name: string) {
+  constructor(driver: CallDriver, writes: DocumentWrites, name: string) {
+    this.#writes = writes;
     this.#driver = driver;
     this.name = name;
   }
@@ -110,7 +115,7 @@ class RemoteDocument implements ClusterDocument {
 
   async write(changes: readonly DocumentWrite[], options?: CallOptions): Promise<void> {
     assertChanges(changes);
-    await this.#driver.call({ kind: "writeDocument", name: this.name, changes }, options);
+    await this.#writes.write(this.name, changes, options);
   }
 
   async list(

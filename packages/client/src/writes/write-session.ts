@@ -10,29 +10,35 @@
  *      state machine refuses it.
  * CS4  When the session has expired and an earlier try may have taken effect, the outcome cannot be found out any more. The
  *      call fails with an unknown outcome, and the write is not repeated.
+ *
+ * It also keeps the order of writes to the same key: CO1 to CO3 of SPEC.md.
  */
 import {
   AspenError,
   type CallOptions,
+  type Clock,
   type CommandResult,
+  type KeyRange,
   type Random,
+  type TransactionOperation,
   type WriteCommand,
   type WriteResult,
 } from "@aspenjs/api";
-import { writeRefusalError } from "@aspenjs/api/internal";
-import { assert, unreachable } from "@aspenjs/runtime/internal";
-import type { SessionReference } from "@aspenjs/protocol";
+import { reachOfWrite, writeRefusalError } from "@aspenjs/api/internal";
+import { protocolLimits, type SessionReference } from "@aspenjs/protocol";
+import { assert } from "@aspenjs/runtime/internal";
 import type { CallDriver } from "../calls/call-driver.ts";
 import type { PendingCall, SharedCall } from "../calls/pending-call.ts";
 import type { RetryPolicy } from "../calls/retry-policy.ts";
 import { limits } from "../limits.ts";
 import { SessionWindow } from "./session-window.ts";
+import { WriteOrder, type Reach, type Turn } from "./write-order.ts";
 
 interface OpenSession {
   readonly kind: "open";
   readonly sessionId: number;
   readonly window: SessionWindow;
-  /** Resumes the writes that wait until the window has room. */
+  /** Called once when the window moves. */
   waiting: (() => void)[];
 }
 
@@ -49,20 +55,51 @@ interface WriteNumber {
   readonly sequence: number;
 }
 
+interface SentWrite {
+  readonly number: WriteNumber;
+  /** Counts the attempts of all writes. */
+  readonly attempt: number;
+  /** A write with fewer fragments would overtake it on the link. Infinite if the node has to check its blobs first. */
+  readonly fragments: number;
+}
+
+type WriteTurn = Turn<SentWrite>;
+
 const NONE: SessionState = { kind: "none" };
 
 export class WriteSession {
   readonly #driver: CallDriver;
   readonly #random: Random;
+  readonly #clock: Clock;
+  readonly #order = new WriteOrder<SentWrite>();
   #state: SessionState = NONE;
+  #attemptCount = 0;
+  #unorderedUntilMs: number | undefined;
 
-  constructor(driver: CallDriver, random: Random) {
+  constructor(driver: CallDriver, clock: Clock, random: Random) {
     this.#driver = driver;
+    this.#clock = clock;
     this.#random = random;
   }
 
-  write(command: WriteCommand, options: CallOptions | undefined): Promise<WriteResult> {
-    return this.#driver.run({ ...options, repeatability: "repeatable" }, (call) => this.#write(call, command));
+  /** @param storing gives what is sent in place of the command, once its large values are stored */
+  async write(
+    command: WriteCommand,
+    options: CallOptions | undefined,
+    storing?: Promise<WriteCommand>,
+  ): Promise<WriteResult> {
+    const turn = this.#order.enter(reachOf(command));
+    try {
+      const sent = storing === undefined ? command : await storing;
+      // Later writes may have taken all slots meanwhile, and wait for this one.
+      const run = { ...options, repeatability: "repeatable", isInternal: storing !== undefined } as const;
+      const result = await this.#driver.run(run, (call) => this.#write(call, sent, turn, storing !== undefined));
+      turn.end();
+      return result;
+    } catch (error) {
+      endUnanswered(turn);
+      throw error;
+    }
   }
 
   /** The reference for the request that closes the session. `undefined` when none is open. Later writes open another. */
@@ -74,71 +111,90 @@ export class WriteSession {
     return sequence === undefined ? undefined : referenceOf({ session: state, sequence });
   }
 
-  async #write(call: PendingCall, command: WriteCommand): Promise<WriteResult> {
-    let number = this.#nextNumber(call) ?? (await this.#takeNumber(call));
+  async #write(call: PendingCall, command: WriteCommand, turn: WriteTurn, hasBlobs: boolean): Promise<WriteResult> {
+    let number: WriteNumber | undefined;
+    let reference: SessionReference | undefined;
+    let earlyCount = 0;
+    turn.call = call;
+    const wait = (): Promise<void> | undefined => this.#waitForEarlier(call, command, turn, earlyCount);
     for (;;) {
-      const { session, sequence } = number;
-      const result = await this.#driver.request(call, "write", () => {
-        return { kind: "write", session: referenceOf({ session, sequence }), command };
-      });
-      if (result.kind === "written") return result.result;
-      number = await this.#afterRefusal(call, number, result);
-    }
-  }
-
-  /** The number for the next try. @throws AspenError if the write must not be tried again */
-  async #afterRefusal(
-    call: PendingCall,
-    number: WriteNumber,
-    result: Exclude<CommandResult, { readonly kind: "written" }>,
-  ): Promise<WriteNumber> {
-    switch (result.kind) {
-      case "sessionExpired":
-        if (this.#state === number.session) this.#state = NONE;
-        if (call.policy.mayHaveTakenEffect) throw outcomeUnknown();
-        return this.#takeNumber(call);
-      case "sequenceRefused":
-        if (result.reason !== "tooFarAhead") throw unexpected(`refused as ${result.reason}`);
-        await call.wait(call.policy.nextBackOffMs(this.#random));
-        // Taking a new number settles this one, which may be the one that blocks the window.
-        return call.policy.mayHaveTakenEffect ? number : this.#takeNumber(call);
-      case "refused":
-        throw writeRefusalError(result.reason);
-      case "sessionOpened":
-      case "sessionClosed":
-      case "leasesTouched":
-        throw unexpected(`answered with ${result.kind}`);
-      default:
-        return unreachable(result);
-    }
-  }
-
-  /** `undefined` while no session is open, or its window is full. Settles the number that the call had before. */
-  #nextNumber(call: PendingCall): WriteNumber | undefined {
-    call.onEnd?.();
-    call.onEnd = undefined;
-    const session = this.#state;
-    const sequence = session.kind === "open" ? session.window.take() : undefined;
-    if (session.kind !== "open" || sequence === undefined) return undefined;
-    call.onEnd = () => settle(session, sequence);
-    return { session, sequence };
-  }
-
-  async #takeNumber(call: PendingCall): Promise<WriteNumber> {
-    for (;;) {
-      const number = this.#nextNumber(call);
-      if (number !== undefined) return number;
-      const state = this.#state;
-      if (state.kind === "open") {
-        await new Promise<void>((resolve) => state.waiting.push(resolve));
-      } else {
-        const opening = state.kind === "opening" ? state : this.#open();
-        call.blockedBy = opening;
-        await opening.ended;
-        call.blockedBy = undefined;
-      }
       call.assertPending();
+      // Nothing is awaited from taking a number to sending, so that writes leave in the order of their calls.
+      const state = this.#state;
+      const session = number?.session ?? (state.kind === "open" ? state : undefined);
+      const blocked = session === undefined ? this.#waitForSession(call) : wait();
+      if (session === undefined || blocked !== undefined) {
+        await blocked;
+        continue;
+      }
+      if (number === undefined || (!call.policy.mayHaveTakenEffect && blocksWindow(reference, turn))) {
+        number = takeNumber(call, session);
+      }
+      const taken = number;
+      if (taken === undefined) {
+        await new Promise<void>((resolve) => session.waiting.push(resolve));
+        continue;
+      }
+      const onSent = (bytes: number): void => {
+        this.#attemptCount += 1;
+        turn.noteSent({
+          number: taken,
+          attempt: this.#attemptCount,
+          fragments: hasBlobs ? Infinity : fragmentsOf(bytes),
+        });
+      };
+      call.order = { wait, onSent };
+      let result: CommandResult;
+      try {
+        result = await this.#driver.request(call, "write", () => {
+          reference = referenceOf(taken, turn.earlier);
+          return { kind: "write", session: reference, command };
+        });
+      } catch (error) {
+        const isNotUnderstood = AspenError.isCode(error, "invalid_request") || AspenError.isCode(error, "unsupported");
+        if (!isNotUnderstood || reference?.after === undefined) throw error;
+        this.#unorderedUntilMs = this.#clock.nowMs() + limits.unorderedClusterMs;
+        reference = undefined;
+        continue;
+      }
+      if (result.kind === "written") return result.result;
+      assertRepeatable(result);
+      if (result.kind === "sessionExpired") {
+        if (this.#state === session) this.#state = NONE;
+        if (call.policy.mayHaveTakenEffect) throw outcomeUnknown();
+        call.onEnd?.();
+        number = undefined;
+      } else if (reference?.after === undefined) await call.wait(call.policy.nextBackOffMs(this.#random));
+      else earlyCount += 1;
     }
+  }
+
+  /** (CO2) */
+  #waitForEarlier(
+    call: PendingCall,
+    command: WriteCommand,
+    turn: WriteTurn,
+    earlyCount: number,
+  ): Promise<void> | undefined {
+    const { earlier } = turn;
+    if (earlier.length === 0) return undefined;
+    call.blockedBy = turn;
+    const mayFollow =
+      earlier.length <= protocolLimits.earlierWritesMax &&
+      earlyCount < limits.earlyArrivalsMax &&
+      (this.#unorderedUntilMs === undefined || this.#clock.nowMs() >= this.#unorderedUntilMs);
+    const fragments = fragmentsOf(command.kind === "set" ? command.value.byteLength : 0);
+    const own = turn.sent?.attempt ?? 0;
+    return earlier
+      .findLast(({ sent }) => !mayFollow || sent === undefined || sent.fragments > fragments || sent.attempt < own)
+      ?.changed();
+  }
+
+  async #waitForSession(call: PendingCall): Promise<void> {
+    const opening = this.#state.kind === "opening" ? this.#state : this.#open();
+    call.blockedBy = opening;
+    await opening.ended;
+    call.blockedBy = undefined;
   }
 
   /** Opens one session for all waiting writes. If that fails, the writes that still wait open another. */
@@ -170,10 +226,66 @@ export class WriteSession {
   }
 }
 
-function referenceOf({ session, sequence }: WriteNumber): SessionReference {
-  const { acknowledgedThrough } = session.window;
+/** `reachOfWrite` takes the prefixes of a move for keys. */
+function reachOf(command: WriteCommand): Reach {
+  const reach = reachOfWrite(command);
+  addMoves(command, reach.ranges);
+  return reach;
+}
+
+function addMoves(step: WriteCommand | TransactionOperation, ranges: KeyRange[]): void {
+  if (step.kind === "transaction") for (const inner of [...step.success, ...step.failure]) addMoves(inner, ranges);
+  if (step.kind !== "move") return;
+  for (const prefix of [step.from, step.to]) if (prefix !== undefined) ranges.push({ kind: "prefix", prefix });
+}
+
+function fragmentsOf(bytes: number): number {
+  return 1 + Math.floor(bytes / limits.smallRequestBytesMax);
+}
+
+/** `undefined` while the window is full. Settles the number that the call had before. */
+function takeNumber(call: PendingCall, session: OpenSession): WriteNumber | undefined {
+  call.onEnd?.();
+  const sequence = session.window.take();
+  call.onEnd = sequence === undefined ? undefined : () => settle(session, sequence);
+  return sequence === undefined ? undefined : { session, sequence };
+}
+
+/**
+ * Whether a refused write must give up its number, so that the results of later ones can be acknowledged: it had the lowest
+ * number, or it follows a write that has given up its own.
+ */
+function blocksWindow(refused: SessionReference | undefined, { earlier }: WriteTurn): boolean {
+  if (refused === undefined) return false;
+  if (refused.after === undefined) return refused.sequence === refused.acknowledgedThrough + 1;
+  return earlier.some(({ sent }) => sent !== undefined && sent.number.sequence > refused.sequence);
+}
+
+function referenceOf({ session, sequence }: WriteNumber, earlier: readonly WriteTurn[] = []): SessionReference {
+  const {
+    sessionId,
+    window: { acknowledgedThrough },
+  } = session;
   assert(sequence > acknowledgedThrough, "a write that is sent is not acknowledged yet");
-  return { sessionId: session.sessionId, sequence, acknowledgedThrough };
+  if (earlier.length === 0) return { sessionId, sequence, acknowledgedThrough };
+  // A write of another session cannot be named. One that names itself is refused, and waits for that write.
+  const after = earlier.map(({ sent }) => (sent?.number.session === session ? sent.number.sequence : sequence));
+  return { sessionId, sequence, acknowledgedThrough, after };
+}
+
+/** (CO3) */
+function endUnanswered(turn: WriteTurn): void {
+  const number = turn.call?.policy.mayHaveTakenEffect === true ? turn.sent?.number : undefined;
+  if (number === undefined || number.sequence <= number.session.window.acknowledgedThrough) turn.end();
+  else number.session.waiting.push(() => endUnanswered(turn));
+}
+
+/** @throws AspenError if the write must not be tried again */
+function assertRepeatable(result: CommandResult): void {
+  if (result.kind === "sessionExpired") return;
+  if (result.kind === "refused") throw writeRefusalError(result.reason);
+  if (result.kind !== "sequenceRefused") throw unexpected(`answered with ${result.kind}`);
+  if (result.reason !== "tooFarAhead") throw unexpected(`refused as ${result.reason}`);
 }
 
 function settle(session: OpenSession, sequence: number): void {

@@ -1,5 +1,5 @@
 import { AspenError, type CommandResult } from "@aspenjs/api";
-import { assertLeaseId, assertWriteCommand, writeLevelOf } from "@aspenjs/api/internal";
+import { assertLeaseId, assertWriteCommand, WRITE_LEVELS, writeLevelOf } from "@aspenjs/api/internal";
 import type { WriteRequest } from "@aspenjs/protocol/internal";
 import type { LargeValues } from "../blobs/large-values.ts";
 import { writtenBlobs } from "../blobs/written-blobs.ts";
@@ -28,6 +28,9 @@ export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
     // Small writes pass through without waiting for a turn of the event loop.
     write(request, context) {
       assertWriteCommand(request.command);
+      if (request.session?.after !== undefined && !writeLevel.has(WRITE_LEVELS.writeOrder)) {
+        throw new AspenError("unsupported", "not every member can order writes; send this one after the earlier ones");
+      }
       const level = writeLevelOf(request.command);
       if (writeLevel.has(level)) return admit(deps, request, context);
       return writeLevel.require(level).then(() => admit(deps, request, context));

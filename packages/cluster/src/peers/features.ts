@@ -1,5 +1,5 @@
 import type { KeyValueStateMachine, NodeSoftware } from "@aspenjs/api";
-import { WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
+import { WRITE_LEVEL_MAX, WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
 
 /** Session numbers that only tickets for the same keys can use; see `sessions/session-numbers.ts`. */
 export const SESSION_NUMBERS = "sessionNumbers";
@@ -21,6 +21,6 @@ export const FEATURES: readonly string[] = [SESSION_NUMBERS];
 
 /** What decides the write level that a node allows. */
 export function writeFeaturesOf(machine: KeyValueStateMachine, software: NodeSoftware | undefined): readonly string[] {
-  const level = machine.hasExpiryIndex === true ? WRITE_LEVELS.expiryIndex : WRITE_LEVELS.coordination;
+  const level = machine.hasExpiryIndex === true ? WRITE_LEVEL_MAX : WRITE_LEVELS.coordination;
   return [...writeLevelFeatures(level), ...(software?.dataVersion === 1 ? [FIRST_DATA_FORMAT] : [])];
 }

@@ -10,7 +10,7 @@
  * KWL4  While a member could still go back to an earlier release, the level rises only for a command that needs it.
  */
 import { AspenError, type Logger, type NodeRecord, type PeerId } from "@aspenjs/api";
-import { WRITE_LEVEL_MAX, writeLevelIn, writeLevelOfFeatures } from "@aspenjs/api/internal";
+import { WRITE_LEVEL_MAX, WRITE_LEVELS, writeLevelIn, writeLevelOfFeatures } from "@aspenjs/api/internal";
 import { notLeaderError } from "@aspenjs/protocol/internal";
 import type { RaftView } from "@aspenjs/raft";
 import { limits } from "../limits.ts";
@@ -102,7 +102,10 @@ export class WriteLevelKeeper {
     if (supported < WRITE_LEVEL_MAX) await this.#deps.state.freshen("linearizable");
     return () => {
       if (this.#proposed <= supported && !this.has(supported + 1)) return;
-      const reason = supported === 0 ? "runs an earlier release" : "has a state machine without an expiry index";
+      const reason =
+        supported === WRITE_LEVELS.coordination
+          ? "has a state machine without an expiry index"
+          : "runs an earlier release";
       const message = `node ${node.nodeId} ${reason}, which cannot apply the writes of this cluster. Upgrade it first`;
       throw new AspenError("unsupported", message, { details: { ...NOT_APPLIED, nodeId: node.nodeId } });
     };

@@ -64,7 +64,11 @@ export function createCounter(context: Context, name: string): Counter {
     },
     reset: async (options) => {
       assertOptions(options, ["signal"]);
-      await context.store.write({ kind: "delete", key }, options);
+      await writeBatched(
+        context,
+        [{ kind: "deleteRange", range: { kind: "range", start: key, end: `${key}\u0000` } }],
+        options?.signal,
+      );
     },
   };
 }

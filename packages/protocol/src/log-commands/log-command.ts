@@ -64,6 +64,7 @@ const actionCodec = variantCodec<ByTag<LogAction, "kind">>(kindOf, {
 });
 
 const CBOR_NULL = 0xf6;
+const CBOR_EMPTY_LIST = 0x80;
 /** A CBOR head contains integers below this. From here on, 1, 2, 4 or 8 bytes follow. */
 const CBOR_ONE_BYTE_FOLLOWS = 24;
 
@@ -156,8 +157,11 @@ function decodeAnyCommand(bytes: Uint8Array, sharesBytes: boolean): LogCommand {
 export function logCommandActionBytes(bytes: Uint8Array): Uint8Array {
   // The head of the row and the version take one byte each.
   let offset = skipInteger(bytes, 2);
-  if (bytes[offset] === CBOR_NULL) offset += 1;
-  else offset = skipInteger(bytes, skipInteger(bytes, skipInteger(bytes, offset + 1)));
+  const head = bytes[offset] ?? CBOR_NULL;
+  offset += 1;
+  for (let left = head === CBOR_NULL ? 0 : head - CBOR_EMPTY_LIST; left > 0; left -= 1) {
+    offset = skipInteger(bytes, offset);
+  }
   assert(offset < bytes.byteLength, "an action follows the session");
   return bytes.subarray(offset);
 }

@@ -40,6 +40,7 @@ export function encodePlainSet(
   if (session !== undefined) {
     assertSessionReference(session);
     integers.push(session.sessionId, session.sequence, session.acknowledgedThrough);
+    if (session.after !== undefined) integers.push(...session.after);
   }
   // The heads of the row, of the session and of the write, its kind and its two options have one byte each.
   let byteLength = 6 + headLength(keyBytes) + keyBytes + headLength(value.byteLength) + value.byteLength;
@@ -48,7 +49,7 @@ export function encodePlainSet(
   writer.moveTo(bytes, 0);
   writer.list(head.length + 2);
   for (let position = 0; position < integers.length; position += 1) {
-    if (position === head.length) writer.list(SESSION_CELLS);
+    if (position === head.length) writer.list(integers.length - head.length);
     writer.integer(integers[position] ?? 0);
   }
   if (session === undefined) writer.nothing();
@@ -90,12 +91,16 @@ export function readPlainSet(cells: CellParser): PlainSet | undefined {
 }
 
 function readSession(cells: CellParser): SessionReference | null | undefined {
-  if (!cells.skipsListHead(SESSION_CELLS)) return cells.cell() === null ? null : undefined;
+  const followsOne = cells.skipsListHead(SESSION_CELLS + 1);
+  if (!followsOne && !cells.skipsListHead(SESSION_CELLS)) return cells.cell() === null ? null : undefined;
   const sessionId = cells.cell();
   const sequence = cells.cell();
   const acknowledgedThrough = cells.cell();
   const isReference = isInteger(sessionId, 1) && isInteger(sequence, 1) && isInteger(acknowledgedThrough, 0);
-  return isReference ? { sessionId, sequence, acknowledgedThrough } : undefined;
+  if (!isReference) return undefined;
+  if (!followsOne) return { sessionId, sequence, acknowledgedThrough };
+  const earlier = cells.cell();
+  return isInteger(earlier, 1) ? { sessionId, sequence, acknowledgedThrough, after: [earlier] } : undefined;
 }
 
 export function isInteger(cell: unknown, min: number, max = Number.MAX_SAFE_INTEGER): cell is number {

@@ -1,5 +1,6 @@
-import { assert } from "@aspenjs/runtime/internal";
 import type { Row, RowReader } from "@aspenjs/codec";
+import { assert } from "@aspenjs/runtime/internal";
+import { protocolLimits } from "../limits.ts";
 
 /**
  * Identifies one write of one client session. Every retry of the write has the same session and sequence, by which the
@@ -12,6 +13,8 @@ export interface SessionReference {
   readonly sequence: number;
   /** The client has the results of all writes up to this sequence and will not retry them. */
   readonly acknowledgedThrough: number;
+  /** The write is refused unless the session has the results of these sequences. Not empty; needs write level 3. */
+  readonly after?: readonly number[];
 }
 
 export function assertSessionReference(session: SessionReference): void {
@@ -19,12 +22,20 @@ export function assertSessionReference(session: SessionReference): void {
   assert(Number.isSafeInteger(session.sequence) && session.sequence >= 1, "sequence numbers start at 1");
   assert(Number.isSafeInteger(session.acknowledgedThrough), "acknowledgedThrough is a safe integer");
   assert(session.acknowledgedThrough >= 0, "acknowledgedThrough is not negative");
+  if (session.after === undefined) return;
+  assert(
+    session.after.length > 0 && session.after.length <= protocolLimits.earlierWritesMax,
+    "a write follows a few others",
+  );
+  for (const sequence of session.after) {
+    assert(Number.isSafeInteger(sequence) && sequence >= 1, "sequence numbers start at 1");
+  }
 }
 
-/** `[sessionId, sequence, acknowledgedThrough]` */
+/** `[sessionId, sequence, acknowledgedThrough, ...after]` */
 export function sessionReferenceRow(session: SessionReference): Row {
   assertSessionReference(session);
-  return [session.sessionId, session.sequence, session.acknowledgedThrough];
+  return [session.sessionId, session.sequence, session.acknowledgedThrough, ...(session.after ?? [])];
 }
 
 /** Reads the row to its end. @throws DecodeError */
@@ -34,6 +45,8 @@ export function readSessionReference(row: RowReader): SessionReference {
     sequence: row.integer("sequence", 1),
     acknowledgedThrough: row.integer("acknowledgedThrough"),
   };
+  const after: number[] = [];
+  while (row.remaining > 0 && after.length < protocolLimits.earlierWritesMax) after.push(row.integer("after", 1));
   row.end();
-  return session;
+  return after.length === 0 ? session : { ...session, after };
 }

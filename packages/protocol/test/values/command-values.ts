@@ -157,8 +157,13 @@ export const writeCommand: fc.Arbitrary<WriteCommand> = fc.oneof(
 );
 
 export const sessionReference: fc.Arbitrary<SessionReference> = fc.record(
-  { sessionId: integer, sequence: integer, acknowledgedThrough: revision },
-  plain,
+  {
+    sessionId: integer,
+    sequence: integer,
+    acknowledgedThrough: revision,
+    after: fc.array(integer, { minLength: 1, maxLength: 16 }),
+  },
+  { ...plain, requiredKeys: ["sessionId", "sequence", "acknowledgedThrough"] },
 );
 
 /** Actions that name no session. */

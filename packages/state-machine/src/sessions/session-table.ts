@@ -9,7 +9,8 @@
  * MS2  A sequence number that was used with one command is refused with another.
  * MS3  A sequence number that the client has acknowledged is refused: its result is dropped.
  * MS4  A sequence number more than `sessionWindowMax` beyond the acknowledged one is refused, and so is a new write of
- *      a client with too many unacknowledged bytes. A refused write was not applied and may be retried.
+ *      a client with too many unacknowledged bytes, or one that must follow a write whose result the session does not
+ *      have. A refused write was not applied and may be retried.
  * MS5  A session ends when no command has used it for `sessionIdleMsMax` of log time. Beyond `sessionsMax` sessions, or
  *      beyond `sessionTableBytesMax` of results, the least recently used one ends; of several, the one opened first.
  *      From write level 1 on, the table holds `SESSIONS_GROWTH` times as many sessions.
@@ -112,6 +113,7 @@ export class SessionTable {
     }
     if (reference.sequence <= session.acknowledgedThrough) return { kind: "sequenceRefused", reason: "acknowledged" };
     const isTooFarAhead =
+      reference.after?.some((sequence) => session.results.get(sequence) === undefined) === true ||
       reference.sequence - session.acknowledgedThrough > this.#limits.sessionWindowMax ||
       session.resultBytes >= this.#limits.sessionResultBytesMax;
     return isTooFarAhead ? { kind: "sequenceRefused", reason: "tooFarAhead" } : undefined;

@@ -195,6 +195,21 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
     },
   },
   {
+    name: "MS4: a write is refused until the writes that it must follow are applied",
+    async run(subject) {
+      const { machine, log } = await openEmpty(subject);
+      const id = await openSession(machine, log);
+      const third = () => log.command(setTo("last"), { ...sequence(id, 3), after: [1, 2] });
+      for (const number of [2, 1]) {
+        assert.deepEqual(await resultOf(machine, third()), refused("tooFarAhead"));
+        await resultOf(machine, log.command(setTo("x"), sequence(id, number)));
+      }
+      const result = await resultOf(machine, third());
+      assert.deepEqual(await resultOf(machine, log.command(setTo("last"), sequence(id, 3, 2))), result);
+      assert.equal(machine.revision, 3);
+    },
+  },
+  {
     name: "a write in a closed or unknown session is refused",
     async run(subject) {
       const { machine, log } = await openEmpty(subject);

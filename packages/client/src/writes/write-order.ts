@@ -1,0 +1,117 @@
+/**
+ * Knows which unfinished writes of a client have keys in common, so that they take effect in the order of their calls.
+ * SPEC.md has the invariants CO1 to CO3.
+ */
+import { AspenError, type KeyRange } from "@aspenjs/api";
+import { isKeyInRange } from "@aspenjs/api/internal";
+import type { PendingCall, SharedCall } from "../calls/pending-call.ts";
+
+/** The keys that a write reads or changes. */
+export interface Reach {
+  readonly keys: readonly string[];
+  readonly ranges: readonly KeyRange[];
+}
+
+/** The place of one write among the others. `Sent` is what later writes need to know about its latest attempt. */
+export class Turn<Sent> implements SharedCall {
+  call: PendingCall | undefined;
+  sent: Sent | undefined;
+  #earlier: readonly Turn<Sent>[];
+  #isOver = false;
+  #change: PromiseWithResolvers<void> | undefined;
+  readonly #onOver: () => void;
+
+  constructor(earlier: readonly Turn<Sent>[], onOver: () => void) {
+    this.#earlier = earlier;
+    this.#onOver = onOver;
+  }
+
+  /** The writes directly before this one that may still take effect. */
+  get earlier(): readonly Turn<Sent>[] {
+    if (this.#earlier.length > 0) this.#earlier = this.#earlier.filter((turn) => !turn.#isOver);
+    return this.#earlier;
+  }
+
+  /** Resolves when the write is sent the next time, or its turn is over. */
+  changed(): Promise<void> {
+    return (this.#change ??= Promise.withResolvers()).promise;
+  }
+
+  noteSent(sent: Sent): void {
+    this.sent = sent;
+    this.#change?.resolve();
+    this.#change = undefined;
+  }
+
+  /** The write can no longer take effect. Later ones know only this turn, so it lasts as long as the earlier ones. */
+  end(): void {
+    const earlier = this.earlier.at(-1);
+    if (earlier !== undefined) return void earlier.changed().then(() => this.end());
+    this.#isOver = true;
+    this.#onOver();
+    this.#change?.resolve();
+  }
+
+  lastError(): AspenError | undefined {
+    if (this.earlier.length === 0) return undefined;
+    const error = this.#firstCall()?.policy.lastError;
+    return error ?? new AspenError("timeout", "an earlier write of this client to the same key is still under way");
+  }
+
+  lastRefusal(): AspenError | undefined {
+    return this.#firstCall()?.policy.lastRefusal;
+  }
+
+  #firstCall(): PendingCall | undefined {
+    let [first] = this.#earlier;
+    while (first !== undefined && first.#earlier.length > 0) [first] = first.#earlier;
+    return first?.call;
+  }
+}
+
+export class WriteOrder<Sent> {
+  /** The latest write to each key and range. */
+  readonly #keys = new Map<string, Turn<Sent>>();
+  readonly #ranges = new Map<KeyRange, Turn<Sent>>();
+
+  /** Places a write behind all that have entered. The caller must end the turn. */
+  enter({ keys, ranges: given }: Reach): Turn<Sent> {
+    // Copies, because a program may use one object for several ranges.
+    const ranges = given.map((range) => ({ ...range }));
+    let earlier: Set<Turn<Sent>> | undefined;
+    const follow = (last: Turn<Sent> | undefined): unknown => last && (earlier ??= new Set()).add(last);
+    for (const key of keys) follow(this.#keys.get(key));
+    for (const [held, last] of this.#ranges) {
+      if (!keys.some((key) => isKeyInRange(key, held)) && !ranges.some((range) => overlap(range, held))) continue;
+      follow(last);
+      if (ranges.some((range) => isSameRange(range, held))) this.#ranges.delete(held);
+    }
+    for (const range of ranges) {
+      for (const [key, last] of this.#keys) {
+        if (!isKeyInRange(key, range)) continue;
+        follow(last);
+        this.#keys.delete(key);
+      }
+    }
+    const turn: Turn<Sent> = new Turn(earlier === undefined ? [] : [...earlier], () => {
+      for (const key of keys) if (this.#keys.get(key) === turn) this.#keys.delete(key);
+      for (const range of ranges) this.#ranges.delete(range);
+    });
+    for (const key of keys) this.#keys.set(key, turn);
+    for (const range of ranges) this.#ranges.set(range, turn);
+    return turn;
+  }
+}
+
+function startOf(range: KeyRange): string {
+  return range.kind === "prefix" ? range.prefix : range.start;
+}
+
+function overlap(left: KeyRange, right: KeyRange): boolean {
+  return isKeyInRange(startOf(left), right) || isKeyInRange(startOf(right), left);
+}
+
+function isSameRange(left: KeyRange, right: KeyRange): boolean {
+  if (startOf(left) !== startOf(right)) return false;
+  return left.kind === "prefix" ? right.kind === "prefix" : right.kind === "range" && left.end === right.end;
+}
