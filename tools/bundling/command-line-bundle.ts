@@ -62,7 +62,15 @@ async function toCommonJs(text: string): Promise<string> {
     supported: WITHOUT_IMPORTS,
     ...(text.includes("importMetaUrl") ? { banner: MODULE_URL } : {}),
   });
-  return code;
+  return withShortImports(code);
+}
+
+/** esbuild names an import after the hash of its file, which tells a reader nothing and takes 4% of the program. */
+function withShortImports(code: string): string {
+  if (/\$i\d/.test(code)) throw new Error("the program has a name that is reserved for imports, such as $i1");
+  const pattern = /\bimport_chunk_\w+/g;
+  const names = [...new Set(code.match(pattern))];
+  return code.replaceAll(pattern, (name) => `$i${names.indexOf(name)}`);
 }
 
 /** The files that are loaded with the entry points of the core. */
