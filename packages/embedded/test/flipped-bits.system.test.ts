@@ -1,7 +1,7 @@
 /** `ASPEN_FLIPS=500` runs that many trials and prints what they cost. `ASPEN_FLIPS_SEED` chooses other bits. */
 import { cpSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { createSeededRandom } from "@aspenjs/runtime/deterministic";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { edit, flip, followAdvice, STATE, writeSample } from "./damaged-node.ts";
 import { scratchDirectory } from "./places.ts";
@@ -34,7 +34,7 @@ test(
         return stats.isFile() && stats.size > 0;
       })
       .sort((left, right) => kindOf(left).localeCompare(kindOf(right)));
-    const random = createSeededRandom(Number(ASPEN_FLIPS_SEED));
+    const random = new SeededRandom(Number(ASPEN_FLIPS_SEED));
     const costs: Record<string, { flips: number; recoveries: number; lostKeys: number[] }> = {};
     for (let trial = 0; trial < TRIALS; trial += 1) {
       rmSync(directory, { recursive: true, force: true });
