@@ -80,3 +80,4 @@ export { assertKnownOptions } from "./views/environment/known-options.ts";
 export { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM, warn } from "./views/environment/platform.ts";
 export { frozenMap } from "./views/subscriptions/frozen-map.ts";
 export { Notifier } from "./views/subscriptions/notifier.ts";
+export { durationUntil, epochMsOf, hasDates, withDurations } from "./writes/dates.ts";

@@ -6,6 +6,7 @@ import {
   ClientEnvironment,
   environmentOf,
   setEnvironment,
+  withDurations,
 } from "@aspenjs/api/internal";
 import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
 import { assertOptions } from "./arguments.ts";
@@ -23,7 +24,7 @@ export interface CoordinationOptions {
   readonly prefix?: string;
   /** Tells people who holds or waits, such as a host name and a process id. Default: a random id. */
   readonly label?: string;
-  /** Default: the clock of the store's client, or else of the system. */
+  /** Default: the clock of the store's client, or else of the system. If it is given, dates and schedules follow it. */
   readonly clock?: Clock;
   /** Default: the random numbers of the store's client, or else of the system. */
   readonly random?: Random;
@@ -59,7 +60,7 @@ export class Context {
     this.prefix = options.prefix ?? PREFIX_DEFAULT;
     this.#label = options.label;
     this.#environment = new ContextEnvironment(this, () => this.#closeWithClient());
-    this.store = setEnvironment(viewOf(store), this.#environment);
+    this.store = setEnvironment(viewOf(store, this.clock, options.clock === undefined), this.#environment);
     this.session = new Session(this.store, options.ttlMs ?? TTL_MS_DEFAULT, () => this.closing);
   }
 
@@ -151,9 +152,13 @@ class ContextEnvironment extends ClientEnvironment {
 }
 
 /** The same store as another object, which can carry another environment. */
-function viewOf(store: KeyValueStore): KeyValueStore {
+function viewOf(store: KeyValueStore, clock: Clock, usesClusterTime: boolean): KeyValueStore {
+  const clusterTime = usesClusterTime ? store.clusterTime?.bind(store) : undefined;
   const view: KeyValueStore = {
-    write: (command, options) => store.write(command, options),
+    clusterTime,
+    write: clusterTime
+      ? (command, options) => store.write(command, options)
+      : async (command, options) => store.write(withDurations(command, clock.wallMs()), options),
     get: (request, options) => store.get(request, options),
     getMulti: (request, options) => store.getMulti(request, options),
     scan: (request, options) => store.scan(request, options),

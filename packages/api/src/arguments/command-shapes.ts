@@ -31,7 +31,17 @@ export const amount = is.optional(is.number);
 export const nullableFlag = is.nullable(is.boolean);
 export const nullableAmount = is.nullable(is.number);
 
-export const LIFETIME_FIELDS: FieldShapes<LeaseBinding> = { leaseId: amount, ttlMs: amount, keepLifetime: flag };
+export const date = is.where(
+  "a Date, or milliseconds since 1970",
+  (value) => value instanceof Date || typeof value === "number",
+);
+
+export const LIFETIME_FIELDS: FieldShapes<LeaseBinding> = {
+  leaseId: amount,
+  ttlMs: amount,
+  expiresAt: is.nullable(date),
+  keepLifetime: flag,
+};
 
 export const RANGES: FieldShapes<Ranges> = {
   prefix: request<Ranges["prefix"]>({ kind, prefix: is.string }, SELECTION, PAGING),
@@ -94,7 +104,14 @@ const STEPS: Omit<FieldShapes<Steps>, "transaction"> = {
     SELECTION,
     PAGING,
   ),
-  append: exact<AppendStep>({ kind, prefix: is.string, value: is.bytes, delayMs: amount, leaseId: amount }),
+  append: exact<AppendStep>({
+    kind,
+    prefix: is.string,
+    value: is.bytes,
+    delayMs: amount,
+    dueAt: is.optional(date),
+    leaseId: amount,
+  }),
   move: exact<MoveStep>({
     kind,
     from: is.string,

@@ -16,7 +16,10 @@ export interface Topic {
 const LIFETIME_NAMES =
   /^(?:ttl|expir|lifetime|timetolive|maxage|keep(?:ttl|life|lease)|ignorelease)|^(?:lease(?:id)?|[ep]x(?:at)?)$/;
 
-export const LIFETIME: Topic = { names: LIFETIME_NAMES, reason: "a lifetime is ttlMs, leaseId or keepLifetime" };
+export const LIFETIME: Topic = {
+  names: LIFETIME_NAMES,
+  reason: "a lifetime is ttlMs, expiresAt, leaseId or keepLifetime",
+};
 export const NO_LIFETIME: Topic = {
   names: LIFETIME_NAMES,
   reason: "a lifetime belongs in the request of a set or a compareAndSwap; for several keys, use a transaction",

@@ -152,6 +152,7 @@ export const STORE_SIGNATURES: Readonly<Record<keyof LargeValueStore, Signature>
       PREVIOUS,
     ),
   }),
+  clusterTime: signature("clusterTime()", { options: callOptions() }),
   keepLeaseAlive: signature("keepLeaseAlive(leaseId)", { leaseId: is.number, options: callOptions() }),
   getLease: requestSignature("getLease({ leaseId })", {
     request: request<GetLeaseRequest>({ ...READ_FIELDS, leaseId: is.number, keysLimit: amount }),

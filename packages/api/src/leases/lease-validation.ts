@@ -1,5 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
 import { limits } from "../limits.ts";
+import { epochMsOf } from "../writes/dates.ts";
 import type { LeaseBinding, LeaseId } from "./lease.ts";
 
 /** @throws AspenError `invalid_request` */
@@ -18,7 +19,14 @@ export function assertLeaseTtl(ttlMs: number): void {
 }
 
 /** @throws AspenError `invalid_request` */
-export function assertLeaseBinding({ leaseId, ttlMs, keepLifetime }: LeaseBinding): void {
+export function assertLeaseBinding({ leaseId, ttlMs, expiresAt, keepLifetime }: LeaseBinding): void {
+  // Earlier releases ignored `null`.
+  if (expiresAt !== undefined && expiresAt !== null) {
+    epochMsOf("expiresAt", expiresAt);
+    if (leaseId !== undefined || ttlMs !== undefined || keepLifetime === true) {
+      throw new AspenError("invalid_request", "a key with expiresAt takes no other lifetime");
+    }
+  }
   if (keepLifetime !== undefined && typeof keepLifetime !== "boolean") {
     throw new AspenError("invalid_request", "keepLifetime is true or false");
   }

@@ -22,6 +22,8 @@ export interface LeaseBinding {
    * other key can be bound to it, and it does not count towards the limit of leases.
    */
   readonly ttlMs?: number;
+  /** As `ttlMs`, until this date by the clocks of the cluster. A number is milliseconds since 1970. The past is refused. */
+  readonly expiresAt?: Date | number;
   /**
    * The key keeps its lease or its time to live, which does not start again. A new key gets neither, and stays until it is
    * deleted.

@@ -34,6 +34,7 @@ export function withStreams(store: KeyValueStore): LargeValueStore {
     getLease: (request, options) => store.getLease(request, options),
     listLeases: (request, options) => store.listLeases(request, options),
     watch: (request, options) => store.watch(request, options),
+    clusterTime: store.clusterTime?.bind(store),
     readBlob: blobReaderOf(store) ?? readNoBlob,
     putStream: (request, options) => putStream(store, request, options),
     getStream: (request, options) => getStream(store, request, options),

@@ -12,7 +12,7 @@ import { STAMP_LENGTH } from "./stamp.ts";
 const { MAX_SAFE_INTEGER, MIN_SAFE_INTEGER } = Number;
 
 export const APPEND: Definition<AppendStep> = {
-  validate: ({ prefix, value, delayMs = 0, leaseId }) => {
+  validate: ({ prefix, value, delayMs = 0, dueAt, leaseId }) => {
     assertUserKey(prefix);
     const [size, max] = [utf8ByteLength(prefix) + STAMP_LENGTH, limits.keyBytesMax];
     if (size > max) {
@@ -20,6 +20,8 @@ export const APPEND: Definition<AppendStep> = {
       throw new AspenError("key_too_large", message, { details: { size, max } });
     }
     assertValue(value);
+    if (dueAt !== undefined && delayMs !== 0)
+      throw new AspenError("invalid_request", "give delayMs or dueAt, not both");
     assertInteger("delayMs", delayMs, 0, limits.leaseTtlMsMax);
     if (leaseId !== undefined) assertLeaseId(leaseId);
   },

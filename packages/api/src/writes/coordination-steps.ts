@@ -14,6 +14,8 @@ export interface AppendStep {
   readonly value: Uint8Array;
   /** Default 0, at most ten years. */
   readonly delayMs?: number;
+  /** In place of `delayMs`: a date by the clocks of the cluster. One in the past means now. */
+  readonly dueAt?: Date | number;
   readonly leaseId?: LeaseId;
 }
 

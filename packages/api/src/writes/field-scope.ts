@@ -32,7 +32,7 @@ type ScopedName<Item, Name extends keyof Item> = Name extends "leaseId"
   ? Name
   : string extends Item[Name]
     ? Name
-    : Item[Name] extends string | number | boolean | undefined
+    : Item[Name] extends string | number | Date | boolean | undefined
       ? never
       : Name;
 type ScopedNames<Item> = Item extends unknown ? { [Name in keyof Item]-?: ScopedName<Item, Name> }[keyof Item] : never;

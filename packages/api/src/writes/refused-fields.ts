@@ -10,11 +10,11 @@ import type { WriteCommand } from "./write-command.ts";
 type Refuse<Name extends string, Reason extends string> = { readonly [Field in Name]?: Reason | undefined };
 
 type Misspelled = Refuse<
-  "ttl" | "ttlSeconds" | "ex" | "px" | "EX" | "PX" | "expireIn" | "expiresIn" | "expiresAt" | "keepTtl" | "lease",
-  "a lifetime is ttlMs, leaseId or keepLifetime"
+  "ttl" | "ttlSeconds" | "ex" | "px" | "EX" | "PX" | "expireIn" | "expiresIn" | "keepTtl" | "lease",
+  "a lifetime is ttlMs, expiresAt, leaseId or keepLifetime"
 >;
 type NoLifetime<Name extends string = "leaseId"> = Refuse<
-  "ttlMs" | "keepLifetime" | Name,
+  "ttlMs" | "expiresAt" | "keepLifetime" | Name,
   "only set and compareAndSwap take a lifetime"
 >;
 type NoCondition = Refuse<

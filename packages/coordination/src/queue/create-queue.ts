@@ -50,7 +50,7 @@ async function addMany<Job>(
 ): Promise<AddedJob[]> {
   if (!Array.isArray(jobs)) throw new AspenError("invalid_request", "addMany takes an array of jobs");
   const isShared = typeof options !== "function";
-  if (isShared) assertOptions(options, ["delayMs", "priority", "group", "attempts", "backoff", "signal"]);
+  if (isShared) assertOptions(options, ["delayMs", "runAt", "priority", "group", "attempts", "backoff", "signal"]);
   // All are checked before the first is written.
   const signals = new Set<AbortSignal | undefined>();
   const waiting: NewJob[] = Array.from(jobs as readonly Job[], (job, position) => {

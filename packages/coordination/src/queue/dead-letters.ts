@@ -91,7 +91,7 @@ async function retry<Job>(parts: QueueParts<Job>, id: string, options: WaitOptio
   const [entry] = (await context.store.scan({ range: prefixRange(keys.deadPrefix(id)), limit: 1 }, options)).entries;
   if (entry === undefined) return false;
   const { header, payload } = await readJob(parts, entry, options);
-  const { at: _at, used: _used, error: _error, delayMs: _delayMs, ...settings } = header;
+  const { at: _at, used: _used, error: _error, delayMs: _delayMs, runAt: _runAt, ...settings } = header;
   const steps = [{ kind: "delete", key: entry.key } as const, ...parts.storeJob({ ...settings, id }, payload).steps];
   const ifFree = transaction(steps, [isEmpty(keys.idPrefix(id))]);
   const [result] = (await context.store.write(transaction([ifFree], [exists(entry.key)]), options)).results;

@@ -21,6 +21,8 @@ export interface JobOptions extends RetryOptions, WaitOptions {
   readonly id?: string;
   /** The job does not start before this much of the cluster's time has passed. */
   readonly delayMs?: number;
+  /** In place of `delayMs`: a date by the clocks of the cluster, or milliseconds since 1970. The past means now. */
+  readonly runAt?: Date | number;
   /** Jobs with a higher number start first. From -1,000 to 1,000. Default: 0. */
   readonly priority?: number;
   /** The jobs of a group run one at a time, in the order in which they were added. At most 256 bytes. */

@@ -15,7 +15,7 @@
  * QK2  A job under `jobs/` has a key under `job-ids/` exactly when its header has an id. Grouped jobs always have one.
  * QK3  `groups/GROUP` exists exactly when one job of the group is waiting or active, and there is never a second.
  */
-import type { Compare, KeyRange, RangeCompare, TransactionOperation } from "@aspenjs/api";
+import type { AppendStep, Compare, KeyRange, RangeCompare, TransactionOperation } from "@aspenjs/api";
 import { formatStamp, STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
 import { escapeName } from "../names.ts";
 import { transaction } from "../transactions/write-batcher.ts";
@@ -106,14 +106,15 @@ export class QueueKeys {
     if (group === undefined) return [transaction(this.putInLine(job), [isEmpty(this.idPrefix(id))])];
     const { key, blocked } = this.#group(group);
     const first = [{ kind: "set", key, value: NO_BYTES } as const, ...this.putInLine(job)];
-    const either = transaction(first, [isAbsent(key)], this.#append(blocked, job, 0));
+    const either = transaction(first, [isAbsent(key)], this.#append(blocked, job, { delayMs: 0 }));
     return [transaction([either], [isEmpty(this.idPrefix(id))])];
   }
 
   /** Puts a job at the end of its lane. It must have no other key, and its group, if any, must be its own. */
   putInLine(job: StoredJob): TransactionOperation[] {
-    const { priority = 0, delayMs = 0 } = job.header;
-    return this.#append(priority === 0 ? this.#defaultLane : this.waiting + laneOf(priority), job, delayMs);
+    const { priority = 0, delayMs = 0, runAt, used = 0 } = job.header;
+    const due = runAt === undefined || used > 0 ? { delayMs } : { dueAt: runAt };
+    return this.#append(priority === 0 ? this.#defaultLane : this.waiting + laneOf(priority), job, due);
   }
 
   /** Deletes the keys of a job, and keeps its group for it. */
@@ -150,12 +151,12 @@ export class QueueKeys {
     return [...steps, removal(key, this.takeOut(key, header))];
   }
 
-  #append(prefix: string, job: StoredJob, delayMs: number): TransactionOperation[] {
-    const step = { kind: "append", prefix, value: storedValue(job), delayMs } as const;
+  #append(prefix: string, job: StoredJob, due: Pick<AppendStep, "delayMs" | "dueAt">): TransactionOperation[] {
+    const step = { kind: "append", prefix, value: storedValue(job), ...due } as const;
     const { id, priority, group } = job.header;
     if (id === undefined) return [step];
     const value = storedValue({ header: { at: 0, priority, group }, payload: NO_BYTES });
-    return [step, { kind: "append", prefix: this.idPrefix(id), value, delayMs }];
+    return [step, { kind: "append", prefix: this.idPrefix(id), value, ...due }];
   }
 
   #group(group: string): { readonly key: string; readonly blocked: string } {

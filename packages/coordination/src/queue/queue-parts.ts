@@ -1,5 +1,5 @@
 import { limits, type TransactionOperation } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
+import { durationUntil, epochMsOf, utf8ByteLength } from "@aspenjs/api/internal";
 import { json, type Codec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOptions } from "../arguments.ts";
@@ -11,7 +11,7 @@ import { PRIORITY_MAX, QueueKeys } from "./queue-keys.ts";
 import type { QueueOptions } from "./queue.ts";
 import type { JobHeader } from "./stored-job.ts";
 
-const JOB_OPTIONS = ["id", "delayMs", "priority", "group", "attempts", "backoff", "signal"];
+const JOB_OPTIONS = ["id", "delayMs", "runAt", "priority", "group", "attempts", "backoff", "signal"];
 const JSON_CODEC = json<unknown>();
 const ID_BYTES_MAX = 256;
 /** A worker holds its jobs in memory, and writes one again for each retry. */
@@ -81,7 +81,14 @@ export class QueueParts<Job> {
     if (id !== undefined) assertId("the id of a job", id);
     if (group !== undefined) assertId("the group", group);
     const given = Object.entries(options).filter(([name, value]) => name !== "signal" && value !== undefined);
-    return { ...this.retry, ...Object.fromEntries(given) };
+    return { ...this.retry, ...Object.fromEntries(given), ...this.#startOf(options) };
+  }
+
+  #startOf({ runAt, delayMs }: JobOptions): JobSettings | undefined {
+    if (runAt === undefined) return undefined;
+    if (delayMs !== undefined) throw new AspenError("invalid_request", "give delayMs or runAt, not both");
+    const estimateMs = durationUntil("runAt", runAt, this.context.clock.wallMs());
+    return { runAt: epochMsOf("runAt", runAt), delayMs: Math.max(1, estimateMs) };
   }
 }
 

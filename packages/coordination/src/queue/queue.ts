@@ -90,7 +90,7 @@ export interface DeadLetters<Job> {
 }
 
 /** When a schedule adds its job, and with which options. */
-export interface ScheduleOptions extends Omit<JobOptions, "id" | "delayMs"> {
+export interface ScheduleOptions extends Omit<JobOptions, "id" | "delayMs" | "runAt"> {
   /** Five fields from the minute to the day of the week, or six with the second first; or `@daily` and the like. */
   readonly cron: string;
   /** A name of the IANA database, such as `Europe/Berlin`. Default: `UTC`. */

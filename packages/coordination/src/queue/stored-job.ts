@@ -8,6 +8,8 @@ export interface JobHeader extends RetryOptions {
   /** Without it, the id follows from the key. */
   readonly id?: string;
   readonly delayMs?: number;
+  /** Until its first attempt, this counts in place of `delayMs`, which the producer has estimated for listings. */
+  readonly runAt?: number;
   readonly priority?: number;
   readonly group?: string;
   readonly scheduledAt?: number;

@@ -1,4 +1,5 @@
-import { namespacePrefix, json, text, type Codec } from "@aspenjs/api/views";
+import { epochMsOf } from "@aspenjs/api/internal";
+import { json, namespacePrefix, text, type Codec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOptions } from "../arguments.ts";
 import type { JobOptions, JobTarget } from "../queue/job-options.ts";
@@ -44,8 +45,9 @@ class TransactionView<Value> implements Transaction<Value> {
   }
 
   put(key: string, value: Value, options: TransactionPutOptions = {}): void {
-    assertOptions(options, ["ttlMs", "lease", "keepLifetime"]);
+    assertOptions(options, ["ttlMs", "expiresAt", "lease", "keepLifetime"]);
     const { lease, ...binding } = options;
+    if (binding.expiresAt !== undefined) binding.expiresAt = epochMsOf("expiresAt", binding.expiresAt);
     if (lease !== undefined) assertInteger("the id of the lease", lease?.id, 1, MAX_SAFE_INTEGER);
     // A copy, because the caller may use its buffer again before the commit.
     const bytes = new Uint8Array(encodeWith(this.#codec, value));

@@ -6,6 +6,7 @@ import type { WaitOptions } from "../signals.ts";
 /** How long a key exists that a transaction puts. At most one of them. Default: until it is deleted. */
 export interface TransactionPutOptions {
   readonly ttlMs?: number;
+  readonly expiresAt?: Date | number;
   readonly lease?: { readonly id: number };
   readonly keepLifetime?: boolean;
 }

@@ -33,20 +33,23 @@ import {
   assertWatchRequest,
   assertWriteCommand,
   encodeContinuation,
+  environmentOf,
+  hasDates,
   plainEnvironment,
   scanQuery,
   setEnvironment,
   STORE_SIGNATURES,
+  withDurations,
   WRITE_LEVEL_MAX,
   writeRefusalError,
 } from "@aspenjs/api/internal";
 import type { ChangeContext } from "../commands/key-changes.ts";
 import { writeLevelEntry } from "../commands/raise-write-level.ts";
-import { AllLeases } from "../leases/all-leases.ts";
-import { applyLeaseAction } from "../leases/lease-actions.ts";
 import { applyWrite } from "../commands/write-interpreter.ts";
 import { copyOf, MemoryTable } from "../keys/memory-table.ts";
 import { scanTable } from "../keys/scan-page.ts";
+import { AllLeases } from "../leases/all-leases.ts";
+import { applyLeaseAction } from "../leases/lease-actions.ts";
 import { LeaseTable } from "../leases/lease-table.ts";
 import { assertStillWanted } from "./call-gate.ts";
 import { ExpiryTimer } from "./expiry-timer.ts";
@@ -94,7 +97,8 @@ class MemoryKeyValueStore implements KeyValueStore {
     assertStillWanted(options);
     assertWriteCommand(command);
     this.#catchUp();
-    const outcome = applyWrite(command, this.#nextEntry());
+    const timed = hasDates(command) ? withDurations(command, environmentOf(this).clock.wallMs()) : command;
+    const outcome = applyWrite(timed, this.#nextEntry());
     this.#expiry.dueAtMs = Math.min(this.#expiry.dueAtMs, this.#earliestOf(this.#granted.takeChanges()));
     if (outcome.kind === "refused") throw writeRefusalError(outcome.reason);
     return outcome.result as WriteResultOf<Command>;

@@ -10,6 +10,7 @@ import type { Report } from "../../output/report.ts";
 import { readValue } from "./kv-arguments.ts";
 import {
   bindingOf,
+  expiresAtOption,
   keepLifetimeOption,
   leaseOption,
   LIFETIME_NOTES,
@@ -39,6 +40,7 @@ export function kvCasCommand(): AspenCommand {
     .option("--expect-revision <revision>", "expect that the key was last modified at this revision", countParser(1))
     .addOption(leaseOption())
     .addOption(ttlOption())
+    .addOption(expiresAtOption())
     .addOption(keepLifetimeOption())
     .notes(LIFETIME_NOTES)
     .examples(

@@ -1,16 +1,17 @@
 import type { LeaseBinding, LeaseId } from "@aspenjs/api";
 import { Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
-import { parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";
+import { parseDate, parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";
 
 export interface LifetimeOptions {
   readonly lease?: LeaseId;
   readonly ttl?: number;
+  readonly expiresAt?: number;
   readonly keepLifetime?: boolean;
 }
 
 export const LIFETIME_NOTES = `
-Without --lease, --ttl and --keep-lifetime, the key loses its lease or time to live, and stays until it is deleted.
+Without --lease, --ttl, --expires-at and --keep-lifetime, the key loses its lease or time to live.
 `;
 
 export function leaseOption(): Option {
@@ -25,6 +26,12 @@ export function ttlOption(): Option {
   );
 }
 
+export function expiresAtOption(): Option {
+  return new Option("--expires-at <date>", "delete the key at this time, such as 2030-01-31T09:00Z")
+    .argParser(argParser(parseDate))
+    .conflicts(["lease", "ttl", "keepLifetime"]);
+}
+
 export function keepLifetimeOption(): Option {
   return new Option("--keep-lifetime", "keep the key's lease, or the time that it has left").conflicts([
     "lease",
@@ -32,8 +39,9 @@ export function keepLifetimeOption(): Option {
   ]);
 }
 
-export function bindingOf({ lease, ttl, keepLifetime }: LifetimeOptions): LeaseBinding {
+export function bindingOf({ lease, ttl, expiresAt, keepLifetime }: LifetimeOptions): LeaseBinding {
   if (lease !== undefined) return { leaseId: lease };
   if (ttl !== undefined) return { ttlMs: ttl };
+  if (expiresAt !== undefined) return { expiresAt };
   return keepLifetime === true ? { keepLifetime } : {};
 }

@@ -14,10 +14,11 @@ import type { Invocation } from "../../invocation/invocation.ts";
 import { entryJson, entryTable } from "../../output/entry-output.ts";
 import type { Report } from "../../output/report.ts";
 import { showBytes } from "../../output/transfer-progress.ts";
-import { watchForInterruption } from "../../terminal/interruption.ts";
 import { commandWord } from "../../terminal/command-word.ts";
+import { watchForInterruption } from "../../terminal/interruption.ts";
 import {
   bindingOf,
+  expiresAtOption,
   keepLifetimeOption,
   leaseOption,
   LIFETIME_NOTES,
@@ -50,6 +51,7 @@ export function kvPutCommand(): AspenCommand {
     .option("--prev", "print the previous entry")
     .addOption(leaseOption())
     .addOption(ttlOption())
+    .addOption(expiresAtOption())
     .addOption(keepLifetimeOption())
     .notes(LIFETIME_NOTES)
     .examples(

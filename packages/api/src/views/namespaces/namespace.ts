@@ -81,6 +81,7 @@ class KeyNamespace extends TextCalls implements Namespace {
   readonly name: string;
   readonly prefix: string;
   readonly readBlob: ReadBlob | undefined;
+  readonly clusterTime: KeyValueStore["clusterTime"];
   readonly #store: KeyValueStore;
   readonly #keys: NamespaceKeys;
 
@@ -90,6 +91,7 @@ class KeyNamespace extends TextCalls implements Namespace {
     this.prefix = prefix;
     this.#store = store;
     this.readBlob = blobReaderOf(store);
+    this.clusterTime = store.clusterTime?.bind(store);
     this.#keys = new NamespaceKeys(prefix);
     setEnvironment(this, environmentOf(store));
     setOrigin(this, { store, prefix });

@@ -42,7 +42,7 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
   async put(key: string, value: Value, options?: PutOptions): Promise<{ readonly revision: Revision }> {
     SHORT_SIGNATURES.put(key, value, options);
     const coder = this.coder();
-    const command = { kind: "set", key, value: coder.encode(key, value), ...lifetimeOf(options) } as const;
+    const command = { kind: "set", key, value: coder.encode(key, value), ...lifetimeOf(coder.store, options) } as const;
     const { revision } = await coder.store.write(command, callOptionsOf(options));
     return { revision };
   }
@@ -85,7 +85,12 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
     const coder = this.coder();
     const call = callOptionsOf(options);
     const wanted = expected === undefined ? undefined : coder.encode(key, expected);
-    const swap = { kind: "compareAndSwap", key, value: coder.encode(key, value), ...lifetimeOf(options) } as const;
+    const swap = {
+      kind: "compareAndSwap",
+      key,
+      value: coder.encode(key, value),
+      ...lifetimeOf(coder.store, options),
+    } as const;
     let condition: Expected = wanted === undefined ? { kind: "absent" } : { kind: "value", value: wanted };
     for (;;) {
       const result: CompareResult = await coder.store.write({ ...swap, expected: condition }, call);

@@ -9,13 +9,13 @@ import type { WatchView } from "../watch-view.ts";
 /** How current a read must be, and how long it may take. */
 export interface GetOptions extends CallOptions, ReadOptions {}
 
-/** Gives the key another lifetime. At most one of `ttlMs`, `lease` and `leaseId`. */
-export interface UpdateOptions extends CallOptions, Pick<LeaseBinding, "ttlMs" | "leaseId"> {
+/** Gives the key another lifetime. At most one of `ttlMs`, `expiresAt`, `lease` and `leaseId`. */
+export interface UpdateOptions extends CallOptions, Pick<LeaseBinding, "ttlMs" | "expiresAt" | "leaseId"> {
   /** The key is deleted when this lease ends. */
   readonly lease?: { readonly id: LeaseId } | LeaseId;
 }
 
-/** At most one of `ttlMs`, `lease`, `leaseId` and `keepLifetime`. Without any, the key does not expire. */
+/** At most one of `ttlMs`, `expiresAt`, `lease`, `leaseId` and `keepLifetime`. Without any, the key does not expire. */
 export interface PutOptions extends UpdateOptions {
   /** The key keeps its lease, or the time that it has left. */
   readonly keepLifetime?: boolean;

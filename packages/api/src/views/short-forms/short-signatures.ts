@@ -1,22 +1,31 @@
 /** The arguments of the short forms. Their options are new, so every unknown one is refused. */
 import * as is from "../../arguments/shapes.ts";
+import { date } from "../../arguments/command-shapes.ts";
 import { CALL_FIELDS, options, signature } from "../../arguments/signature.ts";
 import type { CallOptions } from "../../call-options.ts";
+import type { KeyValueStore } from "../../key-value-store.ts";
 import { assertLeaseBinding } from "../../leases/lease-validation.ts";
 import type { LeaseBinding } from "../../leases/lease.ts";
 import { READ_CONSISTENCIES, READ_FALLBACKS } from "../../reads/read.ts";
+import { epochMsOf, ttlUntil } from "../../writes/dates.ts";
+import { environmentOf } from "../environment/environment.ts";
 import type { PutOptions } from "./short-forms.ts";
 
 const lease = is.where(
   "a lease or its id",
   (value) => typeof value === "number" || (is.isFields(value) && typeof value["id"] === "number"),
 );
-const LIFETIME_FIELDS = { ttlMs: is.optional(is.number), lease: is.optional(lease), leaseId: is.optional(is.number) };
+const LIFETIME_FIELDS = {
+  ttlMs: is.optional(is.number),
+  expiresAt: is.optional(date),
+  lease: is.optional(lease),
+  leaseId: is.optional(is.number),
+};
 
 const oneLifetime: is.Shape = (value) => {
-  const { ttlMs, lease: held, leaseId, keepLifetime } = value as PutOptions;
-  const given = [ttlMs, held, leaseId, keepLifetime || undefined].filter((field) => field !== undefined);
-  return given.length <= 1 ? undefined : " must have at most one of ttlMs, lease, leaseId and keepLifetime";
+  const { ttlMs, expiresAt, lease: held, leaseId, keepLifetime } = value as PutOptions;
+  const given = [ttlMs, expiresAt, held, leaseId, keepLifetime || undefined].filter((field) => field !== undefined);
+  return given.length <= 1 ? undefined : " must have at most one of ttlMs, expiresAt, lease, leaseId and keepLifetime";
 };
 
 function only(fields: Readonly<Record<string, is.Shape>>): is.Shape {
@@ -73,10 +82,14 @@ export const SHORT_SIGNATURES = {
 const NO_LIFETIME: LeaseBinding = {};
 
 /** The fields of a command for the lifetime that the options name. @throws AspenError `invalid_request` */
-export function lifetimeOf(given: PutOptions | undefined): LeaseBinding {
+export function lifetimeOf(store: KeyValueStore, given: PutOptions | undefined): LeaseBinding {
   if (given === undefined) return NO_LIFETIME;
   const { ttlMs, lease: held = given.leaseId, keepLifetime } = given;
   if (keepLifetime === true) return { keepLifetime };
+  if (given.expiresAt !== undefined) {
+    const expiresAt = epochMsOf("expiresAt", given.expiresAt);
+    return store.clusterTime ? { expiresAt } : { ttlMs: ttlUntil(expiresAt, environmentOf(store).clock.wallMs()) };
+  }
   const leased = held === undefined ? NO_LIFETIME : { leaseId: typeof held === "number" ? held : held.id };
   const lifetime = ttlMs === undefined ? leased : { ttlMs };
   assertLeaseBinding(lifetime);

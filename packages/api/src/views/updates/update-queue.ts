@@ -178,7 +178,8 @@ export class UpdateQueue {
 
 function canShare(first: UpdateCall, other: UpdateCall): boolean {
   const [left, right] = [first.options.lifetime, other.options.lifetime];
-  return !first.isAlone && !other.isAlone && left.ttlMs === right.ttlMs && left.leaseId === right.leaseId;
+  const isSame = left.ttlMs === right.ttlMs && left.expiresAt === right.expiresAt && left.leaseId === right.leaseId;
+  return !first.isAlone && !other.isAlone && isSame;
 }
 
 function swapOf({ options }: UpdateCall, entry: KeyValueEntry | undefined, value: Uint8Array): CompareAndSwapCommand {
@@ -186,7 +187,8 @@ function swapOf({ options }: UpdateCall, entry: KeyValueEntry | undefined, value
   const swap = { kind: "compareAndSwap", key, value, ...lifetime } as const;
   if (entry === undefined) return { ...swap, expected: { kind: "absent" } };
   // Only where there is a lifetime to keep, because nodes of earlier releases do not know the field.
-  const isKept = entry.leaseId !== undefined && lifetime.ttlMs === undefined && lifetime.leaseId === undefined;
+  const isKept =
+    entry.leaseId !== undefined && (lifetime.ttlMs ?? lifetime.expiresAt ?? lifetime.leaseId) === undefined;
   const expected = { kind: "modRevision", modRevision: entry.modRevision } as const;
   return { ...swap, expected, ...(isKept ? { keepLifetime: true } : {}) };
 }

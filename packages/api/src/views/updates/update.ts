@@ -27,7 +27,7 @@ export function update<Value>(
 ): Promise<Value | undefined> {
   const { store } = coder;
   assertUserKey(key);
-  const lifetime = lifetimeOf(options);
+  const lifetime = lifetimeOf(store, options);
   const { deadlineMs = 1 } = options ?? {};
   if (!(deadlineMs > 0 && deadlineMs <= DEADLINE_MS_MAX)) {
     throw new AspenError("invalid_request", `a deadline is more than 0 and at most ${DEADLINE_MS_MAX} ms`);

@@ -49,3 +49,10 @@ export function lastOccurrence(next: NextOccurrence, firstMs: number, untilMs: n
   }
   return lastMs;
 }
+
+export const AHEAD_MS_MAX = 60_000;
+
+/** Whether a clock that was ahead has moved a schedule past occurrences that are still to come. */
+export function isAhead(next: NextOccurrence, positionMs: number | null, clusterMs: number | undefined): boolean {
+  return clusterMs !== undefined && (positionMs ?? Infinity) > (next(clusterMs + AHEAD_MS_MAX) ?? Infinity);
+}

@@ -1,5 +1,5 @@
 /**
- * Adds the jobs of a queue's schedules when the wall clock says so. Any number of processes may do it at once.
+ * Adds the jobs of a queue's schedules when the clocks of the cluster say so. Any number of processes may do it at once.
  *
  * Invariants
  * QC1  Jobs are added in the transaction that moves their schedule past their occurrences, and only if the schedule is
@@ -18,7 +18,7 @@ import { follow } from "../follow.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import { storedValue, type Stored } from "../stored-job.ts";
-import { lastOccurrence, occurrencesOf, type CronLibrary } from "./occurrences.ts";
+import { AHEAD_MS_MAX, lastOccurrence, occurrencesOf, type CronLibrary } from "./occurrences.ts";
 import { scheduleOf, type ScheduleHeader } from "./stored-schedule.ts";
 
 /** Timers do not follow the wall clock when it is set or the machine sleeps. */
@@ -62,6 +62,7 @@ class Scheduler {
   readonly #stopped: Promise<unknown>;
   /** A schedule is left out from when it is due until the watch reports its change. */
   readonly #known = new Map<string, Known>();
+  readonly #ahead = new Set<string>();
   #sleep: AnySignal | undefined;
   #library: CronLibrary | undefined;
 
@@ -139,30 +140,46 @@ class Scheduler {
   }
 
   async #run(): Promise<void> {
-    const { clock } = this.#parts.context;
+    const { context } = this.#parts;
+    const { clock, store } = context;
+    const { signal } = this.#stopping;
     while (this.isRunning) {
       const sleep = new AnySignal(this.#stopping.signal);
       this.#sleep = sleep;
       let nextMs = Infinity;
-      const nowMs = clock.wallMs();
+      const isAsking = this.#known.size > 0 && store.clusterTime !== undefined;
+      const clusterMs = isAsking
+        ? await persist(context, signal, async () => store.clusterTime?.({ signal }))
+        : undefined;
+      const [startMs, localStartMs] = [clusterMs ?? clock.wallMs(), clock.nowMs()];
+      const nowMs = (): number => Math.floor(startMs + (clock.nowMs() - localStartMs));
       const writes: Promise<void>[] = [];
       for (const [key, schedule] of this.#known) {
         const dueMs = schedule.header.next ?? Infinity;
-        if (dueMs > nowMs) nextMs = Math.min(nextMs, dueMs);
-        else if (writes.push(this.#addJobs(key, schedule)) === WRITES_AT_A_TIME) await Promise.all(writes.splice(0));
+        if (schedule.header.last > (clusterMs ?? Infinity) + AHEAD_MS_MAX) this.#reportAhead(key);
+        if (dueMs > startMs) nextMs = Math.min(nextMs, dueMs);
+        else if (writes.push(this.#addJobs(key, schedule, nowMs())) === WRITES_AT_A_TIME)
+          await Promise.all(writes.splice(0));
       }
       await Promise.all(writes);
       if (nextMs === Infinity) await new Promise<void>((resolve) => void onAbort(sleep.signal, resolve));
-      else await pause(clock, Math.min(TIMER_MS_MAX, Math.max(0, nextMs - clock.wallMs())), sleep.signal);
+      else await pause(clock, Math.min(TIMER_MS_MAX, Math.max(0, nextMs - nowMs())), sleep.signal);
       sleep.detach();
     }
   }
 
-  async #addJobs(key: string, schedule: Known): Promise<void> {
+  #reportAhead(key: string): void {
+    if (this.#ahead.has(key)) return;
+    this.#ahead.add(key);
+    const message = `a wrong clock has moved the schedule "${key}" into the future; define it again to move it back`;
+    this.#report(new AspenError("conflict", message, { details: { key } }));
+  }
+
+  async #addJobs(key: string, schedule: Known, nowMs: number): Promise<void> {
     this.#known.delete(key);
     const isUnchanged = { key, target: "modRevision", operator: "=", number: schedule.modRevision } as const;
     try {
-      await this.#write(transaction(this.#stepsOf(key, schedule), [isUnchanged]));
+      await this.#write(transaction(this.#stepsOf(key, schedule, nowMs), [isUnchanged]));
     } catch (error) {
       // One schedule that this process cannot run, perhaps for its time zone, must not stop the others.
       if (!AspenError.isCode(error, "invalid_request")) throw error;
@@ -185,8 +202,7 @@ class Scheduler {
     }
   }
 
-  #stepsOf(key: string, { header, payload, library }: Known): TransactionOperation[] {
-    const nowMs = Math.floor(this.#parts.context.clock.wallMs());
+  #stepsOf(key: string, { header, payload, library }: Known, nowMs: number): TransactionOperation[] {
     const nextAfter = occurrencesOf(library, header.cron, header.timeZone);
     let atMs = header.next ?? undefined;
     if (atMs !== undefined && header.missed === "last") atMs = lastOccurrence(nextAfter, atMs, nowMs);

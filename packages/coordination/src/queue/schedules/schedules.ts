@@ -10,7 +10,7 @@ import { prefixRange } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import type { Queue, Schedule, ScheduleOptions } from "../queue.ts";
 import { storedValue } from "../stored-job.ts";
-import { assertCronTexts, occurrencesOf } from "./occurrences.ts";
+import { assertCronTexts, isAhead, occurrencesOf } from "./occurrences.ts";
 import { releaseScheduler, useScheduler } from "./scheduler.ts";
 import { scheduleOf } from "./stored-schedule.ts";
 
@@ -70,11 +70,13 @@ async function define<Job>(parts: QueueParts<Job>, key: string, options: Schedul
   const nextAfter = occurrencesOf(await loadCron(call.signal, parts.context.closing), cron, timeZone);
   for (;;) {
     const { entry } = await store.get({ key }, call);
-    const before = entry === undefined ? undefined : scheduleOf(entry.value)?.header;
+    const clusterMs = await store.clusterTime?.(call);
+    const stored = entry === undefined ? undefined : scheduleOf(entry.value)?.header;
+    const isSame = stored?.cron === cron && stored.timeZone === timeZone;
+    const before = stored && isAhead(nextAfter, isSame ? stored.next : stored.last, clusterMs) ? undefined : stored;
     const last = before?.last ?? 0;
     // The same times keep their position, so a restart neither skips an occurrence nor repeats one.
-    const next =
-      before?.cron === cron && before.timeZone === timeZone ? before.next : nextAfter(Math.max(last, clock.wallMs()));
+    const next = before && isSame ? before.next : nextAfter(Math.max(last, clusterMs ?? clock.wallMs()));
     if (next === undefined) {
       throw new AspenError("invalid_request", `the cron expression "${cron}" has no future occurrence`);
     }

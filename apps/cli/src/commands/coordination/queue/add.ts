@@ -1,6 +1,7 @@
 import type { AddedJob, JobOptions } from "@aspenjs/coordination";
 import { encodeText, formatCount, parseDuration, printable, UsageError } from "@aspenjs/operator/internal";
 import { argParser, countParser } from "../../../arguments/arg-parser.ts";
+import { parseDate } from "../../../arguments/lease-argument.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { EXIT_CODES } from "../../../exit-code.ts";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";
@@ -13,7 +14,7 @@ import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
 import { readJobs } from "./job-source.ts";
 import { queueOf } from "./payload.ts";
 
-interface AddOptions extends ScopeOptions, Pick<JobOptions, "id" | "priority" | "group" | "attempts"> {
+interface AddOptions extends ScopeOptions, Pick<JobOptions, "id" | "runAt" | "priority" | "group" | "attempts"> {
   readonly file?: string;
   readonly text?: boolean;
   readonly delay?: number;
@@ -33,6 +34,7 @@ export function queueAddCommand(): AspenCommand {
     .option("--text", "each job is a string, even if it looks like JSON")
     .option("--id <id>", "add nothing while a job with this ID waits or runs")
     .option("--delay <duration>", "do not start before this time has passed", argParser(waitMsOf))
+    .option("--run-at <date>", "do not start before this time, such as 2030-01-31T09:00Z", argParser(parseDate))
     .option("--priority <n>", "from -1000 to 1000; higher numbers start first (default: 0)", argParser(priorityOf))
     .option("--group <group>", "the jobs of a group run one at a time, in order")
     .option("--attempts <n>", "how often a job is tried (default: 3)", countParser(1))
@@ -41,6 +43,9 @@ export function queueAddCommand(): AspenCommand {
     .run(async (invocation, name: string, text: string | undefined, options: AddOptions) => {
       const { file, id, text: isText = false } = options;
       if (file !== undefined && text !== undefined) throw new UsageError("specify either a job or --file");
+      if (options.delay !== undefined && options.runAt !== undefined) {
+        throw new UsageError("specify either --delay or --run-at");
+      }
       const isRead = text === undefined || text === "-";
       if (isRead && file === undefined && invocation.host.terminal.input.isTty) {
         invocation.hint("type one job on each line, and then Ctrl-D");
@@ -69,9 +74,9 @@ function priorityOf(text: string): number {
 
 /** Stops after the current batch at Ctrl-C. */
 function addAll(invocation: Invocation, name: string, jobs: Uint8Array[], options: AddOptions): Promise<AddedJob[]> {
-  const { id, priority, group, attempts, delay: delayMs, backoff: backoffMs } = options;
+  const { id, priority, group, attempts, runAt, delay: delayMs, backoff: backoffMs } = options;
   const backoff = backoffMs === undefined ? undefined : { delayMs: backoffMs };
-  const given = { id, priority, group, attempts, delayMs, backoff };
+  const given = { id, priority, group, attempts, runAt, delayMs, backoff };
   const jobOptions: JobOptions = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
   return withScope(invocation, options, async (scope) => {
     const queue = queueOf(scope, name);

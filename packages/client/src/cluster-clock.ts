@@ -1,0 +1,63 @@
+import { AspenError, type CallOptions, type Clock, type WriteCommand } from "@aspenjs/api";
+import { withDurations } from "@aspenjs/api/internal";
+import type { CallDriver } from "./calls/call-driver.ts";
+import type { PendingCall } from "./calls/pending-call.ts";
+
+/** How long an answer is used. */
+const READING_AGE_MS_MAX = 1_000;
+/** The local clock has no delay, so it tells the date if it is this close to that of the cluster. */
+const OWN_CLOCK_MS = 250;
+
+/** The date by the clocks of the cluster. Calls that need it at about the same time share one question. */
+export class ClusterClock {
+  readonly #driver: CallDriver;
+  readonly #clock: Clock;
+  #reading: { readonly wallMs?: number | undefined; readonly atMs: number } = { atMs: -Infinity };
+  #asking: Promise<void> | undefined;
+
+  constructor(driver: CallDriver, clock: Clock) {
+    this.#driver = driver;
+    this.#clock = clock;
+  }
+
+  async read(options: CallOptions | undefined): Promise<number | undefined> {
+    const clock = this.#clock;
+    if (clock.nowMs() - this.#reading.atMs > READING_AGE_MS_MAX) {
+      await this.#driver.run({ ...options, repeatability: "repeatable", isInternal: true }, async (call) => {
+        // The question of another call may end at its deadline, which need not be that of this one.
+        while (this.#asking !== undefined) await this.#asking;
+        if (clock.nowMs() - this.#reading.atMs <= READING_AGE_MS_MAX) return;
+        call.assertPending();
+        const asked = this.#ask(call);
+        const done = (): void => (this.#asking = undefined);
+        this.#asking = asked.then(done, done);
+        await asked;
+      });
+    }
+    const { wallMs, atMs } = this.#reading;
+    if (wallMs === undefined) return undefined;
+    const [ownMs, clusterMs] = [clock.wallMs(), wallMs + clock.nowMs() - atMs];
+    return Math.floor(Math.abs(ownMs - clusterMs) < OWN_CLOCK_MS ? ownMs : clusterMs);
+  }
+
+  /** The command with durations in place of its dates. */
+  async convert(
+    prepared: WriteCommand | Promise<WriteCommand>,
+    options: CallOptions | undefined,
+  ): Promise<WriteCommand> {
+    const command = await prepared;
+    return withDurations(command, (await this.read(options)) ?? this.#clock.wallMs());
+  }
+
+  async #ask(call: PendingCall): Promise<void> {
+    const request = { kind: "getTime" } as const;
+    const wallMs = await this.#driver
+      .request(call, request.kind, () => request)
+      .catch((error: unknown) => {
+        // Nodes of earlier releases do not know the question.
+        if (!AspenError.isCode(error, "invalid_request")) throw error;
+        return undefined;
+      });
+    this.#reading = { wallMs, atMs: this.#clock.nowMs() };
+  }
+}
