@@ -74,6 +74,15 @@ test("copies of the last release are upgraded in turn: no call fails, nothing is
   );
   const running = [...earlier];
   await Promise.all(running.map((copy) => copy.advance()));
+  await using holder = await connect(await readFile(join(root, "0/ticket"), "utf8"));
+  const hold = await holder.lock("held");
+  const expiresAt = Date.now() + 3_600_000;
+  await holder.put("session", "ada", { expiresAt });
+  await holder.queue("later").add("far", { runAt: expiresAt });
+  const soonMs = Date.now() + 5_000;
+  await holder.queue("later").add("soon", { delayMs: 5_000 });
+  const runs = [];
+  holder.queue("later").work((job) => runs.push({ job, isEarly: Date.now() < soonMs }));
   for (const [place, old] of earlier.entries()) {
     await old.stop();
     // The other two are a majority only together, and at the second step they are of different releases.
@@ -81,6 +90,10 @@ test("copies of the last release are upgraded in turn: no call fails, nothing is
     running[place] = startCopy(CURRENT, `current-${place}`, old.options);
     await Promise.all(running.map((copy) => copy.advance()));
   }
+  await expect.poll(() => runs, { timeout: STEP_MS_MAX }).toEqual([{ job: "soon", isEarly: false }]);
+  expect(hold.isHeld).toBe(true);
+  expect(await holder.ttl("session")).toBeGreaterThan(expiresAt - Date.now() - 50);
+  await holder.close();
 
   const readers: AspenClient[] = [];
   onTestFinished(async () => void (await Promise.all(readers.map((aspen) => aspen.close()))));

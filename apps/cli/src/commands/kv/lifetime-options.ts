@@ -1,7 +1,8 @@
 import type { LeaseBinding, LeaseId } from "@aspenjs/api";
 import { Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
-import { parseDate, parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";
+import { parseDate } from "../../arguments/date-argument.ts";
+import { parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";
 
 export interface LifetimeOptions {
   readonly lease?: LeaseId;
