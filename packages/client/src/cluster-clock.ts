@@ -1,4 +1,4 @@
-import { AspenError, type CallOptions, type Clock, type WriteCommand } from "@aspenjs/api";
+import { AspenError, type Clock, type WriteCommand } from "@aspenjs/api";
 import { withDurations } from "@aspenjs/api/internal";
 import type { CallDriver } from "./calls/call-driver.ts";
 import type { PendingCall } from "./calls/pending-call.ts";
@@ -19,20 +19,19 @@ export class ClusterClock {
     this.#driver = driver;
     this.#clock = clock;
   }
-
-  async read(options: CallOptions | undefined): Promise<number | undefined> {
+  async read(call: PendingCall): Promise<number | undefined> {
     const clock = this.#clock;
-    if (clock.nowMs() - this.#reading.atMs > READING_AGE_MS_MAX) {
-      await this.#driver.run({ ...options, repeatability: "repeatable", isInternal: true }, async (call) => {
-        // The question of another call may end at its deadline, which need not be that of this one.
-        while (this.#asking !== undefined) await this.#asking;
-        if (clock.nowMs() - this.#reading.atMs <= READING_AGE_MS_MAX) return;
-        call.assertPending();
+    const oldestMs = clock.nowMs() - READING_AGE_MS_MAX;
+    while (this.#reading.atMs < oldestMs) {
+      call.assertPending();
+      // If the question of another call fails, for example at its deadline, this one asks.
+      if (this.#asking !== undefined) await this.#asking;
+      else {
         const asked = this.#ask(call);
         const done = (): void => (this.#asking = undefined);
         this.#asking = asked.then(done, done);
         await asked;
-      });
+      }
     }
     const { wallMs, atMs } = this.#reading;
     if (wallMs === undefined) return undefined;
@@ -41,12 +40,8 @@ export class ClusterClock {
   }
 
   /** The command with durations in place of its dates. */
-  async convert(
-    prepared: WriteCommand | Promise<WriteCommand>,
-    options: CallOptions | undefined,
-  ): Promise<WriteCommand> {
-    const command = await prepared;
-    return withDurations(command, (await this.read(options)) ?? this.#clock.wallMs());
+  async convert(call: PendingCall, command: WriteCommand): Promise<WriteCommand> {
+    return withDurations(command, (await this.read(call)) ?? this.#clock.wallMs());
   }
 
   async #ask(call: PendingCall): Promise<void> {

@@ -6,6 +6,7 @@ import { ValueStreams } from "./blobs/value-streams.ts";
 import { CallDriver } from "./calls/call-driver.ts";
 import { deadlineOf } from "./calls/pending-call.ts";
 import type { ClientTransport } from "./client-transport.ts";
+import { ClusterClock } from "./cluster-clock.ts";
 import { EndpointSelector } from "./connections/endpoint-selector.ts";
 import { NodeConnections } from "./connections/node-connections.ts";
 import { limits } from "./limits.ts";
@@ -129,7 +130,7 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
     log,
     streams: new ValueStreams(shared),
     connections,
-    session: new WriteSession(driver, clock, random),
+    session: new WriteSession(driver, clock, random, new ClusterClock(driver, options.testing?.clocks.clock ?? clock)),
     transport,
     logger,
     clock,

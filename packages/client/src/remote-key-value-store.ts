@@ -179,6 +179,11 @@ export class RemoteKeyValueStore implements LargeValueStore {
     }
   }
 
+  async clusterTime(options?: CallOptions): Promise<number | undefined> {
+    STORE_SIGNATURES.clusterTime(options);
+    return this.#driver.run({ ...options, repeatability: "repeatable" }, (call) => this.#session.time.read(call));
+  }
+
   async getLease(request: GetLeaseRequest, options?: CallOptions): Promise<GetLeaseResult> {
     STORE_SIGNATURES.getLease(request, options);
     return this.#read(request, getLeaseStatusRequest(request), options);

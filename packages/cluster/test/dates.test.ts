@@ -32,7 +32,7 @@ test.each([
     "update",
     (options) => ahead.put("a/key", "", { ttlMs: 9_000 }).then(() => ahead.update("a/key", () => "b", options)),
   ],
-  ["a transaction", (options) => ahead.transaction((tx) => tx.put("a/key", "", options))],
+  ["a transaction", (options) => ahead.transact((tx) => tx.put("a/key", "", options))],
   ["a large value", (options) => ahead.store.write({ kind: "set", key: "a/key", value: large, ...options })],
   ["putStream", (options) => ahead.store.putStream({ key: "a/key", source: large, ...options })],
 ])("expiresAt of %s follows the clocks of the majority", async (_name, write) => {

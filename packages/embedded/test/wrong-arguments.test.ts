@@ -266,7 +266,7 @@ describe.each([
   const entry = { key: "ignored/k", value: bytes, createRevision: 1, modRevision: 2, version: 2 };
 
   test.each<[object, string, unknown[], string]>([
-    ...["expected", "ttl", "TTL_MS", "ex", "nx", "lease", "leaseID", "expiresAt", "modRevision", "prevKv"].flatMap(
+    ...["expected", "ttl", "TTL_MS", "ex", "nx", "lease", "leaseID", "expireAt", "modRevision", "prevKv"].flatMap(
       (field): [object, string, unknown[], string][] => [
         [store, "write", [{ ...set, [field]: 5 }], field],
         [typed, "put", [{ ...pair, [field]: 5 }], field],

@@ -20,8 +20,9 @@ export const APPEND: Definition<AppendStep> = {
       throw new AspenError("key_too_large", message, { details: { size, max } });
     }
     assertValue(value);
-    if (dueAt !== undefined && delayMs !== 0)
+    if (dueAt !== undefined && delayMs !== 0) {
       throw new AspenError("invalid_request", "give delayMs or dueAt, not both");
+    }
     assertInteger("delayMs", delayMs, 0, limits.leaseTtlMsMax);
     if (leaseId !== undefined) assertLeaseId(leaseId);
   },

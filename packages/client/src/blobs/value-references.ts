@@ -16,12 +16,13 @@ export class ValueReferences {
 
   /** Sets a key to a blob once the cluster has it. Later writes to the key wait for that. */
   async set(
-    { key, leaseId, ttlMs, keepLifetime = false }: LeaseBinding & { readonly key: string },
+    { key, leaseId, ttlMs, expiresAt, keepLifetime = false }: LeaseBinding & { readonly key: string },
     blob: ValueBlob | Promise<ValueBlob>,
     options: CallOptions | undefined,
   ): Promise<SetResult> {
     const binding = { ...(leaseId === undefined ? {} : { leaseId }), ...(ttlMs === undefined ? {} : { ttlMs }) };
-    const command = { kind: "set", key, value: new Uint8Array(0), keepLifetime, ...binding } as const;
+    const date = expiresAt === undefined ? {} : { expiresAt };
+    const command = { kind: "set", key, value: new Uint8Array(0), keepLifetime, ...binding, ...date } as const;
     const storing = Promise.resolve(blob).then((stored) => ({ ...command, value: encodeValueBlob(stored) }));
     return (await this.#session.write(command, options, storing)) as SetResult;
   }

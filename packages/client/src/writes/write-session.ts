@@ -24,12 +24,13 @@ import {
   type WriteCommand,
   type WriteResult,
 } from "@aspenjs/api";
-import { reachOfWrite, writeRefusalError } from "@aspenjs/api/internal";
+import { hasDates, reachOfWrite, writeRefusalError } from "@aspenjs/api/internal";
 import { protocolLimits, type SessionReference } from "@aspenjs/protocol";
 import { assert } from "@aspenjs/runtime/internal";
 import type { CallDriver } from "../calls/call-driver.ts";
 import type { PendingCall, SharedCall } from "../calls/pending-call.ts";
 import type { RetryPolicy } from "../calls/retry-policy.ts";
+import type { ClusterClock } from "../cluster-clock.ts";
 import { limits } from "../limits.ts";
 import { SessionWindow } from "./session-window.ts";
 import { WriteOrder, type Reach, type Turn } from "./write-order.ts";
@@ -68,6 +69,7 @@ type WriteTurn = Turn<SentWrite>;
 const NONE: SessionState = { kind: "none" };
 
 export class WriteSession {
+  readonly time: ClusterClock;
   readonly #driver: CallDriver;
   readonly #random: Random;
   readonly #clock: Clock;
@@ -76,7 +78,8 @@ export class WriteSession {
   #attemptCount = 0;
   #unorderedUntilMs: number | undefined;
 
-  constructor(driver: CallDriver, clock: Clock, random: Random) {
+  constructor(driver: CallDriver, clock: Clock, random: Random, time: ClusterClock) {
+    this.time = time;
     this.#driver = driver;
     this.#clock = clock;
     this.#random = random;
@@ -111,11 +114,12 @@ export class WriteSession {
     return sequence === undefined ? undefined : referenceOf({ session: state, sequence });
   }
 
-  async #write(call: PendingCall, command: WriteCommand, turn: WriteTurn, hasBlobs: boolean): Promise<WriteResult> {
+  async #write(call: PendingCall, given: WriteCommand, turn: WriteTurn, hasBlobs: boolean): Promise<WriteResult> {
     let number: WriteNumber | undefined;
     let reference: SessionReference | undefined;
     let earlyCount = 0;
     turn.call = call;
+    const command = hasDates(given) ? await this.time.convert(call, given) : given;
     const wait = (): Promise<void> | undefined => this.#waitForEarlier(call, command, turn, earlyCount);
     for (;;) {
       call.assertPending();

@@ -158,8 +158,9 @@ class Scheduler {
         const dueMs = schedule.header.next ?? Infinity;
         if (schedule.header.last > (clusterMs ?? Infinity) + AHEAD_MS_MAX) this.#reportAhead(key);
         if (dueMs > startMs) nextMs = Math.min(nextMs, dueMs);
-        else if (writes.push(this.#addJobs(key, schedule, nowMs())) === WRITES_AT_A_TIME)
+        else if (writes.push(this.#addJobs(key, schedule, nowMs())) === WRITES_AT_A_TIME) {
           await Promise.all(writes.splice(0));
+        }
       }
       await Promise.all(writes);
       if (nextMs === Infinity) await new Promise<void>((resolve) => void onAbort(sleep.signal, resolve));
