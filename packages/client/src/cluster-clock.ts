@@ -28,8 +28,8 @@ export class ClusterClock {
       if (this.#asking !== undefined) await this.#asking;
       else {
         const asked = this.#ask(call);
-        const done = (): void => (this.#asking = undefined);
-        this.#asking = asked.then(done, done);
+        const forget = (): void => (this.#asking = undefined);
+        this.#asking = asked.then(forget, forget);
         await asked;
       }
     }

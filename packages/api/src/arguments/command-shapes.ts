@@ -4,6 +4,7 @@ import type { KeyValuePair } from "../entries/key-value-entry.ts";
 import type { LeaseBinding } from "../leases/lease.ts";
 import { limits } from "../limits.ts";
 import type { AddStep, AppendStep, MoveStep } from "../writes/coordination-steps.ts";
+import { isDate } from "../writes/dates.ts";
 import type { ByTag } from "../writes/definitions.ts";
 import { COMPARE_OPERATORS, type TransactionCommand, type TransactionOperation } from "../writes/transaction.ts";
 import type { Expected, WriteCommand } from "../writes/write-command.ts";
@@ -31,10 +32,7 @@ export const amount = is.optional(is.number);
 export const nullableFlag = is.nullable(is.boolean);
 export const nullableAmount = is.nullable(is.number);
 
-export const date = is.where(
-  "a Date, or milliseconds since 1970",
-  (value) => value instanceof Date || typeof value === "number",
-);
+export const date = is.where("a Date, or milliseconds since 1970", isDate);
 
 export const LIFETIME_FIELDS: FieldShapes<LeaseBinding> = {
   leaseId: amount,

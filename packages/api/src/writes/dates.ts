@@ -11,9 +11,14 @@ type Item = WriteCommand | TransactionOperation;
 /** As milliseconds this is in 1973, and as seconds beyond the year 5000. */
 const SECONDS_MAX = 1e11;
 
+/** Also for a `Date` of another realm, as under Jest. */
+export function isDate(value: unknown): boolean {
+  return typeof value === "number" || Object.prototype.toString.call(value) === "[object Date]";
+}
+
 /** @returns whole milliseconds since 1970 @throws AspenError `invalid_request` */
 export function epochMsOf(name: string, date: Date | number): number {
-  const epochMs = Math.ceil(date instanceof Date || typeof date === "number" ? Number(date) : Number.NaN);
+  const epochMs = Math.ceil(isDate(date) ? Number(date) : Number.NaN);
   if (!Number.isSafeInteger(epochMs)) {
     throw new AspenError("invalid_request", `${name} must be a valid Date, or milliseconds since 1970`);
   }
