@@ -72,6 +72,8 @@ test.each<[string, string, Damage, number]>([
   ["the catalog of blobs", "catalog.sqlite", zeros(0, 8_192), 0],
   ["the write version of the catalog", "catalog.sqlite", atByte(18, 4), 0],
   ["the format of the catalog", "catalog.sqlite", atByte(61, 4), 0],
+  ["a page of the catalog that only writes use", "catalog.sqlite", atByte(12_294, 32), 0],
+  ["the list of documents", STATE, inText("notes", 7), 0],
   ["a large value", "data", atByte(70_000, 1), 1],
   ["the header of a document", DOCUMENT, zeros(0, 100), 0],
   ["the schema format of a document", DOCUMENT, atByte(47, 1), 0],

@@ -112,6 +112,6 @@ export async function followAdvice({ content }: Sample, directory: string) {
   const isNamed = (key: string): boolean =>
     [preview?.lostKeys, preview?.missing.keys].some((keys) => keys?.includes(key)) ||
     notes.includes(`has lost "${key}"`) ||
-    (key.startsWith("note") && /list of documents is lost|entries with their names/.test(notes));
+    (key.startsWith("note") && notes.includes("entries with their names"));
   return { isRecovered: preview !== undefined, lost, unreported: lost.filter((key) => !isNamed(key)), notes };
 }

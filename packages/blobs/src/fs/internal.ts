@@ -1,2 +1,2 @@
 // For the other packages of Aspen. Any release may change or remove these names.
-export { rebuildCatalog } from "./rebuild-catalog.ts";
+export { hasSoundPages, rebuildCatalog } from "./rebuild-catalog.ts";

@@ -9,7 +9,7 @@ import { rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
-import { compareBytes } from "@aspenjs/runtime/internal";
+import { compareBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { CheckedTable, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
@@ -90,6 +90,16 @@ export async function salvageDocument(
   } finally {
     await copy.close();
   }
+}
+
+/** The `keys` of a copy, among the records of its file. */
+export function salvageKeys(records: Iterable<{ readonly cells: readonly unknown[] }>): Uint8Array | undefined {
+  const key = textToBytes("mmembership");
+  for (const { cells } of records) {
+    const row = CheckedTable.salvagedRow(cells);
+    if (row !== undefined && compareBytes(row.key, key) === 0) return row.value;
+  }
+  return undefined;
 }
 
 /** @returns the heads of the entries that cannot be read */

@@ -1,2 +1,2 @@
 // For the other packages of Aspen. Any release may change or remove these names.
-export { salvageDocument } from "./document-repair.ts";
+export { salvageDocument, salvageKeys } from "./document-repair.ts";

@@ -12,7 +12,7 @@ import {
   type LogStore,
 } from "@aspenjs/api";
 import { salvageSegments } from "@aspenjs/log-store/internal/segments";
-import { decodeLogCommand, DOCUMENT_CATALOG_KEY, encodeLogCommand } from "@aspenjs/protocol/internal";
+import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { ifPresent } from "@aspenjs/runtime/internal/fs";
 import { FINAL_DAMAGE, foldWal, salvageState, stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
@@ -137,7 +137,6 @@ async function salvageCopy({ directory, copies, losses: { notes, keys } }: OldSt
         : `${lostCount} ${range} are lost with their names`,
     );
   }
-  if (lostKeys.includes(DOCUMENT_CATALOG_KEY)) notes.push("the list of documents is lost, so the new cluster has none");
   if (!hasPosition) notes.push(`the state has lost its place in the log, so ${UNSTORED}`);
   return hasPosition;
 }

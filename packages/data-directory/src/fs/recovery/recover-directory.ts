@@ -22,6 +22,7 @@ import {
   decodeDocumentCatalog,
   decodeNodeRegistry,
   DOCUMENT_CATALOG_KEY,
+  encodeDocumentCatalog,
   NODE_REGISTRY_KEY,
 } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
@@ -39,7 +40,13 @@ import { keepCurrentFiles, storeFiles } from "./kept-files.ts";
 import { MissingBlobs, type MissingValues } from "./missing-blobs.ts";
 import { findDocuments, type RecoveredDocuments } from "./missing-documents.ts";
 import { withOldState, type Losses, type OldStateTask } from "./old-state.ts";
-import { CATALOG_PATH, salvageFiles, salvageIdentity, type SalvagedFiles } from "./salvaged-files.ts";
+import {
+  CATALOG_PATH,
+  listDocumentsAgain,
+  salvageFiles,
+  salvageIdentity,
+  type SalvagedFiles,
+} from "./salvaged-files.ts";
 
 /** Which surviving node is to become the first node of a new cluster. */
 export interface PrepareRecoveryOptions {
@@ -174,17 +181,22 @@ async function takeOldState(task: OldStateTask, node: FoundedNode): Promise<Take
   const { directory, copies, record, losses, signal } = task;
   const paths = dataPaths(directory);
   try {
-    const { reader, documents, summary } = await withOldState(task, async (machine, log) => {
+    const { reader, listed, summary } = await withOldState(task, async (machine, log) => {
       const catalog = machine.get(DOCUMENT_CATALOG_KEY);
       assert(machine.openReader !== undefined, "a state in SQLite can be read for a backup");
       return {
-        documents: catalog === undefined ? [] : decodeDocumentCatalog(catalog.value).documents,
+        listed: catalog && decodeDocumentCatalog(catalog.value).documents,
         summary: summaryOf(record, log, machine),
         reader: await machine.openReader(),
       };
     });
     try {
       const { keyCount, blobs } = reader.contents;
+      const documents = listed ?? (losses.notes.length > 0 ? await listDocumentsAgain(task) : []);
+      if (listed === undefined && documents.length > 0) {
+        const value = encodeDocumentCatalog({ documents, removedIds: [] });
+        await node.state.add([{ key: DOCUMENT_CATALOG_KEY, value, createRevision: 1, modRevision: 1, version: 1 }]);
+      }
       const files = await salvageFiles(task, documents);
       const catalogOwner = files.replaced.includes(CATALOG_PATH) ? dataPaths(paths.staging) : paths;
       const missing = await MissingBlobs.find(catalogOwner.blobs, blobs);

@@ -1,11 +1,11 @@
 /** Replacements for the damaged files besides log and state. They are staged, and the originals are kept. */
 import { existsSync } from "node:fs";
-import { readdir } from "node:fs/promises";
+import { readdir, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { examineBlobStore } from "@aspenjs/blobs/fs";
-import { rebuildCatalog } from "@aspenjs/blobs/internal/fs";
-import { salvageDocument } from "@aspenjs/docs-crdt/internal/sqlite";
+import { hasSoundPages, rebuildCatalog } from "@aspenjs/blobs/internal/fs";
+import { salvageDocument, salvageKeys } from "@aspenjs/docs-crdt/internal/sqlite";
 import { examineDocument } from "@aspenjs/docs-crdt/sqlite";
 import { hasSegmentLog } from "@aspenjs/log-store/segments";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
@@ -84,7 +84,9 @@ export async function salvageFiles(
   if (blobs.kind === "noRoom") throw noRoomError(CATALOG_PATH);
   const isEmpty = blobs.kind === "missing" || (blobs.kind === "examined" && blobs.blobCount === 0);
   const damaged = blobs.kind === "examined" ? blobs.damaged : [];
-  if (blobs.kind === "unreadable" || damaged.length > 0 || (isEmpty && content.length > 0)) {
+  // The examination has left its copy.
+  const isUnsound = blobs.kind === "examined" && !hasSoundPages(join(scratchDirectory, basename(CATALOG_PATH)));
+  if (blobs.kind === "unreadable" || isUnsound || damaged.length > 0 || (isEmpty && content.length > 0)) {
     const staged = dataPaths(paths.staging).blobs;
     for (const path of await rebuildCatalog(paths.blobs, staged, await recordsOf(CATALOG_PATH))) {
       files.replaced.push(`blobs/${path}`);
@@ -96,6 +98,31 @@ export async function salvageFiles(
     (path) => path.includes(".sqlite") && !documents.some(({ documentId }) => path.includes(documentId)),
   );
   return notes.length === 0 ? files : { ...files, linked: [...content, ...unlisted] };
+}
+
+/** For a state that has lost its list of documents. Each file has the keys of its document, but not its name or settings. */
+export async function listDocumentsAgain({ directory, copies, losses }: OldStateTask): Promise<CatalogedDocument[]> {
+  const documents: CatalogedDocument[] = [];
+  const files = ((await ifPresent(readdir(dataPaths(directory).documents))) ?? []).sort();
+  for (const file of files.filter((name) => name.endsWith(".sqlite"))) {
+    const parts = files.filter((name) => name === file || name === `${file}-wal`);
+    await copyFiles(
+      directory,
+      copies,
+      parts.map((name) => `documents/${name}`),
+    );
+    const [path, documentId] = [join(copies, "documents", file), basename(file, ".sqlite")];
+    foldWal(path);
+    const keys = salvageKeys(sqliteRecords(path));
+    await rm(path);
+    losses.notes.push(
+      `the list of documents is lost: ${file} is ${keys ? `now named "${documentId}", without settings` : "left out"}`,
+    );
+    if (keys) {
+      documents.push({ name: documentId, documentId, keys, peers: [], exportedPrefixes: [], imported: undefined });
+    }
+  }
+  return documents;
 }
 
 function noRoomError(path: string): AspenError {
