@@ -167,13 +167,18 @@ describe("a restored cluster", () => {
   });
 });
 
-test("PB4: a backup has no key that describes nodes, tickets or sessions", async () => {
+test("PB4: a backup has the clocks, and no key that describes members, tickets or sessions", async () => {
   await cluster.eventually(() => expect(cluster.node(1).listNodes()[0]?.status).toBe("online"));
   const systemKeys: string[] = [];
   for await (const item of readBackup(client.backup())) {
     if (item.kind === "entries") systemKeys.push(...item.entries.map(({ key }) => key).filter((key) => key < "\u0001"));
   }
-  expect(systemKeys).toEqual(["\u0000documents", keyOriginKey("imported/a"), "\u0000large-value-members"]);
+  expect(systemKeys).toEqual([
+    "\u0000clocks",
+    "\u0000documents",
+    keyOriginKey("imported/a"),
+    "\u0000large-value-members",
+  ]);
 });
 
 test("a backup needs a ticket with admin access to all keys", async () => {

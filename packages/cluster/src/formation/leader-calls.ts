@@ -62,7 +62,9 @@ export class LeaderCalls {
     const { node } = announcement;
     return this.atLeader(announcement, sender, () => {
       const keeper = this.#deps.keeper();
-      if (keeper === undefined || keeper.isOver) throw new AspenError("unavailable", "the leader was just elected");
+      if (keeper === undefined || keeper.isOver) {
+        throw new AspenError("unavailable", "the leader was just elected, and deletes expired keys first");
+      }
       const hasMoved = sender !== node.peerId && !transport.connectedPeers.includes(node.peerId);
       if (hasMoved) knownPeers?.note({ ...node, source: "static", expiresAtMs: Infinity });
       return keeper.receive(announcement);
