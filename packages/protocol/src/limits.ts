@@ -182,71 +182,76 @@ export const protocolLimits = {
   refusalTextBytesMax: ERROR_MESSAGE_BYTES_MAX,
 } as const;
 
-assert(
-  Math.max(limits.batchItemsMax, limits.transactionItemsMax) * ITEM_OVERHEAD_BYTES_MAX + 256 <=
-    COMMAND_OVERHEAD_BYTES_MAX,
-  "the heads of a full multi command or transaction fit a command",
-);
-assert(
-  protocolLimits.leaseBatchMax * INTEGER_BYTES_MAX + 256 <= LOG_COMMAND_BYTES_MAX,
-  "an action on the most leases fits a command",
-);
-assert(
-  limits.leasesMax * INTEGER_BYTES_MAX + RESULT_OVERHEAD_BYTES_MAX <= COMMAND_RESULT_BYTES_MAX &&
-    limits.leasesMax + RESULT_CELLS <= COMMAND_RESULT_CELLS_MAX,
-  "a result that names every lease fits its bounds",
-);
-assert(
-  limits.sqlResultWeightMax + ANSWER_CELLS <= protocolLimits.clientAnswerCellsMax &&
-    limits.sqlResultBytesMax + RESULT_OVERHEAD_BYTES_MAX <= protocolLimits.clientAnswerBytesMax,
-  "the largest result of a query fits an answer: its weight includes the head of each cell",
-);
-assert(
-  limits.sqlTextBytesMax + 2 * limits.sqlParameterBytesMax + limits.sqlParametersMax * 16 + KIB <=
-    protocolLimits.clientRequestBytesMax,
-  "a query with the largest parameters fits a request",
-);
-assert(
-  protocolLimits.backupPartBytes +
-    limits.keyBytesMax +
-    limits.valueBytesMax +
-    BACKUP_PART_ENTRIES_MAX * ENTRY_OVERHEAD_BYTES_MAX <=
-    protocolLimits.backupPartBytesMax,
-  "a part of a backup that ends with the largest entry fits its bound",
-);
-assert(protocolLimits.revocationListBytesMax <= limits.valueBytesMax, "all revocations fit one value");
-assert(protocolLimits.nodeRegistryBytesMax <= limits.valueBytesMax, "the registry of nodes fits one value");
-assert(protocolLimits.leaseBatchMax <= limits.leasesMax, "a result may name every lease of an action");
-assert(
-  limits.scanPageBytesMax +
-    limits.scanLimitMax * ENTRY_OVERHEAD_BYTES_MAX +
-    protocolLimits.continuationBytesMax +
-    RESULT_OVERHEAD_BYTES_MAX <=
-    protocolLimits.clientAnswerBytesMax,
-  "the largest page fits an answer",
-);
-assert(
-  limits.scanLimitMax * ENTRY_CELLS + ANSWER_CELLS <= protocolLimits.clientAnswerCellsMax,
-  "the page of the most entries has no more cells than an answer",
-);
-assert(
-  limits.scanLimitMax * 4 * INTEGER_BYTES_MAX + RESULT_OVERHEAD_BYTES_MAX <= protocolLimits.clientAnswerBytesMax,
-  "a page of leases fits an answer; the keys of a lease take no more than a page of entries",
-);
-assert(
-  limits.batchItemsMax * (limits.keyBytesMax + 3) + KIB <= protocolLimits.clientRequestBytesMax,
-  "a read of the most keys fits a request",
-);
-assert(
-  TICKET_ADDRESSES_MAX * (limits.addressBytesMax + 3) + TICKET_KEY_PREFIXES_MAX * (limits.keyBytesMax + 3) + 2 * KIB <=
-    TICKET_BYTES_MAX,
-  "a full ticket fits its bound",
-);
-assert(TICKET_BYTES_MAX + KIB <= protocolLimits.clientRequestBytesMax, "a hello with a full ticket fits a request");
-assert(TICKET_KEY_PREFIXES_MAX <= limits.logKeyPrefixesMax, "a subscription may name every prefix of its ticket");
-assert(TICKET_ADDRESSES_MAX <= limits.nodeAddressesMax, "a ticket has no more addresses than a node");
-assert(
-  limits.peersMax * (limits.nodeAddressesMax * (limits.addressBytesMax + 3) + protocolLimits.peerIdBytesMax + 64) <=
-    protocolLimits.clusterMessageBytesMax,
-  "a full membership fits a message between nodes",
-);
+/** A test calls this. At the top of the module, every page would load it. */
+export function assertLimitsFit(): void {
+  assert(
+    Math.max(limits.batchItemsMax, limits.transactionItemsMax) * ITEM_OVERHEAD_BYTES_MAX + 256 <=
+      COMMAND_OVERHEAD_BYTES_MAX,
+    "the heads of a full multi command or transaction fit a command",
+  );
+  assert(
+    protocolLimits.leaseBatchMax * INTEGER_BYTES_MAX + 256 <= LOG_COMMAND_BYTES_MAX,
+    "an action on the most leases fits a command",
+  );
+  assert(
+    limits.leasesMax * INTEGER_BYTES_MAX + RESULT_OVERHEAD_BYTES_MAX <= COMMAND_RESULT_BYTES_MAX &&
+      limits.leasesMax + RESULT_CELLS <= COMMAND_RESULT_CELLS_MAX,
+    "a result that names every lease fits its bounds",
+  );
+  assert(
+    limits.sqlResultWeightMax + ANSWER_CELLS <= protocolLimits.clientAnswerCellsMax &&
+      limits.sqlResultBytesMax + RESULT_OVERHEAD_BYTES_MAX <= protocolLimits.clientAnswerBytesMax,
+    "the largest result of a query fits an answer: its weight includes the head of each cell",
+  );
+  assert(
+    limits.sqlTextBytesMax + 2 * limits.sqlParameterBytesMax + limits.sqlParametersMax * 16 + KIB <=
+      protocolLimits.clientRequestBytesMax,
+    "a query with the largest parameters fits a request",
+  );
+  assert(
+    protocolLimits.backupPartBytes +
+      limits.keyBytesMax +
+      limits.valueBytesMax +
+      BACKUP_PART_ENTRIES_MAX * ENTRY_OVERHEAD_BYTES_MAX <=
+      protocolLimits.backupPartBytesMax,
+    "a part of a backup that ends with the largest entry fits its bound",
+  );
+  assert(protocolLimits.revocationListBytesMax <= limits.valueBytesMax, "all revocations fit one value");
+  assert(protocolLimits.nodeRegistryBytesMax <= limits.valueBytesMax, "the registry of nodes fits one value");
+  assert(protocolLimits.leaseBatchMax <= limits.leasesMax, "a result may name every lease of an action");
+  assert(
+    limits.scanPageBytesMax +
+      limits.scanLimitMax * ENTRY_OVERHEAD_BYTES_MAX +
+      protocolLimits.continuationBytesMax +
+      RESULT_OVERHEAD_BYTES_MAX <=
+      protocolLimits.clientAnswerBytesMax,
+    "the largest page fits an answer",
+  );
+  assert(
+    limits.scanLimitMax * ENTRY_CELLS + ANSWER_CELLS <= protocolLimits.clientAnswerCellsMax,
+    "the page of the most entries has no more cells than an answer",
+  );
+  assert(
+    limits.scanLimitMax * 4 * INTEGER_BYTES_MAX + RESULT_OVERHEAD_BYTES_MAX <= protocolLimits.clientAnswerBytesMax,
+    "a page of leases fits an answer; the keys of a lease take no more than a page of entries",
+  );
+  assert(
+    limits.batchItemsMax * (limits.keyBytesMax + 3) + KIB <= protocolLimits.clientRequestBytesMax,
+    "a read of the most keys fits a request",
+  );
+  assert(
+    TICKET_ADDRESSES_MAX * (limits.addressBytesMax + 3) +
+      TICKET_KEY_PREFIXES_MAX * (limits.keyBytesMax + 3) +
+      2 * KIB <=
+      TICKET_BYTES_MAX,
+    "a full ticket fits its bound",
+  );
+  assert(TICKET_BYTES_MAX + KIB <= protocolLimits.clientRequestBytesMax, "a hello with a full ticket fits a request");
+  assert(TICKET_KEY_PREFIXES_MAX <= limits.logKeyPrefixesMax, "a subscription may name every prefix of its ticket");
+  assert(TICKET_ADDRESSES_MAX <= limits.nodeAddressesMax, "a ticket has no more addresses than a node");
+  assert(
+    limits.peersMax * (limits.nodeAddressesMax * (limits.addressBytesMax + 3) + protocolLimits.peerIdBytesMax + 64) <=
+      protocolLimits.clusterMessageBytesMax,
+    "a full membership fits a message between nodes",
+  );
+}

@@ -1,8 +1,5 @@
 import { AspenError } from "@aspenjs/api";
 import { assert, bytesToHex, hexToBytes } from "@aspenjs/runtime/internal";
-import { base32 } from "multiformats/bases/base32";
-import { base36 } from "multiformats/bases/base36";
-import { base58btc } from "multiformats/bases/base58";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 
 /** The BLAKE3 hash of content: 64 lower-case hexadecimal digits, as `b3sum` prints them. */
@@ -24,7 +21,14 @@ export interface BlobReference {
  * length. A CID has only one binary form, so the class for all CIDs is not needed, which would add 3 kB to a page.
  */
 const CID_HEADS = { raw: "01551e20", sequence: "0180011e20" } as const;
-const CID_BASES = [base32, base36, base58btc];
+const BASE32 = "abcdefghijklmnopqrstuvwxyz234567";
+/** By the first letter of a CID. The codecs of `multiformats` would add another 2 kB to a page. */
+const CID_ALPHABETS: Readonly<Record<string, string>> = {
+  b: BASE32,
+  k: "0123456789abcdefghijklmnopqrstuvwxyz",
+  z: "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz",
+};
+const CID_LENGTH_MAX = 128;
 const HEX_DIGITS = 2 * HASH_BYTES;
 const BASE32_DIGITS = 52;
 
@@ -45,8 +49,8 @@ export function parseBlobHash(text: string): BlobHash {
   const lower = text.toLowerCase();
   if (text.length === HEX_DIGITS && /^[0-9a-f]+$/.test(lower)) return lower;
   if (text.length === BASE32_DIGITS) {
-    const bytes = decodeBase32(lower);
-    if (bytes?.byteLength === HASH_BYTES) return hashText(bytes);
+    const digits = toHex(lower, BASE32);
+    if (digits !== undefined) return digits;
   }
   const reference = decodeCid(text);
   if (reference !== undefined) return reference.hash;
@@ -61,7 +65,10 @@ export function blobCid({ hash, format }: BlobReference): string {
   if (!BLOB_FORMATS.includes(format) || !/^[0-9a-f]{64}$/i.test(hash)) {
     throw new AspenError("invalid_request", 'a CID needs a hash of 64 digits and the format "raw" or "sequence"');
   }
-  return base32.encode(hexToBytes(CID_HEADS[format] + hash));
+  const hex = CID_HEADS[format] + hash;
+  const length = Math.ceil((4 * hex.length) / 5);
+  const digits = (BigInt(`0x${hex}`) << BigInt(5 * length - 4 * hex.length)).toString(32).padStart(length, "0");
+  return `b${Array.from(digits, (digit) => BASE32[Number.parseInt(digit, 32)]).join("")}`;
 }
 
 /**
@@ -75,21 +82,22 @@ export function parseBlobCid(text: string): BlobReference {
 }
 
 function decodeCid(text: string): BlobReference | undefined {
-  try {
-    const base = CID_BASES.find(({ prefix }) => text.startsWith(prefix));
-    if (base === undefined) return undefined;
-    const digits = bytesToHex(base.baseDecode(text.slice(1)));
-    const format = BLOB_FORMATS.find((candidate) => CID_HEADS[candidate] === digits.slice(0, -HEX_DIGITS));
-    return format === undefined ? undefined : { hash: digits.slice(-HEX_DIGITS), format };
-  } catch {
-    return undefined;
-  }
+  const alphabet = CID_ALPHABETS[text.charAt(0)];
+  if (alphabet === undefined || text.length > CID_LENGTH_MAX) return undefined;
+  const digits = toHex(alphabet === BASE32 ? text.slice(1).replace(/=+$/, "") : text.slice(1), alphabet) ?? "";
+  const format = BLOB_FORMATS.find((candidate) => CID_HEADS[candidate] === digits.slice(0, -HEX_DIGITS));
+  return format === undefined ? undefined : { hash: digits.slice(-HEX_DIGITS), format };
 }
 
-function decodeBase32(text: string): Uint8Array | undefined {
-  try {
-    return base32.baseDecode(text);
-  } catch {
-    return undefined;
+/** Base32 fills its last digit with zero bits. The other bases write a CID, which begins with 0x01, as one number. */
+function toHex(text: string, alphabet: string): string | undefined {
+  let number = 0n;
+  for (const character of alphabet.includes("A") ? text : text.toLowerCase()) {
+    if (!alphabet.includes(character)) return undefined;
+    number = number * BigInt(alphabet.length) + BigInt(alphabet.indexOf(character));
   }
+  if (alphabet !== BASE32) return text[0] === alphabet[0] ? undefined : `0${number.toString(16)}`;
+  const spareBits = (5 * text.length) % 8;
+  if (spareBits >= 5 || BigInt.asUintN(spareBits, number) !== 0n) return undefined;
+  return (number >> BigInt(spareBits)).toString(16).padStart((5 * text.length - spareBits) / 4, "0");
 }
