@@ -5,6 +5,7 @@ import type { WriteFile } from "./backup/remote-backup.ts";
 import { ValueStreams } from "./blobs/value-streams.ts";
 import { CallDriver } from "./calls/call-driver.ts";
 import { deadlineOf } from "./calls/pending-call.ts";
+import { getKeyRequest } from "./calls/request-validation.ts";
 import type { ClientTransport } from "./client-transport.ts";
 import { ClusterClock } from "./cluster-clock.ts";
 import { EndpointSelector } from "./connections/endpoint-selector.ts";
@@ -119,8 +120,9 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
   const driver = new CallDriver(shared);
   const { failure } = options;
   failure?.addEventListener("abort", () => driver.close(failure.reason as AspenError), { once: true });
-  const watches = new WatchMultiplexer(shared);
-  const log = new RemoteLog(shared);
+  const readPosition = () => driver.call(getKeyRequest({ key: first.ticket.keyPrefixes[0] || "any" }), undefined);
+  const watches = new WatchMultiplexer({ ...shared, readPosition });
+  const log = new RemoteLog({ ...shared, readPosition });
   options.testing?.observe(() => ({ calls: driver.callCount, streams: watches.watchCount + log.subscriptionCount }));
   const client = new RemoteClient({
     clusterId,

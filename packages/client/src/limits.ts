@@ -14,6 +14,8 @@ export const limits = {
   /** For dialing one address. The attempt that started the dial tries another endpoint after `dialPatienceMs`. */
   dialTimeoutMs: 5_000,
   dialPatienceMs: 1_000,
+  /** How long another node answers at an address, and no member anywhere, before the cluster counts as replaced. */
+  strangerPatienceMs: 10_000,
   helloTimeoutMs: 2_000,
   /** How long a hello waits for the function that renews the ticket: after the old one has expired, and before. */
   ticketFetchMs: 5_000,

@@ -18,12 +18,14 @@ import {
 import { WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
-import { LARGE_VALUES, type HelloAnswer } from "@aspenjs/protocol/internal";
-import type { ClientTransport } from "../client-transport.ts";
+import { isOfOtherCluster, LARGE_VALUES, type HelloAnswer } from "@aspenjs/protocol/internal";
+import type { ErrorDetails } from "@aspenjs/runtime";
 import { isUndialable } from "../calls/retry-policy.ts";
+import type { ClientTransport } from "../client-transport.ts";
 import { limits } from "../limits.ts";
 import type { Endpoint, EndpointSelector } from "./endpoint-selector.ts";
 import { MANY_CLIENTS, StandbyConnections } from "./standby-connections.ts";
+import { Strangers } from "./strangers.ts";
 
 export interface NodeConnection {
   readonly kind: "open";
@@ -58,6 +60,7 @@ export class NodeConnections {
   readonly #ownPeers = new Set<PeerId>();
   readonly #stopListening: () => void;
   readonly #standby: StandbyConnections;
+  readonly #strangers = new Strangers();
   #isOneOfMany = false;
   /** Infinite if the node would not know the request. */
   #askedFeaturesMs = Number.POSITIVE_INFINITY;
@@ -159,7 +162,9 @@ export class NodeConnections {
     let failure: DialOutcome | undefined;
     for (const address of endpoint.addresses) {
       const outcome = await this.#dialAddress(endpoint, address);
+      if (this.#byNode.size > 0) this.#strangers.noteMember();
       if (outcome.kind === "open") return outcome;
+      this.#strangers.noteFailure(address, this.#isStranger(outcome.error), clock.nowMs());
       logger.log("debug", "connecting to a node failed", { address, code: outcome.error.code, error: outcome.error });
       // The node may answer later at an address that can be dialed, so the call must not give up (CR6).
       if (failure === undefined || !isUndialable(outcome.error)) failure = outcome;
@@ -168,14 +173,24 @@ export class NodeConnections {
     if (failure?.kind === "ticketRefused" && isNodeFull(failure.error)) endpoints.markFull(endpoint, clock.nowMs());
     endpoints.markUnreachable(endpoint, clock.nowMs());
     this.#standby.noteFailure();
+    const error = this.#strangers.verdict(clock.nowMs());
+    if (error !== undefined) return { kind: "ticketRefused", error };
     return failure ?? unreachable("the node has no address that this client can dial; a page needs one with /ws");
+  }
+
+  /** While a member is connected, or where members have swapped addresses, the cluster still exists. */
+  #isStranger(error: AspenError): boolean {
+    if (this.#byNode.size > 0) return false;
+    const { answeredBy } = error.details;
+    if (answeredBy === undefined) return isOfOtherCluster(error);
+    return !this.#options.endpoints.members.some(({ node }) => node?.peerId === answeredBy);
   }
 
   async #dialAddress(endpoint: Endpoint, address: string): Promise<DialOutcome> {
     try {
       const peerId = await this.#connect(address);
       if (endpoint.node !== undefined && endpoint.node.peerId !== peerId) {
-        return unreachable("another peer answered at the address of a member");
+        return unreachable("another peer answered at the address of a member", { answeredBy: peerId });
       }
       const open = this.#byPeer.get(peerId) ?? (await this.#sendHello(peerId));
       if (open.kind !== "open") return open;
@@ -287,8 +302,8 @@ function readHello(body: Uint8Array): HelloAnswer {
   }
 }
 
-function unreachable(message: string): DialOutcome {
-  return { kind: "unreachable", error: new AspenError("unavailable", message) };
+function unreachable(message: string, details: ErrorDetails = {}): DialOutcome {
+  return { kind: "unreachable", error: new AspenError("unavailable", message, { details }) };
 }
 
 /** The node refused the ticket or has no room, or the connection failed. A call retries only in the second case. */

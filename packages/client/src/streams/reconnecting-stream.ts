@@ -7,6 +7,7 @@ import {
   type CancelTimer,
   type Clock,
   type ErrorCode,
+  type GetResult,
   type Logger,
   type Random,
   type TransportStream,
@@ -26,6 +27,33 @@ export interface StreamOptions {
   readonly logger: Logger;
   readonly endpoints: EndpointSelector;
   readonly connections: NodeConnections;
+}
+
+export interface FollowingOptions extends StreamOptions {
+  /** A linearizable read of any key that the ticket allows. */
+  readonly readPosition: () => Promise<GetResult>;
+}
+
+/**
+ * For a node that is behind what the client has seen. It may only lag, or the cluster's data was replaced by an earlier copy.
+ * @param prepare notes what the client has seen before the read, and returns what compares it with the cluster's position
+ */
+export function historyCheck(
+  { readPosition, logger }: FollowingOptions,
+  prepare: () => (position: GetResult) => void,
+): () => void {
+  let checking: Promise<void> | undefined;
+  const onFailed = (error: unknown): void => logger.log("debug", "the cluster's position is not known yet", { error });
+  return () => {
+    checking ??= readPosition()
+      .then(prepare(), onFailed)
+      .finally(() => (checking = undefined));
+  };
+}
+
+export function wentBack(what: string, seen: number, current: number): AspenError {
+  const message = `the cluster has gone back from ${what} ${seen} to ${current}: its data was replaced. Read the keys again`;
+  return new AspenError("conflict", message, { details: { seen, current }, retryable: false });
 }
 
 /** What uses the stream: the watches of a client, or one subscription to the log. */

@@ -20,14 +20,14 @@ import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import { decodeLogStreamEvent, encodeLogStreamRequest, type LogProgress } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 import { BatchQueue } from "./batch-queue.ts";
-import { ReconnectingStream, type StreamOptions } from "./reconnecting-stream.ts";
+import { historyCheck, ReconnectingStream, wentBack, type FollowingOptions } from "./reconnecting-stream.ts";
 
 export interface RemoteLogSubscriptionOptions {
   readonly request: LogSubscriptionRequest;
   readonly clock: Clock;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
-  readonly stream: StreamOptions;
+  readonly stream: FollowingOptions;
   readonly onEnded: (subscription: RemoteLogSubscription) => void;
 }
 
@@ -42,6 +42,7 @@ export class RemoteLogSubscription implements LogSubscription {
   readonly #options: RemoteLogSubscriptionOptions;
   readonly #queue: BatchQueue<SizedBatch>;
   readonly #stream: ReconnectingStream;
+  readonly #checkHistory: () => void;
   #fromIndex: LogIndex;
   /** The index after the last progress. `undefined` until a node has opened the subscription. */
   #nextIndex: LogIndex | undefined;
@@ -56,6 +57,12 @@ export class RemoteLogSubscription implements LogSubscription {
   constructor(options: RemoteLogSubscriptionOptions) {
     const { request, clock, deadlineMs, signal } = options;
     this.#options = options;
+    this.#checkHistory = historyCheck(options.stream, () => {
+      const seen = this.#committedIndex;
+      return ({ appliedIndex }) => {
+        if (appliedIndex < seen) this.fail(wentBack("entry", seen, appliedIndex));
+      };
+    });
     this.#nextIndex = request.fromIndex;
     this.#fromIndex = request.fromIndex ?? 0;
     this.#queue = new BatchQueue({
@@ -157,6 +164,7 @@ export class RemoteLogSubscription implements LogSubscription {
     if (throughIndex < expectedMin) throw outOfOrder(throughIndex, expectedMin);
     this.#noteServed();
     this.#nextIndex = throughIndex + 1;
+    if (committedIndex < this.#committedIndex) this.#checkHistory();
     this.#committedIndex = Math.max(this.#committedIndex, committedIndex);
     if (this.#records.length === 0) return;
     const bytes = this.#recordBytes;

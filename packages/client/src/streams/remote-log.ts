@@ -8,10 +8,10 @@ import {
 import { assertLogSubscription } from "@aspenjs/api/internal";
 import { abandonedError } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
-import type { StreamOptions } from "./reconnecting-stream.ts";
+import type { FollowingOptions } from "./reconnecting-stream.ts";
 import { RemoteLogSubscription } from "./remote-log-subscription.ts";
 
-export interface RemoteLogOptions extends StreamOptions {
+export interface RemoteLogOptions extends FollowingOptions {
   readonly deadlineMsDefault: number;
 }
 

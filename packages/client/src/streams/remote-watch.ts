@@ -40,6 +40,8 @@ export class RemoteWatch implements Watch {
   readonly opened: Promise<Watch>;
   /** Why a node last refused to open this watch. Another node may still open it. */
   lastRefusal: AspenError | undefined;
+  /** The highest revision that a node has reported during this watch. */
+  seenRevision: Revision = 0;
   readonly #options: RemoteWatchOptions;
   readonly #queue: BatchQueue<WatchBatch>;
   #fromRevision: Revision;
@@ -93,6 +95,7 @@ export class RemoteWatch implements Watch {
   onOpened(fromRevision: Revision): void {
     this.#isOpen = true;
     if (this.#queue.phase !== "opening") return;
+    if (this.request.fromRevision === undefined) this.seenRevision = fromRevision - 1;
     this.#fromRevision = fromRevision;
     this.#nextRevision = fromRevision;
     this.#queue.open();
@@ -101,6 +104,7 @@ export class RemoteWatch implements Watch {
   /** @returns whether the queue has room for more */
   onChanges(revision: Revision, changes: readonly KeyChange[], isLastPart: boolean): boolean {
     if (this.#queue.phase !== "open" || revision < (this.#nextRevision ?? 0)) return true;
+    this.seenRevision = Math.max(this.seenRevision, revision);
     this.#parts.push(...changesWithValueBlobs(changes));
     if (!isLastPart) return true;
     const batch: WatchBatch = { revision, changes: this.#parts };
@@ -112,6 +116,7 @@ export class RemoteWatch implements Watch {
   }
 
   onProgress(revision: Revision): void {
+    this.seenRevision = Math.max(this.seenRevision, revision);
     if (!this.#isOpen || revision < (this.#nextRevision ?? 0)) return;
     this.#nextRevision = revision + 1;
     if (wantsPromptProgress(this.request)) this.#queue.push({ revision, changes: [] });

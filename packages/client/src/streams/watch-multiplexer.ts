@@ -4,10 +4,10 @@
  *
  * CW4  A watch for which the node has no room fails alone, and at once. Only watches that come from another node, and of
  *      which this one has opened none, move on together.
+ * CW5  A watch fails when the cluster is behind a revision that the watch has seen. It would miss all changes up to there.
  */
-import { AspenError, isRetryable, type CallOptions, type Clock, type Watch, type WatchRequest } from "@aspenjs/api";
+import { AspenError, isRetryable, type CallOptions, type Watch, type WatchRequest } from "@aspenjs/api";
 import { assertWatchRequest } from "@aspenjs/api/internal";
-import { abandonedError } from "@aspenjs/runtime/internal";
 import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import {
   decodeWatchStreamEvent,
@@ -16,20 +16,19 @@ import {
   type WatchEnded,
   type WatchStreamEvent,
 } from "@aspenjs/protocol/internal";
+import { abandonedError } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import { limits } from "../limits.ts";
-import { ReconnectingStream, type StreamOptions } from "./reconnecting-stream.ts";
+import { historyCheck, ReconnectingStream, wentBack, type FollowingOptions } from "./reconnecting-stream.ts";
 import { RemoteWatch } from "./remote-watch.ts";
 
-export interface WatchMultiplexerOptions extends StreamOptions {
+export interface WatchMultiplexerOptions extends FollowingOptions {
   readonly deadlineMsDefault: number;
 }
 
 const NO_HEADER = new Uint8Array(0);
 
 export class WatchMultiplexer {
-  readonly #clock: Clock;
-  readonly #deadlineMsDefault: number;
   readonly #stream: ReconnectingStream;
   readonly #watches = new Set<RemoteWatch>();
   /** The watches on the current stream. */
@@ -43,11 +42,18 @@ export class WatchMultiplexer {
   #hasOpenedWatch = false;
   /** Progress notices since the client last had a watch. */
   #idleNotices = 0;
+  readonly #options: WatchMultiplexerOptions;
+  readonly #checkHistory: () => void;
   #isClosed = false;
 
   constructor(options: WatchMultiplexerOptions) {
-    this.#clock = options.clock;
-    this.#deadlineMsDefault = options.deadlineMsDefault;
+    this.#options = options;
+    this.#checkHistory = historyCheck(options, () => {
+      const before = Array.from(this.#watches, (watch) => [watch, watch.seenRevision] as const);
+      return ({ revision }) => {
+        for (const [watch, seen] of before) if (revision < seen) watch.fail(wentBack("revision", seen, revision));
+      };
+    });
     this.#stream = new ReconnectingStream(options, {
       name: "watches",
       protocol: PROTOCOL_IDS.watch,
@@ -76,8 +82,8 @@ export class WatchMultiplexer {
     const { signal } = options ?? {};
     const watch = new RemoteWatch({
       request,
-      clock: this.#clock,
-      deadlineMs: deadlineOf(options, this.#deadlineMsDefault),
+      clock: this.#options.clock,
+      deadlineMs: deadlineOf(options, this.#options.deadlineMsDefault),
       signal,
       streamError: () => this.#stream.lastError,
       onEnded: (ended) => this.#onWatchEnded(ended),
@@ -119,7 +125,10 @@ export class WatchMultiplexer {
   #onEvent(event: WatchStreamEvent): void {
     if (event.kind === "progress") {
       this.#stream.noteServed();
-      for (const watch of this.#byId.values()) watch.onProgress(event.revision);
+      for (const watch of this.#byId.values()) {
+        watch.onProgress(event.revision);
+        if (event.revision < watch.seenRevision) this.#checkHistory();
+      }
       if (this.#watches.size === 0) this.#idleNotices += 1;
       if (this.#idleNotices >= limits.idleStreamNoticesMax) this.#stream.stop();
       return;

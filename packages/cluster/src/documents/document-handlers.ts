@@ -123,6 +123,8 @@ async function follow(
   const news = visibleChanges(document, start, NEWS_BOUNDS);
   if (news.position > start) return { changes: news.changes, position: { peerId, position: news.position } };
   await waitAtMost(next, waitMs, clock, signal);
+  // The node is stopping, or the document was removed. The client's next request finds out which.
+  if (replica.news.isOver) return { changes: [], position: { peerId, position: start } };
   const later = visibleChanges(document, start, NEWS_BOUNDS);
   return { changes: later.changes, position: { peerId, position: later.position } };
 }

@@ -164,7 +164,8 @@ export class VirtualNetwork {
           return refuse(new AspenError("unavailable", "no endpoint listens at this address"));
         }
         if (to === from) return refuse(sameIdentityError(listener.process === process));
-        if (to !== (named ?? to)) return refuse(new AspenError("unavailable", "another peer has answered"));
+        if (to !== (named ?? to))
+          return refuse(new AspenError("unavailable", "another peer has answered", { details: { answeredBy: to } }));
         listener.process.run(() => {
           const { dialled, accepted } = this.#connect(
             { peerId: from, process },

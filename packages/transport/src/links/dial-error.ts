@@ -9,5 +9,9 @@ export function dialError(error: unknown, signal: AbortSignal): AspenError {
   if (name === "ConnectionInterceptedError") {
     return new AspenError("forbidden", "this peer may not be connected", { cause: error });
   }
+  // libp2p keeps only the message of the error of Noise.
+  const [, answeredBy] = /identity key (\w+) does not match expected/.exec(String(error)) ?? [];
+  if (answeredBy !== undefined)
+    return new AspenError("unavailable", "another peer has answered", { details: { answeredBy }, cause: error });
   return new AspenError("unavailable", "the dial failed", { cause: error });
 }

@@ -104,7 +104,9 @@ export class TlsConnections {
         throw sameIdentityError(certificate?.serialNumber === new X509Certificate(this.#settings.cert).serialNumber);
       }
       if (peerId === undefined || (expected !== undefined && peerId !== expected)) {
-        throw new AspenError("unavailable", "another peer has answered");
+        throw new AspenError("unavailable", "another peer has answered", {
+          details: peerId === undefined ? {} : { answeredBy: peerId },
+        });
       }
       if (this.#options.isRefused(peerId)) throw forbidden();
       return this.#linkOver(socket, peerId, true);

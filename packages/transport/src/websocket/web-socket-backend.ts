@@ -113,7 +113,7 @@ export class WebSocketBackend implements SessionBackend {
   #refusalOfPeer(peerId: PeerId, expected: PeerId | undefined, { url }: WebSocketTarget): AspenError | undefined {
     if (expected !== undefined && peerId !== expected) {
       const message = `a node with another identity answers at ${url}; if the cluster was replaced, issue a new ticket`;
-      return new AspenError("unavailable", message, { details: { expected, peerId } });
+      return new AspenError("unavailable", message, { details: { expected, peerId, answeredBy: peerId } });
     }
     return this.#init.gate.mayConnect(peerId)
       ? undefined

@@ -1,0 +1,28 @@
+import { AspenError } from "@aspenjs/api";
+import { limits } from "../limits.ts";
+
+/**
+ * Tells a cluster that was replaced from one that is down: no member answers, and another node does at the address of one.
+ * One such address is enough, because a restored cluster begins with one node.
+ */
+export class Strangers {
+  /** Since when a stranger has answered every dial of each address. */
+  readonly #sinceMs = new Map<string, number>();
+
+  noteMember(): void {
+    this.#sinceMs.clear();
+  }
+
+  noteFailure(address: string, isStranger: boolean, nowMs: number): void {
+    if (isStranger) this.#sinceMs.set(address, this.#sinceMs.get(address) ?? nowMs);
+    else this.#sinceMs.delete(address);
+  }
+
+  /** `undefined` while the members may only be restarting. */
+  verdict(nowMs: number): AspenError | undefined {
+    const [[address, sinceMs] = ["", nowMs]] = this.#sinceMs;
+    if (nowMs - sinceMs < limits.strangerPatienceMs) return undefined;
+    const message = `no member answers, and another node does at ${address}. If the cluster was replaced or restored, connect with a new ticket`;
+    return new AspenError("unauthorized", message, { details: { reason: "otherCluster", address } });
+  }
+}
