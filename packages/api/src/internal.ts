@@ -39,7 +39,9 @@ export {
 export { assertSqlDeadline, assertSqlQuery, SqlResultBudget } from "./sql/sql-validation.ts";
 export { ClientEnvironment } from "./views/environment/client-environment.ts";
 export {
+  askingWrite,
   environmentOf,
+  tellEnvironment,
   plainEnvironment,
   setEnvironment,
   type StoreEnvironment,
@@ -81,3 +83,4 @@ export { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM, warn } from "./views
 export { frozenMap } from "./views/subscriptions/frozen-map.ts";
 export { Notifier } from "./views/subscriptions/notifier.ts";
 export { durationUntil, epochMsOf, hasDates, withDurations } from "./writes/dates.ts";
+export { assertNoSurplus, limitArguments, STORE_ARGUMENTS } from "./arguments/surplus.ts";

@@ -13,7 +13,7 @@ import {
   type SqlStore,
   type StateCheck,
 } from "@aspenjs/api";
-import { ClientEnvironment, setEnvironment, TextCalls } from "@aspenjs/api/internal";
+import { ClientEnvironment, limitArguments, setEnvironment, TextCalls } from "@aspenjs/api/internal";
 import {
   createNamespace,
   openLease,
@@ -84,6 +84,25 @@ export interface RemoteClientParts {
 const CallsAndPrimitives = TextCalls as abstract new () => TextCalls & Primitives;
 
 export class RemoteClient extends CallsAndPrimitives implements AspenClient {
+  static {
+    limitArguments(
+      this.prototype,
+      {
+        issueTicket: 1,
+        revokeTicket: 2,
+        rotateSecret: 2,
+        joinTicket: 1,
+        observe: 1,
+        listNodes: 1,
+        activity: 1,
+        checkState: 1,
+        backup: 2,
+        lease: 1,
+      },
+      { namespace: 1, scanAll: 2 },
+    );
+  }
+
   readonly store: RemoteKeyValueStore;
   readonly blobs: BlobClient;
   readonly documents: DocumentClient;

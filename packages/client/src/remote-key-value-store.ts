@@ -33,7 +33,10 @@ import {
   assertUserKey,
   assertWriteCommand,
   blobReaderOf,
+  limitArguments,
+  STORE_ARGUMENTS,
   STORE_SIGNATURES,
+  tellEnvironment,
   withValueBlob,
   withWholeValues,
 } from "@aspenjs/api/internal";
@@ -70,6 +73,10 @@ const NO_BYTES = new Uint8Array(0);
 const PREFERRED_RENEWALS_MAX = 256;
 
 export class RemoteKeyValueStore implements LargeValueStore {
+  static {
+    limitArguments(this.prototype, { ...STORE_ARGUMENTS, putStream: 2, getStream: 2, readBlob: 2, clusterTime: 1 });
+  }
+
   readonly #driver: CallDriver;
   readonly #reads: WitnessedReads;
   readonly #session: WriteSession;
@@ -89,6 +96,7 @@ export class RemoteKeyValueStore implements LargeValueStore {
 
   async write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
     STORE_SIGNATURES.write(command, options);
+    tellEnvironment(this, command, options);
     const { inlineValueBytesMax } = this.#streams.options.connections;
     const storing = withoutLargeValues(command, inlineValueBytesMax, {
       store: (value) => writeBlob(this.#streams, value, options),

@@ -1,5 +1,6 @@
 import type { KeyValueStore } from "@aspenjs/api";
 import {
+  askingWrite,
   assertLeaseTtl,
   assertUserKey,
   blobReaderOf,
@@ -154,11 +155,10 @@ class ContextEnvironment extends ClientEnvironment {
 /** The same store as another object, which can carry another environment. */
 function viewOf(store: KeyValueStore, clock: Clock, usesClusterTime: boolean): KeyValueStore {
   const clusterTime = usesClusterTime ? store.clusterTime?.bind(store) : undefined;
+  const write = askingWrite(store);
   const view: KeyValueStore = {
     clusterTime,
-    write: clusterTime
-      ? (command, options) => store.write(command, options)
-      : async (command, options) => store.write(withDurations(command, clock.wallMs()), options),
+    write: clusterTime ? write : async (command, options) => write(withDurations(command, clock.wallMs()), options),
     get: (request, options) => store.get(request, options),
     getMulti: (request, options) => store.getMulti(request, options),
     scan: (request, options) => store.scan(request, options),

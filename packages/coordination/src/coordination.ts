@@ -1,4 +1,5 @@
 import type { KeyValueStore } from "@aspenjs/api";
+import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
 import { Context, type CoordinationOptions } from "./context.ts";
 import { barrier, type Barrier, type BarrierOptions } from "./holds/barrier.ts";
 import type { Claimants } from "./holds/claimants.ts";
@@ -77,6 +78,7 @@ export interface Coordination extends Primitives, AsyncDisposable {
  * @throws AspenError `invalid_request`
  */
 export function coordinate(store: KeyValueStore, options?: CoordinationOptions): Coordination {
+  assertNoSurplus("coordinate", 2, arguments);
   const context = new Context(store, options);
   const close = (): Promise<void> => context.close();
   return { ...primitivesOf(context), close, [Symbol.asyncDispose]: close };
@@ -88,21 +90,45 @@ export function clientPrimitives(store: KeyValueStore): Primitives {
 }
 
 function primitivesOf(context: Context): Primitives {
-  return {
+  const primitives: Primitives = {
     lock: (name, options) => lock(context, name, options),
     tryLock: (name, options) => tryLock(context, name, options),
     withLock: <Value>(name: string, options?: LockOptions | ((hold: Hold) => Value), work?: (hold: Hold) => Value) =>
       withLock(context, name, options, work),
     inspectLock: (name, options) => inspectLock(context, name, options),
-    semaphore: (name, options) => semaphore(context, name, options),
-    election: (name) => election(context, name),
-    barrier: (name, options) => barrier(context, name, options),
-    service: (name) => service(context, name),
-    partitions: (name, options) => partitions(context, name, options),
-    counter: (name) => createCounter(context, name),
-    sequence: (name, options) => createSequence(context, name, options),
-    rateLimit: (name, options) => createRateLimit(context, name, options),
-    queue: (name, options) => createQueue(context, name, options),
+    semaphore: (name, options) =>
+      limitArguments(semaphore(context, name, options), { acquire: 1, tryAcquire: 1, setLimit: 2, claimants: 1 }),
+    election: (name) => limitArguments(election(context, name), { lead: 3, campaign: 2, leader: 1 }, { observe: 1 }),
+    barrier: (name, options) => limitArguments(barrier(context, name, options), { arrive: 1 }),
+    service: (name) => limitArguments(service(context, name), { register: 3, instances: 1 }),
+    partitions: (name, options) => limitArguments(partitions(context, name, options), { run: 2 }),
+    counter: (name) => limitArguments(createCounter(context, name), { add: 2, get: 1, reset: 1 }),
+    sequence: (name, options) => limitArguments(createSequence(context, name, options), { next: 1 }),
+    rateLimit: (name, options) => limitArguments(createRateLimit(context, name, options), { take: 2 }),
+    queue: (name, options) => {
+      const queue = createQueue(context, name, options);
+      limitArguments(queue.dead, { list: 1, retry: 2, remove: 2 });
+      return limitArguments(
+        queue,
+        { add: 2, addMany: 2, remove: 2, counts: 1, untilEmpty: 1, schedule: 3, unschedule: 2, schedules: 1 },
+        { work: 2 },
+      );
+    },
     transact: (run, options) => transact(context, run, options),
   };
+  return limitArguments(
+    primitives,
+    { lock: 2, tryLock: 2, withLock: 3, inspectLock: 2, transact: 2 },
+    {
+      semaphore: 2,
+      election: 1,
+      barrier: 2,
+      service: 1,
+      partitions: 2,
+      counter: 1,
+      sequence: 2,
+      rateLimit: 2,
+      queue: 2,
+    },
+  );
 }

@@ -1,3 +1,4 @@
+import { assertNoSurplus } from "@aspenjs/api/internal";
 import type { MemoryClient, OpenMemoryOptions } from "./memory/memory-client.ts";
 import { startRealTimer } from "./system/real-timer.ts";
 
@@ -12,6 +13,7 @@ import { startRealTimer } from "./system/real-timer.ts";
  * await aspen.get("session"); // undefined
  */
 export async function openMemory(options: OpenMemoryOptions = {}): Promise<MemoryClient> {
+  assertNoSurplus("openMemory", 1, arguments);
   const { MemoryCluster } = await import("./memory/memory-cluster.ts");
   return MemoryCluster.open(options, startRealTimer);
 }

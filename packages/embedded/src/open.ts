@@ -1,3 +1,4 @@
+import { assertNoSurplus } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/client";
 import { checkOptions, type OpenOptions } from "./open-options.ts";
 
@@ -14,6 +15,7 @@ import { checkOptions, type OpenOptions } from "./open-options.ts";
  * await using aspen = await open({ directory: "data" });
  */
 export async function open(options: OpenOptions): Promise<AspenClient & { readonly nodeId: number }> {
+  assertNoSurplus("open", 1, arguments);
   const checked = checkOptions(options);
   const { prepareBundle } = await import("./system/prepare-bundle.ts");
   await prepareBundle();

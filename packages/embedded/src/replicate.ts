@@ -1,3 +1,4 @@
+import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
 import type { Machine, Replicated, ReplicateOptions } from "@aspenjs/replicate";
 
 /**
@@ -12,6 +13,7 @@ export async function replicate<State, Command, Result = undefined>(
   machine: Machine<State, Command, Result>,
   options: ReplicateOptions,
 ): Promise<Replicated<State, Command, Result>> {
+  assertNoSurplus("replicate", 2, arguments);
   const loaded = await import("@aspenjs/replicate");
-  return loaded.replicate(machine, options);
+  return limitArguments(await loaded.replicate(machine, options), { submit: 2, read: 2 }, { readLocal: 1, changes: 2 });
 }

@@ -1,3 +1,4 @@
+import { assertNoSurplus } from "@aspenjs/api/internal";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import type { SyncDocumentOptions, SyncHandle } from "./documents/sync-handle.ts";
 
@@ -10,6 +11,7 @@ import type { SyncDocumentOptions, SyncHandle } from "./documents/sync-handle.ts
  * await sync.whenSynced();
  */
 export async function syncDocument(document: SharedDocument, options?: SyncDocumentOptions): Promise<SyncHandle> {
+  assertNoSurplus("syncDocument", 2, arguments);
   const loaded = await import("./system/start-sync.ts");
   return loaded.syncDocument(document, options);
 }

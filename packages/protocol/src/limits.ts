@@ -239,6 +239,10 @@ export function assertLimitsFit(): void {
     limits.batchItemsMax * (limits.keyBytesMax + 3) + KIB <= protocolLimits.clientRequestBytesMax,
     "a read of the most keys fits a request",
   );
+  assertTicketsAndMembersFit();
+}
+
+function assertTicketsAndMembersFit(): void {
   assert(
     TICKET_ADDRESSES_MAX * (limits.addressBytesMax + 3) +
       TICKET_KEY_PREFIXES_MAX * (limits.keyBytesMax + 3) +

@@ -2,7 +2,9 @@ import { AspenError } from "@aspenjs/runtime";
 import * as is from "./shapes.ts";
 
 /** Checks the arguments of one method, which has at most four. @throws AspenError `invalid_request` */
-export type Signature = (first?: unknown, second?: unknown, third?: unknown, fourth?: unknown) => void;
+export type Signature = ((first?: unknown, second?: unknown, third?: unknown, fourth?: unknown) => void) & {
+  readonly parameterCount?: number;
+};
 
 /**
  * @param example a right call, which every refusal shows; a function chooses it by the first argument
@@ -14,12 +16,13 @@ export function signature(
 ): Signature {
   const names = Object.keys(parameters);
   const [one = is.anything, two = is.anything, three = is.anything, four = is.anything] = Object.values(parameters);
-  return (first, second, third, fourth) => {
+  const check: Signature = (first, second, third, fourth) => {
     const problem = one(first) ?? two(second) ?? three(third) ?? four(fourth);
     if (problem === undefined) return;
     const name = names[[one(first), two(second), three(third), problem].findIndex((found) => found !== undefined)];
     throw wrongCall(`${name}${problem}`, typeof example === "string" ? example : example(first));
   };
+  return Object.assign(check, { parameterCount: names.length });
 }
 
 export function wrongCall(problem: string, example: string): AspenError {

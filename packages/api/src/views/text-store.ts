@@ -1,4 +1,5 @@
 import { wrongCall } from "../arguments/signature.ts";
+import { limitArguments } from "../arguments/surplus.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
 import { bytes, type Codec } from "./codecs/codec.ts";
 import { json, type JsonValue } from "./codecs/json-codec.ts";
@@ -25,6 +26,10 @@ export interface TextStore extends ShortForms<string> {
 
 /** The base of clients and namespaces. */
 export abstract class TextCalls extends ShortCalls<string> implements TextStore {
+  static {
+    limitArguments(this.prototype, {}, { json: 1, withCodec: 1 });
+  }
+
   #coder: ValueCoder<string> | undefined;
 
   protected abstract keyValueStore(): KeyValueStore;

@@ -10,6 +10,7 @@
  * AV5  Large values are read whole, up to `largeValuesBytesMax` in a call or a revision.
  */
 import { isFields } from "../arguments/shapes.ts";
+import { assertNoSurplus, limitArguments } from "../arguments/surplus.ts";
 import type { CallOptions } from "../call-options.ts";
 import type { Revision } from "../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
@@ -110,12 +111,31 @@ export interface TypedStore<Value> extends ShortForms<Value> {
  * await workers.put("workers/1", { port: 8080 });
  */
 export function withCodec<Value>(store: KeyValueStore, codec: Codec<Value>): TypedStore<Value> {
+  assertNoSurplus("withCodec", 2, arguments);
   VIEW_SIGNATURES.withCodec(store, codec);
   return new CodecStore(store, codec);
 }
 
 /** A call whose first argument is an object takes a request. Both forms check their arguments, hence the `never`s. */
 class CodecStore<Value> extends ShortCalls<Value> implements TypedStore<Value> {
+  static {
+    limitArguments(
+      this.prototype,
+      {
+        get: 2,
+        put: 3,
+        delete: 2,
+        compareAndSwap: 4,
+        scan: 2,
+        watch: 2,
+        getMulti: 2,
+        putMulti: 2,
+        compareAndDelete: 2,
+      },
+      { scanAll: 2 },
+    );
+  }
+
   readonly store: KeyValueStore;
   readonly codec: Codec<Value>;
   readonly #coder: ValueCoder<Value>;

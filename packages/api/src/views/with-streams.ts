@@ -1,6 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import { concatBytes } from "@aspenjs/runtime/internal";
 import { STORE_SIGNATURES } from "../arguments/store-signatures.ts";
+import { limitArguments, STORE_ARGUMENTS } from "../arguments/surplus.ts";
 import type {
   GetStreamRequest,
   LargeValueStore,
@@ -39,7 +40,10 @@ export function withStreams(store: KeyValueStore): LargeValueStore {
     putStream: (request, options) => putStream(store, request, options),
     getStream: (request, options) => getStream(store, request, options),
   };
-  return setEnvironment(streams, environmentOf(store));
+  return setEnvironment(
+    limitArguments(streams, { ...STORE_ARGUMENTS, putStream: 2, getStream: 2 }),
+    environmentOf(store),
+  );
 }
 
 async function readNoBlob(blob: ValueBlob, options?: CallOptions): Promise<never> {

@@ -1,6 +1,6 @@
 /** Checks the types of the arguments of every call besides those of keys, for programs without a compiler. */
 import { DOCUMENT_ACCESSES, type ClusterController, type ReplicatedLog, type SqlStore } from "@aspenjs/api";
-import { argumentChecks } from "@aspenjs/api/internal";
+import { argumentChecks, limitArguments } from "@aspenjs/api/internal";
 import { TICKET_ACCESSES } from "@aspenjs/protocol";
 import type { BlobClient, BlobTags } from "../blobs/blob-client.ts";
 import type { ClusterDocument, DocumentClient } from "../documents/document-client.ts";
@@ -9,7 +9,7 @@ const { is, signature, request, requestSignature, callOptions, source, topics, R
   argumentChecks;
 const { CONDITION, HISTORY, NO_LIFETIME, PAGING, SELECTION } = topics;
 
-type Signature = (...given: unknown[]) => void;
+type Signature = ((...given: unknown[]) => void) & { readonly parameterCount?: number };
 /** A signature for each method, so that a new method does not compile without one. */
 type Signatures<Target> = Readonly<Record<keyof Target, Signature>>;
 type AsyncMethod = (...given: unknown[]) => Promise<unknown>;
@@ -24,7 +24,11 @@ function checked<Target extends object>(target: Target, signatures: Signatures<T
       return (target as Record<string, AsyncMethod>)[name]?.(...given.map((argument) => argument ?? undefined));
     },
   ]);
-  return Object.fromEntries(methods) as Target;
+  // A signature without a count takes a request and options.
+  const counts = Object.entries<Signature>(signatures).map(
+    ([name, { parameterCount = 2 }]) => [name, parameterCount] as const,
+  );
+  return limitArguments(Object.fromEntries(methods), Object.fromEntries(counts)) as Target;
 }
 
 const options = callOptions();
@@ -189,7 +193,7 @@ export function checkedDocuments(documents: DocumentClient): DocumentClient {
   const open = (opened: string): ClusterDocument => {
     assertOpen(opened);
     const document = documents.open(opened);
-    return {
+    const calls: ClusterDocument = {
       ...checked<Omit<ClusterDocument, "name" | "changes">>(document, DOCUMENT),
       name: document.name,
       async *changes(given) {
@@ -197,8 +201,9 @@ export function checkedDocuments(documents: DocumentClient): DocumentClient {
         yield* document.changes(given ?? {});
       },
     };
+    return limitArguments(calls, {}, { changes: 1 });
   };
-  return { ...checked<Omit<DocumentClient, "open">>(documents, DOCUMENTS), open };
+  return limitArguments({ ...checked<Omit<DocumentClient, "open">>(documents, DOCUMENTS), open }, {}, { open: 1 });
 }
 
 const PARAMETERS = { names: /^(?:params|args|values|bindings)$/, reason: "the field is called parameters" };

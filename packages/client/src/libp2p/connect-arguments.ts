@@ -1,5 +1,6 @@
 /** The arguments of `connect`, which are the same on Node.js and in a page. */
 import { AspenError, type Logger } from "@aspenjs/api";
+import { assertNoSurplus } from "@aspenjs/api/internal";
 import { parseNodeAddress, plainTicket } from "@aspenjs/protocol/internal";
 import type { TicketSource } from "./renewed-ticket.ts";
 
@@ -31,6 +32,7 @@ const EXAMPLE = 'Example: connect(), connect(ticket) or connect({ ticket, endpoi
 
 /** The options of either form of the call, with their addresses as multiaddrs. */
 export function readOptions(parameters: readonly unknown[]): OptionsWithTicket {
+  assertNoSurplus("connect", 2, parameters);
   const options = optionsOf(parameters);
   return { ...options, ...addressOf("endpoint", options), ...addressOf("nearest", options) };
 }

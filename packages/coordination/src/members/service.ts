@@ -1,3 +1,4 @@
+import { limitArguments } from "@aspenjs/api/internal";
 import { createNamespace, json, openMirror, type Mirror, type MirrorOptions } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertOptions } from "../arguments.ts";
@@ -50,7 +51,7 @@ export function service<Value>(context: Context, name: string): Service<Value> {
         assertOptions(how, ["signal"]);
         return presence.update(codec.encode(next), how?.signal);
       };
-      return { id, update, close, [Symbol.asyncDispose]: close };
+      return limitArguments({ id, update, close, [Symbol.asyncDispose]: close }, { update: 2 });
     },
     instances: async (options) => openMirror(createNamespace(context.store, prefix.slice(0, -1)), codec, "", options),
   };

@@ -1,4 +1,4 @@
-import { epochMsOf } from "@aspenjs/api/internal";
+import { epochMsOf, limitArguments } from "@aspenjs/api/internal";
 import { json, namespacePrefix, text, type Codec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOptions } from "../arguments.ts";
@@ -16,6 +16,14 @@ export function viewOf(draft: Draft): Transaction {
 }
 
 class TransactionView<Value> implements Transaction<Value> {
+  static {
+    limitArguments(
+      this.prototype,
+      { get: 1, scan: 2 },
+      { put: 3, delete: 1, add: 2, enqueue: 3, namespace: 1, json: 0, withCodec: 1 },
+    );
+  }
+
   readonly #draft: Draft;
   readonly #prefix: string;
   readonly #codec: Codec<Value>;

@@ -1,9 +1,10 @@
 import { AspenError, type PeerAddress } from "@aspenjs/api";
+import { limitArguments } from "@aspenjs/api/internal";
 import { SigningKey } from "@aspenjs/protocol";
 import { textByteLength } from "@aspenjs/runtime/internal";
 import { US_PER_MS, type EntryRefusal } from "../entries/entry-check.ts";
-import { assertKey, signEntry, type Entry, type EntryContent, type SignedEntry } from "../entries/entry.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
+import { assertKey, signEntry, type Entry, type EntryContent, type SignedEntry } from "../entries/entry.ts";
 import { assertGrantPrefix, issueGrant, type Grant, type GrantAccess } from "../grants/grant.ts";
 import { assertKeyId, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
@@ -76,6 +77,25 @@ type BlobContent = Extract<EntryContent, { readonly kind: "blob" }>;
 
 /** One copy of a document. It can be changed at any time, and equals the other copies once it is synchronized with them. */
 export class SharedDocument {
+  static {
+    limitArguments(
+      this.prototype,
+      {
+        put: 2,
+        delete: 1,
+        deletePrefix: 1,
+        write: 1,
+        read: 1,
+        readText: 1,
+        waitForContent: 2,
+        revoke: 2,
+        revokeTicket: 1,
+        copyTo: 1,
+      },
+      { get: 1, list: 1, entries: 1, changes: 1, createTicket: 1 },
+    );
+  }
+
   /** For the reconciliation with other copies. @internal */
   readonly replica: Replica;
   /** @internal */

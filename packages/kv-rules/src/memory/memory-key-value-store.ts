@@ -35,11 +35,14 @@ import {
   encodeContinuation,
   environmentOf,
   hasDates,
+  limitArguments,
   plainEnvironment,
   scanQuery,
   setEnvironment,
+  STORE_ARGUMENTS,
   STORE_SIGNATURES,
   withDurations,
+  tellEnvironment,
   WRITE_LEVEL_MAX,
   writeRefusalError,
 } from "@aspenjs/api/internal";
@@ -78,6 +81,10 @@ export function createMemoryKeyValueStore(options: MemoryKeyValueStoreOptions = 
 
 /** Runs the rules of the replicated state machine, with a log of which only the length is kept. */
 class MemoryKeyValueStore implements KeyValueStore {
+  static {
+    limitArguments(this.prototype, STORE_ARGUMENTS);
+  }
+
   readonly #table = new MemoryTable([writeLevelEntry(WRITE_LEVEL_MAX)]);
   readonly #granted = new LeaseTable({ leases: [], extendedAtMs: 0 });
   readonly #leases = new AllLeases(this.#granted, this.#table);
@@ -94,6 +101,7 @@ class MemoryKeyValueStore implements KeyValueStore {
 
   async write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
     STORE_SIGNATURES.write(command, options);
+    tellEnvironment(this, command, options);
     assertStillWanted(options);
     assertWriteCommand(command);
     this.#catchUp();

@@ -164,8 +164,9 @@ export class VirtualNetwork {
           return refuse(new AspenError("unavailable", "no endpoint listens at this address"));
         }
         if (to === from) return refuse(sameIdentityError(listener.process === process));
-        if (to !== (named ?? to))
+        if (to !== (named ?? to)) {
           return refuse(new AspenError("unavailable", "another peer has answered", { details: { answeredBy: to } }));
+        }
         listener.process.run(() => {
           const { dialled, accepted } = this.#connect(
             { peerId: from, process },

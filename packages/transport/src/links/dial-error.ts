@@ -11,7 +11,8 @@ export function dialError(error: unknown, signal: AbortSignal): AspenError {
   }
   // libp2p keeps only the message of the error of Noise.
   const [, answeredBy] = /identity key (\w+) does not match expected/.exec(String(error)) ?? [];
-  if (answeredBy !== undefined)
+  if (answeredBy !== undefined) {
     return new AspenError("unavailable", "another peer has answered", { details: { answeredBy }, cause: error });
+  }
   return new AspenError("unavailable", "the dial failed", { cause: error });
 }

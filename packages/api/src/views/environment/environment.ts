@@ -1,4 +1,7 @@
 import type { Clock, Random } from "@aspenjs/runtime";
+import type { CallOptions } from "../../call-options.ts";
+import type { KeyValueStore } from "../../key-value-store.ts";
+import type { WriteCommand } from "../../writes/write-command.ts";
 import { PLATFORM_CLOCK, PLATFORM_RANDOM } from "./platform.ts";
 
 /** Ends something that was built on a store. The signal aborts when the client waits for it no longer. */
@@ -34,11 +37,86 @@ export function plainEnvironment(clock: Clock = PLATFORM_CLOCK, random: Random =
   return { clock, retryClock: clock, random, isClosed: false, onClose: () => () => undefined };
 }
 
-const DEFAULT_ENVIRONMENT = plainEnvironment();
+/**
+ * The environment of a store that carries none, such as a program's wrapper. It is that of the system, until the grant of a
+ * lease has passed through the wrapper and the store behind it has named its own. So a lease always runs on its store's clock.
+ */
+class WrapperEnvironment implements StoreEnvironment {
+  #inner = plainEnvironment();
+  readonly clock = this.#clockOf("clock");
+  readonly retryClock = this.#clockOf("retryClock");
+  readonly random = PLATFORM_RANDOM;
+  /** The wrapper may go on with another client. */
+  readonly isClosed = false;
+  /** They keep the time from jumping when the clocks change. */
+  readonly #offsetsMs = { clock: 0, retryClock: 0 };
+  readonly #cleanUps = new Set<{ readonly register: () => () => void; remove: () => void }>();
 
-/** The environment that a store carries, or else the clock and the random numbers of the system. */
+  readonly learn = (inner: StoreEnvironment): void => {
+    if (inner === this.#inner || inner.isClosed) return;
+    for (const name of ["clock", "retryClock"] as const) {
+      this.#offsetsMs[name] = this[name].nowMs() - inner[name].nowMs();
+    }
+    this.#inner = inner;
+    for (const cleanUp of this.#cleanUps) {
+      cleanUp.remove();
+      cleanUp.remove = cleanUp.register();
+    }
+  };
+
+  onClose(cleanUp: CleanUp, phase?: CleanUpPhase): () => void {
+    if (this.#inner.isClosed) this.learn(plainEnvironment());
+    const register = (): (() => void) => this.#inner.onClose(cleanUp, phase);
+    const entry = { register, remove: register() };
+    this.#cleanUps.add(entry);
+    return () => {
+      this.#cleanUps.delete(entry);
+      entry.remove();
+    };
+  }
+
+  #clockOf(name: "clock" | "retryClock"): Clock {
+    return {
+      ...PLATFORM_CLOCK,
+      nowMs: () => this.#inner[name].nowMs() + this.#offsetsMs[name],
+      wallMs: () => this.#inner[name].wallMs(),
+      setTimer: (delayMs, callback) => this.#inner[name].setTimer(delayMs, callback),
+      defer: (callback) => this.#inner[name].defer(callback),
+    };
+  }
+}
+
+const WRAPPERS = new WeakMap<object, WrapperEnvironment>();
+const LEARN = Symbol.for("@aspenjs/api/learnEnvironment");
+
+type Asking = { readonly [LEARN]?: (environment: StoreEnvironment) => void } | undefined;
+
+/** The environment that a store carries, or else one that follows the store behind it. */
 export function environmentOf(store: object): StoreEnvironment {
-  return (store as { readonly [ENVIRONMENT]?: StoreEnvironment })[ENVIRONMENT] ?? DEFAULT_ENVIRONMENT;
+  const known = (store as { readonly [ENVIRONMENT]?: StoreEnvironment })[ENVIRONMENT] ?? WRAPPERS.get(store);
+  if (known !== undefined) return known;
+  const environment = new WrapperEnvironment();
+  WRAPPERS.set(store, environment);
+  return environment;
+}
+
+/** `store.write`. A grant asks the store behind a wrapper for its environment: in both arguments, in case one is replaced. */
+export function askingWrite(store: KeyValueStore): KeyValueStore["write"] {
+  const environment = environmentOf(store);
+  return (command, options) => {
+    if (command.kind !== "leaseGrant" || !(environment instanceof WrapperEnvironment)) {
+      return store.write(command, options);
+    }
+    const asking = { [LEARN]: environment.learn };
+    return store.write({ ...command, ...asking }, { ...options, ...asking });
+  };
+}
+
+/** A store that grants leases calls this for each write. */
+export function tellEnvironment(store: object, command: WriteCommand, options: CallOptions | undefined): void {
+  if (command.kind === "leaseGrant") {
+    ((command as Asking)?.[LEARN] ?? (options as Asking)?.[LEARN])?.(environmentOf(store));
+  }
 }
 
 /** Gives the store an environment, as a hidden property. A view passes on the one of its store. */

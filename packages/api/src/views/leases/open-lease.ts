@@ -1,9 +1,10 @@
 import { AspenError } from "@aspenjs/runtime";
 import { abandonedError } from "@aspenjs/runtime/internal";
 import { wrongCall } from "../../arguments/signature.ts";
+import { assertNoSurplus } from "../../arguments/surplus.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { assertLeaseTtl } from "../../leases/lease-validation.ts";
-import { environmentOf } from "../environment/environment.ts";
+import { askingWrite, environmentOf } from "../environment/environment.ts";
 import { assertKnownOptions } from "../environment/known-options.ts";
 import { waitFor } from "../environment/waiting.ts";
 import type { Lease, LeaseOptions } from "./lease.ts";
@@ -20,6 +21,7 @@ const EXAMPLE = "lease({ ttlMs: 10_000 })";
  * await store.write({ kind: "set", key: "workers/1", value, leaseId: lease.id });
  */
 export async function openLease(store: KeyValueStore, options: LeaseOptions = {}): Promise<Lease> {
+  assertNoSurplus("openLease", 2, arguments);
   assertKnownOptions(options, ["ttlMs", "deadlineMs", "signal"], EXAMPLE);
   const { ttlMs = TTL_MS_DEFAULT, deadlineMs, signal } = options;
   if (typeof ttlMs !== "number") throw wrongCall("options.ttlMs must be a number", EXAMPLE);
@@ -59,7 +61,10 @@ function grant(store: KeyValueStore, ttlMs: number, deadlineMs: number | undefin
     await (await granting).end(new AspenError("shutting_down", "the client was closed", { retryable: false }));
   }, "leases");
   const calledAt = now(environment.clock);
-  const granting = store.write({ kind: "leaseGrant", ttlMs }, deadlineMs === undefined ? {} : { deadlineMs }).then(
+  const granting = askingWrite(store)(
+    { kind: "leaseGrant", ttlMs },
+    deadlineMs === undefined ? {} : { deadlineMs },
+  ).then(
     ({ leaseId: id }) => new RenewedLease(store, { id, ttlMs, calledAt, giveUp: giveUp.signal, onSettled }),
     (error: unknown) => {
       onSettled();

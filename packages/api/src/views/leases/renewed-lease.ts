@@ -6,6 +6,7 @@
  */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
+import { limitArguments } from "../../arguments/surplus.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import type { LeaseId } from "../../leases/lease.ts";
@@ -46,6 +47,10 @@ export interface Grant {
 }
 
 export class RenewedLease implements Lease {
+  static {
+    limitArguments(this.prototype, { revoke: 1 });
+  }
+
   readonly id: LeaseId;
   readonly ttlMs: number;
   readonly #store: KeyValueStore;

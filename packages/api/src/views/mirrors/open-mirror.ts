@@ -5,6 +5,7 @@
  */
 import { AspenError } from "@aspenjs/runtime";
 import { abandonedError, sleep } from "@aspenjs/runtime/internal";
+import { assertNoSurplus, limitArguments } from "../../arguments/surplus.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { Revision } from "../../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
@@ -37,6 +38,7 @@ export async function openMirror<Value>(
   prefix = "",
   options: MirrorOptions = {},
 ): Promise<Mirror<Value>> {
+  assertNoSurplus("openMirror", 4, arguments);
   if (typeof prefix !== "string" || typeof (codec as Partial<Codec<Value>> | undefined)?.decode !== "function") {
     const problem =
       typeof prefix === "string" ? "a mirror needs a codec" : 'the prefix must be a string, or "" for all keys';
@@ -54,6 +56,10 @@ interface Waiter {
 }
 
 class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
+  static {
+    limitArguments(this.prototype, { waitFor: 2, sync: 1 }, { changes: 1 });
+  }
+
   readonly #source: MirrorSource<Value>;
   readonly #environment: StoreEnvironment;
   readonly #onError: (error: AspenError) => unknown;

@@ -1,5 +1,6 @@
 import { isFields } from "../../arguments/shapes.ts";
 import { STORE_SIGNATURES } from "../../arguments/store-signatures.ts";
+import { assertNoSurplus, limitArguments, STORE_ARGUMENTS } from "../../arguments/surplus.ts";
 import { blobReaderOf, type ReadBlob } from "../../blobs/whole-values.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
@@ -72,12 +73,17 @@ export interface Namespace extends KeyValueStore, TextStore {
  * @throws AspenError `invalid_request`
  */
 export function createNamespace(store: KeyValueStore, name: string): Namespace {
+  assertNoSurplus("createNamespace", 2, arguments);
   VIEW_SIGNATURES.store(store);
   if (store instanceof KeyNamespace) return store.namespace(name);
   return new KeyNamespace(store, namespacePrefix(name));
 }
 
 class KeyNamespace extends TextCalls implements Namespace {
+  static {
+    limitArguments(this.prototype, STORE_ARGUMENTS, { namespace: 1 });
+  }
+
   readonly name: string;
   readonly prefix: string;
   readonly readBlob: ReadBlob | undefined;

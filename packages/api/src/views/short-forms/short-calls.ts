@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
+import { limitArguments } from "../../arguments/surplus.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueEntry, Revision } from "../../entries/key-value-entry.ts";
 import type { CompareResult, Expected } from "../../writes/write-command.ts";
@@ -27,6 +28,22 @@ import { callOptionsOf, lifetimeOf, SHORT_SIGNATURES } from "./short-signatures.
 
 /** The short forms over the store and the codec that a subclass has. */
 export abstract class ShortCalls<Value> implements ShortForms<Value> {
+  static {
+    limitArguments(this.prototype, {
+      get: 2,
+      put: 3,
+      ttl: 2,
+      count: 2,
+      delete: 2,
+      deletePrefix: 2,
+      compareAndSwap: 4,
+      scan: 2,
+      watch: 2,
+      update: 3,
+      mirror: 2,
+    });
+  }
+
   protected abstract coder(): ValueCoder<Value>;
 
   async get(key: string, options?: GetOptions): Promise<Value | undefined> {
