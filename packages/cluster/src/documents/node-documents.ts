@@ -185,6 +185,7 @@ export class NodeDocuments {
       await this.catalog.freshen();
       await this.review();
     }
+    if (this.#isStopped) throw new AspenError("shutting_down", "the node is stopping");
     const found = this.#find(name);
     if (found !== undefined) return found;
     const row = this.catalog.find(name);
