@@ -49,6 +49,7 @@ export interface NodeDocumentsDeps extends Pick<DocumentTicketsDeps, "revoked" |
   readonly transport: Transport;
   readonly directory: PeerDirectory;
   readonly peers: Pick<PeerClient, "listFeatures" | "hasDocumentContent">;
+  readonly polls?: Pick<Clock, "setTimer">;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -269,7 +270,7 @@ export class NodeDocuments {
 
   #plan(): void {
     if (this.#isStopped) return;
-    this.#cancelTimer = this.#deps.clock.setTimer(limits.documentReviewMs, () => {
+    this.#cancelTimer = (this.#deps.polls ?? this.#deps.clock).setTimer(limits.documentReviewMs, () => {
       void this.#reviewAll().finally(() => this.#plan());
     });
   }

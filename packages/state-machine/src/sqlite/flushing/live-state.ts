@@ -25,6 +25,10 @@ export interface LiveStateOptions {
   readonly log?: Pick<LogStore, "read"> | undefined;
   /** Memory for entries that were read or written. */
   readonly cacheBytesMax?: number | undefined;
+  /** Measures how long entries take. */
+  readonly nowMs?: (() => number) | undefined;
+  /** The end of the log when the machine was opened. */
+  readonly replayThrough?: LogIndex | undefined;
 }
 
 /** A memtable that no longer changes, with the rest of the state at its position. */
@@ -64,6 +68,7 @@ export class LiveState {
   #fileSpace: FileSpace;
   /** The bytes of the commands in the active memtable. */
   #logBytes = 0;
+  #applyMs = 0;
   /** Without a log, the entries that the file lacks. */
   #heldEntries: LogEntry[] = [];
   /** After a failed sync, all later ones fail too. */
@@ -137,6 +142,12 @@ export class LiveState {
     return { entryCount, logBytes: this.#logBytes, memoryBytes, rewrittenBytes: this.#rewrittenBy(this.#active) };
   }
 
+  /** What a replay of the backlog would have to do again, and whether this is one. */
+  get replay() {
+    const isReplaying = this.#state.lastApplied.index < (this.options.replayThrough ?? 0);
+    return { applyMs: this.#applyMs, keyCount: this.#active.rowCount, isReplaying };
+  }
+
   get space(): Record<"usedBytes" | "reusableBytes" | "pendingBytes" | "historyBytes" | "walBytes", number> {
     const { usedBytes, reusableBytes } = this.#fileSpace;
     const historyBytes = this.#state.history.byteLength;
@@ -148,7 +159,9 @@ export class LiveState {
 
   /** @param decoded the same entries */
   apply(entries: readonly LogEntry[], decoded: readonly DecodedEntry[]): (CommandResult | undefined)[] {
+    const startMs = this.options.nowMs?.() ?? 0;
     const results = decoded.map((entry) => this.#applyOne(entry));
+    this.#applyMs += (this.options.nowMs?.() ?? 0) - startMs;
     for (const entry of entries) {
       if (entry.payload.kind === "command") this.#logBytes += entry.payload.command.byteLength;
       if (this.options.log === undefined) this.#heldEntries.push(entry);
@@ -176,6 +189,7 @@ export class LiveState {
     this.#frozen.push(frozen);
     this.#active = new Memtable(table, this.#cache, table.rowCount, this.#rowMemory);
     this.#logBytes = 0;
+    this.#applyMs = 0;
     return frozen;
   }
 
@@ -209,7 +223,6 @@ export class LiveState {
     this.#heldEntries = this.#heldEntries.filter(({ index }) => index > flushed.through.index);
     (this.#frozen[0]?.table ?? this.#active).moveTo(this.#stored);
     if (!this.#lent.has(flushed.table)) flushed.table.release();
-    if (this.#active.rowCount === 0) this.#rowMemory.clear();
   }
 
   /** Lets go of the WAL. Call it only while no flush runs. */
