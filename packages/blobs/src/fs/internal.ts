@@ -1,2 +1,3 @@
 // For the other packages of Aspen. Any release may change or remove these names.
-export { hasSoundPages, rebuildCatalog } from "./rebuild-catalog.ts";
+export { hasSoundPages } from "../sqlite/sound-pages.ts";
+export { rebuildCatalog } from "./rebuild-catalog.ts";

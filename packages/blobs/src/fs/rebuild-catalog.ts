@@ -1,11 +1,10 @@
 import { readdir, readFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { ifPresent, makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, makeDirectory, replaceFile } from "@aspenjs/runtime/internal/fs";
 import { GROUP_BYTES } from "../blake3/blake3.ts";
 import { hashText } from "../hash/blob-hash.ts";
 import { DATA, hashFile, OUTBOARD } from "./fs-content-files.ts";
 import { CATALOG_FILE, CONTENT_FOLDER, openBlobStore } from "./open-blob-store.ts";
-import BetterSqlite3 from "better-sqlite3";
 
 /**
  * Derives the catalog and the hash trees of a store without tags from its content. Damaged content gets another hash, which
@@ -39,18 +38,5 @@ export async function rebuildCatalog(
     return written;
   } finally {
     await store.close();
-  }
-}
-
-/** Finds damage that only a write would meet. Give it a copy of a catalog that can be opened. */
-export function hasSoundPages(path: string): boolean {
-  const database = new BetterSqlite3(path, { fileMustExist: true });
-  try {
-    return database.pragma("integrity_check(1)", { simple: true }) === "ok";
-  } catch (error) {
-    if (systemErrorCode(error).startsWith("SQLITE_CORRUPT")) return false;
-    throw error;
-  } finally {
-    database.close();
   }
 }
