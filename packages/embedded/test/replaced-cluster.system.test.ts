@@ -20,6 +20,8 @@ test.each([
   await cp(join(root, "first"), join(root, "an earlier copy"), { recursive: true });
   await using first = await start("first");
   await using client = await connect(await first.issueTicket({ access: "admin" }));
+  await client.documents.create("notes");
+  const document = endOf(client.documents.open("notes").changes());
   const mirror = await client.mirror("key", { onError: () => {} });
   const ends = [await client.watch("key"), await client.log.subscribe(), mirror.changes()].map(endOf);
   for (let count = 0; count < 50; count += 1) await client.put("key", "value");
@@ -27,4 +29,5 @@ test.each([
   await first.close();
   await using _next = await start(replacement);
   expect(await Promise.all(ends)).toMatchObject([{ code }, { code }, { code }]);
+  expect(await document).toMatchObject({ code: code === "conflict" ? "not_found" : code });
 });
