@@ -45,6 +45,8 @@ export class TimeKeeper {
   readonly #term: LeaderTerm;
   #record: ClockRecord | undefined;
   #isRecorded = false;
+  /** The others have offsets of earlier terms, which lack the time that this election has lost. */
+  readonly #measured = new Set<NodeId>();
 
   constructor(deps: TimeKeeperDeps, term: LeaderTerm) {
     this.#deps = deps;
@@ -68,6 +70,7 @@ export class TimeKeeper {
       logger.log("warn", "a wall clock was changed, so keys may expire late; check the clocks", { gapMs, gapMsMax });
     }
     for (const [nodeId, { lowMs, highMs }] of readings) {
+      this.#measured.add(nodeId);
       readings.set(nodeId, { lowMs: lowMs - gapMs, highMs: highMs - gapMs });
     }
     this.#record = {
@@ -83,7 +86,9 @@ export class TimeKeeper {
   /** (KTI1) Writes only a change. @throws AspenError as `RaftNode.propose` */
   async record(readings: Readings = this.#readOwn()): Promise<void> {
     if (this.#record === undefined || this.#term.isOver) return;
-    if (this.#isRecorded && !hasMoved(this.#record, readings)) return;
+    const knownCount = this.#measured.size;
+    for (const nodeId of readings.keys()) this.#measured.add(nodeId);
+    if (this.#isRecorded && this.#measured.size === knownCount && !hasMoved(this.#record, readings)) return;
     this.#record = { ...this.#record, offsetsMs: nextOffsets(this.#record, memberIds(this.#membership), readings) };
     this.#isRecorded = false;
     await this.#deps.state.propose({ kind: "set", key: CLOCK_RECORD_KEY, value: encodeClockRecord(this.#record) });
