@@ -23,6 +23,7 @@ const store: Calls<AspenClient["store"]> = {
   scan: (client, options) => client.store.scan({ range }, options),
   keepLeaseAlive: (client, options) => client.store.keepLeaseAlive(1, options),
   getLease: (client, options) => client.store.getLease({ leaseId: 1 }, options),
+  clusterTime: (client, options) => client.store.clusterTime(options),
   listLeases: (client, options) => client.store.listLeases({}, options),
   watch: (client, options) => client.store.watch({ filter: range }, options),
   getStream: (client, options) => client.store.getStream({ key: "a" }, options),

@@ -81,7 +81,7 @@ test("copies of the last release are upgraded in turn: no call fails, nothing is
   await holder.queue("later").add("far", { runAt: expiresAt });
   const soonMs = Date.now() + 5_000;
   await holder.queue("later").add("soon", { delayMs: 5_000 });
-  const runs = [];
+  const runs: object[] = [];
   holder.queue("later").work((job) => runs.push({ job, isEarly: Date.now() < soonMs }));
   for (const [place, old] of earlier.entries()) {
     await old.stop();
