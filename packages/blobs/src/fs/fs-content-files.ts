@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { createReadStream } from "node:fs";
-import { readdir, rm, stat } from "node:fs/promises";
+import { constants, createReadStream } from "node:fs";
+import { readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { abandonedError, assert } from "@aspenjs/runtime/internal";
@@ -8,7 +8,7 @@ import {
   ifPresent,
   isMissingFile,
   makeDirectory,
-  replaceFile,
+  PRIVATE_FILE_MODE,
   syncDirectory,
   systemErrorCode,
 } from "@aspenjs/runtime/internal/fs";
@@ -71,7 +71,9 @@ export class FsContentFiles implements ContentFiles {
     const { dataPath, outboardPath } = this.#namesOf(file);
     const hashed = await onDisk(() => hashFile(this.#blake3, dataPath, signal));
     if (hashed === undefined || hashText(hashed.hash) !== hash) return false;
-    await onDisk(() => replaceFile(outboardPath, hashed.outboard));
+    // In place and without truncating, so that callers who do this at the same time write the same bytes.
+    const options = { flag: constants.O_WRONLY | constants.O_CREAT, mode: PRIVATE_FILE_MODE, flush: true };
+    await onDisk(() => writeFile(outboardPath, hashed.outboard, options));
     return true;
   }
 
