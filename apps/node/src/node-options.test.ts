@@ -117,6 +117,8 @@ value-replicas = 2
 blob-grace-ms = 142
 reserve-bytes = 100000000
 quota-bytes = 200000000
+[observation]
+unreliable-clock = true
 [membership]
 membership-cooldown-ms = 15
 promote-learners = true
@@ -129,6 +131,7 @@ value-bytes-max = 171
 watch-queue-bytes-max = 18`;
   const { config } = optionsOf({}, file);
   expect(config).toEqual({
+    isClockUnreliable: true,
     tickMs: 5,
     heartbeatMs: 50,
     electionMsMin: 500,

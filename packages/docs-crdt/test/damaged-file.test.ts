@@ -84,7 +84,8 @@ test("DS4: a flipped bit anywhere in the file gives the right answers or a refus
     const bytes = Buffer.from(whole);
     bytes[at] ^= 1 << random.below(8);
     await writeFile(path, bytes);
-    const document = await openDocument({ path }).catch(refusalOf);
+    // The lock against other containers would start a process for each flip.
+    const document = await openDocument({ path, isDirectoryLocked: true }).catch(refusalOf);
     const answers = document === "refused" ? ["refused"] : answersOf(document);
     if (document !== "refused") await document.close();
     const wrong = answers.filter((answer, order) => answer !== "refused" && answer !== expected[order]);

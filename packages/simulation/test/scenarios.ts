@@ -42,7 +42,7 @@ const compactedLog: Scenario = async (cluster) => {
   const last = leader.node?.metrics().lastLogId.index ?? 0;
   await cluster.restart(absent);
   await cluster.until("the node has caught up", () => (absent.node?.metrics().appliedIndex ?? 0) >= last);
-  expect(absent.machine?.revision).toBe(30);
+  expect(absent.machine?.get("k0")).toMatchObject({ value: bytes("30"), version: 10 });
 };
 
 export const scenarios: readonly (readonly [name: string, options: ScenarioOptions, scenario: Scenario])[] = [

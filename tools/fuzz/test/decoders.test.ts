@@ -24,6 +24,9 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "packages/protocol": {
     parseNodeAddress: "the target operator/endpoint reaches it through parseEndpoint",
   },
+  "packages/state-machine": {
+    decodeMembership: "only calls decodeRow and readMembership, which have targets",
+  },
   "packages/log-store": {
     parseMessage: "reads the lines of the crash test's own child process, in ./testing",
   },

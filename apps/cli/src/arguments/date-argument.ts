@@ -3,8 +3,11 @@ import { UsageError } from "@aspenjs/operator/internal";
 /** Needs a time zone, so that a script means the same on every machine. @returns milliseconds since 1970 */
 export function parseDate(text: string): number {
   const day = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:?\d\d)$/.exec(text)?.[1];
-  const epochMs = Date.parse(text);
+  const epochMs = Date.parse(text.replace(" ", "T"));
+  const hasUsualYear = !(epochMs < 0 || epochMs >= Date.UTC(10_000));
   // `Date` would take February 30 for a day in March.
-  if (day !== undefined && !Number.isNaN(epochMs) && new Date(day).toISOString().startsWith(day)) return epochMs;
+  if (day !== undefined && hasUsualYear && !Number.isNaN(epochMs) && new Date(day).toISOString().startsWith(day)) {
+    return epochMs;
+  }
   throw new UsageError(`"${text}" is not a date with a time zone, such as 2030-01-31T09:00Z or 2030-01-31T10:00+01:00`);
 }
