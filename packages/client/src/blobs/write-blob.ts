@@ -73,13 +73,19 @@ class Upload {
     transfer.restart(position);
     const stored = storedBlob(transfer);
     // A refusal of the node ends the sending at once, even while the source has nothing.
-    stored.catch((error: unknown) => transfer.interrupt(error));
-    for (let piece = await this.#read(position); piece !== undefined; piece = await this.#read(position)) {
-      this.#update(position, piece);
-      await transfer.write(piece);
-      this.#isBegun = true;
-      position += piece.byteLength;
-      transfer.noteMoved(piece.byteLength);
+    // Later, it would end the wait for the next attempt.
+    let isSending = true;
+    stored.catch((error: unknown) => isSending && transfer.interrupt(error));
+    try {
+      for (let piece = await this.#read(position); piece !== undefined; piece = await this.#read(position)) {
+        this.#update(position, piece);
+        await transfer.write(piece);
+        this.#isBegun = true;
+        position += piece.byteLength;
+        transfer.noteMoved(piece.byteLength);
+      }
+    } finally {
+      isSending = false;
     }
     await transfer.endWriting();
     const blob = await stored;
