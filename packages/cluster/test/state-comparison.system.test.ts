@@ -168,15 +168,14 @@ test(
   },
 );
 
-test("the only node of a cluster refuses calls at once when damage keeps it from applying the log", async () => {
+test("the only node of a cluster refuses a write that needs a damaged key, and serves the others", async () => {
   cluster = await DiskCluster.form(1);
   await write("key", "whole");
   await cluster.stop(1);
   cluster.damage(1, "key");
   await cluster.start(1);
   const { store } = await cluster.connect();
-  const refusal = { code: "corrupt", message: expect.stringContaining("aspen doctor --data") };
+  const refusal = { code: "corrupt", message: expect.stringContaining("aspen-node recover") };
   await expect(store.write({ kind: "set", key: "key", value: bytes("later") })).rejects.toMatchObject(refusal);
-  await expect(store.get({ key: "other" })).rejects.toMatchObject(refusal);
-  await expect(store.watch({ filter: { kind: "prefix", prefix: "" } })).rejects.toMatchObject(refusal);
+  expect((await store.get({ key: "other" })).entry).toBeUndefined();
 });

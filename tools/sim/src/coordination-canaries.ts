@@ -107,7 +107,7 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
     name: "schedule-adds-without-comparing",
     why: "two processes both add the job of an occurrence",
     file: `${SOURCES}/queue/schedules/scheduler.ts`,
-    find: "transaction(this.#stepsOf(key, schedule), [isUnchanged])",
-    replace: "transaction(this.#stepsOf(key, schedule))",
+    find: "transaction(this.#stepsOf(key, schedule, nowMs), [isUnchanged])",
+    replace: "transaction(this.#stepsOf(key, schedule, nowMs))",
   },
 ];
