@@ -73,7 +73,10 @@ export interface TypedStore<Value> extends ShortForms<Value> {
   scanAll(request: TypedScanAllRequest, options?: CallOptions): AsyncGenerator<TypedEntry<Value>, void, void>;
   /** Sets the key, and replaces its lifetime by that of the options. */
   put(key: string, value: Value, options?: PutOptions): Promise<{ readonly revision: Revision }>;
-  put(request: TypedPutRequest<Value> & RefusedFields["set"], options?: CallOptions): Promise<TypedPutResult<Value>>;
+  put(
+    request: TypedPutRequest<Value> & Omit<RefusedFields["set"], "expiresAt">,
+    options?: CallOptions,
+  ): Promise<TypedPutResult<Value>>;
   putMulti(
     pairs: readonly (TypedPair<Value> & RefusedFields["pair"])[],
     options?: CallOptions,

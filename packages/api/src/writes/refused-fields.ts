@@ -10,11 +10,11 @@ import type { WriteCommand } from "./write-command.ts";
 type Refuse<Name extends string, Reason extends string> = { readonly [Field in Name]?: Reason | undefined };
 
 type Misspelled = Refuse<
-  "ttl" | "ttlSeconds" | "ex" | "px" | "EX" | "PX" | "expireIn" | "expiresIn" | "keepTtl" | "lease",
-  "a lifetime is ttlMs, expiresAt, leaseId or keepLifetime"
+  "ttl" | "ttlSeconds" | "ex" | "px" | "EX" | "PX" | "expireIn" | "expiresIn" | "expiresAt" | "keepTtl" | "lease",
+  "a lifetime is ttlMs, leaseId or keepLifetime"
 >;
 type NoLifetime<Name extends string = "leaseId"> = Refuse<
-  "ttlMs" | "expiresAt" | "keepLifetime" | Name,
+  "ttlMs" | "keepLifetime" | Name,
   "only set and compareAndSwap take a lifetime"
 >;
 type NoCondition = Refuse<
@@ -23,7 +23,10 @@ type NoCondition = Refuse<
 >;
 type NoOtherKeys<Name extends string> = Refuse<Name | "prefix" | "limit", "this would not change which keys are meant">;
 
-/** For each kind of request, the fields that it must not have. A whole entry may always be used as a request. */
+/**
+ * For each kind of request, the fields that it must not have. A whole entry may always be used as a request. A set and a swap
+ * do take `expiresAt`, which is listed here as it was in release 0.3.0.
+ */
 export interface RefusedFields {
   readonly set: Misspelled & NoCondition;
   readonly pair: Misspelled & NoCondition & (NoLifetime | (NoLifetime<never> & Pick<KeyValueEntry, "modRevision">));
@@ -41,7 +44,7 @@ export interface RefusedFields {
 type Checked<Item> = Item extends TransactionCommand
   ? CheckedTransaction
   : Item extends { readonly kind: infer Kind extends keyof RefusedFields }
-    ? Item & RefusedFields[Kind]
+    ? Item & (Kind extends "set" | "compareAndSwap" ? Omit<RefusedFields[Kind], "expiresAt"> : RefusedFields[Kind])
     : Item;
 
 type CheckedTransaction = Omit<TransactionCommand, "success" | "failure"> &
