@@ -73,7 +73,8 @@ export const TROUBLE_STEPS: Readonly<Record<string, Step>> = {
     storage.availableBytes = 100 * 1_048_576;
     await deployment.pass(4_000);
     await deployment.use("space", async ({ client }) => {
-      const refusal = await client.put("more", "data").catch((error: unknown) => error);
+      // A new key, because a full cluster takes a write that replaces as much as it adds.
+      const refusal = await client.put("too much", "data").catch((error: unknown) => error);
       deployment.expect("space", AspenError.isCode(refusal, "resource_exhausted"), "a full cluster takes more data");
       await client.delete("more");
     });
