@@ -8,6 +8,7 @@ export default defineConfig({
     "client/browser": "src/client/browser.ts",
     "libp2p/index": "src/libp2p/index.ts",
     "memory/index": "src/memory/index.ts",
+    "system/internal": "src/system/internal.ts",
     "testing/index": "src/testing/index.ts",
   },
   format: ["esm"],

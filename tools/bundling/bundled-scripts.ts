@@ -11,16 +11,24 @@ import { SCRIPTS } from "./program-bundle.ts";
 /** The file whose content the build replaces. */
 export const BUNDLED_SCRIPTS_SOURCE = "packages/embedded/src/system/bundled-scripts.ts";
 
+export const NODE_THREAD_SOURCE = "packages/embedded/src/system/node-thread.ts";
+
 /** The scripts that a script starts itself. */
-const STARTED_BY: Readonly<Record<string, string>> = { "sql-process": "sql-watchdog" };
-const OF_A_NODE = ["store-worker", "probe", "maintenance-worker", "writing-worker", "sql-process"];
+const STARTED_BY: Readonly<Record<string, readonly string[]>> = {
+  "node-thread": ["store-worker", "probe", "maintenance-worker", "writing-worker", "sql-process"],
+  "sql-process": ["sql-watchdog"],
+};
 
 /** The JavaScript that takes the place of `BUNDLED_SCRIPTS_SOURCE`. */
 export async function bundledScriptsModule(): Promise<string> {
-  const scripts = await Promise.all(OF_A_NODE.map(async (name) => [name, await scriptCode(name)]));
-  return `export const BUNDLED_SCRIPTS = ${JSON.stringify(Object.fromEntries(scripts))};\n`;
+  return `export const BUNDLED_SCRIPTS = ${await scriptsJson(["node-thread"])};\n`;
 }
 
+async function scriptsJson(names: readonly string[]): Promise<string> {
+  return JSON.stringify(
+    Object.fromEntries(await Promise.all(names.map(async (name) => [name, await scriptCode(name)]))),
+  );
+}
 /** For a build from the sources. */
 export const withBundledScripts: Plugin = {
   name: "bundled-scripts",
@@ -32,19 +40,21 @@ export const withBundledScripts: Plugin = {
 };
 
 async function scriptCode(name: string): Promise<string> {
-  const source = SCRIPTS.find((path) => basename(path, ".ts") === name);
+  const source = [...SCRIPTS, NODE_THREAD_SOURCE].find((path) => basename(path, ".ts") === name);
   if (source === undefined) throw new Error(`there is no script ${name}`);
   const started = STARTED_BY[name];
   const provision =
     started === undefined
       ? ""
       : `import { provideScripts } from "./packages/runtime/src/fs/scripts.ts";
-         provideScripts(${JSON.stringify({ [started]: await scriptCode(started) })}, process.execPath);`;
+         provideScripts(${await scriptsJson(started)}, bundlePath);`;
   const { outputFiles } = await build({
     ...BUNDLE_OPTIONS,
     stdin: { contents: `${provision} require("./${source}");`, resolveDir: ROOT_DIRECTORY },
     format: "cjs",
     define: { ...BUNDLE_OPTIONS.define, "import.meta.url": "undefined" },
+    // `import()` would look for native modules from the working directory.
+    supported: { "dynamic-import": false },
     minifyWhitespace: true,
     write: false,
   });

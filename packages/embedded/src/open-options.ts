@@ -3,11 +3,17 @@ import type { NodeConfig } from "@aspenjs/cluster";
 import { protocolLimits, type ClusterSecret } from "@aspenjs/protocol";
 import { parseListenAddress, parseNodeAddress, SECRET_ADVICE, secretOf } from "@aspenjs/protocol/internal";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
+import { asLogger, isHostLogger, type LevelLogger } from "./host-logger.ts";
 
 /** Where an embedded node keeps its data, and which other nodes it forms a cluster with. */
 export interface OpenOptions {
   /** Holds the data of the node. It is created if it is missing. Only one node at a time can use it. */
   readonly directory: string;
+  /**
+   * Lets several processes of one user, or a module that is loaded again, open the directory. The first runs the node, and
+   * another takes over when it ends. All of them need this option.
+   */
+  readonly shared?: boolean | undefined;
   /**
    * Where other nodes and clients reach this node: `7600` or `":7600"` for all interfaces, `"host:7600"`, or a multiaddr.
    * Pages need one with `/ws`, as in `[7600, "/ip4/0.0.0.0/tcp/8600/ws"]`. Without it the node opens no port.
@@ -45,14 +51,15 @@ export interface OpenOptions {
    * with the same error. By default the error is emitted as a warning of the process.
    */
   readonly onError?: ((error: AspenError) => void) | undefined;
-  /** Gets the log of the node. By default there is none. */
-  readonly logger?: Logger | undefined;
+  /** Gets the log of the node. By default there is none. `console` and pino work too. */
+  readonly logger?: Logger | LevelLogger | undefined;
   /** Timeouts, the quota and the other settings of the node. */
   readonly config?: Partial<NodeConfig> | undefined;
 }
 
 /** The options with multiaddrs for addresses. */
-export interface CheckedOptions extends Omit<OpenOptions, "listen" | "peers" | "secret" | "announce"> {
+export interface CheckedOptions extends Omit<OpenOptions, "listen" | "peers" | "secret" | "announce" | "logger"> {
+  readonly logger?: Logger | undefined;
   readonly listen: readonly string[];
   readonly peers: readonly string[];
   readonly announce: readonly string[];
@@ -78,6 +85,7 @@ const duration = (maxMs: number): Rule => [
 
 const RULES: Readonly<Record<keyof OpenOptions, Rule>> = {
   directory: ["a path", (value) => isText(value) && value !== "" && !value.includes("\0")],
+  shared: ["true or false", (value) => typeof value === "boolean"],
   listen: ["a port or an address", (value) => (Array.isArray(value) ? Array.from(value) : [value]).every(isPortOrText)],
   peers: [
     `an array of at most ${PEERS_MAX} addresses`,
@@ -96,8 +104,8 @@ const RULES: Readonly<Record<keyof OpenOptions, Rule>> = {
   onWaiting: FUNCTION,
   onError: FUNCTION,
   logger: [
-    "an object with the methods log and child",
-    (value) => isObject(value) && "log" in value && "child" in value,
+    "an object with the methods log and child, console, or a logger of pino",
+    (value) => isObject(value) && isHostLogger(value),
   ],
   config: ["an object", isObject],
 };
@@ -117,7 +125,8 @@ export function checkOptions(options: OpenOptions): CheckedOptions {
   }
   const { secret } = options;
   const checked = secret === undefined ? undefined : within("secret", () => secretOf(secret));
-  return { ...options, listen: withIp6(listen, peers, options.listen), peers, announce, secret: checked };
+  const logger = options.logger && asLogger(options.logger);
+  return { ...options, logger, listen: withIp6(listen, peers, options.listen), peers, announce, secret: checked };
 }
 
 export function wrongCall(problem: string): AspenError {

@@ -3,7 +3,7 @@ import type { AspenClient } from "@aspenjs/client";
 import { checkOptions, type OpenOptions } from "./open-options.ts";
 
 /**
- * Starts a node in this process, and returns its client once the cluster can be used. Alone, the node needs no secret and
+ * Starts a node in a thread of this process, and returns its client once the cluster can be used. Alone, the node needs no secret and
  * opens no port. With `listen`, `peers` and `secret`, it forms a cluster with the other copies of the program.
  *
  * The node keeps the process running. `close` stops it and releases the directory. `nodeId` is the id of the node in

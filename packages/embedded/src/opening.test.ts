@@ -13,7 +13,7 @@ test.each([
   const warnings: string[] = [];
   const warn = (reason: string) => void warnings.push(reason);
   const opening = new Opening({ ...options, clock, warn, failure: new AbortController().signal });
-  await opening.form({ formCluster: async (onWaiting) => onWaiting?.("b:7600 is missing") });
+  opening.note("b:7600 is missing");
   await clock.advance(waitedMs);
   opening.end();
   await clock.advance(60_000);

@@ -1,10 +1,8 @@
-import { AspenError, type CancelTimer, type Clock } from "@aspenjs/api";
-import type { AspenClient } from "@aspenjs/client";
-import type { AspenNode } from "@aspenjs/cluster";
+import { AspenError, type CancelTimer, type Clock, type RequestOptions } from "@aspenjs/api";
 import { sleep } from "@aspenjs/runtime/internal";
-import type { OpenOptions } from "./open-options.ts";
+import type { CheckedOptions } from "./open-options.ts";
 
-export interface OpeningOptions extends Pick<OpenOptions, "deadlineMs" | "signal" | "onWaiting" | "logger"> {
+export interface OpeningOptions extends Pick<CheckedOptions, "deadlineMs" | "signal" | "onWaiting" | "logger"> {
   readonly clock: Clock;
   /** Aborts when the node has failed. */
   readonly failure: AbortSignal;
@@ -42,29 +40,24 @@ export class Opening {
   /** @throws why the wait has ended, if it has */
   assertWanted(): void {
     this.#ending.signal.throwIfAborted();
-  }
-
-  /** Resolves when the node is a member of a cluster with a leader. */
-  form(node: Pick<AspenNode, "formCluster">): Promise<void> {
+  } /** @throws why the wait has ended, if that comes first */
+  wait<Value>(work: () => Promise<Value>): Promise<Value> {
     this.assertWanted();
     const { signal } = this.#ending;
     return new Promise((resolve, reject) => {
       signal.addEventListener("abort", () => reject(signal.reason), { once: true });
-      node.formCluster((reason) => this.#note(reason)).then(resolve, reject);
+      work().then(resolve, reject);
     });
-  }
-
-  /** Resolves when a quorum has confirmed a read: the leader that the node knows may have lost its voters. */
-  async confirm({ store }: AspenClient): Promise<void> {
+  } /** Makes the call until it is answered. */
+  async repeat<Value>(call: (options: RequestOptions) => Promise<Value>): Promise<Value> {
     const { signal } = this.#ending;
     for (;;) {
       try {
-        await store.get({ key: "ready" }, { signal, deadlineMs: READ_DEADLINE_MS });
-        return;
+        return await call({ signal, deadlineMs: READ_DEADLINE_MS });
       } catch (error) {
         this.assertWanted();
         if (!(error instanceof AspenError) || !(error.retryable || error.code === "timeout")) throw error;
-        this.#note(`the cluster does not answer a read: ${error.message}`);
+        this.note(`the cluster does not answer a read: ${error.message}`);
         await sleep(this.#options.clock, READ_RETRY_MS, signal);
       }
     }
@@ -75,10 +68,14 @@ export class Opening {
     for (const cleanUp of this.#cleanUps) cleanUp();
   }
 
-  #note(reason: string): void {
+  note(reason: string): void {
     if (this.#ending.signal.aborted || reason === this.#reason) return;
     this.#reason = reason;
-    this.#options.onWaiting?.(reason);
+    try {
+      this.#options.onWaiting?.(reason);
+    } catch (error) {
+      this.#ending.abort(error);
+    }
   }
 
   #endWith(signal: AbortSignal): void {

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { readWorkspace, ROOT_DIRECTORY } from "../../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "../bundle-options.ts";
 import { bundleProblems } from "../bundle-problems.ts";
+import { NODE_THREAD_SOURCE } from "../bundled-scripts.ts";
 import { SCRIPTS } from "../program-bundle.ts";
 
 test("the programs have every script that a package starts by its path", () => {
@@ -22,7 +23,7 @@ test("the programs have every script that a package starts by its path", () => {
   });
   // This entry is not started: it carries the scripts into the bundles of users.
   const carrier = "packages/embedded/src/system/bundled-scripts.ts";
-  expect([...SCRIPTS, carrier].toSorted()).toEqual(scripts.toSorted());
+  expect([...SCRIPTS, NODE_THREAD_SOURCE, carrier].toSorted()).toEqual(scripts.toSorted());
 });
 
 async function problemsOfDriver(external: string[], dependencies: readonly string[]): Promise<string[]> {

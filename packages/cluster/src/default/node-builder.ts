@@ -93,6 +93,8 @@ export interface DefaultNodeOptions {
 /** The options of a node whose transport may be your own, and then need not name addresses. */
 export interface NodeBuilderOptions extends Omit<DefaultNodeOptions, "listen"> {
   readonly listen?: readonly string[];
+  /** @internal */
+  readonly isTakeover?: boolean;
 }
 
 /** What a node tells a log store of your own when it opens it. */
@@ -233,6 +235,7 @@ export class NodeBuilder {
         relayIds: relaysAmong(listen).map(({ peerId }) => peerId),
         ...(onFailed === undefined ? {} : { onFailed }),
         onClosed: () => lock.release(),
+        isTakeover: this.#options.isTakeover,
         traceStep: this.#options.traceStep,
       },
       config,

@@ -9,9 +9,12 @@ import {
   type TransportStream,
 } from "@aspenjs/api";
 import { createClient, type AspenClient, type ConnectClientOptions, type DocumentClient } from "@aspenjs/client";
+import type { LocalRoute } from "@aspenjs/transport/internal/system";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
+import { limits } from "../limits.ts";
 import type { TicketIssuer } from "../tickets/ticket-issuer.ts";
-import { LocalTransport } from "./local-transport.ts";
+import { forwardingTo } from "./forwarding.ts";
+import { localClientIdOf, LocalTransport } from "./local-transport.ts";
 
 export interface LocalClientDeps {
   readonly transport: Transport;
@@ -67,6 +70,25 @@ export class LocalClient {
     if (this.#client === undefined && this.#isStopped) throw new AspenError("shutting_down", "the node has stopped");
     this.#client ??= this.createClient();
     return this.#client;
+  }
+
+  /** For a client in another thread or process. @param address of a member; left out for this node @throws AspenError */
+  async route(address: string | undefined): Promise<LocalRoute> {
+    const { transport, issuer } = this.#deps;
+    const { localPeerId } = transport;
+    const peerId =
+      address === undefined ? localPeerId : await transport.connect(address, { deadlineMs: limits.dialMs });
+    const forwarded = [...this.#handlers.keys()].map((name) => [name, forwardingTo(transport, peerId, name)] as const);
+    return {
+      peerId,
+      callerId: localClientIdOf(localPeerId),
+      handlers: address === undefined ? this.#handlers : new Map(forwarded),
+      ticket: () => issuer.issueClientTicket({ access: "admin", keyPrefixes: [], ttlMs: undefined }),
+      onLost: (listener) =>
+        transport.onPeerEvent((event) => {
+          if (event.kind === "disconnected" && event.peerId === peerId) listener();
+        }),
+    };
   }
 
   /** A further client, which its caller closes. It connects when it is first used. */

@@ -13,7 +13,7 @@ import { MemoryDocumentFiles } from "./memory-document-files.ts";
 
 /** The packages of these parts have their own implementations in memory. */
 type Ports = "transport" | "logStore" | "stateMachine" | "random" | "logger";
-type Hooks = "testClock" | "relayIds" | "onFailed" | "onClosed" | "traceStep" | "observer";
+type Hooks = "testClock" | "isTakeover" | "relayIds" | "onFailed" | "onClosed" | "traceStep" | "observer";
 
 const DISK_BYTES = 2 ** 40;
 const NO_FILES = { totalBytes: DISK_BYTES, walBytes: 0, snapshotBytes: 0, incomingBytes: 0, documentBytes: 0 };

@@ -9,6 +9,7 @@ import type {
   RegisteredNode,
   Term,
 } from "@aspenjs/api";
+import type { LocalRoute } from "@aspenjs/transport/internal/system";
 import { assert } from "@aspenjs/runtime/internal";
 import type { AspenClient, DocumentClient } from "@aspenjs/client";
 import type { NodeIdentity } from "@aspenjs/data-directory";
@@ -83,6 +84,11 @@ export class AspenNode {
   /** A whole client for the program that runs this node, which closes it before it stops the node. @internal */
   createClient(options?: LocalClientOptions): AspenClient {
     return this.#node.clients.local.createClient(options);
+  }
+
+  /** For a client in another thread or process of this machine. @internal */
+  localRoute(address: string | undefined): Promise<LocalRoute> {
+    return this.#node.clients.local.route(address);
   }
 
   /**

@@ -41,6 +41,8 @@ export interface AspenNodeParts {
    * keep-alives at once. @internal
    */
   readonly testClock?: Pick<Clock, "nowMs"> | undefined;
+  /** Clients on this machine have outlived the last run of the node, and may hold leases. @internal */
+  readonly isTakeover?: boolean | undefined;
   readonly random: Random;
   readonly logger: Logger;
   /** Finds peers. Without it the node knows only the addresses that the cluster has recorded. */

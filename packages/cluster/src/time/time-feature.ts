@@ -10,7 +10,7 @@ import { LeaderTerms, type LeaderDuty, type LeaderTerm } from "../replication/le
 import { TimeKeeper } from "./time-keeper.ts";
 
 type TimeNeeds = Needs<"nodeId" | "config" | "raft" | "state" | "gate" | "logClock" | "testClock"> &
-  Needs<"transport" | "peers" | "clock" | "logger">;
+  Needs<"isTakeover" | "transport" | "peers" | "clock" | "logger">;
 
 /** What a new leader does before it serves, and the date of the cluster. */
 export function timeFeature(node: TimeNeeds) {
@@ -28,7 +28,7 @@ export function timeFeature(node: TimeNeeds) {
     try {
       await own.keeper.record();
       const isAlone = raft.view.membership.membership.voters.length === 1;
-      const isReachable = node.transport.addresses.length > 0;
+      const isReachable = node.transport.addresses.length > 0 || node.isTakeover === true;
       await endOverdue({ state, logClock, logger }, term, { ...own.outage, isAlone, isReachable });
     } catch (error) {
       // A full disk or a damaged page must not keep all other keys from being read.

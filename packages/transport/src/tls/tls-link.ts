@@ -1,17 +1,17 @@
-import type { TLSSocket } from "node:tls";
+import type { Duplex } from "node:stream";
 import { freeBytes, assert } from "@aspenjs/runtime/internal";
 import type { PeerId } from "@aspenjs/api";
 import type { LinkReceiver, SessionLink } from "../session-backend.ts";
 import { CLOSE_TIMEOUT_MS, LINK_CLOSED, type LinkState } from "../links/link-state.ts";
 
-/** A TLS connection to a peer that has authenticated. */
+/** A TLS connection, or a local one, to a peer that has authenticated. */
 export class TlsLink implements SessionLink {
   readonly peerId: PeerId;
   readonly isDialer: boolean;
-  readonly #socket: TLSSocket;
+  readonly #socket: Duplex;
   #state: LinkState = { kind: "created" };
 
-  constructor(socket: TLSSocket, peerId: PeerId, isDialer: boolean) {
+  constructor(socket: Duplex, peerId: PeerId, isDialer: boolean) {
     this.peerId = peerId;
     this.isDialer = isDialer;
     this.#socket = socket;

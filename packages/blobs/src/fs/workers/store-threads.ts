@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import { AspenError } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
-import { shortageError, threadCode } from "@aspenjs/runtime/internal/fs";
+import { shortageError, startThread } from "@aspenjs/runtime/internal/fs";
 import { Blake3 } from "../../blake3/blake3.ts";
 import type { HashedSpan } from "../../tree/span.ts";
 import { storageError } from "../storage-error.ts";
@@ -65,8 +65,10 @@ export class StoreThreads {
   }
 
   #startThread(): StoreThread {
-    const code = threadCode("store-worker", import.meta.url);
-    const thread: StoreThread = { worker: new Worker(code, { name: "aspen-blobs", eval: true }), waiting: [] };
+    const thread: StoreThread = {
+      worker: startThread("store-worker", import.meta.url, { name: "aspen-blobs" }),
+      waiting: [],
+    };
     const { worker, waiting } = thread;
     worker.on("message", (outcome: TaskOutcome) => {
       const settled = waiting.shift();

@@ -1,7 +1,7 @@
 import { Worker } from "node:worker_threads";
 import type { StorageFault } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
-import { threadCode } from "@aspenjs/runtime/internal/fs";
+import { startThread } from "@aspenjs/runtime/internal/fs";
 import type { AnyMaintenanceOutcome, Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance.ts";
 import { buffersOf } from "./writing-work.ts";
 
@@ -48,8 +48,7 @@ export class MaintenanceThread implements Maintenance {
 
   #started(): Worker {
     if (this.#worker !== undefined) return this.#worker;
-    const worker = new Worker(threadCode(this.#script, import.meta.url), {
-      eval: true,
+    const worker = startThread(this.#script, import.meta.url, {
       name: `aspen-state-${this.#script}`,
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB_MAX[this.#script] },
     });

@@ -10,9 +10,8 @@
  */
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { Worker } from "node:worker_threads";
 import { assert } from "@aspenjs/runtime/internal";
-import { threadCode } from "@aspenjs/runtime/internal/fs";
+import { startThread } from "@aspenjs/runtime/internal/fs";
 import { SqlStatementGate } from "./sql-statement-gate.ts";
 import { performSqlTask, type SqlProcessMessage, type SqlTask, type SqlTaskOutcome } from "./sql-task.ts";
 import type { SqlWatchdogOptions } from "./sql-watchdog.ts";
@@ -22,8 +21,7 @@ const send = process.send.bind(process);
 const [graceMs, memoryBytesMax] = process.argv.slice(2).map(Number);
 assert(graceMs !== undefined && memoryBytesMax !== undefined, "the parent gives the limits of the process");
 const workerData: SqlWatchdogOptions = { parentPid: process.ppid, graceMs, memoryBytesMax };
-const watchdog = new Worker(threadCode("sql-watchdog", import.meta.url), {
-  eval: true,
+const watchdog = startThread("sql-watchdog", import.meta.url, {
   name: "aspen-sql-watchdog",
   workerData,
 });

@@ -1,0 +1,29 @@
+import type { PeerId, ProtocolHandlers, Transport, TransportStream } from "@aspenjs/api";
+import { protocolLimits } from "@aspenjs/protocol";
+import { asAspenError } from "../background-faults.ts";
+import { limits } from "../limits.ts";
+
+/** Passes the requests and streams of a local client on to a member, over the node's own connection. */
+export function forwardingTo(transport: Transport, peerId: PeerId, protocol: string): ProtocolHandlers {
+  return {
+    // The signal aborts at the deadline of the caller.
+    onRequest: ({ body, signal }) =>
+      transport.request(peerId, protocol, body, { deadlineMs: protocolLimits.deadlineMsMax, signal }),
+    async onStream(near) {
+      const far = await transport.openStream(peerId, protocol, near.header, { deadlineMs: limits.clusterCallMs });
+      try {
+        await Promise.all([copy(near, far), copy(far, near)]);
+      } catch (error) {
+        far.abort(asAspenError(error));
+        throw error;
+      }
+    },
+  };
+}
+
+async function copy(from: TransportStream, to: TransportStream): Promise<void> {
+  // Leaving a `for await` would abort the source with another error than that of the target.
+  const chunks = from[Symbol.asyncIterator]();
+  for (let next = await chunks.next(); next.done !== true; next = await chunks.next()) await to.write(next.value);
+  await to.end();
+}

@@ -1,0 +1,97 @@
+import { join } from "node:path";
+import { AspenError, type Logger } from "@aspenjs/api";
+import { NODE_CONFIG_DEFAULTS, type AspenNode, type NodeConfig } from "@aspenjs/cluster";
+import { NodeBuilder } from "@aspenjs/cluster/default";
+import { resolveNodeConfig } from "@aspenjs/cluster/internal";
+import { dataPaths } from "@aspenjs/data-directory";
+import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
+import { faultError } from "@aspenjs/data-directory/internal";
+import { writeNodeFile } from "@aspenjs/data-directory/internal/fs";
+import { ClusterSecret } from "@aspenjs/protocol";
+import { TICKET_FILE_NAME } from "@aspenjs/protocol/internal";
+import { makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { createSystemRandom } from "@aspenjs/runtime/system";
+import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
+import { wrongCall } from "../open-options.ts";
+import type { ThreadStart } from "./thread-messages.ts";
+
+/** @throws AspenError; Error with the system's code */
+export async function buildNode(
+  { directory, settings, isTakeover }: ThreadStart,
+  logger: Logger,
+  onFailed: (error: AspenError) => void,
+): Promise<AspenNode> {
+  const { listen, announce, allowedOrigins, peers, secret } = settings;
+  const config = configOf(settings.config);
+  await makeDirectory(directory);
+  const builder = new NodeBuilder({
+    ...{ dataDirectory: directory, listen, announce, allowedOrigins, config, logger, isTakeover },
+    secret:
+      secret === undefined ? await readOrCreateOwnSecret(directory, createSystemRandom()) : ClusterSecret.parse(secret),
+    discovery: { members: peers },
+    onFailed: (cause) => {
+      const error = cause.kind === "storage" ? faultError(cause.fault) : cause.error;
+      const reason = error instanceof Error ? error.message : String(error);
+      const code = cause.kind === "storage" && error instanceof AspenError ? error.code : "internal";
+      const message = `the node in ${directory} has stopped: ${reason}`;
+      onFailed(new AspenError(code, message, { retryable: false, cause: error }));
+    },
+  });
+  // Without addresses, this transport listens nowhere.
+  return (listen.length === 0 ? builder.withTransport(createLibp2pTransport) : builder).open();
+}
+
+/** A member that listens nowhere could still become the leader, which no client could reach. */
+export async function assertAloneOrListening(
+  node: AspenNode,
+  { directory, settings: { listen } }: ThreadStart,
+): Promise<void> {
+  if (listen.length > 0 || !node.isInitialized) return;
+  const { nodes } = (await node.controller.currentState()).membership;
+  if (nodes.every(({ nodeId }) => nodeId === node.identity.nodeId)) return;
+  const remedy = 'give listen, peers and secret, or make it a cluster of its own with "aspen-node recover"';
+  throw wrongCall(`${directory} belongs to a cluster of ${nodes.length} nodes: ${remedy}`);
+}
+
+function configOf(given: Partial<NodeConfig>): NodeConfig {
+  const entries = Object.entries(given).filter(([, value]) => value !== undefined);
+  for (const [name, value] of entries) {
+    if (!Object.hasOwn(NODE_CONFIG_DEFAULTS, name)) {
+      const names = Object.keys(NODE_CONFIG_DEFAULTS).join(", ");
+      throw wrongCall(`options.config.${name} is not supported: the fields are ${names}`);
+    }
+    const type = typeof (NODE_CONFIG_DEFAULTS[name as keyof NodeConfig] ?? 0);
+    if (typeof value !== type || Number.isNaN(value)) throw wrongCall(`options.config.${name} must be a ${type}`);
+  }
+  return resolveNodeConfig(1, Object.fromEntries(entries));
+}
+
+/** What `aspen-node` needs to run the directory, and the command line to reach the node. Only the owner can read them. */
+export async function writeAccessFiles(
+  node: AspenNode,
+  { directory, settings: { listen, secret } }: ThreadStart,
+): Promise<void> {
+  if (secret !== undefined) await replaceFile(dataPaths(directory).ownSecret, `${secret}\n`);
+  if (listen.length === 0) return;
+  // The node may have learned the id of its cluster since it started.
+  await writeNodeFile(directory, node);
+  await replaceFile(join(directory, TICKET_FILE_NAME), `${node.issueTicket({ access: "admin" })}\n`);
+}
+
+function damageAdvice({ directory, settings: { listen } }: ThreadStart): string {
+  if (listen.length > 0) return `. Run "npx aspen doctor --data ${directory}", which prints the steps to repair it`;
+  const command = `npx aspen-node recover --new-cluster --data-dir ${directory}`;
+  return `. Run "${command}": it saves all that is readable, keeps the original files, and lists what is lost`;
+}
+
+export function explained(error: unknown, start: ThreadStart): unknown {
+  const { directory } = start;
+  if (AspenError.isCode(error, "corrupt")) {
+    return new AspenError("corrupt", error.message + damageAdvice(start), { cause: error.cause });
+  }
+  if (error instanceof AspenError || !(error instanceof Error && "syscall" in error)) return error;
+  const system = systemErrorCode(error);
+  const isFull = system === "ENOSPC" || system === "EDQUOT";
+  const code = isFull ? "disk_full" : ["EACCES", "EPERM", "EROFS"].includes(system) ? "forbidden" : "invalid_request";
+  return new AspenError(code, `${directory} cannot be used as a data directory: ${error.message}`, { cause: error });
+}

@@ -1,0 +1,129 @@
+/**
+ * Finds the node of a directory, or runs it.
+ *
+ * Invariants
+ * EN1  The lock of the directory alone decides which caller runs the node.
+ * EN2  A caller that shares a directory runs its node, has a stream to it, or is trying for either. So a node runs for as long
+ *      as one of them lives, even if it makes no call.
+ */
+import type { Duplex } from "node:stream";
+import { AspenError, type Clock } from "@aspenjs/api";
+import { sleep } from "@aspenjs/runtime/internal";
+import { dialDirectory, readLine, writeLine } from "@aspenjs/transport/internal/system";
+import { OwnNode, type NodeEvents } from "./own-node.ts";
+import { asAspenError, type Progress, type Ready, type ThreadStart } from "./thread-messages.ts";
+
+const POLL_MS = 20;
+const RETRY_MS = 500;
+/** How long a directory may be locked by a process that does not answer, before `open` gives up. */
+const UNANSWERED_MS_MAX = 20_000;
+const SHARING =
+  "To use it from several processes, or from a module that is loaded again, give every open { shared: true }";
+
+export class NodeAccess {
+  #start: ThreadStart;
+  readonly #events: NodeEvents;
+  readonly #clock: Clock;
+  readonly #stopping = new AbortController();
+  #own: OwnNode | undefined;
+  #stream: Duplex | undefined;
+
+  constructor(start: ThreadStart, events: NodeEvents, clock: Clock) {
+    this.#start = start;
+    this.#events = events;
+    this.#clock = clock;
+  }
+
+  /** Resolves when the node can be used. @throws AspenError */
+  async reach(): Promise<Ready> {
+    const { isShared, isTakeover, directory } = this.#start;
+    const { signal } = this.#stopping;
+    for (let conflictMs = Infinity; ;) {
+      const other = isShared ? await this.#visit() : undefined;
+      signal.throwIfAborted();
+      if (other !== undefined) return other;
+      this.#own = new OwnNode(this.#start, this.#events);
+      try {
+        return await this.#own.ready;
+      } catch (error) {
+        if (!AspenError.isCode(error, "conflict") || !error.message.includes("is open already")) throw error;
+        conflictMs = Math.min(conflictMs, this.#clock.nowMs());
+        if (!isShared) throw new AspenError("conflict", `${error.message}. ${SHARING}`, { details: error.details });
+        if (!isTakeover && this.#clock.nowMs() - conflictMs > UNANSWERED_MS_MAX) {
+          const reason = "That process does not share it: it is aspen-node, an earlier release, or has another /tmp";
+          throw new AspenError("conflict", `${error.message}. ${reason}`, { details: error.details });
+        }
+      }
+      const winner = await this.#visit();
+      if (winner !== undefined) return winner;
+      this.#events.onWaiting(`another process has opened ${directory}, and does not answer yet`);
+      await sleep(this.#clock, RETRY_MS, signal);
+    }
+  }
+
+  /** Waits while the node moves to another process. @throws the reason of the signal; AspenError */
+  async openStream(signal: AbortSignal): Promise<Duplex> {
+    for (;;) {
+      signal.throwIfAborted();
+      if (this.#own?.isReady === true) return this.#own.openStream();
+      const socket = await dialDirectory(this.#start.directory, signal);
+      if (socket !== undefined) return socket;
+      await sleep(this.#clock, POLL_MS, signal);
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort(new AspenError("shutting_down", "the client is closed"));
+    this.#stream?.destroy();
+    await this.#own?.stop();
+  }
+
+  /** @returns `undefined` if no other caller runs the node */
+  async #visit(): Promise<Ready | undefined> {
+    const { signal } = this.#stopping;
+    const stream = (this.#stream = await dialDirectory(this.#start.directory, signal));
+    if (stream === undefined) return undefined;
+    const closed = new Promise((resolve) => void stream.once("close", resolve));
+    writeLine(stream, {});
+    for (;;) {
+      // The other process may end at any moment.
+      const progress = (await readLine(stream, signal).catch(() => undefined)) as Progress | undefined;
+      if (progress === undefined) return undefined;
+      if (progress.kind === "waiting") this.#events.onWaiting(progress.reason);
+      else {
+        const ready = this.#join(progress);
+        stream.on("data", () => stream.destroy());
+        void closed.then(() => this.#takeOver());
+        return ready;
+      }
+    }
+  }
+
+  #join(ready: Ready): Ready {
+    const { directory, settings, isTakeover } = this.#start;
+    if (!ready.isShared && !isTakeover) throw new AspenError("conflict", `${directory} is open already. ${SHARING}`);
+    // A script gives only the directory, and must not stop the node from listening when it takes over.
+    const given = Object.entries(settings).filter(([, value]) => !["[]", "{}"].includes(JSON.stringify(value ?? [])));
+    this.#start = { ...this.#start, settings: { ...ready.settings, ...Object.fromEntries(given) }, isTakeover: true };
+    const running = new Map(Object.entries(ready.settings));
+    const names = given.flatMap(([name, value]) =>
+      JSON.stringify(value) === JSON.stringify(running.get(name)) ? [] : name,
+    );
+    if (names.length > 0 && !isTakeover) {
+      const problem = `the node in ${directory} runs already, with other options: ${names.join(", ")}`;
+      process.emitWarning(`${problem}. They apply when all earlier users of the directory have ended`, "AspenWarning");
+    }
+    return { ...ready, warning: undefined };
+  }
+
+  /** (EN2) */
+  async #takeOver(): Promise<void> {
+    const { signal } = this.#stopping;
+    try {
+      signal.throwIfAborted();
+      await this.reach();
+    } catch (error) {
+      if (!signal.aborted) this.#events.onFailed(asAspenError(error));
+    }
+  }
+}

@@ -1,0 +1,105 @@
+/** The script of the thread in which `open` runs its node. */
+import type { Duplex } from "node:stream";
+import { workerData, type MessagePort } from "node:worker_threads";
+import { SILENT_LOGGER, type LogFields, type Logger } from "@aspenjs/api";
+import type { AspenNode } from "@aspenjs/cluster";
+import { writeNodeFile } from "@aspenjs/data-directory/internal/fs";
+import { listenForDirectory, portStream, readLine, serveLocal, writeLine } from "@aspenjs/transport/internal/system";
+import { assertAloneOrListening, buildNode, explained, writeAccessFiles } from "./build-node.ts";
+import { toSent, type FromThread, type Progress, type ThreadStart, type ToThread } from "./thread-messages.ts";
+
+const { port, ...start } = workerData as ThreadStart & { readonly port: MessagePort };
+const { directory, settings, isShared } = start;
+const logger = start.hasLogger ? forwardingLogger({}) : SILENT_LOGGER;
+const streams = new Set<Duplex>();
+/** One stream of each other process that shares the directory. It learns from the end of it that the node has stopped. */
+const guests = new Set<Duplex>();
+const ready = Promise.withResolvers<AspenNode>();
+const stopping = Promise.withResolvers<undefined>();
+let progress: Progress = { kind: "waiting", reason: "the node is starting" };
+
+port.on("message", (message: ToThread) => {
+  if (message.kind === "stop") stopping.resolve(undefined);
+  else accept(portStream(message.port));
+});
+run().then(
+  () => post({ kind: "stopped", error: undefined }),
+  (error: unknown) => post({ kind: "stopped", error: toSent(error) }),
+);
+
+async function run(): Promise<void> {
+  const fail = (error: unknown): undefined => void post({ kind: "failed", error: toSent(explained(error, start)) });
+  const node = await buildNode(start, logger, fail).catch(fail);
+  if (node === undefined) return;
+  let closeSocket: (() => Promise<void>) | undefined;
+  try {
+    await assertAloneOrListening(node, start);
+    closeSocket = await listen();
+    await node.start();
+    await writeNodeFile(directory, node);
+    const formed = node.formCluster((reason) => report({ kind: "waiting", reason })).then(() => true);
+    if (await Promise.race([formed, stopping.promise])) {
+      await writeAccessFiles(node, start);
+      ready.resolve(node);
+      report({ kind: "ready", nodeId: node.identity.nodeId, warning: node.formationWarning, settings, isShared });
+      await stopping.promise;
+    }
+  } catch (error) {
+    fail(error);
+  }
+  await closeSocket?.().catch(noteSocketError);
+  for (const stream of streams) stream.destroy();
+  await node.stop();
+}
+
+async function listen(): Promise<(() => Promise<void>) | undefined> {
+  try {
+    return await listenForDirectory(directory, accept, noteSocketError);
+  } catch (error) {
+    if (isShared) throw error;
+    logger.log("warn", "the command line cannot reach this node, because it has no local socket", { error });
+    return undefined;
+  }
+}
+
+function accept(stream: Duplex): void {
+  streams.add(stream);
+  stream.once("close", () => [streams, guests].forEach((set) => set.delete(stream)));
+  const serve = async (): Promise<void> => {
+    const { address } = (await readLine(stream)) as { address?: string };
+    if (address !== undefined)
+      return serveLocal(stream, address, async (to) => (await ready.promise).localRoute(to), logger);
+    guests.add(stream.on("data", () => stream.destroy()));
+    writeLine(stream, progress);
+  };
+  serve().catch(noteSocketError);
+}
+
+function noteSocketError(error: unknown): void {
+  logger.log("debug", "a local connection has failed", { error });
+}
+
+function report(next: Progress): void {
+  progress = next;
+  post(next);
+  for (const guest of guests) writeLine(guest, next);
+}
+
+function post(message: FromThread): void {
+  port.postMessage(message);
+}
+
+function forwardingLogger(bound: LogFields): Logger {
+  return {
+    child: (more) => forwardingLogger({ ...bound, ...more }),
+    log(level, message, fields = {}) {
+      try {
+        post({ kind: "log", bound, line: [level, message, fields] });
+      } catch {
+        // A message cannot hold functions, which the errors of libraries may have.
+        const texts = Object.entries(fields).map(([name, value]) => [name, String(value)] as const);
+        post({ kind: "log", bound, line: [level, message, Object.fromEntries(texts)] });
+      }
+    },
+  };
+}

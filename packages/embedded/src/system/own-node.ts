@@ -1,0 +1,69 @@
+import type { Duplex } from "node:stream";
+import { MessageChannel, type MessagePort } from "node:worker_threads";
+import { AspenError, type Logger } from "@aspenjs/api";
+import { startThread } from "@aspenjs/runtime/internal/fs";
+import { portStream } from "@aspenjs/transport/internal/system";
+import { fromSent, type FromThread, type Ready, type ThreadStart, type ToThread } from "./thread-messages.ts";
+
+export interface NodeEvents {
+  readonly logger: Logger | undefined;
+  onWaiting(reason: string): void;
+  /** Only after the node was ready. */
+  onFailed(error: AspenError): void;
+}
+
+/** A node in a thread of this process. */
+export class OwnNode {
+  /** Rejects with the reason why the node does not start. */
+  readonly ready: Promise<Ready>;
+  isReady = false;
+  readonly #port: MessagePort;
+  readonly #ended: Promise<AspenError | undefined>;
+
+  constructor(start: ThreadStart, events: NodeEvents) {
+    // A channel of its own, because tools post to the default one.
+    const { port1, port2: port } = new MessageChannel();
+    const options = { name: "aspen-node", workerData: { ...start, port }, transferList: [port] };
+    const worker = startThread("node-thread", import.meta.url, options);
+    const ready = Promise.withResolvers<Ready>();
+    const fail = (error: AspenError): void => (this.isReady ? events.onFailed(error) : ready.reject(error));
+    let stopped: { readonly error: AspenError | undefined } | undefined;
+    let cause: unknown = "its thread has ended";
+    port1.on("message", (message: FromThread) => {
+      if (message.kind === "log") events.logger?.child(message.bound).log(...message.line);
+      else if (message.kind === "waiting") events.onWaiting(message.reason);
+      else if (message.kind === "failed") fail(fromSent(message.error));
+      else if (message.kind === "ready") {
+        this.isReady = true;
+        ready.resolve(message);
+      } else {
+        stopped = { error: message.error && fromSent(message.error) };
+        void worker.terminate();
+      }
+    });
+    worker.on("error", (error) => (cause = error));
+    this.#ended = new Promise((resolve) => {
+      worker.once("exit", () => {
+        const message = `the node in ${start.directory} has stopped: ${String(cause)}`;
+        if (stopped === undefined || !this.isReady)
+          fail(new AspenError("internal", message, { retryable: false, cause }));
+        resolve(stopped?.error);
+      });
+    });
+    this.#port = port1;
+    this.ready = ready.promise;
+  }
+
+  openStream(): Duplex {
+    const { port1, port2: port } = new MessageChannel();
+    this.#port.postMessage({ kind: "stream", port } satisfies ToThread, [port]);
+    return portStream(port1);
+  }
+
+  /** Resolves when the directory is free. @throws AspenError as `AspenNode.stop` */
+  async stop(): Promise<void> {
+    this.#port.postMessage({ kind: "stop" } satisfies ToThread);
+    const error = await this.#ended;
+    if (error !== undefined) throw error;
+  }
+}

@@ -1,0 +1,65 @@
+/** What a program and the thread of its node tell each other, besides the calls of the client. */
+import type { MessagePort } from "node:worker_threads";
+import { AspenError, type LogFields, type Logger } from "@aspenjs/api";
+import type { NodeConfig } from "@aspenjs/cluster";
+import type { CheckedOptions } from "../open-options.ts";
+
+/** The options that decide how a node runs. They can be sent to a thread, and as JSON to another process. */
+export interface NodeSettings extends Pick<CheckedOptions, "listen" | "peers" | "announce" | "allowedOrigins"> {
+  readonly secret: string | undefined;
+  readonly config: Partial<NodeConfig>;
+}
+
+export interface ThreadStart {
+  readonly directory: string;
+  readonly settings: NodeSettings;
+  readonly isShared: boolean;
+  readonly isTakeover: boolean;
+  readonly hasLogger: boolean;
+}
+
+/** What a node says when it can be used. */
+export interface Ready extends Pick<ThreadStart, "settings" | "isShared"> {
+  readonly kind: "ready";
+  readonly nodeId: number;
+  readonly warning: string | undefined;
+}
+
+export type Progress = Ready | { readonly kind: "waiting"; readonly reason: string };
+export type ToThread = { readonly kind: "stop" } | { readonly kind: "stream"; readonly port: MessagePort };
+export type FromThread =
+  | Progress
+  | { readonly kind: "log"; readonly bound: LogFields; readonly line: Parameters<Logger["log"]> }
+  | { readonly kind: "failed"; readonly error: SentError }
+  | { readonly kind: "stopped"; readonly error: SentError | undefined };
+
+type SentError = Pick<AspenError, "code" | "message" | "retryable" | "details"> & { readonly cause: Cause | undefined };
+type Cause = Pick<Error, "name" | "message"> & {
+  readonly stack: unknown;
+  readonly code: unknown;
+  readonly cause: Cause | undefined;
+};
+
+const CAUSES_MAX = 5;
+
+export function asAspenError(cause: unknown): AspenError {
+  return cause instanceof AspenError ? cause : new AspenError("internal", String(cause), { retryable: false, cause });
+}
+
+/** A message would drop the class and the code of an error. */
+export function toSent(error: unknown): SentError {
+  const { code, message, retryable, details, cause } = asAspenError(error);
+  return { code, message, retryable, details, cause: causeOf(cause, CAUSES_MAX) };
+}
+
+function causeOf(error: unknown, depthLeft: number): Cause | undefined {
+  if (!(error instanceof Error) || depthLeft === 0) return undefined;
+  const { name, message, stack, code, cause } = error as NodeJS.ErrnoException;
+  return { name, message, stack, code, cause: causeOf(cause, depthLeft - 1) };
+}
+
+export function fromSent({ code, message, cause, ...options }: SentError): AspenError {
+  const revive = (sent: Cause | undefined): Error | undefined =>
+    sent && Object.assign(new Error(sent.message), sent, { cause: revive(sent.cause) });
+  return new AspenError(code, message, { ...options, cause: revive(cause) });
+}

@@ -1,0 +1,130 @@
+/**
+ * The socket by which the processes of one user reach the node that runs in a data directory.
+ *
+ * It is in a private temporary folder, because `fs.cp`, file watchers and some volumes fail on a socket among the data. A
+ * private file in the data directory names it, with a token for each side: anyone can open a named pipe on Windows, or make
+ * a folder with the name of one that is gone.
+ */
+import { randomUUID, timingSafeEqual } from "node:crypto";
+import { once } from "node:events";
+import { mkdir, readFile, rm, rmdir, stat } from "node:fs/promises";
+import { connect, createServer, type Server, type Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { dirname, join, resolve } from "node:path";
+import { AspenError } from "@aspenjs/api";
+import { ifPresent, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { readLine, writeLine } from "./local-streams.ts";
+
+const ADDRESS_FILE = "node.address";
+const ADDRESS = /^1 (\d+) ([\w-]{36}) ([\w-]{36}) (.*aspen-[\da-f]{12}.socket)\n$/s;
+/** macOS allows 104 with the terminator, and Node.js may cut a longer path short. */
+const PATH_BYTES_MAX = 103;
+const GREETING_MS = 30_000;
+
+/** Call it, and the function that it returns, while the directory is locked. @throws Error with the system's code */
+export async function listenForDirectory(
+  directory: string,
+  onSocket: (socket: Socket) => void,
+  onError: (error: unknown) => void,
+): Promise<() => Promise<void>> {
+  const [callerToken, nodeToken] = [randomUUID(), randomUUID()];
+  const expected = await proofOf(directory, callerToken);
+  const greet = async (socket: Socket): Promise<void> => {
+    const shown = Buffer.from(String(await readLine(socket, AbortSignal.timeout(GREETING_MS))));
+    if (shown.length !== expected.length || !timingSafeEqual(shown, Buffer.from(expected)))
+      return void socket.destroy();
+    writeLine(socket, nodeToken);
+    onSocket(socket);
+  };
+  const server = createServer((socket) => void greet(socket.on("error", onError)).catch(onError));
+  await removeAbandoned(directory).catch(onError);
+  const path = await listen(server.on("error", onError), directory);
+  const close = async (): Promise<void> => {
+    server.close();
+    await Promise.all([removeSocket(path), rm(join(directory, ADDRESS_FILE), { force: true })]);
+  };
+  try {
+    await replaceFile(join(directory, ADDRESS_FILE), `1 ${process.pid} ${callerToken} ${nodeToken} ${path}\n`);
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  return close;
+}
+
+/** @returns `undefined` if no node answers @throws AspenError `forbidden`, `unavailable` */
+export async function dialDirectory(directory: string, signal: AbortSignal): Promise<Socket | undefined> {
+  try {
+    const { pid, callerToken, nodeToken, path } = await readAddress(directory);
+    if (path === undefined) return undefined;
+    const proof = await proofOf(directory, callerToken);
+    // A service of systemd may have a /tmp of its own. That process may also be gone, and its id another user's.
+    const socket = (await dial(path)) ?? (await dial(`/proc/${pid}/root${path}`).catch(() => undefined));
+    if (socket === undefined) return undefined;
+    writeLine(socket, proof);
+    if ((await readLine(socket, signal)) === nodeToken) return socket;
+    return void socket.destroy();
+  } catch (cause) {
+    if (cause instanceof AspenError) return undefined;
+    const code = systemErrorCode(cause);
+    if (code !== "EACCES" && code !== "EPERM") {
+      throw new AspenError("unavailable", `the node in ${directory} cannot be reached (${code})`, { cause });
+    }
+    throw new AspenError("forbidden", `only the owner of ${directory} can use its node; run this as that user`, {
+      cause,
+    });
+  }
+}
+
+/** A copy of a directory has the same token, and must not lead to the node of the original. */
+async function proofOf(directory: string, token: string | undefined): Promise<string> {
+  const { dev, ino } = await stat(directory, { bigint: true });
+  return `${token} ${dev} ${ino}`;
+}
+
+async function readAddress(directory: string) {
+  const text = await ifPresent(readFile(join(directory, ADDRESS_FILE), "utf8"));
+  const [, pid, callerToken, nodeToken, path] = ADDRESS.exec(text ?? "") ?? [];
+  return { pid, callerToken, nodeToken, path };
+}
+
+function dial(path: string): Promise<Socket | undefined> {
+  return new Promise((done, fail) => {
+    const socket = connect(path, () => done(socket));
+    // A later error is followed by `close`, which the users of the socket handle.
+    socket.on("error", (error) => (/^(?:ENOENT|ECONNRE)/.test(systemErrorCode(error)) ? done(undefined) : fail(error)));
+  });
+}
+
+async function listen(server: Server, directory: string): Promise<string> {
+  const isPipe = process.platform === "win32";
+  let failure: unknown;
+  // A container may have no writable /tmp.
+  for (const parent of isPipe ? ["\\\\.\\pipe"] : [resolve(tmpdir()), "/tmp", "/dev/shm", directory]) {
+    const path = join(parent, `aspen-${randomUUID().slice(-12)}`, "socket");
+    if (Buffer.byteLength(path) > PATH_BYTES_MAX) continue;
+    try {
+      if (!isPipe) await mkdir(dirname(path), { mode: 0o700 });
+      await once(server.listen({ path, exclusive: true }), "listening");
+      return path;
+    } catch (error) {
+      failure ??= error;
+    }
+  }
+  throw failure;
+}
+
+/** A process that was killed has left its socket behind. */
+async function removeAbandoned(directory: string): Promise<void> {
+  const { path } = await readAddress(directory);
+  if (path === undefined) return;
+  const socket = await dial(path);
+  if (socket === undefined) await removeSocket(path);
+  else socket.destroy();
+}
+
+async function removeSocket(path: string): Promise<void> {
+  if (process.platform === "win32") return;
+  await rm(path, { force: true });
+  await ifPresent(rmdir(dirname(path)));
+}

@@ -1,0 +1,100 @@
+/**
+ * How a client reaches a node in another thread or process of its machine. It opens one stream for each member that it
+ * dials, and the node passes on what is meant for others. So the client needs no network code and no ticket of its own.
+ */
+import type { Duplex } from "node:stream";
+import { AspenError, type Logger, type PeerId, type ProtocolHandlers, type RequestOptions } from "@aspenjs/api";
+import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { Endpoint } from "../endpoint.ts";
+import { lastPeerIn } from "../links/tcp-address.ts";
+import type { SessionBackend } from "../session-backend.ts";
+import { TlsLink } from "../tls/tls-link.ts";
+import { readLine, writeLine } from "./local-streams.ts";
+
+/** Where a stream leads: to the node, or through it to another member. */
+export interface LocalRoute {
+  readonly peerId: PeerId;
+  /** The peer that the handlers see. */
+  readonly callerId: PeerId;
+  readonly handlers: ReadonlyMap<string, ProtocolHandlers>;
+  /** An administrator's ticket that the current secret has signed. */
+  ticket(): string;
+  /** @returns a function that removes the listener */
+  onLost(listener: () => void): () => void;
+}
+
+const NODE_ADDRESS = "/local";
+const TICKET_PROTOCOL = "/aspen/local-ticket/1";
+const GATE = { mayConnect: () => true, mayUse: () => true };
+const DAY_MS = 86_400_000;
+/** The system reports the end of a local stream, so silence only means that a program is busy or at a breakpoint. */
+const LIMITS = { pingAfterMs: DAY_MS, silenceMaxMs: 2 * DAY_MS, frameTimeoutMs: DAY_MS };
+
+function createEndpoint(backend: Omit<SessionBackend, "addresses" | "stop">, logger?: Logger): Endpoint {
+  const ports = { clock: createSystemClock(), random: createSystemRandom(), logger };
+  return new Endpoint({ ...backend, addresses: [], stop: async () => {} }, { ...ports, gate: GATE, limits: LIMITS });
+}
+
+/** Serves a stream until it ends. @param address from its first line */
+export async function serveLocal(
+  stream: Duplex,
+  address: string,
+  findRoute: (address: string | undefined) => Promise<LocalRoute>,
+  logger: Logger,
+): Promise<void> {
+  const route = await findRoute(address === NODE_ADDRESS ? undefined : address).catch((error: unknown) => { if (error instanceof AspenError) return error; throw error; });
+  if (stream.destroyed) return;
+  if (route instanceof AspenError) return writeLine(stream.resume(), { problem: route.message });
+  writeLine(stream, { peerId: route.peerId });
+  const endpoint = createEndpoint(
+    {
+      localPeerId: route.peerId,
+      start: async (onLink) => onLink(new TlsLink(stream, route.callerId, false)),
+      peerIdOf: lastPeerIn,
+      dial: () => Promise.reject(new AspenError("unsupported", "a node does not dial its clients")),
+    },
+    logger,
+  );
+  for (const [protocol, handlers] of route.handlers) endpoint.handle(protocol, handlers);
+  endpoint.handle(TICKET_PROTOCOL, { onRequest: async () => Buffer.from(route.ticket()) });
+  const closed = new Promise((resolve) => void stream.once("close", resolve));
+  const unsubscribe = route.onLost(() => stream.destroy());
+  await endpoint.start();
+  await closed;
+  unsubscribe();
+  await endpoint.stop();
+}
+
+/** @returns options for `createClient` @throws AspenError */
+export async function connectLocal(openStream: (signal: AbortSignal) => Promise<Duplex>, options: RequestOptions) {
+  let nodePeerId: PeerId | undefined;
+  let ticket = "";
+  const transport = createEndpoint({
+    localPeerId: "local-client",
+    start: async () => {},
+    peerIdOf: (address) => (address === NODE_ADDRESS ? nodePeerId : lastPeerIn(address)),
+    async dial(address, expected, signal) {
+      const stream = await openStream(signal);
+      writeLine(stream, { address: expected !== undefined && expected === nodePeerId ? NODE_ADDRESS : address });
+      const { peerId, problem } = (await readLine(stream, signal)) as { peerId?: PeerId; problem?: string };
+      if (peerId !== undefined && peerId === (expected ?? peerId)) return new TlsLink(stream, peerId, true);
+      stream.destroy();
+      throw new AspenError("unavailable", problem ?? "another node answers; the data directory was replaced");
+    },
+  });
+  const connect = transport.connect.bind(transport);
+  // A client connects before each hello, and the secret may have been replaced since the last one.
+  transport.connect = async (address, call) => {
+    const peerId = await connect(address, call);
+    ticket = Buffer.from(await transport.request(peerId, TICKET_PROTOCOL, new Uint8Array(), call)).toString();
+    return peerId;
+  };
+  await transport.start();
+  try {
+    nodePeerId = await transport.connect(NODE_ADDRESS, options);
+  } catch (error) {
+    await transport.stop();
+    throw error;
+  }
+  return { transport, ticket: (): string => ticket, nearest: NODE_ADDRESS, ownsTransport: true };
+}
