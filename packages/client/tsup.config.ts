@@ -1,7 +1,12 @@
 import { defineConfig } from "tsup";
 
 export default defineConfig({
-  entry: { index: "src/index.ts", "libp2p/index": "src/libp2p/index.ts", "libp2p/browser": "src/libp2p/browser.ts" },
+  entry: {
+    "system/internal": "src/system/internal.ts",
+    index: "src/index.ts",
+    "libp2p/index": "src/libp2p/index.ts",
+    "libp2p/browser": "src/libp2p/browser.ts",
+  },
   format: ["esm"],
   onSuccess: "node ../../tools/bundling/declarations.ts",
   sourcemap: true,

@@ -5,20 +5,20 @@ import type { AspenNode } from "@aspenjs/cluster";
 import { openDefaultNode, readSecretFile, type DiscoveryOptions } from "@aspenjs/cluster/default";
 import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
 import { faultError } from "@aspenjs/data-directory/internal";
-import { writeNodeFile } from "@aspenjs/data-directory/internal/fs";
+import { closeToGroup, writeNodeFile } from "@aspenjs/data-directory/internal/fs";
 import { UsageError } from "@aspenjs/operator/internal";
 import { loadTicket } from "@aspenjs/operator/internal/fs";
 import { decodeJoinTicket, ticketError, ticketKindOf, type ClusterSecret, type JoinTicket } from "@aspenjs/protocol";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { peerIdOfAddress } from "@aspenjs/transport/libp2p";
 import { assertWritable } from "./data-access.ts";
-import type { NodeOptions } from "./node-options.ts";
 import { setEngineFlags } from "./engine-flags.ts";
 import { preferEventLoop } from "./engine-threads.ts";
-import { createStepTracer } from "./trace-steps.ts";
+import type { NodeOptions } from "./node-options.ts";
+import { shrinkYoungGeneration } from "./process-memory.ts";
 import { keepReadyFile, resetReadyFile } from "./service/ready-file.ts";
 import { notifyReady } from "./service/supervisor-notice.ts";
-import { shrinkYoungGeneration } from "./process-memory.ts";
+import { createStepTracer } from "./trace-steps.ts";
 
 export type NodeExit = "stopped" | "failed";
 
@@ -38,6 +38,7 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
   await assertWritable(options.dataDirectory);
   if (options.readyFile !== undefined) await resetReadyFile(options.readyFile);
   const ticket = await readJoinTicket(options.joinTicketFile);
+  await closeToGroup(options.dataDirectory);
   const secret = await loadSecret(options, ticket);
   // The setting may be left from the cluster before a restore or a recovery.
   const clusterId = ticket?.clusterId ?? options.clusterId;

@@ -8,6 +8,7 @@ import { startDashboard } from "./start-dashboard.ts";
 interface ProgramOptions {
   readonly ticket?: string;
   readonly ticketFile?: string;
+  readonly dataDir?: string;
   readonly ascii?: boolean;
 }
 
@@ -24,6 +25,12 @@ export async function runProgram(userArguments: readonly string[]): Promise<numb
     .description("The terminal dashboard of Aspen, a replicated key-value store.")
     .version(ownVersion(), "--version", "print the version")
     .addOption(new Option("--ticket <text>", "client ticket").conflicts("ticketFile"))
+    .addOption(
+      new Option("--data-dir <directory>", "use the node that a program has opened there").conflicts([
+        "ticket",
+        "ticketFile",
+      ]),
+    )
     .option("--ticket-file <file>", "file with a client ticket (default: ASPEN_TICKET, then .aspen/ticket)")
     .option("--ascii", "use ASCII characters only (default in a locale without UTF-8)")
     .addHelpText("after", HELP_NOTES)
@@ -36,11 +43,11 @@ export async function runProgram(userArguments: readonly string[]): Promise<numb
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : EXIT_CODE_USAGE;
     throw error;
   }
-  const { ticket, ticketFile, ascii = false } = program.opts<ProgramOptions>();
+  const { ticket, ticketFile, dataDir, ascii = false } = program.opts<ProgramOptions>();
   try {
     const changed = findChangedArgument(userArguments);
     if (changed !== undefined) throw new UsageError(`the argument "${changed}" is not valid UTF-8`);
-    await startDashboard({ ticket, ticketFile, isAscii: ascii });
+    await startDashboard({ ticket, ticketFile, dataDir, isAscii: ascii });
     return 0;
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;

@@ -4,6 +4,7 @@ import { dirname, join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { makeDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { writeOutputFile } from "@aspenjs/runtime/internal/output";
+import { connectToDirectory, ticketOfDirectory } from "@aspenjs/client/internal/system";
 import { connect } from "@aspenjs/client/libp2p";
 import { UsageError } from "@aspenjs/operator/internal";
 import { DATA_DIRECTORY_DEFAULT, findTicket } from "@aspenjs/operator/internal/fs";
@@ -24,15 +25,20 @@ export interface DashboardOptions {
   /** The text of a client ticket. Without a ticket, the usual places are searched. */
   readonly ticket?: string | undefined;
   readonly ticketFile?: string | undefined;
+  /** In place of a ticket: a directory that a program has opened. */
+  readonly dataDir?: string | undefined;
   /** Uses ASCII characters only. */
   readonly isAscii?: boolean;
 }
 
 /** Resolves when the user has quit. @throws UsageError if there is no ticket */
-export async function runDashboard({ ticket, ticketFile, isAscii = false }: DashboardOptions): Promise<void> {
+export async function runDashboard({ ticket, ticketFile, dataDir, isAscii = false }: DashboardOptions): Promise<void> {
   const variables = process.env;
   const workingDirectory = process.cwd();
-  const find = () => findTicket({ ticket, ticketFile }, { variables, workingDirectory });
+  const find = () =>
+    dataDir !== undefined
+      ? ticketOfDirectory(dataDir)
+      : findTicket({ ticket, ticketFile }, { variables, workingDirectory });
   // Without a ticket there is nothing to show.
   await find();
   const clock = createSystemClock();
@@ -41,14 +47,15 @@ export async function runDashboard({ ticket, ticketFile, isAscii = false }: Dash
   const host: Host = {
     clock,
     workingDirectory,
-    upDirectory: await findUpDirectory(workingDirectory, ticketFile),
+    upDirectory: dataDir === undefined ? await findUpDirectory(workingDirectory, ticketFile) : undefined,
     edit: (content, fileName) => terminal.lend(() => editContent({ variables, content, fileName })),
     createFile: (path, content) => createPrivateFile(resolve(workingDirectory, path), content),
   };
   const link = new ClusterLink({
     clock,
     findTicket: find,
-    connect: ({ ticket: text, ...options }) => connect(text, options),
+    connect: ({ ticket: text, ...options }) =>
+      dataDir === undefined ? connect(text, options) : connectToDirectory(dataDir, options),
     updateView: (update) => dashboard.dispatch({ kind: "clusterChanged", update }),
     hasLeader: () => hasRecentLeader(dashboard),
   });

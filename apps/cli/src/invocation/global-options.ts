@@ -11,6 +11,7 @@ export interface GlobalOptions {
   readonly output: OutputFormat;
   readonly ticket: string | undefined;
   readonly ticketFile: string | undefined;
+  readonly dataDir?: string | undefined;
   readonly endpoint: string | undefined;
   /** For each call to the cluster. */
   readonly deadlineMs: number;
@@ -28,6 +29,11 @@ export function addGlobalOptions(program: Command): void {
       "file with a client ticket; - is standard input (default: ASPEN_TICKET, then .aspen/ticket)",
       argParser(parsePath),
     )
+    .addOption(
+      new Option("--data-dir <directory>", "use the node that a program has opened there, without a ticket")
+        .argParser(argParser(parsePath))
+        .conflicts(["ticket", "ticketFile"]),
+    )
     .option("--endpoint <address>", "connect to this node only: host:port or a multiaddr", argParser(parseEndpoint))
     .addOption(
       new Option("--deadline <duration>", "deadline for each call to the cluster, such as 500ms or 10s")
@@ -37,8 +43,8 @@ export function addGlobalOptions(program: Command): void {
 }
 
 export function globalOptionsOf(command: Command): GlobalOptions {
-  const { output, ticket, ticketFile, endpoint, deadline } = command.optsWithGlobals<ParsedOptions>();
-  return { output, ticket, ticketFile, endpoint, deadlineMs: deadline };
+  const { output, ticket, ticketFile, dataDir, endpoint, deadline } = command.optsWithGlobals<ParsedOptions>();
+  return { output, ticket, ticketFile, dataDir, endpoint, deadlineMs: deadline };
 }
 
 function parseDeadline(text: string): number {

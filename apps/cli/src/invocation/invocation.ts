@@ -18,6 +18,13 @@ export class Invocation {
 
   constructor(host: Host, options: GlobalOptions) {
     this.host = options.ticket === "-" || options.ticketFile === "-" ? withoutInput(host) : host;
+    const { dataDir } = options;
+    if (dataDir !== undefined) {
+      // A command may also use another ticket, such as that of a blob in another cluster.
+      const connect: Host["connect"] = async (to) =>
+        host.connect(to.ticket === (await this.#ticket)?.text ? { ...to, dataDir } : to);
+      this.host = Object.create(host, { connect: { value: connect } }) as Host;
+    }
     this.#ticketEnvironment = ticketEnvironment(host);
     this.options = options;
     this.#reportStream = host.terminal.output;
@@ -30,7 +37,11 @@ export class Invocation {
   }
 
   async findTicket(): Promise<string> {
-    this.#ticket ??= findTicket(this.options, this.#ticketEnvironment);
+    const { dataDir, deadlineMs } = this.options;
+    this.#ticket ??=
+      dataDir === undefined
+        ? findTicket(this.options, this.#ticketEnvironment)
+        : import("@aspenjs/client/internal/system").then((local) => local.ticketOfDirectory(dataDir, { deadlineMs }));
     const { text, source } = await this.#ticket;
     this.#ticketSource = source;
     return text;

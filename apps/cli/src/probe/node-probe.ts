@@ -21,7 +21,12 @@ export interface ProbedMember {
 
 /** Probes all addresses of a member, since some may not be reachable from here. The first answer wins. */
 export function probeMember(host: Host, { nodeId, addresses }: ProbedMember, options: ProbeOptions): Promise<Probe> {
-  if (addresses.length === 0) return Promise.resolve(unreachable("it has no known address"));
+  if (addresses.length === 0) {
+    // A lone node that does not listen answers through its directory.
+    return probeEndpoint(host, undefined, options).then((probe) =>
+      probe.kind === "answered" && probe.metrics.nodeId === nodeId ? probe : unreachable("it has no known address"),
+    );
+  }
   const failures: Unreachable[] = [];
   const attempt = async (endpoint: string, deadlineMs: number): Promise<Probe> => {
     const probe = await probeEndpoint(host, endpoint, { ...options, deadlineMs });

@@ -43,6 +43,8 @@ export interface Terminal {
 }
 
 export interface ConnectOptions {
+  /** Connect through the node that runs there, in place of the ticket. */
+  readonly dataDir?: string;
   readonly ticket: string;
   /** Connect to this address only. */
   readonly endpoint: string | undefined;

@@ -142,7 +142,11 @@ async function wait(durationMs: number, signal: AbortSignal): Promise<void> {
 }
 
 /** Loads the client on first use, so that `--help` and usage errors are fast. */
-async function connect({ ticket, endpoint, deadlineMs }: ConnectOptions): Promise<AspenClient> {
+async function connect({ ticket, dataDir, endpoint, deadlineMs }: ConnectOptions): Promise<AspenClient> {
+  if (dataDir !== undefined) {
+    const { connectToDirectory } = await import("@aspenjs/client/internal/system");
+    return connectToDirectory(dataDir, { endpoint, deadlineMs });
+  }
   const { connect: connectTo } = await import("@aspenjs/client/libp2p");
   return connectTo(ticket, { deadlineMs, ...(endpoint === undefined ? {} : { endpoint }) });
 }

@@ -82,7 +82,8 @@ export class NodePoller {
   /** Tries all addresses. @throws AspenError of the first address */
   async #connect(): Promise<ClusterClient> {
     const { addresses } = this.member;
-    if (addresses.length === 0) throw new AspenError("unavailable", "it has no known address");
+    // A lone node that does not listen answers through its directory.
+    if (addresses.length === 0) return this.#connectTo(undefined, limits.pollDeadlineMs);
     const attempts = attemptAddresses(
       { addresses, clock: this.#deps.clock, deadlineMs: limits.pollDeadlineMs },
       (endpoint, deadlineMs) => this.#connectTo(endpoint, deadlineMs),
@@ -97,13 +98,13 @@ export class NodePoller {
     }
   }
 
-  async #connectTo(endpoint: string, deadlineMs: number): Promise<ClusterClient> {
+  async #connectTo(endpoint: string | undefined, deadlineMs: number): Promise<ClusterClient> {
     const { signal } = this.#stopping;
-    const client = await this.#deps.connect({ endpoint, deadlineMs, signal });
+    const client = await this.#deps.connect({ ...(endpoint && { endpoint }), deadlineMs, signal });
     try {
       const { nodeId } = await client.cluster.getMetrics({ deadlineMs, signal });
       if (nodeId === this.member.nodeId) return client;
-      throw new AspenError("unavailable", "another node answers at its address");
+      throw new AspenError("unavailable", endpoint ? "another node answers at its address" : "it has no known address");
     } catch (error) {
       await client.close();
       throw error;

@@ -6,3 +6,5 @@ export { openNodeLog } from "./directory/node-log.ts";
 export { examine } from "./examination/examination.ts";
 export { SecretStoreFile } from "./secrets/secret-store-file.ts";
 export { assertLogStore, currentVersion, upgradeDirectory } from "./upgrade/directory-upgrade.ts";
+export { FileOwners } from "./directory/file-owners.ts";
+export { closeToGroup, hideFromGit } from "./directory/own-files.ts";

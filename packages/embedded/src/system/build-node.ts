@@ -6,7 +6,7 @@ import { resolveNodeConfig } from "@aspenjs/cluster/internal";
 import { dataPaths } from "@aspenjs/data-directory";
 import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
 import { faultError } from "@aspenjs/data-directory/internal";
-import { writeNodeFile } from "@aspenjs/data-directory/internal/fs";
+import { closeToGroup, writeNodeFile } from "@aspenjs/data-directory/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { TICKET_FILE_NAME } from "@aspenjs/protocol/internal";
 import { makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
@@ -24,6 +24,7 @@ export async function buildNode(
   const { listen, announce, allowedOrigins, peers, secret } = settings;
   const config = configOf(settings.config);
   await makeDirectory(directory);
+  await closeToGroup(directory);
   const builder = new NodeBuilder({
     ...{ dataDirectory: directory, listen, announce, allowedOrigins, config, logger, isTakeover },
     secret:

@@ -1,9 +1,11 @@
 /** The script of the thread in which `open` runs its node. */
+import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { workerData, type MessagePort } from "node:worker_threads";
 import { SILENT_LOGGER, type LogFields, type Logger } from "@aspenjs/api";
 import type { AspenNode } from "@aspenjs/cluster";
-import { writeNodeFile } from "@aspenjs/data-directory/internal/fs";
+import { FileOwners, hideFromGit, writeNodeFile } from "@aspenjs/data-directory/internal/fs";
+import { isPresent } from "@aspenjs/runtime/internal/fs";
 import { listenForDirectory, portStream, readLine, serveLocal, writeLine } from "@aspenjs/transport/internal/system";
 import { assertAloneOrListening, buildNode, explained, writeAccessFiles } from "./build-node.ts";
 import { toSent, type FromThread, type Progress, type ThreadStart, type ToThread } from "./thread-messages.ts";
@@ -22,10 +24,12 @@ port.on("message", (message: ToThread) => {
   if (message.kind === "stop") stopping.resolve(undefined);
   else accept(portStream(message.port));
 });
-run().then(
-  () => post({ kind: "stopped", error: undefined }),
-  (error: unknown) => post({ kind: "stopped", error: toSent(error) }),
-);
+run()
+  .finally(restoreOwners)
+  .then(
+    () => post({ kind: "stopped", error: undefined }),
+    (error: unknown) => post({ kind: "stopped", error: toSent(error) }),
+  );
 
 async function run(): Promise<void> {
   const fail = (error: unknown): undefined => void post({ kind: "failed", error: toSent(explained(error, start)) });
@@ -34,12 +38,14 @@ async function run(): Promise<void> {
   let closeSocket: (() => Promise<void>) | undefined;
   try {
     await assertAloneOrListening(node, start);
+    await hideFromGit(directory);
     closeSocket = await listen();
     await node.start();
     await writeNodeFile(directory, node);
     const formed = node.formCluster((reason) => report({ kind: "waiting", reason })).then(() => true);
     if (await Promise.race([formed, stopping.promise])) {
       await writeAccessFiles(node, start);
+      await restoreOwners();
       ready.resolve(node);
       report({ kind: "ready", nodeId: node.identity.nodeId, warning: node.formationWarning, settings, isShared });
       await stopping.promise;
@@ -50,6 +56,13 @@ async function run(): Promise<void> {
   await closeSocket?.().catch(noteSocketError);
   for (const stream of streams) stream.destroy();
   await node.stop();
+}
+
+/** A script that root runs must not leave files that the service cannot open. */
+async function restoreOwners(): Promise<void> {
+  if (process.geteuid?.() !== 0 || !(await isPresent(join(directory, "identity.json")))) return;
+  const owners = await FileOwners.note(directory);
+  if (owners.owner.uid !== 0) await owners.restore();
 }
 
 async function listen(): Promise<(() => Promise<void>) | undefined> {

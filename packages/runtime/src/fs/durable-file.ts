@@ -7,7 +7,7 @@
  * AF3  Only the owner can read the files and enter the directories that are created here.
  */
 import { closeSync, openSync } from "node:fs";
-import { link, mkdir, open, rename, rm, stat, type FileHandle } from "node:fs/promises";
+import { link, mkdir, open, rename, rm, stat, type FileHandle, utimes } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { isPresent, systemErrorCode } from "./file-access.ts";
@@ -90,10 +90,11 @@ async function isDirectory(path: string): Promise<boolean> {
  * Writes the file, whether or not it exists (AF1). Allows one writer at a time: the staged file always has the same
  * name, so that a crash leaves at most one, which the next write replaces.
  */
-export async function replaceFile(path: string, content: string | Uint8Array): Promise<void> {
+export async function replaceFile(path: string, content: string | Uint8Array, modifiedSeconds?: number): Promise<void> {
   const staged = withSuffix(path, ".new");
   try {
     await stage(staged, content);
+    if (modifiedSeconds !== undefined) await utimes(staged, modifiedSeconds + 1, modifiedSeconds);
     await renameOver(staged, path);
   } catch (error) {
     // It may hold a secret, or fill the disk.

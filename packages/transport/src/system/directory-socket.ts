@@ -7,7 +7,7 @@
  */
 import { randomUUID, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
-import { mkdir, readFile, rm, rmdir, stat } from "node:fs/promises";
+import { chown, mkdir, readFile, rm, rmdir, stat } from "node:fs/promises";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
@@ -106,6 +106,13 @@ async function listen(server: Server, directory: string): Promise<string> {
     try {
       if (!isPipe) await mkdir(dirname(path), { mode: 0o700 });
       await once(server.listen({ path, exclusive: true }), "listening");
+      if (process.geteuid?.() === 0) {
+        const { uid, gid } = await stat(directory);
+        // A container may not give files away. The socket then serves root alone.
+        await chown(path, uid, gid)
+          .then(() => chown(dirname(path), uid, gid))
+          .catch((error: unknown) => server.emit("error", error));
+      }
       return path;
     } catch (error) {
       failure ??= error;

@@ -14,9 +14,9 @@ export function tuiCommand(): AspenCommand {
     )
     .option("--ascii", "use ASCII characters only (default in a locale without UTF-8)")
     .examples(["aspen tui", 'in the directory of "aspen up", or with a ticket'])
-    .run(async ({ options: { ticket, ticketFile, endpoint } }, { ascii = false }: TuiOptions) => {
+    .run(async ({ options: { ticket, ticketFile, dataDir, endpoint } }, { ascii = false }: TuiOptions) => {
       if (endpoint !== undefined) throw new UsageError("the dashboard shows all nodes; omit --endpoint");
       const { startDashboard } = await import("@aspenjs/tui");
-      await startDashboard({ ticket, ticketFile, isAscii: ascii });
+      await startDashboard({ ticket, ticketFile, dataDir, isAscii: ascii });
     });
 }

@@ -10,8 +10,9 @@ import { dataPaths } from "../../data-paths.ts";
 
 const ROOT_ID = 0;
 const PERMISSION_BITS = 0o7777;
-/** What offline commands write. Other files, such as `lost+found`, are left alone. */
-const WRITTEN = /^(identity\.json.*|node\.lock|log|state|blobs|documents|upgrade|(before|undone)-recovery(-\d+)?)$/;
+/** What a node and offline commands write. Other files, such as `lost+found`, are left alone. */
+const WRITTEN =
+  /^(identity\.json.*|secrets\.json|cluster\.secret|ticket|peers\.book|node\.json|node\.address|node\.lock|log|state|blobs|documents|upgrade|(before|undone)-recovery(-\d+)?)$/;
 /** What they replace under the same name. */
 const REPLACED = /^(identity\.json|log|state)$/;
 

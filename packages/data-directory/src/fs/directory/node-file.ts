@@ -1,6 +1,7 @@
+import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { readTextFile, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, readTextFile, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import type { NodeIdentity } from "../../node-identity.ts";
 
 const NODE_FILE_NAME = "node.json";
@@ -13,7 +14,10 @@ export async function writeNodeFile(
 ): Promise<void> {
   const { nodeId, peerId, clusterId } = identity;
   const record = { nodeId: String(nodeId), peerId, clusterId, addresses, pid: process.pid };
-  await replaceFile(join(directory, NODE_FILE_NAME), `${JSON.stringify(record, undefined, 2)}\n`);
+  const path = join(directory, NODE_FILE_NAME);
+  // Each start writes it. Nodemon would restart the program for ever if the time of a JSON file changed.
+  const modifiedSeconds = Math.floor(((await ifPresent(stat(path))) ?? (await stat(directory))).mtimeMs / 1_000);
+  await replaceFile(path, `${JSON.stringify(record, undefined, 2)}\n`, modifiedSeconds);
 }
 
 /** The process of the node that started last in the directory, if it still runs. Only a hint for a message. */

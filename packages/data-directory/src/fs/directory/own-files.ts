@@ -1,0 +1,28 @@
+import { chmod, lstat } from "node:fs/promises";
+import { join } from "node:path";
+import { isPresent, replaceFile } from "@aspenjs/runtime/internal/fs";
+
+const SECRET_FILES = ["identity.json", "secrets.json", "cluster.secret", "ticket"];
+/** Not `*`, because a program may keep its own files in the directory. */
+const IGNORED = [
+  ...[...SECRET_FILES, "node.json", "node.address", "peers.book"].flatMap((name) => [name, `${name}.new`]),
+  ...[".gitignore", "node.lock*", "log/", "state/", "blobs/", "documents/", "upgrade/", "*-recovery*/"],
+];
+
+/** Keeps the secrets and data of a node out of git. A file that exists is the user's. */
+export async function hideFromGit(directory: string): Promise<void> {
+  const path = join(directory, ".gitignore");
+  if (await isPresent(path)) return;
+  await replaceFile(path, IGNORED.map((name) => `/${name}\n`).join(""));
+  await chmod(path, 0o644);
+}
+
+/** With an `fsGroup`, Kubernetes opens all files of a volume to that group at each mount. */
+export async function closeToGroup(directory: string): Promise<void> {
+  for (const path of SECRET_FILES.map((name) => join(directory, name))) {
+    // Opening the directory reports a file that cannot be reached, with advice.
+    const stats = await lstat(path).catch(() => undefined);
+    const isOwn = stats?.isFile() === true && [stats.uid, 0].includes(process.geteuid?.() ?? -1);
+    if (isOwn && (stats.mode & 0o777) === 0o660) await chmod(path, 0o600);
+  }
+}
