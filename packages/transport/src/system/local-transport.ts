@@ -42,7 +42,10 @@ export async function serveLocal(
   findRoute: (address: string | undefined) => Promise<LocalRoute>,
   logger: Logger,
 ): Promise<void> {
-  const route = await findRoute(address === NODE_ADDRESS ? undefined : address).catch((error: unknown) => { if (error instanceof AspenError) return error; throw error; });
+  const route = await findRoute(address === NODE_ADDRESS ? undefined : address).catch((error: unknown) => {
+    if (error instanceof AspenError) return error;
+    throw error;
+  });
   if (stream.destroyed) return;
   if (route instanceof AspenError) return writeLine(stream.resume(), { problem: route.message });
   writeLine(stream, { peerId: route.peerId });
