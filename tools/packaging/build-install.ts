@@ -2,8 +2,9 @@
  * Builds the package that `npm install git+https://…` installs, with nothing but the root's `dependencies` and
  * `devDependencies`.
  *
- * The packages keep their folders, below `dist/node_modules`, because they start some of their files as processes.
- * `dist/exports` offers their entry points: `aspen/client` is `@aspenjs/client`, and `aspen` is `@aspenjs/embedded`.
+ * `dist/exports` offers the entry points of the packages: `aspen/client` is `@aspenjs/client`, and `aspen` is
+ * `@aspenjs/embedded`. They lead Node.js to the chunks in `dist/chunks`, which load fast. They lead compilers and bundlers to
+ * the packages in `dist/node_modules`, which have a file for each module, so that a bundler can drop what is unused.
  * The programs are bundles, as in their published packages. The light client is a complete package, of which
  * `aspen-pack-connect` makes a tarball.
  */
@@ -21,10 +22,12 @@ import {
 import { dirname, join } from "node:path";
 import { BUNDLED_SCRIPTS_SOURCE, bundledScriptsModule } from "../bundling/bundled-scripts.ts";
 import { copyDeclarations } from "../bundling/inlined-declarations.ts";
+import { bundleLibrary } from "../bundling/library-bundle.ts";
 import { bundleLightClient, LIGHT_CLIENT_FOLDER } from "../bundling/light-client.ts";
 import { bundleProgram, PROGRAMS, type Program } from "../bundling/program-bundle.ts";
 import {
   entryPoints,
+  entrySources,
   installedManifest,
   readWorkspace,
   ROOT_DIRECTORY,
@@ -36,18 +39,24 @@ const COMPILED = join(DIST, "compiled");
 const MODULES = join(ROOT_DIRECTORY, "node_modules");
 
 const packages = readWorkspace();
+const librarySources = new Map(
+  packages
+    .filter(({ folder }) => folder.startsWith("packages/") && folder !== LIGHT_CLIENT_FOLDER)
+    .flatMap((source) => [...entrySources(source)]),
+);
 await withLinks(packages, async () => {
   compile();
   removeFaultPoints();
-  await Promise.all([...PROGRAMS.map((program) => replaceWithBundle(program)), buildLightClient()]);
+  await Promise.all([...PROGRAMS.map((program) => replaceWithBundle(program)), buildLightClient(), buildChunks()]);
   const scripts = join(COMPILED, BUNDLED_SCRIPTS_SOURCE.replace(/\.ts$/, ".js"));
   writeFileSync(scripts, await bundledScriptsModule());
 });
-for (const { folder, manifest } of packages) {
+for (const source of packages) {
+  const { folder, manifest } = source;
   for (const entryPoint of entryPoints(manifest)) offer(entryPoint.slice("@aspenjs/".length), entryPoint);
   if (folder === LIGHT_CLIENT_FOLDER) continue;
   const directory = join(DIST, "node_modules", manifest.name ?? "");
-  write(join(directory, "package.json"), JSON.stringify(installedManifest(manifest), undefined, 2));
+  write(join(directory, "package.json"), JSON.stringify(manifestOf(source), undefined, 2));
   renameSync(join(COMPILED, folder, "src"), join(directory, "dist"));
 }
 rmSync(COMPILED, { recursive: true });
@@ -86,13 +95,34 @@ async function buildLightClient(): Promise<void> {
   const directory = join(DIST, "node_modules", name);
   await bundleLightClient(join(directory, "dist"));
   copyDeclarations(source, COMPILED, join(directory, "dist"));
-  const manifest = { ...installedManifest(source.manifest), description, license, engines };
+  const manifest = { ...manifestOf(source), description, license, engines };
   write(join(directory, "package.json"), JSON.stringify(manifest, undefined, 2));
   copyFileSync(join(source.directory, "README.md"), join(directory, "README.md"));
   for (const file of ["LICENSE", "LICENSE.apache", "LICENSE.mit"]) {
     copyFileSync(join(ROOT_DIRECTORY, file), join(directory, file));
   }
   copyFileSync(join(import.meta.dirname, "pack-connect.mjs"), join(DIST, "pack-connect.mjs"));
+}
+
+function buildChunks(): Promise<void> {
+  const entries = Object.fromEntries([...librarySources].map(([entryPoint, source]) => [chunkOf(entryPoint), source]));
+  return bundleLibrary(
+    entries,
+    "../node_modules/@aspenjs/embedded/dist/system/bundled-scripts.js",
+    join(DIST, "chunks"),
+  );
+}
+
+function chunkOf(entryPoint: string): string {
+  return entryPoint.replace("@aspenjs", "aspen").replaceAll("/", ".");
+}
+
+/** With `"module": "commonjs"`, TypeScript 5 does not read `exports`. */
+function manifestOf({ manifest }: WorkspacePackage): object {
+  const types = Object.entries(manifest.publishConfig?.exports ?? {}).flatMap(([subpath, target]) =>
+    typeof target === "object" ? [[subpath.slice("./".length) || "index", [target["types"]]] as const] : [],
+  );
+  return { ...installedManifest(manifest), typesVersions: { "*": Object.fromEntries(types) } };
 }
 
 function scriptsIn(directory: string): string[] {
@@ -110,10 +140,17 @@ function removeFaultPoints(): void {
 }
 
 function offer(name: string, entryPoint: string): void {
+  const path = join(DIST, "exports", name);
   const code = `export * from "${entryPoint}";\n`;
-  write(join(DIST, "exports", `${name}.js`), code);
+  const chunk = `${"../".repeat(name.split("/").length)}chunks/${chunkOf(entryPoint)}`;
+  const isChunk = librarySources.has(entryPoint);
+  write(`${path}.js`, code);
+  write(`${path}.mjs`, isChunk ? `export * from "${chunk}.js";\n` : code);
+  write(`${path}.cjs`, `module.exports = require("${isChunk ? `${chunk}.cjs` : entryPoint}");\n`);
   // The default libraries of the compiler lack `AsyncDisposable`, and a web project has no types of Node.js that add it.
-  write(join(DIST, "exports", `${name}.d.ts`), `/// <reference lib="esnext.disposable" />\n${code}`);
+  const library = `/// <reference lib="esnext.disposable" />\n`;
+  write(`${path}.d.ts`, library + code);
+  write(`${path}.d.cts`, `${library}// @ts-ignore: both formats have the types of the ES module.\n${code}`);
 }
 
 function write(path: string, text: string): void {

@@ -65,7 +65,8 @@ export async function replicate<State, Command, Result = undefined>(
 function prepareBundle(): void {
   // A CommonJS bundle has no `import.meta`.
   const { url } = import.meta as Partial<ImportMeta>;
-  const isBundled = url !== undefined && !/\/(@aspenjs|packages)\/replicate\/(src|dist)\//.test(url);
+  const isBundled =
+    url !== undefined && !/\/(@aspenjs|packages)\/replicate\/(src|dist)\/|\/aspen\/dist\/chunks\//.test(url);
   if (isBundled && !("require" in globalThis)) Object.assign(globalThis, { require: createRequire(url) });
 }
 

@@ -34,7 +34,8 @@ export async function quicTransport({
 /** The library lists the network interfaces while it is loaded. */
 async function loadQuic() {
   try {
-    return await import("@chainsafe/libp2p-quic");
+    // Bundlers of frameworks fail at its native code.
+    return await import(/* webpackIgnore: true */ "@chainsafe/libp2p-quic");
   } catch (cause) {
     const advice =
       "QUIC cannot be loaded on this machine; leave out the addresses with /quic-v1, " +

@@ -1,0 +1,142 @@
+/**
+ * The library as Node.js loads it from the installed `aspen`: one flat folder of chunks, in which all entry points share one
+ * copy of each module. Each chunk also exists as CommonJS, for loaders that cannot require an ES module, such as Jest's.
+ */
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { basename, join, relative } from "node:path";
+import { build, transform, type BuildOptions, type Plugin } from "esbuild";
+import { readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { anyRealm } from "./any-realm.ts";
+import { BUNDLE_OPTIONS, INSTALLED_PACKAGES } from "./bundle-options.ts";
+import { bundleProblems } from "./bundle-problems.ts";
+import { NODE_THREAD_SOURCE } from "./bundled-scripts.ts";
+import { licenseTexts } from "./license-texts.ts";
+import { SCRIPTS } from "./program-bundle.ts";
+
+/** Node.js keeps the text of a module in memory, and prints the line of an uncaught error. */
+const COMPACT = { minifyWhitespace: true, lineLimit: 160 } as const;
+const MAIN_SOURCE = join("packages", "embedded", "src", "index.ts");
+const INSTANCE_CHECK = new RegExp(`\\binstanceof (${Object.keys(anyRealm).join("|")})\\b(?![.$])`, "g");
+
+/**
+ * @param entryPoints source files by the names of their bundles
+ * @param scriptTexts the module of `bundledScriptsModule`, relative to `output`
+ */
+export async function bundleLibrary(
+  entryPoints: Readonly<Record<string, string>>,
+  scriptTexts: string,
+  output: string,
+): Promise<void> {
+  const options = {
+    ...BUNDLE_OPTIONS,
+    ...COMPACT,
+    external: [...INSTALLED_PACKAGES, "yjs"],
+    outdir: output,
+    format: "esm",
+    splitting: true,
+    plugins: [requiredBuiltins, onlyBlake3],
+  } satisfies BuildOptions;
+  const [library, ...scripts] = await Promise.all([
+    build({
+      ...options,
+      entryPoints,
+      write: false,
+      inject: [join(import.meta.dirname, "any-realm.ts")],
+      // The simulation installs the fault points, of which the build has none.
+      logOverride: { "assign-to-define": "silent" },
+      plugins: [...options.plugins, withoutScriptTexts, clientInOneChunk, acrossRealms],
+    }),
+    // A thread shares no module with its host, so it gets only the code that it uses.
+    ...[[NODE_THREAD_SOURCE], SCRIPTS].map((sources, index) =>
+      build({ ...options, entryPoints: sources, entryNames: "[name]", chunkNames: `script${index}-[name]-[hash]` }),
+    ),
+  ]);
+  const metafiles = [library, ...scripts].map(({ metafile }) => metafile);
+  const { dependencies = {} } = readManifest(ROOT_DIRECTORY);
+  const problems = metafiles.flatMap((metafile) => bundleProblems(metafile, Object.keys(dependencies)));
+  if (problems.length > 0) throw new Error(`the library cannot be bundled:\n${problems.join("\n")}`);
+  mkdirSync(output, { recursive: true });
+  writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts(metafiles));
+  await Promise.all(library.outputFiles.map(({ path, text }) => writeBothFormats(path, text)));
+  writeFileSync(join(output, "bundled-scripts.js"), scriptList(scriptTexts));
+}
+
+/** A standalone build of Next.js copies only the files that some module imports. */
+function scriptList(scriptTexts: string): string {
+  const imports = [NODE_THREAD_SOURCE, ...SCRIPTS].map((source) => `import("./${basename(source, ".ts")}.js")`);
+  return `export * from "${scriptTexts}";\nconst forFileTracers = () => [${imports.join(", ")}];\n`;
+}
+
+async function writeBothFormats(path: string, text: string): Promise<void> {
+  writeFileSync(path, text);
+  const { code } = await transform(text.replaceAll(/("\.\/[\w.-]+-[A-Z\d]{8}|"\.\/aspen\.[\w.-]+)\.js"/g, '$1.cjs"'), {
+    ...COMPACT,
+    format: "cjs",
+    supported: { "dynamic-import": false },
+    define: { "import.meta": "importMeta" },
+    banner: `"use strict";const importMeta={url:require("node:url").pathToFileURL(__filename).href,filename:__filename};`,
+  });
+  writeFileSync(path.replace(/\.js$/, ".cjs"), code);
+}
+
+/** For dependencies that are CommonJS modules. `createRequire` would fail once a user bundles the chunks as CommonJS. */
+const requiredBuiltins: Plugin = {
+  name: "required-builtins",
+  setup(context) {
+    context.onResolve({ filter: /^[a-z][\w:/]*$/ }, ({ path, kind }) =>
+      kind === "require-call" && isBuiltin(path) ? { path, namespace: "builtin" } : undefined,
+    );
+    context.onLoad({ filter: /./, namespace: "builtin" }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule("${path}");`,
+    }));
+  },
+};
+
+const withoutScriptTexts: Plugin = {
+  name: "without-script-texts",
+  setup(context) {
+    context.onResolve({ filter: /\/bundled-scripts\.ts$/ }, () => ({ path: "./bundled-scripts.js", external: true }));
+  },
+};
+
+const acrossRealms: Plugin = {
+  name: "across-realms",
+  setup(context) {
+    context.onLoad({ filter: /packages.[\w-]+.src..*\.ts$/ }, ({ path }) => ({
+      contents: readFileSync(path, "utf8").replaceAll(INSTANCE_CHECK, "instanceof anyRealm.$1"),
+      loader: "ts",
+    }));
+  },
+};
+
+/** The package has twenty hash functions, of which a bundler drops none. An import of another one fails the build. */
+const onlyBlake3: Plugin = {
+  name: "only-blake3",
+  setup(context) {
+    context.onLoad({ filter: /hash-wasm.dist.index\.[\w.]+$/ }, () => ({
+      contents: `export { createBLAKE3 } from "./blake3.umd.min.js";`,
+    }));
+  },
+};
+
+/**
+ * Modules share a chunk if the same entry points reach them, which would cut the client into 60 files that take half as long
+ * again to load. So each entry point, and each module that is loaded on demand, is made to reach all of the client.
+ */
+const clientInOneChunk: Plugin = {
+  name: "client-in-one-chunk",
+  setup(context) {
+    context.onResolve({ filter: /^@aspenjs\/|\.ts$/ }, async ({ path, kind, resolveDir }) => {
+      if ((kind !== "entry-point" && kind !== "dynamic-import") || path.endsWith("any-realm.ts")) return undefined;
+      const found = await context.resolve(path, { kind: "import-statement", resolveDir });
+      return { errors: found.errors, path: relative(ROOT_DIRECTORY, found.path), namespace: "entry" };
+    });
+    // Without a manifest that denies side effects, so that the import stays.
+    context.onResolve({ filter: /^aspen-main$/ }, () => ({ path: MAIN_SOURCE, namespace: "entry" }));
+    context.onLoad({ filter: /./, namespace: "entry" }, ({ path }) => ({
+      contents: `import "aspen-main"; export * from ${JSON.stringify(`./${path}`)};`,
+      resolveDir: ROOT_DIRECTORY,
+    }));
+  },
+};
