@@ -58,7 +58,7 @@ export async function bundleLibrary(
   if (problems.length > 0) throw new Error(`the library cannot be bundled:\n${problems.join("\n")}`);
   mkdirSync(output, { recursive: true });
   writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts(metafiles));
-  await Promise.all(library.outputFiles.map(({ path, text }) => writeBothFormats(path, text)));
+  await Promise.all(library.outputFiles.map(({ path, text }) => writeBothFormats(path, withClassNames(text))));
   writeFileSync(join(output, "bundled-scripts.js"), scriptList(scriptTexts));
 }
 
@@ -66,6 +66,12 @@ export async function bundleLibrary(
 function scriptList(scriptTexts: string): string {
   const imports = [NODE_THREAD_SOURCE, ...SCRIPTS].map((source) => `import("./${basename(source, ".ts")}.js")`);
   return `export * from "${scriptTexts}";\nconst forFileTracers = () => [${imports.join(", ")}];\n`;
+}
+
+/** A class that names itself becomes `AspenError = class _AspenError`, and logs would show that name. */
+function withClassNames(code: string): string {
+  const names = new Set(Array.from(code.matchAll(/\b([A-Z]\w+)=\s*class _\1\b/g), ([, name]) => name));
+  return code.replaceAll(/\b_([A-Z]\w+)/g, (whole, name: string) => (names.has(name) ? name : whole));
 }
 
 async function writeBothFormats(path: string, text: string): Promise<void> {

@@ -49,7 +49,8 @@ await withLinks(packages, async () => {
   removeFaultPoints();
   await Promise.all([...PROGRAMS.map((program) => replaceWithBundle(program)), buildLightClient(), buildChunks()]);
   const scripts = join(COMPILED, BUNDLED_SCRIPTS_SOURCE.replace(/\.ts$/, ".js"));
-  writeFileSync(scripts, await bundledScriptsModule());
+  // A standalone build of Next.js would lack what only the texts import.
+  writeFileSync(scripts, `import "better-sqlite3";\n${await bundledScriptsModule()}`);
 });
 for (const source of packages) {
   const { folder, manifest } = source;

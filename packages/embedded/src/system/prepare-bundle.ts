@@ -11,7 +11,8 @@ export async function prepareBundle(): Promise<void> {
   // A CommonJS bundle has no `import.meta`.
   const { url } = import.meta as Partial<ImportMeta>;
   if (url !== undefined) {
-    const neighbor = new URL(`./bundled-scripts.${url.endsWith(".ts") ? "ts" : "js"}`, url);
+    // Next.js would copy a file that `new URL` names into its bundle, without the scripts.
+    const neighbor = url.replace(/[^/]*$/, `bundled-scripts.${url.endsWith(".ts") ? "ts" : "js"}`);
     if (await isPresent(fileURLToPath(neighbor))) return;
     // The CommonJS dependencies of libp2p load modules of Node.js. In an ES module, esbuild leaves that to a global.
     if (!("require" in globalThis)) Object.assign(globalThis, { require: createRequire(url) });
