@@ -79,3 +79,25 @@ test("finds every one of many entries while there is room", () => {
   }
   for (const [index, key] of keys.entries()) expect(cache.get(key)?.modRevision).toBe(index);
 });
+
+test("MY2: uses the space of deleted entries again, also between those that stay", () => {
+  const cache = new EntryCache(2 ** 30, 8_192);
+  cache.beginWhole();
+  times(20_000, (index) => {
+    cache.put(entryOf(`job/${index}`, 200, index));
+    if (index % 50 !== 0) cache.delete(`job/${index - 100}`);
+  });
+  expect(cache.byteLength).toBeLessThan(2.2 * 500 * 272);
+  expect(cache.isWhole).toBe(true);
+  times(400, (index) => expect(cache.get(`job/${50 * index}`)).toEqual(entryOf(`job/${50 * index}`, 200, 50 * index)));
+});
+
+test("MY2: gives memory up when its entries are deleted, and grows again", () => {
+  const cache = new EntryCache(2 ** 30, 8_192);
+  times(3, (round) => {
+    times(2_000, (index) => cache.put(entryOf(`job/${index}`, 200, round)));
+    times(2_000, (index) => expect(cache.get(`job/${index}`)?.modRevision).toBe(round));
+    times(2_000, (index) => cache.delete(`job/${index}`));
+    expect(cache.byteLength).toBe(2 * 8_192);
+  });
+});

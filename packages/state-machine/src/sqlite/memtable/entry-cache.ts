@@ -4,7 +4,7 @@
  * Invariants
  * MY1  An entry that is returned is the last one that was put for its key. From `get`, its value is the caller's own.
  * MY2  The memory stays below the bound for entries of any size. Those that were neither read nor written for the
- *      longest time make room.
+ *      longest time make room. It grows only while at least half of it holds live entries.
  * MY3  While it is whole, it has every entry of the state file whose key has no row in a table in front of the file.
  */
 import type { KeyValueEntry } from "@aspenjs/api";
@@ -26,15 +26,25 @@ export class EntryCache {
   readonly #records: EntryRecords<CacheMemory>;
   readonly #recordBytesMax: number;
   #isWhole = false;
-  readonly #drop = (position: number): void => {
-    if (!this.#records.hasFlag(position, IS_LINKED)) return;
-    this.#records.unlink(position);
-    this.#isWhole = false;
-  };
 
   constructor(bytesMax: number, pieceBytes = pieceBytesFor(bytesMax)) {
-    this.#records = new EntryRecords(new CacheMemory(bytesMax, pieceBytes));
+    const memory: CacheMemory = new CacheMemory(bytesMax, pieceBytes, {
+      isLive: (position) => this.#records.hasFlag(position, IS_LINKED),
+      onDropped: (position) => {
+        this.#records.unlink(position);
+        this.#isWhole = false;
+      },
+      onMoved: (from, to) => {
+        this.#records.index.remove(memory.hashAt(to), from);
+        this.#records.index.add(memory.hashAt(to), to);
+      },
+    });
+    this.#records = new EntryRecords(memory);
     this.#recordBytesMax = Math.min(RECORD_BYTES_MAX, pieceBytes / 8);
+  }
+
+  get byteLength(): number {
+    return this.#records.memory.byteLength;
   }
 
   /** A key that it does not have is not in the state file either. */
@@ -68,13 +78,13 @@ export class EntryCache {
     if (this.#records.canHold(position, entry) && !memory.isAging(position)) {
       return this.#records.replace(position, entry);
     }
-    this.#records.remove(position);
+    this.#remove(position);
     this.#add(entry);
   }
 
   delete(key: string): void {
     const position = this.#records.find(key);
-    if (position !== 0) this.#records.remove(position);
+    if (position !== 0) this.#remove(position);
   }
 
   clear(): void {
@@ -87,10 +97,15 @@ export class EntryCache {
     const { memory } = this.#records;
     const entry = this.#records.read(position, key);
     if (memory.isAging(position)) {
-      this.#records.remove(position);
+      this.#remove(position);
       this.#add(entry);
     }
     return entry;
+  }
+
+  #remove(position: number): void {
+    this.#records.remove(position);
+    this.#records.memory.free(position);
   }
 
   #add(entry: KeyValueEntry): void {
@@ -99,7 +114,7 @@ export class EntryCache {
       this.#isWhole = false;
       return;
     }
-    this.#records.add(this.#records.memory.take(byteLength, hashOf(entry.key), this.#drop), entry);
+    this.#records.add(this.#records.memory.take(byteLength, hashOf(entry.key)), entry);
   }
 }
 

@@ -13,20 +13,19 @@ export interface RowPiece {
   readonly end: number;
 }
 
-/** Memory of rows that were stored, for later ones. New memory takes the system twenty times as long as its use does. */
+/**
+ * Memory of rows that were stored, for later ones. It is never given up: V8 does not count shared memory, so the thread that
+ * has stored the rows would keep it as garbage for hundreds of flushes.
+ */
 export class RowMemoryPool {
-  readonly #free: ArrayBufferLike[] = [];
+  readonly #free = new Map<number, ArrayBufferLike[]>([FIRST_PIECE_BYTES, PIECE_BYTES].map((size) => [size, []]));
 
-  take(): ArrayBufferLike {
-    return this.#free.pop() ?? new SharedArrayBuffer(PIECE_BYTES);
+  take(byteLength: number): ArrayBufferLike {
+    return this.#free.get(byteLength)?.pop() ?? new SharedArrayBuffer(byteLength);
   }
 
   give(pieces: readonly RowPiece[]): void {
-    for (const { memory } of pieces) if (memory.byteLength === PIECE_BYTES) this.#free.push(memory);
-  }
-
-  clear(): void {
-    this.#free.length = 0;
+    for (const { memory } of pieces) this.#free.get(memory.byteLength)?.push(memory);
   }
 }
 
@@ -52,8 +51,8 @@ export class RowMemory extends RecordMemory {
   }
 
   #memoryOf(byteLength: number): ArrayBufferLike {
-    if (this.pieces.length === 0 && byteLength <= FIRST_PIECE_BYTES) return new SharedArrayBuffer(FIRST_PIECE_BYTES);
-    return byteLength <= PIECE_BYTES ? this.#pool.take() : new SharedArrayBuffer(byteLength);
+    const isFirst = this.pieces.length === 0 && byteLength <= FIRST_PIECE_BYTES;
+    return this.#pool.take(isFirst ? FIRST_PIECE_BYTES : Math.max(PIECE_BYTES, byteLength));
   }
 
   /** In the order in which they were taken. */
