@@ -32,12 +32,12 @@ export interface SqliteStateMachineOptions {
    * stored yet. The log must be open as long as the machine, and lose entries only when `flush` or `sync` has
    * called them durable.
    */
-  readonly log?: Pick<LogStore, "read">;
+  readonly log?: Pick<LogStore, "read"> & Partial<Pick<LogStore, "state">>;
   /** About how long the WAL grows before a checkpoint. Default 32 MiB. */
   readonly checkpointAfterBytes?: number;
   /**
-   * What starts a flush. By default 400,000 entries, 256 MiB of log, 32 to 192 MiB of memory, or 10 s, and on each
-   * machine up to a quarter less.
+   * What starts a flush. By default 0.8 s of replay, 400,000 entries, 256 MiB of log, 4 to 192 MiB of memory, or 10 s,
+   * and on each machine up to a quarter less.
    */
   readonly flushBounds?: Partial<FlushBounds>;
   /**
@@ -116,7 +116,8 @@ async function openMachine(
   const isInline = options.maintenance === "inline";
   const { log, cacheBytesMax = isInline ? stateMachineLimits.cacheBytesMin : cacheBytesDefault() } = options;
   const { database, problem } = await prepareState(databasePath, options);
-  const live = await LiveState.open(database, { log, cacheBytesMax });
+  const nowMs = isInline ? undefined : () => performance.now();
+  const live = await LiveState.open(database, { log, cacheBytesMax, nowMs, replayThrough: log?.state?.last.index });
   if (problem !== undefined) damage.noteTotal(problem, false);
   try {
     await snapshots.dropPassedIncoming(live.state.lastApplied.index);
@@ -152,15 +153,20 @@ function cacheBytesDefault(): number {
   return Math.max(stateMachineLimits.cacheBytesMin, availableBytes * stateMachineLimits.cacheMemoryShare);
 }
 
+/** A crash at the worst moment leaves three times as much (MQ8). */
+const FLUSH_AFTER_REPLAY_MS = 800;
+
 /** All replicas apply the same entries at the same time. They should not store them at the same time too. */
 function spreadLimits(cacheBytesMax: number): FlushLimits {
   const limits = stateMachineLimits;
   const share = 1 - Math.random() / 4;
   const flushBytesMax = Math.min(limits.flushAfterBytesMax, cacheBytesMax * limits.flushCacheShare);
+  const flushBytesMin = Math.min(limits.flushAfterBytes, Math.max(limits.cacheBytesMin, cacheBytesMax) / 4);
   return {
+    flushAfterReplayMs: FLUSH_AFTER_REPLAY_MS * share,
     flushAfterEntries: limits.flushAfterEntries * share,
     flushAfterLogBytes: limits.flushAfterLogBytes * share,
-    flushAfterBytes: Math.max(limits.flushAfterBytes, flushBytesMax) * share,
+    flushAfterBytes: Math.max(flushBytesMin, flushBytesMax) * share,
     flushAfterMs: Math.round(limits.flushAfterMs * share),
   };
 }

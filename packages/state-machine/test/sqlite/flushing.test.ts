@@ -1,6 +1,6 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { KeyValueStateMachine } from "@aspenjs/api";
+import type { KeyValueStateMachine, LogStore } from "@aspenjs/api";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { createMemoryStateMachine } from "../../src/memory/index.ts";
 import { stateMachineLimits } from "../../src/limits.ts";
@@ -319,5 +319,17 @@ test("a checksum describes the state at its call, while a flush runs and more is
   gate.resolve();
   expect(await Promise.all(checksums)).toEqual(expected);
   await expectReplay(machine);
+  await machine.close();
+});
+
+test("a flush starts when the replay would take too long, but not before a start has replayed its log", async () => {
+  for (const key of MANY_KEYS.slice(0, 10)) log.set(key, "");
+  const state = { last: { term: 1, index: 10 } } as LogStore["state"];
+  const flushBounds = { flushAfterReplayMs: 0.01, flushAfterMs: 3_600_000 };
+  const machine = await openMachine({ directory, flushBounds, log: { ...scriptLog(log.entries), state } });
+  for (const entry of log.entries.slice(0, 9)) await applied(machine, [entry]);
+  expect(await machine.sync?.()).toMatchObject({ durable: { index: 0 } });
+  await applied(machine, log.entries.slice(9));
+  await expect.poll(() => machine.sync?.()).toMatchObject({ durable: { index: 10 } });
   await machine.close();
 });

@@ -6,6 +6,8 @@ const NODE_MAJOR_MIN = 22;
 const BUSY_TIMEOUT_MS = 5_000;
 /** Every flush makes the pages in the cache of another connection invalid, so a large one does not pay. */
 const CACHE_KIBIBYTES = 8_192;
+/** A flush visits the pages in order, and seldom returns to one. */
+const FLUSH_CACHE_KIBIBYTES = 4_096;
 /**
  * The page size of a new file; an existing one keeps its own. SQLite needs four system calls to store a page of any size.
  * With its default of 4 KiB, large flushes take a quarter longer.
@@ -75,7 +77,10 @@ export function openBeside(path: string, setUp = ""): Database {
  * SQLite has silently opened the file for reading only, as it does when its first attempt gets no descriptor.
  */
 export function openFlusher(path: string): Database {
-  return openBeside(path, "PRAGMA temp_store = MEMORY; DELETE FROM applied WHERE 0");
+  return openBeside(
+    path,
+    `PRAGMA temp_store = MEMORY; PRAGMA cache_size = -${FLUSH_CACHE_KIBIBYTES}; DELETE FROM applied WHERE 0`,
+  );
 }
 
 /** For a new file that is of no use before it is complete and synced. */

@@ -108,8 +108,8 @@ export class Flusher {
   }
 
   #decide(waited?: Waited): ReturnType<typeof decideFlush> {
-    const backlog = this.#parts.live()?.backlog;
-    return backlog === undefined ? "wait" : decideFlush(backlog, this.#parts.limits, waited);
+    const live = this.#parts.live();
+    return live === undefined ? "wait" : decideFlush(live.backlog, live.replay, this.#parts.limits, waited);
   }
 
   /** @param entryCount the backlog when the timer starts */

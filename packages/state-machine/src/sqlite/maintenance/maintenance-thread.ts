@@ -1,4 +1,4 @@
-import { Worker } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
 import type { StorageFault } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { startThread } from "@aspenjs/runtime/internal/fs";
@@ -10,8 +10,12 @@ type Script = "maintenance-worker" | "writing-worker";
 /**
  * The garbage of the batches that the thread gets. Left to itself, V8 lets it grow to more than 100 MiB, and the thread
  * is no faster for it. Reading a whole state needs room for the rows of one part of a backup.
+ * Below a limit of 2 GiB, V8 also collects the old generation earlier.
  */
-const YOUNG_GENERATION_MIB_MAX: Readonly<Record<Script, number>> = { "writing-worker": 3, "maintenance-worker": 12 };
+const HEAP_LIMITS = {
+  "writing-worker": { maxYoungGenerationSizeMb: 3, maxOldGenerationSizeMb: 1_536 },
+  "maintenance-worker": { maxYoungGenerationSizeMb: 12 },
+} as const;
 
 type Settle = (outcome: AnyMaintenanceOutcome) => void;
 
@@ -50,7 +54,7 @@ export class MaintenanceThread implements Maintenance {
     if (this.#worker !== undefined) return this.#worker;
     const worker = startThread(this.#script, import.meta.url, {
       name: `aspen-state-${this.#script}`,
-      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB_MAX[this.#script] },
+      resourceLimits: HEAP_LIMITS[this.#script],
     });
     worker.unref();
     let hasStarted = false;
