@@ -111,6 +111,7 @@ compaction-entries = 12
 compaction-bytes = 13
 retained-entries-min = 14
 retained-bytes-max = 140
+memory-bytes-max = 300000000
 cache-bytes-max = 145
 inline-value-bytes-max = 141
 value-replicas = 2
@@ -144,6 +145,7 @@ watch-queue-bytes-max = 18`;
     compactionBytes: 13,
     retainedEntriesMin: 14,
     retainedBytesMax: 140,
+    memoryBytesMax: 300_000_000,
     cacheBytesMax: 145,
     membershipCooldownMs: 15,
     isPromotingLearners: true,

@@ -21,7 +21,12 @@ export interface NodeConfig extends LogRetention {
   readonly leaseDriftMs: number | undefined;
   /** The log is compacted when it can drop this many entries. */
   readonly compactionEntries: number;
-  /** Memory for entries of the state. `undefined`: an eighth of what the process may use. */
+  /**
+   * The memory that the node sizes its caches and unflushed changes for; at least 128 MiB. Connections and calls under way
+   * take more. Default: 160 MiB in `open`, and elsewhere a cache of an eighth of what the process may use.
+   */
+  readonly memoryBytesMax?: number | undefined;
+  /** Memory for entries of the state. `undefined`: it follows from `memoryBytesMax`. */
   readonly cacheBytesMax: number | undefined;
   /** Entries in one message to a follower, and such messages under way at a time. */
   readonly messageEntriesMax: number;
@@ -82,6 +87,7 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
   leaseDriftMs: undefined,
   compactionEntries: 100_000,
   ...LOG_RETENTION_DEFAULTS,
+  memoryBytesMax: undefined,
   cacheBytesMax: undefined,
   messageEntriesMax: 1_000,
   inflightMessagesMax: 32,
@@ -105,7 +111,8 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
 /** The defaults with these overrides. @throws AspenError `invalid_request`: the values are inconsistent */
 export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>): NodeConfig {
   const config = { ...NODE_CONFIG_DEFAULTS, ...overrides };
-  const limitProblem = spaceSettingsProblem(config) ?? clientProblem(config) ?? voterProblem(config);
+  const limitProblem =
+    spaceSettingsProblem(config) ?? clientProblem(config) ?? voterProblem(config) ?? memoryProblem(config);
   if (limitProblem !== undefined) throw new AspenError("invalid_request", limitProblem);
   const problem = raftOptionsProblem(raftOptions(nodeId, config)) ?? watchProblem(config) ?? blobProblem(config);
   if (problem === undefined) return config;
@@ -114,7 +121,7 @@ export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>
 }
 
 export function raftOptions(nodeId: NodeId, config: NodeConfig): RaftNodeOptions {
-  const { watchQueueBytesMax: _watching, membershipCooldownMs: _cooldown, ...most } = config;
+  const { watchQueueBytesMax: _watching, membershipCooldownMs: _cooldown, memoryBytesMax: _memory, ...most } = config;
   const { clientsMax: _clients, watchesMax: _watches, voters: _voters, isClockUnreliable: _clock, ...others } = most;
   const { inlineValueBytesMax: _inline, valueBytesMax: _bytes, valueReplicas: _replicas, ...more } = others;
   const { blobGraceMs: _grace, cacheBytesMax: _cache, reserveBytes: _reserve, quotaBytes: _quota, ...rest } = more;
@@ -130,6 +137,21 @@ export function raftOptions(nodeId: NodeId, config: NodeConfig): RaftNodeOptions
 export function clientProblem({ clientsMax = 1, watchesMax = 1 }: Partial<NodeConfig>): string | undefined {
   const areValid = [clientsMax, watchesMax].every((max) => Number.isSafeInteger(max) && max >= 1);
   return areValid ? undefined : "clientsMax and watchesMax must be integers of at least 1";
+}
+
+const MEMORY_BYTES_MIN = 128 * 1_048_576;
+/** What a busy node takes at any size: the heaps of its threads, the history, the end of the log and the pages of SQLite. */
+const FIXED_MEMORY_BYTES = 112 * 1_048_576;
+/** The rest is for memtables, whose bound follows from that of the cache. */
+const CACHE_SHARE = 0.6;
+
+export function cacheBytesOf({ cacheBytesMax, memoryBytesMax }: Partial<NodeConfig>): number | undefined {
+  return cacheBytesMax ?? (memoryBytesMax && (memoryBytesMax - FIXED_MEMORY_BYTES) * CACHE_SHARE);
+}
+
+export function memoryProblem({ memoryBytesMax = MEMORY_BYTES_MIN }: Partial<NodeConfig>): string | undefined {
+  const isValid = Number.isSafeInteger(memoryBytesMax) && memoryBytesMax >= MEMORY_BYTES_MIN;
+  return isValid ? undefined : `memoryBytesMax must be an integer of at least ${MEMORY_BYTES_MIN} (128 MiB)`;
 }
 
 function voterProblem({ voters = 1 }: NodeConfig): string | undefined {

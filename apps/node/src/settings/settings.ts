@@ -181,12 +181,20 @@ export const SETTINGS = {
     unset: "the value of compaction-bytes",
     help: "maximum size of these entries; if they are larger, fewer are kept",
   },
+  memoryBytesMax: {
+    ...COUNT,
+    section: "storage",
+    unit: "bytes",
+    default: defaults.memoryBytesMax,
+    unset: "a cache of an eighth of what the process may use",
+    help: "memory of the node, without Node.js itself and connections; at least 128 MiB",
+  },
   cacheBytesMax: {
     ...COUNT,
     section: "storage",
     unit: "bytes",
     default: defaults.cacheBytesMax,
-    unset: "an eighth of the memory that the process may use",
+    unset: "follows from memory-bytes-max",
     help: "maximum memory for entries of the state, which are otherwise read from disk",
   },
   inlineValueBytesMax: {

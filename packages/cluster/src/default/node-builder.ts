@@ -32,7 +32,7 @@ import { createLibp2pTransport, relaysAmong } from "@aspenjs/transport/libp2p";
 import { isShortage } from "@aspenjs/runtime/internal/fs";
 import { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
-import { clientProblem, NODE_CONFIG_DEFAULTS, type NodeConfig } from "../node-config.ts";
+import { cacheBytesOf, clientProblem, memoryProblem, NODE_CONFIG_DEFAULTS, type NodeConfig } from "../node-config.ts";
 import type { AspenNode } from "../node/aspen-node.ts";
 import { createAspenNode } from "../node/create-aspen-node.ts";
 import { DRIFT_BOUNDS_DEFAULT, type DriftBounds } from "../observation/clock-estimate.ts";
@@ -250,7 +250,7 @@ export class NodeBuilder {
 
   async #config(): Promise<Partial<NodeConfig> & { readonly clientsMax: number }> {
     const { config = {} } = this.#options;
-    const problem = clientProblem(config);
+    const problem = clientProblem(config) ?? memoryProblem(config);
     if (problem !== undefined) throw new AspenError("invalid_request", problem);
     const wanted = config.clientsMax ?? limits.clientsMax;
     return { ...config, clientsMax: clientsWithin(await readFilesMax(), wanted, this.#logger) };
@@ -268,7 +268,7 @@ export class NodeBuilder {
     await identityStore.recordLogMade();
     const logger = this.#logger.child({ part: "state" });
     const stateMachine = await (this.#openStateMachine === undefined
-      ? openSqliteState({ version, cacheBytesMax: config?.cacheBytesMax }, logStore, { dataDirectory, logger })
+      ? openSqliteState({ version, cacheBytesMax: cacheBytesOf(config ?? {}) }, logStore, { dataDirectory, logger })
       : this.#openStateMachine({ dataDirectory, logger }));
     closers.push(() => stateMachine.close());
     return { logStore, stateMachine };

@@ -13,6 +13,7 @@ import { makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/in
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { wrongCall } from "../open-options.ts";
+import { GUEST_MEMORY_BYTES } from "./node-memory.ts";
 import type { ThreadStart } from "./thread-messages.ts";
 
 /** @throws AspenError; Error with the system's code */
@@ -64,7 +65,7 @@ function configOf(given: Partial<NodeConfig>): NodeConfig {
     const type = typeof (NODE_CONFIG_DEFAULTS[name as keyof NodeConfig] ?? 0);
     if (typeof value !== type || Number.isNaN(value)) throw wrongCall(`options.config.${name} must be a ${type}`);
   }
-  return resolveNodeConfig(1, Object.fromEntries(entries));
+  return resolveNodeConfig(1, { memoryBytesMax: GUEST_MEMORY_BYTES, ...Object.fromEntries(entries) });
 }
 
 /** What `aspen-node` needs to run the directory, and the command line to reach the node. Only the owner can read them. */

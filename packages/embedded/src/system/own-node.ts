@@ -3,6 +3,7 @@ import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { AspenError, type Logger } from "@aspenjs/api";
 import { startThread } from "@aspenjs/runtime/internal/fs";
 import { portStream } from "@aspenjs/transport/internal/system";
+import { heapLimitsOf } from "./node-memory.ts";
 import { fromSent, type FromThread, type Ready, type ThreadStart, type ToThread } from "./thread-messages.ts";
 
 export interface NodeEvents {
@@ -24,7 +25,8 @@ export class OwnNode {
     // A channel of its own, because tools post to the default one.
     const { port1, port2: port } = new MessageChannel();
     const options = { name: "aspen-node", workerData: { ...start, port }, transferList: [port] };
-    const worker = startThread("node-thread", import.meta.url, options);
+    const resourceLimits = heapLimitsOf(start.settings.config);
+    const worker = startThread("node-thread", import.meta.url, { ...options, resourceLimits });
     const ready = Promise.withResolvers<Ready>();
     const fail = (error: AspenError): void => (this.isReady ? events.onFailed(error) : ready.reject(error));
     let stopped: { readonly error: AspenError | undefined } | undefined;

@@ -1,0 +1,20 @@
+import type { ResourceLimits } from "node:worker_threads";
+import type { NodeConfig } from "@aspenjs/cluster";
+
+const MIB = 1_048_576;
+
+/** The default of `memoryBytesMax` in `open`. */
+export const GUEST_MEMORY_BYTES = 160 * MIB;
+
+/**
+ * Left to itself, V8 gives the garbage of a busy thread 128 MiB, and lets the old generation grow to four times its live
+ * objects. Below a limit of 2 GiB it collects them much earlier. That limit ends the thread, so it is far above the setting.
+ */
+export function heapLimitsOf({ memoryBytesMax }: Partial<NodeConfig>): ResourceLimits {
+  // The thread refuses a wrong setting.
+  const mebibytes = (Number.isSafeInteger(memoryBytesMax) ? Number(memoryBytesMax) : GUEST_MEMORY_BYTES) / MIB;
+  return {
+    maxYoungGenerationSizeMb: mebibytes < 512 ? 12 : 48,
+    maxOldGenerationSizeMb: Math.max(1_024, 2 * mebibytes),
+  };
+}
