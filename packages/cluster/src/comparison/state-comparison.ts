@@ -33,6 +33,7 @@ export interface StateComparisonDeps {
   readonly comparisonPoint: ComparisonPoint;
   readonly directory: Pick<PeerDirectory, "membership">;
   readonly peers: Pick<PeerClient, "compare">;
+  readonly polls?: Pick<Clock, "setTimer">;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -71,7 +72,7 @@ export class StateComparison {
 
   /** Without it the node only takes part in the comparisons that other members ask for. */
   start(): void {
-    this.#cancelTimer = this.#deps.clock.setTimer(comparisonTiming.pollMs, () => {
+    this.#cancelTimer = (this.#deps.polls ?? this.#deps.clock).setTimer(comparisonTiming.pollMs, () => {
       this.start();
       this.#run("no comparison of the state could be started", () => this.#requestIfDue(), "debug");
     });

@@ -93,7 +93,7 @@ export class VoterKeeper {
 
   #repeat(): void {
     void this.#step();
-    this.#term.setTimer(limits.promotionPollMs, () => this.#repeat());
+    this.#term.setPoll(limits.promotionPollMs, () => this.#repeat());
   }
 
   async #step(): Promise<void> {

@@ -212,6 +212,7 @@ export class LeaseKeeper {
     const poll = (): void => {
       if (!term.isOver) void this.#poll(term, start);
     };
+    if (delayMs === Infinity) return term.setPoll(limits.leasePollMs, () => clock.defer(poll));
     // KL7
     term.setTimer(delayMs, () => afterInputIfLate(clock, dueAtMs, poll));
   }
@@ -228,7 +229,7 @@ export class LeaseKeeper {
     this.#pollLater(term, start, delayMs);
   }
 
-  /** (KL5) @returns when to look again */
+  /** (KL5) @returns when to look again; infinity if there are no leases */
   async #expireSome(start: TermStart): Promise<number> {
     const { state, logger } = this.#deps;
     const { machine } = state;
@@ -243,9 +244,8 @@ export class LeaseKeeper {
       if (ended.length > 0) logger.log("debug", "leases expired", { count: ended.length });
       return leaseIds.length === limits.expiryBatchMax ? 0 : limits.expirySpacingMs;
     }
-    if (shouldRecordTime(nowMs, machine.logTimeMs, start) && machine.leasesDueBy(Infinity, 1).length > 0) {
-      await state.propose(RECORD_TIME);
-    }
+    if (machine.leasesDueBy(Infinity, 1).length === 0) return Infinity;
+    if (shouldRecordTime(nowMs, machine.logTimeMs, start)) await state.propose(RECORD_TIME);
     const pollMs = nowMs + limits.leasePollMs;
     const nextMs = Math.min(pollMs, ...this.#endsOfDue(pollMs, start).values());
     return Math.max(1, nextMs - this.#nowMs());

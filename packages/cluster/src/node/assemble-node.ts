@@ -13,6 +13,7 @@ import { observationFeature } from "../observation/observation-feature.ts";
 import { servePeers } from "../peers/peer-service.ts";
 import { registryFeature } from "../registry/registry-feature.ts";
 import { LeaderTerms } from "../replication/leader-terms.ts";
+import { Polls } from "../replication/polls.ts";
 import { writeLevelFeature } from "../replication/write-level-feature.ts";
 import { secretsFeature } from "../secrets/secrets-feature.ts";
 import { serviceOf, settled } from "../service.ts";
@@ -27,7 +28,11 @@ export type AssembledNode = ReturnType<typeof assembleNode>;
 
 /** Creates the features of a node and connects them. Nothing runs before `startServices`. */
 export function assembleNode(foundation: NodeFoundation) {
-  const node = { ...foundation, ...createAuthentication(foundation) };
+  // Documents have peers outside of the cluster, and change without entries.
+  const isAlone = (): boolean =>
+    raft.view.leading?.peers.length === 0 && (documents?.catalog.documents.length ?? 0) === 0;
+  const polls = new Polls(foundation.clock, isAlone);
+  const node = { ...foundation, polls, ...createAuthentication(foundation) };
   const { raft, transport, state, clock, logger } = node;
   const { registry, ...registration } = registryFeature(node);
   const { writeLevel, ...writeLevels } = writeLevelFeature(node);
@@ -58,6 +63,7 @@ export function assembleNode(foundation: NodeFoundation) {
     registration,
     spaceFeature(node, { documents }),
     serviceOf("consensus", raft),
+    { name: "polls", onApplied: () => polls.noteApplied() },
     timing,
     { name: "leader duties", stop: (): void => leaderTerms.setLeading(false) },
     writeLevels,
@@ -78,7 +84,7 @@ export function assembleNode(foundation: NodeFoundation) {
 
   const features: readonly Feature[] = list;
   const duties = features.flatMap(({ leaderDuty }) => leaderDuty ?? []);
-  const leaderTerms: LeaderTerms = new LeaderTerms({ state, clock, logger, duties });
+  const leaderTerms: LeaderTerms = new LeaderTerms({ state, clock, polls, logger, duties });
   const onApplied = features.flatMap((feature) => feature.onApplied ?? []);
   const listFeatures = () => features.flatMap(({ offers = [] }) => offers);
   clients.serve(merge(list, "handlers"));

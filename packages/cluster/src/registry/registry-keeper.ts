@@ -66,6 +66,7 @@ export interface RegistryKeeperDeps {
   readonly state: ConsensusGateway;
   readonly directory: Pick<PeerDirectory, "membership" | "peerIdOf" | "noteAddresses">;
   readonly transport: Pick<Transport, "addresses" | "localPeerId" | "request">;
+  readonly polls?: Pick<Clock, "setTimer">;
   readonly clock: Clock;
   readonly logger: Logger;
   /** The address of a member has changed. */
@@ -186,7 +187,7 @@ export class RegistryKeeper {
   }
 
   #updateLater(software: NodeSoftware): void {
-    this.#cancelTimer = this.#deps.clock.setTimer(limits.registryPeriodMs, () => {
+    this.#cancelTimer = (this.#deps.polls ?? this.#deps.clock).setTimer(limits.registryPeriodMs, () => {
       void this.#update(software).finally(() => {
         if (!this.#isStopped) this.#updateLater(software);
       });

@@ -12,10 +12,12 @@ import type { ConsensusGateway } from "./consensus-gateway.ts";
 /** One uninterrupted time of leading. Its timers end with it. */
 export class LeaderTerm {
   readonly #clock: Pick<Clock, "setTimer">;
+  readonly #polls: Pick<Clock, "setTimer">;
   readonly #timers = new Set<CancelTimer>();
   #isOver = false;
 
-  constructor(clock: Pick<Clock, "setTimer">) {
+  constructor(clock: Pick<Clock, "setTimer">, polls = clock) {
+    this.#polls = polls;
     this.#clock = clock;
   }
 
@@ -25,8 +27,17 @@ export class LeaderTerm {
 
   /** Calls back after the delay, unless the term is over by then. */
   setTimer(delayMs: number, callback: () => void): void {
+    this.#set(this.#clock, delayMs, callback);
+  }
+
+  /** As `setTimer`, but it may wait longer while the node rests (`Polls`). */
+  setPoll(delayMs: number, callback: () => void): void {
+    this.#set(this.#polls, delayMs, callback);
+  }
+
+  #set(timers: Pick<Clock, "setTimer">, delayMs: number, callback: () => void): void {
     if (this.#isOver) return;
-    const cancel = this.#clock.setTimer(delayMs, () => {
+    const cancel = timers.setTimer(delayMs, () => {
       this.#timers.delete(cancel);
       callback();
     });
@@ -48,6 +59,7 @@ export type LeaderDuty = (term: LeaderTerm) => Promise<void> | void;
 export interface LeaderTermsDeps {
   readonly state: Pick<ConsensusGateway, "freshen">;
   readonly clock: Clock;
+  readonly polls?: Pick<Clock, "setTimer">;
   readonly logger: Logger;
   readonly duties: readonly LeaderDuty[];
 }
@@ -63,7 +75,7 @@ export class LeaderTerms {
   setLeading(isLeading: boolean): void {
     if (isLeading === (this.#term !== undefined)) return;
     this.#term?.end();
-    this.#term = isLeading ? new LeaderTerm(this.#deps.clock) : undefined;
+    this.#term = isLeading ? new LeaderTerm(this.#deps.clock, this.#deps.polls) : undefined;
     if (this.#term !== undefined) for (const duty of this.#deps.duties) void this.#begin(duty, this.#term);
   }
 

@@ -122,7 +122,8 @@ export class KeyTransfers {
         this.#deps.logger.log("debug", "the transfer of keys will be retried", { reason: this.#problem });
         pauseMs = limits.leaderRetryMs;
       }
-      await new Promise<void>((resolve) => term.setTimer(pauseMs, resolve));
+      const isIdle = this.#directions.length === 0 && this.#problem === undefined;
+      await new Promise<void>((resolve) => (isIdle ? term.setPoll(pauseMs, resolve) : term.setTimer(pauseMs, resolve)));
     }
   }
 

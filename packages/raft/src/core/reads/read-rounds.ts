@@ -50,8 +50,9 @@ export function noteRoundConfirmed(raft: Raft, leader: Leader): void {
   leader.readQuorum = { followers, committed: raft.committed, deadlineTick: undefined };
 }
 
-/** When all followers get the next heartbeat. */
-export function nextHeartbeatTick({ heartbeatTick, readQuorum }: Leader): number {
+/** When all followers get the next heartbeat. A lone leader has no reason to wake up for it. */
+export function nextHeartbeatTick({ heartbeatTick, readQuorum, progress, reads }: Leader): number {
+  if (progress.size === 0 && reads.length === 0) return Number.POSITIVE_INFINITY;
   return Math.min(heartbeatTick, readQuorum?.deadlineTick ?? heartbeatTick);
 }
 
