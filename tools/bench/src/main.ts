@@ -5,6 +5,7 @@ import { addBrowserCommand } from "./browser/command.ts";
 import { compare, type CompareFlags } from "./compare/compare.ts";
 import { PEERS, ROWS } from "./compare/rows.ts";
 import { compareCoordination, ROW_NAMES, type RowName } from "./coordination/compare.ts";
+import { addEmbeddedCommand } from "./embedded/command.ts";
 import { measureFailover } from "./failover.ts";
 import { addFleetCommand } from "./fleet/command.ts";
 import { measureFloor } from "./floor.ts";
@@ -191,11 +192,14 @@ program
     console.log(renderStrangersBesideWriter(await measureStrangersBesideWriter(options)));
   });
 
+addEmbeddedCommand(program, wholeNumber);
 addFleetCommand(program, wholeNumber);
 addBrowserCommand(program, wholeNumber);
 
 // Users run a build. From the sources, a node needs 30 MiB more, and twice the time to start.
-program.hook("preAction", (_, command) => (command.name() === "browser" ? undefined : bundlePrograms()));
+program.hook("preAction", (_, command) =>
+  ["browser", "embedded"].includes(command.name()) ? undefined : bundlePrograms(),
+);
 await program.parseAsync();
 
 function wholeNumber(text: string): number {
