@@ -6,8 +6,9 @@ export default defineConfig({
     "sqlite/internal": "src/sqlite/internal.ts",
     "sqlite/index": "src/sqlite/index.ts",
     // These scripts are started by path, so they must stay next to the adapter under these names.
-    "sqlite/maintenance-worker": "src/sqlite/maintenance/maintenance-worker.ts",
-    "sqlite/writing-worker": "src/sqlite/maintenance/writing-worker.ts",
+    // Two entries share the code that starts the workers, so it is in a chunk at the root.
+    "maintenance-worker": "src/sqlite/maintenance/maintenance-worker.ts",
+    "writing-worker": "src/sqlite/maintenance/writing-worker.ts",
     "sqlite/sql-process": "src/sqlite/queries/sql-process.ts",
     "sqlite/sql-watchdog": "src/sqlite/queries/sql-watchdog.ts",
     "memory/index": "src/memory/index.ts",
