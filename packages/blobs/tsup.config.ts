@@ -6,8 +6,8 @@ export default defineConfig({
     internal: "src/internal.ts",
     "fs/index": "src/fs/index.ts",
     "fs/internal": "src/fs/internal.ts",
-    // Started by path, so it must stay next to the adapter under this name.
-    "fs/store-worker": "src/fs/workers/store-worker.ts",
+    // Started by path, so it must stay next to the adapter, which is in a chunk at the root.
+    "store-worker": "src/fs/workers/store-worker.ts",
     "memory/index": "src/memory/index.ts",
     "testing/index": "src/testing/index.ts",
   },
