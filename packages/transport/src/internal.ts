@@ -3,3 +3,4 @@ export { RELAY_PROTOCOL, RELAYED_PROTOCOL } from "./relay.ts";
 export { parseAllowedOrigins } from "./origins/allowed-origins.ts";
 export { onWake } from "./websocket/page-events.ts";
 export { sameIdentityError } from "./transport-error.ts";
+export type { LocalRoute } from "./local-route.ts";

@@ -9,7 +9,7 @@ import {
   type TransportStream,
 } from "@aspenjs/api";
 import { createClient, type AspenClient, type ConnectClientOptions, type DocumentClient } from "@aspenjs/client";
-import type { LocalRoute } from "@aspenjs/transport/internal/system";
+import type { LocalRoute } from "@aspenjs/transport/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import type { TicketIssuer } from "../tickets/ticket-issuer.ts";

@@ -9,7 +9,7 @@ import type {
   RegisteredNode,
   Term,
 } from "@aspenjs/api";
-import type { LocalRoute } from "@aspenjs/transport/internal/system";
+import type { LocalRoute } from "@aspenjs/transport/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { AspenClient, DocumentClient } from "@aspenjs/client";
 import type { NodeIdentity } from "@aspenjs/data-directory";

@@ -25,14 +25,16 @@ port.on("message", (message: ToThread) => {
   else accept(portStream(message.port));
 });
 run()
-  .finally(restoreOwners)
+  .then(restoreOwners)
   .then(
     () => post({ kind: "stopped", error: undefined }),
     (error: unknown) => post({ kind: "stopped", error: toSent(error) }),
   );
 
 async function run(): Promise<void> {
-  const fail = (error: unknown): undefined => void post({ kind: "failed", error: toSent(explained(error, start)) });
+  const fail = (error: unknown): undefined => {
+    post({ kind: "failed", error: toSent(explained(error, start)) });
+  };
   const node = await buildNode(start, logger, fail).catch(fail);
   if (node === undefined) return;
   let closeSocket: (() => Promise<void>) | undefined;
@@ -80,8 +82,9 @@ function accept(stream: Duplex): void {
   stream.once("close", () => [streams, guests].forEach((set) => set.delete(stream)));
   const serve = async (): Promise<void> => {
     const { address } = (await readLine(stream)) as { address?: string };
-    if (address !== undefined)
+    if (address !== undefined) {
       return serveLocal(stream, address, async (to) => (await ready.promise).localRoute(to), logger);
+    }
     guests.add(stream.on("data", () => stream.destroy()));
     writeLine(stream, progress);
   };

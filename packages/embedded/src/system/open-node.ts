@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { AspenError } from "@aspenjs/api";
+import { type AspenError } from "@aspenjs/api";
 import { createClient, type AspenClient } from "@aspenjs/client";
 import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
@@ -37,7 +37,14 @@ export async function openNode(options: CheckedOptions): Promise<AspenClient & {
     });
     const closeClient = client.close.bind(client);
     let closing: Promise<void> | undefined;
-    stop = () => (closing ??= closeClient().finally(() => access.stop()));
+    const closeBoth = async (): Promise<void> => {
+      try {
+        await closeClient();
+      } finally {
+        await access.stop();
+      }
+    };
+    stop = () => (closing ??= closeBoth());
     // The leader that the node knows may have lost its voters.
     await opening.repeat((call) => client.store.get({ key: "ready" }, call));
     opening.assertWanted();

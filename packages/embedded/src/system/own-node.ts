@@ -43,12 +43,13 @@ export class OwnNode {
         void worker.terminate();
       }
     });
-    worker.on("error", (error) => (cause = error));
+    worker.on("error", (error: unknown) => (cause = error));
     this.#ended = new Promise((resolve) => {
       worker.once("exit", () => {
         const message = `the node in ${start.directory} has stopped: ${String(cause)}`;
-        if (stopped === undefined || !this.isReady)
+        if (stopped === undefined || !this.isReady) {
           fail(new AspenError("internal", message, { retryable: false, cause }));
+        }
         resolve(stopped?.error);
       });
     });

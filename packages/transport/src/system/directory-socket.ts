@@ -10,7 +10,7 @@ import { once } from "node:events";
 import { chown, mkdir, readFile, rm, rmdir, stat } from "node:fs/promises";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, resolve as absolute } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { ifPresent, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { readLine, writeLine } from "./local-streams.ts";
@@ -31,8 +31,9 @@ export async function listenForDirectory(
   const expected = await proofOf(directory, callerToken);
   const greet = async (socket: Socket): Promise<void> => {
     const shown = Buffer.from(String(await readLine(socket, AbortSignal.timeout(GREETING_MS))));
-    if (shown.length !== expected.length || !timingSafeEqual(shown, Buffer.from(expected)))
+    if (shown.length !== expected.length || !timingSafeEqual(shown, Buffer.from(expected))) {
       return void socket.destroy();
+    }
     writeLine(socket, nodeToken);
     onSocket(socket);
   };
@@ -89,10 +90,12 @@ async function readAddress(directory: string) {
 }
 
 function dial(path: string): Promise<Socket | undefined> {
-  return new Promise((done, fail) => {
-    const socket = connect(path, () => done(socket));
+  return new Promise((resolve, reject) => {
+    const socket = connect(path, () => resolve(socket));
     // A later error is followed by `close`, which the users of the socket handle.
-    socket.on("error", (error) => (/^(?:ENOENT|ECONNRE)/.test(systemErrorCode(error)) ? done(undefined) : fail(error)));
+    socket.on("error", (error) =>
+      /^(?:ENOENT|ECONNRE)/.test(systemErrorCode(error)) ? resolve(undefined) : reject(error),
+    );
   });
 }
 
@@ -100,7 +103,7 @@ async function listen(server: Server, directory: string): Promise<string> {
   const isPipe = process.platform === "win32";
   let failure: unknown;
   // A container may have no writable /tmp.
-  for (const parent of isPipe ? ["\\\\.\\pipe"] : [resolve(tmpdir()), "/tmp", "/dev/shm", directory]) {
+  for (const parent of isPipe ? ["\\\\.\\pipe"] : [absolute(tmpdir()), "/tmp", "/dev/shm", directory]) {
     const path = join(parent, `aspen-${randomUUID().slice(-12)}`, "socket");
     if (Buffer.byteLength(path) > PATH_BYTES_MAX) continue;
     try {

@@ -1,4 +1,4 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { portStream, readLine, writeLine } from "./local-streams.ts";
 export { dialDirectory, listenForDirectory } from "./directory-socket.ts";
-export { connectLocal, serveLocal, type LocalRoute } from "./local-transport.ts";
+export { connectLocal, serveLocal } from "./local-transport.ts";

@@ -3,25 +3,14 @@
  * dials, and the node passes on what is meant for others. So the client needs no network code and no ticket of its own.
  */
 import type { Duplex } from "node:stream";
-import { AspenError, type Logger, type PeerId, type ProtocolHandlers, type RequestOptions } from "@aspenjs/api";
+import { AspenError, type Logger, type PeerId, type RequestOptions } from "@aspenjs/api";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { Endpoint } from "../endpoint.ts";
 import { lastPeerIn } from "../links/tcp-address.ts";
+import type { LocalRoute } from "../local-route.ts";
 import type { SessionBackend } from "../session-backend.ts";
 import { TlsLink } from "../tls/tls-link.ts";
 import { readLine, writeLine } from "./local-streams.ts";
-
-/** Where a stream leads: to the node, or through it to another member. */
-export interface LocalRoute {
-  readonly peerId: PeerId;
-  /** The peer that the handlers see. */
-  readonly callerId: PeerId;
-  readonly handlers: ReadonlyMap<string, ProtocolHandlers>;
-  /** An administrator's ticket that the current secret has signed. */
-  ticket(): string;
-  /** @returns a function that removes the listener */
-  onLost(listener: () => void): () => void;
-}
 
 const NODE_ADDRESS = "/local";
 const TICKET_PROTOCOL = "/aspen/local-ticket/1";
