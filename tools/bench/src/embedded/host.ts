@@ -49,8 +49,8 @@ async function openStore(): Promise<Store> {
 
 async function requests(): Promise<void> {
   clearInterval(pauses);
-  // V8 collects the garbage of a start after 8 s, and the first flush comes within 10 s.
-  await sleep(6 * durationMs);
+  // V8 collects the garbage of a start after 8 or 16 s, and the first flush comes within 10 s.
+  await sleep(10 * durationMs);
   const before = process.cpuUsage();
   await sleep(2.5 * durationMs);
   const { user, system } = process.cpuUsage(before);
