@@ -51,15 +51,14 @@ export interface OpenOptions {
    * with the same error. By default the error is emitted as a warning of the process.
    */
   readonly onError?: ((error: AspenError) => void) | undefined;
-  /** Gets the log of the node. By default there is none. `console` and pino work too. */
-  readonly logger?: Logger | LevelLogger | undefined;
+  /** Gets the log of the node. By default there is none. */
+  readonly logger?: Logger | undefined;
   /** Timeouts, the quota and the other settings of the node. */
   readonly config?: Partial<NodeConfig> | undefined;
 }
 
 /** The options with multiaddrs for addresses. */
-export interface CheckedOptions extends Omit<OpenOptions, "listen" | "peers" | "secret" | "announce" | "logger"> {
-  readonly logger?: Logger | undefined;
+export interface CheckedOptions extends Omit<OpenOptions, "listen" | "peers" | "secret" | "announce"> {
   readonly listen: readonly string[];
   readonly peers: readonly string[];
   readonly announce: readonly string[];
@@ -111,7 +110,9 @@ const RULES: Readonly<Record<keyof OpenOptions, Rule>> = {
 };
 
 /** For callers without a compiler too. No message holds the secret. @throws AspenError `invalid_request` */
-export function checkOptions(options: OpenOptions): CheckedOptions {
+export function checkOptions(
+  options: Omit<OpenOptions, "logger"> & { readonly logger?: Logger | LevelLogger | undefined },
+): CheckedOptions {
   assertTypes(options);
   const listen = addressesOf("listen", options.listen, parseListenAddress);
   const peers = addressesOf("peers", options.peers, parseNodeAddress);

@@ -1,5 +1,7 @@
+import type { Logger } from "@aspenjs/api";
 import { assertNoSurplus } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/client";
+import type { LogLevel } from "@aspenjs/runtime";
 import { checkOptions, type OpenOptions } from "./open-options.ts";
 
 /**
@@ -14,7 +16,12 @@ import { checkOptions, type OpenOptions } from "./open-options.ts";
  * @example
  * await using aspen = await open({ directory: "data" });
  */
-export async function open(options: OpenOptions): Promise<AspenClient & { readonly nodeId: number }> {
+export async function open(
+  options: Omit<OpenOptions, "logger"> & {
+    /** Gets the log of the node. `console` and a logger of pino work too. */
+    readonly logger?: Logger | Record<LogLevel, (...parts: never[]) => void> | undefined;
+  },
+): Promise<AspenClient & { readonly nodeId: number }> {
   assertNoSurplus("open", 1, arguments);
   const checked = checkOptions(options);
   const { prepareBundle } = await import("./system/prepare-bundle.ts");
