@@ -1,7 +1,9 @@
+import { execFile, spawnSync } from "node:child_process";
 import dns from "node:dns";
-import { cp } from "node:fs/promises";
+import { cp, writeFile } from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { replicate } from "../src/index.ts";
 import { freePorts, openForTest, scratchDirectory, SECRET as secret } from "./places.ts";
@@ -31,12 +33,32 @@ async function shareName(addresses: readonly string[]) {
   });
 }
 
-test("one name and a number make one cluster, although no copy listens on its IPv6 address", async () => {
-  const optionsOf = await shareName([...HOSTS, "::1"]);
-  const copies = await Promise.all(HOSTS.map((host) => openForTest({ ...optionsOf(host), voters: 3 })));
-  const numbers = await Promise.all(copies.map((copy) => copy.counter("invoices").add(1)));
-  expect(new Set(numbers)).toEqual(new Set([1, 2, 3]));
-});
+/** The thread of a node asks the system, so its program gets an `/etc/hosts` of its own. */
+const NAMESPACE = ["--map-root-user", "--mount"];
+const hasNamespaces = spawnSync("unshare", [...NAMESPACE, "true"]).status === 0;
+
+test.skipIf(!hasNamespaces)(
+  "one name and a number make one cluster, although no copy listens on its IPv6 address",
+  async () => {
+    const [cwd, [port]] = [await scratchDirectory(), await freePorts(1)];
+    await writeFile(join(cwd, "hosts"), [...HOSTS, "::1"].map((host) => `${host} app.test\n`).join(""));
+    const all = HOSTS.map((host) => ({
+      directory: host,
+      listen: `${host}:${port}`,
+      peers: [`app.test:${port}`],
+      secret,
+      voters: 3,
+    }));
+    const program = `import { open } from "${new URL("../src/index.ts", import.meta.url).href}";
+    const copies = await Promise.all(${JSON.stringify(all)}.map((options) => open(options)));
+    console.log(String((await Promise.all(copies.map((copy) => copy.counter("invoices").add(1)))).sort()));
+    await Promise.all(copies.map((copy) => copy.close()));`;
+    const script =
+      'mount --bind hosts /etc/hosts && RESOLV_MULTI=on exec "$0" --conditions=@aspenjs/source --input-type=module -e "$1"';
+    const words = [...NAMESPACE, "sh", "-c", script, process.execPath, program];
+    expect((await promisify(execFile)("unshare", words, { cwd, timeout: 150_000 })).stdout).toBe("1,2,3\n");
+  },
+);
 
 test("a copy recognises itself at an address that it does not announce, also after a restart", async () => {
   const [directory, [port]] = [await scratchDirectory(), await freePorts(1)];

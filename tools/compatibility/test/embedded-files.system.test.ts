@@ -4,12 +4,13 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { createGunzip } from "node:zlib";
 import { examineDataDirectory, restoreBackup } from "@aspenjs/data-directory/fs";
-import { open, replicate, type AspenClient } from "@aspenjs/embedded";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { coordinate, open, replicate, type AspenClient } from "@aspenjs/embedded";
+import { createSystemClock } from "@aspenjs/runtime/system";
+import { expect, test } from "vitest";
 import { releasedFile, scratchDirectory, unpack } from "./releases.ts";
 
 const RELEASE = "0.3.0";
-/** All lifetimes and delays. They run on log time, so the files do not age. */
+/** All lifetimes and delays. That release did not record its clock, so the files do not age. */
 const DAY_MS = 86_400_000;
 const NIGHTLY = { id: "nightly", cron: "30 2 * * *", timeZone: "Europe/Berlin", nextAtMs: 1_798_421_400_000 };
 
@@ -42,7 +43,7 @@ async function expectPrimitives(aspen: AspenClient): Promise<void> {
   expect(instances.get("one")).toEqual({ port: 80 });
 }
 
-async function workOn(aspen: AspenClient, queue: string, jobCount: number): Promise<unknown[]> {
+async function workOn(aspen: Pick<AspenClient, "queue">, queue: string, jobCount: number): Promise<unknown[]> {
   const jobs: unknown[] = [];
   const done = Promise.withResolvers<void>();
   const worker = aspen.queue(queue).work((job) => {
@@ -64,14 +65,12 @@ async function expectQueues(aspen: AspenClient): Promise<void> {
   expect(await mail.counts()).toEqual({ waiting: 0, delayed: 1, active: 0, dead: 0 });
 
   expect(await aspen.queue("reports").schedules()).toEqual([NIGHTLY]);
-  expect(await workOn(aspen, "reports", 1)).toEqual([{ kind: "sales" }]);
-  expect(await workOn(aspen, "ticks", 1)).toEqual([{ kind: "tick" }]);
+  const atNight = coordinate(aspen.store, { clock: { ...createSystemClock(), wallMs: () => NIGHTLY.nextAtMs } });
+  expect(await workOn(atNight, "reports", 1)).toEqual([{ kind: "sales" }]);
+  expect(await workOn(atNight, "ticks", 1)).toEqual([{ kind: "tick" }]);
 }
 
 async function expectAllData(directory: string): Promise<void> {
-  // Schedules follow the wall clock.
-  vi.setSystemTime(NIGHTLY.nextAtMs);
-  onTestFinished(() => void vi.useRealTimers());
   await using aspen = await open({ directory, callDeadlineMs: 60_000 });
   await expectContent(aspen);
   await expectPrimitives(aspen);

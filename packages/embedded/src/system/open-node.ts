@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { type AspenError } from "@aspenjs/api";
+import type { AspenError } from "@aspenjs/api";
 import { createClient, type AspenClient } from "@aspenjs/client";
 import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";

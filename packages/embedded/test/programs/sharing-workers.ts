@@ -28,7 +28,9 @@ async function work() {
       // On a slow machine, a takeover can outlast this short lease.
       const hold = await locks
         .lock("only")
-        .catch((error) => (error.details?.isLost ? note("lost") : Promise.reject(error)));
+        .catch((error) =>
+          error.message.includes("could not be renewed in time") ? note("lost") : Promise.reject(error),
+        );
       if (hold === undefined) continue;
       note("locked", hold.token);
       await sleep(5);

@@ -2,7 +2,7 @@
  * Finds the scripts of threads and processes. A script is a file next to the module that starts it, in the sources and in
  * the build. The bundle of a user's program has no such files, and provides the code instead.
  */
-import { Worker, type WorkerOptions } from "node:worker_threads";
+import type { Worker, WorkerOptions } from "node:worker_threads";
 import { fileURLToPath } from "node:url";
 import { assert } from "../errors/assert.ts";
 
@@ -31,7 +31,9 @@ export function startThread(name: string, moduleUrl: string | undefined, options
   const { NODE_OPTIONS: _flags, WATCH_REPORT_DEPENDENCIES: _watch, ...env } = process.env;
   const code = provided.get(name);
   const execArgv = code === undefined && moduleUrl?.endsWith(".ts") === true ? ["--conditions=@aspenjs/source"] : [];
-  return new Worker(code ?? urlOf(name, moduleUrl), { ...options, eval: code !== undefined, env, execArgv });
+  // Every command loads this module, and few start a thread.
+  const threads = process.getBuiltinModule("node:worker_threads");
+  return new threads.Worker(code ?? urlOf(name, moduleUrl), { ...options, eval: code !== undefined, env, execArgv });
 }
 /** How to run a script as a process: the last arguments of `node` before the script's own, and its standard input. */
 export function processScript(name: string, moduleUrl: string | undefined): { words: string[]; input: string } {

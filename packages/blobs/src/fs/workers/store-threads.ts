@@ -1,5 +1,5 @@
 import { availableParallelism } from "node:os";
-import { type Worker } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
 import { AspenError } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { shortageError, startThread } from "@aspenjs/runtime/internal/fs";
