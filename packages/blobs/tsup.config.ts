@@ -8,6 +8,8 @@ export default defineConfig({
     "fs/internal": "src/fs/internal.ts",
     // Started by path, so it must stay next to the adapter, which is in a chunk at the root.
     "store-worker": "src/fs/workers/store-worker.ts",
+    // A chunk of its own, so that a page without tickets of blobs drops their codec.
+    "blob-ticket": "./src/transfer/blob-ticket.ts",
     "memory/index": "src/memory/index.ts",
     "testing/index": "src/testing/index.ts",
   },

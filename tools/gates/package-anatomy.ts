@@ -130,7 +130,7 @@ export function isNamedExportsOnly(text: string): boolean {
   return (
     code
       .replaceAll(
-        /export (type )?\{[^}]*\} from "[^"]+";|export \* from "(\.\/(deprecated|common-names)\.ts|@aspenjs\/(client\/libp2p|coordination))";/g,
+        /export (type )?\{[^}]*\} from "[^"]+";|export (type )?\* from "(\.\/(deprecated|common-names)\.ts|@aspenjs\/(client\/libp2p|coordination))";/g,
         "",
       )
       .trim() === ""
