@@ -10,6 +10,7 @@ test("copies that are all replaced lose nothing, and a seed repeats exactly", as
 
 test.each([
   [68, "a voter that answered a new leader late does not count time twice"],
+  [167, "downtime counts although the new leader has compacted its first entry"],
   [277, "voters that close together keep trying while their connections break"],
   [508, "the deletion of a blob succeeds although its request is repeated"],
   [1082, "a ticket that is made right after all copies have moved has their new addresses"],

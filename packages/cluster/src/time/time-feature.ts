@@ -7,10 +7,10 @@ import { withinDeadline } from "../membership/waiting.ts";
 import type { Feature, Needs } from "../node/feature.ts";
 import { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { LeaderTerms, type LeaderDuty, type LeaderTerm } from "../replication/leader-terms.ts";
-import { TimeKeeper } from "./time-keeper.ts";
+import { lastCommandTerm, TimeKeeper } from "./time-keeper.ts";
 
 type TimeNeeds = Needs<"nodeId" | "config" | "raft" | "state" | "gate" | "logClock" | "testClock"> &
-  Needs<"isTakeover" | "transport" | "peers" | "clock" | "logger">;
+  Needs<"logStore" | "isTakeover" | "transport" | "peers" | "clock" | "logger">;
 
 /** What a new leader does before it serves, and the date of the cluster. */
 export function timeFeature(node: TimeNeeds) {
@@ -19,10 +19,13 @@ export function timeFeature(node: TimeNeeds) {
   const state = new ConsensusGateway({ raft, machine: node.state.machine, logClock });
   const isCounting = node.config.isClockUnreliable !== true && node.testClock === undefined;
   let current: { readonly term: LeaderTerm; readonly keeper: TimeKeeper; outage?: Outage } | undefined;
+  let commandTerm: Term = 0;
   gate.askLeader = ({ peerId }) => peers.request(peerId, { kind: "awaitLeader" });
 
   const openTerm: LeaderDuty = async (term) => {
-    if (current?.term !== term) current = { term, keeper: new TimeKeeper({ ...node, state, logger }, term) };
+    if (current?.term !== term) {
+      current = { term, keeper: new TimeKeeper({ ...node, state, logger, commandTerm }, term) };
+    }
     const own = current;
     own.outage ??= await own.keeper.catchUp();
     try {
@@ -42,6 +45,7 @@ export function timeFeature(node: TimeNeeds) {
   const terms = new LeaderTerms({ state, clock, logger, duties: isCounting ? [openTerm] : [] });
 
   const noteRole = (isLeading: boolean, term: Term): void => {
+    if (isLeading && isCounting) commandTerm = lastCommandTerm(node.logStore);
     gate.noteRole(isLeading, term);
     terms.setLeading(isLeading);
     if (isLeading && !isCounting) gate.open();

@@ -8,7 +8,15 @@
  * KTI3  It does so before the first command of its term, and deletes the expired keys before any node answers a read.
  * KTI4  A record is void if commands of a later term follow it. Their leader did not count time, as in earlier releases.
  */
-import { AspenError, memberIds, type Membership, type NodeId, type NodeRecord } from "@aspenjs/api";
+import {
+  AspenError,
+  memberIds,
+  type LogStore,
+  type Membership,
+  type NodeId,
+  type NodeRecord,
+  type Term,
+} from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { CLOCK_RECORD_KEY, decodeClockRecord, encodeClockRecord, type ClockRecord } from "@aspenjs/protocol/internal";
 import { sleep } from "@aspenjs/runtime/internal";
@@ -30,6 +38,8 @@ import {
 export interface TimeKeeperDeps extends Needs<"nodeId" | "raft" | "logClock" | "peers" | "clock" | "logger"> {
   /** Does not wait at the gate. */
   readonly state: ConsensusGateway;
+  /** `lastCommandTerm` at the election. */
+  readonly commandTerm: Term;
 }
 
 const CLOCK_POLL_MS = 1_000;
@@ -39,6 +49,18 @@ const MAJORITY_WAIT_MS = 10_000;
 const LARGE_GAP_MS = 60_000;
 /** The leader's own clock is more exact than the offsets, so it tells the date if it is this close to the majority. */
 const OWN_CLOCK_MS = 250;
+
+/** (KTI4) No command has a later term. Call it at the election, because the leader may compact its log right after it. */
+export function lastCommandTerm(log: LogStore): Term {
+  const { last, purged } = log.state;
+  for (let index = last.index; index > purged.index; index -= 1) {
+    const read = log.read(index, index + 1, 1);
+    const entry = read.kind === "entries" ? read.entries[0] : undefined;
+    if (entry === undefined) return last.term;
+    if (entry.payload.kind === "command") return entry.term;
+  }
+  return purged.term;
+}
 
 export class TimeKeeper {
   readonly #deps: TimeKeeperDeps;
@@ -109,17 +131,11 @@ export class TimeKeeper {
 
   /** (KTI4) */
   #storedRecord(): ClockRecord | undefined {
-    const { state, raft, logger } = this.#deps;
+    const { state, logger } = this.#deps;
     try {
       const entry = state.machine.get(CLOCK_RECORD_KEY);
       const record = entry && mustDecode(decodeClockRecord, entry.value, "unsupported", "a newer release wrote it");
-      if (record === undefined) return undefined;
-      for (let index = raft.view.applied; ; index -= 1) {
-        const read = raft.readCommitted(index, 1);
-        const last = read.kind === "entries" ? read.entries[0] : undefined;
-        if ((last ?? raft.view.purged).term <= record.term) return record;
-        if (last === undefined || last.payload.kind === "command") return undefined;
-      }
+      return record !== undefined && this.#deps.commandTerm <= record.term ? record : undefined;
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       logger.log("warn", "the record of the clocks cannot be read, so keys may expire late", { reason: error.message });
