@@ -68,7 +68,10 @@ function draw(seed: number, choices: RunChoices): RunOptions {
     watcherCount: random.below(3),
     groupCount: random.between(1, 3),
     thinkMsMax: random.pick([1_000, 2_000, 4_000]),
-    config: drawConfig(random.child("config"), lease?.driftMs, hasMixedLeases),
+    config: {
+      ...drawConfig(random.child("config"), lease?.driftMs, hasMixedLeases),
+      isClockUnreliable: random.child("clocks").below(3) === 0,
+    },
     processSettings: lease !== undefined && hasMixedLeases ? mixedLeases(lease.driftMs) : [],
     driftPpmMax: lease?.ppmMax,
     quality: drawQuality(random.child("quality")),
