@@ -39,7 +39,7 @@ const COMPILED = join(DIST, "compiled");
 const MODULES = join(ROOT_DIRECTORY, "node_modules");
 
 const packages = readWorkspace();
-const librarySources = new Map(
+const chunkSources = new Map(
   packages
     .filter(({ folder }) => folder.startsWith("packages/") && folder !== LIGHT_CLIENT_FOLDER)
     .flatMap((source) => [...entrySources(source)]),
@@ -106,7 +106,7 @@ async function buildLightClient(): Promise<void> {
 }
 
 function buildChunks(): Promise<void> {
-  const entries = Object.fromEntries([...librarySources].map(([entryPoint, source]) => [chunkOf(entryPoint), source]));
+  const entries = Object.fromEntries([...chunkSources].map(([entryPoint, source]) => [chunkOf(entryPoint), source]));
   return bundleLibrary(
     entries,
     "../node_modules/@aspenjs/embedded/dist/system/bundled-scripts.js",
@@ -144,13 +144,14 @@ function offer(name: string, entryPoint: string): void {
   const path = join(DIST, "exports", name);
   const code = `export * from "${entryPoint}";\n`;
   const chunk = `${"../".repeat(name.split("/").length)}chunks/${chunkOf(entryPoint)}`;
-  const isChunk = librarySources.has(entryPoint);
+  const isChunk = chunkSources.has(entryPoint);
   write(`${path}.js`, code);
   write(`${path}.mjs`, isChunk ? `export * from "${chunk}.js";\n` : code);
   write(`${path}.cjs`, `module.exports = require("${isChunk ? `${chunk}.cjs` : entryPoint}");\n`);
   // The default libraries of the compiler lack `AsyncDisposable`, and a web project has no types of Node.js that add it.
   const library = `/// <reference lib="esnext.disposable" />\n`;
   write(`${path}.d.ts`, library + code);
+  // Only some settings of a user's compiler refuse this import of an ES module, so the error cannot be marked as expected.
   write(`${path}.d.cts`, `${library}// @ts-ignore: both formats have the types of the ES module.\n${code}`);
 }
 

@@ -97,7 +97,7 @@ export class Replica {
       this.#setSetting(PEERS, encodePeers(this.peers));
       if (known !== undefined && known.author.id !== this.membership.author.id) this.own.noteReplaced(known.author.id);
     });
-    // Whoever opens a store flushes it, with the entries that a new ticket has signed again.
+    // The caller flushes the store after opening it, including the entries that a new ticket has signed again.
     this.#durablePosition = this.set.lastPosition;
     sharingOf(store)?.follow({
       onChange: (rows) => this.#reload(rows, false),

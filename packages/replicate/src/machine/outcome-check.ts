@@ -13,7 +13,7 @@ export class OutcomeCheck {
   /** The last batch is at this index. */
   neededThrough = 0;
   readonly #pending = new Map<number, { readonly checksum: number; readonly refusal: string | undefined }>();
-  /** The last batch of each session. Nobody waits for an earlier one. */
+  /** The last batch of each session. No caller waits for an earlier one. */
   readonly #held = new Map<string, { readonly index: number; readonly batch: Session }>();
   #lastConfirmation: number;
 
