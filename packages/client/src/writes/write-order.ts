@@ -69,13 +69,22 @@ export class Turn<Sent> implements SharedCall {
   }
 }
 
+/** A `Map` that has become old keeps all its former values alive, as `NumberMap` describes. So it is copied while it is young. */
+const WRITES_PER_MAP = 256;
+
 export class WriteOrder<Sent> {
   /** The latest write to each key and range. */
-  readonly #keys = new Map<string, Turn<Sent>>();
+  #keys = new Map<string, Turn<Sent>>();
   readonly #ranges = new Map<KeyRange, Turn<Sent>>();
+  #writesLeft = WRITES_PER_MAP;
 
   /** Places a write behind all that have entered. The caller must end the turn. */
   enter({ keys, ranges: given }: Reach): Turn<Sent> {
+    this.#writesLeft -= 1;
+    if (this.#writesLeft === 0) {
+      this.#keys = new Map(this.#keys);
+      this.#writesLeft = WRITES_PER_MAP + 4 * this.#keys.size;
+    }
     // Copies, because a program may use one object for several ranges.
     const ranges = given.map((range) => ({ ...range }));
     let earlier: Set<Turn<Sent>> | undefined;
