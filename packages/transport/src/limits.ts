@@ -17,6 +17,8 @@ export interface TransportLimits {
   readonly promptBodyBytesMax: number;
   /** One write to the link takes fragments of large bodies until it has this size. */
   readonly writeBytesTarget: number;
+  /** This many small frames leave without waiting for the end of the turn. By default all of them wait. */
+  readonly writeFramesMax?: number;
   /** Fragments of large bodies and streams may delay a small frame on the link by this time. */
   readonly linkQueueMs: number;
   /** Accepted for one peer and not yet written to its link. */

@@ -34,6 +34,15 @@ describe("the outgoing queue", () => {
     expect(queue.queuedBytes).toBe(0);
   });
 
+  test("with writeFramesMax, full batches leave within the turn (TQ1)", async () => {
+    const [clock, link] = [createVirtualClock(), new ScriptedLink("peer", true)];
+    const queue = new OutgoingQueue(link, clock, resolveLimits({ writeFramesMax: 2 }), () => {});
+    for (let id = 1; id <= 5; id += 1) queue.write(FRAME_KINDS.message, id);
+    expect(link.writes).toHaveLength(2);
+    await clock.advance(0);
+    expect(link.takeFrames().map(({ id }) => id)).toEqual([1, 2, 3, 4, 5]);
+  });
+
   test("credit waits for the end of its turn, even while other frames come one by one (TQ1)", async () => {
     const clock = createVirtualClock();
     const link = new ScriptedLink("peer", true);

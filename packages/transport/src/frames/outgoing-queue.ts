@@ -27,6 +27,7 @@ export class OutgoingQueue {
   readonly #round: OutgoingLane[] = [];
   #laneBytes = 0;
   #heldBytes = 0;
+  #frameCount = 0;
   #isWritable = true;
   #isClosed = false;
 
@@ -54,6 +55,9 @@ export class OutgoingQueue {
     // A stream grants credit for each chunk that its reader has waited for. All credit of one turn shares a write.
     if (kind === FRAME_KINDS.credit) this.#planFlush();
     else if (this.#isWritable) this.#flushes.schedule();
+    this.#frameCount += 1;
+    // A lane would call its owner from within this call.
+    if (this.#frameCount === this.#limits.writeFramesMax && this.#round.length === 0) this.#flush();
   }
 
   /**
@@ -162,6 +166,7 @@ export class OutgoingQueue {
 
   #flush(): void {
     if (this.#isClosed || !this.#isWritable) return;
+    this.#frameCount = 0;
     this.#fillFromLanes();
     const bytes = this.#buffer.take();
     if (bytes === undefined) return;

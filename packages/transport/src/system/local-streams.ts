@@ -5,6 +5,8 @@ import { AspenError } from "@aspenjs/api";
 
 const LINE_BYTES_MAX = 65_536;
 const LINE_FEED = 10;
+/** Node.js delivers up to 1,000 messages in a row, also those that arrive meanwhile, before it runs any timer or I/O. */
+const MESSAGES_PER_TURN = 32;
 
 /** A port has no backpressure. The limits of the session bound what is on its way. */
 export function portStream(port: MessagePort): Duplex {
@@ -19,8 +21,22 @@ export function portStream(port: MessagePort): Duplex {
     final: (done) => (port.close(), done()),
     destroy: (error, done) => (port.close(), done(error)),
   });
-  port.on("message", (bytes: Uint8Array) => stream.push(bytes));
-  port.on("close", () => stream.destroy());
+  let count = 0;
+  let held: Uint8Array[] | undefined;
+  const release = (): void => {
+    const all = held ?? [];
+    held = undefined;
+    for (const bytes of all) stream.push(bytes);
+  };
+  port.on("message", (bytes: Uint8Array) => {
+    if (held !== undefined) return void held.push(bytes);
+    stream.push(bytes);
+    count = (count + 1) % MESSAGES_PER_TURN;
+    if (count > 0) return;
+    held = [];
+    setImmediate(release);
+  });
+  port.on("close", () => (release(), stream.destroy()));
   return stream;
 }
 

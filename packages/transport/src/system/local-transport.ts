@@ -16,8 +16,12 @@ const NODE_ADDRESS = "/local";
 const TICKET_PROTOCOL = "/aspen/local-ticket/1";
 const GATE = { mayConnect: () => true, mayUse: () => true };
 const DAY_MS = 86_400_000;
-/** The system reports the end of a local stream, so silence only means that a program is busy or at a breakpoint. */
-const LIMITS = { sessionTickMs: 10_000, pingAfterMs: DAY_MS, silenceMaxMs: 2 * DAY_MS, frameTimeoutMs: DAY_MS };
+const LIMITS = {
+  // The system reports the end of a local stream, so silence only means that a program is busy or at a breakpoint.
+  ...{ sessionTickMs: 10_000, pingAfterMs: DAY_MS, silenceMaxMs: 2 * DAY_MS, frameTimeoutMs: DAY_MS },
+  // With one message for each turn, the two threads would never work at the same time.
+  writeFramesMax: 16,
+};
 
 function createEndpoint(backend: Omit<SessionBackend, "addresses" | "stop">, logger?: Logger): Endpoint {
   const ports = { clock: createSystemClock(), random: createSystemRandom(), logger };
