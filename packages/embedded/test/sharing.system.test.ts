@@ -73,3 +73,13 @@ test("git, file watchers and a volume with a group leave a directory alone, and 
   await chmod(join(root, "data/identity.json"), 0o644);
   await expect(openForTest(options)).rejects.toMatchObject({ code: "forbidden" });
 });
+
+test("writes go on while the program keeps the thread pool of Node.js busy", async () => {
+  const options = { cwd: await scratchDirectory(), env: { PATH: process.env["PATH"] }, timeout: 100_000 };
+  const { stdout } = await run(
+    process.execPath,
+    [SOURCES, join(import.meta.dirname, "programs/full-pool.ts")],
+    options,
+  );
+  expect(stdout).toBe("101\n");
+}, 120_000);

@@ -11,6 +11,7 @@ import { rename, rm } from "node:fs/promises";
 import { promisify } from "node:util";
 import { assert } from "@aspenjs/runtime/internal";
 import { PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
+import { endsInPool, writeWithoutPool } from "./pool-bypass.ts";
 
 const openFile = promisify(open);
 const closeFile = promisify(close);
@@ -28,6 +29,9 @@ export class SegmentFile {
   readonly #descriptor: number;
   /** Bytes of the file. Writes stay within them, so that a sync carries no metadata. */
   #byteLength: number;
+  /** The last write that had to wait in a full pool, and only repeats what the file has. Its failure fails the next one (LS3). */
+  #overtaken: Promise<void> | undefined;
+  #isPoolFull = false;
 
   private constructor(path: string, position: number, descriptor: number, byteLength: number) {
     this.#path = path;
@@ -73,6 +77,29 @@ export class SegmentFile {
     if (!IS_SELF_SYNCING) await syncData(this.#descriptor);
   }
 
+  /**
+   * Writes to a place that never gets other bytes.
+   * @param byteLength the file grows to it first
+   * @returns whether the caller may change the bytes now
+   */
+  async writeOnce(bytes: Buffer, offset: number, byteLength: number): Promise<boolean> {
+    if (this.#isPoolFull) {
+      const addedBytes = byteLength - this.#byteLength;
+      if (addedBytes > 0 && writeWithoutPool(this.#path, Buffer.alloc(addedBytes), this.#byteLength))
+        this.#byteLength = byteLength;
+      if (byteLength === this.#byteLength && writeWithoutPool(this.#path, bytes, offset)) return true;
+    }
+    if (this.#overtaken !== undefined) await this.#overtaken;
+    if (byteLength > this.#byteLength) await this.grow(byteLength);
+    const writing = this.write(bytes, offset);
+    if (await endsInPool(writing)) return true;
+    this.#isPoolFull = true;
+    this.#overtaken = writing;
+    void Promise.allSettled([writing]).then(() => (this.#isPoolFull = false));
+    if (!writeWithoutPool(this.#path, bytes, offset)) await writing;
+    return false;
+  }
+
   write(bytes: Buffer, offset: number): Promise<void> {
     return new Promise((resolve, reject) => {
       const writeRest = (from: number): void => {
@@ -111,8 +138,10 @@ export class SegmentFile {
     this.#position = position;
   }
 
-  close(): Promise<void> {
-    return closeFile(this.#descriptor);
+  async close(): Promise<void> {
+    // Otherwise that write could reach another file with the same descriptor. Its bytes were synced without it.
+    await Promise.allSettled([this.#overtaken ?? Promise.resolve()]);
+    await closeFile(this.#descriptor);
   }
 
   async remove(): Promise<void> {

@@ -51,7 +51,7 @@ export interface WrittenFrame {
 
 export class SegmentWriter {
   readonly #options: SegmentWriterOptions;
-  readonly #scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
+  #scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
   readonly #next: NextSegment;
 
   constructor(options: SegmentWriterOptions) {
@@ -76,14 +76,12 @@ export class SegmentWriter {
     const offset = position - newest.position;
     const neededBytes = offset + frameBytes + (rows.length > 0 ? RESERVE_BYTES : END_BYTES);
     if (neededBytes > Math.max(segmentBytes, newest.byteLength)) return this.#begin(newest, position, header, rows);
-    if (neededBytes > newest.byteLength) {
-      const doubled = Math.min(segmentBytes, newest.byteLength * 2);
-      await newest.grow(Math.max(neededBytes, doubled));
-    }
+    const doubled = Math.min(segmentBytes, newest.byteLength * 2);
+    const fileBytes = neededBytes > newest.byteLength ? Math.max(neededBytes, doubled) : newest.byteLength;
     const frame =
       frameBytes > SCRATCH_BYTES ? Buffer.allocUnsafeSlow(frameBytes) : this.#scratch.subarray(0, frameBytes);
     writeFrame(frame, { salt, position: newest.position }, offset, header, rows);
-    await newest.write(frame, offset);
+    if (!(await newest.writeOnce(frame, offset, fileBytes))) this.#scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
     if (newest.byteLength >= segmentBytes) this.#next.prepare(nextShareAt(offset / segmentBytes));
     return { position, endPosition: newest.position + alignedOffset(offset + frameBytes), begun: undefined };
   }
