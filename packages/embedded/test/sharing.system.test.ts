@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { chmod, cp, readFile, stat, writeFile } from "node:fs/promises";
+import { chmod, cp, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
@@ -83,3 +83,11 @@ test("writes go on while the program keeps the thread pool of Node.js busy", asy
   );
   expect(stdout).toBe("101\n");
 }, 120_000);
+
+test("a directory can still be shared after the system has cleaned its temporary files", async () => {
+  const options = { directory: await scratchDirectory(), shared: true };
+  await (await openForTest(options)).put("key", "value");
+  const address = await readFile(join(options.directory, "node.address"), "utf8");
+  await rm(dirname(address.trim().split(" ").slice(4).join(" ")), { recursive: true });
+  expect(await (await openForTest(options)).get("key")).toBe("value");
+}, 60_000);

@@ -12,7 +12,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve as absolute } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { ifPresent, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, isPresent, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { readLine, writeLine } from "./local-streams.ts";
 
 const ADDRESS_FILE = "node.address";
@@ -20,6 +20,8 @@ const ADDRESS = /^1 (\d+) ([\w-]{36}) ([\w-]{36}) (.*aspen-[\da-f]{12}.socket)\n
 /** macOS allows 104 with the terminator, and Node.js may cut a longer path short. */
 const PATH_BYTES_MAX = 103;
 const GREETING_MS = 30_000;
+/** Systems delete old temporary files, so the socket is made again if it is gone. */
+const CHECK_MS = 5_000;
 
 /** Call it, and the function that it returns, while the directory is locked. @throws Error with the system's code */
 export async function listenForDirectory(
@@ -39,13 +41,29 @@ export async function listenForDirectory(
   };
   const server = createServer((socket) => void greet(socket.on("error", onError)).catch(onError));
   await removeAbandoned(directory).catch(onError);
-  const path = await listen(server.on("error", onError), directory);
+  let path = await listen(server.on("error", onError), directory);
+  let published: string | undefined;
+  const publish = async (): Promise<void> => {
+    if (process.platform !== "win32" && !(await isPresent(path))) {
+      server.close();
+      await removeSocket(path).catch(onError);
+      path = await listen(server, directory);
+    }
+    if (published === path) return;
+    await replaceFile(join(directory, ADDRESS_FILE), `1 ${process.pid} ${callerToken} ${nodeToken} ${path}\n`);
+    published = path;
+  };
+  const first = publish();
+  let publishing = first.catch(onError);
+  const timer = setInterval(() => void (publishing = publishing.then(publish).catch(onError)), CHECK_MS).unref();
   const close = async (): Promise<void> => {
+    clearInterval(timer);
+    await publishing;
     server.close();
     await Promise.all([removeSocket(path), rm(join(directory, ADDRESS_FILE), { force: true })]);
   };
   try {
-    await replaceFile(join(directory, ADDRESS_FILE), `1 ${process.pid} ${callerToken} ${nodeToken} ${path}\n`);
+    await first;
   } catch (error) {
     await close();
     throw error;
