@@ -22,7 +22,7 @@ test("descriptions use the whole width of the terminal", async () => {
   }
 });
 
-test("every command has a help text with examples", async () => {
+test("every command has a help text with examples, which fits 80 columns", async () => {
   const paths = await commandPaths();
   expect(paths.map((path) => path.join(" "))).toEqual([
     "",
@@ -63,9 +63,10 @@ test("every command has a help text with examples", async () => {
     "completion",
   ]);
   for (const path of paths) {
-    const run = await new MemoryHost().run(...path, "--help");
+    const run = await new MemoryHost({ columns: 80 }).run(...path, "--help");
     expect(run).toMatchObject({ exitCode: 0, errors: "" });
-    expect(run.output, path.join(" ")).toContain("Examples:\n  aspen ");
+    expect(run.output, path.join(" ")).toMatch(/Examples:\n( {2}#.*\n)* {2}aspen /);
+    expect(run.output).not.toMatch(/.{81}/);
   }
 });
 

@@ -86,7 +86,7 @@ function configureOutput(command: Command, host: Host, words: readonly string[])
   const { output, errors } = host.terminal;
   command
     .exitOverride()
-    .configureHelp({ showGlobalOptions: true, commandDescription: descriptionOf })
+    .configureHelp({ showGlobalOptions: true, commandDescription: descriptionOf, minWidthToWrap: 20 })
     .configureOutput({
       writeOut: (text) => void output.write(text),
       writeErr: (text) => void errors.write(text),

@@ -42,6 +42,7 @@ export interface MemoryHostOptions {
   readonly workingDirectory?: string;
   readonly input?: readonly Uint8Array[];
   readonly isTty?: boolean;
+  readonly columns?: number;
   /** Returns the exit code of a program that a command runs. */
   readonly runProgram?: Host["runProgram"];
   /** Called at the end of each wait. */
@@ -60,10 +61,11 @@ export interface ProgramRun {
 export class MemoryStream implements OutputStream {
   readonly isTty: boolean;
   readonly hasColor = false;
-  readonly columns = 100;
+  readonly columns: number;
   readonly #chunks: Uint8Array[] = [];
 
-  constructor(isTty: boolean) {
+  constructor(isTty: boolean, columns = 100) {
+    this.columns = columns;
     this.isTty = isTty;
   }
 
@@ -117,9 +119,9 @@ export class MemoryHost {
 
   /** Runs a command line. By default the environment has a ticket. */
   async run(...words: string[]): Promise<ProgramRun> {
-    const { isTty = false } = this.#options;
-    const output = new MemoryStream(isTty);
-    const errors = new MemoryStream(isTty);
+    const { isTty = false, columns } = this.#options;
+    const output = new MemoryStream(isTty, columns);
+    const errors = new MemoryStream(isTty, columns);
     const exitCode = await runProgram(words, this.host(output, errors));
     return { exitCode, output: output.bytes.toString(), outputBytes: output.bytes, errors: errors.bytes.toString() };
   }

@@ -1,13 +1,13 @@
 import { createRequire } from "node:module";
-import { printableLines } from "@aspenjs/operator/internal";
+import { fittedHelp, printableLines } from "@aspenjs/operator/internal";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { addServiceCommand, type Supervisor } from "./service/service-files.ts";
-import { SECTIONS, type Setting } from "./settings/setting.ts";
-import { flagOf, negatedFlagOf, PUBLIC_SETTING_NAMES, variableOf } from "./settings/setting-name.ts";
-import { defaultText, helpText, valueOfText } from "./settings/setting-value.ts";
-import { SETTING_NAMES, settingOf, type SettingName } from "./settings/settings.ts";
 import { FILE_VARIABLE } from "./configuration/environment.ts";
 import { checkSetting, combineSettings, type ParsedSettings } from "./configuration/parsed-settings.ts";
+import { addServiceCommand, type Supervisor } from "./service/service-files.ts";
+import { flagOf, negatedFlagOf, PUBLIC_SETTING_NAMES, variableOf } from "./settings/setting-name.ts";
+import { defaultText, helpText, valueOfText } from "./settings/setting-value.ts";
+import { SECTIONS, type Setting } from "./settings/setting.ts";
+import { SETTING_NAMES, settingOf, type SettingName } from "./settings/settings.ts";
 
 export type PrintFormat = "toml" | "json";
 
@@ -50,7 +50,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     .description("give free space in the data directory of a stopped node back to the file system")
     .option("--upgrade", "also upgrade the directory to the newest format, which release 0.1.0 cannot use")
     .usage("--data-dir <path> [--upgrade]")
-    .addHelpText("after", COMPACT_NOTES)
+    .addHelpText("after", fittedHelp(COMPACT_NOTES))
     .action(({ upgrade = false }: { readonly upgrade?: boolean }) => {
       command = { kind: "compact", isUpgrading: upgrade };
     });
@@ -59,7 +59,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     .description("make the first node of a new cluster from a backup")
     .argument("<file>", "a file from aspen cluster backup; - is standard input")
     .usage("<file> --data-dir <path>")
-    .addHelpText("after", RESTORE_NOTES)
+    .addHelpText("after", fittedHelp(RESTORE_NOTES))
     .action((file: string) => {
       command = { kind: "restore", file };
     });
@@ -71,7 +71,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     .requiredOption("--new-cluster", "confirms that the node leaves its cluster")
     .option("--yes", "do not ask")
     .usage("--new-cluster --data-dir <path> [--yes]")
-    .addHelpText("after", RECOVER_NOTES)
+    .addHelpText("after", fittedHelp(RECOVER_NOTES))
     .action(({ yes = false }: { readonly yes?: boolean }) => {
       command = { kind: "recover", isConfirmed: yes };
     });
@@ -79,7 +79,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     .command("undo-recovery")
     .description("put back the identity, log and state that a stopped node had before its recovery")
     .usage("--data-dir <path>")
-    .addHelpText("after", UNDO_RECOVERY_NOTES)
+    .addHelpText("after", fittedHelp(UNDO_RECOVERY_NOTES))
     .action(() => {
       command = { kind: "undoRecovery" };
     });
@@ -115,7 +115,7 @@ function createProgram(): Command {
     .option("--config <file>", `configuration file in TOML (default: ${FILE_VARIABLE}, or none)`)
     .option("--print-config [format]", "print all settings and their origins, as toml or json", parseFormat)
     .option("--print-config-schema", "print the JSON Schema of the configuration file, for editors")
-    .addHelpText("after", helpNotes())
+    .addHelpText("after", fittedHelp(helpNotes()))
     .showHelpAfterError("Run aspen-node --help for a list of options.")
     .configureOutput({ outputError: (text, write) => write(printableLines(text)) })
     .exitOverride();

@@ -1,7 +1,7 @@
 /** The command line of `aspen-tui`. */
 import { readFileSync } from "node:fs";
+import { fittedHelp, printable, printableLines, UsageError } from "@aspenjs/operator/internal";
 import { findChangedArgument } from "@aspenjs/runtime/internal/fs";
-import { printable, printableLines, UsageError } from "@aspenjs/operator/internal";
 import { Command, CommanderError, Option } from "commander";
 import { startDashboard } from "./start-dashboard.ts";
 
@@ -33,7 +33,7 @@ export async function runProgram(userArguments: readonly string[]): Promise<numb
     )
     .option("--ticket-file <file>", "file with a client ticket (default: ASPEN_TICKET, then .aspen/ticket)")
     .option("--ascii", "use ASCII characters only (default in a locale without UTF-8)")
-    .addHelpText("after", HELP_NOTES)
+    .addHelpText("after", fittedHelp(HELP_NOTES))
     .configureOutput({ outputError: (text, write) => write(printableLines(text)) })
     .exitOverride()
     .allowExcessArguments(false);

@@ -25,10 +25,11 @@ export { unreachableAfter, type Answered, type Probe, type StuckDocument, type U
 export { unreachableCause, unreachableCauseText } from "./members/unreachable-cause.ts";
 export { replaceNode } from "./membership/replace-node.ts";
 export { assertReplaceable, replacementStep, type Replacement } from "./membership/replacement.ts";
+export { fittedHelp } from "./text/help-text.ts";
 export { printable, printableAscii, printableLines, printableTable, safeJson } from "./text/printable.ts";
 export { formatBytes, formatCount, formatDuration, ratePerSecond } from "./text/quantity.ts";
 export { shellWord } from "./text/shell-word.ts";
-export { cutToWidth, padToWidth, terminalCell, textWidth } from "./text/text-width.ts";
+export { cutToWidth, padToWidth, terminalCell, textWidth, wrapWords } from "./text/text-width.ts";
 export {
   decodeBase64,
   decodeText,

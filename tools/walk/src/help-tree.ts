@@ -18,8 +18,12 @@ export async function commandTree(
   helpOf: (command: string) => Promise<string>,
 ): Promise<CommandHelp[]> {
   const help = await helpOf(command);
-  const examples = section(help, "Examples").map((text) => {
-    const [line = "", remark = ""] = text.trim().split(/ {2,}# /);
+  const [wide] = /.{81,}/.exec(help) ?? [];
+  if (wide !== undefined) throw new Error(`the help of ${command} is wider than 80 columns: ${wide}`);
+  // A remark is beside its command or above it, and a long command continues after a backslash.
+  const text = (help.split(/^Examples:\n/m)[1] ?? "").replaceAll(/\\\n +/g, "");
+  const examples = [...text.matchAll(/((?:^ +# .*\n)*)^ +(\S.*)/gm)].map(([, above = "", example = ""]) => {
+    const [line = "", remark = above.replaceAll(/\s+# /g, " ").trim()] = example.split(/ {2,}# /);
     return { line, remark };
   });
   const names = section(help, "Commands").flatMap((line) => /^ {2}([a-z][\w-]*)/.exec(line)?.[1] ?? []);

@@ -13,7 +13,7 @@ const HELP: Readonly<Record<string, string>> = {
 
 Examples:
   tool put a  # a remark`,
-  "tool put": "Examples:\n  tool put a\n  tool put '#'\n",
+  "tool put": "Examples:\n  tool put a\n  tool put '#'\n\n  # above\n  # it\n  tool put \\\n    b\n",
   "tool new": "Examples:\n  tool put a\n",
 };
 
@@ -24,6 +24,7 @@ test("the tree has every command, and names those that no example calls", async 
   expect(distinctExamples(tree)).toEqual([
     { line: "tool put a", remark: "a remark" },
     { line: "tool put '#'", remark: "" },
+    { line: "tool put b", remark: "above it" },
   ]);
 });
 

@@ -1,3 +1,4 @@
+import { fittedHelp } from "@aspenjs/operator/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { Command } from "commander";
 import { EXIT_CODES, type ExitCode } from "../exit-code.ts";
@@ -12,7 +13,7 @@ type Example = string | readonly [line: string, remark: string];
 export class AspenCommand extends Command {
   /** Adds paragraphs to the help, below the options. The text starts with a line feed. */
   notes(text: string): this {
-    return this.addHelpText("after", text.trimEnd());
+    return this.addHelpText("after", fittedHelp(text.trimEnd()));
   }
 
   examples(...examples: readonly Example[]): this {
@@ -20,7 +21,7 @@ export class AspenCommand extends Command {
     const lines = examples.map((example) =>
       typeof example === "string" ? `  ${example}` : `  ${example[0].padEnd(width)}  # ${example[1]}`,
     );
-    return this.addHelpText("after", `\nExamples:\n${lines.join("\n")}`);
+    return this.addHelpText("after", fittedHelp(`\nExamples:\n${lines.join("\n")}`));
   }
 
   subcommands(...commands: readonly Command[]): this {

@@ -69,7 +69,7 @@ test("d, Ctrl-D, x and Delete are the same key on every screen that deletes", ()
   for (const { keys } of deleting) expect(keys.slice(0, 4)).toEqual(["d", "ctrl-d", "x", "delete"]);
 });
 
-test("folders have counts, charts have scales, and the tab of each screen is visible", async () => {
+test("folders have counts, and charts have scales", async () => {
   const { memory } = await start();
   await memory.press("3");
   expect(memory.text).toMatch(/^a\/ \(2\) /m);
@@ -77,8 +77,27 @@ test("folders have counts, charts have scales, and the tab of each screen is vis
   await memory.clock.advance(1_000);
   await memory.press("2");
   expect(memory.text).toMatch(/ 128M│[^]* 0│/);
+});
+
+test.each(NAMES)("at 80x24, %s shows every tab, and all of its help", async (name) => {
+  const { memory } = await start();
+  await memory.press(...command(name));
+  for (const { title } of tabsOf(SCREENS)) expect(memory.lines.slice(1, 3).join()).toContain(title);
+  expect(memory.lines.at(-1)).not.toContain("…");
+  await memory.press("?");
+  expect(memory.text).not.toContain("…");
+  expect(memory.text).toMatch(/Ctrl-C +quit|Down shows more/);
+  await memory.press("pagedown", "pagedown", "down");
+  expect(memory.text).not.toMatch(/…|Down shows more/);
+  expect(memory.text).toMatch(/Ctrl-C +quit/);
+});
+
+test("a low terminal shows the selected tab, and a long notice is not cut", async () => {
+  const memory = await MemoryDashboard.start({ columns: 40, rows: 10 });
   for (const { name, title } of tabsOf(SCREENS)) {
     await memory.press(...command(name));
     expect(memory.lines[1]).toContain(title);
   }
+  await memory.press(...command("nowhere"));
+  expect(memory.lines.at(-1)).toMatch(/services$/);
 });

@@ -29,7 +29,7 @@ test("a result scrolls both ways, and a row leads to its key", async () => {
   await memory.press("esc", "end", "pagedown");
   expect(memory.text).toContain("column11");
   await memory.press("home");
-  expect(memory.text).toMatch(/^row 18 /m);
+  expect(memory.text).toMatch(/^row 17 /m);
   await memory.press("enter");
   expect(memory.text).toContain("all keys");
 });

@@ -5,8 +5,10 @@
  * US2  Bindings that write are refused until the user has allowed writes.
  * US3  Esc closes what is open on the screen, and then leads to the screen before, however this one was reached.
  */
-import type { Destination, Effect, KeyBinding, Notice, Screen, ScreenContext, Step } from "../screens/screen.ts";
+import { wrapWords } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
+import type { Destination, Effect, KeyBinding, Notice, Screen, ScreenContext, Step } from "../screens/screen.ts";
+import { helpLines } from "../view/help.ts";
 import type { Appearance } from "../view/line.ts";
 import { CLUSTER_UNKNOWN, withSample, type ClusterView } from "./cluster-view.ts";
 import {
@@ -18,6 +20,7 @@ import {
   type OpenDialog,
 } from "./dialog.ts";
 import { typedCharacter, type KeyPress } from "./key-press.ts";
+import { moveInList } from "./list-position.ts";
 import { editField, EMPTY_FIELD, pasteText, type TextField } from "./text-field.ts";
 
 /** What covers the screen. */
@@ -34,6 +37,8 @@ export interface DashboardModel {
   readonly appearance: Appearance;
   readonly mayWrite: boolean;
   readonly cluster: ClusterView;
+  /** The key and the title of each tab. */
+  readonly tabs: readonly string[];
   /** The name of the screen that is shown. */
   readonly screen: string;
   /** Screens to return to with Escape, and the one before this one. */
@@ -77,8 +82,9 @@ export interface Transition {
 
 export type Screens = readonly Screen<unknown>[];
 
-/** Rows of the screen that belong to the dashboard: two at the top, one at the bottom. */
-export const FRAME_ROWS = 3;
+/** The header and the footer. */
+const FRAME_ROWS = 2;
+const ALL_TABS_ROWS_MIN = 16;
 
 export function initialModel(
   screens: Screens,
@@ -89,6 +95,7 @@ export function initialModel(
     mayWrite: false,
     cluster: CLUSTER_UNKNOWN,
     screen: screens[0]?.name ?? "",
+    tabs: tabsOf(screens).map(({ title }, at) => `${at < NUMBERED_SCREENS ? at + 1 : 0} ${title}`),
     trail: [],
     previous: undefined,
     states: Object.fromEntries(screens.map(({ name, initial }) => [name, initial])),
@@ -97,8 +104,16 @@ export function initialModel(
   };
 }
 
-export function contextOf({ columns, rows, nowMs, appearance, cluster, mayWrite }: DashboardModel): ScreenContext {
-  return { columns, rows: Math.max(1, rows - FRAME_ROWS), nowMs, appearance, cluster, mayWrite };
+/** Tabs take the rows that they need. A low terminal shows only the row of the selected one. */
+export function tabRowsOf({ tabs, columns, rows }: DashboardModel, selected = ""): readonly string[] {
+  const all = wrapWords(tabs, columns - 1);
+  return rows >= ALL_TABS_ROWS_MIN ? all : [all.find((row) => row.includes(selected)) ?? ""];
+}
+
+export function contextOf(model: DashboardModel): ScreenContext {
+  const { columns, nowMs, appearance, cluster, mayWrite } = model;
+  const rows = Math.max(1, model.rows - FRAME_ROWS - tabRowsOf(model).length);
+  return { columns, rows, nowMs, appearance, cluster, mayWrite };
 }
 
 export function updateDashboard(model: DashboardModel, event: DashboardEvent, screens: Screens): Transition {
@@ -132,7 +147,7 @@ export function updateDashboard(model: DashboardModel, event: DashboardEvent, sc
 }
 
 /** The screens with the keys 1 to 9. Those after them share the key 0. */
-export const NUMBERED_SCREENS = 9;
+const NUMBERED_SCREENS = 9;
 
 /** The screens that have a tab and a command. */
 export function tabsOf(screens: Screens): Screens {
@@ -167,7 +182,7 @@ function press(model: DashboardModel, key: KeyPress, screens: Screens): Transiti
     case "dialog":
       return settleDialog(model, pressInDialog(model.layer.open, key, dialogSizeOf(model)));
     case "help":
-      return only({ ...model, layer: pressInHelp(model.layer.top, key) });
+      return only({ ...model, layer: pressInHelp(model, model.layer.top, key, screens) });
     case "command":
       return pressInCommand(model, model.layer.field, key, screens);
     case "none":
@@ -182,9 +197,12 @@ export function dialogSizeOf(model: DashboardModel): DialogSize {
   return { columns: columns - 2 * DIALOG_MARGIN, rows: rows - 1, appearance };
 }
 
-function pressInHelp(top: number, key: KeyPress): Layer {
-  const move = { up: -1, k: -1, down: 1, j: 1 }[key];
-  return move === undefined ? { kind: "none" } : { kind: "help", top: Math.max(0, top + move) };
+function pressInHelp(model: DashboardModel, top: number, key: KeyPress, screens: Screens): Layer {
+  const { columns, rows } = contextOf(model);
+  const screen = screenNamed(screens, model.screen);
+  const count = screen === undefined ? 1 : helpLines(screen, columns).length - rows + 1;
+  const moved = moveInList({ selected: top, top }, key, { count, rows });
+  return moved === undefined ? { kind: "none" } : { kind: "help", top: moved.selected };
 }
 
 function pressInScreen(model: DashboardModel, key: KeyPress, screens: Screens): Transition {
@@ -232,19 +250,6 @@ function runBinding(model: DashboardModel, { screen, binding, key }: BoundPress,
   }
   return takeStep(model, screen.name, binding.run(model.states[screen.name], contextOf(model), key), screens);
 }
-
-/** Keys that work on every screen. The help lists them. */
-export const GLOBAL_KEYS: readonly (readonly [string, string])[] = [
-  ["1-9", "open a screen"],
-  ["0", "open Locks, Queues and Services in turn"],
-  [":", "go to a screen by its name, as in :keys user/"],
-  ["?", "show the keys of this screen"],
-  ["w", "allow or forbid writes"],
-  ["Esc", "close what is open, or go back to where you came from"],
-  ["-", "switch to the previous screen"],
-  ["Ctrl-L", "redraw the screen"],
-  ["q, Ctrl-C", "quit"],
-];
 
 function pressGlobal(model: DashboardModel, key: KeyPress, screens: Screens): Transition | undefined {
   const numbered = /^[1-9]$/.test(key) ? screens[Number(key) - 1] : undefined;

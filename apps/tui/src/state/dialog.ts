@@ -203,7 +203,7 @@ export function dialogLines(open: OpenDialog, size: DialogSize): readonly Line[]
         [],
         ...fieldLines(open, width),
         [],
-        ...problemLines(stage.problem),
+        ...problemLines(stage.problem, width),
         keyLine("Enter next  Esc cancel"),
       ];
     case "reviewing":
@@ -214,7 +214,7 @@ export function dialogLines(open: OpenDialog, size: DialogSize): readonly Line[]
         proof === undefined
           ? [[toned("accent", "y"), " do it   ", toned("accent", "n"), " or Esc cancel"]]
           : [[`Type ${proof} and press Enter to do it, or Esc: `, ...fieldLine(stage.typed, 20)]];
-      return [title, [], ...wrapped(lines), [], ...problemLines(stage.problem), ...question];
+      return [title, [], ...wrapped(lines), [], ...problemLines(stage.problem, width), ...question];
     }
     case "acting":
       return [title, [], [stage.progress === "" ? "working" : stage.progress], [], keyLine("Esc stops waiting")];
@@ -249,12 +249,13 @@ function fieldLines({ dialog, texts, active }: OpenDialog, width: number): reado
     const isActive = at === active;
     const shown = isActive ? fieldLine(field, width - labelWidth) : [field.text];
     const line: Line = [toned(isActive ? "accent" : "faint", label.padEnd(labelWidth)), ...shown];
-    return hint === undefined || !isActive ? [line] : [line, [" ".repeat(labelWidth), toned("faint", hint)]];
+    const hints = hint === undefined || !isActive ? [] : wrapText(hint, width - labelWidth);
+    return [line, ...hints.map((text) => [" ".repeat(labelWidth), toned("faint", text)])];
   });
 }
 
-function problemLines(problem: string | undefined): readonly Line[] {
-  return problem === undefined ? [] : [[toned("bad", problem)], []];
+function problemLines(problem: string | undefined, width: number): readonly Line[] {
+  return problem === undefined ? [] : [...wrapText(problem, width).map((line) => [toned("bad", line)]), []];
 }
 
 function keyLine(text: string): Line {

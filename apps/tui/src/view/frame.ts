@@ -1,25 +1,25 @@
 /** The whole screen: what is known of the cluster at the top, a screen or what covers it, and the keys at the bottom. */
 import { formatDuration } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
-import type { Screen } from "../screens/screen.ts";
 import { findingsOf, leadershipOf, type ClusterView } from "../state/cluster-view.ts";
 import {
   contextOf,
   dialogSizeOf,
-  FRAME_ROWS,
-  GLOBAL_KEYS,
-  NUMBERED_SCREENS,
   screenNamed,
+  tabRowsOf,
   tabsOf,
   type DashboardModel,
   type Screens,
 } from "../state/dashboard-model.ts";
 import { dialogLines } from "../state/dialog.ts";
 import { fieldLine } from "../state/text-field.ts";
-import { fitLine, paintLine, toned, type Line, type Part, type Span } from "./line.ts";
+import { helpLines, keyLabel } from "./help.ts";
+import { fitLine, paintLine, toned, wrapText, type Line, type Part, type Span } from "./line.ts";
 
 const COLUMNS_MIN = 40;
 const ROWS_MIN = 10;
+/** A long notice covers the end of the screen. */
+const FOOTER_ROWS_MAX = 4;
 const CLUSTER_ID_SHOWN = 8;
 const HELP_HINT = "? Help  ";
 /** A narrower terminal needs the room for the state of the cluster. */
@@ -32,9 +32,9 @@ export function frameText(model: DashboardModel, screens: Screens): readonly str
     const text = `The terminal has ${columns}x${rows}, and needs ${COLUMNS_MIN}x${ROWS_MIN}.`;
     return [paintLine([text], columns, appearance)];
   }
-  const body = bodyLines(model, screens).slice(0, rows - FRAME_ROWS);
-  const blank: readonly Line[] = Array.from({ length: rows - FRAME_ROWS - body.length }, () => []);
-  const lines = [headerLine(model), tabLine(model, screens), ...body, ...blank, footerLine(model, screens)];
+  const above = [headerLine(model), ...tabLines(model, screens), ...bodyLines(model, screens)];
+  const footer = footerLines(model, screens, above.length >= rows).slice(0, FOOTER_ROWS_MAX);
+  const lines = [...Array.from({ length: rows - footer.length }, (_, at) => above[at] ?? []), ...footer];
   return lines.map((line) => paintLine(line, columns, appearance).trimEnd());
 }
 
@@ -74,22 +74,16 @@ function healthPart(cluster: ClusterView, nowMs: number): Span {
   return toned("bad", faults === 1 ? "1 fault" : `${faults} faults`);
 }
 
-/** Where the room is scarce, tabs move closer together, and then scroll with the screen that is shown. */
-function tabLine({ screen, columns }: DashboardModel, screens: Screens): Line {
-  const shown = screenNamed(screens, screen)?.partOf ?? screen;
-  const tabs = tabsOf(screens);
-  const labels = tabs.map(({ title }, at) => `${at < NUMBERED_SCREENS ? at + 1 : 0} ${title}`);
-  const selected = tabs.findIndex(({ name }) => name === shown);
-  const isRoomy = labels.join("  ").length + 2 <= columns;
-  const last = selected < NUMBERED_SCREENS ? selected : labels.length - 1;
-  const first = labels.findIndex(
-    (_label, at) => at === selected || labels.slice(at, last + 1).join(" ").length <= columns,
+function tabLines(model: DashboardModel, screens: Screens): readonly Line[] {
+  const shown = screenNamed(screens, model.screen)?.partOf ?? model.screen;
+  const selected = model.tabs[tabsOf(screens).findIndex(({ name }) => name === shown)];
+  const isRoomy = model.tabs.join("  ").length + 2 <= model.columns;
+  return tabRowsOf(model, selected).map((row) =>
+    row.split(/ (?=\d)/).flatMap((label): readonly Part[] => {
+      const text = isRoomy ? ` ${label} ` : label;
+      return [label === selected ? { text, isSelected: true } : toned("faint", text), isRoomy ? "" : " "];
+    }),
   );
-  return labels.flatMap((label, at): readonly Part[] => {
-    if (at < first || labels.slice(first, at + 1).join(" ").length > columns) return [];
-    const text = isRoomy ? ` ${label} ` : label;
-    return [at === selected ? { text, isSelected: true } : toned("faint", text), isRoomy ? "" : " "];
-  });
 }
 
 function bodyLines(model: DashboardModel, screens: Screens): readonly Line[] {
@@ -100,58 +94,21 @@ function bodyLines(model: DashboardModel, screens: Screens): readonly Line[] {
     return [[], ...dialogLines(layer.open, dialogSizeOf(model)).map((line) => ["  ", ...line])];
   }
   if (screen === undefined) return [];
-  if (layer.kind === "help") return helpLines(screen).slice(layer.top);
+  if (layer.kind === "help") return helpLines(screen, model.columns).slice(layer.top);
   return screen.lines(model.states[screen.name], context);
 }
 
-function helpLines({ title, bindings }: Screen<unknown>): readonly Line[] {
-  const own = bindings.map(
-    ({ keys, does, isWrite }) => [keys.map(keyLabel).join(", "), does, isWrite === true] as const,
-  );
-  const global = GLOBAL_KEYS.map(([keys, does]) => [keys, does, false] as const);
-  const width = Math.max(...[...own, ...global].map(([keys]) => keys.length)) + 2;
-  const lineOf = ([keys, does, isWrite]: readonly [string, string, boolean]): Line => [
-    "  ",
-    toned("accent", keys.padEnd(width)),
-    does,
-    ...(isWrite ? [toned("warning", "  writes")] : []),
-  ];
-  return [
-    [toned("strong", `Keys of ${title}`)],
-    ...own.map(lineOf),
-    [],
-    [toned("strong", "Keys of every screen")],
-    ...global.map(lineOf),
-  ];
-}
-
-const KEY_LABELS: Readonly<Record<string, string>> = {
-  up: "Up",
-  down: "Down",
-  left: "Left",
-  right: "Right",
-  pageup: "PgUp",
-  pagedown: "PgDn",
-  home: "Home",
-  end: "End",
-  enter: "Enter",
-  esc: "Esc",
-  tab: "Tab",
-  " ": "Space",
-};
-
-function keyLabel(key: string): string {
-  return KEY_LABELS[key] ?? (key.startsWith("ctrl-") ? `Ctrl-${key.slice(5).toUpperCase()}` : key);
-}
-
-function footerLine(model: DashboardModel, screens: Screens): Line {
+function footerLines(model: DashboardModel, screens: Screens, hasMore: boolean): readonly Line[] {
   const { layer, notice, columns } = model;
-  if (layer.kind === "command") return [":", ...fieldLine(layer.field, columns - 1)];
-  if (notice !== undefined) return [toned(notice.tone, notice.text)];
-  if (layer.kind === "help") return [toned("faint", "any key closes the help")];
-  if (layer.kind === "dialog") return [];
+  if (layer.kind === "command") return [[":", ...fieldLine(layer.field, columns - 1)]];
+  if (notice !== undefined) return wrapText(notice.text, columns).map((line) => [toned(notice.tone, line)]);
+  if (layer.kind === "help") {
+    return [[toned("accent", hasMore ? "Down shows more  " : ""), toned("faint", "Esc closes the help")]];
+  }
+  if (layer.kind === "dialog") return [[]];
   const bindings = screenNamed(screens, model.screen)?.bindings ?? [];
-  return bindings.flatMap(({ keys, hint }): readonly Part[] =>
+  const hints = bindings.flatMap(({ keys, hint }): readonly Part[] =>
     hint === undefined ? [] : [toned("accent", keyLabel(keys[0] ?? "")), toned("faint", ` ${hint}  `)],
   );
+  return [hints];
 }

@@ -6,7 +6,7 @@
  * UV2  A painted line is at most as wide as it was asked to be.
  */
 import { styleText } from "node:util";
-import { cutToWidth, printable, printableAscii, textWidth } from "@aspenjs/operator/internal";
+import { cutToWidth, printable, printableAscii, textWidth, wrapWords } from "@aspenjs/operator/internal";
 
 /** What the terminal can show. */
 export interface Appearance {
@@ -137,15 +137,5 @@ export function besideLines(
 
 /** Breaks text into lines at spaces. Longer words are cut when they are shown. */
 export function wrapText(text: string, width: number): readonly string[] {
-  const lines: string[] = [];
-  let line: string | undefined;
-  for (const word of text.split(" ")) {
-    if (line === undefined) line = word;
-    else if (textWidth(line) + 1 + textWidth(word) <= width) line = `${line} ${word}`;
-    else {
-      lines.push(line);
-      line = word;
-    }
-  }
-  return line === undefined ? lines : [...lines, line];
+  return wrapWords(text.split(" "), width);
 }

@@ -28,6 +28,17 @@ export function padToWidth(text: string, width: number, align: "left" | "right" 
   return align === "left" ? text + padding : padding + text;
 }
 
+/** Fills lines with words and spaces between them. A word that is too long gets a line of its own. */
+export function wrapWords(words: readonly string[], width: number): readonly string[] {
+  const lines: string[] = [];
+  for (const word of words) {
+    const last = lines.at(-1);
+    const hasRoom = last !== undefined && textWidth(last) + 1 + textWidth(word) <= width;
+    lines.push(hasRoom ? `${lines.pop()} ${word}` : word);
+  }
+  return lines;
+}
+
 /** Any text in a cell of exactly this width: escaped, cut and padded. */
 export function terminalCell(
   text: string,

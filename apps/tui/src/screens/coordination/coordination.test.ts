@@ -73,16 +73,16 @@ test("UP1: only the queues on the screen are counted, and rarely if that is slow
     return scan(request, options);
   });
   await go("queues");
-  expect(new Set(counted).size).toBe(19);
+  expect(new Set(counted).size).toBe(18);
   await memory.press("G");
   expect(memory.text).toMatch(/^q0999 +1 /m);
   [counted, delayMs] = [[], 2_000];
   await memory.clock.advance(20_000);
-  expect(counted).toHaveLength(19);
+  expect(counted).toHaveLength(18);
   expect(memory.text).toMatch(/read \d+s ago/);
   await memory.press("1");
   await memory.clock.advance(60_000);
-  expect(counted).toHaveLength(19);
+  expect(counted).toHaveLength(18);
 });
 
 test("services are filtered, and a refusal says what to do", async () => {
