@@ -37,6 +37,14 @@ test("another process uses the cluster with the ticket in .aspen", async () => {
   expect(greeting).toMatchObject({ exitCode: 0, output: "hello", errors: "" });
 });
 
+test("git sees nothing of the cluster, but still the files of the user", async () => {
+  const git = (...words: string[]) =>
+    execFileSync("git", words, { cwd: directory.path, env: { PATH: process.env["PATH"] }, encoding: "utf8" });
+  git("init", "--quiet");
+  await writeFile(join(directory.path, ".aspen/tickets.md"), "");
+  expect(git("status", "--porcelain", "--untracked-files", ".aspen")).toBe("?? .aspen/tickets.md\n");
+});
+
 test("the commands that it prints work in a new terminal and any folder", async () => {
   const commands = await up.printed(/(?<=in another terminal:\n)[^]*?(?=\n\n)/);
   const terminal = { cwd: "/", env: { PATH: "/usr/bin:/bin" }, encoding: "utf8" } as const;

@@ -24,6 +24,7 @@ export {
 } from "./file-access.ts";
 export { assertUnchanged } from "./file-source.ts";
 export { withFullSync } from "./full-sync.ts";
+export { ignoreInGit } from "./git-ignore.ts";
 export { processScript, provideScripts, startThread } from "./scripts.ts";
 export { isShortage, outlastShortage, shortageError, type ShortageWait } from "./shortage.ts";
 export { decodeTextFile, readTextFile } from "./text-file.ts";

@@ -1,20 +1,17 @@
 import { chmod, lstat } from "node:fs/promises";
 import { join } from "node:path";
-import { isPresent, replaceFile } from "@aspenjs/runtime/internal/fs";
+import { ignoreInGit } from "@aspenjs/runtime/internal/fs";
 
 const SECRET_FILES = ["identity.json", "secrets.json", "cluster.secret", "ticket"];
 /** Not `*`, because a program may keep its own files in the directory. */
 const IGNORED = [
   ...[...SECRET_FILES, "node.json", "node.address", "peers.book"].flatMap((name) => [name, `${name}.new`]),
-  ...[".gitignore", "node.lock*", "log/", "state/", "blobs/", "documents/", "upgrade/", "*-recovery*/"],
+  ...["node.lock*", "log/", "state/", "blobs/", "documents/", "upgrade/", "*-recovery*/"],
 ];
 
-/** Keeps the secrets and data of a node out of git. A file that exists is the user's. */
-export async function hideFromGit(directory: string): Promise<void> {
-  const path = join(directory, ".gitignore");
-  if (await isPresent(path)) return;
-  await replaceFile(path, IGNORED.map((name) => `/${name}\n`).join(""));
-  await chmod(path, 0o644);
+/** Keeps the secrets and data of a node out of git. */
+export function hideFromGit(directory: string): Promise<void> {
+  return ignoreInGit(directory, IGNORED);
 }
 
 /** With an `fsGroup`, Kubernetes opens all files of a volume to that group at each mount. */

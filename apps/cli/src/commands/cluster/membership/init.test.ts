@@ -30,6 +30,7 @@ test("with the cluster secret, init signs an admin ticket and connects to the fi
   const host = new MemoryHost({ workingDirectory: directory, variables: {} });
   const run = await host.run("cluster", "init", "--secret-file", "cluster.secret", "--node-file", "node.json");
   expect(run).toMatchObject({ exitCode: 0, errors: "The admin ticket is in .aspen/ticket; keep it secret.\n" });
+  expect(await readFile(join(directory, ".aspen/.gitignore"), "utf8")).toContain("/ticket\n");
   const ticketPath = join(directory, ".aspen/ticket");
   expect((await stat(ticketPath)).mode & 0o777).toBe(0o600);
   const [connection] = host.connections;

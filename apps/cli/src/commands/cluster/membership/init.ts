@@ -1,15 +1,16 @@
 import { dirname, join, resolve } from "node:path";
 import type { ClusterState, NodeRecord } from "@aspenjs/api";
-import { createFile, makeDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { parseMember, UsageError } from "@aspenjs/operator/internal";
 import { DATA_DIRECTORY_DEFAULT, readNodeFile, recordOf, TICKET_FILE_NAME } from "@aspenjs/operator/internal/fs";
+import { createFile, makeDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { mintAdminTicket } from "../../../admin-ticket.ts";
 import { argParser, repeatableArgParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { readSecretArgument } from "../../../arguments/secret-argument.ts";
-import { mintAdminTicket } from "../../../admin-ticket.ts";
 import { writeOutput } from "../../../content/output.ts";
 import { AspenCommand } from "../../../invocation/aspen-command.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";
+import { ClusterDirectory } from "../../up/local-cluster/cluster-directory.ts";
 import { stateReport } from "../state-report.ts";
 
 interface InitOptions {
@@ -102,6 +103,7 @@ async function createDefaultTicketFile(ticket: string, workingDirectory: string)
   const path = resolve(workingDirectory, file);
   try {
     await makeDirectory(dirname(path));
+    await new ClusterDirectory(dirname(path)).hideFromGit();
     return (await createFile(path, `${ticket}\n`)) ? file : undefined;
   } catch (error) {
     if (systemErrorCode(error) === "") throw error;

@@ -2,9 +2,9 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, type NodeId } from "@aspenjs/api";
 import { isNodeId } from "@aspenjs/api/internal";
-import { ifPresent, makeDirectory, replaceFile } from "@aspenjs/runtime/internal/fs";
 import { readSmallFile, TICKET_FILE_NAME } from "@aspenjs/operator/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { ifPresent, ignoreInGit, makeDirectory, replaceFile } from "@aspenjs/runtime/internal/fs";
 
 /** What a node keeps in its data directory. */
 export const NODE_DATA_NAMES: readonly string[] = ["identity.json", "log", "state"];
@@ -50,6 +50,12 @@ export class ClusterDirectory {
 
   async make(): Promise<void> {
     await makeDirectory(this.root);
+  }
+
+  /** Not with `*`, because `--data` may name a directory that has files of the user. */
+  hideFromGit(): Promise<void> {
+    const files = ["cluster.json", "cluster.secret", TICKET_FILE_NAME].flatMap((name) => [name, `${name}.new*`]);
+    return ignoreInGit(this.root, [...files, "up.lock.*", "[1-9]/"]);
   }
 
   /** Whether the directory itself holds the data of a node, which was started without `aspen up`. */

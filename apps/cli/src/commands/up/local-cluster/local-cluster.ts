@@ -85,6 +85,7 @@ export class LocalCluster {
     });
     try {
       const plan = await updatePlan(options);
+      await directory.hideFromGit();
       const stored = await readOrCreateSecretFile(directory.secretPath, createSystemRandom());
       const secret = await directory.presentSecret(stored, plan);
       return new LocalCluster(options, plan, secret, unlock);
