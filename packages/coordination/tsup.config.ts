@@ -4,6 +4,8 @@ export default defineConfig({
   entry: {
     index: "src/index.ts",
     internal: "src/internal.ts",
+    "platform/node/queue": "src/platform/node/queue.ts",
+    "platform/portable/queue": "src/platform/portable/queue.ts",
     "platform/node/cron": "src/platform/node/cron.ts",
     "platform/portable/cron": "src/platform/portable/cron.ts",
   },

@@ -16,11 +16,13 @@ export default defineConfig({
     "platform/node/assertions": "src/platform/node/assertions.ts",
     "platform/node/bytes": "src/platform/node/bytes.ts",
     "platform/node/crypto": "src/platform/node/crypto.ts",
+    "platform/node/process": "src/platform/node/process.ts",
     "platform/node/time": "src/platform/node/time.ts",
     "platform/portable/assertions": "src/platform/portable/assertions.ts",
     "platform/portable/bytes": "src/platform/portable/bytes.ts",
     "platform/portable/crypto": "src/platform/portable/crypto.ts",
     "platform/portable/noise": "src/platform/portable/noise.ts",
+    "platform/portable/process": "src/platform/portable/process.ts",
     "platform/portable/time": "src/platform/portable/time.ts",
   },
   // The user's runtime or bundler chooses the platform. The build contains what it uses of noble.

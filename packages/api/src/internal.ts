@@ -84,3 +84,5 @@ export { frozenMap } from "./views/subscriptions/frozen-map.ts";
 export { Notifier } from "./views/subscriptions/notifier.ts";
 export { durationUntil, epochMsOf, hasDates, withDurations } from "./writes/dates.ts";
 export { assertNoSurplus, limitArguments, STORE_ARGUMENTS } from "./arguments/surplus.ts";
+export { withoutSorting } from "./views/codecs/json-codec.ts";
+export { elapsedMs, now, type Moment } from "./views/leases/renewed-lease.ts";

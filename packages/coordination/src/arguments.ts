@@ -1,3 +1,4 @@
+import { limits } from "@aspenjs/api";
 import { assertKnownOptions } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 
@@ -17,4 +18,33 @@ export function assertFunction(what: string, value: unknown): void {
 /** For callers without type checks, whose misspelled option would be ignored. @throws AspenError `invalid_request` */
 export function assertOptions(options: unknown, names: readonly string[]): void {
   if (options !== undefined) assertKnownOptions(options, names, `(…, { ${names.join(", ")} })`);
+}
+
+/** A time that a program has computed may have a fraction, and a wait may be over. @throws AspenError `invalid_request` */
+export function wholeMs(what: string, value: unknown, min = 0, max: number = limits.leaseTtlMsMax): number {
+  const ms = typeof value === "number" ? Math.max(0, Math.ceil(value)) : Number.NaN;
+  if (ms >= min && ms <= max) return ms;
+  throw new AspenError("invalid_request", `${what} must be a number of milliseconds from ${min} to ${max}`, {
+    details: { min, max },
+  });
+}
+
+/** @throws AspenError `invalid_request` */
+export function assertOneOf(what: string, value: unknown, allowed: readonly unknown[]): void {
+  if (allowed.includes(value)) return;
+  throw new AspenError(
+    "invalid_request",
+    `${what} is one of ${allowed.map((each) => JSON.stringify(each)).join(", ")}`,
+  );
+}
+
+/** For `close` and `release`. As listeners they get events and names of signals, so only options are refused. */
+export function refusalOfOptions(name: string, given: ArrayLike<unknown>): Promise<never> | undefined {
+  // An object literal of any realm.
+  const isOptions = (value: unknown): boolean => value?.constructor?.name === "Object" || value instanceof AbortSignal;
+  if (!Array.from(given).some(isOptions)) return undefined;
+  const details = { outcome: "not_applied" };
+  return Promise.reject(
+    new AspenError("invalid_request", `${name} takes no options, and would ignore them`, { details }),
+  );
 }

@@ -2,24 +2,32 @@
  * Waits for changes of keys. A client has at most 1,000 watches, so a store gets only a few narrow ones,
  * which wake nobody else. All further waits of one kind of primitive share one wide watch.
  */
-import type { KeyChange, KeyValueStore, Revision, WatchBatch, WatchFilter } from "@aspenjs/api";
+import {
+  compareKeys,
+  type KeyChange,
+  type KeyValueStore,
+  type Revision,
+  type WatchBatch,
+  type WatchFilter,
+} from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
 import type { Context } from "./context.ts";
 import { AnySignal, throwIfAborted, unlessAborted } from "./signals.ts";
 
-const NARROW_WATCHES_MAX = 32;
+/** Queues get more, because their wide watch carries every job. */
+const NARROW_WATCHES_MAX = { queues: 384, others: 32 };
 /** A wait joins a wide watch a moment after its read. These revisions cover that moment. */
 const RECENT_BATCHES_MAX = 1_000;
 
 export interface ChangeRequest {
-  /** The first and the last key. They are equal, or differ only in ASCII text after their last "/". */
+  /** The first and the last key. They are equal, or differ only after the last "/" of the first. */
   readonly first: string;
   readonly last: string;
   /** The revision of the read that the caller relies on. */
   readonly afterRevision: Revision;
   readonly signal: AbortSignal;
   /** Gets the changes of each revision, until it returns `true`. Default: the first change ends the wait. */
-  readonly isDone?: (changes: readonly KeyChange[]) => boolean;
+  readonly isDone?: (changes: readonly KeyChange[], revision: Revision) => boolean;
 }
 
 /**
@@ -47,21 +55,22 @@ interface Reader extends PromiseWithResolvers<Revision | undefined> {
 }
 
 interface Feeds {
-  narrowCount: number;
+  readonly narrowCounts: typeof NARROW_WATCHES_MAX;
   readonly wide: Map<string, Feed>;
 }
 
 const FEEDS = new WeakMap<KeyValueStore, Feeds>();
 
 function feedFor({ origin, prefix }: Context, { first, last, afterRevision }: ChangeRequest): Feed {
-  const feeds = FEEDS.get(origin) ?? { narrowCount: 0, wide: new Map<string, Feed>() };
+  const feeds = FEEDS.get(origin) ?? { narrowCounts: { queues: 0, others: 0 }, wide: new Map<string, Feed>() };
   FEEDS.set(origin, feeds);
-  if (feeds.narrowCount < NARROW_WATCHES_MAX) {
-    feeds.narrowCount += 1;
-    const filter = { kind: "range", start: first, end: `${last}\u0000` } as const;
-    return new Feed(origin, filter, afterRevision, () => (feeds.narrowCount -= 1));
-  }
   const ofKind = first.slice(0, first.indexOf("/", prefix.length) + 1);
+  const user = ofKind === `${prefix}queue/` ? "queues" : "others";
+  if (feeds.narrowCounts[user] < NARROW_WATCHES_MAX[user]) {
+    feeds.narrowCounts[user] += 1;
+    const filter = { kind: "range", start: first, end: `${last}\u0000` } as const;
+    return new Feed(origin, filter, afterRevision, () => (feeds.narrowCounts[user] -= 1));
+  }
   const feed =
     feeds.wide.get(ofKind) ??
     new Feed(origin, { kind: "prefix", prefix: ofKind }, afterRevision, () => feeds.wide.delete(ofKind));
@@ -105,7 +114,8 @@ class Feed {
   async #read(store: KeyValueStore, filter: WatchFilter): Promise<void> {
     const { signal } = this.#ending;
     for await (const batch of await store.watch({ filter, fromRevision: this.#knownAfter + 1 }, { signal })) {
-      this.#recent.push(batch);
+      // Nobody joins a narrow watch.
+      if (filter.kind === "prefix") this.#recent.push(batch);
       if (this.#recent.length > RECENT_BATCHES_MAX) this.#knownAfter = this.#recent.shift()?.revision ?? Infinity;
       this.#dispatch(batch);
     }
@@ -116,7 +126,7 @@ class Feed {
     const wanted = new Map<Reader, KeyChange[]>();
     for (const change of changes) {
       const key = keyOf(change);
-      for (const index of [key, folderOf(key)]) {
+      for (const index of indexesOf(key)) {
         for (const reader of this.#readers.get(index) ?? []) {
           if (revision <= reader.request.afterRevision || !isWanted(reader, key)) continue;
           if (wanted.get(reader)?.push(change) === undefined) wanted.set(reader, [change]);
@@ -127,7 +137,7 @@ class Feed {
   }
 
   #deliver(reader: Reader, revision: Revision, changes: readonly KeyChange[]): boolean {
-    if (reader.request.isDone?.(changes) === false) return false;
+    if (reader.request.isDone?.(changes, revision) === false) return false;
     this.#forget(reader);
     reader.resolve(revision);
     return true;
@@ -156,11 +166,18 @@ class Feed {
 }
 
 function isWanted({ request }: Reader, key: string): boolean {
-  return key >= request.first && key <= request.last;
+  return compareKeys(key, request.first) >= 0 && compareKeys(key, request.last) <= 0;
 }
 
 function indexOf({ request: { first, last } }: Reader): string {
   return first === last ? first : folderOf(first);
+}
+
+/** The key and all folders that it is in. */
+function indexesOf(key: string): string[] {
+  const indexes = key.endsWith("/") ? [] : [key];
+  for (let end = key.indexOf("/"); end >= 0; end = key.indexOf("/", end + 1)) indexes.push(key.slice(0, end + 1));
+  return indexes;
 }
 
 export function folderOf(key: string): string {

@@ -1,3 +1,4 @@
+import { thisProcess } from "@aspenjs/runtime/internal";
 import type { KeyValueStore } from "@aspenjs/api";
 import {
   askingWrite,
@@ -6,10 +7,12 @@ import {
   blobReaderOf,
   ClientEnvironment,
   environmentOf,
+  PLATFORM_RANDOM,
   setEnvironment,
   withDurations,
 } from "@aspenjs/api/internal";
 import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
+import { createSystemRandom } from "@aspenjs/runtime/system";
 import { assertOptions } from "./arguments.ts";
 import { escapeName, PREFIX_DEFAULT } from "./names.ts";
 import { Session } from "./session.ts";
@@ -23,7 +26,7 @@ export interface CoordinationOptions {
   readonly ttlMs?: number;
   /** The start of all keys. Default: `coordination/`. */
   readonly prefix?: string;
-  /** Tells people who holds or waits, such as a host name and a process id. Default: a random id. */
+  /** Tells people who holds or waits, such as the name of a service. Default: a random id. */
   readonly label?: string;
   /** Default: the clock of the store's client, or else of the system. If it is given, dates and schedules follow it. */
   readonly clock?: Clock;
@@ -71,8 +74,10 @@ export class Context {
     return this.#closer.signal;
   }
 
-  get label(): string {
-    return this.#label ?? this.#ownId();
+  /** Who holds, waits or works. A run on seeded numbers must be repeatable, so it names no process. */
+  get owner(): { readonly label: string; readonly host?: string; readonly pid?: number } {
+    const isReal = this.random === PLATFORM_RANDOM || this.random.bytes === createSystemRandom().bytes;
+    return { label: this.#label ?? this.#ownId(), ...(isReal && thisProcess()) };
   }
 
   /** Text without "/" that no other call, in any process, returns. */

@@ -1,5 +1,6 @@
 import type { KeyValueStore } from "@aspenjs/api";
 import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
+import { refusalOfOptions } from "./arguments.ts";
 import { Context, type CoordinationOptions } from "./context.ts";
 import { barrier, type Barrier, type BarrierOptions } from "./holds/barrier.ts";
 import type { Claimants } from "./holds/claimants.ts";
@@ -52,7 +53,7 @@ export interface Primitives {
   /** A limit on the rate of calls, shared by all clients. */
   rateLimit(name: string, options: RateLimitOptions): RateLimit;
   /** A queue of jobs, which are stored as JSON unless the options have a codec. */
-  queue<Job = unknown>(name: string, options?: QueueOptions<Job>): Queue<Job>;
+  queue<Job = unknown, Result = unknown>(name: string, options?: QueueOptions<Job>): Queue<Job, Result>;
   /**
    * Runs the function as a strictly serializable transaction, and returns its result. If another client changes what it
    * has read, it runs again, so it should have no other effects. It never runs again after an unknown outcome.
@@ -80,7 +81,7 @@ export interface Coordination extends Primitives, AsyncDisposable {
 export function coordinate(store: KeyValueStore, options?: CoordinationOptions): Coordination {
   assertNoSurplus("coordinate", 2, arguments);
   const context = new Context(store, options);
-  const close = (): Promise<void> => context.close();
+  const close = (...given: unknown[]): Promise<void> => refusalOfOptions("close", given) ?? context.close();
   return { ...primitivesOf(context), close, [Symbol.asyncDispose]: close };
 }
 
@@ -105,15 +106,7 @@ function primitivesOf(context: Context): Primitives {
     counter: (name) => limitArguments(createCounter(context, name), { add: 2, get: 1, reset: 1 }),
     sequence: (name, options) => limitArguments(createSequence(context, name, options), { next: 1 }),
     rateLimit: (name, options) => limitArguments(createRateLimit(context, name, options), { take: 2 }),
-    queue: (name, options) => {
-      const queue = createQueue(context, name, options);
-      limitArguments(queue.dead, { list: 1, retry: 2, remove: 2 });
-      return limitArguments(
-        queue,
-        { add: 2, addMany: 2, remove: 2, counts: 1, untilEmpty: 1, schedule: 3, unschedule: 2, schedules: 1 },
-        { work: 2 },
-      );
-    },
+    queue: (name, options) => createQueue(context, name, options),
     transact: (run, options) => transact(context, run, options),
   };
   return limitArguments(

@@ -17,10 +17,21 @@ export type { BackgroundOptions } from "./report.ts";
 export type { WaitOptions } from "./signals.ts";
 export type { Counter, CounterBounds, Sequence, SequenceOptions } from "./numbers/counter.ts";
 export type { RateLimit, RateLimitOptions, RateLimitResult, TakeOptions } from "./numbers/rate-limit.ts";
-export type { AddedJob, Backoff, JobOptions, JobTarget, RetryOptions } from "./queue/job-options.ts";
+export type { JobError, JobInfo, JobPage, JobState, WorkerInfo } from "./queue/job-info.ts";
+export type {
+  AddedJob,
+  AddOptions,
+  Backoff,
+  JobOptions,
+  JobTarget,
+  KeepOptions,
+  Retention,
+  RetryOptions,
+} from "./queue/job-options.ts";
 export type {
   DeadJob,
   DeadLetters,
+  IntervalOptions,
   JobContext,
   JobFailure,
   Queue,

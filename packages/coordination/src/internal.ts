@@ -10,3 +10,4 @@ export {
   type WorkerListing,
 } from "./queue/queue-listing.ts";
 export { listJobs, type JobListing } from "./queue/job-listing.ts";
+export { errorText } from "./queue/problems.ts";

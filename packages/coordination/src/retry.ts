@@ -18,7 +18,7 @@ export function isOutage(error: unknown): boolean {
 
 /** Whether the cluster has refused a write because it is full. It accepts the write again once data is deleted. */
 export function isFull(error: unknown): boolean {
-  return AspenError.isCode(error, "resource_exhausted") && !error.retryable;
+  return AspenError.isCode(error, "resource_exhausted") && !error.retryable && "limit" in error.details;
 }
 
 /** Waits before a write that a full cluster has refused is sent again, or until the signal aborts. */
@@ -55,4 +55,38 @@ export async function persist<Value>(
     }
     await backOff(timing, failureCount, signal);
   }
+}
+
+/** As `persist`, and also while the cluster is full, which it reports once. */
+export async function persistUntilStored<Value>(
+  timing: Timing,
+  signal: AbortSignal,
+  report: (error: unknown) => void,
+  attempt: () => Promise<Value>,
+): Promise<Value> {
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      return await persist(timing, signal, attempt);
+    } catch (error) {
+      if (!isFull(error)) throw error;
+      if (isFirst) report(error);
+    }
+    await waitForSpace(timing, signal);
+  }
+}
+
+/** Only a page can fail to load code. It reports that once, and keeps trying. */
+export function persistLoading<Code>(
+  timing: Timing,
+  signal: AbortSignal,
+  report: (error: unknown) => void,
+  load: (signal: AbortSignal) => Promise<Code>,
+): Promise<Code> {
+  let failureCount = 0;
+  return persist(timing, signal, () =>
+    load(signal).catch((error: unknown) => {
+      if (failureCount++ === 0 && !signal.aborted) report(error);
+      throw error;
+    }),
+  );
 }

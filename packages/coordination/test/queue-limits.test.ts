@@ -91,7 +91,7 @@ describe("while the cluster has no space", () => {
     await world.advance();
     client.intercept = refuse;
     await world.advance(5_000);
-    expect(await queue.counts()).toMatchObject({ waiting: 0, active: 2 });
+    expect(await queue.counts()).toMatchObject({ waiting: 0, active: 1, dead: 1 });
     client.intercept = undefined;
     await world.settle(queue.untilEmpty());
     expect([errors, await client.co.transact((tx) => tx.get("sum"))]).toEqual([["no room", "no"], "1"]);

@@ -34,17 +34,19 @@ describe("while the answer to a claim is on its way", () => {
     await world.expectClean();
   });
 
-  test("a worker that is paused beyond its lease does not start the job", async () => {
-    const { world, queue } = setUp();
+  test("a worker that is paused beyond its lease does not start a job that another has taken", async () => {
+    const { world, queue, drain } = setUp();
     await world.settle(queue.add(1));
     const paused = world.client();
     const seen = [];
-    // The wall clock shows a suspend, although no timer has fired.
-    afterNext(paused, isClaim, () => (paused.wallOffsetMs += 60_000));
-    const worker = paused.co.queue("q").work((_, { attempt }) => seen.push(attempt));
-    await world.settle(queue.untilEmpty());
+    afterNext(paused, isClaim, () => paused.pause());
+    const worker = paused.co.queue("q").work((job) => seen.push(job));
+    await world.advance();
+    expect(await drain((_, { attempt }) => attempt)).toEqual([2]);
+    paused.resume();
+    await world.advance(1_000);
     await world.settle(worker.close());
-    expect(seen).toEqual([2]);
+    expect(seen).toEqual([]);
     await world.expectClean();
   });
 
@@ -87,7 +89,7 @@ describe("a worker", () => {
     expect(most).toBe(2);
   });
 
-  test("gets all jobs of a killed one, and records them in few writes", async () => {
+  test("gets all jobs of a killed one, and needs two writes for each suspect", async () => {
     const { world, client, queue, drain } = setUp();
     await world.settle(queue.addMany(Array(1_001).fill(0)));
     const killed = world.client();
@@ -95,7 +97,7 @@ describe("a worker", () => {
     await world.advance();
     killed.pause();
     expect(await drain(undefined, { concurrency: 1_001 })).toHaveLength(1_001);
-    expect(client.calls.filter(({ command }) => command !== undefined).length).toBeLessThan(20);
+    expect(client.calls.filter(({ command }) => command !== undefined).length).toBeLessThan(2 * 1_001 + 20);
   });
 
   test("leaves the jobs of one that has started since it listed the workers (QR1)", async () => {
@@ -147,20 +149,6 @@ describe("a worker", () => {
     expect(await queue.counts()).toMatchObject({ waiting: 1, active: 0 });
   });
 
-  test("keeps its job from others while the handler stops after a lost lease", async () => {
-    const { world, client, queue, drain } = setUp();
-    await world.settle(queue.add(1));
-    const events = [];
-    await drain(async (_, { attempt, signal }) => {
-      if (attempt > 1) return events.push("started again");
-      client.wallOffsetMs += 60_000;
-      await new Promise((resolve) => signal.addEventListener("abort", resolve));
-      await sleep(world, 1_000);
-      return events.push("stopped");
-    });
-    expect(events).toEqual(["stopped", "started again"]);
-  });
-
   test("wakes for a delayed job that is due before the one that it waits for", async () => {
     const { world, queue } = setUp();
     const seen = [];
@@ -174,7 +162,7 @@ describe("a worker", () => {
     await world.settle(worker.close());
   });
 
-  test("takes a new lease when the cluster has ended its lease early", async () => {
+  test("keeps its job under a new lease when the cluster has ended its lease early", async () => {
     const { world, client, queue, drain } = setUp();
     await world.settle(queue.add(1));
     const attempts = await drain(async (_, { attempt, tx }) => {
@@ -182,7 +170,7 @@ describe("a worker", () => {
       tx.add("effects", attempt);
       return attempt;
     });
-    expect([attempts, await client.co.transact((tx) => tx.get("effects"))]).toEqual([[1, 2], "2"]);
+    expect([attempts, await client.co.transact((tx) => tx.get("effects"))]).toEqual([[1], "1"]);
   });
 });
 

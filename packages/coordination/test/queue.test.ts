@@ -68,12 +68,13 @@ describe("the order of jobs", () => {
     const jobs = Array.from({ length: 5_000 }, (_, job) => job);
     await world.settle(Promise.all(jobs.map((job) => queue.add(job))));
     const seen = [];
-    let [running, most] = [0, 0];
+    let [running, most, together] = [0, 0, Promise.resolve()];
     const worker = queue.work(
       async (job) => {
         seen.push(job);
         most = Math.max(most, ++running);
-        await Promise.resolve();
+        if (running === 1) together = sleep(world, 1);
+        await together;
         running -= 1;
       },
       { concurrency: 100 },

@@ -107,7 +107,8 @@ export class WatchMultiplexer {
   #assertRoom(): void {
     const { watchesMax: max } = protocolLimits;
     if (this.#watches.size < max) return;
-    throw new AspenError("resource_exhausted", `a client has at most ${max} watches`, { details: { max } });
+    const message = `a client has at most ${max} watches; close some, or watch a common prefix`;
+    throw new AspenError("resource_exhausted", message, { details: { max }, retryable: false });
   }
 
   #onStreamOpened(): void {
@@ -161,7 +162,8 @@ export class WatchMultiplexer {
       watch.lastRefusal = error;
       throw error;
     }
-    watch.onEnded(error);
+    // A new watch has met a limit. One that was open may find room again when a failed node is back.
+    watch.onEnded(failsAlone && watch.isOpening ? new AspenError(code, message, { retryable: false }) : error);
   }
 
   #failAll(error: AspenError): void {

@@ -8,6 +8,9 @@ export interface Claimant {
   readonly token: number;
   /** The `label` of its `Coordination`, or else a random id of it. */
   readonly label: string;
+  /** Its machine and process. A page and release 0.3.0 give neither. */
+  readonly host?: string;
+  readonly pid?: number;
   /** `shared` also stands for permits of a semaphore. */
   readonly mode: "exclusive" | "shared";
   /** Only in a semaphore. */
@@ -28,10 +31,11 @@ export interface Claimants {
 }
 
 export function claimantOf(entry: KeyValueEntry): Claimant {
-  const { isShared, permits, value, label, joinedAtMs } = ticketOf(entry);
+  const { isShared, permits, value, label, host, pid, joinedAtMs } = ticketOf(entry);
   return {
     token: entry.createRevision,
     label: typeof label === "string" ? label : "",
+    ...(typeof host === "string" && typeof pid === "number" ? { host, pid } : {}),
     mode: isShared === true || permits !== undefined ? "shared" : "exclusive",
     ...(typeof permits === "number" ? { permits } : {}),
     ...(value === undefined ? {} : { value }),

@@ -2,6 +2,7 @@ import type { Compare, Revision } from "@aspenjs/api";
 import type { Lease } from "@aspenjs/api/views";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { abandonedError } from "@aspenjs/runtime/internal";
+import { refusalOfOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
 import { persist } from "../retry.ts";
@@ -102,7 +103,9 @@ export class KeyHold implements Hold {
     return this.isHeld ? new Promise((resolve) => (this.#onEnded = resolve)) : Promise.resolve();
   }
 
-  release(): Promise<void> {
+  release(...given: unknown[]): Promise<void> {
+    const refusal = refusalOfOptions("release", given);
+    if (refusal !== undefined) return refusal;
     // A holder that was paused learns of its loss here at the latest. Its listeners may call this method again.
     void this.#grant.lease.isAlive;
     this.#released ??= this.#release();

@@ -34,6 +34,8 @@ export interface Demand {
 export interface Ticket extends Demand {
   readonly id?: string;
   readonly label?: string;
+  readonly host?: string;
+  readonly pid?: number;
   readonly joinedAtMs?: number;
 }
 
@@ -93,7 +95,7 @@ export async function withTicket<Value>(
 ): Promise<Value> {
   const { signal, waitsForHolder, keysOf = (key) => [key] } = request;
   const id = context.uniqueId();
-  const ticket = { ...request.demand, id, label: context.label, joinedAtMs: Math.floor(context.clock.wallMs()) };
+  const ticket = { ...request.demand, id, ...context.owner, joinedAtMs: Math.floor(context.clock.wallMs()) };
   const value = CODEC.encode(ticket as JsonValue);
   let removal: Promise<void> | undefined;
   // The write is not aborted with the call: only its answer tells which key to remove.

@@ -8,7 +8,7 @@ import type { KeyValueEntry, OperationResult, TransactionCommand, TransactionRes
 import { json, openMirror, type Lease, type Mirror } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { abandonedError } from "@aspenjs/runtime/internal";
-import { assertFunction, assertInteger, assertOptions } from "../arguments.ts";
+import { assertFunction, assertInteger, assertOptions, refusalOfOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { isCausedBy, KeyHold, lossOfKey, type Hold } from "../holds/hold.ts";
 import { whole } from "../holds/tickets.ts";
@@ -89,7 +89,7 @@ export function partitions(context: Context, name: string, options: PartitionsOp
       try {
         const mirror = await openMirror(context.store, CODEC, prefix, { signal, onError });
         const member = context.uniqueId();
-        const value = CODEC.encode({ member, label: context.label, joinedAfter: mirror.revision });
+        const value = CODEC.encode({ member, label: context.owner.label, joinedAfter: mirror.revision });
         const key = `${prefix}member/${member}`;
         const presence = await Presence.open(context, { key, value, signal, onError, condition });
         return new Member({ context, name, prefix, count, handler, onError }, { member, mirror, presence, stop });
@@ -144,7 +144,9 @@ class Member implements PartitionMember {
     return held.map(({ partition }) => partition).sort((left, right) => left - right);
   }
 
-  close(): Promise<void> {
+  close(...given: unknown[]): Promise<void> {
+    const refusal = refusalOfOptions("close", given);
+    if (refusal !== undefined) return refusal;
     this.#membership.stop.abort(new AspenError("shutting_down", "the member was closed", { retryable: false }));
     return this.#ended;
   }

@@ -1,7 +1,7 @@
 import { limitArguments } from "@aspenjs/api/internal";
 import { createNamespace, json, openMirror, type Mirror, type MirrorOptions } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { assertOptions } from "../arguments.ts";
+import { assertOptions, refusalOfOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { escapeName } from "../names.ts";
 import { report, type BackgroundOptions } from "../report.ts";
@@ -46,7 +46,7 @@ export function service<Value>(context: Context, name: string): Service<Value> {
         signal: options?.signal,
         onError: (error) => report(`the instance "${id}" of the service "${name}"`, options?.onError, error),
       });
-      const close = (): Promise<void> => presence.close();
+      const close = (...given: unknown[]): Promise<void> => refusalOfOptions("close", given) ?? presence.close();
       const update = async (next: Value, how?: WaitOptions): Promise<void> => {
         assertOptions(how, ["signal"]);
         return presence.update(codec.encode(next), how?.signal);

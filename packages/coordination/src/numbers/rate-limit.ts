@@ -38,8 +38,17 @@ export interface RateLimit {
   take(key?: string, options?: TakeOptions | number): Promise<RateLimitResult>;
 }
 
-export function createRateLimit(context: Context, name: string, rate: RateLimitOptions): RateLimit {
-  const prefix = context.prefixOf("rate-limit", name);
+export interface Buckets {
+  /** The start of their keys. */
+  readonly buckets: string;
+  readonly burst: number;
+  readonly max: number;
+  readonly timeUsOf: (cost: number) => number;
+  readonly callsIn: (us: number) => number;
+}
+
+/** The sizes of the buckets for a rate, in microseconds. @throws AspenError `invalid_request` */
+export function bucketsOf(prefix: string, rate: RateLimitOptions): Buckets {
   assertOptions(rate, ["limit", "perMs", "burst"]);
   assertInteger("perMs of rateLimit(name, { limit, perMs })", rate?.perMs, 1, limits.leaseTtlMsMax);
   const { limit, perMs, burst = limit } = rate;
@@ -56,6 +65,11 @@ export function createRateLimit(context: Context, name: string, rate: RateLimitO
   }
   // A bucket holds the time that it needs to refill. Under a shorter period, that would refuse all calls for the old one.
   const buckets = `${prefix}${Math.round((burst * perMs) / limit)}/`;
+  return { buckets, burst, max, timeUsOf, callsIn: (us) => Math.floor((us * periodCalls) / periodUs) };
+}
+
+export function createRateLimit(context: Context, name: string, rate: RateLimitOptions): RateLimit {
+  const { buckets, burst, max, timeUsOf, callsIn } = bucketsOf(context.prefixOf("rate-limit", name), rate);
   return {
     take: async (key, given = {}) => {
       const options = typeof given === "number" ? { cost: given } : given;
@@ -67,7 +81,7 @@ export function createRateLimit(context: Context, name: string, rate: RateLimitO
       const { isAdded, number } = await addTo(context, { key: bucket, amount, max, isDraining: true }, signal);
       return {
         ok: isAdded,
-        remaining: Math.max(0, Math.min(burst, Math.floor(((max - number) * periodCalls) / periodUs))),
+        remaining: Math.max(0, Math.min(burst, callsIn(max - number))),
         retryAfterMs: isAdded ? 0 : Math.ceil((number + amount - max) / 1_000),
       };
     },

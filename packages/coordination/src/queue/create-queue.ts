@@ -1,40 +1,85 @@
+import { loadQueue } from "#platform/queue";
 import type { OperationResult } from "@aspenjs/api";
+import { limitArguments } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
-import { assertOptions } from "../arguments.ts";
+import { assertOneOf, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { AnySignal, type WaitOptions } from "../signals.ts";
-import { countFitting, transaction, writeBatched } from "../transactions/write-batcher.ts";
-import { createDeadLetters } from "./dead-letters.ts";
-import { follow } from "./follow.ts";
-import type { AddedJob } from "./job-options.ts";
-import { countJobs } from "./queue-counts.ts";
-import { generatedId, prefixRange } from "./queue-keys.ts";
-import { QueueParts, setParts, type NewJob } from "./queue-parts.ts";
-import type { Queue, QueueOptions } from "./queue.ts";
+import { countFitting, writeBatched } from "../transactions/write-batcher.ts";
+import type { AddedJob, AddOptions } from "./job-options.ts";
+import { generatedId } from "./queue-keys.ts";
+import { JOB_OPTIONS, QueueParts, setParts, type NewJob } from "./queue-parts.ts";
+import type { Queue, QueueOptions, WorkOptions } from "./queue.ts";
 import { createSchedules } from "./schedules/schedules.ts";
-import { jobOf } from "./stored-job.ts";
 import { startWorker } from "./worker/worker.ts";
+import type * as OnDemand from "./on-demand.ts";
 
-export function createQueue<Job>(context: Context, name: string, queueOptions?: QueueOptions<Job>): Queue<Job> {
+const ADD_OPTIONS = [...JOB_OPTIONS, "replace"];
+
+export function createQueue<Job, Result>(
+  context: Context,
+  name: string,
+  queueOptions?: QueueOptions<Job>,
+): Queue<Job, Result> {
   const parts = new QueueParts(context, name, queueOptions);
-  const queue: Queue<Job> = {
+  const onDemand =
+    <Given extends unknown[], Value>(
+      pick: (code: typeof OnDemand) => (parts: QueueParts<Job>, ...given: Given) => Promise<Value>,
+    ) =>
+    async (...given: Given): Promise<Value> =>
+      pick(await loadQueue(context.closing, (given.at(-1) as WaitOptions | undefined)?.signal))(parts, ...given);
+  const queue: Queue<Job, Result> = {
     name,
-    dead: createDeadLetters(parts),
-    add: async (job, options) => {
-      const { id, steps } = parts.newJob(job, options);
-      const [result] = await writeBatched(context, steps, options?.signal);
-      return addedJob(id, result);
+    dead: {
+      list: onDemand((code) => code.listDead<Job>),
+      retry: onDemand((code) => code.retryDead),
+      retryAll: onDemand((code) => code.retryAllDead),
+      remove: onDemand((code) => code.removeDead),
     },
+    add: (job, options) => add(parts, job, options),
     addMany: (jobs, options) => addMany(parts, jobs, options),
-    work: (handler, options) => startWorker(parts, handler, options),
-    remove: (id, options) => remove(parts, id, options),
-    counts: (options) => countJobs(parts, options),
-    untilEmpty: (options) => untilEmpty(parts, options),
+    work: (handler, options) => startWorker(parts, handler, options as WorkOptions<Job>),
+    get: onDemand((code) => code.getJob<Job, Result>),
+    result: onDemand((code) => code.awaitResult<Result>),
+    list: onDemand((code) => code.listState<Job, Result>),
+    count: onDemand((code) => code.countOne),
+    counts: onDemand((code) => code.countJobs),
+    workers: onDemand((code) => code.listWorkers),
+    remove: onDemand((code) => code.removeJob),
+    cancel: onDemand((code) => code.cancelJob),
+    wake: onDemand((code) => code.wakeJob),
+    clear: onDemand((code) => code.clearJobs),
+    pause: onDemand((code) => code.pauseQueue),
+    resume: onDemand((code) => code.resumeQueue),
+    isPaused: onDemand((code) => code.isPaused),
+    untilEmpty: onDemand((code) => code.untilEmpty),
     ...createSchedules(parts),
   };
   setParts(queue, parts);
-  return queue;
+  limitArguments(queue.dead, { list: 1, retry: 2, retryAll: 1, remove: 2 });
+  limitArguments(queue, { get: 2, result: 2, list: 2, count: 2, counts: 1, workers: 1, isPaused: 1, untilEmpty: 1 });
+  limitArguments(queue, { add: 2, addMany: 2, remove: 2, cancel: 2, wake: 2, clear: 1, pause: 1, resume: 1 });
+  return limitArguments(queue, { schedule: 3, unschedule: 2, schedules: 1 }, { work: 2 });
+}
+
+async function add<Job>(parts: QueueParts<Job>, job: Job, options: AddOptions | undefined): Promise<AddedJob> {
+  assertOptions(options, ADD_OPTIONS);
+  const { replace, ...others } = options ?? {};
+  const { id, steps } = parts.newJob(job, options && others);
+  const { signal } = others;
+  const call = signal === undefined ? {} : { signal };
+  if (replace !== undefined) {
+    assertOneOf("replace", replace, ["waiting", "always"]);
+    if (others.id === undefined || others.once === true) {
+      throw new AspenError("invalid_request", "replace needs an id, and excludes once");
+    }
+    return (await loadQueue(signal)).replaceJob(parts, { id: others.id, steps, replace }, call);
+  }
+  for (;;) {
+    const added = addedJob(id, (await writeBatched(parts.context, steps, signal))[0]);
+    if (added.isAdded || !(await (await loadQueue(signal)).buryIfLost(parts, added.id, call))) return added;
+  }
 }
 
 function addedJob(id: string | undefined, result: OperationResult | undefined): AddedJob {
@@ -76,40 +121,4 @@ async function addMany<Job>(
     any.detach();
   }
   return added;
-}
-
-async function remove<Job>({ context, keys }: QueueParts<Job>, id: string, options?: WaitOptions): Promise<boolean> {
-  assertOptions(options, ["signal"]);
-  const lookUp = { kind: "scan", range: prefixRange(keys.idPrefix(id)), limit: 1 } as const;
-  let [idEntry] = (await context.store.scan({ range: lookUp.range, limit: 1 }, options)).entries;
-  for (;;) {
-    const removals = keys.remove(id, idEntry?.key, idEntry === undefined ? {} : jobOf(idEntry.value).header);
-    const { results } = await context.store.write(transaction([...removals, lookUp]), options);
-    if (results.some((result) => result.kind === "transaction" && result.succeeded)) return true;
-    const found = results.at(-1);
-    assert(found?.kind === "scan", "a step has a result of its kind");
-    if (found.entries[0] === undefined || found.entries[0].key === idEntry?.key) return false;
-    // A retry has given the job another key in the meantime.
-    [idEntry] = found.entries;
-  }
-}
-
-/** Watches only the job that is last in line, so that a busy queue does not report all its changes. */
-async function untilEmpty<Job>({ context, keys }: QueueParts<Job>, options?: WaitOptions): Promise<void> {
-  assertOptions(options, ["signal"]);
-  const any = new AnySignal(options?.signal, context.closing);
-  const { signal } = any;
-  try {
-    await follow(context, signal, {
-      read: async () => {
-        const request = { range: prefixRange(keys.jobs), limit: 1, reverse: true, keysOnly: true };
-        const { entries, revision } = await context.store.scan(request, { signal });
-        const key = entries[0]?.key;
-        return key === undefined ? undefined : { filter: { kind: "key", key }, fromRevision: revision + 1 };
-      },
-      onBatch: () => "read",
-    });
-  } finally {
-    any.detach();
-  }
 }

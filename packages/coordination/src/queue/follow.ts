@@ -1,37 +1,48 @@
-import type { WatchBatch, WatchRequest } from "@aspenjs/api";
-import { AspenError } from "@aspenjs/runtime";
+import type { KeyChange, Revision } from "@aspenjs/api";
+import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
 import { backOff, isOutage } from "../retry.ts";
-import { throwIfAborted } from "../signals.ts";
+import { AnySignal, throwIfAborted, unlessAborted } from "../signals.ts";
 
 export interface Follower {
-  /** Looks at the store, at the start and whenever changes may have been missed. `undefined` ends the following. */
-  read(): Promise<WatchRequest | undefined>;
-  /** @returns `read` to end the watch and look at the store again */
-  onBatch(batch: WatchBatch): "read" | undefined | Promise<undefined>;
+  /**
+   * Looks at the store, at the start and whenever changes may have been missed.
+   * @returns the key to watch, or a folder, which ends with "/". `undefined` ends the following.
+   */
+  read(): Promise<{ readonly key: string; readonly revision: Revision } | undefined>;
+  /** Without it, each change leads to another `read`. */
+  readonly onChanges?: (changes: readonly KeyChange[], revision: Revision) => Promise<void> | void;
 }
 
 /** Reads, then watches from there, through outages and gaps. @throws AspenError if the signal aborts, or for a refusal */
-export async function follow(context: Context, signal: AbortSignal, follower: Follower): Promise<void> {
+export async function follow(context: Context, signal: AbortSignal | undefined, follower: Follower): Promise<void> {
+  const { onChanges } = follower;
   for (let failureCount = 0; ;) {
-    throwIfAborted(signal);
+    const any = new AnySignal(signal, context.closing);
+    const failed = Promise.withResolvers<never>();
+    let handled = Promise.resolve();
+    const isDone = (changes: readonly KeyChange[], revision: Revision): boolean => {
+      failureCount = 0;
+      handled = handled.then(() => onChanges?.(changes, revision)).catch(failed.reject);
+      return onChanges === undefined;
+    };
     try {
-      const request = await follower.read();
-      if (request === undefined) return;
-      const watch = await context.store.watch(request, { signal });
-      try {
-        for await (const batch of watch) {
-          failureCount = 0;
-          if ((await follower.onBatch(batch)) === "read") break;
-        }
-      } finally {
-        await watch.close();
+      throwIfAborted(any.signal);
+      const seen = await unlessAborted(follower.read(), any.signal);
+      if (seen === undefined) return;
+      const { key: first, revision: afterRevision } = seen;
+      const last = first.endsWith("/") ? `${first}\u{10ffff}` : first;
+      const changed = untilChanged(context, { first, last, afterRevision, signal: any.signal, isDone });
+      if ((await Promise.race([changed, failed.promise])) === undefined) {
+        await backOff(context, failureCount++, any.signal);
       }
     } catch (error) {
-      throwIfAborted(signal);
-      const isGap = AspenError.isCode(error, "lagged") || AspenError.isCode(error, "compacted");
-      if (!isGap && !isOutage(error)) throw error;
-      await backOff(context, failureCount++, signal);
+      throwIfAborted(any.signal);
+      if (!isOutage(error)) throw error;
+      await backOff(context, failureCount++, any.signal);
+    } finally {
+      any.abort();
+      await handled;
     }
   }
 }

@@ -4,7 +4,7 @@ import { environmentOf } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
 import { escapeName, PREFIX_DEFAULT } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
-import { isLost, readJob } from "./dead-letters.ts";
+import { isLost, readJob } from "./jobs/find.ts";
 import { generatedId, prefixRange, QueueKeys } from "./queue-keys.ts";
 
 export interface JobListing {

@@ -19,7 +19,9 @@ export interface RetryOptions {
 export interface JobOptions extends RetryOptions, WaitOptions {
   /** While a job with this id waits or runs, no other is added. At most 256 bytes. Default: a new id. */
   readonly id?: string;
-  /** The job does not start before this much of the cluster's time has passed. */
+  /** With an `id`: the job is not added either while one with this id is kept as completed, cancelled or dead. */
+  readonly once?: boolean;
+  /** The job does not start before this much of the cluster's time has passed. A negative number means now. */
   readonly delayMs?: number;
   /** In place of `delayMs`: a date by the clocks of the cluster, or milliseconds since 1970. The past means now. */
   readonly runAt?: Date | number;
@@ -27,6 +29,26 @@ export interface JobOptions extends RetryOptions, WaitOptions {
   readonly priority?: number;
   /** The jobs of a group run one at a time, in the order in which they were added. At most 256 bytes. */
   readonly group?: string;
+}
+
+/** The options of `add`. */
+export interface AddOptions extends JobOptions {
+  /** Replaces the job with the same `id`: only if that has not started (`waiting`), or `always`, which aborts one that runs. */
+  readonly replace?: "waiting" | "always";
+}
+
+/** Jobs are deleted when they exceed either bound, the oldest first. */
+export interface Retention {
+  readonly ageMs?: number;
+  readonly count?: number;
+}
+
+/** Which jobs are kept after their end. A worker without these options follows those of the job's producer. */
+export interface KeepOptions {
+  /** Also for cancelled jobs, which are counted apart. Default: none is kept. */
+  readonly completed?: Retention;
+  /** Default: all are kept. */
+  readonly dead?: Retention;
 }
 
 /** The result of adding a job. */

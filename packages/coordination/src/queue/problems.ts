@@ -1,10 +1,16 @@
+import { AspenError } from "@aspenjs/runtime";
+import type { JobError } from "./job-info.ts";
+
 const MESSAGE_LENGTH_MAX = 2_000;
+/** For all texts of an error together. A full cluster lets a failed job grow by 8 KiB. */
+const REASON_LENGTH_MAX = 5_000;
+const ERRORS_MAX = 10;
 
 /** A handler may throw anything. */
 export function messageOf(error: unknown): string {
   let message: string;
   try {
-    const shown = error instanceof Error ? error.message : error;
+    const shown = isError(error) ? error.message : error;
     message = typeof shown === "string" ? shown : (JSON.stringify(shown) ?? String(shown));
   } catch {
     message = "a value that cannot be shown was thrown";
@@ -12,7 +18,66 @@ export function messageOf(error: unknown): string {
   return message.slice(0, MESSAGE_LENGTH_MAX).toWellFormed();
 }
 
+/** Also for one of another realm, as under Jest. */
+function isError(value: unknown): value is Error {
+  return value instanceof Error || Object.prototype.toString.call(value) === "[object Error]";
+}
+
+export function asError(thrown: unknown): Error {
+  return isError(thrown) ? thrown : new Error(messageOf(thrown), { cause: thrown });
+}
+
+/** What is stored of an error. Each text gets at most a third of the room that is left, so the causes have some too. */
+export function reasonOf(thrown: unknown): JobError {
+  const seen = new Set<unknown>();
+  let room = REASON_LENGTH_MAX;
+  const cut = (text: unknown): string => {
+    const kept = messageOf(text)
+      .slice(0, room / 3)
+      .toWellFormed();
+    room -= kept.length;
+    return kept;
+  };
+  const inner = (error: unknown): JobError[] =>
+    error === undefined || seen.has(error) || seen.size >= ERRORS_MAX ? [] : [describe(error)];
+  const describe = (error: unknown): JobError => {
+    seen.add(error);
+    const plain = { name: "Error", message: cut(error) };
+    if (!isError(error)) return plain;
+    try {
+      const { name, stack, code, errors } = error as Error & { code?: unknown; errors?: unknown };
+      const own = { ...plain, name: cut(name), ...(code !== undefined && { code: cut(code) }) };
+      // A long message must not push the frames out. Inner errors keep only their first frames.
+      const lines = stack
+        ?.replace(error.message, () => plain.message.slice(0, 200))
+        .split("\n", error === thrown ? 50 : 4);
+      const place = lines && { stack: cut(lines.join("\n")) };
+      const [cause] = inner(error.cause);
+      return {
+        ...own,
+        ...place,
+        ...(cause && { cause }),
+        ...(Array.isArray(errors) && { errors: errors.flatMap(inner) }),
+      };
+    } catch {
+      // One of its getters has thrown.
+      return plain;
+    }
+  };
+  return describe(thrown);
+}
+
+/** The error with its stack and its causes, on many lines. */
+export function errorText({ name, message, stack = "", cause, errors = [] }: JobError): string {
+  const head = stack !== "" && stack.includes(message) ? stack : `${name}: ${message}\n${stack}`.trimEnd();
+  return [head, ...errors.concat(cause ?? []).map((inner) => `caused by ${errorText(inner)}`)].join("\n");
+}
+
 /** Names and messages are quoted, because they may have control characters. */
 export function warnOf(queueName: string, problem: string, error: unknown): void {
-  globalThis.console.warn(`aspen: queue ${JSON.stringify(queueName)}: ${problem}: ${JSON.stringify(messageOf(error))}`);
+  const lines = isError(error) && !(error instanceof AspenError) ? errorText(reasonOf(error)).split("\n") : [];
+  const details = lines.map((line) => `\n  ${line.replaceAll(/\p{Cc}/gu, " ")}`).join("");
+  globalThis.console.warn(
+    `aspen: queue ${JSON.stringify(queueName)}: ${problem}: ${JSON.stringify(messageOf(error))}${details}`,
+  );
 }

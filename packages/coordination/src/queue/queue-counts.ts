@@ -6,11 +6,12 @@ import { assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import type { WaitOptions } from "../signals.ts";
 import { transaction } from "../transactions/write-batcher.ts";
+import type { JobState } from "./job-info.ts";
 import { prefixRange, type QueueKeys } from "./queue-keys.ts";
 import type { QueueCounts } from "./queue.ts";
 import { jobOf } from "./stored-job.ts";
 
-interface Subject {
+export interface Subject {
   readonly context: Pick<Context, "store" | "clock">;
   readonly keys: QueueKeys;
 }
@@ -45,7 +46,7 @@ export async function countJobs(subject: Subject, options?: WaitOptions): Promis
     const time = results.at(-1);
     assert(time?.kind === "move", "a step has a result of its kind");
     const totals = results.map((result) => (result.kind === "scan" ? result.count : 0));
-    return withDelayed(totals, await countDelayed(subject, () => time.logTimeMs, options));
+    return withDelayed(totals, await countState(subject, "delayed", options, time.logTimeMs));
   } catch (error) {
     if (!AspenError.isCode(error, "forbidden")) throw error;
     return estimateCounts(subject, options);
@@ -54,15 +55,14 @@ export async function countJobs(subject: Subject, options?: WaitOptions): Promis
 
 /** Only reads. The states are counted one after the other, and wall clocks tell which jobs are delayed. */
 export async function estimateCounts(subject: Subject, options?: WaitOptions): Promise<QueueCounts> {
-  const { store, clock } = subject.context;
-  const totals = await Promise.all(stateRanges(subject.keys).map((range) => count(store, range, options)));
-  const logTimeOf = ({ key, value }: KeyValueEntry): number => {
-    const { at, delayMs = 0 } = jobOf(value).header;
-    return delayMs === 0
-      ? Infinity
-      : (stampOf(key)?.dueMs ?? 0) - delayMs + Math.max(0, Math.floor(clock.wallMs() - at));
-  };
-  return withDelayed(totals, await countDelayed(subject, logTimeOf, options));
+  const { store } = subject.context;
+  const totals = await Promise.all(stateRanges(subject.keys).map((range) => countKeys(store, range, options)));
+  return withDelayed(totals, await countState(subject, "delayed", options));
+}
+
+function estimateLogTime({ key, value }: KeyValueEntry, wallMs: number): number {
+  const { at, delayMs = 0 } = jobOf(value).header;
+  return delayMs === 0 ? Infinity : (stampOf(key)?.dueMs ?? 0) - delayMs + Math.max(0, Math.floor(wallMs - at));
 }
 
 function stateRanges({ waiting, blocked, active, dead }: QueueKeys): KeyRange[] {
@@ -74,26 +74,68 @@ function withDelayed([inLine = 0, blocked = 0, active = 0, dead = 0]: readonly n
   return { waiting: inLine - delayed + blocked, delayed, active, dead };
 }
 
-/** @param logTimeOf gets the last job of a lane */
-async function countDelayed(
-  { context: { store }, keys }: Subject,
-  logTimeOf: (last: KeyValueEntry) => number,
-  options: WaitOptions | undefined,
-): Promise<number> {
-  let delayed = 0;
-  for (let end = keys.waiting + BEHIND_STAMPS; ;) {
-    const range = { kind: "range", start: keys.waiting, end } as const;
-    const [last] = (await store.scan({ range, limit: 1, reverse: true }, options)).entries;
-    if (last === undefined) return delayed;
-    const dueMs = stampOf(last.key)?.dueMs;
-    end = dueMs === undefined ? last.key : last.key.slice(0, -STAMP_LENGTH);
-    const logTimeMs = Math.max(logTimeOf(last), 0);
-    if (dueMs === undefined || dueMs <= logTimeMs) continue;
-    const start = end + formatStamp({ dueMs: logTimeMs + 1, revision: 0, position: 0 });
-    delayed += await count(store, { kind: "range", start, end: end + BEHIND_STAMPS }, options);
-  }
+export type Span = Extract<KeyRange, { readonly kind: "range" }>;
+
+export function spanOf(start: string, end: string = prefixEnd(start) ?? start): Span {
+  return { kind: "range", start, end };
 }
 
-async function count(store: KeyValueStore, range: KeyRange, options: WaitOptions | undefined): Promise<number> {
+/** What is left of a prefix without these spans, which are in order. */
+export function spansBetween(prefix: string, spans: readonly Span[]): Span[] {
+  const starts = [prefix, ...spans.map(({ end }) => end)];
+  return starts.map((start, position) => spanOf(start, spans[position]?.start ?? prefixEnd(prefix)));
+}
+
+/** Where the jobs of a state are, in the order of keys. Without the log time, wall clocks tell which jobs are delayed. */
+export async function spansOf(
+  subject: Subject,
+  state: JobState,
+  options?: WaitOptions,
+  logTimeMs?: number,
+): Promise<Span[]> {
+  const { context, keys } = subject;
+  if (state !== "waiting" && state !== "delayed") {
+    return [spanOf(state === "active" ? keys.active : `${keys.prefix}${state}/`)];
+  }
+  const delayed: Span[] = [];
+  for (let end = keys.waiting + BEHIND_STAMPS; ;) {
+    const [last] = (await context.store.scan({ range: spanOf(keys.waiting, end), limit: 1, reverse: true }, options))
+      .entries;
+    if (last === undefined) break;
+    const dueMs = stampOf(last.key)?.dueMs;
+    end = dueMs === undefined ? last.key : last.key.slice(0, -STAMP_LENGTH);
+    const nowMs = Math.max(logTimeMs ?? estimateLogTime(last, context.clock.wallMs()), 0);
+    if (dueMs === undefined || dueMs <= nowMs) continue;
+    delayed.unshift(spanOf(end + formatStamp({ dueMs: nowMs + 1, revision: 0, position: 0 }), end + BEHIND_STAMPS));
+  }
+  return state === "delayed" ? delayed : [spanOf(keys.blocked), ...spansBetween(keys.waiting, delayed)];
+}
+
+export async function countState(
+  subject: Subject,
+  state: JobState,
+  options?: WaitOptions,
+  logTimeMs?: number,
+): Promise<number> {
+  let sum = 0;
+  for (const span of await spansOf(subject, state, options, logTimeMs)) {
+    sum += await countKeys(subject.context.store, span, options);
+  }
+  return sum;
+}
+
+/** Only a write tells it. */
+export async function readLogTime({ context, keys }: Subject, options?: WaitOptions): Promise<number> {
+  const [time] = (await context.store.write(transaction([{ kind: "move", from: keys.waiting, limit: 0 }]), options))
+    .results;
+  assert(time?.kind === "move", "a step has a result of its kind");
+  return time.logTimeMs;
+}
+
+export async function countKeys(
+  store: KeyValueStore,
+  range: KeyRange,
+  options: WaitOptions | undefined,
+): Promise<number> {
   return (await store.scan({ range, limit: 0 }, options)).count;
 }

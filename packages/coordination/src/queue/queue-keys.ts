@@ -7,7 +7,10 @@
  *     job-ids/ID/STAMP               the id is taken; the stamp follows that of the job
  *     groups/GROUP                   one job of the group is waiting or active
  *     returns/STAMP                  how often a worker has returned this large job before it could read its header
- *     dead/ID/STAMP, schedules/ID
+ *     job-data/ORIGIN/…              the steps and the status of a job; the origin is a stamp that it has had
+ *     wakes/STAMP                    the job was woken while it was active
+ *     completed/ORDER/ID, cancelled/ORDER/ID   a job that is kept; `ended-ids/ID` names the last one with its id
+ *     dead/ID/STAMP, schedules/ID, paused, rate/…
  *     workers/WORKER, turns/WORKER/NUMBER/, totals/WORKER   bound to the worker's lease
  *
  * Invariants
@@ -15,7 +18,7 @@
  * QK2  A job under `jobs/` has a key under `job-ids/` exactly when its header has an id. Grouped jobs always have one.
  * QK3  `groups/GROUP` exists exactly when one job of the group is waiting or active, and there is never a second.
  */
-import type { AppendStep, Compare, KeyRange, RangeCompare, TransactionOperation } from "@aspenjs/api";
+import type { AppendStep, Compare, KeyRange, KeyValueEntry, RangeCompare, TransactionOperation } from "@aspenjs/api";
 import { formatStamp, STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
 import { escapeName } from "../names.ts";
 import { transaction } from "../transactions/write-batcher.ts";
@@ -24,8 +27,8 @@ import { storedValue, type JobHeader, type StoredJob } from "./stored-job.ts";
 export const PRIORITY_MAX = 1_000;
 /** For the next job of a group, whose priority and delay the step that frees it cannot know. A worker sorts it in. */
 export const UNSORTED_LANE = "!/";
-const NO_BYTES = new Uint8Array();
-const GENERATED_ID = /^\d{4}-[0-9a-z]{22}$/;
+export const NO_BYTES = new Uint8Array();
+export const GENERATED_ID = /^\d{4}-[0-9a-z]{22}$/;
 
 export function prefixRange(prefix: string): KeyRange {
   return { kind: "prefix", prefix };
@@ -37,6 +40,23 @@ export function exists(key: string): Compare {
 
 export function isAbsent(key: string): Compare {
   return { key, target: "version", operator: "=", number: 0 };
+}
+
+export function isUnchanged(key: string, modRevision = 0): Compare {
+  return { key, target: "modRevision", operator: "=", number: modRevision };
+}
+
+export function moveOne(from: string, to: string): TransactionOperation {
+  return { kind: "move", from, to, limit: 1, keysOnly: true };
+}
+
+export function stampIn(key: string): string {
+  return key.slice(-STAMP_LENGTH);
+}
+
+/** The origin of a job's data, if it may have any: a worker that has crashed could not write it into the header. */
+export function originOf({ key, version }: KeyValueEntry, header: JobHeader): string | undefined {
+  return header.origin ?? (version > 1 ? stampIn(key) : undefined);
 }
 
 export function isEmpty(prefix: string): RangeCompare {
@@ -54,7 +74,7 @@ export function nearStamp(key: string, offset: 1 | -1): string | undefined {
   return stamp && formatStamp({ ...stamp, position: stamp.position + offset });
 }
 
-function laneOf(priority = 0): string {
+export function laneOf(priority = 0): string {
   return `${String(PRIORITY_MAX - priority).padStart(4, "0")}/`;
 }
 
@@ -70,6 +90,8 @@ export class QueueKeys {
   readonly workers: string;
   readonly turns: string;
   readonly totals: string;
+  readonly wakes: string;
+  readonly paused: string;
   readonly #defaultLane: string;
 
   constructor(prefix: string) {
@@ -85,6 +107,8 @@ export class QueueKeys {
     this.workers = `${prefix}workers/`;
     this.turns = `${prefix}turns/`;
     this.totals = `${prefix}totals/`;
+    this.wakes = `${prefix}wakes/`;
+    this.paused = `${prefix}paused`;
   }
 
   idPrefix(id: string): string {
@@ -95,19 +119,35 @@ export class QueueKeys {
     return `${this.dead}${escapeName("the id of a job", id)}/`;
   }
 
+  endedId(id: string): string {
+    return `${this.prefix}ended-ids/${escapeName("the id of a job", id)}`;
+  }
+
+  data(origin: string): string {
+    return `${this.prefix}job-data/${origin}/`;
+  }
+
+  dropData(origin: string | undefined): TransactionOperation[] {
+    return origin === undefined ? [] : [{ kind: "deleteRange", range: prefixRange(this.data(origin)) }];
+  }
+
   returns(jobKey: string): string {
     return `${this.prefix}returns/${jobKey.slice(-STAMP_LENGTH)}`;
   }
 
   /** Adds a new job in one step. With an id, that is a nested transaction, which fails if the id is taken. */
-  add(job: StoredJob): TransactionOperation[] {
+  add(job: StoredJob, isOnce = false): TransactionOperation[] {
     const { id, group } = job.header;
     if (id === undefined) return this.putInLine(job);
-    if (group === undefined) return [transaction(this.putInLine(job), [isEmpty(this.idPrefix(id))])];
-    const { key, blocked } = this.#group(group);
+    const isFree = [
+      isEmpty(this.idPrefix(id)),
+      ...(isOnce ? [isAbsent(this.endedId(id)), isEmpty(this.deadPrefix(id))] : []),
+    ];
+    if (group === undefined) return [transaction(this.putInLine(job), isFree)];
+    const { key, blocked } = this.group(group);
     const first = [{ kind: "set", key, value: NO_BYTES } as const, ...this.putInLine(job)];
     const either = transaction(first, [isAbsent(key)], this.#append(blocked, job, { delayMs: 0 }));
-    return [transaction([either], [isEmpty(this.idPrefix(id))])];
+    return [transaction([either], isFree)];
   }
 
   /** Puts a job at the end of its lane. It must have no other key, and its group, if any, must be its own. */
@@ -127,28 +167,9 @@ export class QueueKeys {
   finish(key: string, header: Pick<JobHeader, "id" | "group">): TransactionOperation[] {
     const steps = this.takeOut(key, header);
     if (header.group === undefined) return steps;
-    const { key: groupKey, blocked } = this.#group(header.group);
-    const next = { kind: "move", from: blocked, to: this.waiting + UNSORTED_LANE, limit: 1, keysOnly: true } as const;
+    const { key: groupKey, blocked } = this.group(header.group);
+    const next = moveOne(blocked, this.waiting + UNSORTED_LANE);
     return [...steps, transaction([{ kind: "delete", key: groupKey }], [isEmpty(blocked)], [next])];
-  }
-
-  /** One nested transaction for each key that the job may have while it does not run. The one that finds it succeeds. */
-  remove(id: string, idKey: string | undefined, { priority, group }: Partial<JobHeader>): TransactionOperation[] {
-    const removal = (key: string, steps: TransactionOperation[]) =>
-      transaction([...steps, { kind: "delete", key: this.returns(key) }], [exists(key)]);
-    const stamp = idKey === undefined ? undefined : nearStamp(idKey, -1);
-    if (stamp === undefined) {
-      const key = this.waiting + id.replace("-", "/");
-      return GENERATED_ID.test(id) ? [removal(key, this.takeOut(key, {}))] : [];
-    }
-    const header = group === undefined ? { id } : { id, group };
-    const steps = [laneOf(priority), UNSORTED_LANE].map((lane) => {
-      const key = this.waiting + lane + stamp;
-      return removal(key, this.finish(key, header));
-    });
-    if (group === undefined) return steps;
-    const key = this.#group(group).blocked + stamp;
-    return [...steps, removal(key, this.takeOut(key, header))];
   }
 
   #append(prefix: string, job: StoredJob, due: Pick<AppendStep, "delayMs" | "dueAt">): TransactionOperation[] {
@@ -159,7 +180,7 @@ export class QueueKeys {
     return [step, { kind: "append", prefix: this.idPrefix(id), value, ...due }];
   }
 
-  #group(group: string): { readonly key: string; readonly blocked: string } {
+  group(group: string): { readonly key: string; readonly blocked: string } {
     const escaped = escapeName("the group", group);
     return { key: `${this.prefix}groups/${escaped}`, blocked: `${this.blocked}${escaped}/` };
   }

@@ -1,27 +1,23 @@
 /** The state of all queues, for operators. It only reads. */
 import type { KeyValueStore } from "@aspenjs/api";
 import { environmentOf } from "@aspenjs/api/internal";
-import { entriesUnder } from "../holds/tickets.ts";
 import { escapeName, PREFIX_DEFAULT, unescapeName } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
-import { jsonOrNothing } from "../transactions/codecs.ts";
-import { estimateCounts, firstEntries } from "./queue-counts.ts";
+import type { WorkerInfo } from "./job-info.ts";
+import { isPaused, listWorkers } from "./jobs/inspection.ts";
+import { countState, estimateCounts, firstEntries } from "./queue-counts.ts";
 import { QueueKeys } from "./queue-keys.ts";
 import type { QueueCounts } from "./queue.ts";
 import { jobOf } from "./stored-job.ts";
 
-export interface WorkerListing {
-  /** A worker gets a new id, and its totals start again, when it has lost its lease. */
-  readonly id: string;
-  readonly label: string;
-  readonly concurrency: number;
-  /** Jobs and failed attempts since its start, up to a second old. */
-  readonly completed: number;
-  readonly failed: number;
-}
+export type WorkerListing = WorkerInfo;
 
 export interface QueueListing extends QueueCounts {
   readonly name: string;
+  /** Those that are kept. */
+  readonly completed: number;
+  readonly cancelled: number;
+  readonly isPaused: boolean;
   /** How long the job has been due that has waited longest, by the wall clocks of its producer and this process. */
   readonly oldestWaitMs: number | undefined;
   readonly workers: readonly WorkerListing[];
@@ -65,16 +61,20 @@ export async function describeQueue(
   const { prefix = PREFIX_DEFAULT, ...call } = options;
   const { clock } = environmentOf(store);
   const keys = new QueueKeys(`${prefix}queue/${escapeName("the name of a queue", name)}/`);
-  const [counts, heads, workers] = await Promise.all([
-    estimateCounts({ context: { store, clock }, keys }, call),
+  const subject = { context: { store, clock }, keys };
+  const [counts, heads, workers, completed, cancelled, paused] = await Promise.all([
+    estimateCounts(subject, call),
     firstEntries(store, keys.waiting, call),
-    listWorkers(store, keys, call),
+    listWorkers(subject, call),
+    countState(subject, "completed", call),
+    countState(subject, "cancelled", call),
+    isPaused(subject, call),
   ]);
   const waitsMs = heads
     .map(({ entry }) => jobOf(entry.value).header)
     .flatMap(({ at, delayMs = 0 }) => (at === 0 ? [] : Math.floor(clock.wallMs()) - at - delayMs));
   const oldestWaitMs = counts.waiting === 0 || waitsMs.length === 0 ? undefined : Math.max(0, ...waitsMs);
-  return { name, ...counts, oldestWaitMs, workers };
+  return { name, ...counts, completed, cancelled, isPaused: paused, oldestWaitMs, workers };
 }
 
 /** What was done between two listings of a queue. The last work of a worker that has left is not known. */
@@ -86,18 +86,4 @@ export function workSince(
   const since = (kind: "completed" | "failed"): number =>
     now.reduce((sum, worker) => sum + Math.max(0, worker[kind] - (earlier.get(worker.id)?.[kind] ?? 0)), 0);
   return { completed: since("completed"), failed: since("failed") };
-}
-
-async function listWorkers(store: KeyValueStore, keys: QueueKeys, options: WaitOptions): Promise<WorkerListing[]> {
-  const read = async (prefix: string): Promise<Map<string, Partial<WorkerListing>>> => {
-    const entries = await entriesUnder(store, prefix, options);
-    return new Map(
-      entries.map(({ key, value }) => [key.slice(prefix.length), { ...(jsonOrNothing(value) as object) }]),
-    );
-  };
-  const [workers, totals] = await Promise.all([read(keys.workers), read(keys.totals)]);
-  return [...workers].map(([id, { label = "", concurrency = 0 }]) => {
-    const { completed = 0, failed = 0 } = totals.get(id) ?? {};
-    return { id, label, concurrency, completed, failed };
-  });
 }

@@ -1,21 +1,31 @@
 import { limits, type TransactionOperation } from "@aspenjs/api";
-import { durationUntil, epochMsOf, utf8ByteLength } from "@aspenjs/api/internal";
+import { durationUntil, epochMsOf, utf8ByteLength, withoutSorting } from "@aspenjs/api/internal";
 import { json, type Codec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { assertInteger, assertOptions } from "../arguments.ts";
+import { assertInteger, assertOneOf, assertOptions, wholeMs } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { escapeName } from "../names.ts";
 import { assertCodec, decodeWith, encodeWith } from "../transactions/codecs.ts";
-import type { JobOptions, JobTarget, RetryOptions } from "./job-options.ts";
+import type { JobOptions, JobTarget, KeepOptions, Retention, RetryOptions } from "./job-options.ts";
 import { PRIORITY_MAX, QueueKeys } from "./queue-keys.ts";
 import type { QueueOptions } from "./queue.ts";
 import type { JobHeader } from "./stored-job.ts";
 
-const JOB_OPTIONS = ["id", "delayMs", "runAt", "priority", "group", "attempts", "backoff", "signal"];
-const JSON_CODEC = json<unknown>();
+export const JOB_OPTIONS: readonly string[] = [
+  "id",
+  "once",
+  "delayMs",
+  "runAt",
+  "priority",
+  "group",
+  "attempts",
+  "backoff",
+  "signal",
+];
+export const JSON_CODEC: Codec<unknown> = withoutSorting(json<unknown>());
 const ID_BYTES_MAX = 256;
 /** A worker holds its jobs in memory, and writes one again for each retry. */
-const JOB_BYTES_MAX = 64 * 1_048_576;
+export const JOB_BYTES_MAX = 64 * 1_048_576;
 
 export type JobSettings = Omit<JobHeader, "at">;
 
@@ -31,31 +41,30 @@ export class QueueParts<Job> {
   readonly name: string;
   readonly keys: QueueKeys;
   readonly codec: Codec<Job>;
-  readonly retry: RetryOptions;
+  readonly defaults: JobSettings;
 
   constructor(context: Context, name: string, options: QueueOptions<Job> = {}) {
     this.keys = new QueueKeys(context.prefixOf("queue", name));
-    assertOptions(options, ["codec", "attempts", "backoff"]);
-    const { codec = JSON_CODEC as Codec<Job>, ...retry } = options;
+    assertOptions(options, ["codec", "attempts", "backoff", "keep"]);
+    const { codec = JSON_CODEC as Codec<Job>, keep } = options;
     assertCodec(codec);
-    assertRetry(retry);
     this.context = context;
     this.name = name;
-    this.codec = codec;
-    this.retry = retry;
+    this.codec = withoutSorting(codec);
+    this.defaults = { ...retryOf(options), ...(keep !== undefined && { keep: keepOf(keep) }) };
   }
 
   /** @throws AspenError `invalid_request`, `key_too_large`, `value_too_large` */
   newJob(job: Job, options?: JobOptions): NewJob {
     const settings = this.settingsOf(options);
-    return this.storeJob(settings, this.payloadOf(job, JOB_BYTES_MAX));
+    return this.storeJob(settings, this.payloadOf(job, JOB_BYTES_MAX), options?.once);
   }
 
-  storeJob(settings: JobSettings, payload: Uint8Array): NewJob {
+  storeJob(settings: JobSettings, payload: Uint8Array, isOnce = false): NewJob {
     const { context } = this;
     const id = settings.id ?? (settings.group === undefined ? undefined : context.uniqueId());
     const header = { at: Math.floor(context.clock.wallMs()), ...settings };
-    return { id, steps: this.keys.add({ header: id === undefined ? header : { ...header, id }, payload }) };
+    return { id, steps: this.keys.add({ header: id === undefined ? header : { ...header, id }, payload }, isOnce) };
   }
 
   payloadOf(job: Job, max: number): Uint8Array {
@@ -72,25 +81,28 @@ export class QueueParts<Job> {
   }
 
   settingsOf(options: JobOptions | undefined): JobSettings {
-    if (options === undefined) return this.retry;
+    if (options === undefined) return this.defaults;
     assertOptions(options, JOB_OPTIONS);
-    const { id, group, delayMs = 0, priority = 0 } = options;
-    assertRetry(options);
-    assertInteger("delayMs", delayMs, 0, limits.leaseTtlMsMax);
+    const { id, group, once = false, priority = 0 } = options;
+    assertOneOf("once", once, [true, false]);
+    if (once && id === undefined) throw new AspenError("invalid_request", "once needs an id");
     assertInteger("the priority", priority, -PRIORITY_MAX, PRIORITY_MAX);
     if (id !== undefined) assertId("the id of a job", id);
     if (group !== undefined) assertId("the group", group);
-    const given = Object.entries(options).filter(([name, value]) => name !== "signal" && value !== undefined);
-    return { ...this.retry, ...Object.fromEntries(given), ...this.#startOf(options) };
+    const given = Object.entries({ id, group, priority }).filter(([, value]) => value);
+    return { ...this.defaults, ...Object.fromEntries(given), ...retryOf(options), ...this.#startOf(options) };
   }
 
   #startOf({ runAt, delayMs }: JobOptions): JobSettings | undefined {
-    if (runAt === undefined) return undefined;
+    if (runAt === undefined) return delayMs === undefined ? undefined : { delayMs: wholeMs("delayMs", delayMs) };
     if (delayMs !== undefined) throw new AspenError("invalid_request", "give delayMs or runAt, not both");
     const estimateMs = durationUntil("runAt", runAt, this.context.clock.wallMs());
     return { runAt: epochMsOf("runAt", runAt), delayMs: Math.max(1, estimateMs) };
   }
 }
+
+/** For code that does not look into jobs. */
+export type AnyQueue = Pick<QueueParts<unknown>, "context" | "keys" | "defaults" | "storeJob">;
 
 const PARTS = new WeakMap<object, unknown>();
 
@@ -112,10 +124,30 @@ function assertId(what: string, id: string): void {
   });
 }
 
-function assertRetry({ attempts = 1, backoff = {} }: RetryOptions): void {
-  assertInteger("attempts", attempts, 1, Number.MAX_SAFE_INTEGER);
+function retryOf({ attempts, backoff }: RetryOptions): RetryOptions {
+  if (attempts !== undefined) assertInteger("attempts", attempts, 1, Number.MAX_SAFE_INTEGER);
   assertOptions(backoff, ["delayMs", "delayMsMax"]);
-  const { delayMs = 0, delayMsMax = delayMs } = backoff;
-  assertInteger("delayMs of the backoff", delayMs, 0, limits.leaseTtlMsMax);
-  assertInteger("delayMsMax of the backoff", delayMsMax, delayMs, limits.leaseTtlMsMax);
+  const whole: { delayMs?: number; delayMsMax?: number } = {};
+  for (const name of ["delayMs", "delayMsMax"] as const) {
+    if (backoff?.[name] !== undefined) whole[name] = wholeMs(`${name} of the backoff`, backoff[name], whole.delayMs);
+  }
+  return { ...(attempts !== undefined && { attempts }), ...(backoff !== undefined && { backoff: whole }) };
+}
+
+function keepOf(keep: KeepOptions): KeepOptions {
+  assertOptions(keep, ["completed", "dead"]);
+  const checked: Record<string, Retention> = {};
+  for (const state of ["completed", "dead"] as const) {
+    if (keep?.[state] === undefined) continue;
+    assertOptions(keep[state], ["ageMs", "count"]);
+    const { ageMs, count } = keep[state] ?? {};
+    if (count !== undefined || ageMs === undefined) {
+      assertInteger(`keep.${state}.count`, count, 0, Number.MAX_SAFE_INTEGER);
+    }
+    checked[state] = {
+      ...keep[state],
+      ...(ageMs !== undefined && { ageMs: wholeMs(`keep.${state}.ageMs`, ageMs, limits.leaseTtlMsMin) }),
+    };
+  }
+  return checked;
 }

@@ -1,26 +1,43 @@
 import type { Codec } from "@aspenjs/api/views";
+import type { RateLimitOptions } from "../numbers/rate-limit.ts";
 import type { WaitOptions } from "../signals.ts";
 import type { Transaction } from "../transactions/transaction.ts";
-import type { AddedJob, JobOptions, JobTarget, RetryOptions } from "./job-options.ts";
+import type { JobError, JobInfo, JobPage, JobState, WorkerInfo } from "./job-info.ts";
+import type { AddedJob, AddOptions, JobOptions, JobTarget, KeepOptions, RetryOptions } from "./job-options.ts";
 
 /** What a handler gets besides the job. */
 export interface JobContext {
   readonly id: string;
   /** 1 for the first. */
   readonly attempt: number;
+  readonly isLastAttempt: boolean;
+  /** By the producer's clock, in milliseconds since 1970. */
+  readonly addedAtMs: number;
   readonly group: string | undefined;
   /** For the job of a schedule: the time of its occurrence, in milliseconds since 1970. */
   readonly scheduledAtMs: number | undefined;
-  /** Aborts when the attempt is over: after `timeoutMs`, or when the lease is lost. Its outcome then no longer counts. */
+  /** Aborts when the attempt is over: it has timed out, or the job was cancelled or taken by another worker. */
   readonly signal: AbortSignal;
   /** Its changes commit together with the end of the job, exactly once. After a conflict the handler runs again. */
   readonly tx: Transaction;
+  /**
+   * Calls the function and stores its result as JSON. Later runs of the job get that result instead of a call. Each step of a
+   * job needs its own name. Make changes through `tx` outside of steps.
+   */
+  readonly step: <Value>(name: string, run: () => Value) => Promise<Awaited<Value>>;
+  /** Stores a JSON value of up to 4 KiB, which `get` shows. It need not be awaited. */
+  readonly progress: (value: unknown) => Promise<void>;
+  /** Throws, and runs the job again after this many milliseconds or at this date. It uses no attempt, and drops `tx`. */
+  readonly snooze: (until: number | Date) => never;
+  /** Throws, and makes the job a dead letter without a retry. */
+  readonly fail: (error: unknown) => never;
 }
 
 /** The options of a queue, for all jobs that are added or handled through this object. */
 export interface QueueOptions<Job> extends RetryOptions {
   /** Default: JSON. */
   readonly codec?: Codec<Job>;
+  readonly keep?: KeepOptions;
 }
 
 /** Which job has failed, and whether it will be tried again. */
@@ -31,11 +48,21 @@ export interface JobFailure {
 }
 
 /** The options of a worker. Its signal closes it, as `close()` does. */
-export interface WorkOptions extends WaitOptions {
+export interface WorkOptions<Job = unknown, Result = unknown> extends WaitOptions {
   /** How many jobs it runs at once, up to 10,000. Default: 1. */
   readonly concurrency?: number;
-  /** An attempt fails after this time. Default: a job may take any time. */
+  /** An attempt fails after this time. Its handler keeps its slot until it returns. Default: a job may take any time. */
   readonly timeoutMs?: number;
+  /** Other workers take the jobs of this one when it has been silent for so long. Default: that of `coordinate`, 10,000. */
+  readonly ttlMs?: number;
+  /** Limits the starts of all workers of the queue that have this option. Without `burst`, starts are spread evenly. */
+  readonly rateLimit?: RateLimitOptions;
+  /** Called before the handler. */
+  readonly onStart?: (info: JobInfo<Job, Result>) => void;
+  /** Called when the cluster has stored that a job is done. */
+  readonly onComplete?: (info: JobInfo<Job, Result>) => void;
+  /** Called for each failed attempt, in place of the default warning. The state is `dead`, or `delayed` before a retry. */
+  readonly onFail?: (info: JobInfo<Job, Result>, error: Error) => void;
   /**
    * Called for each failed attempt, and without `failure` for an error that stops the worker or a schedule, or makes
    * them wait for space in the cluster. Default: prints a warning.
@@ -72,11 +99,13 @@ export interface DeadJob<Job> {
   readonly attempts: number;
   /** The message of the last attempt's error. */
   readonly error: string;
+  /** That error with its name, stack and causes. */
+  readonly reason: JobError;
   /** By the worker's clock, in milliseconds since 1970. */
   readonly failedAtMs: number;
 }
 
-/** The jobs that have used up their attempts. They stay until they are retried or removed. */
+/** The jobs that have used up their attempts. They stay until they are retried or removed, or as `keep` says. */
 export interface DeadLetters<Job> {
   /** In the order of their ids. `after` is the last id of the previous page. The default limit is 100. */
   list(options?: WaitOptions & { readonly limit?: number; readonly after?: string }): Promise<DeadJob<Job>[]>;
@@ -85,12 +114,19 @@ export interface DeadLetters<Job> {
    * @returns `false` if there is no such dead job
    */
   retry(id: string, options?: WaitOptions): Promise<boolean>;
+  /** Retries all that are dead now, except those whose ids are taken. @returns their number */
+  retryAll(options?: WaitOptions): Promise<number>;
   /** Deletes the dead jobs with this id. @returns `false` if there is none */
   remove(id: string, options?: WaitOptions): Promise<boolean>;
 }
 
+/** A schedule whose occurrences are the multiples of `everyMs` since 1970. The default of `missed` is `last`. */
+export interface IntervalOptions extends Omit<ScheduleOptions, "cron" | "timeZone"> {
+  readonly everyMs: number;
+}
+
 /** When a schedule adds its job, and with which options. */
-export interface ScheduleOptions extends Omit<JobOptions, "id" | "delayMs" | "runAt"> {
+export interface ScheduleOptions extends Omit<JobOptions, "id" | "once" | "delayMs" | "runAt"> {
   /** Five fields from the minute to the day of the week, or six with the second first; or `@daily` and the like. */
   readonly cron: string;
   /** A name of the IANA database, such as `Europe/Berlin`. Default: `UTC`. */
@@ -100,20 +136,25 @@ export interface ScheduleOptions extends Omit<JobOptions, "id" | "delayMs" | "ru
    * `last`, or `skip` those that are more than a minute old.
    */
   readonly missed?: "all" | "last" | "skip";
+  /** With `false`, an occurrence gets no job while the last one waits or runs. The jobs then have the id `schedule:ID`. */
+  readonly overlap?: boolean;
 }
 
 /** A schedule of a queue. */
 export interface Schedule {
   readonly id: string;
+  /** For an interval, a text such as `@every 5000ms`. */
   readonly cron: string;
+  readonly everyMs?: number;
   readonly timeZone: string;
   /** The next occurrence in milliseconds since 1970; `undefined` if there is none. */
   readonly nextAtMs: number | undefined;
 }
 
 /** Jobs that workers run at least once. A queue needs no creation, and an empty one has no keys. */
-export interface Queue<Job> extends JobTarget<Job> {
+export interface Queue<Job, Result = unknown> extends JobTarget<Job> {
   readonly dead: DeadLetters<Job>;
+  add(job: Job, options?: AddOptions): Promise<AddedJob>;
   /**
    * Adds the jobs in order, up to 1,000 in a write. If it fails after the first write, `details.addedCount` tells how
    * many of the first jobs are certainly stored. `options` may be a function,
@@ -121,10 +162,39 @@ export interface Queue<Job> extends JobTarget<Job> {
    */
   addMany(
     jobs: readonly Job[],
-    options?: Omit<JobOptions, "id"> | ((job: Job, position: number) => JobOptions),
+    options?: Omit<JobOptions, "id" | "once"> | ((job: Job, position: number) => JobOptions),
   ): Promise<AddedJob[]>;
   /** Starts a worker. A job is done when the handler returns, and its attempt has failed when the handler throws. */
-  work(handler: (job: Job, context: JobContext) => unknown, options?: WorkOptions): Worker;
+  work(
+    handler: (job: Job, context: JobContext) => Result | PromiseLike<Result>,
+    options?: WorkOptions<Job, Result>,
+  ): Worker;
+  /** The job with this id that waits or runs, or else the last one that has ended and is kept. */
+  get(id: string, options?: WaitOptions): Promise<JobInfo<Job, Result> | undefined>;
+  /**
+   * Waits for the end of a job, and returns what its handler has returned. It needs `keep.completed`.
+   * @throws AspenError `conflict` if the job is dead or cancelled; `not_found` if it is unknown or not kept
+   */
+  result(id: string, options?: WaitOptions): Promise<Result>;
+  /** One page of the jobs in a state. `after` is `next` of the previous page. The default limit is 100. */
+  list(
+    state: JobState,
+    options?: WaitOptions & { readonly limit?: number; readonly after?: string | undefined },
+  ): Promise<JobPage<Job, Result>>;
+  /** The number of jobs in a state. Unlike `counts`, it only reads. */
+  count(state: JobState, options?: WaitOptions): Promise<number>;
+  /** Ends a job that waits or runs. Its signal aborts, and its outcome does not count. @returns `false` if there is none */
+  cancel(id: string, options?: WaitOptions): Promise<boolean>;
+  /** Makes a delayed job due now. If the job runs, a snooze of this run ends at once. @returns `false` if none waits or runs */
+  wake(id: string, options?: WaitOptions): Promise<boolean>;
+  /** Deletes the jobs in these states, by default `waiting` and `delayed`. @returns their number */
+  clear(options?: WaitOptions & { readonly states?: readonly JobState[] }): Promise<number>;
+  /** No worker takes a job until `resume`. Jobs that run go on, and jobs can be added. */
+  pause(options?: WaitOptions): Promise<void>;
+  resume(options?: WaitOptions): Promise<void>;
+  isPaused(options?: WaitOptions): Promise<boolean>;
+  /** The workers of the queue in all processes. */
+  workers(options?: WaitOptions): Promise<WorkerInfo[]>;
   /** Removes a job that waits or is delayed. @returns `false` if it runs, is dead or does not exist */
   remove(id: string, options?: WaitOptions): Promise<boolean>;
   /** Takes time in proportion to the number of jobs. */
@@ -135,7 +205,7 @@ export interface Queue<Job> extends JobTarget<Job> {
    * Adds the job once for each occurrence. The schedule is stored, and defining it again loses and repeats nothing. This
    * client and all workers of the queue add the jobs, so one of them must run.
    */
-  schedule(id: string, options: ScheduleOptions, job: Job): Promise<void>;
+  schedule(id: string, options: ScheduleOptions | IntervalOptions, job: Job): Promise<void>;
   /** Deletes a schedule. Jobs that it has added stay. @returns `false` if there is no such schedule */
   unschedule(id: string, options?: WaitOptions): Promise<boolean>;
   schedules(options?: WaitOptions): Promise<Schedule[]>;

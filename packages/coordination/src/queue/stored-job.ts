@@ -1,21 +1,35 @@
 /** The value of a job's key: one line of JSON, and then the bytes of the job. */
-import type { RetryOptions } from "./job-options.ts";
+import type { JobError } from "./job-info.ts";
+import type { KeepOptions, RetryOptions } from "./job-options.ts";
 
 /** Stored, so a field never changes its meaning. Fields with their default value are left out. */
 export interface JobHeader extends RetryOptions {
-  /** When the job was put in line, by the wall clock. Only for people: order and delays use log time. */
+  /** When the job was put in line or has ended, by the wall clock. Only for people: order and delays use log time. */
   readonly at: number;
   /** Without it, the id follows from the key. */
   readonly id?: string;
   readonly delayMs?: number;
   /** Until its first attempt, this counts in place of `delayMs`, which the producer has estimated for listings. */
-  readonly runAt?: number;
+  readonly runAt?: number | undefined;
   readonly priority?: number;
   readonly group?: string;
   readonly scheduledAt?: number;
-  /** Attempts before it was last put in line. The version of the key counts those since then. */
+  /** Attempts before it was last put in line. A version of the key above 2 shows a crash since then. */
   readonly used?: number;
-  readonly error?: string;
+  readonly error?: string | undefined;
+  readonly reason?: JobError | undefined;
+  readonly keep?: KeepOptions;
+  /** The first value of `at`. */
+  readonly addedAt?: number;
+  readonly startedAt?: number | undefined;
+  readonly progress?: unknown;
+  readonly result?: unknown;
+  /** Names its keys under `job-data/`, if it may have any. */
+  readonly origin?: string | undefined;
+  /** The attempt that has started apart from other suspects of a crash. */
+  readonly trial?: number | undefined;
+  /** Unique for each time that the job is written again under the same stamp. */
+  readonly mark?: string;
 }
 
 export interface Stored<Header> {
@@ -73,4 +87,9 @@ export function jobOf(value: Uint8Array): StoredJob {
   const stored = splitValue(value);
   if (typeof stored?.header["at"] !== "number") return { header: { at: 0 }, payload: value };
   return stored as unknown as StoredJob;
+}
+
+/** The job with other facts, as of this time. */
+export function changedJob({ header, payload }: StoredJob, wallMs: number, change: Partial<JobHeader>): StoredJob {
+  return { header: { addedAt: header.at, ...header, trial: undefined, ...change, at: Math.floor(wallMs) }, payload };
 }

@@ -29,9 +29,22 @@ export function json<Value>(): Codec<Value>;
 export function json<Schema extends StandardSchema>(schema: Schema): Codec<StandardSchemaOutput<Schema>>;
 export function json(schema?: StandardSchema): Codec<unknown> {
   VIEW_SIGNATURES.json(schema);
+  const codec = codecOf(schema, inOrder);
+  SCHEMAS.set(codec, schema);
+  return codec;
+}
+
+const SCHEMAS = new WeakMap<object, StandardSchema | undefined>();
+
+/** For a result of `json`, the same codec without the sorting of members. Any other codec is returned as it is. */
+export function withoutSorting<Value>(codec: Codec<Value>): Codec<Value> {
+  return SCHEMAS.has(codec) ? (codecOf(SCHEMAS.get(codec), checked) as Codec<Value>) : codec;
+}
+
+function codecOf(schema: StandardSchema | undefined, replacer: typeof checked): Codec<unknown> {
   return {
     encode: (value) => {
-      const written = stringify(value);
+      const written = stringify(value, replacer);
       if (schema !== undefined) validated(schema, JSON.parse(written), "invalid_request");
       return encodeText(written);
     },
@@ -42,10 +55,10 @@ export function json(schema?: StandardSchema): Codec<unknown> {
   };
 }
 
-function stringify(value: unknown): string {
+function stringify(value: unknown, replacer: typeof checked): string {
   let written: string | undefined;
   try {
-    written = JSON.stringify(value, inOrder) as string | undefined;
+    written = JSON.stringify(value, replacer) as string | undefined;
   } catch (cause) {
     if (cause instanceof AspenError) throw cause;
     throw new AspenError("invalid_request", "the value cannot be written as JSON", { cause });
@@ -54,13 +67,20 @@ function stringify(value: unknown): string {
   return written;
 }
 
-function inOrder(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
+function checked(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
   if (value === null && kindOf(this[name]) === "Date") {
     throw contentError(name, "an invalid Date", "check how it is computed");
   }
   if (typeof value === "number" && !Number.isFinite(value)) {
     throw new AspenError("invalid_request", `${value} has no JSON form`);
   }
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+  if (Object.getPrototypeOf(value) !== Object.prototype) assertNoHiddenContent(name, value, Object.keys(value).length);
+  return value;
+}
+
+function inOrder(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
+  checked.call(this, name, value);
   if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
   const isPlain = Object.getPrototypeOf(value) === Object.prototype;
   if (
@@ -70,7 +90,6 @@ function inOrder(this: Readonly<Record<string, unknown>>, name: string, value: u
     return value;
   }
   const members = Object.entries(value);
-  if (!isPlain) assertNoHiddenContent(name, value, members.length);
   return Object.fromEntries(members.sort(([left], [right]) => (left < right ? -1 : 1)));
 }
 

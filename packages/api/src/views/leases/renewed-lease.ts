@@ -150,6 +150,10 @@ export class RenewedLease implements Lease {
         failures = 0;
       } catch (error) {
         if (AspenError.isCode(error, "not_found")) void this.end(this.#error("not_found", "has ended", error));
+        // Such as for an expired ticket, which no further attempt changes.
+        else if (AspenError.isCode(error, "unauthorized") || AspenError.isCode(error, "forbidden")) {
+          void this.end(error);
+        }
         this.#lastFailure = error;
         failures += 1;
       }

@@ -2,6 +2,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import type { Cron } from "croner";
 import { messageOf } from "../problems.ts";
+import type { ScheduleHeader } from "./stored-schedule.ts";
 
 /** The first occurrence after a time; `undefined` if there is none. Times are milliseconds since 1970. */
 export type NextOccurrence = (afterMs: number) => number | undefined;
@@ -12,16 +13,26 @@ export type CronLibrary = typeof Cron;
 /** The part of the check that needs no library. @throws AspenError `invalid_request` */
 export function assertCronTexts(cron: string, timeZone: string): void {
   // The library would take a text with a colon for a single date.
-  if (typeof cron !== "string" || cron.includes(":") || typeof timeZone !== "string" || timeZone === "") {
+  if (
+    typeof cron !== "string" ||
+    cron === "" ||
+    cron.includes(":") ||
+    typeof timeZone !== "string" ||
+    timeZone === ""
+  ) {
     throw new AspenError(
       "invalid_request",
-      'a schedule needs options such as { cron: "0 3 * * *", timeZone: "Europe/Berlin" }',
+      'a schedule needs options such as { cron: "0 3 * * *", timeZone: "Europe/Berlin" } or { everyMs: 60_000 }',
     );
   }
 }
 
 /** @throws AspenError `invalid_request` */
-export function occurrencesOf(Library: CronLibrary, cron: string, timeZone: string): NextOccurrence {
+export function occurrencesOf(
+  Library: CronLibrary,
+  { cron, timeZone, everyMs }: Pick<ScheduleHeader, "cron" | "timeZone" | "everyMs">,
+): NextOccurrence {
+  if (everyMs !== undefined) return (afterMs) => (Math.floor(afterMs / everyMs) + 1) * everyMs;
   assertCronTexts(cron, timeZone);
   try {
     // As in crontab, a list of times such as `0 2,14 * * *` is neither skipped nor repeated for daylight saving time.

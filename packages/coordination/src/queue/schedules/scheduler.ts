@@ -10,7 +10,7 @@ import type { KeyValueEntry, TransactionCommand, TransactionOperation } from "@a
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import type { Context } from "../../context.ts";
-import { isFull, persist, waitForSpace } from "../../retry.ts";
+import { persist, persistLoading, persistUntilStored } from "../../retry.ts";
 import { AnySignal, onAbort, pause } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { wholeEntry } from "../../whole-entry.ts";
@@ -98,15 +98,14 @@ class Scheduler {
         this.#known.clear();
         for await (const entry of scanAll(context.store, { range }, { signal })) await this.#note(entry);
         this.#sleep?.abort();
-        return { filter: range, fromRevision: revision + 1 };
+        return { key: keys.schedules, revision };
       },
-      onBatch: async ({ changes }) => {
+      onChanges: async (changes) => {
         for (const change of changes) {
           if (change.kind === "put") await this.#note(change.entry);
           else this.#known.delete(change.key);
         }
         this.#sleep?.abort();
-        return undefined;
       },
     });
   }
@@ -114,7 +113,12 @@ class Scheduler {
   async #note(listed: KeyValueEntry): Promise<void> {
     const { key } = listed;
     // Not only when the schedule is due: by then, an update of the site may have removed the script.
-    const library = (this.#library ??= await this.#loadLibrary());
+    const library = (this.#library ??= await persistLoading(
+      this.#parts.context,
+      this.#stopping.signal,
+      this.#report,
+      loadCron,
+    ));
     const entry = await wholeEntry(this.#parts.context.store, listed, { signal: this.#stopping.signal });
     this.#known.delete(key);
     if (entry === undefined) return;
@@ -125,18 +129,6 @@ class Scheduler {
         new AspenError("unsupported", `the key "${key}" does not hold a schedule; delete it`, { details: { key } }),
       );
     } else this.#known.set(key, { ...schedule, modRevision, library });
-  }
-
-  /** Only a page can fail to load it. It reports that once, and keeps trying. */
-  #loadLibrary(): Promise<CronLibrary> {
-    const { signal } = this.#stopping;
-    let failureCount = 0;
-    return persist(this.#parts.context, signal, () =>
-      loadCron(signal).catch((error: unknown) => {
-        if (failureCount++ === 0 && this.isRunning) this.#report(error);
-        throw error;
-      }),
-    );
   }
 
   async #run(): Promise<void> {
@@ -192,19 +184,11 @@ class Scheduler {
   async #write(command: TransactionCommand): Promise<void> {
     const { context } = this.#parts;
     const { signal } = this.#stopping;
-    for (let isFirst = true; ; isFirst = false) {
-      try {
-        return void (await persist(context, signal, () => context.store.write(command, { signal })));
-      } catch (error) {
-        if (!isFull(error)) throw error;
-        if (isFirst) this.#report(error);
-      }
-      await waitForSpace(context, signal);
-    }
+    await persistUntilStored(context, signal, this.#report, () => context.store.write(command, { signal }));
   }
 
   #stepsOf(key: string, { header, payload, library }: Known, nowMs: number): TransactionOperation[] {
-    const nextAfter = occurrencesOf(library, header.cron, header.timeZone);
+    const nextAfter = occurrencesOf(library, header);
     let atMs = header.next ?? undefined;
     if (atMs !== undefined && header.missed === "last") atMs = lastOccurrence(nextAfter, atMs, nowMs);
     if (atMs !== undefined && header.missed === "skip" && atMs < nowMs - SKIP_AFTER_MS) {

@@ -1,20 +1,31 @@
 import { loadCron } from "#platform/cron";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { assertOptions } from "../../arguments.ts";
+import { assertOneOf, assertOptions, wholeMs } from "../../arguments.ts";
 import { escapeName, unescapeName } from "../../names.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { wholeEntry } from "../../whole-entry.ts";
 import { warnOf } from "../problems.ts";
 import { prefixRange } from "../queue-keys.ts";
-import type { QueueParts } from "../queue-parts.ts";
-import type { Queue, Schedule, ScheduleOptions } from "../queue.ts";
-import { storedValue } from "../stored-job.ts";
+import type { AnyQueue, QueueParts } from "../queue-parts.ts";
+import type { IntervalOptions, Queue, Schedule, ScheduleOptions } from "../queue.ts";
+import { storedValue, type Stored } from "../stored-job.ts";
 import { assertCronTexts, isAhead, occurrencesOf } from "./occurrences.ts";
 import { releaseScheduler, useScheduler } from "./scheduler.ts";
-import { scheduleOf } from "./stored-schedule.ts";
+import { scheduleOf, type ScheduleHeader } from "./stored-schedule.ts";
 
-const OPTIONS = ["cron", "timeZone", "missed", "priority", "group", "attempts", "backoff", "signal"];
+const OPTIONS = [
+  "cron",
+  "everyMs",
+  "overlap",
+  "timeZone",
+  "missed",
+  "priority",
+  "group",
+  "attempts",
+  "backoff",
+  "signal",
+];
 /** Every worker keeps all schedules of its queue in memory. */
 const JOB_BYTES_MAX = 32 * 1_024;
 
@@ -25,7 +36,7 @@ export function createSchedules<Job>(
   const keyOf = (id: string): string => keys.schedules + escapeName("the id of a schedule", id);
   return {
     schedule: async (id, options, job) => {
-      await define(parts, keyOf(id), options, job);
+      await define(parts, keyOf(id), definitionOf(parts, id, options, job), options.signal);
       useScheduler(parts, id, (error) => warnOf(name, "a schedule has stopped", error));
     },
     unschedule: async (id, options) => {
@@ -48,26 +59,61 @@ export function createSchedules<Job>(
           });
         }
         const id = unescapeName(key.slice(keys.schedules.length));
-        schedules.push({ id, cron: header.cron, timeZone: header.timeZone, nextAtMs: header.next ?? undefined });
+        const { cron, timeZone, everyMs } = header;
+        schedules.push({
+          id,
+          cron,
+          timeZone,
+          ...(everyMs !== undefined && { everyMs }),
+          nextAtMs: header.next ?? undefined,
+        });
       }
       return schedules;
     },
   };
 }
 
-async function define<Job>(parts: QueueParts<Job>, key: string, options: ScheduleOptions, job: Job): Promise<void> {
-  const { store, clock } = parts.context;
+type Definition = Stored<Omit<ScheduleHeader, "next" | "last">>;
+
+/** A copy of the arguments, so that the caller may change them while the call waits. */
+function definitionOf<Job>(
+  parts: QueueParts<Job>,
+  id: string,
+  options: Partial<ScheduleOptions & IntervalOptions>,
+  job: Job,
+): Definition {
   assertOptions(options, OPTIONS);
-  const { cron, timeZone = "UTC", missed = "all", ...jobOptions } = options ?? {};
-  assertCronTexts(cron, timeZone);
-  if (!["all", "last", "skip"].includes(missed)) {
-    throw new AspenError("invalid_request", 'missed is "all", "last" or "skip"');
+  const { cron = "", everyMs: givenMs, timeZone = "UTC", overlap = true, ...others } = options ?? {};
+  const { missed = overlap && givenMs === undefined ? "all" : "last", ...jobOptions } = others;
+  const everyMs = givenMs === undefined ? undefined : wholeMs("everyMs", givenMs, 1);
+  if (everyMs === undefined) assertCronTexts(cron, timeZone);
+  else if (cron !== "" || timeZone !== "UTC") {
+    throw new AspenError("invalid_request", "everyMs excludes cron and timeZone");
   }
-  const settings = { cron, timeZone, missed, job: parts.settingsOf(jobOptions) };
-  const payload = new Uint8Array(parts.payloadOf(job, JOB_BYTES_MAX));
-  const call = options.signal === undefined ? {} : { signal: options.signal };
-  // The arguments are copied by now, so the caller may change them during the wait.
-  const nextAfter = occurrencesOf(await loadCron(call.signal, parts.context.closing), cron, timeZone);
+  assertOneOf("missed", missed, ["all", "last", "skip"]);
+  assertOneOf("overlap", overlap, [true, false]);
+  const times = everyMs === undefined ? { cron } : { cron: `@every ${everyMs}ms`, everyMs };
+  return {
+    header: {
+      ...times,
+      timeZone,
+      missed,
+      job: parts.settingsOf(overlap ? jobOptions : { ...jobOptions, id: `schedule:${id}` }),
+    },
+    payload: new Uint8Array(parts.payloadOf(job, JOB_BYTES_MAX)),
+  };
+}
+
+async function define(
+  { context }: AnyQueue,
+  key: string,
+  { header: settings, payload }: Definition,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { store, clock } = context;
+  const { cron, timeZone } = settings;
+  const call = signal === undefined ? {} : { signal };
+  const nextAfter = occurrencesOf(await loadCron(signal, context.closing), settings);
   for (;;) {
     const { entry } = await store.get({ key }, call);
     const clusterMs = await store.clusterTime?.(call);

@@ -3,7 +3,9 @@ import { splitValue, type Stored } from "../stored-job.ts";
 
 /** Stored, so a field never changes its meaning. Times are milliseconds since 1970. */
 export interface ScheduleHeader {
+  /** With `everyMs`, a text that release 0.3.0 refuses, so that it leaves the schedule to others. */
   readonly cron: string;
+  readonly everyMs?: number;
   readonly timeZone: string;
   readonly missed: "all" | "last" | "skip";
   readonly job: JobSettings;

@@ -1,258 +1,387 @@
-/** One attempt at a claimed job, from its entry to the steps that record how it ended. */
+/**
+ * One attempt at a claimed job, from its entry to its outcome.
+ *
+ * Invariants
+ * QA1  A job dies of a crash only if the store shows that its last attempt has started apart from the other suspects.
+ * QA2  A worker never runs two handlers for one id.
+ */
 import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
-import { STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
+import { stampOf } from "@aspenjs/api/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
-import { backOff, persist } from "../../retry.ts";
+import { backOff, isFull, persist } from "../../retry.ts";
+import type { Draft } from "../../transactions/draft.ts";
 import { hasStaleReads } from "../../transactions/transact.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
-import { messageOf } from "../problems.ts";
-import { generatedId, UNSORTED_LANE } from "../queue-keys.ts";
+import { infoOf, workerOf } from "../jobs/find.ts";
+import { retentionOf } from "../jobs/retention.ts";
+import { generatedId, moveOne, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
-import type { JobContext, JobFailure } from "../queue.ts";
-import { jobOf, storedValue, type JobHeader, type StoredJob } from "../stored-job.ts";
+import { jobOf, type StoredJob } from "../stored-job.ts";
+import type { Crew } from "./crew.ts";
 import { HandlerRun } from "./handler-run.ts";
+import { JobData } from "./job-data.ts";
 import { readLargeJob } from "./large-job.ts";
+import { completed, failed, returned, snoozed, type Claim, type Outcome } from "./outcomes.ts";
+import type { WorkerParts } from "./worker-parts.ts";
 
 const ATTEMPTS_DEFAULT = 3;
-const BACKOFF_MS_DEFAULT = 1_000;
-const BACKOFF_MS_MAX_DEFAULT = 3_600_000;
-
-export interface WorkerParts<Job> {
-  readonly queue: QueueParts<Job>;
-  readonly handler: (job: Job, context: JobContext) => unknown;
-  readonly concurrency: number;
-  readonly timeoutMs: number | undefined;
-  readonly report: (error: unknown, failure?: JobFailure) => void;
-}
-
-/** `committed` has the handler's transaction as its only step. */
-export type Outcome = { readonly steps: readonly TransactionOperation[] } & (
-  | { readonly kind: "done" | "committed" | "returned" }
-  | { readonly kind: "failed"; readonly error: unknown; readonly failure: JobFailure }
-);
+/** A job that is kept stores its start once it has run for so long. */
+const STATUS_DELAY_MS = 100;
+/** A job whose last handler still runs here is offered to all workers again after this time. */
+const OVERLAP_DELAY_MS = 1_000;
+/** Of a key that was written and then claimed once. */
+const CLAIMED_VERSION = 2;
 
 export interface AttemptHost<Job> {
   readonly parts: WorkerParts<Job>;
+  readonly crew: Crew;
   /** Where the worker's keys of jobs start. */
   readonly prefix: string;
-  /** Aborts when no further handler may start. */
-  readonly stopping: AbortSignal;
+  /** The ids whose handlers run, which may be longer than their attempts. */
+  readonly runningIds: Set<string>;
+  /** An estimate. */
+  readonly logTimeMs: number;
+  /** `undefined` if the worker has no reason to doubt that it has its jobs. */
+  untilSure(): Promise<void> | undefined;
+  write(attempt: Attempt<Job>, steps: readonly TransactionOperation[]): Promise<void>;
   onEnded(attempt: Attempt<Job>): void;
-  /** Counts the handlers that run, which may be longer than their attempts. */
-  onHandler(change: 1 | -1): void;
+  onHandlerEnded(attempt: Attempt<Job>): void;
+  readonly fail: (error: unknown) => void;
 }
 
 export class Attempt<Job> {
   readonly key: string;
+  /** The key that the job had before it was claimed. */
+  readonly place: string;
+  /** As it is stored. It has no content while a large job is being read. */
+  job: StoredJob;
+  /** Of its key. */
+  version: number;
   /** Set once the attempt has ended. */
   outcome: Outcome | undefined;
+  startedAt: number | undefined;
+  isRunning = false;
   readonly #host: AttemptHost<Job>;
+  readonly #queue: QueueParts<Job>;
   readonly #entry: KeyValueEntry;
-  /** `undefined` while a large job is being read. */
-  #job: StoredJob | undefined;
+  /** Attempts that its header does not count. */
+  #extraCount: number;
+  #isWoken = false;
+  #data: JobData | undefined;
   #controller: AbortController | undefined;
-  #cancelTimer: CancelTimer | undefined;
+  #timers: CancelTimer[] = [];
   /** Counts from the first call of the handler, through all conflicts. */
   #deadlineMs: number | undefined;
   #conflictCount = 0;
+  #onSettled: (() => void) | undefined;
 
   constructor(host: AttemptHost<Job>, entry: KeyValueEntry) {
     this.key = entry.key;
+    this.version = entry.version;
     this.#host = host;
+    this.#queue = host.parts.queue;
     this.#entry = entry;
-    if (entry.blob === undefined) this.#job = jobOf(entry.value);
+    this.#extraCount = Number(this.#isSuspect);
+    this.place = this.#queue.keys.waiting + entry.key.slice(host.prefix.length);
+    this.job = jobOf(entry.blob === undefined ? entry.value : NO_BYTES);
+  }
+
+  get id(): string {
+    return this.job.header.id ?? generatedId(this.key);
+  }
+
+  get number(): number {
+    return Math.min(this.#attemptsMax, (this.job.header.used ?? 0) + this.#extraCount + 1);
+  }
+
+  get signal(): AbortSignal {
+    return (this.#controller ??= new AbortController()).signal;
+  }
+
+  get data(): JobData {
+    return (this.#data ??= new JobData(
+      this.#host.parts,
+      this,
+      this.#origin ?? stampIn(this.key),
+      this.#origin === undefined,
+    ));
+  }
+
+  /** The steps that record the outcome. */
+  get steps(): readonly TransactionOperation[] {
+    assert(this.outcome !== undefined, "only attempts that have ended are recorded");
+    const { kind, steps } = this.outcome;
+    if (!this.#isWoken && this.#entry.version <= CLAIMED_VERSION) return steps;
+    const own = this.#isWoken && kind === "snoozed" ? snoozed(this.#queue, this.#claim, { delayMs: 0 }).steps : steps;
+    return [...own, { kind: "delete", key: this.#queue.keys.wakes + stampIn(this.key) }];
   }
 
   /** @throws AspenError if the cluster refuses to give out a large job */
   async start(logTimeMs: number | undefined): Promise<void> {
-    const { stopping } = this.#host;
-    if (!stopping.aborted) this.#job ??= await this.#readLarge();
-    if (stopping.aborted) return this.abandon(stopping.reason);
-    const job = this.#job;
-    if (job === undefined || this.outcome !== undefined) return;
-    if (this.key.startsWith(UNSORTED_LANE, this.#host.prefix.length)) return this.#sortIn(job, logTimeMs);
-    if (this.#number(job) <= this.#attemptsMax(job)) {
-      this.#limitTime(job);
-      return this.#run(job);
+    try {
+      if (this.job.payload === NO_BYTES) await this.#readLarge();
+      if (this.#isUnsorted) return this.#sortIn(logTimeMs);
+      if (this.#isSuspect && this.outcome === undefined) await this.#beginTrial();
+      this.#runInTurn();
+    } catch (error) {
+      if (this.outcome === undefined) throw error;
     }
-    const error = new AspenError("timeout", "its worker crashed or lost its lease during the last attempt");
-    this.#end(this.#failed(job, error, this.#number(job) - 1));
   }
 
   /** The handler's transaction had a conflict. That is no failure of the job, so the attempt starts again. */
   async repeat(): Promise<void> {
-    const job = this.#job;
-    assert(job !== undefined, "a job is read before its handler runs");
     this.outcome = undefined;
-    this.#limitTime(job);
-    if (this.#conflictCount > 0) await backOff(this.#host.parts.queue.context, this.#conflictCount - 1, this.#signal());
+    this.#limitTime();
+    if (this.#conflictCount > 0) await backOff(this.#queue.context, this.#conflictCount - 1, this.signal);
     this.#conflictCount += 1;
-    if (this.outcome === undefined) await this.#run(job);
+    this.#runInTurn();
   }
 
-  /** The cluster has refused the handler's transaction. */
+  /** The cluster has no room to put the job in line again, so it waits in this worker. */
+  park(onDue: () => void): void {
+    const { kind, job } = this.outcome ?? {};
+    if (kind === "retried") this.#extraCount += 1;
+    this.outcome = this.startedAt = this.#deadlineMs = undefined;
+    this.#onSettled?.();
+    this.#timers.push(this.#queue.context.clock.setTimer(this.#isWoken ? 0 : (job?.header.delayMs ?? 0), onDue));
+  }
+
+  resume(): void {
+    this.#controller = undefined;
+    this.#clearTimers();
+    this.#runInTurn();
+  }
+
+  /** The cluster has refused the handler's transaction or result. */
   refuse(error: unknown): void {
-    if (this.#job !== undefined) this.outcome = this.#failed(this.#job, error, this.#number(this.#job));
+    this.outcome = this.#failed(error);
+  }
+
+  noteWoken(): void {
+    this.#isWoken = true;
   }
 
   /** Ends the attempt without counting it. The job keeps its place in line. */
   abandon(reason: unknown): void {
     if (this.outcome !== undefined) return;
-    const job = this.#job;
-    const noteReturn = { kind: "add", key: this.#host.parts.queue.keys.returns(this.key), amount: 1 } as const;
-    const steps = job === undefined ? [this.#moveTo(this.#place()), noteReturn] : this.#putBack(job, 1);
-    this.#end({ kind: "returned", steps });
+    const noteReturn = { kind: "add", key: this.#queue.keys.returns(this.key), amount: 1 } as const;
+    const isRead = this.job.payload !== NO_BYTES;
+    this.#end(
+      isRead
+        ? returned(this.#queue, this.#claim)
+        : { kind: "returned", steps: [moveOne(this.key, this.place), noteReturn] },
+    );
     this.#abort(reason);
   }
 
-  async #run(job: StoredJob): Promise<void> {
-    const { queue, handler } = this.#host.parts;
-    const { group, scheduledAt: scheduledAtMs } = job.header;
-    const facts = { id: this.#id(job), attempt: this.#number(job), group, scheduledAtMs };
-    const run = new HandlerRun(queue.context, facts, () => this.#signal());
-    this.#host.onHandler(1);
+  /** The worker has the job no longer. */
+  settle(): void {
+    this.#onSettled?.();
+    if (this.outcome !== undefined) return;
+    this.outcome = { kind: "returned", steps: [] };
+    this.#clearTimers();
+    this.#abort(attemptOver());
+  }
+
+  write(steps: readonly TransactionOperation[]): Promise<void> {
+    return this.outcome === undefined ? this.#host.write(this, steps) : Promise.reject(attemptOver());
+  }
+
+  async untilSure(): Promise<void> {
+    await this.#host.untilSure();
+  }
+
+  /** (QA1) */
+  async #beginTrial(): Promise<void> {
+    const { used = 0, trial } = this.job.header;
+    if (trial === used + 1 && trial >= this.#attemptsMax) {
+      return this.#end(
+        this.#failed(new AspenError("timeout", "its worker crashed or lost its lease during the last attempt")),
+      );
+    }
+    const settled = new Promise<void>((resolve) => (this.#onSettled = resolve));
+    await this.#host.crew.untilTrial(settled, this.#host.parts.ttlMs, this.#isLast);
+    const { steps, job } = returned(this.#queue, this.#claim, this.number);
+    try {
+      await this.write([...steps, moveOne(this.place, this.key)]);
+      [this.job, this.version, this.#extraCount] = [job, CLAIMED_VERSION, 0];
+    } catch (error) {
+      // The job may be what frees space.
+      if (!isFull(error)) throw error;
+    }
+  }
+
+  #runInTurn(): void {
+    const host = this.#host;
+    host.crew.inTurn(() => {
+      if (this.outcome !== undefined) return;
+      const wait = host.untilSure() ?? (this.#isSuspect ? undefined : host.crew.quiet);
+      if (wait !== undefined) void wait.then(() => this.#runInTurn());
+      // QA2
+      else if (host.runningIds.has(this.id)) {
+        this.#end(snoozed(this.#queue, this.#claim, { delayMs: OVERLAP_DELAY_MS }));
+      } else this.#run().catch(host.fail);
+    });
+  }
+
+  async #run(): Promise<void> {
+    const { parts, crew, runningIds } = this.#host;
+    const { queue, handler } = parts;
+    const { id, number: attempt } = this;
+    const { at, addedAt: addedAtMs = at, group, scheduledAt: scheduledAtMs } = this.job.header;
+    if (this.startedAt === undefined) this.#noteStart();
+    const run = new HandlerRun(
+      queue.context,
+      { id, attempt, isLastAttempt: this.#isLast, addedAtMs, group, scheduledAtMs },
+      this,
+    );
+    this.isRunning = true;
+    runningIds.add(id);
+    crew.noteHandler(1);
+    let result: unknown;
     let thrown: { readonly error: unknown } | undefined;
     try {
       // A job that cannot be decoded fails like any other: its next attempt may reach a worker with a newer codec.
-      await handler(queue.decode(job.payload, facts.id), run.jobContext);
+      result = await handler(queue.decode(this.job.payload, id), run.jobContext);
     } catch (error) {
       thrown = { error };
     }
-    this.#host.onHandler(-1);
     const changes = run.end();
-    const { draft } = run;
+    // When one of several steps fails, the others still store their results.
+    if (run.steps !== undefined) await Promise.allSettled(run.steps.values());
+    this.isRunning = false;
+    runningIds.delete(id);
+    crew.noteHandler(-1);
+    this.#host.onHandlerEnded(this);
     if (this.outcome !== undefined) return;
-    if (thrown === undefined) {
-      const steps = queue.keys.finish(this.key, job.header);
-      if (draft === undefined) return this.#end({ kind: "done", steps });
-      // The job ends first, so that the handler can add the next one with the same id.
-      return this.#end({ kind: "committed", steps: [transaction([...steps, ...changes], draft.compares)] });
-    }
-    const isStale = draft !== undefined && (await hasStaleReads(draft, this.#signal()));
+    const { draft, decision } = run;
+    if (thrown === undefined && decision === undefined) return this.#complete(result, draft, changes);
+    const isStale = draft !== undefined && (await hasStaleReads(draft, this.signal));
     if (isStale && this.outcome === undefined) return this.repeat();
-    this.#end(this.#failed(job, thrown.error, facts.attempt));
+    if (decision?.kind === "snooze") this.#end(snoozed(queue, this.#claim, { delayMs: decision.delayMs }));
+    else this.#end(this.#failed((decision ?? thrown)?.error, decision !== undefined));
   }
 
-  #limitTime(job: StoredJob): void {
-    const { queue, timeoutMs } = this.#host.parts;
-    if (timeoutMs === undefined) return;
+  #complete(result: unknown, draft: Draft | undefined, changes: readonly TransactionOperation[]): void {
+    const outcome = completed(this.#host.parts, this.#claim, result, this.#host.logTimeMs);
+    if (draft === undefined) return this.#end(outcome);
+    // The job ends first, so that the handler can add the next one with the same id.
+    const commit = (steps: Outcome["steps"]) => [transaction([...steps, ...changes], draft.compares)];
+    this.#end({
+      ...outcome,
+      kind: "committed",
+      steps: commit(outcome.steps),
+      leanSteps: outcome.leanSteps && commit(outcome.leanSteps),
+    });
+  }
+
+  #noteStart(): void {
+    const queue = this.#queue;
     const { clock } = queue.context;
+    this.startedAt = Math.floor(clock.wallMs());
+    this.#limitTime();
+    if (retentionOf(queue, this.job.header, "completed") !== undefined) {
+      this.#timers.push(clock.setTimer(STATUS_DELAY_MS, () => void this.data.report(this.data.progress)));
+    }
+    this.#host.parts.hooks.onStart?.({
+      ...infoOf(queue, this.id, "active", this.#claim),
+      attempts: this.number,
+      worker: workerOf(queue.keys, this.key),
+    });
+  }
+
+  #limitTime(): void {
+    const { timeoutMs } = this.#host.parts;
+    if (timeoutMs === undefined) return;
+    const { clock } = this.#queue.context;
     const expire = (): void => {
       const error = new AspenError("timeout", `the job took longer than ${timeoutMs} ms`);
-      this.#end(this.#failed(job, error, this.#number(job)));
+      this.#end(this.#failed(error));
       this.#abort(error);
     };
     const nowMs = clock.nowMs();
     const leftMs = (this.#deadlineMs ??= nowMs + timeoutMs) - nowMs;
     if (leftMs <= 0) expire();
-    else this.#cancelTimer ??= clock.setTimer(leftMs, expire);
+    else this.#timers.push(clock.setTimer(leftMs, expire));
   }
 
-  /** @returns `undefined` if the attempt has ended */
-  async #readLarge(): Promise<StoredJob | undefined> {
-    const { queue } = this.#host.parts;
-    const signal = this.#signal();
-    const large = await persist(queue.context, signal, () => readLargeJob(queue, this.#entry, signal)).catch(
-      (error: unknown) => {
-        if (this.outcome === undefined) throw error;
-      },
-    );
-    if (large === undefined) return undefined;
+  async #readLarge(): Promise<void> {
+    const queue = this.#queue;
+    const large = await persist(queue.context, this.signal, () => readLargeJob(queue, this.#entry, this.signal));
     const forget = { kind: "delete", key: queue.keys.returns(this.key) } as const;
     if (large.kind === "lost") {
-      const { error, header } = large;
-      const id = header.id ?? generatedId(this.key);
-      const bury = this.#moveTo(queue.keys.deadPrefix(id) + this.key.slice(-STAMP_LENGTH));
-      const steps = [bury, forget, ...queue.keys.finish(this.key, header)];
-      this.#end({ kind: "failed", steps, error, failure: { id, attempt: 1, isDead: true } });
-    } else if (large.returnCount > 0) {
-      this.#end({ kind: "returned", steps: [forget, ...this.#putBack(large.job, 1 + large.returnCount)] });
-    } else return large.job;
-    return undefined;
-  }
-
-  /** The key that the job had before it was claimed. */
-  #place(): string {
-    return this.#host.parts.queue.keys.waiting + this.key.slice(this.#host.prefix.length);
-  }
-
-  /** @param claimCount this many of its claims do not count as attempts */
-  #putBack(job: StoredJob, claimCount: number): TransactionOperation[] {
-    const value = storedValue({ ...job, header: { ...job.header, used: this.#number(job) - claimCount } });
-    return [
-      { kind: "delete", key: this.key },
-      { kind: "set", key: this.#place(), value },
-    ];
-  }
-
-  #moveTo(key: string): TransactionOperation {
-    return { kind: "move", from: this.key, to: key, limit: 1, keysOnly: true };
+      this.job = { header: { ...large.header, at: 0 }, payload: NO_BYTES };
+      const { leanSteps = [], ...outcome } = this.#failed(large.error, true);
+      return this.#end({ ...outcome, steps: [forget, ...leanSteps] });
+    }
+    this.job = large.job;
+    if (large.returnCount === 0) return;
+    // A return and the next claim have each raised the version by one.
+    if (this.version - 2 * large.returnCount <= CLAIMED_VERSION) this.#extraCount = 0;
+    this.#end({ kind: "returned", steps: [forget, ...returned(queue, this.#claim).steps] });
   }
 
   /** The delay of a job in a group counts from when it was added. Without the log time, all of it is left. */
-  #sortIn(job: StoredJob, logTimeMs: number | undefined): void {
+  #sortIn(logTimeMs: number | undefined): void {
+    const { delayMs = 0, runAt } = this.job.header;
     const waitedMs = logTimeMs === undefined ? 0 : logTimeMs - (stampOf(this.key)?.dueMs ?? logTimeMs);
-    const delayMs = Math.max(0, (job.header.delayMs ?? 0) - waitedMs);
-    this.#end({ kind: "returned", steps: this.#putInLine(job, { delayMs, used: 0 }) });
+    this.#end(snoozed(this.#queue, this.#claim, { delayMs: Math.max(0, delayMs - waitedMs), runAt, used: 0 }));
   }
 
-  #failed(job: StoredJob, error: unknown, attempt: number): Outcome {
-    const { keys, context, retry } = this.#host.parts.queue;
-    const id = this.#id(job);
-    const failure = { id, attempt, isDead: attempt >= this.#attemptsMax(job) };
-    const change = { used: attempt, error: messageOf(error) };
-    if (failure.isDead) {
-      const value = storedValue({
-        ...job,
-        header: { ...job.header, ...change, at: Math.floor(context.clock.wallMs()) },
-      });
-      const steps = [
-        ...keys.finish(this.key, job.header),
-        { kind: "append", prefix: keys.deadPrefix(id), value } as const,
-      ];
-      return { kind: "failed", steps, error, failure };
-    }
-    const backoff = job.header.backoff ?? retry.backoff;
-    const { delayMs: firstMs = BACKOFF_MS_DEFAULT, delayMsMax = Math.max(firstMs, BACKOFF_MS_MAX_DEFAULT) } =
-      backoff ?? {};
-    const baseMs = Math.min(delayMsMax, firstMs * 2 ** Math.min(attempt - 1, 53));
-    const delayMs = Math.min(delayMsMax, baseMs + Math.floor((baseMs * context.random.below(256)) / 1_024));
-    return { kind: "failed", steps: this.#putInLine(job, { ...change, delayMs }), error, failure };
-  }
-
-  #putInLine(job: StoredJob, change: Partial<JobHeader>): TransactionOperation[] {
-    const { keys, context } = this.#host.parts.queue;
-    const header = { ...job.header, ...change, id: this.#id(job), at: Math.floor(context.clock.wallMs()) };
-    return [...keys.takeOut(this.key, job.header), ...keys.putInLine({ ...job, header })];
+  #failed(error: unknown, isFinal = false): Outcome {
+    return failed(this.#queue, this.#claim, error, isFinal || this.#isLast);
   }
 
   #end(outcome: Outcome): void {
     if (this.outcome !== undefined) return;
     this.outcome = outcome;
-    this.#cancelTimer?.();
-    this.#cancelTimer = undefined;
+    this.#clearTimers();
     this.#host.onEnded(this);
+  }
+
+  #clearTimers(): void {
+    for (const cancel of this.#timers) cancel();
+    this.#timers = [];
   }
 
   #abort(reason: unknown): void {
     (this.#controller ??= new AbortController()).abort(reason);
   }
 
-  #signal(): AbortSignal {
-    return (this.#controller ??= new AbortController()).signal;
+  get #claim(): Claim {
+    const { id, key, place, number, job, startedAt = job.header.startedAt } = this;
+    const header = {
+      ...job.header,
+      startedAt,
+      origin: this.#origin,
+      progress: this.#data?.progress ?? job.header.progress,
+    };
+    return { id, key, place, number, header, payload: job.payload };
   }
 
-  #id({ header }: StoredJob): string {
-    return header.id ?? generatedId(this.key);
+  get #origin(): string | undefined {
+    return this.job.header.origin ?? (this.#isSuspect || this.#data !== undefined ? stampIn(this.key) : undefined);
   }
 
-  /** A claim and a return after a crash each raise the version of the key by one. */
-  #number({ header }: StoredJob): number {
-    return (header.used ?? 0) + Math.ceil(this.#entry.version / 2);
+  get #isUnsorted(): boolean {
+    return this.key.startsWith(UNSORTED_LANE, this.#host.prefix.length);
   }
 
-  #attemptsMax({ header }: StoredJob): number {
-    return header.attempts ?? this.#host.parts.queue.retry.attempts ?? ATTEMPTS_DEFAULT;
+  /** It has come back from a worker that has crashed. */
+  get #isSuspect(): boolean {
+    return this.#entry.version > CLAIMED_VERSION && !this.#isUnsorted;
   }
+
+  get #isLast(): boolean {
+    return this.number >= this.#attemptsMax;
+  }
+
+  get #attemptsMax(): number {
+    return this.job.header.attempts ?? this.#queue.defaults.attempts ?? ATTEMPTS_DEFAULT;
+  }
+}
+
+export function attemptOver(): AspenError {
+  return new AspenError("conflict", "the job was cancelled, or this worker has it no longer");
 }

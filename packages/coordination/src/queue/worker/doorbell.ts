@@ -1,10 +1,9 @@
-import type { MoveResult, WatchBatch } from "@aspenjs/api";
+import type { KeyChange, MoveResult } from "@aspenjs/api";
 import { stampOf } from "@aspenjs/api/internal";
 import type { CancelTimer } from "@aspenjs/runtime";
 import type { Context } from "../../context.ts";
 import { AnySignal } from "../../signals.ts";
 import { follow } from "../follow.ts";
-import { prefixRange } from "../queue-keys.ts";
 
 /** A worker that has work closes its watch after this many changes: the watch would carry every job of a busy queue. */
 const UNNEEDED_CHANGES_MAX = 256;
@@ -53,7 +52,7 @@ export class Doorbell {
     // The watch may have reported a delayed job that came after this claim.
     if (this.#timer !== undefined && this.#timer.revision <= revision) this.#cancelTimer();
     if (nextDueMs !== undefined) this.#ringAt(nextDueMs, revision);
-    this.#watching ??= this.#watch(revision + 1);
+    this.#watching ??= this.#watch(revision);
   }
 
   /** Makes the worker claim again, even if a claim is under way, unless that has seen the revision. */
@@ -68,12 +67,13 @@ export class Doorbell {
     this.#stopWatching();
   }
 
-  #watch(fromRevision: number): AnySignal {
+  #watch(afterRevision: number): AnySignal {
     const watching = new AnySignal();
-    const requests = [{ filter: prefixRange(this.#prefix), fromRevision }];
+    const requests = [{ key: this.#prefix, revision: afterRevision }];
     const follower = {
       read: () => Promise.resolve(requests.pop()),
-      onBatch: (batch: WatchBatch) => void (watching.signal.aborted || this.#noteBatch(batch)),
+      onChanges: (changes: readonly KeyChange[], revision: number) =>
+        void (watching.signal.aborted || this.#noteBatch(changes, revision)),
     };
     follow(this.#context, watching.signal, follower).then(
       () => {
@@ -87,7 +87,7 @@ export class Doorbell {
     return watching;
   }
 
-  #noteBatch({ revision, changes }: WatchBatch): void {
+  #noteBatch(changes: readonly KeyChange[], revision: number): void {
     if (revision <= this.#emptyRevision) return;
     const ageMs = this.#context.clock.nowMs() - this.#logTime.localMs;
     const laterMs = ageMs < ESTIMATE_AGE_MS_MAX ? this.#logTime.logMs + ageMs + ESTIMATE_MARGIN_MS : Infinity;

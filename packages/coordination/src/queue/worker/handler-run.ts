@@ -1,9 +1,27 @@
 import type { TransactionOperation } from "@aspenjs/api";
+import { assertNoSurplus, durationUntil } from "@aspenjs/api/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { assertFunction, wholeMs } from "../../arguments.ts";
 import type { Context } from "../../context.ts";
+import { escapeName } from "../../names.ts";
 import { Draft } from "../../transactions/draft.ts";
 import { viewOf } from "../../transactions/transaction-view.ts";
 import type { Transaction } from "../../transactions/transaction.ts";
+import { asError } from "../problems.ts";
 import type { JobContext } from "../queue.ts";
+import type { JobData } from "./job-data.ts";
+
+export interface RunHost {
+  readonly signal: AbortSignal;
+  readonly data: JobData;
+}
+
+/** What `snooze` or `fail` has asked for. It holds even if the handler catches what they throw. */
+export type Decision =
+  | { readonly kind: "snooze"; readonly delayMs: number }
+  | { readonly kind: "fail"; readonly error: unknown };
+
+type Facts = Omit<JobContext, "signal" | "tx" | "step" | "progress" | "snooze" | "fail">;
 
 /**
  * One call of a handler. Its signal and its transaction are created when they are first used: most handlers use neither,
@@ -12,21 +30,43 @@ import type { JobContext } from "../queue.ts";
 export class HandlerRun {
   readonly jobContext: JobContext;
   draft: Draft | undefined;
+  decision: Decision | undefined;
+  /** By name. */
+  steps: Map<string, Promise<unknown>> | undefined;
   #isEnded = false;
 
-  constructor(context: Context, facts: Omit<JobContext, "signal" | "tx">, signal: () => AbortSignal) {
+  constructor(context: Context, facts: Facts, host: RunHost) {
     const tx = (): Transaction => {
-      this.draft ??= new Draft(context, signal);
+      this.draft ??= new Draft(context, () => host.signal);
       if (this.#isEnded) this.draft.end();
       return viewOf(this.draft);
     };
     this.jobContext = {
       id: facts.id,
       attempt: facts.attempt,
+      isLastAttempt: facts.isLastAttempt,
+      addedAtMs: facts.addedAtMs,
       group: facts.group,
       scheduledAtMs: facts.scheduledAtMs,
+      step: (...given) => this.#step(host, given) as never,
+      progress: (...given) => {
+        assertNoSurplus("progress", 1, given);
+        return this.#isEnded ? Promise.resolve() : host.data.report(given[0]);
+      },
+      snooze: (...given) => {
+        assertNoSurplus("snooze", 1, given);
+        const [until] = given;
+        const delayMs = typeof until === "object" ? durationUntil("the date", until, context.clock.wallMs()) : until;
+        this.decision ??= { kind: "snooze", delayMs: wholeMs("the time of snooze", delayMs) };
+        throw new AspenError("conflict", "the job is snoozed; let this error end the handler");
+      },
+      fail: (...given) => {
+        assertNoSurplus("fail", 1, given);
+        this.decision ??= { kind: "fail", error: given[0] };
+        throw asError(given[0]);
+      },
       get signal() {
-        return signal();
+        return host.signal;
       },
       get tx() {
         return tx();
@@ -38,5 +78,25 @@ export class HandlerRun {
   end(): TransactionOperation[] {
     this.#isEnded = true;
     return this.draft?.end() ?? [];
+  }
+
+  async #step(host: RunHost, given: [name: string, run: () => unknown]): Promise<unknown> {
+    const [name, run] = given;
+    assertNoSurplus("step", 2, given);
+    assertFunction("the second argument of step(name, run)", run);
+    if (this.#isEnded || this.decision !== undefined) {
+      throw new AspenError("invalid_request", "the handler has ended; await each step");
+    }
+    const steps = (this.steps ??= new Map());
+    if (steps.has(name)) {
+      throw new AspenError("invalid_request", `the step "${name}" has run already; give each its own name`);
+    }
+    const result = host.data.step(escapeName("the name of a step", name), run);
+    steps.set(name, result);
+    return result.catch((error: unknown) => {
+      // The handler may try it again.
+      steps.delete(name);
+      throw error;
+    });
   }
 }

@@ -1,11 +1,8 @@
 import type { KeyValueEntry } from "@aspenjs/api";
 import { integerOf } from "@aspenjs/api/internal";
-import { scanAll } from "@aspenjs/api/views";
-import { unescapeName } from "../../names.ts";
-import { isLost, readJob } from "../dead-letters.ts";
-import { nearStamp, prefixRange } from "../queue-keys.ts";
+import { isLost, lostHeader, readJob } from "../jobs/find.ts";
 import type { QueueParts } from "../queue-parts.ts";
-import { jobOf, type JobHeader, type StoredJob } from "../stored-job.ts";
+import type { JobHeader, StoredJob } from "../stored-job.ts";
 
 type LargeJob =
   /** `returnCount` workers have closed before they had read it. */
@@ -25,13 +22,6 @@ export async function readLargeJob<Job>(
     return { kind: "read", job: await readJob(queue, entry, { signal }), returnCount };
   } catch (error) {
     if (!isLost(error)) throw error;
-    // The header is lost with the content, so only a search finds the key that has the job's id and group (QK2).
-    const ending = `/${nearStamp(entry.key, 1)}`;
-    for await (const { key, value } of scanAll(context.store, { range: prefixRange(keys.ids) }, { signal })) {
-      if (!key.endsWith(ending)) continue;
-      const id = unescapeName(key.slice(keys.ids.length, -ending.length));
-      return { kind: "lost", error, header: { ...jobOf(value).header, id } };
-    }
-    return { kind: "lost", error, header: {} };
+    return { kind: "lost", error, header: await lostHeader(queue, entry.key, { signal }) };
   }
 }

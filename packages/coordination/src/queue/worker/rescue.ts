@@ -2,22 +2,27 @@
  * Returns the jobs of workers whose leases have ended to their places in line.
  *
  * Invariants
- * QR1  Jobs leave a worker only when its key is gone, and from then on the worker can change nothing (QS1).
+ * QR1  Jobs leave a worker only when its key is gone, and it can change nothing until it has looked at what is left (QS2).
  */
 import { limits } from "@aspenjs/api";
+import { keyOf } from "../../changes.ts";
 import type { Context } from "../../context.ts";
+import { backOff } from "../../retry.ts";
+import { throwIfAborted } from "../../signals.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { follow } from "../follow.ts";
 import { firstEntries } from "../queue-counts.ts";
 import { isAbsent, prefixRange, type QueueKeys } from "../queue-keys.ts";
+import { crewOf } from "./crew.ts";
+import type { WorkerKeys } from "./worker-keys.ts";
 
 interface Subject {
   readonly context: Context;
   readonly keys: QueueKeys;
 }
 
-/** Runs until the signal aborts, and rejects then. */
-export function rescueJobs(subject: Subject, signal: AbortSignal): Promise<void> {
+/** Runs until the signal aborts, and rejects then. It also tells the worker of changes to its own key. */
+export function rescueJobs(subject: Subject, own: WorkerKeys, signal: AbortSignal): Promise<void> {
   const { context, keys } = subject;
   const { store } = context;
   const filter = prefixRange(keys.workers);
@@ -28,27 +33,39 @@ export function rescueJobs(subject: Subject, signal: AbortSignal): Promise<void>
         { range: filter, limit: limits.scanLimitMax, keysOnly: true },
         { signal },
       );
+      own.noteChange(entries.find(({ key }) => key === own.key)?.modRevision ?? revision);
       const live = new Set(entries.map(({ key }) => key));
       for (const { name } of await firstEntries(store, keys.active, { signal })) {
-        if (!live.has(keys.workers + name)) await rescue(subject, name, signal);
+        if (!live.has(keys.workers + name)) await rescue(subject, name, revision, signal);
       }
-      return { filter, fromRevision: revision + 1 };
+      return { key: keys.workers, revision };
     },
-    onBatch: async ({ changes }) => {
+    onChanges: async (changes, revision) => {
       for (const change of changes) {
+        if (keyOf(change) === own.key) own.noteChange(revision);
         if (change.kind !== "delete") continue;
         const worker = change.key.slice(keys.workers.length);
         const range = prefixRange(`${keys.active}${worker}/`);
         // Most workers leave without jobs, and a read costs less than a write.
         const { count } = await store.scan({ range, limit: 1, keysOnly: true }, { signal });
-        if (count > 0) await rescue(subject, worker, signal);
+        if (count > 0) await rescue(subject, worker, revision, signal);
       }
-      return undefined;
     },
   });
 }
 
-async function rescue({ context, keys }: Subject, worker: string, signal: AbortSignal): Promise<void> {
+async function rescue(
+  { context, keys }: Subject,
+  worker: string,
+  revision: number,
+  signal: AbortSignal,
+): Promise<void> {
+  crewOf(context).workers.get(worker)?.noteChange(revision);
+  // A worker of this client was held up together with this one, and is about to register again.
+  for (let count = 0; crewOf(context).workers.get(worker)?.isStale === true; count += 1) {
+    throwIfAborted(signal);
+    await backOff(context, count, signal);
+  }
   const from = `${keys.active}${worker}/`;
   const move = { kind: "move", from, to: keys.waiting, limit: 1_000, keysOnly: true } as const;
   for (;;) {

@@ -1,28 +1,41 @@
 /**
- * The work of a worker under one lease. One transaction records the attempts that have ended and claims jobs for all
- * free slots.
+ * The work of a worker. One transaction records steps and the attempts that have ended, and claims jobs for all free slots.
  *
  * Invariants
- * QS1  Each transaction requires the worker's key and the key of its turn, and renames that to the next turn. So it
- *      takes effect at most once, however often it is sent, and never after the lease has ended.
- * QS2  Only this shift changes the keys of its active jobs. After a transaction whose result it did not get, they tell
- *      what has happened.
+ * QS1  Each transaction requires the worker's key as it was last read and the key of its turn, and renames that to the next
+ *      turn. So it takes effect at most once, however often it is sent, and never after the lease has ended.
+ * QS2  Others change its active jobs only while they change its key (QO1), or while that is gone (QR1). After a transaction
+ *      whose guard has failed, the keys of the jobs tell what has happened.
+ * QS3  A slot is taken from a claim until the outcome is recorded and the handler has returned.
  */
-import type { KeyValueEntry, OperationResult, TransactionOperation, TransactionResult } from "@aspenjs/api";
-import { scanAll, type Lease } from "@aspenjs/api/views";
-import { AspenError } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
-import { isFull, persist, waitForSpace } from "../../retry.ts";
+import type { KeyValueEntry, TransactionOperation, TransactionResult } from "@aspenjs/api";
+import { AspenError, type CancelTimer } from "@aspenjs/runtime";
+import type { Context } from "../../context.ts";
+import { backOff, isFull, persist, persistUntilStored, waitForSpace } from "../../retry.ts";
 import { AnySignal, onAbort, throwIfAborted } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
-import { prefixRange } from "../queue-keys.ts";
-import { Attempt, type AttemptHost, type WorkerParts } from "./attempt.ts";
+import { follow } from "../follow.ts";
+import type { JobState } from "../job-info.ts";
+import { infoOf } from "../jobs/find.ts";
+import { asError } from "../problems.ts";
+import { isAbsent, stampIn } from "../queue-keys.ts";
+import { Attempt, attemptOver, type AttemptHost } from "./attempt.ts";
+import { crewOf, type Crew } from "./crew.ts";
 import { Doorbell } from "./doorbell.ts";
+import { rescueJobs } from "./rescue.ts";
+import { takeStock } from "./stock.ts";
+import { Sweeper } from "./sweeper.ts";
+import { Throttle } from "./throttle.ts";
 import { WorkerKeys } from "./worker-keys.ts";
+import type { WorkerParts } from "./worker-parts.ts";
 
 /** The compares and steps of a transaction besides those of the attempts. */
-const OWN_ITEMS = 4;
+const OWN_ITEMS = 5;
 const CLAIM_MAX = 1_000;
+/** How long an outcome waits for handlers that are about to start, and may end at once. */
+const GATHER_MS = 10;
+/** Jobs that wait in the worker for their retry, because the cluster is full. */
+const PARKED_MAX = 10_000;
 
 export interface ShiftSignals {
   /** Take no more jobs, and end when those that run have ended. */
@@ -33,230 +46,403 @@ export interface ShiftSignals {
   readonly ending: AbortSignal;
 }
 
+/** The outcome of an attempt, or a write during it, which is safe to repeat. */
+interface Item<Job> {
+  readonly attempt: Attempt<Job>;
+  readonly write?: PromiseWithResolvers<void> & { readonly steps: readonly TransactionOperation[] };
+  sentInTurn?: number;
+}
+
 export class Shift<Job> implements AttemptHost<Job> {
   readonly parts: WorkerParts<Job>;
+  readonly crew: Crew;
   readonly prefix: string;
-  readonly stopping: AbortSignal;
+  readonly runningIds: Set<string> = new Set();
+  readonly #context: Context;
   readonly #signals: ShiftSignals;
+  /** Ends all calls. */
+  readonly #ending: AnySignal;
+  /** Ends the work in the background. */
+  readonly #leaving = new AnySignal();
   readonly #own: WorkerKeys;
   readonly #doorbell: Doorbell;
+  readonly #sweeper: Sweeper;
+  readonly #throttle: Throttle | undefined;
   /** By key, until their outcomes are recorded. */
   readonly #attempts = new Map<string, Attempt<Job>>();
-  #ended: Attempt<Job>[] = [];
+  /** (QS3) */
+  readonly #slots = new Set<Attempt<Job>>();
+  /** Parked attempts that are due, and wait for a slot. */
+  readonly #due: Attempt<Job>[] = [];
+  #items: Item<Job>[] = [];
   /** Outcomes that a full cluster has refused. They wait, so that the others can free space. */
-  readonly #postponed: Attempt<Job>[] = [];
-  #hasReportedFull = false;
-  /** After a refusal, this many outcomes are sent one by one, to find the one that caused it. */
+  readonly #postponed: Item<Job>[] = [];
+  #reportedFullAtMs = -Infinity;
+  /** After a refusal, this many items are sent one by one, to find the one that caused it. */
   #singleCount = 0;
+  #isBehind = true;
+  #isPaused = false;
+  #logOffsetMs = 0;
+  #doubt: Promise<void> | undefined;
+  #cancelGivingUp: CancelTimer | undefined;
+  #cancelStuck: CancelTimer | undefined;
   #wake: (() => void) | undefined;
   #failure: { readonly error: unknown } | undefined;
-  #handlerCount = 0;
-  #onNoHandlers: (() => void) | undefined;
 
   constructor(parts: WorkerParts<Job>, signals: ShiftSignals) {
     const { context, keys } = parts.queue;
+    const wake = (): void => this.#wake?.();
     this.parts = parts;
+    this.crew = crewOf(context);
+    this.#context = context;
     this.#signals = signals;
-    this.stopping = signals.stopping;
-    this.#own = new WorkerKeys(context, keys, this.#fail);
+    this.#ending = new AnySignal(signals.ending);
+    this.#own = new WorkerKeys(parts, (error) => (error === undefined ? wake() : this.fail(error)));
     this.prefix = `${keys.active}${this.#own.id}/`;
-    this.#doorbell = new Doorbell(context, keys.waiting, () => this.#wake?.(), this.#fail);
+    this.#doorbell = new Doorbell(context, keys.waiting, wake, this.fail);
+    this.#sweeper = new Sweeper(parts.queue, parts.report);
+    this.#throttle = parts.rate && new Throttle(context, parts.rate, wake);
   }
 
-  /** Resolves when the worker has stopped or has lost its keys. */
+  get logTimeMs(): number {
+    return this.#context.clock.nowMs() + this.#logOffsetMs;
+  }
+
+  /** Resolves when the worker has stopped. @throws AspenError if the cluster refuses it for good */
   async run(): Promise<void> {
-    const { stopping, abandoning, ending } = this.#signals;
-    const { session } = this.parts.queue.context;
-    const lease = await session.withLease({ signal: stopping }, async (current) => {
-      const any = new AnySignal(current.signal, ending);
-      await this.#own.register(current, this.parts.concurrency, any.signal).finally(() => any.detach());
-      return current;
-    });
-    const release = session.retain(lease);
-    const any = new AnySignal(lease.signal, ending);
-    const removers = [
-      onAbort(stopping, () => this.#wake?.()),
-      onAbort(abandoning, () => this.#abandonAll(abandoning.reason)),
-      onAbort(any.signal, () => this.#abandonAll(any.signal.reason)),
-    ];
+    const { stopping, abandoning } = this.#signals;
+    const { signal } = this.#ending;
+    onAbort(stopping, () => this.#abandon(stopping.reason, ({ startedAt }) => startedAt === undefined));
+    for (const each of [abandoning, signal]) onAbort(each, () => this.#abandon(each.reason));
+    let sweeping: Promise<void> | undefined;
     try {
-      await this.#work(lease, any.signal);
+      await this.#catchUp(stopping);
+      rescueJobs(this.parts.queue, this.#own, this.#leaving.signal).catch(this.fail);
+      sweeping = this.#sweeper.run(this.#leaving.signal, signal).catch(this.fail);
+      await this.#work(signal);
     } catch (error) {
-      if (!any.signal.aborted) throw error;
+      if (signal.aborted) return;
+      this.#abandon(error);
+      throw error;
     } finally {
-      for (const remove of removers) remove();
+      this.#leaving.abort();
       this.#doorbell.close();
-      this.#abandonAll(new AspenError("not_found", "the worker has lost its jobs"));
-      if (this.#handlerCount === 0) release();
-      else this.#onNoHandlers = release;
-      await this.#own.deregister(any.signal).finally(() => any.abort());
+      this.#throttle?.close();
+      for (const attempt of this.#attempts.values()) this.#release(attempt);
+      this.#dropItems();
+      this.#limitClosing();
+      await sweeping;
+      await this.#own.deregister(signal).finally(() => {
+        this.#ending.abort();
+        this.#cancelGivingUp?.();
+        this.#cancelStuck?.();
+      });
     }
   }
 
+  untilSure(): Promise<void> | undefined {
+    const { signal } = this.#leaving;
+    const isSure = (): boolean => signal.aborted || (!this.#isBehind && this.#own.checkFresh());
+    if (this.#doubt !== undefined || isSure()) return this.#doubt;
+    return (this.#doubt = (async () => {
+      for (let count = 0; count === 0 || !isSure(); count += 1) await backOff(this.#context, count, signal);
+      this.#doubt = undefined;
+    })());
+  }
+
+  write(attempt: Attempt<Job>, steps: readonly TransactionOperation[]): Promise<void> {
+    // Nested, because the outcome may change the same keys in the same write.
+    const write = { ...Promise.withResolvers<void>(), steps: [transaction(steps)] };
+    this.#items.push({ attempt, write });
+    this.#wake?.();
+    return write.promise;
+  }
+
   onEnded(attempt: Attempt<Job>): void {
-    this.#ended.push(attempt);
+    this.#items.push({ attempt });
+    this.#limitClosing();
     this.#wake?.();
   }
 
-  onHandler(change: 1 | -1): void {
-    this.#handlerCount += change;
-    if (this.#handlerCount === 0) this.#onNoHandlers?.();
+  onHandlerEnded(attempt: Attempt<Job>): void {
+    if (this.#has(attempt)) return;
+    this.#slots.delete(attempt);
+    this.#cancelStuck?.();
+    this.#wake?.();
   }
 
-  async #work(lease: Lease, signal: AbortSignal): Promise<void> {
-    const { retryClock } = this.parts.queue.context;
+  readonly fail = (error: unknown): void => {
+    // A closing client ends its watches before its workers have returned their jobs.
+    if (!this.#context.closing.aborted) this.#failure ??= { error };
+    this.#wake?.();
+  };
+
+  async #work(signal: AbortSignal): Promise<void> {
+    const { retryClock } = this.#context;
     for (;;) {
-      // Handlers that end in the same turn of the event loop share the transaction.
-      await new Promise<void>((resolve) => retryClock.defer(resolve));
+      const untilMs = retryClock.nowMs() + GATHER_MS;
+      do await new Promise<void>((resolve) => retryClock.defer(resolve));
+      while (this.crew.isStarting && retryClock.nowMs() < untilMs);
       throwIfAborted(signal);
       if (this.#failure !== undefined) throw this.#failure.error;
-      if (!lease.isAlive || (this.#signals.stopping.aborted && this.#attempts.size === 0)) return;
-      if (this.#ended.length === 0 && this.#claimLimit(0) === 0) {
+      if (this.#signals.stopping.aborted && this.#attempts.size === 0 && !this.#isBehind) return;
+      for (const attempt of this.#due.splice(0, this.parts.concurrency - this.#slots.size)) {
+        if (attempt.outcome !== undefined) continue;
+        this.#slots.add(attempt);
+        attempt.resume();
+      }
+      if (this.#isBehind || this.#own.isStale) await this.#catchUp(signal);
+      else if (this.#items.length > 0 || this.#claimLimit(0) > 0) await this.#exchange(signal);
+      else {
         await new Promise<void>((resolve) => (this.#wake = resolve));
         this.#wake = undefined;
-      } else if (!(await this.#exchange(lease, signal))) return;
+      }
     }
   }
 
   /** A transaction that frees slots always claims: it may have put jobs in line itself. */
   #claimLimit(freedCount: number): number {
-    if (this.#signals.stopping.aborted || (!this.#doorbell.hasWork && freedCount === 0)) return 0;
-    return Math.max(0, Math.min(CLAIM_MAX, this.parts.concurrency - this.#attempts.size + freedCount));
+    if (this.#signals.stopping.aborted || this.#isPaused || this.#throttle?.isOpen === false) return 0;
+    if (!this.#doorbell.hasWork && (freedCount === 0 || this.#throttle !== undefined)) return 0;
+    return Math.max(0, Math.min(CLAIM_MAX, this.parts.concurrency - this.#slots.size - this.#due.length + freedCount));
   }
 
-  /** @returns `false` if the worker's keys are gone */
-  async #exchange(lease: Lease, signal: AbortSignal): Promise<boolean> {
+  async #exchange(signal: AbortSignal): Promise<void> {
     const { context, keys } = this.parts.queue;
-    const batch = this.#ended.splice(0, this.#singleCount > 0 ? 1 : countFitting(this.#ended, stepsOf, OWN_ITEMS));
-    this.#singleCount = Math.max(0, this.#singleCount - 1);
-    // An attempt whose reads may conflict keeps its slot, because it may run again.
-    const limit = this.#claimLimit(batch.filter((attempt) => !mayConflict(attempt)).length);
-    const claim = { kind: "move", from: keys.waiting, to: this.prefix, limit, isDueOnly: true } as const;
-    const command = transaction(
-      [...batch.flatMap(stepsOf), this.#own.turnStep, ...(limit > 0 ? [claim] : [])],
-      this.#own.guard,
-    );
-    if (limit > 0) this.#doorbell.noteClaimSent();
+    const isSingle = this.#singleCount > 0;
+    if (isSingle) this.#singleCount -= 1;
+    // They stay in `#items` until their fate is known.
+    const batch = this.#items.slice(0, isSingle ? 1 : countFitting(this.#items, stepsOf, OWN_ITEMS));
+    const steps = batch.map(stepsOf);
+    let limit = isSingle
+      ? 0
+      : this.#claimLimit(batch.filter((item) => this.#slots.has(item.attempt) && freesSlot(item)).length);
     let result: TransactionResult;
     try {
+      if (limit > 0 && this.#throttle !== undefined) limit = await this.#throttle.take(limit, signal);
+      if (limit === 0 && batch.length === 0) return;
+      const claim = { kind: "move", from: keys.waiting, to: this.prefix, limit, isDueOnly: true } as const;
+      const command = transaction(
+        [...steps.flat(), this.#own.turnStep, ...(limit > 0 ? [claim] : [])],
+        [...this.#own.guard, ...(limit > 0 ? [isAbsent(keys.paused)] : [])],
+      );
+      if (limit > 0) this.#doorbell.noteClaimSent();
+      for (const item of batch) item.sentInTurn = this.#own.turn;
       result = await persist(context, signal, () => context.store.write(command, { signal }));
     } catch (error) {
       throwIfAborted(signal);
-      this.#noteRefusal(batch, error, signal);
-      return true;
+      this.#doorbell.ring();
+      if (batch.length + Math.sign(limit) > 1) this.#singleCount = batch.length;
+      else await this.#noteRefusal(batch[0] && this.#items.shift(), error);
+      return;
     }
-    if (!result.succeeded) return this.#catchUp(batch, lease, signal);
-    this.#own.noteTurnTaken();
+    const last = result.results.at(-1);
+    this.#isBehind = !result.succeeded;
+    if (last?.kind !== "move") return;
+    this.#own.turn += 1;
+    this.#logOffsetMs = last.logTimeMs - context.clock.nowMs();
+    this.#noteResults(steps, result);
+    if (limit === 0) return;
+    this.#doorbell.noteClaim(last, result.revision);
+    this.#start(last.entries, last.logTimeMs);
+    if (this.#throttle !== undefined) await this.#throttle.refund(limit - last.entries.length, signal);
+  }
+
+  /** @param steps those of the first items */
+  #noteResults(steps: readonly (readonly unknown[])[], { results, revision }: TransactionResult): void {
+    const { abandoning } = this.#signals;
     let position = 0;
-    for (const attempt of batch) {
-      const own = result.results[position];
-      position += stepsOf(attempt).length;
-      if (isConflict(attempt, own)) this.#repeat(attempt);
-      else this.#noteRecorded(attempt, lease);
+    for (const [index, { attempt, write }] of this.#items.splice(0, steps.length).entries()) {
+      const own = results[position];
+      position += steps[index]?.length ?? 0;
+      const isConflict = attempt.outcome?.kind === "committed" && own?.kind === "transaction" && !own.succeeded;
+      if (write !== undefined) write.resolve();
+      else if (!isConflict) this.#noteRecorded(attempt, revision);
+      else if (abandoning.aborted) {
+        attempt.outcome = undefined;
+        attempt.abandon(abandoning.reason);
+      } else attempt.repeat().catch(this.fail);
     }
-    const claimed = result.results.at(-1);
-    if (limit > 0 && claimed?.kind === "move") {
-      this.#doorbell.noteClaim(claimed, result.revision);
-      this.#start(claimed.entries, claimed.logTimeMs, lease);
-    }
-    return true;
+    this.#limitClosing();
   }
 
-  #noteRefusal(batch: readonly Attempt<Job>[], error: unknown, signal: AbortSignal): void {
-    const [first] = batch;
-    if (batch.length > 1) this.#singleCount = batch.length;
-    else if (first !== undefined && isFull(error) && !this.#signals.abandoning.aborted) {
-      return this.#postpone(first, error, signal);
-    } else if (first?.outcome?.kind === "committed") first.refuse(error);
+  /** @param item `undefined` if the cluster has refused a claim */
+  async #noteRefusal(item: Item<Job> | undefined, error: unknown): Promise<void> {
+    const { stopping, abandoning } = this.#signals;
+    if (item?.write !== undefined) return item.write.reject(error);
+    if (isFull(error)) this.#reportFull(error);
+    const outcome = item?.attempt.outcome;
+    if (item === undefined || outcome === undefined) {
+      if (!isFull(error)) throw error;
+      return waitForSpace(this.#context, stopping);
+    }
+    const { attempt } = item;
+    const { kind, leanSteps } = outcome;
+    if (leanSteps !== undefined && (isFull(error) || kind !== "committed")) {
+      if (!isFull(error)) this.parts.report(error);
+      attempt.outcome = { ...outcome, steps: leanSteps, leanSteps: undefined };
+    } else if (isFull(error) && !abandoning.aborted) return this.#postpone(item);
+    else if (kind === "committed") attempt.refuse(error);
+    else if (isFull(error)) return this.#release(attempt);
     else throw error;
-    this.#ended.unshift(...batch);
-    this.#doorbell.ring();
+    this.#items.unshift(item);
+    this.#singleCount += 1;
   }
 
-  #postpone(attempt: Attempt<Job>, error: unknown, signal: AbortSignal): void {
-    if (!this.#hasReportedFull) this.parts.report(error);
-    this.#hasReportedFull = true;
-    this.#doorbell.ring();
-    if (this.#postponed.push(attempt) > 1) return;
-    const any = new AnySignal(signal, this.#signals.abandoning);
-    void waitForSpace(this.parts.queue.context, any.signal).then(() => {
-      any.detach();
-      this.#ended = [...this.#ended, ...this.#postponed.splice(0)];
-      this.#wake?.();
-    });
+  #postpone(item: Item<Job>): void {
+    const { stopping, abandoning } = this.#signals;
+    const { attempt } = item;
+    const runsAgain = attempt.outcome?.kind === "retried" || attempt.outcome?.kind === "snoozed";
+    if (runsAgain && !attempt.isRunning && this.#attempts.size - this.#slots.size < PARKED_MAX) {
+      this.#announce(attempt);
+      this.#slots.delete(attempt);
+      attempt.park(() => {
+        this.#due.push(attempt);
+        this.#wake?.();
+      });
+      if (stopping.aborted) attempt.abandon(stopping.reason);
+    } else if (this.#postponed.push(item) === 1) {
+      const any = new AnySignal(this.#leaving.signal, abandoning);
+      void waitForSpace(this.#context, any.signal).then(() => {
+        any.detach();
+        this.#items.push(...this.#postponed.splice(0));
+        this.#wake?.();
+      });
+    }
   }
 
-  /** An earlier copy of a transaction has taken effect, or the keys are gone (QS2). */
-  async #catchUp(batch: readonly Attempt<Job>[], lease: Lease, signal: AbortSignal): Promise<boolean> {
-    const { context } = this.parts.queue;
-    const entries = await persist(context, signal, async () => {
-      const active: KeyValueEntry[] = [];
-      for await (const entry of scanAll(context.store, { range: prefixRange(this.prefix) }, { signal })) {
-        active.push(entry);
-      }
-      // Read last: if the keys still exist, no other worker had taken a job before.
-      return (await this.#own.wasTurnTaken(signal)) ? active : undefined;
-    });
-    if (entries === undefined) return false;
-    this.#own.noteTurnTaken();
-    const activeKeys = new Set(entries.map(({ key }) => key));
-    const ended = [...batch, ...this.#ended, ...this.#postponed.splice(0)];
-    this.#ended = ended.filter(({ key }) => activeKeys.has(key));
-    for (const attempt of ended) if (!activeKeys.has(attempt.key)) this.#noteRecorded(attempt, lease);
+  readonly #reportFull = (error: unknown): void => {
+    const nowMs = this.#context.clock.nowMs();
+    if (nowMs < this.#reportedFullAtMs + 60_000) return;
+    this.#reportedFullAtMs = nowMs;
+    this.parts.report(error);
+  };
+
+  /** (QS2) */
+  async #catchUp(signal: AbortSignal): Promise<void> {
+    const { queue } = this.parts;
+    const patiently = <Value>(call: () => Promise<Value>) =>
+      persistUntilStored(this.#context, signal, this.#reportFull, call);
+    const { turn } = this.#own;
+    this.#isBehind = true;
+    const wasTaken = await patiently(() => this.#own.refresh(signal));
+    const sent = [...this.#items, ...this.#postponed].filter(
+      ({ write, sentInTurn }) => wasTaken && write === undefined && sentInTurn === turn,
+    );
+    const recorded = new Set(sent.map(({ attempt }) => attempt));
+    const wanted = [...this.#attempts.values()].filter((attempt) => !recorded.has(attempt));
+    const { active, woken, isPaused } = await patiently(() => takeStock(queue, this.#own, wanted, signal));
+    for (const attempt of this.#attempts.values()) {
+      const entry = active.get(attempt.key);
+      if (entry !== undefined) attempt.version = entry.version;
+      else if (recorded.has(attempt)) this.#noteRecorded(attempt, Infinity);
+      else this.#release(attempt);
+    }
+    this.#dropItems();
+    this.#isBehind = false;
+    if (isPaused && !this.#isPaused) this.#waitForResume().catch(this.fail);
     this.#doorbell.ring();
     this.#start(
-      entries.filter(({ key }) => !this.#attempts.has(key)),
+      [...active.values()].filter(({ key }) => !this.#attempts.has(key)),
       undefined,
-      lease,
     );
-    return true;
+    for (const attempt of this.#attempts.values()) if (woken.has(stampIn(attempt.key))) attempt.noteWoken();
   }
 
-  #start(entries: readonly KeyValueEntry[], logTimeMs: number | undefined, lease: Lease): void {
-    // The process may have been paused while the answer was on its way.
-    if (!lease.isAlive) return;
+  async #waitForResume(): Promise<void> {
+    const { signal } = this.#leaving;
+    const key = this.parts.queue.keys.paused;
+    this.#isPaused = true;
+    await follow(this.#context, signal, {
+      read: async () => {
+        const { entry, revision } = await this.#context.store.get({ key }, { signal });
+        return entry && { key, revision };
+      },
+    });
+    this.#isPaused = false;
+    this.#doorbell.ring();
+  }
+
+  #start(entries: readonly KeyValueEntry[], logTimeMs: number | undefined): void {
+    const { stopping } = this.#signals;
     for (const entry of entries) {
       const attempt = new Attempt(this, entry);
       this.#attempts.set(attempt.key, attempt);
-      attempt.start(logTimeMs).catch(this.#fail);
+      this.#slots.add(attempt);
+      if (stopping.aborted) attempt.abandon(stopping.reason);
+      else attempt.start(logTimeMs).catch(this.fail);
     }
   }
 
-  #repeat(attempt: Attempt<Job>): void {
-    const { abandoning } = this.#signals;
-    if (abandoning.aborted) {
-      attempt.outcome = undefined;
-      attempt.abandon(abandoning.reason);
-    } else attempt.repeat().catch(this.#fail);
+  #noteRecorded(attempt: Attempt<Job>, revision: number): void {
+    this.#release(attempt);
+    const state = this.#announce(attempt);
+    if (state === "completed" || state === "dead") this.#sweeper.noteEnded(state, attempt.job.header, revision);
   }
 
-  #noteRecorded({ key, outcome }: Attempt<Job>, lease: Lease): void {
-    this.#attempts.delete(key);
-    if (outcome?.kind === "failed") this.parts.report(outcome.error, outcome.failure);
-    if (outcome?.kind !== "returned") this.#own.count(outcome?.kind === "failed" ? "failed" : "completed", lease);
+  #announce(attempt: Attempt<Job>): JobState | undefined {
+    const { queue, hooks, report } = this.parts;
+    const { kind, job = attempt.job, error } = attempt.outcome ?? {};
+    if (kind === "done" || kind === "committed") {
+      this.#own.count("completed");
+      hooks.onComplete?.(infoOf(queue, attempt.id, "completed", job));
+      return "completed";
+    }
+    if (kind !== "dead" && kind !== "retried") return undefined;
+    const state = kind === "dead" ? kind : "delayed";
+    this.#own.count("failed");
+    hooks.onFail?.(infoOf(queue, attempt.id, state, job), asError(error));
+    report(error, { id: attempt.id, attempt: attempt.number, isDead: kind === "dead" });
+    return state;
   }
 
-  #abandonAll(reason: unknown): void {
-    for (const attempt of this.#attempts.values()) attempt.abandon(reason);
+  #release(attempt: Attempt<Job>): void {
+    const { concurrency, ttlMs, report } = this.parts;
+    this.#attempts.delete(attempt.key);
+    attempt.settle();
+    if (!attempt.isRunning) this.#slots.delete(attempt);
+    else if (this.#attempts.size === 0 && this.#slots.size >= concurrency) {
+      const message = "the worker takes no jobs, because all its handlers still run after their signals have aborted";
+      this.#cancelStuck = this.#context.clock.setTimer(ttlMs, () =>
+        report(new AspenError("timeout", `${message}; make them end with the signal`)),
+      );
+    }
+  }
+
+  #has(attempt: Attempt<Job>): boolean {
+    return this.#attempts.get(attempt.key) === attempt;
+  }
+
+  /** Drops the items of jobs that the worker has no longer. */
+  #dropItems(): void {
+    const items = [...this.#items, ...this.#postponed.splice(0)];
+    this.#items = items.filter(({ attempt }) => this.#has(attempt));
+    for (const { attempt, write } of items) if (!this.#has(attempt)) write?.reject(attemptOver());
+  }
+
+  #abandon(reason: unknown, isMeant: (attempt: Attempt<Job>) => boolean = () => true): void {
+    for (const attempt of this.#attempts.values()) if (isMeant(attempt)) attempt.abandon(reason);
+    this.#limitClosing();
     this.#wake?.();
   }
 
-  readonly #fail = (error: unknown): void => {
-    this.#failure ??= { error };
-    this.#wake?.();
-  };
+  /** A closing worker that only waits for the cluster gives up when its lease would end. */
+  #limitClosing(): void {
+    if (this.#ending.signal.aborted || !(this.#signals.stopping.aborted || this.#leaving.signal.aborted)) return;
+    this.#cancelGivingUp?.();
+    this.#cancelGivingUp = this.#context.retryClock.setTimer(this.parts.ttlMs, () => {
+      if ([...this.#attempts.values()].every(({ outcome }) => outcome !== undefined)) this.#ending.abort();
+    });
+  }
 }
 
-function stepsOf<Job>({ outcome }: Attempt<Job>): readonly TransactionOperation[] {
-  assert(outcome !== undefined, "only attempts that have ended are recorded");
-  return outcome.steps;
+function stepsOf<Job>({ attempt, write }: Item<Job>): readonly TransactionOperation[] {
+  return (write ?? attempt).steps;
 }
 
-function mayConflict<Job>({ outcome }: Attempt<Job>): boolean {
+/** An attempt whose reads may conflict keeps its slot, because it may run again. */
+function freesSlot<Job>({ attempt: { outcome, isRunning }, write }: Item<Job>): boolean {
   const step = outcome?.steps[0];
-  return outcome?.kind === "committed" && step?.kind === "transaction" && step.compares.length > 0;
-}
-
-function isConflict<Job>({ outcome }: Attempt<Job>, result: OperationResult | undefined): boolean {
-  return outcome?.kind === "committed" && result?.kind === "transaction" && !result.succeeded;
+  const mayConflict = outcome?.kind === "committed" && step?.kind === "transaction" && step.compares.length > 0;
+  return write === undefined && !isRunning && !mayConflict;
 }

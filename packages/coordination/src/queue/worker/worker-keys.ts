@@ -1,96 +1,148 @@
 import type { Compare, TransactionOperation } from "@aspenjs/api";
-import type { Lease } from "@aspenjs/api/views";
-import type { CancelTimer } from "@aspenjs/runtime";
+import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import type { Context } from "../../context.ts";
 import { isFull, isOutage, persist } from "../../retry.ts";
+import { unlessAborted } from "../../signals.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
-import { exists, isAbsent, prefixRange, type QueueKeys } from "../queue-keys.ts";
+import { exists, isUnchanged, moveOne, prefixRange, type QueueKeys } from "../queue-keys.ts";
+import { JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
+import { crewOf } from "./crew.ts";
+import { WorkerLease } from "./worker-lease.ts";
+import type { WorkerParts } from "./worker-parts.ts";
 
 const TOTALS_DELAY_MS = 1_000;
-const encoder = new TextEncoder();
+/** Tells others that this worker notices changes of its key (QO1). Release 0.3.0 writes no level. */
+const LEVEL = 2;
 
-/** The keys that a worker has under one lease: that it lives, whose turn it is, and what it has done. */
+type Parts = Pick<WorkerParts<unknown>, "ttlMs" | "concurrency" | "report"> & { readonly queue: AnyQueue };
+
+/** The keys that a worker has under its lease: that it lives, whose turn it is, and what it has done. */
 export class WorkerKeys {
   readonly id: string;
+  readonly key: string;
+  turn = 0;
+  readonly #parts: Parts;
   readonly #context: Context;
   readonly #keys: QueueKeys;
-  readonly #key: string;
-  readonly #onError: (error: unknown) => void;
+  readonly #lease: WorkerLease;
+  readonly #onChange: (error?: unknown) => void;
   readonly #totals = { completed: 0, failed: 0 };
-  #turn = 0;
+  #leaseId = 0;
+  /** Of the worker's key: as last read or written, and as last reported by the watch. */
+  #revision = 0;
+  #changedRevision = 0;
   #cancelTotals: CancelTimer | undefined;
 
-  constructor(context: Context, keys: QueueKeys, onError: (error: unknown) => void) {
+  constructor(parts: Parts, onChange: (error?: unknown) => void) {
+    const { context, keys } = parts.queue;
+    const { leases, workers } = crewOf(context);
     this.id = context.uniqueId();
+    this.key = keys.workers + this.id;
+    this.#parts = parts;
     this.#context = context;
     this.#keys = keys;
-    this.#key = keys.workers + this.id;
-    this.#onError = onError;
+    this.#onChange = onChange;
+    this.#lease = leases.get(parts.ttlMs) ?? new WorkerLease(context, parts.ttlMs);
+    this.#lease.users.add(onChange);
+    leases.set(parts.ttlMs, this.#lease);
+    workers.set(this.id, this);
   }
 
   /** The conditions of this turn's transaction (QS1). */
   get guard(): Compare[] {
-    return [exists(this.#key), exists(this.#turnKey(0))];
+    return [isUnchanged(this.key, this.#revision), exists(this.#turnKey(0))];
   }
 
   /** A move, because a node that is short of space still accepts that. */
   get turnStep(): TransactionOperation {
-    return { kind: "move", from: this.#turnKey(0), to: this.#turnKey(1), limit: 1, keysOnly: true };
+    return moveOne(this.#turnKey(0), this.#turnKey(1));
   }
 
-  noteTurnTaken(): void {
-    this.#turn += 1;
+  /** The guard is known not to hold. */
+  get isStale(): boolean {
+    return this.#changedRevision > this.#revision || this.#leaseId !== this.#lease.id;
   }
 
-  /** `false` if the keys are gone. */
-  async wasTurnTaken(signal: AbortSignal): Promise<boolean> {
-    const { entries } = await this.#context.store.getMulti({ keys: [this.#key, this.#turnKey(1)] }, { signal });
-    return !entries.includes(undefined);
+  checkFresh(): boolean {
+    return !this.isStale && this.#lease.checkFresh();
   }
 
-  async register(lease: Lease, concurrency: number, signal: AbortSignal): Promise<void> {
-    const value = encoder.encode(JSON.stringify({ label: this.#context.label, concurrency }));
-    const steps = [this.#key, this.#turnKey(0)].map((key) => ({ kind: "set", key, value, leaseId: lease.id }) as const);
-    await this.#write(steps, [isAbsent(this.#key)], signal);
+  noteChange(revision: number): void {
+    this.#changedRevision = Math.max(this.#changedRevision, revision);
+    this.#onChange();
   }
 
-  /** If the signal aborts first, the lease is about to end, and deletes the keys. */
+  /** Makes the guard hold again, under a new lease if the old one has ended. @returns whether this turn was taken */
+  async refresh(signal: AbortSignal): Promise<boolean> {
+    const { store, owner } = this.#context;
+    for (;;) {
+      const { entries, revision } = await store.getMulti(
+        { keys: [this.key, this.#turnKey(0), this.#turnKey(1)] },
+        { signal },
+      );
+      const [own, current, next] = entries;
+      if (own?.leaseId !== undefined && own.leaseId === this.#lease.id && (current ?? next) !== undefined) {
+        [this.#revision, this.#leaseId] = [own.modRevision, own.leaseId];
+        if (this.#changedRevision <= revision) this.#changedRevision = 0;
+        if (next !== undefined) this.turn += 1;
+        return next !== undefined;
+      }
+      const leaseId = await unlessAborted(this.#lease.current(), signal);
+      const value = JSON_CODEC.encode({ ...owner, concurrency: this.#parts.concurrency, level: LEVEL });
+      this.turn += 2;
+      const steps = [this.key, this.#turnKey(0)].map((key) => ({ kind: "set", key, value, leaseId }) as const);
+      await store
+        .write(transaction(steps, [isUnchanged(this.key, own?.modRevision)]), { signal })
+        .catch((error: unknown) => {
+          if (!AspenError.isCode(error, "not_found")) throw error;
+          this.#lease.noteEnded(leaseId);
+        });
+    }
+  }
+
+  /** If the signal aborts first, the keys end with the lease. */
   async deregister(signal: AbortSignal): Promise<void> {
+    const context = this.#context;
+    const { leases, workers } = crewOf(context);
     this.#cancelTotals?.();
-    const steps: TransactionOperation[] = [
-      { kind: "delete", key: this.#key },
+    workers.delete(this.id);
+    this.#lease.users.delete(this.#onChange);
+    const command = transaction([
+      { kind: "delete", key: this.key },
       { kind: "delete", key: this.#keys.totals + this.id },
       { kind: "deleteRange", range: prefixRange(`${this.#keys.turns}${this.id}/`) },
-    ];
+    ]);
     try {
-      await this.#write(steps, [], signal);
+      if (this.#lease.users.size === 0) {
+        leases.delete(this.#parts.ttlMs);
+        await this.#lease.close(signal);
+      } else await persist(context, signal, () => context.store.write(command, { signal }));
     } catch (error) {
+      // The other workers move to a new lease, so that this one's keys do not stay for as long as they run.
+      if (this.#leaseId !== 0) this.#lease.noteEnded(this.#leaseId);
       if (!signal.aborted) throw error;
     }
   }
 
   /** For dashboards and metrics. A write that fails in an outage or a full cluster is made up for by the next one. */
-  count(kind: "completed" | "failed", lease: Lease): void {
+  count(kind: "completed" | "failed"): void {
     this.#totals[kind] += 1;
     this.#cancelTotals ??= this.#context.clock.setTimer(TOTALS_DELAY_MS, () => {
       this.#cancelTotals = undefined;
-      const value = encoder.encode(JSON.stringify(this.#totals));
-      const step = { kind: "set", key: this.#keys.totals + this.id, value, leaseId: lease.id } as const;
-      this.#context.store.write(transaction([step], [exists(this.#key)])).catch((error: unknown) => {
-        if (!isOutage(error) && !isFull(error) && lease.isAlive) this.#onError(error);
+      const step = {
+        kind: "set",
+        key: this.#keys.totals + this.id,
+        value: JSON_CODEC.encode(this.#totals),
+        leaseId: this.#leaseId,
+      } as const;
+      const isSameLease = { key: this.key, target: "lease", operator: "=", number: this.#leaseId } as const;
+      this.#context.store.write(transaction([step], [isSameLease])).catch((error: unknown) => {
+        if (!isOutage(error) && !isFull(error) && !AspenError.isCode(error, "not_found")) this.#onChange(error);
       });
     });
   }
 
-  async #write(
-    steps: readonly TransactionOperation[],
-    compares: readonly Compare[],
-    signal: AbortSignal,
-  ): Promise<void> {
-    await persist(this.#context, signal, () => this.#context.store.write(transaction(steps, compares), { signal }));
-  }
-
   #turnKey(offset: number): string {
-    return `${this.#keys.turns}${this.id}/${this.#turn + offset}/`;
+    return `${this.#keys.turns}${this.id}/${this.turn + offset}/`;
   }
 }

@@ -1,14 +1,16 @@
+import { loadQueue } from "#platform/queue";
+import { limits } from "@aspenjs/api";
+import { assertNoSurplus } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { assertFunction, assertInteger, assertOptions } from "../../arguments.ts";
-import { backOff, isFull, isOutage, waitForSpace } from "../../retry.ts";
+import { assertFunction, assertInteger, assertOptions, wholeMs } from "../../arguments.ts";
+import { bucketsOf } from "../../numbers/rate-limit.ts";
+import { persistLoading } from "../../retry.ts";
 import { AnySignal, onAbort, settledWithin } from "../../signals.ts";
-import { messageOf, warnOf } from "../problems.ts";
+import { asError, warnOf } from "../problems.ts";
 import type { QueueParts } from "../queue-parts.ts";
-import type { JobContext, JobFailure, Worker, WorkOptions } from "../queue.ts";
+import type { JobContext, Worker, WorkOptions } from "../queue.ts";
 import { releaseScheduler, useScheduler } from "../schedules/scheduler.ts";
-import type { WorkerParts } from "./attempt.ts";
-import { rescueJobs } from "./rescue.ts";
-import { Shift } from "./shift.ts";
+import type { Hooks, WorkerParts } from "./worker-parts.ts";
 
 const CONCURRENCY_MAX = 10_000;
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
@@ -17,43 +19,63 @@ const CLIENT_CLOSE_GRACE_MS = 1_000;
 /** How long `close` waits for the return of aborted jobs. In an outage the return goes on, until the lease ends. */
 const RETURN_WAIT_MS = 2_000;
 
+const HOOKS = ["onStart", "onComplete", "onFail", "onError"] as const;
+/** Without a `burst`, the starts of this time may come together, so that a high rate needs no write for each. */
+const BURST_MS = 50;
+
 export function startWorker<Job>(
   queue: QueueParts<Job>,
   handler: (job: Job, context: JobContext) => unknown,
-  options: WorkOptions = {},
+  options: WorkOptions<Job> = {},
 ): Worker {
   assertFunction("the handler of work(handler, options)", handler);
-  assertOptions(options, ["concurrency", "timeoutMs", "onError", "signal"]);
-  const { concurrency = 1, timeoutMs, signal } = options;
+  assertOptions(options, ["concurrency", "timeoutMs", "ttlMs", "rateLimit", ...HOOKS, "signal"]);
+  const { concurrency = 1, rateLimit, signal } = options;
   assertInteger("the concurrency", concurrency, 1, CONCURRENCY_MAX);
-  if (timeoutMs !== undefined) assertInteger("timeoutMs", timeoutMs, 1, TIMEOUT_MS_MAX);
-  if (options.onError !== undefined) assertFunction("onError", options.onError);
-  const report = reporter(queue.name, options.onError);
-  return new QueueWorker({ queue, handler, concurrency, timeoutMs, report }, signal);
+  const timeoutMs =
+    options.timeoutMs === undefined ? undefined : wholeMs("timeoutMs", options.timeoutMs, 1, TIMEOUT_MS_MAX);
+  const ttlMs = wholeMs("ttlMs", options.ttlMs ?? queue.context.session.ttlMs, limits.leaseTtlMsMin);
+  assertOptions(rateLimit, ["limit", "perMs", "burst"]);
+  const rate =
+    rateLimit &&
+    bucketsOf(`${queue.keys.prefix}rate/`, {
+      ...rateLimit,
+      burst: rateLimit.burst ?? Math.ceil((rateLimit.limit * BURST_MS) / Math.max(BURST_MS, rateLimit.perMs)),
+    });
+  const hooks: Hooks<Job> = Object.fromEntries(HOOKS.map((name) => [name, guarded(queue.name, name, options[name])]));
+  return new QueueWorker(
+    { queue, handler, concurrency, timeoutMs, ttlMs, rate, hooks, report: reporter(queue.name, hooks) },
+    signal,
+  );
 }
 
-function reporter(name: string, onError: WorkOptions["onError"]): (error: unknown, failure?: JobFailure) => void {
-  const onThrown = (thrown: unknown): void => warnOf(name, "onError has thrown", thrown);
+/** What a hook throws or rejects with does not affect the job. */
+function guarded(queueName: string, name: string, hook: ((...given: never[]) => unknown) | undefined): typeof hook {
+  if (hook === undefined) return undefined;
+  assertFunction(name, hook);
+  return (...given) =>
+    void new Promise((resolve) => resolve(hook(...given))).catch((thrown: unknown) =>
+      warnOf(queueName, `${name} has thrown`, thrown),
+    );
+}
+
+function reporter<Job>(name: string, { onError, onFail }: Hooks<Job>): WorkerParts<Job>["report"] {
   return (error, failure) => {
-    if (onError !== undefined) {
-      new Promise((resolve) =>
-        resolve(onError(error instanceof Error ? error : new Error(messageOf(error), { cause: error }), failure)),
-      ).catch(onThrown);
-    } else if (failure === undefined) warnOf(name, "a worker or a schedule has stopped", error);
-    else {
+    if (onError !== undefined) onError(asError(error), failure);
+    else if (failure === undefined) warnOf(name, "a worker or a schedule has a problem", error);
+    else if (onFail === undefined) {
       const { id, attempt, isDead } = failure;
       warnOf(name, `job ${JSON.stringify(id)} has failed in attempt ${attempt}${isDead ? " and is dead" : ""}`, error);
     }
   };
 }
 
-/** Works one shift after the other: a new one starts when the lease of the last is lost. */
 class QueueWorker<Job> implements Worker {
   readonly closed: Promise<void>;
   readonly #parts: WorkerParts<Job>;
   readonly #stopping = new AnySignal();
   readonly #abandoning = new AnySignal();
-  /** Ends all calls: the client waits no longer, or the cluster refuses the worker. */
+  /** Ends all calls: the client waits no longer. */
   readonly #ending = new AnySignal();
   readonly #ended: Promise<void>;
   #failure: { readonly error: unknown } | undefined;
@@ -78,8 +100,9 @@ class QueueWorker<Job> implements Worker {
 
   async close(options?: { readonly timeoutMs?: number }): Promise<void> {
     assertOptions(options, ["timeoutMs"]);
-    const timeoutMs = options?.timeoutMs;
-    if (timeoutMs !== undefined) assertInteger("timeoutMs", timeoutMs, 0, TIMEOUT_MS_MAX);
+    assertNoSurplus("close", 1, arguments);
+    const timeoutMs =
+      options?.timeoutMs === undefined ? undefined : wholeMs("timeoutMs", options.timeoutMs, 0, TIMEOUT_MS_MAX);
     this.#stopping.abort();
     if (timeoutMs !== undefined) {
       await settledWithin(this.#parts.queue.context.retryClock, timeoutMs, this.#ended);
@@ -98,29 +121,15 @@ class QueueWorker<Job> implements Worker {
     const stopping = this.#stopping.signal;
     const signals = { stopping, abandoning: this.#abandoning.signal, ending: this.#ending.signal };
     useScheduler(queue, this, report);
-    const rescuing = rescueJobs(queue, stopping).catch((error: unknown) => stopping.aborted || this.#fail(error));
-    for (let failureCount = 0; !stopping.aborted;) {
-      try {
-        await new Shift(this.#parts, signals).run();
-        failureCount = 0;
-      } catch (error) {
-        // `not_found` is about a lease that has ended.
-        if (isOutage(error) || AspenError.isCode(error, "not_found")) {
-          await backOff(queue.context, failureCount++, stopping);
-        } else if (isFull(error)) {
-          if (failureCount++ === 0 && !stopping.aborted) report(error);
-          await waitForSpace(queue.context, stopping);
-        } else this.#fail(error);
+    try {
+      const { Shift } = await persistLoading(queue.context, stopping, report, loadQueue);
+      await new Shift(this.#parts, signals).run();
+    } catch (error) {
+      if (!queue.context.closing.aborted && error !== stopping.reason) {
+        this.#failure = { error };
+        report(error);
       }
     }
-    await Promise.all([rescuing, releaseScheduler(queue, this)]);
-  }
-
-  #fail(error: unknown): void {
-    if (this.#failure === undefined && !this.#parts.queue.context.closing.aborted) {
-      this.#failure = { error };
-      this.#parts.report(error);
-    }
-    this.#stopping.abort();
+    await releaseScheduler(queue, this);
   }
 }

@@ -1,0 +1,180 @@
+/**
+ * Changes jobs from outside of their workers.
+ *
+ * Invariants
+ * QO1  Each change requires that the job is as it was read. A change of an active job also writes its worker's key, or
+ *      requires that key to be absent. So the worker records nothing until it has seen the change (QS2).
+ */
+import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
+import { stampOf } from "@aspenjs/api/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { assertOneOf, assertOptions } from "../../arguments.ts";
+import type { Context } from "../../context.ts";
+import type { WaitOptions } from "../../signals.ts";
+import { jsonOrNothing } from "../../transactions/codecs.ts";
+import { transaction, writeBatched } from "../../transactions/write-batcher.ts";
+import type { AddedJob, AddOptions, Retention } from "../job-options.ts";
+import { readLogTime, spansOf } from "../queue-counts.ts";
+import { exists, isAbsent, isUnchanged, NO_BYTES, originOf, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
+import type { AnyQueue, NewJob } from "../queue-parts.ts";
+import type { Queue } from "../queue.ts";
+import { changedJob, storedValue } from "../stored-job.ts";
+import { changeAll } from "./bulk.ts";
+import { deadRemoval } from "./dead-letters.ts";
+import { attemptsOf, findLive, workerOf, type Found } from "./find.ts";
+import { JOB_STATES } from "./inspection.ts";
+import { buryIfLost } from "./lost-jobs.ts";
+import { keepSteps, retentionOf, trimKept } from "./retention.ts";
+
+type Steps = readonly TransactionOperation[];
+
+/** (QO1) */
+async function guarded(
+  { context, keys }: AnyQueue,
+  { id, entry }: Found,
+  steps: Steps,
+  options?: WaitOptions,
+): Promise<TransactionCommand> {
+  const isAsRead = isUnchanged(entry.key, entry.modRevision);
+  const worker = workerOf(keys, entry.key);
+  if (worker === undefined) return transaction(steps, [isAsRead]);
+  const key = keys.workers + worker;
+  const { entry: alive } = await context.store.get({ key }, options);
+  if (alive === undefined) return transaction(steps, [isAsRead, isAbsent(key)]);
+  if ((jsonOrNothing(alive.value) as { level?: number } | undefined)?.level === undefined) {
+    throw new AspenError(
+      "unsupported",
+      "a worker of release 0.3.0 runs this job; upgrade it, or wait for the job's end",
+      { details: { id } },
+    );
+  }
+  return transaction([...steps, { kind: "set", key, value: alive.value, keepLifetime: true }], [isAsRead, exists(key)]);
+}
+
+/** @param stepsOf returns the result of the call instead, if there is nothing to change */
+async function change(
+  queue: AnyQueue,
+  id: string,
+  options: WaitOptions | undefined,
+  stepsOf: (found: Found) => Steps | boolean,
+): Promise<boolean | undefined> {
+  assertOptions(options, ["signal"]);
+  for (;;) {
+    const found = await findLive(queue, id, options);
+    if (found === undefined) return void (await buryIfLost(queue, id, options));
+    const steps = stepsOf(found);
+    if (typeof steps === "boolean") return steps;
+    if ((await queue.context.store.write(await guarded(queue, found, steps, options), options)).succeeded) return true;
+  }
+}
+
+function removalOf({ keys }: AnyQueue, { entry, header }: Found): Steps {
+  const { key, version } = entry;
+  const notes = version === 1 ? [] : [keys.returns(key), keys.wakes + stampIn(key)];
+  return [
+    ...(key.startsWith(keys.blocked) ? keys.takeOut(key, header) : keys.finish(key, header)),
+    ...keys.dropData(originOf(entry, header)),
+    ...notes.map((note) => ({ kind: "delete", key: note }) as const),
+  ];
+}
+
+export async function removeJob(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
+  return (
+    (await change(
+      queue,
+      id,
+      options,
+      (found) => !found.entry.key.startsWith(queue.keys.active) && removalOf(queue, found),
+    )) ?? false
+  );
+}
+
+export async function cancelJob(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
+  const { context, keys } = queue;
+  let retention: Retention | undefined;
+  const isCancelled = await change(queue, id, options, (found) => {
+    retention = retentionOf(queue, found.header, "completed");
+    const job = changedJob(found, context.clock.wallMs(), { id, used: attemptsOf(keys, found) });
+    return [...removalOf(queue, found), ...keepSteps(queue, "cancelled", job, job.header.at)];
+  });
+  if (retention?.count !== undefined) await trimKept(queue, { state: "cancelled", count: retention.count }, options);
+  return isCancelled ?? false;
+}
+
+export async function wakeJob(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
+  assertOptions(options, ["signal"]);
+  const { context, keys } = queue;
+  const logTimeMs = await readLogTime(queue, options);
+  const isLive = await change(queue, id, options, (found) => {
+    const { entry, header } = found;
+    const { key } = entry;
+    if (key.startsWith(keys.active)) return [{ kind: "set", key: keys.wakes + stampIn(key), value: NO_BYTES }];
+    if ((header.delayMs ?? 0) === 0) return true;
+    const job = changedJob(found, context.clock.wallMs(), { id, delayMs: 0, runAt: undefined });
+    if (key.startsWith(keys.blocked) || key.startsWith(keys.waiting + UNSORTED_LANE)) {
+      return [{ kind: "set", key, value: storedValue(job) }];
+    }
+    const isDue = entry.version > 1 || (stampOf(key)?.dueMs ?? 0) <= logTimeMs;
+    return isDue || [...keys.takeOut(key, header), ...keys.putInLine(job)];
+  });
+  return isLive ?? false;
+}
+
+/** The last call for each id. A call needs several requests, and must not overtake the one before it. */
+const REPLACEMENTS = new WeakMap<Context, Map<string, Promise<unknown>>>();
+
+export function replaceJob(
+  queue: AnyQueue,
+  { id, steps, replace }: AddOptions & NewJob & { readonly id: string },
+  options: WaitOptions,
+): Promise<AddedJob> {
+  const { context, keys } = queue;
+  const stepsOf = (found: Found) =>
+    (replace === "always" || !found.entry.key.startsWith(keys.active)) && [...removalOf(queue, found), ...steps];
+  const calls = REPLACEMENTS.get(context) ?? new Map<string, Promise<unknown>>();
+  const name = keys.idPrefix(id);
+  const call = Promise.allSettled([calls.get(name)]).then(async () => {
+    for (;;) {
+      const isAdded = await change(queue, id, options, stepsOf);
+      if (isAdded !== undefined) return { id, isAdded };
+      const [result] = await writeBatched(context, steps, options.signal);
+      if (result?.kind === "transaction" && result.succeeded) return { id, isAdded: true };
+    }
+  });
+  REPLACEMENTS.set(context, calls.set(name, call));
+  return call.finally(() => calls.get(name) === call && calls.delete(name));
+}
+
+export async function clearJobs(
+  queue: AnyQueue,
+  options: Parameters<Queue<unknown>["clear"]>[0] = {},
+): Promise<number> {
+  assertOptions(options, ["states", "signal"]);
+  const { states = ["waiting", "delayed"], ...call } = options;
+  if (!Array.isArray(states)) throw new AspenError("invalid_request", 'states is an array, such as ["dead"]');
+  for (const state of states) assertOneOf("a state", state, JOB_STATES);
+  const logTimeMs = await readLogTime(queue, call);
+  let count = 0;
+  for (const state of JOB_STATES.filter((each) => states.includes(each))) {
+    if (state === "completed" || state === "cancelled") {
+      count += await trimKept(queue, { state, count: 0 }, call);
+      continue;
+    }
+    for (const span of await spansOf(queue, state, call, logTimeMs)) {
+      count += await changeAll(queue, span, call, (found) =>
+        state === "dead" ? deadRemoval(queue, found) : guarded(queue, found, removalOf(queue, found), call),
+      );
+    }
+  }
+  return count;
+}
+
+export async function pauseQueue({ context, keys }: AnyQueue, options?: WaitOptions): Promise<void> {
+  assertOptions(options, ["signal"]);
+  await context.store.write({ kind: "set", key: keys.paused, value: NO_BYTES }, options);
+}
+
+export async function resumeQueue({ context, keys }: AnyQueue, options?: WaitOptions): Promise<void> {
+  assertOptions(options, ["signal"]);
+  await context.store.write({ kind: "delete", key: keys.paused }, options);
+}

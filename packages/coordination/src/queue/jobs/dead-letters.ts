@@ -1,0 +1,96 @@
+import { limits, type TransactionCommand } from "@aspenjs/api";
+import { scanAll } from "@aspenjs/api/views";
+import { AspenError } from "@aspenjs/runtime";
+import { assertInteger, assertOptions } from "../../arguments.ts";
+import type { WaitOptions } from "../../signals.ts";
+import { transaction } from "../../transactions/write-batcher.ts";
+import { spanOf } from "../queue-counts.ts";
+import { exists, isEmpty, NO_BYTES, originOf, prefixRange } from "../queue-keys.ts";
+import type { AnyQueue, QueueParts } from "../queue-parts.ts";
+import type { DeadJob, DeadLetters } from "../queue.ts";
+import { changeAll } from "./bulk.ts";
+import { foundAt, idIn, infoOf, readJob, type Found } from "./find.ts";
+import { LIST_LIMIT_DEFAULT } from "./inspection.ts";
+
+/** Such a job was only moved, because the cluster had no room for its error. */
+const NO_REASON = { name: "Error", message: "the cluster was too full to store the error" };
+
+export async function listDead<Job>(
+  queue: QueueParts<Job>,
+  options: Parameters<DeadLetters<Job>["list"]>[0] = {},
+): Promise<DeadJob<Job>[]> {
+  assertOptions(options, ["limit", "after", "signal"]);
+  const { context, keys } = queue;
+  const { limit = LIST_LIMIT_DEFAULT, after, ...call } = options;
+  assertInteger("the limit", limit, 1, limits.scanLimitMax);
+  const range = spanOf(after === undefined ? keys.dead : spanOf(keys.deadPrefix(after)).end, spanOf(keys.dead).end);
+  const jobs: DeadJob<Job>[] = [];
+  for await (const entry of scanAll(
+    context.store,
+    { range, pageEntries: Math.min(limit + 1, limits.scanLimitMax) },
+    call,
+  )) {
+    const id = idIn(keys.dead, entry.key);
+    // An id may have died several times. A page has all its jobs, because the next one starts behind the id.
+    if (jobs.length >= limit && id !== jobs.at(-1)?.id) break;
+    const found = await foundAt(queue, entry, call);
+    const { job, attempts, error: reason = NO_REASON } = infoOf(queue, id, "dead", found);
+    jobs.push({ id, job, attempts, error: found.header.error ?? reason.message, reason, failedAtMs: found.header.at });
+  }
+  return jobs;
+}
+
+export function deadRemoval({ keys }: AnyQueue, { entry, header }: Found): TransactionCommand {
+  return transaction(
+    [{ kind: "delete", key: entry.key }, ...keys.dropData(originOf(entry, header))],
+    [exists(entry.key)],
+  );
+}
+
+export async function removeDead(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
+  assertOptions(options, ["signal"]);
+  return (
+    (await changeAll(queue, prefixRange(queue.keys.deadPrefix(id)), options, (found) => deadRemoval(queue, found))) > 0
+  );
+}
+
+/** The job keeps its steps. */
+function revival(queue: AnyQueue, { id, entry, header, payload }: Found): TransactionCommand {
+  const {
+    at: _at,
+    used: _used,
+    error: _error,
+    reason: _reason,
+    delayMs: _delayMs,
+    runAt: _runAt,
+    trial: _trial,
+    ...settings
+  } = header;
+  const { steps } = queue.storeJob({ ...settings, id, origin: originOf(entry, header) }, payload);
+  return transaction(
+    [{ kind: "delete", key: entry.key }, ...steps],
+    [exists(entry.key), isEmpty(queue.keys.idPrefix(id))],
+  );
+}
+
+export async function retryDead(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
+  assertOptions(options, ["signal"]);
+  const { context, keys } = queue;
+  const [entry] = (await context.store.scan({ range: prefixRange(keys.deadPrefix(id)), limit: 1 }, options)).entries;
+  if (entry === undefined) return false;
+  const ifFree = revival(queue, { ...(await readJob(queue, entry, options)), id, entry });
+  const [result] = (await context.store.write(transaction([ifFree], [exists(entry.key)]), options)).results;
+  if (result?.kind !== "transaction") return false;
+  if (result.succeeded) return true;
+  throw new AspenError("conflict", "another job with this id waits or runs; retry the dead one when that has ended", {
+    details: { id, outcome: "not_applied" },
+  });
+}
+
+export function retryAllDead(queue: AnyQueue, options?: WaitOptions): Promise<number> {
+  assertOptions(options, ["signal"]);
+  // A job whose content is gone stays dead.
+  return changeAll(queue, prefixRange(queue.keys.dead), options, (found) =>
+    found.payload === NO_BYTES ? undefined : revival(queue, found),
+  );
+}

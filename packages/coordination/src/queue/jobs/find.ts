@@ -1,0 +1,212 @@
+/** Finds and reads single jobs. It only reads, and no index is kept for it: a job's id leads to its stamp. */
+import type { KeyValueEntry } from "@aspenjs/api";
+import { blobReaderOf, STAMP_LENGTH, withWholeValues } from "@aspenjs/api/internal";
+import { scanAll, text } from "@aspenjs/api/views";
+import { AspenError } from "@aspenjs/runtime";
+import type { Context } from "../../context.ts";
+import { escapeName, unescapeName } from "../../names.ts";
+import type { WaitOptions } from "../../signals.ts";
+import { wholeEntry } from "../../whole-entry.ts";
+import type { JobError, JobInfo, JobState } from "../job-info.ts";
+import { reasonOf } from "../problems.ts";
+import { firstEntries, type Subject } from "../queue-counts.ts";
+import {
+  GENERATED_ID,
+  generatedId,
+  laneOf,
+  nearStamp,
+  NO_BYTES,
+  prefixRange,
+  stampIn,
+  UNSORTED_LANE,
+  type QueueKeys,
+} from "../queue-keys.ts";
+import type { QueueParts } from "../queue-parts.ts";
+import { jobOf, type JobHeader, type StoredJob } from "../stored-job.ts";
+
+export interface Found extends StoredJob {
+  readonly id: string;
+  readonly entry: KeyValueEntry;
+}
+
+export async function readJob(
+  { context: { store } }: { readonly context: Pick<Context, "store"> },
+  entry: KeyValueEntry,
+  options: WaitOptions | undefined,
+): Promise<StoredJob> {
+  const readBlob = blobReaderOf(store);
+  const [whole] =
+    readBlob === undefined
+      ? [await wholeEntry(store, entry, options)]
+      : await withWholeValues([entry], readBlob, options);
+  if (whole === undefined) throw new AspenError("not_found", "the job was removed while it was read");
+  return jobOf(whole.value);
+}
+
+/** Whether the content of a large job is gone or damaged. */
+export function isLost(error: unknown): boolean {
+  return AspenError.isCode(error, "not_found") || AspenError.isCode(error, "corrupt");
+}
+
+/** A large job whose content is gone has `NO_BYTES`, and says so in its `error`. */
+export async function foundAt(queue: Subject, entry: KeyValueEntry, options?: WaitOptions): Promise<Found> {
+  const { key } = entry;
+  const { dead, jobs } = queue.keys;
+  const job = await readJob(queue, entry, options).catch(async (error: unknown): Promise<StoredJob> => {
+    if (!isLost(error)) throw error;
+    const known = key.startsWith(jobs) ? await lostHeader(queue, key, options) : {};
+    return { header: { ...known, at: 0, error: String(error) }, payload: NO_BYTES };
+  });
+  const id = key.startsWith(dead) ? idIn(dead, key) : (job.header.id ?? generatedId(key));
+  return { ...job, id, entry };
+}
+
+/** The id in `PREFIX/ID/STAMP`. */
+export function idIn(prefix: string, key: string): string {
+  return unescapeName(key.slice(prefix.length, -STAMP_LENGTH - 1));
+}
+
+/** The header is lost with the content, so only a search finds the key that has the job's id and group (QK2). */
+export async function lostHeader(
+  { context, keys }: Subject,
+  jobKey: string,
+  options?: WaitOptions,
+): Promise<Partial<JobHeader>> {
+  const ending = `/${nearStamp(jobKey, 1)}`;
+  for await (const { key, value } of scanAll(context.store, { range: prefixRange(keys.ids) }, options)) {
+    if (key.endsWith(ending)) return { ...jobOf(value).header, id: idIn(keys.ids, key) };
+  }
+  return {};
+}
+
+/** Unlike `get`, it does not fetch a large value. */
+export async function lastUnder(
+  { context }: Subject,
+  prefix: string,
+  options?: WaitOptions,
+): Promise<KeyValueEntry | undefined> {
+  return (await context.store.scan({ range: prefixRange(prefix), limit: 1, reverse: true }, options)).entries[0];
+}
+
+export function workerOf({ active }: QueueKeys, key: string): string | undefined {
+  return key.startsWith(active) ? key.slice(active.length, key.indexOf("/", active.length)) : undefined;
+}
+
+interface Search {
+  readonly entry?: KeyValueEntry;
+  /** The id is taken, but its job was at none of these keys, nor with one of these workers. */
+  readonly missing?: {
+    readonly idEntry: KeyValueEntry;
+    readonly tried: readonly string[];
+    readonly workers: readonly string[];
+  };
+}
+
+/** Looks for a job that waits or runs, in the order in which a job passes its keys. */
+export async function searchJob(queue: Subject, id: string, options?: WaitOptions): Promise<Search> {
+  const { context, keys } = queue;
+  let missing: Search["missing"];
+  // A job that returns from a crashed worker can slip through one round. A retry gives it another stamp.
+  for (let roundsLeft = 2; ; roundsLeft -= 1) {
+    const idEntry = await lastUnder(queue, keys.idPrefix(id), options);
+    if (idEntry === undefined && (missing !== undefined || !GENERATED_ID.test(id))) return {};
+    if (idEntry?.key !== missing?.idEntry.key) roundsLeft = 2;
+    if (roundsLeft === 0) return missing === undefined ? {} : { missing };
+    const { priority, group }: Partial<JobHeader> =
+      idEntry === undefined ? {} : (await readJob(queue, idEntry, options)).header;
+    const stamp = idEntry && nearStamp(idEntry.key, -1);
+    const lanes = group === undefined ? [laneOf(priority)] : [UNSORTED_LANE, laneOf(priority)];
+    const places = stamp === undefined ? [id.replace("-", "/")] : lanes.map((lane) => lane + stamp);
+    const idle = [
+      ...(group === undefined ? [] : [keys.group(group).blocked + stamp]),
+      ...places.map((place) => keys.waiting + place),
+    ];
+    for (const key of idle) {
+      const entry = await lastUnder(queue, key, options);
+      if (entry !== undefined) return { entry };
+    }
+    const workers = (await firstEntries(context.store, keys.active, options)).map(
+      ({ name }) => `${keys.active}${name}/`,
+    );
+    const active = workers.flatMap((worker) => places.map((place) => worker + place));
+    const entry = (await Promise.all(active.map((key) => lastUnder(queue, key, options)))).find(Boolean);
+    if (entry !== undefined) return { entry };
+    missing = idEntry && { idEntry, tried: [...idle, ...active], workers };
+  }
+}
+
+export async function findLive(queue: Subject, id: string, options?: WaitOptions): Promise<Found | undefined> {
+  const { entry } = await searchJob(queue, id, options);
+  return entry && foundAt(queue, entry, options);
+}
+
+/** The last job with this id that has ended and is kept. */
+export async function findEnded(
+  queue: Subject,
+  id: string,
+  options?: WaitOptions,
+): Promise<(Found & { readonly state: JobState }) | undefined> {
+  const { context, keys } = queue;
+  const [dead, { entry: pointer }] = await Promise.all([
+    lastUnder(queue, keys.deadPrefix(id), options),
+    context.store.get({ key: keys.endedId(id) }, options),
+  ]);
+  if (pointer === undefined || pointer.modRevision < (dead?.modRevision ?? 0)) {
+    return dead && { ...(await foundAt(queue, dead, options)), state: "dead" };
+  }
+  const folder = text().decode(pointer.value);
+  const { entry } = await context.store.get({ key: keys.prefix + folder + escapeName("the id of a job", id) }, options);
+  return (
+    entry && { ...jobOf(entry.value), id, entry, state: folder.startsWith("completed") ? "completed" : "cancelled" }
+  );
+}
+
+/** All crashes since the job was last written count as one attempt: a suspect is written again before it runs. */
+export function attemptsOf(
+  keys: QueueKeys,
+  { entry: { key, version }, header: { used = 0, attempts = Infinity } }: Found,
+): number {
+  if (key.startsWith(keys.blocked) || key.includes(UNSORTED_LANE + stampIn(key))) return used;
+  return Math.min(attempts, used + Number(version > 2) + Number(key.startsWith(keys.active)));
+}
+
+/** Release 0.3.0 writes only `error`, and leaves an older `reason` in place. */
+export function errorOf({ error, reason }: JobHeader): JobError | undefined {
+  if (error === undefined) return undefined;
+  return reason !== undefined && error.startsWith(reason.message.slice(0, -1))
+    ? reason
+    : { name: "Error", message: error };
+}
+
+export function infoOf<Job, Result>(
+  queue: QueueParts<Job>,
+  id: string,
+  state: JobState,
+  { header, payload }: StoredJob,
+): JobInfo<Job, Result> {
+  const { at, addedAt = at, delayMs = 0, priority = 0, group, used = 0, progress } = header;
+  const isInLine = state === "waiting" || state === "delayed";
+  let job: Job | undefined;
+  let error = errorOf(header);
+  try {
+    if (payload !== NO_BYTES) job = queue.decode(payload, id);
+  } catch (cause) {
+    error ??= reasonOf(cause);
+  }
+  return {
+    id,
+    state,
+    job,
+    priority,
+    group,
+    attempts: used,
+    addedAtMs: addedAt,
+    dueAtMs: isInLine ? at + delayMs : undefined,
+    startedAtMs: header.startedAt,
+    endedAtMs: isInLine || state === "active" ? undefined : at,
+    progress,
+    error,
+    result: header.result as Result | undefined,
+    worker: undefined,
+  };
+}

@@ -1,0 +1,176 @@
+/** The calls of a queue that only read. */
+import { compareKeys, limits, type KeyValueEntry } from "@aspenjs/api";
+import { scanAll } from "@aspenjs/api/views";
+import { AspenError } from "@aspenjs/runtime";
+import { assertInteger, assertOneOf, assertOptions } from "../../arguments.ts";
+import { entriesUnder } from "../../holds/tickets.ts";
+import type { WaitOptions } from "../../signals.ts";
+import { jsonOrNothing } from "../../transactions/codecs.ts";
+import { follow } from "../follow.ts";
+import type { JobInfo, JobPage, JobState, WorkerInfo } from "../job-info.ts";
+import { countState, spanOf, spansOf, type Subject } from "../queue-counts.ts";
+import { prefixRange, stampIn } from "../queue-keys.ts";
+import type { AnyQueue, QueueParts } from "../queue-parts.ts";
+import type { Queue } from "../queue.ts";
+import {
+  attemptsOf,
+  errorOf,
+  findEnded,
+  findLive,
+  foundAt,
+  infoOf,
+  lastUnder,
+  searchJob,
+  workerOf,
+  type Found,
+} from "./find.ts";
+
+export const JOB_STATES: readonly JobState[] = ["waiting", "delayed", "active", "completed", "cancelled", "dead"];
+export const LIST_LIMIT_DEFAULT = 100;
+
+export async function getJob<Job, Result>(
+  queue: QueueParts<Job>,
+  id: string,
+  options?: WaitOptions,
+): Promise<JobInfo<Job, Result> | undefined> {
+  assertOptions(options, ["signal"]);
+  const { context, keys } = queue;
+  const live = await findLive(queue, id, options);
+  if (live === undefined) {
+    const ended = await findEnded(queue, id, options);
+    return ended && describe(queue, ended, ended.state, options);
+  }
+  const { at, delayMs = 0 } = live.header;
+  const { key, version } = live.entry;
+  const isDelayed =
+    delayMs > 0 && version === 1 && at + delayMs > context.clock.wallMs() && key.startsWith(keys.waiting);
+  return describe(queue, live, key.startsWith(keys.active) ? "active" : isDelayed ? "delayed" : "waiting", options);
+}
+
+async function describe<Job, Result>(
+  queue: QueueParts<Job>,
+  found: Found,
+  state: JobState,
+  options?: WaitOptions,
+): Promise<JobInfo<Job, Result>> {
+  const { context, keys } = queue;
+  const { id, entry, payload } = found;
+  let header = { ...found.header, used: attemptsOf(keys, found) };
+  if (state === "active") {
+    const status = await context.store.get({ key: `${keys.data(header.origin ?? stampIn(entry.key))}status` }, options);
+    header = { ...header, startedAt: undefined, ...(status.entry && (jsonOrNothing(status.entry.value) as object)) };
+  }
+  return { ...infoOf<Job, Result>(queue, id, state, { header, payload }), worker: workerOf(keys, entry.key) };
+}
+
+/** Watches the job's key, and looks for the job again when that has changed. */
+export async function awaitResult<Result>(queue: AnyQueue, id: string, options?: WaitOptions): Promise<Result> {
+  assertOptions(options, ["signal"]);
+  const { context, keys } = queue;
+  let ended: Awaited<ReturnType<typeof findEnded>>;
+  let liveRevision = 0;
+  const hasEnded = async (): Promise<boolean> => {
+    const last = await findEnded(queue, id, options);
+    // An earlier job may have had the same id.
+    if (last !== undefined && last.entry.modRevision > liveRevision) ended = last;
+    return ended !== undefined;
+  };
+  await follow(context, options?.signal, {
+    read: async () => {
+      if (liveRevision > 0 && (await hasEnded())) return undefined;
+      const { revision } = await context.store.get({ key: keys.endedId(id) }, options);
+      const { entry } = await searchJob(queue, id, options);
+      if (entry === undefined) return void (await hasEnded());
+      liveRevision = entry.modRevision;
+      return { key: entry.key, revision: Math.max(revision, liveRevision) };
+    },
+  });
+  if (ended === undefined) {
+    throw new AspenError(
+      "not_found",
+      "the job is unknown or was not kept; results need the queue option keep.completed",
+      { details: { id } },
+    );
+  }
+  const { state, header } = ended;
+  const cause = state === "cancelled" ? undefined : errorOf(header);
+  if (state === "completed" && cause === undefined) return header.result as Result;
+  throw new AspenError("conflict", `the job is ${state}${cause === undefined ? "" : `: ${cause.message}`}`, {
+    details: { id, state },
+    cause,
+  });
+}
+
+export async function listState<Job, Result>(
+  queue: QueueParts<Job>,
+  state: JobState,
+  options: Parameters<Queue<Job>["list"]>[1] = {},
+): Promise<JobPage<Job, Result>> {
+  assertOneOf("the state", state, JOB_STATES);
+  assertOptions(options, ["limit", "after", "signal"]);
+  const { context, keys } = queue;
+  const { limit = LIST_LIMIT_DEFAULT, after, ...call } = options;
+  assertInteger("the limit", limit, 1, limits.scanLimitMax);
+  if (after !== undefined && !(typeof after === "string" && after.startsWith(keys.prefix))) {
+    throw new AspenError("invalid_request", "after must be the next of a page of this queue");
+  }
+  const reverse = state === "completed" || state === "cancelled";
+  const entries: KeyValueEntry[] = [];
+  for (let { start, end } of await spansOf(queue, state, call)) {
+    if (after !== undefined && reverse && compareKeys(after, end) < 0) end = after;
+    if (after !== undefined && !reverse && compareKeys(after, start) >= 0) start = `${after}\u0000`;
+    if (entries.length > limit || compareKeys(start, end) >= 0) continue;
+    const request = { range: spanOf(start, end), reverse, pageEntries: Math.min(limit + 1, limits.scanLimitMax) };
+    for await (const entry of scanAll(context.store, request, call)) if (entries.push(entry) > limit) break;
+  }
+  const jobs: JobInfo<Job, Result>[] = [];
+  for (const entry of entries.slice(0, limit)) {
+    jobs.push(await describe(queue, await foundAt(queue, entry, call), state, call));
+  }
+  return { jobs, next: entries.length > limit ? entries[limit - 1]?.key : undefined };
+}
+
+export function countOne(queue: Subject, state: JobState, options?: WaitOptions): Promise<number> {
+  assertOneOf("the state", state, JOB_STATES);
+  assertOptions(options, ["signal"]);
+  return countState(queue, state, options);
+}
+
+export async function isPaused(queue: Subject, options?: WaitOptions): Promise<boolean> {
+  assertOptions(options, ["signal"]);
+  return (await lastUnder(queue, queue.keys.paused, options)) !== undefined;
+}
+
+export async function listWorkers({ context, keys }: Subject, options?: WaitOptions): Promise<WorkerInfo[]> {
+  assertOptions(options, ["signal"]);
+  const read = async (prefix: string): Promise<Map<string, Partial<WorkerInfo>>> => {
+    const entries = await entriesUnder(context.store, prefix, options);
+    return new Map(
+      entries.map(({ key, value }) => [key.slice(prefix.length), { ...(jsonOrNothing(value) as object) }]),
+    );
+  };
+  const [workers, totals] = await Promise.all([read(keys.workers), read(keys.totals)]);
+  return [...workers].map(([id, { label = "", host, pid, concurrency = 0 }]) => {
+    const { completed = 0, failed = 0 } = totals.get(id) ?? {};
+    return {
+      id,
+      label,
+      ...(typeof host === "string" && typeof pid === "number" && { host, pid }),
+      concurrency,
+      completed,
+      failed,
+    };
+  });
+}
+
+/** Watches only the job that is last in line, so that a busy queue does not report all its changes. */
+export function untilEmpty({ context, keys }: AnyQueue, options?: WaitOptions): Promise<void> {
+  assertOptions(options, ["signal"]);
+  return follow(context, options?.signal, {
+    read: async () => {
+      const request = { range: prefixRange(keys.jobs), limit: 1, reverse: true, keysOnly: true };
+      const { entries, revision } = await context.store.scan(request, options);
+      return entries[0] && { key: entries[0].key, revision };
+    },
+  });
+}

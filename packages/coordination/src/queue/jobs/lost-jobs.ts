@@ -1,0 +1,93 @@
+/** A lone node can lose a key to disk damage. The id and the group of such a job would stay taken for ever (QK2, QK3). */
+import type { TransactionCommand } from "@aspenjs/api";
+import { scanAll } from "@aspenjs/api/views";
+import { AspenError } from "@aspenjs/runtime";
+import type { WaitOptions } from "../../signals.ts";
+import { transaction } from "../../transactions/write-batcher.ts";
+import { countKeys, spanOf, spansBetween } from "../queue-counts.ts";
+import { exists, isAbsent, isEmpty, isUnchanged, nearStamp, NO_BYTES, prefixRange, stampIn } from "../queue-keys.ts";
+import type { AnyQueue } from "../queue-parts.ts";
+import { changedJob, storedValue } from "../stored-job.ts";
+import { idIn, lastUnder, readJob, searchJob } from "./find.ts";
+
+/** A larger queue is searched only if a group waits. */
+const SEARCHED_JOBS_MAX = 10_000;
+
+/** Leaves a dead letter without content. @returns whether the job was lost */
+export async function buryIfLost(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
+  const { context, keys } = queue;
+  const { missing } = await searchJob(queue, id, options);
+  if (missing === undefined) return false;
+  const { idEntry, tried, workers } = missing;
+  const { header } = await readJob(queue, idEntry, options);
+  const otherWorkers = spansBetween(
+    keys.active,
+    workers.map((prefix) => spanOf(prefix)),
+  );
+  const isNowhere = [
+    exists(idEntry.key),
+    ...tried.map(isAbsent),
+    ...otherWorkers.map((range) => ({ ...isEmpty(""), range })),
+  ];
+  const isStuck = header.group === undefined ? undefined : await ifGroupIsStuck(queue, header.group, options);
+  const error = "the job's record is missing; the disk may be damaged";
+  const value = storedValue(changedJob({ header, payload: NO_BYTES }, context.clock.wallMs(), { error }));
+  const steps = [
+    ...keys.finish(idEntry.key, isStuck === undefined ? {} : header),
+    { kind: "append", prefix: keys.deadPrefix(id), value } as const,
+  ];
+  return (await context.store.write(transaction(steps, [...isNowhere, ...(isStuck ?? [])]), options)).succeeded;
+}
+
+/** @returns conditions that hold while no job of the group is in line or active; `undefined` if one is */
+async function ifGroupIsStuck(
+  queue: AnyQueue,
+  group: string,
+  options?: WaitOptions,
+): Promise<TransactionCommand["compares"] | undefined> {
+  const { context, keys } = queue;
+  const { key, blocked } = keys.group(group);
+  const { entry: taken } = await context.store.get({ key }, options);
+  const stamps = await stampsUnder(queue, blocked, options);
+  for await (const idEntry of scanAll(context.store, { range: prefixRange(keys.ids) }, options)) {
+    if (stamps.has(nearStamp(idEntry.key, -1)) || (await readJob(queue, idEntry, options)).header.group !== group) {
+      continue;
+    }
+    const { entry } = await searchJob(queue, idIn(keys.ids, idEntry.key), options);
+    if (entry?.key.startsWith(blocked) === false) return undefined;
+  }
+  const [first] = stamps;
+  return [isUnchanged(key, taken?.modRevision), first === undefined ? isEmpty(blocked) : exists(blocked + first)];
+}
+
+export async function stampsUnder(
+  { context }: AnyQueue,
+  prefix: string,
+  options?: WaitOptions,
+): Promise<Set<string | undefined>> {
+  const stamps = new Set<string>();
+  for await (const { key } of scanAll(context.store, { range: prefixRange(prefix), keysOnly: true }, options)) {
+    stamps.add(stampIn(key));
+  }
+  return stamps;
+}
+
+/** Compares the ids of a queue with its jobs. */
+export async function buryLostJobs(
+  queue: AnyQueue,
+  report: (error: unknown) => void,
+  options: WaitOptions,
+): Promise<void> {
+  const { context, keys } = queue;
+  const ids = { range: prefixRange(keys.ids), keysOnly: true };
+  const { count, revision } = await context.store.scan({ ...ids, limit: 1 }, options);
+  if (count === 0) return;
+  const isGroupWaiting = (await lastUnder(queue, keys.blocked, options)) !== undefined;
+  if (!isGroupWaiting && (await countKeys(context.store, prefixRange(keys.jobs), options)) > SEARCHED_JOBS_MAX) return;
+  const stamps = await stampsUnder(queue, keys.jobs, options);
+  for await (const { key, modRevision } of scanAll(context.store, ids, options)) {
+    const id = idIn(keys.ids, key);
+    if (modRevision > revision || stamps.has(nearStamp(key, -1)) || !(await buryIfLost(queue, id, options))) continue;
+    report(new AspenError("corrupt", `the record of job "${id}" is missing; add the job again`, { details: { id } }));
+  }
+}

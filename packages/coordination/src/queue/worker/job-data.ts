@@ -1,0 +1,95 @@
+import type { TransactionOperation } from "@aspenjs/api";
+import { AspenError } from "@aspenjs/runtime";
+import { entriesUnder } from "../../holds/tickets.ts";
+import { persist, persistUntilStored } from "../../retry.ts";
+import { throwIfAborted } from "../../signals.ts";
+import { NO_BYTES } from "../queue-keys.ts";
+import { JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
+import type { WorkerParts } from "./worker-parts.ts";
+
+/** They are deleted in the transaction that ends the job. */
+const STEPS_MAX = 5_000;
+const PROGRESS_BYTES_MAX = 4_096;
+
+interface DataHost {
+  readonly signal: AbortSignal;
+  readonly startedAt: number | undefined;
+  /** Takes effect only while the worker has the job. */
+  write(steps: readonly TransactionOperation[]): Promise<void>;
+  untilSure(): Promise<void>;
+}
+
+type Parts = Pick<WorkerParts<unknown>, "report"> & { readonly queue: AnyQueue };
+
+/** What a handler stores before its job ends: the results of steps, and its progress. */
+export class JobData {
+  progress: unknown;
+  readonly #parts: Parts;
+  readonly #host: DataHost;
+  readonly #prefix: string;
+  #stored: Promise<Map<string, Uint8Array>> | undefined;
+  #runningCount = 0;
+  #lastReport = Promise.resolve();
+  #isReportWaiting = false;
+
+  /** @param isNew no earlier run has stored anything */
+  constructor(parts: Parts, host: DataHost, origin: string, isNew: boolean) {
+    this.#parts = parts;
+    this.#host = host;
+    this.#prefix = parts.queue.keys.data(origin);
+    if (isNew) this.#stored = Promise.resolve(new Map());
+  }
+
+  /** The first run gets the result from its JSON too, so that all runs see the same. */
+  async step(name: string, run: () => unknown): Promise<unknown> {
+    const { queue, report } = this.#parts;
+    const { signal } = this.#host;
+    const key = `${this.#prefix}steps/${name}`;
+    const stored = await (this.#stored ??= this.#read());
+    if (!stored.has(key)) {
+      await this.#host.untilSure();
+      throwIfAborted(signal);
+      if (stored.size + this.#runningCount >= STEPS_MAX) {
+        throw new AspenError("batch_too_large", `a job has at most ${STEPS_MAX} steps; add further jobs instead`);
+      }
+      this.#runningCount += 1;
+      try {
+        const value = JSON_CODEC.encode({ result: await run() });
+        await persistUntilStored(queue.context, signal, report, () => this.#host.write([{ kind: "set", key, value }]));
+        stored.set(key, value);
+      } finally {
+        this.#runningCount -= 1;
+      }
+    }
+    return (JSON_CODEC.decode(stored.get(key) ?? NO_BYTES) as { result?: unknown }).result;
+  }
+
+  /** One write is under way at a time, and the next has the latest value. */
+  report(progress: unknown): Promise<void> {
+    const bytes = JSON_CODEC.encode({ progress });
+    if (bytes.byteLength > PROGRESS_BYTES_MAX) {
+      throw new AspenError("value_too_large", `progress has at most ${PROGRESS_BYTES_MAX} bytes`);
+    }
+    this.progress = (JSON_CODEC.decode(bytes) as { progress?: unknown }).progress;
+    if (this.#isReportWaiting) return this.#lastReport;
+    this.#isReportWaiting = true;
+    this.#lastReport = this.#lastReport.then(() => {
+      this.#isReportWaiting = false;
+      const value = JSON_CODEC.encode({ startedAt: this.#host.startedAt, progress: this.progress });
+      return this.#host.write([{ kind: "set", key: `${this.#prefix}status`, value }]).catch((error: unknown) => {
+        // The attempt is over, and its outcome has the last progress.
+        if (!AspenError.isCode(error, "conflict")) this.#parts.report(error);
+      });
+    });
+    return this.#lastReport;
+  }
+
+  async #read(): Promise<Map<string, Uint8Array>> {
+    const { context } = this.#parts.queue;
+    const { signal } = this.#host;
+    const entries = await persist(context, signal, () =>
+      entriesUnder(context.store, `${this.#prefix}steps/`, { signal }),
+    );
+    return new Map(entries.map(({ key, value }) => [key, value]));
+  }
+}

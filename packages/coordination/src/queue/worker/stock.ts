@@ -1,0 +1,63 @@
+import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
+import { scanAll } from "@aspenjs/api/views";
+import type { WaitOptions } from "../../signals.ts";
+import { countFitting, transaction } from "../../transactions/write-batcher.ts";
+import { foundAt, lastUnder } from "../jobs/find.ts";
+import { isPaused } from "../jobs/inspection.ts";
+import { stampsUnder } from "../jobs/lost-jobs.ts";
+import { isUnchanged, moveOne, prefixRange } from "../queue-keys.ts";
+import type { AnyQueue } from "../queue-parts.ts";
+import type { Attempt } from "./attempt.ts";
+import type { WorkerKeys } from "./worker-keys.ts";
+
+interface Stock {
+  /** The jobs that the worker has, by key. */
+  readonly active: ReadonlyMap<string, KeyValueEntry>;
+  /** The stamps of jobs that were woken while they ran. */
+  readonly woken: ReadonlySet<string | undefined>;
+  readonly isPaused: boolean;
+}
+
+/** Reads what a worker has (QS2). It takes back those of its jobs that were returned to the line and not claimed since. */
+export async function takeStock<Job>(
+  queue: AnyQueue,
+  own: WorkerKeys,
+  attempts: readonly Attempt<Job>[],
+  signal: AbortSignal,
+): Promise<Stock> {
+  const { context, keys } = queue;
+  const options = { signal };
+  for (;;) {
+    const active = new Map<string, KeyValueEntry>();
+    for await (const entry of scanAll(context.store, { range: prefixRange(`${keys.active}${own.id}/`) }, options)) {
+      active.set(entry.key, entry);
+    }
+    const missing = attempts.filter(({ key }) => !active.has(key));
+    const steps = (await Promise.all(missing.map((attempt) => takingBack(queue, attempt, options)))).flat();
+    if (steps.length === 0) {
+      const [woken, paused] = await Promise.all([stampsUnder(queue, keys.wakes, options), isPaused(queue, options)]);
+      return { active, woken, isPaused: paused };
+    }
+    const fitting = steps.slice(
+      0,
+      countFitting(steps, (step) => [step], 3),
+    );
+    await context.store.write(transaction([...fitting, own.turnStep], own.guard), options);
+    await own.refresh(signal);
+  }
+}
+
+async function takingBack<Job>(
+  queue: AnyQueue,
+  attempt: Attempt<Job>,
+  options: WaitOptions,
+): Promise<TransactionOperation[]> {
+  const { key, place, version, job } = attempt;
+  const entry = await lastUnder(queue, place, options);
+  if (entry?.version !== version + 1) return [];
+  const { mark, used } = (await foundAt(queue, entry, options)).header;
+  if (mark !== job.header.mark || used !== job.header.used) return [];
+  // A wake-up leaves no trace on a job that is due.
+  attempt.noteWoken();
+  return [transaction([moveOne(place, key)], [isUnchanged(place, entry.modRevision)])];
+}

@@ -1,0 +1,115 @@
+import { compareKeys, type TransactionCommand } from "@aspenjs/api";
+import { stampOf } from "@aspenjs/api/internal";
+import { scanAll } from "@aspenjs/api/views";
+import type { CancelTimer } from "@aspenjs/runtime";
+import { persistUntilStored } from "../../retry.ts";
+import { onAbort, pause, type WaitOptions } from "../../signals.ts";
+import type { KeepOptions, Retention } from "../job-options.ts";
+import { writeAll } from "../jobs/bulk.ts";
+import { deadRemoval } from "../jobs/dead-letters.ts";
+import { foundAt, lastUnder } from "../jobs/find.ts";
+import { buryLostJobs } from "../jobs/lost-jobs.ts";
+import { retentionOf, trimKept } from "../jobs/retention.ts";
+import { countKeys, readLogTime } from "../queue-counts.ts";
+import { prefixRange, stampIn } from "../queue-keys.ts";
+import type { AnyQueue } from "../queue-parts.ts";
+import type { JobHeader } from "../stored-job.ts";
+
+/** Lets those who wait for a result read it, and collects many jobs for one write. */
+const DELAY_MS = 500;
+const DEAD_BATCH_MAX = 200;
+const SEARCH_INTERVAL_MS = 600_000;
+const TIMER_MS_MAX = 86_400_000;
+
+/** A worker's upkeep of its queue. It runs at the start and after jobs have ended, so an idle worker makes no calls. */
+export class Sweeper {
+  readonly #queue: AnyQueue;
+  readonly #report: (error: unknown) => void;
+  readonly #keep: { -readonly [State in keyof KeepOptions]: Retention };
+  /** The states that may have too many jobs. */
+  readonly #due = new Set<keyof KeepOptions>(["completed", "dead"]);
+  /** The keys of dead jobs, the oldest last. Later deaths are newer, so they are read only when these are gone. */
+  #dead: string[] = [];
+  #revision = Infinity;
+  #searchedAtMs = -Infinity;
+  #wake: (() => void) | undefined;
+  #cancelTimer: CancelTimer | undefined;
+
+  constructor(queue: AnyQueue, report: (error: unknown) => void) {
+    this.#queue = queue;
+    this.#report = report;
+    this.#keep = { ...queue.defaults.keep };
+  }
+
+  noteEnded(state: keyof KeepOptions, header: JobHeader, revision: number): void {
+    const retention = retentionOf(this.#queue, header, state);
+    if (retention !== undefined) this.#keep[state] = retention;
+    else if (header.id === undefined) return;
+    this.#revision = revision;
+    this.#due.add(state);
+    this.#wake?.();
+  }
+
+  /** Sweeps once more after `stopping` has aborted. */
+  async run(stopping: AbortSignal, signal: AbortSignal): Promise<void> {
+    const { context } = this.#queue;
+    onAbort(stopping, () => this.#wake?.());
+    try {
+      while (!stopping.aborted || this.#due.size > 0) {
+        if (this.#due.size === 0) await new Promise<void>((resolve) => (this.#wake = resolve));
+        const [revision, hasCompleted, hasDead] = [
+          this.#revision,
+          this.#due.delete("completed"),
+          this.#due.delete("dead"),
+        ];
+        await pause(context.retryClock, DELAY_MS, stopping);
+        await persistUntilStored(context, signal, this.#report, async () => {
+          const { completed: { count } = {}, dead } = this.#keep;
+          if (hasCompleted && count !== undefined) {
+            await trimKept(this.#queue, { state: "completed", count, revision }, { signal });
+          }
+          if (hasDead && dead !== undefined) await this.#trimDead(dead, { signal });
+          if (stopping.aborted || context.clock.nowMs() < this.#searchedAtMs + SEARCH_INTERVAL_MS) return;
+          await buryLostJobs(this.#queue, this.#report, { signal: stopping });
+          this.#searchedAtMs = context.clock.nowMs();
+        });
+      }
+    } finally {
+      this.#cancelTimer?.();
+    }
+  }
+
+  async #trimDead({ ageMs = Infinity, count = Infinity }: Retention, options: WaitOptions): Promise<void> {
+    const queue = this.#queue;
+    const { store, clock } = queue.context;
+    const range = prefixRange(queue.keys.dead);
+    this.#cancelTimer?.();
+    for (;;) {
+      if (this.#dead.length === 0) {
+        const all: string[] = [];
+        for await (const { key } of scanAll(store, { range, keysOnly: true }, options)) all.push(key);
+        this.#dead = all.sort((left, right) => compareKeys(stampIn(right), stampIn(left)));
+      }
+      const oldest = this.#dead.slice(-DEAD_BATCH_MAX).reverse();
+      if (oldest[0] === undefined) return;
+      const excess = count === Infinity ? 0 : (await countKeys(store, range, options)) - count;
+      const logTimeMs = ageMs === Infinity ? 0 : await readLogTime(queue, options);
+      const leftMsOf = (key: string): number => (stampOf(key)?.dueMs ?? 0) + ageMs - logTimeMs;
+      const old = oldest.filter((key, position) => position < excess || leftMsOf(key) <= 0);
+      if (old.length === 0) {
+        if (ageMs === Infinity) return;
+        this.#cancelTimer = clock.setTimer(Math.min(TIMER_MS_MAX, leftMsOf(oldest[0])), () => {
+          this.#due.add("dead");
+          this.#wake?.();
+        });
+        return;
+      }
+      const commands: TransactionCommand[] = [];
+      for (const entry of await Promise.all(old.map((key) => lastUnder(queue, key, options)))) {
+        if (entry !== undefined) commands.push(deadRemoval(queue, await foundAt(queue, entry, options)));
+      }
+      await writeAll(queue, commands, options);
+      this.#dead.length -= old.length;
+    }
+  }
+}

@@ -1,0 +1,18 @@
+import type { Buckets } from "../../numbers/rate-limit.ts";
+import type { QueueParts } from "../queue-parts.ts";
+import type { JobContext, JobFailure, WorkOptions } from "../queue.ts";
+
+export type Hooks<Job> = Pick<WorkOptions<Job>, "onStart" | "onComplete" | "onFail" | "onError">;
+
+/** The checked arguments of `work`. */
+export interface WorkerParts<Job> {
+  readonly queue: QueueParts<Job>;
+  readonly handler: (job: Job, context: JobContext) => unknown;
+  readonly concurrency: number;
+  readonly timeoutMs: number | undefined;
+  readonly ttlMs: number;
+  readonly rate: Buckets | undefined;
+  /** They never throw. */
+  readonly hooks: Hooks<Job>;
+  readonly report: (error: unknown, failure?: JobFailure) => void;
+}
