@@ -18,6 +18,17 @@ export function assertLeaseTtl(ttlMs: number): void {
   });
 }
 
+/** The lifetime for a time that a program has computed: rounded up, and none for `Infinity`. @throws AspenError `invalid_request` */
+export function computedLifetime(given: number): Pick<LeaseBinding, "ttlMs" | "keepLifetime"> {
+  if (given === Infinity) return { keepLifetime: false };
+  if (typeof given === "number" && given > 0 && given <= limits.leaseTtlMsMax) {
+    return { ttlMs: Math.max(limits.leaseTtlMsMin, Math.ceil(given)) };
+  }
+  throw new AspenError("invalid_request", "a time to live is more than 0 ms and at most ten years, or Infinity", {
+    details: { min: limits.leaseTtlMsMin, max: limits.leaseTtlMsMax },
+  });
+}
+
 /** @throws AspenError `invalid_request` */
 export function assertLeaseBinding({ leaseId, ttlMs, expiresAt, keepLifetime }: LeaseBinding): void {
   // Earlier releases ignored `null`.

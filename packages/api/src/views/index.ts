@@ -24,6 +24,7 @@ export type {
   PutOptions,
   ScanOptions,
   ShortForms,
+  TouchOptions,
   UpdateOptions,
   WatchOptions,
 } from "./short-forms/short-forms.ts";

@@ -35,7 +35,13 @@ export class ValueCoder<Value> {
     try {
       return this.codec.decode(bytes);
     } catch (error) {
-      throw codecError(error, "unsupported", "the value cannot be read", { key, ...details });
+      throw codecError(
+        error,
+        "unsupported",
+        "the value cannot be read",
+        { key, ...details },
+        ` (key ${JSON.stringify(key)})`,
+      );
     }
   }
 
@@ -86,9 +92,13 @@ export function isSameBytes(left: Uint8Array | undefined, right: Uint8Array | un
   return left.length === right.length && left.every((byte, position) => byte === right[position]);
 }
 
-function codecError(error: unknown, code: ErrorCode, what: string, details: ErrorDetails): AspenError {
+function codecError(error: unknown, code: ErrorCode, what: string, details: ErrorDetails, where = ""): AspenError {
   if (error instanceof AssertionFailure) throw error;
-  if (!(error instanceof AspenError)) return new AspenError(code, what, { details, cause: error });
+  if (!(error instanceof AspenError)) return new AspenError(code, what + where, { details, cause: error });
   const { message, retryable } = error;
-  return new AspenError(error.code, message, { details: { ...error.details, ...details }, retryable, cause: error });
+  return new AspenError(error.code, message + where, {
+    details: { ...error.details, ...details },
+    retryable,
+    cause: error,
+  });
 }

@@ -143,6 +143,7 @@ export type {
   StandardSchema,
   StandardSchemaOutput,
   TextStore,
+  TouchOptions,
   TypedCompareAndDeleteRequest,
   TypedCompareAndSwapRequest,
   TypedCompareResult,

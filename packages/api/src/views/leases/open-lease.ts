@@ -23,8 +23,9 @@ const EXAMPLE = "lease({ ttlMs: 10_000 })";
 export async function openLease(store: KeyValueStore, options: LeaseOptions = {}): Promise<Lease> {
   assertNoSurplus("openLease", 2, arguments);
   assertKnownOptions(options, ["ttlMs", "deadlineMs", "signal"], EXAMPLE);
-  const { ttlMs = TTL_MS_DEFAULT, deadlineMs, signal } = options;
-  if (typeof ttlMs !== "number") throw wrongCall("options.ttlMs must be a number", EXAMPLE);
+  const { ttlMs: givenMs = TTL_MS_DEFAULT, deadlineMs, signal } = options;
+  if (typeof givenMs !== "number") throw wrongCall("options.ttlMs must be a number", EXAMPLE);
+  const ttlMs = Math.ceil(givenMs);
   assertLeaseTtl(ttlMs);
   const { clock } = environmentOf(store);
   const start = clock.nowMs();

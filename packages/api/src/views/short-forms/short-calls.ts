@@ -12,6 +12,8 @@ import { isSameBytes, type ValueCoder } from "../value-coder.ts";
 import { viewOfWatch } from "../watch-view.ts";
 import { changesOf } from "./change-watch.ts";
 import { deletePrefix } from "./delete-prefix.ts";
+import { getMany } from "./get-many.ts";
+import { headOf, touch, withLeaseOf } from "./lifetimes.ts";
 import type {
   Change,
   ChangeWatch,
@@ -21,6 +23,7 @@ import type {
   PutOptions,
   ScanOptions,
   ShortForms,
+  TouchOptions,
   UpdateOptions,
   WatchOptions,
 } from "./short-forms.ts";
@@ -31,6 +34,9 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
   static {
     limitArguments(this.prototype, {
       get: 2,
+      getMany: 2,
+      has: 2,
+      touch: 2,
       put: 3,
       ttl: 2,
       count: 2,
@@ -56,6 +62,16 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
     return (await coder.entries([entry], call))[0]?.value;
   }
 
+  async getMany(keys: readonly string[], options?: GetOptions): Promise<(Value | undefined)[]> {
+    SHORT_SIGNATURES.getMany(keys, options);
+    return getMany(this.coder(), [...keys], options);
+  }
+
+  async has(key: string, options?: CallOptions): Promise<boolean> {
+    SHORT_SIGNATURES.has(key, options);
+    return (await headOf(this.coder().store, key, options)) !== undefined;
+  }
+
   async put(key: string, value: Value, options?: PutOptions): Promise<{ readonly revision: Revision }> {
     SHORT_SIGNATURES.put(key, value, options);
     const coder = this.coder();
@@ -67,19 +83,16 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
   async ttl(key: string, options?: CallOptions): Promise<number | undefined> {
     SHORT_SIGNATURES.ttl(key, options);
     const { store } = this.coder();
-    for (let endedId: number | undefined; ;) {
-      const { entry } = await store.get({ key, omitLargeValues: true }, options);
-      if (entry?.leaseId === undefined) return entry && Infinity;
-      if (entry.leaseId === endedId) {
-        throw new AspenError("forbidden", "the key's lease also has keys that this ticket cannot read", {
-          details: { key },
-        });
-      }
-      const { lease } = await store.getLease({ leaseId: entry.leaseId }, options);
-      if (lease !== undefined) return lease.remainingMs;
-      // The key has changed or ended between the two reads.
-      endedId = entry.leaseId;
-    }
+    return withLeaseOf(store, key, options, Infinity, async (leaseId) => {
+      const { lease } = await store.getLease({ leaseId }, options);
+      // `put` refuses 0, which means "for ever" in many libraries.
+      return lease && Math.max(1, lease.remainingMs);
+    });
+  }
+
+  async touch(key: string, options?: TouchOptions): Promise<boolean> {
+    SHORT_SIGNATURES.touch(key, options);
+    return touch(this.coder().store, key, options);
   }
 
   async count(prefix?: string, options?: CallOptions): Promise<number> {

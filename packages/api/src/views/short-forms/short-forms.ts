@@ -21,6 +21,12 @@ export interface PutOptions extends UpdateOptions {
   readonly keepLifetime?: boolean;
 }
 
+/** Options of `touch`. */
+export interface TouchOptions extends CallOptions {
+  /** The new time to live; `Infinity` for none. If the key had another, its value is read and written again. */
+  readonly ttlMs?: number;
+}
+
 /** Options of `deletePrefix`. The deadline applies to each step of the deletion. */
 export interface DeletePrefixOptions extends CallOptions {
   /** Allows the empty prefix, which deletes every key. */
@@ -59,6 +65,15 @@ export type IterablePromise<Result, Item> = Promise<Result> & AsyncIterable<Item
 export interface ShortForms<Value> {
   /** The value of the key, or `undefined` if the key does not exist. */
   get(key: string, options?: GetOptions): Promise<Value | undefined>;
+  /**
+   * The values of any number of keys, in their order. Up to 1,000 keys and 4 MiB are read at one revision. More are read
+   * in steps, each with the deadline to itself.
+   */
+  getMany(keys: readonly string[], options?: GetOptions): Promise<(Value | undefined)[]>;
+  /** Whether the key exists. Its value is not transferred. */
+  has(key: string, options?: CallOptions): Promise<boolean>;
+  /** Starts the time to live of the key, or of its lease, again without transferring the value. Returns whether the key exists. */
+  touch(key: string, options?: TouchOptions): Promise<boolean>;
   /** Sets the key, and replaces its lifetime by that of the options. */
   put(key: string, value: Value, options?: PutOptions): Promise<{ readonly revision: Revision }>;
   /** The milliseconds until the key or its lease ends: `Infinity` if it does not expire, `undefined` if it does not exist. */

@@ -4,7 +4,7 @@ import { date } from "../../arguments/command-shapes.ts";
 import { CALL_FIELDS, options, signature } from "../../arguments/signature.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
-import { assertLeaseBinding } from "../../leases/lease-validation.ts";
+import { assertLeaseBinding, computedLifetime } from "../../leases/lease-validation.ts";
 import type { LeaseBinding } from "../../leases/lease.ts";
 import { READ_CONSISTENCIES, READ_FALLBACKS } from "../../reads/read.ts";
 import { epochMsOf, ttlUntil } from "../../writes/dates.ts";
@@ -37,14 +37,18 @@ function withLifetime(fields: Readonly<Record<string, is.Shape>>): is.Shape {
 }
 
 const putOptions = withLifetime({ keepLifetime: is.optional(is.boolean) });
+const getOptions = only({
+  consistency: is.optional(is.oneOf(READ_CONSISTENCIES)),
+  fallback: is.optional(is.oneOf(READ_FALLBACKS)),
+});
 
 export const SHORT_SIGNATURES = {
-  get: signature('get("key")', {
+  get: signature('get("key")', { key: is.string, options: getOptions }),
+  getMany: signature('getMany(["a", "b"])', { keys: is.listOf(is.string), options: getOptions }),
+  has: signature('has("key")', { key: is.string, options: only({}) }),
+  touch: signature('touch("key", { ttlMs: 60_000 })', {
     key: is.string,
-    options: only({
-      consistency: is.optional(is.oneOf(READ_CONSISTENCIES)),
-      fallback: is.optional(is.oneOf(READ_FALLBACKS)),
-    }),
+    options: only({ ttlMs: is.optional(is.number) }),
   }),
   put: signature('put("key", value, { ttlMs: 60_000 }), or compareAndSwap("key", expected, value) for a condition', {
     key: is.string,
@@ -91,7 +95,7 @@ export function lifetimeOf(store: KeyValueStore, given: PutOptions | undefined):
     return store.clusterTime ? { expiresAt } : { ttlMs: ttlUntil(expiresAt, environmentOf(store).clock.wallMs()) };
   }
   const leased = held === undefined ? NO_LIFETIME : { leaseId: typeof held === "number" ? held : held.id };
-  const lifetime = ttlMs === undefined ? leased : { ttlMs };
+  const lifetime = ttlMs === undefined ? leased : computedLifetime(ttlMs);
   assertLeaseBinding(lifetime);
   return lifetime;
 }

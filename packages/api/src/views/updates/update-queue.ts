@@ -178,7 +178,11 @@ export class UpdateQueue {
 
 function canShare(first: UpdateCall, other: UpdateCall): boolean {
   const [left, right] = [first.options.lifetime, other.options.lifetime];
-  const isSame = left.ttlMs === right.ttlMs && left.expiresAt === right.expiresAt && left.leaseId === right.leaseId;
+  const isSame =
+    left.ttlMs === right.ttlMs &&
+    left.expiresAt === right.expiresAt &&
+    left.leaseId === right.leaseId &&
+    left.keepLifetime === right.keepLifetime;
   return !first.isAlone && !other.isAlone && isSame;
 }
 
@@ -188,7 +192,8 @@ function swapOf({ options }: UpdateCall, entry: KeyValueEntry | undefined, value
   if (entry === undefined) return { ...swap, expected: { kind: "absent" } };
   // Only where there is a lifetime to keep, because nodes of earlier releases do not know the field.
   const isKept =
-    entry.leaseId !== undefined && (lifetime.ttlMs ?? lifetime.expiresAt ?? lifetime.leaseId) === undefined;
+    entry.leaseId !== undefined &&
+    (lifetime.ttlMs ?? lifetime.expiresAt ?? lifetime.leaseId ?? lifetime.keepLifetime) === undefined;
   const expected = { kind: "modRevision", modRevision: entry.modRevision } as const;
   return { ...swap, expected, ...(isKept ? { keepLifetime: true } : {}) };
 }

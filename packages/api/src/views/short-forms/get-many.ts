@@ -1,0 +1,30 @@
+import { AspenError } from "@aspenjs/runtime";
+import { limits } from "../../limits.ts";
+import type { ValueCoder } from "../value-coder.ts";
+import type { GetOptions } from "./short-forms.ts";
+import { callOptionsOf } from "./short-signatures.ts";
+
+/** Reads the keys in as many requests as their number and sizes need. */
+export async function getMany<Value>(
+  coder: ValueCoder<Value>,
+  keys: readonly string[],
+  options: GetOptions | undefined,
+): Promise<(Value | undefined)[]> {
+  const { deadlineMs: _deadlineMs, signal: _signal, ...read } = options ?? {};
+  const call = callOptionsOf(options);
+  const values: (Value | undefined)[] = [];
+  for (let count: number = limits.batchItemsMax; values.length < keys.length;) {
+    const part = keys.slice(values.length, values.length + count);
+    try {
+      const { entries } = await coder.store.getMulti({ keys: part, ...read }, call);
+      for (const entry of await coder.entries(entries, call)) values.push(entry?.value);
+      // A few large values must not slow down all the keys behind them.
+      count = Math.min(limits.batchItemsMax, Math.ceil(count * 1.2));
+    } catch (error) {
+      const isTooMuch = AspenError.isCode(error, "batch_too_large") || AspenError.isCode(error, "value_too_large");
+      if (!isTooMuch || part.length === 1) throw error;
+      count = Math.ceil(part.length / 2);
+    }
+  }
+  return values;
+}
