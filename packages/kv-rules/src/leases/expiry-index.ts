@@ -6,8 +6,10 @@
  * AX1  A lease of the index has exactly one key, and a number below the next free one. Each block is listed under its
  *      earliest deadline.
  * AX2  These entries take no revision, and the history does not have them.
+ * AX3  The table has all of them, except during `batch`.
  */
 import type { LeaseId, StoredLease } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import {
   blockIn,
@@ -21,6 +23,7 @@ import {
   firstDeadlineIn,
   leasesIn,
   NEXT_NUMBER_KEY,
+  nextNumberEntry,
   nextNumberIn,
   systemEntry,
   withRecord,
@@ -28,7 +31,15 @@ import {
 
 const { blocks, deadlines } = EXPIRY_LAYOUT;
 const NO_VALUE = new Uint8Array();
-const SCRATCH = new ArrayBuffer(EXPIRY_LAYOUT.blockLeases * EXPIRY_LAYOUT.recordBytes);
+const BLOCK_BYTES = EXPIRY_LAYOUT.blockLeases * EXPIRY_LAYOUT.recordBytes;
+const SCRATCH = new ArrayBuffer(BLOCK_BYTES);
+
+/** The entries that every new lease changes. */
+interface Batch {
+  nextNumber: LeaseId | undefined;
+  block: number | undefined;
+  records: Uint8Array;
+}
 
 type ReadTable = Pick<KeyValueTable, "get" | "peek" | "entriesIn">;
 
@@ -36,13 +47,30 @@ type ReadTable = Pick<KeyValueTable, "get" | "peek" | "entriesIn">;
 export class ExpiryIndex {
   /** No block is listed below this key. A search from the start would pass over all entries that were deleted lately. */
   #floor = deadlines.lower;
+  #batch: Batch | undefined; /**
+   * Stores the newest block and the next number only for the first command that changes them, so that a damaged file fails
+   * that command, and again at the end. If `work` throws, the table is unusable.
+   */
+  batch<Result>(table: KeyValueTable, work: () => Result): Result {
+    const batch: Batch = { nextNumber: undefined, block: undefined, records: NO_VALUE };
+    this.#batch = batch;
+    try {
+      const result = work();
+      if (batch.block !== undefined) storeBlock(table, batch.block, batch.records);
+      if (batch.nextNumber !== undefined) table.put(nextNumberEntry(batch.nextNumber));
+      return result;
+    } finally {
+      this.#batch = undefined;
+    }
+  }
 
   find(table: ReadTable, leaseId: LeaseId): StoredLease | undefined {
-    return findRecord(peek(table, blockKey(blockOf(leaseId))), leaseId);
+    return findRecord(this.#recordsOf(table, blockOf(leaseId)), leaseId);
   }
 
   /** In the order of their numbers. */
   page(table: ReadTable, after: LeaseId, leasesMax: number): StoredLease[] {
+    assert(this.#batch === undefined, "AX3: no command lists the leases");
     const page: StoredLease[] = [];
     const bounds = { lower: blockKey(blockOf(after)), upper: blocks.upper };
     for (const { key, value } of table.entriesIn(
@@ -65,7 +93,7 @@ export class ExpiryIndex {
     for (const { key } of table.entriesIn(bounds, { reverse: false, keysOnly: true }, leasesMax)) {
       first ??= key;
       if (due.length >= leasesMax || deadlineIn(key) > logTimeMs) break;
-      const leases = leasesIn(blockIn(key), peek(table, blockKey(blockIn(key))));
+      const leases = leasesIn(blockIn(key), this.#recordsOf(table, blockIn(key)));
       leases.sort((left, right) => left.deadlineMs - right.deadlineMs);
       for (const { leaseId, deadlineMs } of leases) if (deadlineMs <= logTimeMs) due.push(leaseId);
     }
@@ -84,14 +112,34 @@ export class ExpiryIndex {
   }
 
   nextNumber(table: ReadTable): LeaseId {
+    if (this.#batch?.nextNumber !== undefined) return this.#batch.nextNumber;
     const value = peek(table, NEXT_NUMBER_KEY);
     return value.length === 0 ? 1 : nextNumberIn(value);
   }
 
+  setNextNumber(table: KeyValueTable, leaseId: LeaseId): void {
+    if (this.#batch?.nextNumber === undefined) table.put(nextNumberEntry(leaseId));
+    if (this.#batch !== undefined) this.#batch.nextNumber = leaseId;
+  }
+
+  #recordsOf(table: ReadTable, block: number): Uint8Array {
+    return this.#batch?.block === block ? this.#batch.records : peek(table, blockKey(block));
+  }
+
+  #store(table: KeyValueTable, block: number, records: Uint8Array, isAdded: boolean): void {
+    const batch = this.#batch;
+    if (batch?.block !== block) storeBlock(table, block, records);
+    if (batch === undefined || (batch.block !== block && !isAdded)) return;
+    if (batch.block !== undefined && batch.block !== block) storeBlock(table, batch.block, batch.records);
+    const memory = batch.block === block ? batch.records.buffer : new ArrayBuffer(BLOCK_BYTES);
+    batch.block = block;
+    batch.records = new Uint8Array(memory, 0, records.length);
+    batch.records.set(records);
+  }
+
   #change(table: KeyValueTable, leaseId: LeaseId, lease: StoredLease | undefined): StoredLease | undefined {
     const block = blockOf(leaseId);
-    const key = blockKey(block);
-    const before = peek(table, key);
+    const before = this.#recordsOf(table, block);
     const previous = findRecord(before, leaseId);
     // A table with `peek` copies what it stores.
     const records = withRecord(before, leaseId, lease, table.peek === undefined ? undefined : SCRATCH);
@@ -99,8 +147,7 @@ export class ExpiryIndex {
     const firstMs = firstDeadlineIn(before);
     const isEarliestKept = firstMs < (previous?.deadlineMs ?? Infinity) && firstMs <= (lease?.deadlineMs ?? Infinity);
     const [beforeMs, afterMs] = isEarliestKept ? [0, 0] : [earliestIn(before), earliestIn(records)];
-    if (records.length === 0) table.delete(key);
-    else table.put(systemEntry(key, records));
+    this.#store(table, block, records, previous === undefined);
     if (afterMs === beforeMs) return previous;
     if (beforeMs < Infinity) table.delete(deadlineKey(block, beforeMs));
     if (afterMs === Infinity) return previous;
@@ -109,6 +156,11 @@ export class ExpiryIndex {
     if (listed < this.#floor) this.#floor = listed;
     return previous;
   }
+}
+
+function storeBlock(table: KeyValueTable, block: number, records: Uint8Array): void {
+  if (records.length === 0) table.delete(blockKey(block));
+  else table.put(systemEntry(blockKey(block), records));
 }
 
 /** The value may change with the next call of the table. */

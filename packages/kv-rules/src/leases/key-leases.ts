@@ -4,7 +4,6 @@ import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import type { FoundLease } from "./all-leases.ts";
-import { nextNumberEntry } from "./expiry-block.ts";
 import type { GrantOutcome, LeaseTable } from "./lease-table.ts";
 
 interface Place {
@@ -87,7 +86,8 @@ export class KeyLeases {
   }
 
   keep(): void {
-    if (this.#nextNumber !== undefined) this.#place.table.put(nextNumberEntry(this.#nextNumber));
+    const { table, leases } = this.#place;
+    if (this.#nextNumber !== undefined) leases.expiry.setNextNumber(table, this.#nextNumber);
   }
 
   #removeFromIndex(leaseId: LeaseId): StoredLease {

@@ -5,7 +5,7 @@ import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import { integerCell, isStrictlyAscending } from "./scalars.ts";
 
 const BOUND_TO_LEASE = 0;
-const TIME_TO_LIVE = 1;
+export const TIME_TO_LIVE = 1;
 const KEPT_LIFETIME = 2;
 
 export function leaseIdCell(leaseId: LeaseId): number {

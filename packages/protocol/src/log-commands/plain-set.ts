@@ -1,10 +1,11 @@
 /**
- * The most frequent write, a `set` without options, written and read without a row in between. Log commands and requests
+ * The most frequent write, a `set` with at most a time to live, written and read without a row in between. Log commands and requests
  * of clients end with the same cells: a session or null, then the write.
  */
 import { limits, type SetCommand, type WriteCommand } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import { CellParser, CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
+import { leaseTtlCell, TIME_TO_LIVE } from "../fields/lease.ts";
 import { keyCell, valueCell } from "../fields/scalars.ts";
 import { assertSessionReference, type SessionReference } from "./session-reference.ts";
 import { SET } from "./write-command.ts";
@@ -32,10 +33,11 @@ export function encodePlainSet(
   { session, command }: { readonly session?: SessionReference; readonly command: WriteCommand },
 ): Uint8Array | undefined {
   if (command.kind !== "set" || command.returnPrevious === true) return undefined;
-  if (command.leaseId !== undefined || command.ttlMs !== undefined || command.keepLifetime === true) return undefined;
+  if (command.leaseId !== undefined || command.keepLifetime === true) return undefined;
   const key = keyCell(command.key);
   const value = valueCell(command.value);
   const keyBytes = utf8ByteLength(key);
+  const ttlMs = command.ttlMs === undefined ? undefined : leaseTtlCell(command.ttlMs);
   const integers = [...head];
   if (session !== undefined) {
     assertSessionReference(session);
@@ -45,6 +47,7 @@ export function encodePlainSet(
   // The heads of the row, of the session and of the write, its kind and its two options have one byte each.
   let byteLength = 6 + headLength(keyBytes) + keyBytes + headLength(value.byteLength) + value.byteLength;
   for (const integer of integers) byteLength += headLength(integer);
+  if (ttlMs !== undefined) byteLength += 1 + headLength(ttlMs);
   const bytes = slabs.take(byteLength);
   writer.moveTo(bytes, 0);
   writer.list(head.length + 2);
@@ -58,7 +61,12 @@ export function encodePlainSet(
   writer.text(key, keyBytes);
   writer.bytes(value);
   writer.boolean(false);
-  writer.nothing();
+  if (ttlMs === undefined) writer.nothing();
+  else {
+    writer.list(2);
+    writer.integer(TIME_TO_LIVE);
+    writer.integer(ttlMs);
+  }
   return bytes;
 }
 
@@ -83,11 +91,17 @@ export function readPlainSet(cells: CellParser): PlainSet | undefined {
   if (session === undefined || !cells.skipsListHead(SET_CELLS) || cells.cell() !== SET) return undefined;
   const key = cells.cell();
   const value = cells.cell();
-  const isPlain = cells.cell() === false && cells.cell() === null && cells.isDone;
-  if (!isPlain || !isShortKey(key) || !(value instanceof Uint8Array)) return undefined;
+  const ttlMs = cells.cell() === false ? readTtl(cells) : undefined;
+  if (ttlMs === undefined || !cells.isDone || !isShortKey(key) || !(value instanceof Uint8Array)) return undefined;
   if (value.byteLength > limits.valueBytesMax) return undefined;
-  const command = { kind: "set", key, value } as const;
+  const command: SetCommand = ttlMs === null ? { kind: "set", key, value } : { kind: "set", key, value, ttlMs };
   return session === null ? { command } : { session, command };
+}
+
+function readTtl(cells: CellParser): number | null | undefined {
+  if (!cells.skipsListHead(2)) return cells.cell() === null ? null : undefined;
+  const ttlMs = cells.cell() === TIME_TO_LIVE ? cells.cell() : undefined;
+  return isInteger(ttlMs, limits.leaseTtlMsMin, limits.leaseTtlMsMax) ? ttlMs : undefined;
 }
 
 function readSession(cells: CellParser): SessionReference | null | undefined {

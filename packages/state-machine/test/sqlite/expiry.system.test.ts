@@ -77,3 +77,27 @@ test("an examination counts them", async () => {
   const found = await examineSqliteState({ directory: join(directory, "state"), scratchDirectory: directory });
   expect(found).toMatchObject({ kind: "intact", entryCount: 2, leaseCount: 3 });
 });
+
+test("AX3: the index does not depend on how commands are batched", async () => {
+  const script = new LogScript();
+  const entries = [script.command({ kind: "raiseWriteLevel", level: 2 })];
+  for (let step = 0; step < 600; step += 1) {
+    const key = `k/${(step * step) % 41}`;
+    const set = { kind: "set", key, value, ttlMs: 1_000 + ((step * 7_919) % 5_000) } as const;
+    // The missing lease undoes the first operation.
+    const success = [set, { kind: "set", key: "other", value, leaseId: 999_999 }] as const;
+    const others = [
+      { kind: "delete", key },
+      { kind: "transaction", compares: [], success, failure: [] },
+    ] as const;
+    entries.push(script.command(others[step % 7] ?? set));
+  }
+  const checksums = [];
+  for (const size of [1, 5, 1_000]) {
+    const other = await openMachine({ directory: join(directory, `batches-${size}`) });
+    for (let at = 0; at < entries.length; at += size) await applied(other, entries.slice(at, at + size));
+    checksums.push(await other.checksum());
+    await other.close();
+  }
+  expect(checksums).toEqual([checksums[0], checksums[0], checksums[0]]);
+});

@@ -160,7 +160,7 @@ export class LiveState {
   /** @param decoded the same entries */
   apply(entries: readonly LogEntry[], decoded: readonly DecodedEntry[]): (CommandResult | undefined)[] {
     const startMs = this.options.nowMs?.() ?? 0;
-    const results = decoded.map((entry) => this.#applyOne(entry));
+    const results = this.#state.leases.expiry.batch(this.#active, () => decoded.map((entry) => this.#applyOne(entry)));
     this.#applyMs += (this.options.nowMs?.() ?? 0) - startMs;
     for (const entry of entries) {
       if (entry.payload.kind === "command") this.#logBytes += entry.payload.command.byteLength;
