@@ -86,3 +86,4 @@ export { durationUntil, epochMsOf, hasDates, withDurations } from "./writes/date
 export { assertNoSurplus, limitArguments, STORE_ARGUMENTS } from "./arguments/surplus.ts";
 export { withoutSorting } from "./views/codecs/json-codec.ts";
 export { elapsedMs, now, type Moment } from "./views/leases/renewed-lease.ts";
+export { BORROWS_VALUES } from "./views/codecs/borrowed-values.ts";

@@ -18,7 +18,10 @@ const VALUE_BYTES = 256;
 const VALUE_COUNT = 64;
 
 export const keys = Array.from({ length: KEY_COUNT }, (_, position) => `k/${String(position).padStart(5, "0")}`);
-export const values = Array.from({ length: VALUE_COUNT }, () => crypto.getRandomValues(new Uint8Array(VALUE_BYTES)));
+/** ASCII, so that they can also be read as text. */
+export const values = Array.from({ length: VALUE_COUNT }, () =>
+  crypto.getRandomValues(new Uint8Array(VALUE_BYTES)).map((byte) => byte & 0x7f),
+);
 
 /** Writes every key once, so that gets find something and puts overwrite. */
 export async function preload(store: KeyValueStore): Promise<void> {

@@ -26,6 +26,7 @@ export async function withWholeValues<Entry extends KeyValueEntry | undefined>(
   readBlob: ReadBlob | undefined,
   options?: CallOptions,
 ): Promise<readonly Entry[]> {
+  if (entries.every((entry) => entry?.blob === undefined)) return entries;
   const whole = [...entries];
   const missing = entries.flatMap((entry, position) => {
     const { blob, key = "" } = entry ?? {};

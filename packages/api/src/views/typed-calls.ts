@@ -6,6 +6,7 @@ import type { Revision } from "../entries/key-value-entry.ts";
 import type { GetMultiRequest, GetRequest, ScanRequest } from "../reads/read.ts";
 import type { WatchRequest } from "../watches/watch.ts";
 import type { CompareResult, DeleteCommand, Expected, SetMultiResult } from "../writes/write-command.ts";
+import { scanOptionsFor } from "./codecs/borrowed-values.ts";
 import { scanAll, type ScanAllRequest } from "./scan-pages.ts";
 import type {
   TypedCompareAndDeleteRequest,
@@ -51,14 +52,14 @@ export class TypedCalls<Value> {
   async scan(request: TypedScanRequest, options?: CallOptions): Promise<TypedScanResult<Value>> {
     STORE_SIGNATURES.scan(request, options);
     assertHasValues(request);
-    const result = await this.#coder.store.scan(request, options);
+    const result = await this.#coder.store.scan(request, scanOptionsFor(this.#coder.codec, options));
     return { ...result, entries: await this.#coder.entries(result.entries, options) };
   }
 
   async *scanAll(request: TypedScanAllRequest, options?: CallOptions): AsyncGenerator<TypedEntry<Value>, void, void> {
     VIEW_SIGNATURES.scanAll(request, options);
     assertHasValues(request);
-    for await (const entry of scanAll(this.#coder.store, request, options)) {
+    for await (const entry of scanAll(this.#coder.store, request, scanOptionsFor(this.#coder.codec, options))) {
       yield* await this.#coder.entries([entry], options);
     }
   }

@@ -16,7 +16,7 @@ import {
   type PeerId,
   type Random,
 } from "@aspenjs/api";
-import { abandonedError, assert, DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
+import { BORROWS_VALUES } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import {
   decodeClientAnswer,
@@ -28,9 +28,10 @@ import {
   type RequestKind,
 } from "@aspenjs/protocol";
 import { leaderHintOf, operationOf, type Repeatability, type Routing } from "@aspenjs/protocol/internal";
+import { abandonedError, assert, DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import type { ClientTransport } from "../client-transport.ts";
-import type { Candidates, Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
 import { crowdBackOffMs, crowdPatienceMs } from "../connections/crowd-pace.ts";
+import type { Candidates, Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
 import type { DialFailure, NodeConnection, NodeConnections } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
 import { CallSlots, type Slot } from "./call-slots.ts";
@@ -119,6 +120,7 @@ export class CallDriver {
         if (slot !== undefined) this.#slots.release(slot);
       };
       const call = new PendingCall({ clock, deadlineMs, signal, repeatability, candidates, reject }, release);
+      call.sharesBytes = BORROWS_VALUES in options;
       const start = (): void => {
         body(call).then(
           (answer) => {
@@ -263,7 +265,7 @@ export class CallDriver {
       connections.noteAnswer(connection);
       this.#followMembers(connection, sentMs);
       if (routing.prefers === "documentNode") this.#options.endpoints.noteDocumentNode(connection.nodeId);
-      return { kind: "answer", answer: readAnswer(kind, bytes) };
+      return { kind: "answer", answer: readAnswer(kind, bytes, call.sharesBytes) };
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       this.#noteResponse(connection, endpoint, error, sentMs);
@@ -413,9 +415,13 @@ function fail(call: PendingCall, error: unknown, reject: (reason: unknown) => vo
 }
 
 /** @throws AspenError `internal` */
-export function readAnswer<Kind extends RequestKind>(kind: Kind, bytes: Uint8Array): AnswerOfKind<Kind> {
+export function readAnswer<Kind extends RequestKind>(
+  kind: Kind,
+  bytes: Uint8Array,
+  sharesBytes = false,
+): AnswerOfKind<Kind> {
   try {
-    return decodeClientAnswer(kind, bytes);
+    return decodeClientAnswer(kind, bytes, sharesBytes);
   } catch (cause) {
     if (cause instanceof DecodeError) throw new AspenError("internal", "the node's answer cannot be read", { cause });
     throw cause;

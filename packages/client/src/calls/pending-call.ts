@@ -63,6 +63,8 @@ export class PendingCall {
   /** Runs when the call ends, before its promise settles. */
   onEnd: (() => void) | undefined;
   order: AttemptOrder | undefined;
+  /** The values of a scan may be views of its answer. */
+  sharesBytes = false;
   readonly expiresAtMs: number;
   readonly #options: PendingCallOptions;
   readonly #onAbort: (() => void) | undefined;

@@ -32,13 +32,21 @@ function encodeAnyAnswer<Kind extends RequestKind>(kind: Kind, answer: AnswerOfK
 }
 
 /** The answer to a request of this kind. @throws DecodeError on anything that `encodeClientAnswer` does not write */
-export function decodeClientAnswer<Kind extends RequestKind>(kind: Kind, bytes: Uint8Array): AnswerOfKind<Kind> {
-  return (decodeWithoutRow(kind, bytes) as AnswerOfKind<Kind> | undefined) ?? decodeAnyAnswer(kind, bytes);
+export function decodeClientAnswer<Kind extends RequestKind>(
+  kind: Kind,
+  bytes: Uint8Array,
+  sharesBytes = false,
+): AnswerOfKind<Kind> {
+  return (decodeWithoutRow(kind, bytes, sharesBytes) as AnswerOfKind<Kind> | undefined) ?? decodeAnyAnswer(kind, bytes);
 }
 
-function decodeWithoutRow(kind: RequestKind, bytes: Uint8Array): CommandResult | ScanResult | undefined {
+function decodeWithoutRow(
+  kind: RequestKind,
+  bytes: Uint8Array,
+  sharesBytes: boolean,
+): CommandResult | ScanResult | undefined {
   if (kind === "write") return decodePlainSetAnswer(bytes);
-  return kind === "scan" ? decodeScanAnswer(SCAN_HEAD, bytes) : undefined;
+  return kind === "scan" ? decodeScanAnswer(SCAN_HEAD, bytes, sharesBytes) : undefined;
 }
 
 function decodeAnyAnswer<Kind extends RequestKind>(kind: Kind, bytes: Uint8Array): AnswerOfKind<Kind> {

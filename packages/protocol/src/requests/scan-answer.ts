@@ -63,12 +63,17 @@ function writeEntry(entry: KeyValueEntry, keyLength: number): void {
 
 /**
  * @param head the numbers before the cells of the answer
+ * @param sharesBytes values are views of the given bytes, which must not change
  * @returns `undefined` for anything else. The row decoder then says what is wrong
  * @throws DecodeError
  */
-export function decodeScanAnswer(head: readonly number[], bytes: Uint8Array): ScanResult | undefined {
+export function decodeScanAnswer(
+  head: readonly number[],
+  bytes: Uint8Array,
+  sharesBytes = false,
+): ScanResult | undefined {
   if (bytes.byteLength > protocolLimits.clientAnswerBytesMax) return undefined;
-  const cells = new CellParser(bytes, protocolLimits.clientAnswerCellsMax);
+  const cells = new CellParser(bytes, protocolLimits.clientAnswerCellsMax, sharesBytes);
   if (!cells.skipsListHead(head.length + ANSWER_CELLS) || head.some((cell) => cells.cell() !== cell)) return undefined;
   const label = [cells.cell(), cells.cell(), cells.cell()];
   const entryCount = cells.listLength();

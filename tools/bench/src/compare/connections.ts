@@ -20,6 +20,8 @@ export interface Connection {
   has(key: string): Promise<boolean>;
   /** Reads keys and values. @returns their number */
   scan(prefix: string): Promise<number>;
+  /** The same, with each value as a string. */
+  scanText(prefix: string): Promise<number>;
   close(): Promise<void>;
 }
 
@@ -46,6 +48,7 @@ export async function connectorOf(target: Target): Promise<() => Promise<Connect
       putAll: (pairs) => store.write({ kind: "setMulti", pairs }),
       has: async (key) => (await store.get({ key })).entry !== undefined,
       scan: async (prefix) => (await store.scan({ range: { kind: "prefix", prefix } })).entries.length,
+      scanText: async (prefix) => (await client.scan(prefix)).length,
       close: () => client.close(),
     };
   };
@@ -83,6 +86,7 @@ function etcdConnection(client: EtcdClient): Connection {
     putAll: (pairs) => client.putAll(pairs),
     has: async (key) => (await client.get(key)) !== undefined,
     scan: async (prefix) => (await client.range(prefix)).length,
+    scanText: async (prefix) => (await client.range(prefix)).map(({ value }) => value.toString()).length,
     close: async () => client.close(),
   };
 }

@@ -29,11 +29,13 @@ const OPERATIONS = {
   get: async (connection) => {
     if (!(await connection.has(pick(keys)))) throw new Error("a get did not find its key");
   },
-  scan: async (connection) => {
-    const count = await connection.scan(pick(prefixes));
-    if (count !== SCANNED_KEYS) throw new Error(`a scan found ${count} of ${SCANNED_KEYS} keys`);
-  },
+  scan: (connection) => connection.scan(pick(prefixes)).then(checkScan),
+  "scan-text": (connection) => connection.scanText(pick(prefixes)).then(checkScan),
 } satisfies Record<string, (connection: Connection) => Promise<unknown>>;
+
+function checkScan(count: number): void {
+  if (count !== SCANNED_KEYS) throw new Error(`a scan found ${count} of ${SCANNED_KEYS} keys`);
+}
 
 async function runLoad({ target, serverPids, load, unitMs }: LoadOrder): Promise<LoopReport> {
   const { operation, callers, intervalMs } = load;

@@ -12,6 +12,7 @@ export const ROWS = [
   "put-clients",
   "get-clients",
   "scan",
+  "scan-text",
   "put-12kb",
   "cold",
   "paced",
@@ -32,7 +33,7 @@ export interface Figure {
 }
 
 export interface Load {
-  readonly operation: "put" | "get" | "scan" | "put-12kb" | "connect";
+  readonly operation: "put" | "get" | "scan" | "scan-text" | "put-12kb" | "connect";
   readonly connections: number;
   readonly callers: number;
   /** In multiples of `--seconds`. */
@@ -64,6 +65,7 @@ export const LOADED: readonly RequestRow[] = [
   rate("put-clients", "puts by 200 clients", ["put", 200, 200, 0.8], 1.7),
   rate("get-clients", "gets by 200 clients", ["get", 200, 200, 0.6], 1.5),
   rate("scan", "scans of 1,000 keys", ["scan", 1, 8, 0.4], 1.5),
+  rate("scan-text", "scans of 1,000 keys as text", ["scan-text", 1, 8, 0.4], 1.2),
   {
     row: "connect",
     load: { operation: "connect", connections: 0, callers: 4, warmUp: 0.2, duration: 1 },

@@ -1,5 +1,6 @@
 import { AspenError, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
 import { VIEW_SIGNATURES } from "../view-signatures.ts";
+import { borrowing } from "./borrowed-values.ts";
 import type { Codec } from "./codec.ts";
 import type { StandardIssue, StandardSchema, StandardSchemaOutput } from "./standard-schema.ts";
 import { decodeText, encodeText } from "./text-codec.ts";
@@ -42,7 +43,7 @@ export function withoutSorting<Value>(codec: Codec<Value>): Codec<Value> {
 }
 
 function codecOf(schema: StandardSchema | undefined, replacer: typeof checked): Codec<unknown> {
-  return {
+  return borrowing({
     encode: (value) => {
       const written = stringify(value, replacer);
       if (schema !== undefined) validated(schema, JSON.parse(written), "invalid_request");
@@ -52,7 +53,7 @@ function codecOf(schema: StandardSchema | undefined, replacer: typeof checked): 
       const value = parse(decodeText(bytes));
       return schema === undefined ? value : validated(schema, value, "unsupported");
     },
-  };
+  });
 }
 
 function stringify(value: unknown, replacer: typeof checked): string {

@@ -1,5 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
 import { wrongCall } from "../../arguments/signature.ts";
+import { borrowing } from "./borrowed-values.ts";
 import type { Codec } from "./codec.ts";
 
 const textEncoder = new TextEncoder();
@@ -7,7 +8,7 @@ const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** Text as UTF-8. Refuses invalid UTF-8, and text with an unpaired surrogate, which has no UTF-8 form. */
 export function text(): Codec<string> {
-  return { encode: encodeText, decode: decodeText };
+  return borrowing({ encode: encodeText, decode: decodeText });
 }
 
 /** @throws AspenError `invalid_request` */

@@ -3,6 +3,7 @@ import { limitArguments } from "../../arguments/surplus.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueEntry, Revision } from "../../entries/key-value-entry.ts";
 import type { CompareResult, Expected } from "../../writes/write-command.ts";
+import { scanOptionsFor } from "../codecs/borrowed-values.ts";
 import type { Mirror, MirrorOptions } from "../mirrors/mirror.ts";
 import { openMirror } from "../mirrors/open-mirror.ts";
 import { readRange } from "../one-revision/read-range.ts";
@@ -176,7 +177,7 @@ export abstract class ShortCalls<Value> implements ShortForms<Value> {
     const call = callOptionsOf(options);
     const { limit = Infinity, reverse = false } = options ?? {};
     const range = { kind: "prefix", prefix: prefix ?? "" } as const;
-    const { entries } = await readRange(coder.store, { range, limit, reverse }, call);
+    const { entries } = await readRange(coder.store, { range, limit, reverse }, scanOptionsFor(coder.codec, call));
     return coder.entries(entries, call);
   }
 

@@ -1,0 +1,19 @@
+/** A buffer for each value takes a third of the time of a scan. A codec that makes text of the bytes needs none. */
+import type { CallOptions } from "../../call-options.ts";
+import type { Codec } from "./codec.ts";
+
+/** In the options of a scan: the values may be views of one buffer. A store may ignore it. */
+export const BORROWS_VALUES: unique symbol = Symbol("borrowsValues");
+
+const codecs = new WeakSet<object>();
+
+/** Marks a codec whose results keep no reference to the bytes. */
+export function borrowing<Value>(codec: Codec<Value>): Codec<Value> {
+  codecs.add(codec);
+  return codec;
+}
+
+export function scanOptionsFor(codec: object, options: CallOptions | undefined): CallOptions | undefined {
+  const borrowed = { ...options, [BORROWS_VALUES]: true };
+  return codecs.has(codec) ? borrowed : options;
+}
