@@ -10,6 +10,7 @@ import { measureFailover } from "./failover.ts";
 import { addFleetCommand } from "./fleet/command.ts";
 import { measureFloor } from "./floor.ts";
 import { measureGrowth, type GrowthReport } from "./growth/growth.ts";
+import { addJobsCommand } from "./jobs/command.ts";
 import type { Point } from "./point.ts";
 import {
   renderFailover,
@@ -193,12 +194,13 @@ program
   });
 
 addEmbeddedCommand(program, wholeNumber);
+addJobsCommand(program, wholeNumber);
 addFleetCommand(program, wholeNumber);
 addBrowserCommand(program, wholeNumber);
 
 // Users run a build. From the sources, a node needs 30 MiB more, and twice the time to start.
 program.hook("preAction", (_, command) =>
-  ["browser", "embedded"].includes(command.name()) ? undefined : bundlePrograms(),
+  ["browser", "embedded", "jobs"].includes(command.name()) ? undefined : bundlePrograms(),
 );
 await program.parseAsync();
 

@@ -18,6 +18,8 @@ export interface JobHeader extends RetryOptions {
   readonly used?: number;
   readonly error?: string | undefined;
   readonly reason?: JobError | undefined;
+  /** A dead letter that stands for a job whose key was missing. */
+  readonly isLost?: true;
   readonly keep?: KeepOptions;
   /** The first value of `at`. */
   readonly addedAt?: number;

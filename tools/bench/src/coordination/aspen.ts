@@ -27,7 +27,7 @@ function lockerOf(client: AspenClient): Locker {
   };
 }
 
-function queueOf(client: AspenClient, name: string): JobQueue {
+export function queueOf(client: AspenClient, name: string): JobQueue {
   const queue = client.queue(name);
   return {
     add: () => queue.add(JOB),

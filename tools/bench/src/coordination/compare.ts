@@ -203,7 +203,10 @@ function format(cell: string | number | undefined): string {
   return typeof cell === "number" ? Math.round(cell).toLocaleString("en-US") : (cell ?? "–");
 }
 
-function markdown(head: readonly string[], lines: readonly (readonly (string | number | undefined)[])[]): string {
+export function markdown(
+  head: readonly string[],
+  lines: readonly (readonly (string | number | undefined)[])[],
+): string {
   const body = lines.map((line) => line.map(format));
   const widths = head.map((title, column) => Math.max(title.length, ...body.map((line) => line[column]?.length ?? 0)));
   return [head, widths.map((width) => "-".repeat(width)), ...body]

@@ -40,7 +40,9 @@ export async function readJob(
       ? [await wholeEntry(store, entry, options)]
       : await withWholeValues([entry], readBlob, options);
   if (whole === undefined) throw new AspenError("not_found", "the job was removed while it was read");
-  return jobOf(whole.value);
+  const job = jobOf(whole.value);
+  if (job.header.isLost === true) throw new AspenError("not_found", job.header.error ?? "");
+  return job;
 }
 
 /** Whether the content of a large job is gone or damaged. */

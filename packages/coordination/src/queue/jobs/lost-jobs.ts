@@ -31,7 +31,7 @@ export async function buryIfLost(queue: AnyQueue, id: string, options?: WaitOpti
   ];
   const isStuck = header.group === undefined ? undefined : await ifGroupIsStuck(queue, header.group, options);
   const error = "the job's record is missing; the disk may be damaged";
-  const value = storedValue(changedJob({ header, payload: NO_BYTES }, context.clock.wallMs(), { error }));
+  const value = storedValue(changedJob({ header, payload: NO_BYTES }, context.clock.wallMs(), { error, isLost: true }));
   const steps = [
     ...keys.finish(idEntry.key, isStuck === undefined ? {} : header),
     { kind: "append", prefix: keys.deadPrefix(id), value } as const,

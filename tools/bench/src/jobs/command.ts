@@ -1,0 +1,130 @@
+import { globSync, statSync } from "node:fs";
+import { createRequire } from "node:module";
+import { join, resolve } from "node:path";
+import type { AspenClient } from "@aspenjs/client";
+import type { Command } from "commander";
+import { installFromGit } from "../../../packaging/git-installation.ts";
+import { queueOf } from "../coordination/aspen.ts";
+import { markdown } from "../coordination/compare.ts";
+import { fill, work } from "../coordination/loads.ts";
+import { JOB, repeat, type JobQueue } from "../coordination/system.ts";
+import { freePorts, HOST, isInstalled, Servers } from "../servers.ts";
+
+interface JobsFlags {
+  readonly installed?: readonly string[];
+  readonly nodes: number;
+  readonly retained?: number;
+}
+
+/** The jobs that wait at the start of a point, by concurrency. */
+const POINTS = [
+  [1, 5_000],
+  [16, 25_000],
+  [256, 40_000],
+] as const;
+const POINT_MS = 1_500;
+const ROUNDS = 3;
+const KEPT_JOBS = 10_000;
+const MIB = 1_048_576;
+
+export function addJobsCommand(program: Command, wholeNumber: (text: string) => number): void {
+  program
+    .command("jobs")
+    .description("jobs processed on embedded nodes, compared with BullMQ; prints Markdown")
+    .option(
+      "--installed <directories...>",
+      "projects in which aspen is installed; by default the sources are installed",
+    )
+    .option("--nodes <n>", "how many nodes the program opens", wholeNumber, 1)
+    .option("--retained <n>", "instead, show memory and disk over this many jobs with retention", wholeNumber)
+    .action(async ({ installed, nodes, retained }: JobsFlags) => {
+      // Processes are stopped, and their files removed, on exit.
+      for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
+      if (retained === undefined && !isInstalled("redis-server")) {
+        program.error("install redis-server, and put it on the PATH");
+      }
+      const { directory } = new Servers("npm");
+      const projects = installed ?? [
+        (await installFromGit(directory)) ?? program.error("aspen could not be installed"),
+      ];
+      const data = (position: number): string => join(directory, `data-${position}`);
+      const clusters: AspenClient[][] = [];
+      for (const [position, project] of projects.entries()) {
+        clusters.push(await openNodes(project, data(position), nodes));
+      }
+      const clients = clusters.flatMap((cluster) => cluster.slice(0, 1));
+      if (retained === undefined) console.log(await compare(clients));
+      else {
+        for (const [position, aspen] of clients.entries()) console.log(await retain(aspen, data(position), retained));
+      }
+      await Promise.all(clusters.flat().map((aspen) => aspen.close()));
+    });
+}
+
+/** @returns their clients, that of the leader first */
+async function openNodes(project: string, root: string, count: number): Promise<AspenClient[]> {
+  const { open } = createRequire(resolve(project, "main.js"))("aspen") as {
+    open: (options: object) => Promise<AspenClient & { nodeId: number }>;
+  };
+  const peers = (await freePorts(count)).map((port) => `${HOST}:${port}`);
+  const nodes = await Promise.all(
+    peers.map((listen, place) =>
+      open({ directory: join(root, String(place)), ...(count > 1 && { listen, peers, secret: "5a".repeat(32) }) }),
+    ),
+  );
+  const leaderId = (await nodes[0]?.cluster.getLeader())?.nodeId;
+  return nodes.sort((left, right) => Number(right.nodeId === leaderId) - Number(left.nodeId === leaderId));
+}
+
+/** The systems take turns, and each gets the median of its rounds. */
+async function compare(clients: readonly AspenClient[]): Promise<string> {
+  const redis = await (await import("../coordination/redis.ts")).startRedis();
+  const lines = [];
+  for (const [concurrency, jobCount] of POINTS.toReversed()) {
+    const rates = repeat(clients.length + 1, (): number[] => []);
+    for (let round = 0; round < ROUNDS; round += 1) {
+      const queues = [(await redis.queue?.("jobs")) as JobQueue, ...clients.map((aspen) => queueOf(aspen, "jobs"))];
+      for (const [position, queue] of queues.entries()) {
+        await fill(queue, jobCount);
+        rates[position]?.push(await work(queue, jobCount, concurrency, POINT_MS));
+        await queue.close();
+      }
+    }
+    const [theirs = 0, ...ours] = rates.map((all) => all.sort((left, right) => left - right)[ROUNDS >> 1] ?? 0);
+    lines.unshift([concurrency, theirs, ...ours.flatMap((rate) => [rate, (rate / theirs).toFixed(2)])]);
+  }
+  await redis.close();
+  return markdown(["concurrency", "BullMQ", ...clients.flatMap(() => ["Aspen", "ratio"])], lines);
+}
+
+/** Every tenth job stores a step, and every hundredth dies. */
+async function retain(aspen: AspenClient, directory: string, jobCount: number): Promise<string> {
+  const queue = aspen.queue<typeof JOB & { number: number }>("kept", {
+    keep: { completed: { count: KEPT_JOBS, ageMs: 3_600_000 }, dead: { count: 100 } },
+  });
+  queue.work(
+    async ({ number }, { step, fail }) => {
+      if (number % 10 === 0) await step("first", () => number);
+      return number % 100 === 0 ? fail("no") : number;
+    },
+    { concurrency: 256, onFail: () => undefined },
+  );
+  const [lines, startMs] = [[] as number[][], performance.now()];
+  for (let count = KEPT_JOBS; count <= jobCount; count += KEPT_JOBS) {
+    await queue.addMany(repeat(KEPT_JOBS, (number) => ({ ...JOB, number })));
+    await queue.untilEmpty();
+    if (count < ((lines.length + 1) * jobCount) / 10) continue;
+    const bytes = globSync(join(directory, "**")).reduce(
+      (sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0),
+      0,
+    );
+    lines.push([
+      count,
+      (performance.now() - startMs) / 1_000,
+      await aspen.count("coordination/"),
+      process.memoryUsage.rss() / MIB,
+      bytes / MIB,
+    ]);
+  }
+  return markdown(["jobs", "seconds", "keys", "MiB of memory", "MiB on disk"], lines);
+}
