@@ -172,7 +172,7 @@ test("failing jobs do not stall a queue whose cluster has no room at all", async
   await world.settle(queue.addMany(["dies", "once", "good"], { delayMs: 100 }));
   const runs = [];
   const worker = queue.work((job, { attempt }) => {
-    runs.push(`${job} ${attempt}`);
+    runs.push(`${String(job)} ${attempt}`);
     if (job === "dies" || (job === "once" && attempt === 1)) throw new Error("no");
   }, QUIET);
   await world.advance();

@@ -1,6 +1,8 @@
 /** A job that waits for its group is `waiting`. One that waits for a retry or the end of a snooze is `delayed`. */
 export type JobState = "waiting" | "delayed" | "active" | "completed" | "cancelled" | "dead";
 
+export const JOB_STATES: readonly JobState[] = ["waiting", "delayed", "active", "completed", "cancelled", "dead"];
+
 /** What is stored of an error. Long texts are cut. It is a JSON value. */
 export type JobError = {
   readonly name: string;

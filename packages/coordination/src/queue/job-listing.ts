@@ -4,8 +4,8 @@ import { environmentOf } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
 import { escapeName, PREFIX_DEFAULT } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
-import { isLost, readJob } from "./jobs/find.ts";
-import { generatedId, prefixRange, QueueKeys } from "./queue-keys.ts";
+import { attemptsOf, foundAt, stateOf } from "./jobs/find.ts";
+import { NO_BYTES, prefixRange, QueueKeys } from "./queue-keys.ts";
 
 export interface JobListing {
   readonly id: string;
@@ -32,17 +32,19 @@ export async function* listJobs(
 ): AsyncGenerator<JobListing, void> {
   const { prefix = PREFIX_DEFAULT, ...call } = options;
   const keys = new QueueKeys(`${prefix}queue/${escapeName("the queue name", name)}/`);
-  const { clock } = environmentOf(store);
+  const queue = { context: { store, clock: environmentOf(store).clock }, keys };
   for await (const entry of scanAll(store, { range: prefixRange(keys.jobs) }, call)) {
-    const stored = await readJob({ context: { store } }, entry, call).catch((error: unknown) => {
-      if (isLost(error)) return undefined;
-      throw error;
-    });
-    const { id, at = 0, delayMs = 0, priority = 0, group, used = 0, error } = stored?.header ?? {};
-    const isDelayed = delayMs > 0 && at + delayMs > clock.wallMs() && entry.key.startsWith(keys.waiting);
-    const state = entry.key.startsWith(keys.active) ? "active" : isDelayed ? "delayed" : "waiting";
-    // A claim and a return after a crash each raise the version of the key by one.
-    const attempts = used + Math.floor(entry.version / 2);
-    yield { id: id ?? generatedId(entry.key), state, priority, group, attempts, error, job: stored?.payload };
+    const found = await foundAt(queue, entry, call);
+    const { priority = 0, group, error } = found.header;
+    const job = found.payload === NO_BYTES ? undefined : found.payload;
+    yield {
+      id: found.id,
+      state: stateOf(queue, found),
+      priority,
+      group,
+      attempts: attemptsOf(keys, found),
+      error,
+      job,
+    };
   }
 }

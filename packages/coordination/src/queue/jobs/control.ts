@@ -22,7 +22,7 @@ import { changedJob, storedValue } from "../stored-job.ts";
 import { changeAll } from "./bulk.ts";
 import { deadRemoval } from "./dead-letters.ts";
 import { attemptsOf, findLive, workerOf, type Found } from "./find.ts";
-import { JOB_STATES } from "./inspection.ts";
+import { JOB_STATES } from "../job-info.ts";
 import { buryIfLost } from "./lost-jobs.ts";
 import { keepSteps, retentionOf, trimKept } from "./retention.ts";
 

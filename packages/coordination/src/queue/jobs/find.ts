@@ -163,6 +163,17 @@ export async function findEnded(
   );
 }
 
+/** Of a job that has not ended. Wall clocks tell whether it is delayed. */
+export function stateOf(
+  { context, keys }: Subject,
+  { entry: { key, version }, header: { at, delayMs = 0 } }: Found,
+): "active" | "waiting" | "delayed" {
+  if (key.startsWith(keys.active)) return "active";
+  return delayMs > 0 && version === 1 && at + delayMs > context.clock.wallMs() && key.startsWith(keys.waiting)
+    ? "delayed"
+    : "waiting";
+}
+
 /** All crashes since the job was last written count as one attempt: a suspect is written again before it runs. */
 export function attemptsOf(
   keys: QueueKeys,

@@ -7,7 +7,7 @@ import { entriesUnder } from "../../holds/tickets.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { jsonOrNothing } from "../../transactions/codecs.ts";
 import { follow } from "../follow.ts";
-import type { JobInfo, JobPage, JobState, WorkerInfo } from "../job-info.ts";
+import { JOB_STATES, type JobInfo, type JobPage, type JobState, type WorkerInfo } from "../job-info.ts";
 import { countState, spanOf, spansOf, type Subject } from "../queue-counts.ts";
 import { prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue, QueueParts } from "../queue-parts.ts";
@@ -21,11 +21,11 @@ import {
   infoOf,
   lastUnder,
   searchJob,
+  stateOf,
   workerOf,
   type Found,
 } from "./find.ts";
 
-export const JOB_STATES: readonly JobState[] = ["waiting", "delayed", "active", "completed", "cancelled", "dead"];
 export const LIST_LIMIT_DEFAULT = 100;
 
 export async function getJob<Job, Result>(
@@ -34,17 +34,12 @@ export async function getJob<Job, Result>(
   options?: WaitOptions,
 ): Promise<JobInfo<Job, Result> | undefined> {
   assertOptions(options, ["signal"]);
-  const { context, keys } = queue;
   const live = await findLive(queue, id, options);
   if (live === undefined) {
     const ended = await findEnded(queue, id, options);
     return ended && describe(queue, ended, ended.state, options);
   }
-  const { at, delayMs = 0 } = live.header;
-  const { key, version } = live.entry;
-  const isDelayed =
-    delayMs > 0 && version === 1 && at + delayMs > context.clock.wallMs() && key.startsWith(keys.waiting);
-  return describe(queue, live, key.startsWith(keys.active) ? "active" : isDelayed ? "delayed" : "waiting", options);
+  return describe(queue, live, stateOf(queue, live), options);
 }
 
 async function describe<Job, Result>(
