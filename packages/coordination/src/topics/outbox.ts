@@ -1,0 +1,81 @@
+/**
+ * The messages that a client has yet to write to one topic. One write is under way at a time, which keeps their order, and
+ * those that arrive meanwhile share the next ones. A failed write takes all later messages with it, so a burst has no holes.
+ */
+import { AspenError } from "@aspenjs/runtime";
+import type { Context } from "../context.ts";
+import { throwIfAborted } from "../signals.ts";
+import { encodeMessageBatch, LENGTH_BYTES } from "./message-batch.ts";
+
+/** Small enough not to delay the writes of others. A larger message travels alone. */
+const BATCH_BYTES_MAX = 256 * 1_024;
+const WAITING_BYTES_MAX = 64 * 1_048_576;
+const WAITING_MESSAGES_MAX = 100_000;
+/** Subscribers read the history of the key, so the key itself is not needed. */
+const KEY_TTL_MS = 1_000;
+const NOT_APPLIED = { outcome: "not_applied" };
+
+interface Batch extends PromiseWithResolvers<void> {
+  readonly messages: Uint8Array[];
+  bytes: number;
+}
+
+interface Outbox {
+  /** Without the one that is being written, which the sums include. */
+  readonly batches: Batch[];
+  bytes: number;
+  count: number;
+}
+
+/** Only topics with waiting messages have one. */
+const OUTBOXES = new WeakMap<Context, Map<string, Outbox>>();
+
+export function post(context: Context, key: string, message: Uint8Array): Promise<void> {
+  throwIfAborted(context.closing);
+  const outboxes = OUTBOXES.get(context) ?? new Map<string, Outbox>();
+  const outbox = outboxes.get(key) ?? { batches: [], bytes: 0, count: 0 };
+  const bytes = LENGTH_BYTES + message.length;
+  if (outbox.count === WAITING_MESSAGES_MAX || outbox.bytes + bytes > WAITING_BYTES_MAX) {
+    throw new AspenError(
+      bytes > WAITING_BYTES_MAX ? "value_too_large" : "resource_exhausted",
+      "at most 100,000 messages and 64 MiB can wait for a topic; await publish before you send more",
+      { details: NOT_APPLIED },
+    );
+  }
+  let batch = outbox.batches.at(-1);
+  if (batch === undefined || batch.bytes + bytes > BATCH_BYTES_MAX) {
+    batch = { ...Promise.withResolvers<void>(), messages: [], bytes: 0 };
+    outbox.batches.push(batch);
+  }
+  // A copy, because the caller may use its buffer again.
+  batch.messages.push(new Uint8Array(message));
+  batch.bytes += bytes;
+  outbox.bytes += bytes;
+  outbox.count += 1;
+  if (!outboxes.has(key)) {
+    OUTBOXES.set(context, outboxes.set(key, outbox));
+    void context.delayClose(async () => {
+      while (outbox.count > 0) await writeNext(context, key, outbox);
+      outboxes.delete(key);
+    });
+  }
+  return batch.promise;
+}
+
+async function writeNext({ store, retryClock }: Context, key: string, outbox: Outbox): Promise<void> {
+  // The other messages of this turn of the event loop join.
+  await new Promise<void>((resolve) => retryClock.defer(resolve));
+  const batch = outbox.batches.shift() as Batch;
+  try {
+    await store.write({ kind: "set", key, value: encodeMessageBatch(batch.messages), ttlMs: KEY_TTL_MS });
+    outbox.bytes -= batch.bytes;
+    outbox.count -= batch.messages.length;
+    batch.resolve();
+  } catch (cause) {
+    batch.reject(cause);
+    const code = cause instanceof AspenError ? cause.code : "internal";
+    const error = new AspenError(code, "an earlier message could not be published", { details: NOT_APPLIED, cause });
+    for (const later of outbox.batches.splice(0)) later.reject(error);
+    outbox.bytes = outbox.count = 0;
+  }
+}
