@@ -29,6 +29,7 @@ export type {
   RetryOptions,
 } from "./queue/job-options.ts";
 export type {
+  AsJson,
   DeadJob,
   DeadLetters,
   IntervalOptions,

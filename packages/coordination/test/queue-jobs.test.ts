@@ -150,6 +150,29 @@ describe("a step", () => {
     expect([seen, await world.keys("coordination/")]).toEqual([[1, 2, 2, 1, 2, 2].map((attempt) => [1, attempt]), []]);
   });
 
+  test.each([
+    ["changes of tx", (tx) => tx.add("sum", 1)],
+    ['step "charge" cannot be stored', () => 1n],
+  ])("that a retry could not repair kills its job at once: %s", async (message, mistake) => {
+    const { world, queue, drain } = setUp();
+    await world.settle(queue.add(1));
+    await drain((_, { step, tx }) => step("charge", () => sleep(world, 1).then(() => mistake(tx))));
+    expect(await queue.dead.list()).toMatchObject([{ attempts: 1, error: expect.stringContaining(message) }]);
+  });
+
+  test("may run while the code after another changes tx, or reports a progress without a JSON form", async () => {
+    const { world, client, queue, drain } = setUp();
+    await world.settle(queue.add([1, 50]));
+    await drain((job, { step, tx, progress }) =>
+      Promise.all(
+        job.map((ms) =>
+          step(`wait ${ms}`, () => sleep(world, ms)).then(() => (tx.add("sum", ms), progress(Number.NaN))),
+        ),
+      ),
+    );
+    expect(await client.co.transact((tx) => tx.get("sum"))).toBe("51");
+  });
+
   test("is stored although one beside it has failed, and needs a name of its own", async () => {
     const { world, queue, drain } = setUp({ attempts: 2 });
     await world.settle(queue.add(1));

@@ -10,7 +10,7 @@ import { countFitting, writeBatched } from "../transactions/write-batcher.ts";
 import type { AddedJob, AddOptions } from "./job-options.ts";
 import { generatedId } from "./queue-keys.ts";
 import { JOB_OPTIONS, QueueParts, setParts, type NewJob } from "./queue-parts.ts";
-import type { Queue, QueueOptions, WorkOptions } from "./queue.ts";
+import type { AsJson, Queue, QueueOptions, WorkOptions } from "./queue.ts";
 import { createSchedules } from "./schedules/schedules.ts";
 import { startWorker } from "./worker/worker.ts";
 import type * as OnDemand from "./on-demand.ts";
@@ -41,7 +41,7 @@ export function createQueue<Job, Result>(
     addMany: (jobs, options) => addMany(parts, jobs, options),
     work: (handler, options) => startWorker(parts, handler, options as WorkOptions<Job>),
     get: onDemand((code) => code.getJob<Job, Result>),
-    result: onDemand((code) => code.awaitResult<Result>),
+    result: onDemand((code) => code.awaitResult<AsJson<Result>>),
     list: onDemand((code) => code.listState<Job, Result>),
     count: onDemand((code) => code.countOne),
     counts: onDemand((code) => code.countJobs),

@@ -1,5 +1,5 @@
 import { limits, type TransactionOperation } from "@aspenjs/api";
-import { durationUntil, epochMsOf, utf8ByteLength, withoutSorting } from "@aspenjs/api/internal";
+import { assertKnownOptions, durationUntil, epochMsOf, utf8ByteLength, withoutSorting } from "@aspenjs/api/internal";
 import { json, type Codec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOneOf, assertOptions, wholeMs } from "../arguments.ts";
@@ -139,7 +139,7 @@ function keepOf(keep: KeepOptions): KeepOptions {
   const checked: Record<string, Retention> = {};
   for (const state of ["completed", "dead"] as const) {
     if (keep?.[state] === undefined) continue;
-    assertOptions(keep[state], ["ageMs", "count"]);
+    assertKnownOptions(keep[state], ["ageMs", "count"], `keep: { ${state}: { count: 100 } }`);
     const { ageMs, count } = keep[state] ?? {};
     if (count !== undefined || ageMs === undefined) {
       assertInteger(`keep.${state}.count`, count, 0, Number.MAX_SAFE_INTEGER);

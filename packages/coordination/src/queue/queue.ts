@@ -1,9 +1,18 @@
-import type { Codec } from "@aspenjs/api/views";
+import type { Codec, JsonValue } from "@aspenjs/api/views";
 import type { RateLimitOptions } from "../numbers/rate-limit.ts";
 import type { WaitOptions } from "../signals.ts";
 import type { Transaction } from "../transactions/transaction.ts";
 import type { JobError, JobInfo, JobPage, JobState, WorkerInfo } from "./job-info.ts";
 import type { AddedJob, AddOptions, JobOptions, JobTarget, KeepOptions, RetryOptions } from "./job-options.ts";
+
+/** A value as it comes back from JSON: a `Date` is a string. */
+export type AsJson<Value> = Value extends JsonValue
+  ? Value
+  : Value extends { toJSON(): infer Form }
+    ? Form
+    : Value extends object
+      ? { [Name in keyof Value]: AsJson<Value[Name]> }
+      : Value;
 
 /** What a handler gets besides the job. */
 export interface JobContext {
@@ -24,7 +33,7 @@ export interface JobContext {
    * Calls the function and stores its result as JSON. Later runs of the job get that result instead of a call. Each step of a
    * job needs its own name. Make changes through `tx` outside of steps.
    */
-  readonly step: <Value>(name: string, run: () => Value) => Promise<Awaited<Value>>;
+  readonly step: <Value>(name: string, run: () => Value) => Promise<AsJson<Awaited<Value>>>;
   /** Stores a JSON value of up to 4 KiB, which `get` shows. It need not be awaited. */
   readonly progress: (value: unknown) => Promise<void>;
   /** Throws, and runs the job again after this many milliseconds or at this date. It uses no attempt, and drops `tx`. */
@@ -175,7 +184,7 @@ export interface Queue<Job, Result = unknown> extends JobTarget<Job> {
    * Waits for the end of a job, and returns what its handler has returned. It needs `keep.completed`.
    * @throws AspenError `conflict` if the job is dead or cancelled; `not_found` if it is unknown or not kept
    */
-  result(id: string, options?: WaitOptions): Promise<Result>;
+  result(id: string, options?: WaitOptions): Promise<AsJson<Result>>;
   /** One page of the jobs in a state. `after` is `next` of the previous page. The default limit is 100. */
   list(
     state: JobState,

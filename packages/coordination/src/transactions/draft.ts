@@ -31,6 +31,8 @@ const encoder = new TextEncoder();
 export class Draft {
   readonly context: Context;
   readonly compares: TransactionCommand["compares"][number][] = [];
+  /** May refuse a change by throwing. */
+  onChange: (() => void) | undefined;
   readonly #signal: () => AbortSignal;
   readonly #reads = new Map<string, Promise<Uint8Array | undefined>>();
   readonly #revisions = new Set<number>();
@@ -95,11 +97,13 @@ export class Draft {
 
   addJob(steps: readonly TransactionOperation[]): void {
     this.#assertOpen();
+    this.onChange?.();
     this.#jobSteps.push(...steps);
   }
 
   #change(key: string, change: Change): void {
     this.#assertOpen();
+    this.onChange?.();
     assertUserKey(key);
     this.#changes.set(key, change);
   }

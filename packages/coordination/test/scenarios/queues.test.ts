@@ -144,3 +144,53 @@ test.each([
   const times = await subject.drain(occurrence);
   expect([new Set(times).size, times.length, times[0]]).toEqual([count, count, first]);
 });
+
+test("taskforcesh/bullmq#85, OptimalBits/bull#1371: the wait for a job that is not kept, or is removed, ends", async () => {
+  const { world, queue, drain } = setUp();
+  const added = await world.settle(queue.addMany([1, 2]));
+  const codes = Promise.all(added.map(({ id }) => queue.result(id).catch(({ code }) => code)));
+  await world.advance();
+  await queue.remove(added[0].id);
+  await drain();
+  expect(await world.settle(codes)).toEqual(["not_found", "not_found"]);
+});
+
+test("taskforcesh/bullmq#801, #3765: a quick job's result can be read, and its id is free while it is kept", async () => {
+  const { world, queue } = setUp({ keep: { completed: { count: 1 } } });
+  queue.work((job) => job);
+  for (const job of [1, 2, 3]) {
+    expect(await world.settle(queue.add(job, { id: "a" }).then(() => queue.result("a")))).toBe(job);
+  }
+  await world.advance(2_000);
+  expect([await queue.count("completed"), await queue.result("a")]).toEqual([1, 3]);
+});
+
+test("taskforcesh/bullmq#2954: a schedule goes on after an occurrence was left out as a duplicate", async () => {
+  const { world, queue } = setUp();
+  await queue.schedule("often", { everyMs: 1_000, overlap: false }, 1);
+  let runs = 0;
+  queue.work(() => (runs++, sleep(world, 2_500)), { concurrency: 4 });
+  await world.advance(9_000);
+  expect(runs).toBe(3);
+});
+
+test("taskforcesh/bullmq#3297: a job that never ends does not stop a queue with a rate limit", async () => {
+  const { world, queue } = setUp();
+  await world.settle(queue.addMany([DAY_MS, 0, 0, 0]));
+  queue.work((job) => sleep(world, job), { concurrency: 2, rateLimit: { limit: 1, perMs: 1_000 } });
+  await world.advance(3_000);
+  expect(await queue.counts()).toMatchObject({ waiting: 0, active: 1 });
+});
+
+test("oban-bg/oban#476: snoozes do not lengthen the backoff", async () => {
+  const { world, queue, drain } = setUp();
+  await world.settle(queue.add(1));
+  const startMs = world.clock.nowMs();
+  let runs = 0;
+  expect(
+    await drain((_, { snooze, attempt }) =>
+      ++runs < 20 ? snooze(0) : runs === 20 ? Promise.reject(new Error("no")) : attempt,
+    ),
+  ).toEqual([2]);
+  expect(world.clock.nowMs() - startMs).toBeLessThanOrEqual(1_250);
+});

@@ -6,6 +6,13 @@ import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { foundAt, type Found } from "./find.ts";
 
+/** The outcome of one write is not that of a call with several. */
+export function partlyDone(error: unknown): unknown {
+  if (!(error instanceof AspenError) || error.code === "forbidden") return error;
+  const { code, message, retryable, details } = error;
+  return new AspenError(code, message, { details: { ...details, outcome: "unknown" }, retryable, cause: error });
+}
+
 /** Sends independent transactions in few writes, all at once. @returns how many have succeeded */
 export async function writeAll(
   queue: AnyQueue,
@@ -18,7 +25,7 @@ export async function writeAll(
       return results.filter((result) => result.kind === "transaction" && result.succeeded).length;
     } catch (error) {
       // Only the cluster knows how many steps the jobs have stored.
-      if (batch.length === 1 || !AspenError.isCode(error, "batch_too_large")) throw error;
+      if (batch.length === 1 || !AspenError.isCode(error, "batch_too_large")) throw partlyDone(error);
       return (await write(batch.splice(0, batch.length / 2))) + (await write(batch));
     }
   };

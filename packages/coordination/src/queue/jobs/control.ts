@@ -10,21 +10,25 @@ import { stampOf } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assertOneOf, assertOptions } from "../../arguments.ts";
 import type { Context } from "../../context.ts";
+import { isOutage } from "../../retry.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { jsonOrNothing } from "../../transactions/codecs.ts";
 import { transaction, writeBatched } from "../../transactions/write-batcher.ts";
+import { JOB_STATES } from "../job-info.ts";
 import type { AddedJob, AddOptions, Retention } from "../job-options.ts";
 import { readLogTime, spansOf } from "../queue-counts.ts";
 import { exists, isAbsent, isUnchanged, NO_BYTES, originOf, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import type { AnyQueue, NewJob } from "../queue-parts.ts";
 import type { Queue } from "../queue.ts";
 import { changedJob, storedValue } from "../stored-job.ts";
-import { changeAll } from "./bulk.ts";
+import { changeAll, partlyDone } from "./bulk.ts";
 import { deadRemoval } from "./dead-letters.ts";
 import { attemptsOf, findLive, workerOf, type Found } from "./find.ts";
-import { JOB_STATES } from "../job-info.ts";
 import { buryIfLost } from "./lost-jobs.ts";
 import { keepSteps, retentionOf, trimKept } from "./retention.ts";
+
+/** A worker of release 0.3.0 that ends the job leaves the note of its wake-up behind. */
+const WAKE_TTL_MS = 7 * 86_400_000;
 
 type Steps = readonly TransactionOperation[];
 
@@ -91,13 +95,20 @@ export async function removeJob(queue: AnyQueue, id: string, options?: WaitOptio
 
 export async function cancelJob(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
   const { context, keys } = queue;
+  assertOptions(options, ["signal"]);
+  const logTimeMs = await readLogTime(queue, options);
   let retention: Retention | undefined;
   const isCancelled = await change(queue, id, options, (found) => {
     retention = retentionOf(queue, found.header, "completed");
     const job = changedJob(found, context.clock.wallMs(), { id, used: attemptsOf(keys, found) });
-    return [...removalOf(queue, found), ...keepSteps(queue, "cancelled", job, job.header.at)];
+    return [...removalOf(queue, found), ...keepSteps(queue, "cancelled", job, logTimeMs)];
   });
-  if (retention?.count !== undefined) await trimKept(queue, { state: "cancelled", count: retention.count }, options);
+  if (retention?.count !== undefined) {
+    await trimKept(queue, { state: "cancelled", count: retention.count }, options).catch((error: unknown) => {
+      // The job is cancelled, and the next call trims again.
+      if (!isOutage(error)) throw partlyDone(error);
+    });
+  }
   return isCancelled ?? false;
 }
 
@@ -108,13 +119,17 @@ export async function wakeJob(queue: AnyQueue, id: string, options?: WaitOptions
   const isLive = await change(queue, id, options, (found) => {
     const { entry, header } = found;
     const { key } = entry;
-    if (key.startsWith(keys.active)) return [{ kind: "set", key: keys.wakes + stampIn(key), value: NO_BYTES }];
+    const isInGroup = key.startsWith(keys.blocked) || key.startsWith(keys.waiting + UNSORTED_LANE);
+    // It runs, or has returned from a worker that may take it back.
+    if (entry.version > 1 && !isInGroup) {
+      return [{ kind: "set", key: keys.wakes + stampIn(key), value: NO_BYTES, ttlMs: WAKE_TTL_MS }];
+    }
     if ((header.delayMs ?? 0) === 0) return true;
     const job = changedJob(found, context.clock.wallMs(), { id, delayMs: 0, runAt: undefined });
-    if (key.startsWith(keys.blocked) || key.startsWith(keys.waiting + UNSORTED_LANE)) {
+    if (isInGroup) {
       return [{ kind: "set", key, value: storedValue(job) }];
     }
-    const isDue = entry.version > 1 || (stampOf(key)?.dueMs ?? 0) <= logTimeMs;
+    const isDue = (stampOf(key)?.dueMs ?? 0) <= logTimeMs;
     return isDue || [...keys.takeOut(key, header), ...keys.putInLine(job)];
   });
   return isLive ?? false;

@@ -24,6 +24,9 @@ import {
 import type { QueueParts } from "../queue-parts.ts";
 import { jobOf, type JobHeader, type StoredJob } from "../stored-job.ts";
 
+/** A job slips through a round of a search only if it leaves a worker, which has closed or crashed, during that round. */
+const ROUNDS_MAX = 5;
+
 export interface Found extends StoredJob {
   readonly id: string;
   readonly entry: KeyValueEntry;
@@ -108,12 +111,24 @@ interface Search {
 export async function searchJob(queue: Subject, id: string, options?: WaitOptions): Promise<Search> {
   const { context, keys } = queue;
   let missing: Search["missing"];
-  // A job that returns from a crashed worker can slip through one round. A retry gives it another stamp.
-  for (let roundsLeft = 2; ; roundsLeft -= 1) {
-    const idEntry = await lastUnder(queue, keys.idPrefix(id), options);
+  let lastRevision = -1;
+  for (let round = 0; ; round += 1) {
+    const {
+      entries: [idEntry],
+      revision,
+    } = await context.store.scan({ range: prefixRange(keys.idPrefix(id)), limit: 1 }, options);
     if (idEntry === undefined && (missing !== undefined || !GENERATED_ID.test(id))) return {};
-    if (idEntry?.key !== missing?.idEntry.key) roundsLeft = 2;
-    if (roundsLeft === 0) return missing === undefined ? {} : { missing };
+    if (
+      idEntry === undefined &&
+      round > 0 &&
+      (await lastUnder(queue, keys.endedId(id), options))?.key === keys.endedId(id)
+    ) {
+      return {};
+    }
+    // A retry has given it another stamp.
+    if (idEntry?.key !== missing?.idEntry.key) round = 0;
+    if (revision === lastRevision || round === ROUNDS_MAX) return missing === undefined ? {} : { missing };
+    lastRevision = revision;
     const { priority, group }: Partial<JobHeader> =
       idEntry === undefined ? {} : (await readJob(queue, idEntry, options)).header;
     const stamp = idEntry && nearStamp(idEntry.key, -1);

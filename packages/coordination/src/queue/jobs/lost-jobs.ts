@@ -60,7 +60,7 @@ async function ifGroupIsStuck(
   return [isUnchanged(key, taken?.modRevision), first === undefined ? isEmpty(blocked) : exists(blocked + first)];
 }
 
-export async function stampsUnder(
+async function stampsUnder(
   { context }: AnyQueue,
   prefix: string,
   options?: WaitOptions,

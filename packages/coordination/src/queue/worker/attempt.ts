@@ -67,7 +67,10 @@ export class Attempt<Job> {
   readonly #entry: KeyValueEntry;
   /** Attempts that its header does not count. */
   #extraCount: number;
-  #isWoken = false;
+  /** The revisions of the last wake-up, and of the last one that has ended a wait in this worker. */
+  #wokenRevision = 0;
+  #usedRevision = 0;
+  #endParking: (() => void) | undefined;
   #data: JobData | undefined;
   #controller: AbortController | undefined;
   #timers: CancelTimer[] = [];
@@ -112,8 +115,11 @@ export class Attempt<Job> {
   get steps(): readonly TransactionOperation[] {
     assert(this.outcome !== undefined, "only attempts that have ended are recorded");
     const { kind, steps } = this.outcome;
-    if (!this.#isWoken && this.#entry.version <= CLAIMED_VERSION) return steps;
-    const own = this.#isWoken && kind === "snoozed" ? snoozed(this.#queue, this.#claim, { delayMs: 0 }).steps : steps;
+    if (this.#wokenRevision === 0 && this.#entry.version <= CLAIMED_VERSION) return steps;
+    const own =
+      this.#wokenRevision > this.#usedRevision && kind === "snoozed"
+        ? snoozed(this.#queue, this.#claim, { delayMs: 0 }).steps
+        : steps;
     return [...own, { kind: "delete", key: this.#queue.keys.wakes + stampIn(this.key) }];
   }
 
@@ -144,12 +150,17 @@ export class Attempt<Job> {
     if (kind === "retried") this.#extraCount += 1;
     this.outcome = this.startedAt = this.#deadlineMs = undefined;
     this.#onSettled?.();
-    this.#timers.push(this.#queue.context.clock.setTimer(this.#isWoken ? 0 : (job?.header.delayMs ?? 0), onDue));
+    this.#endParking = () => {
+      [this.#endParking, this.#usedRevision] = [undefined, this.#wokenRevision];
+      this.#clearTimers();
+      onDue();
+    };
+    this.#timers.push(this.#queue.context.clock.setTimer(job?.header.delayMs ?? 0, this.#endParking));
+    this.noteWoken(this.#wokenRevision);
   }
 
   resume(): void {
     this.#controller = undefined;
-    this.#clearTimers();
     this.#runInTurn();
   }
 
@@ -158,8 +169,9 @@ export class Attempt<Job> {
     this.outcome = this.#failed(error);
   }
 
-  noteWoken(): void {
-    this.#isWoken = true;
+  noteWoken(revision = 0): void {
+    this.#wokenRevision = Math.max(this.#wokenRevision, revision);
+    if (revision > this.#usedRevision) this.#endParking?.();
   }
 
   /** Ends the attempt without counting it. The job keeps its place in line. */
@@ -196,9 +208,7 @@ export class Attempt<Job> {
   async #beginTrial(): Promise<void> {
     const { used = 0, trial } = this.job.header;
     if (trial === used + 1 && trial >= this.#attemptsMax) {
-      return this.#end(
-        this.#failed(new AspenError("timeout", "its worker crashed or lost its lease during the last attempt")),
-      );
+      return this.#end(this.#failed(timeoutOf("its worker crashed or lost its lease during the last attempt")));
     }
     const settled = new Promise<void>((resolve) => (this.#onSettled = resolve));
     await this.#host.crew.untilTrial(settled, this.#host.parts.ttlMs, this.#isLast);
@@ -296,7 +306,7 @@ export class Attempt<Job> {
     if (timeoutMs === undefined) return;
     const { clock } = this.#queue.context;
     const expire = (): void => {
-      const error = new AspenError("timeout", `the job took longer than ${timeoutMs} ms`);
+      const error = timeoutOf(`the job took longer than ${timeoutMs} ms`);
       this.#end(this.#failed(error));
       this.#abort(error);
     };
@@ -384,4 +394,9 @@ export class Attempt<Job> {
 
 export function attemptOver(): AspenError {
   return new AspenError("conflict", "the job was cancelled, or this worker has it no longer");
+}
+
+/** Its frames would show only the worker's timers. */
+function timeoutOf(message: string): AspenError {
+  return Object.assign(new AspenError("timeout", message), { stack: `AspenError: ${message}` });
 }

@@ -7,7 +7,8 @@ import { escapeName } from "../../names.ts";
 import { Draft } from "../../transactions/draft.ts";
 import { viewOf } from "../../transactions/transaction-view.ts";
 import type { Transaction } from "../../transactions/transaction.ts";
-import { asError } from "../problems.ts";
+import { asError, messageOf } from "../problems.ts";
+import { JSON_CODEC } from "../queue-parts.ts";
 import type { JobContext } from "../queue.ts";
 import type { JobData } from "./job-data.ts";
 
@@ -34,10 +35,18 @@ export class HandlerRun {
   /** By name. */
   steps: Map<string, Promise<unknown>> | undefined;
   #isEnded = false;
+  /** The step whose function runs, if that is certain. Beside parallel steps, other code may use the transaction. */
+  #currentStep: string | undefined;
+  #openStepCount = 0;
+  #hasParallelSteps = false;
 
   constructor(context: Context, facts: Facts, host: RunHost) {
     const tx = (): Transaction => {
       this.draft ??= new Draft(context, () => host.signal);
+      this.draft.onChange ??= () => {
+        if (this.#currentStep === undefined) return;
+        this.#refuse(`a retry would lose changes of tx during the step "${this.#currentStep}"; make them after it`);
+      };
       if (this.#isEnded) this.draft.end();
       return viewOf(this.draft);
     };
@@ -57,7 +66,7 @@ export class HandlerRun {
         assertNoSurplus("snooze", 1, given);
         const [until] = given;
         const delayMs = typeof until === "object" ? durationUntil("the date", until, context.clock.wallMs()) : until;
-        this.decision ??= { kind: "snooze", delayMs: wholeMs("the time of snooze", delayMs) };
+        this.decision ??= { kind: "snooze", delayMs: wholeMs("the time of snooze, unless it is a Date,", delayMs) };
         throw new AspenError("conflict", "the job is snoozed; let this error end the handler");
       },
       fail: (...given) => {
@@ -91,12 +100,34 @@ export class HandlerRun {
     if (steps.has(name)) {
       throw new AspenError("invalid_request", `the step "${name}" has run already; give each its own name`);
     }
-    const result = host.data.step(escapeName("the name of a step", name), run);
+    const result = host.data.step(escapeName("the name of a step", name), () => this.#call(name, run));
     steps.set(name, result);
-    return result.catch((error: unknown) => {
+    if (this.#openStepCount++ > 0) [this.#hasParallelSteps, this.#currentStep] = [true, undefined];
+    try {
+      return await result;
+    } catch (error) {
       // The handler may try it again.
       steps.delete(name);
       throw error;
-    });
+    } finally {
+      this.#openStepCount -= 1;
+    }
+  }
+
+  async #call(name: string, run: () => unknown): Promise<Uint8Array> {
+    this.#currentStep = name;
+    const running = new Promise((resolve) => resolve(run()));
+    if (this.#hasParallelSteps) this.#currentStep = undefined;
+    const result = await running.finally(() => (this.#currentStep = undefined));
+    try {
+      return JSON_CODEC.encode({ result });
+    } catch (cause) {
+      return this.#refuse(`the result of the step "${name}" cannot be stored: ${messageOf(cause)}`);
+    }
+  }
+
+  /** A retry would repeat the step's effect, and then fail in the same way. */
+  #refuse(message: string): never {
+    return this.jobContext.fail(new AspenError("invalid_request", message));
   }
 }

@@ -3,7 +3,9 @@ import { AspenError } from "@aspenjs/runtime";
 import { entriesUnder } from "../../holds/tickets.ts";
 import { persist, persistUntilStored } from "../../retry.ts";
 import { throwIfAborted } from "../../signals.ts";
-import { NO_BYTES } from "../queue-keys.ts";
+import { lastUnder } from "../jobs/find.ts";
+import { messageOf } from "../problems.ts";
+import { NO_BYTES, prefixRange } from "../queue-keys.ts";
 import { JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
@@ -12,6 +14,7 @@ const STEPS_MAX = 5_000;
 const PROGRESS_BYTES_MAX = 4_096;
 
 interface DataHost {
+  readonly key: string;
   readonly signal: AbortSignal;
   readonly startedAt: number | undefined;
   /** Takes effect only while the worker has the job. */
@@ -41,7 +44,7 @@ export class JobData {
   }
 
   /** The first run gets the result from its JSON too, so that all runs see the same. */
-  async step(name: string, run: () => unknown): Promise<unknown> {
+  async step(name: string, run: () => Promise<Uint8Array>): Promise<unknown> {
     const { queue, report } = this.#parts;
     const { signal } = this.#host;
     const key = `${this.#prefix}steps/${name}`;
@@ -54,7 +57,7 @@ export class JobData {
       }
       this.#runningCount += 1;
       try {
-        const value = JSON_CODEC.encode({ result: await run() });
+        const value = await run();
         await persistUntilStored(queue.context, signal, report, () => this.#host.write([{ kind: "set", key, value }]));
         stored.set(key, value);
       } finally {
@@ -66,11 +69,16 @@ export class JobData {
 
   /** One write is under way at a time, and the next has the latest value. */
   report(progress: unknown): Promise<void> {
-    const bytes = JSON_CODEC.encode({ progress });
-    if (bytes.byteLength > PROGRESS_BYTES_MAX) {
-      throw new AspenError("value_too_large", `progress has at most ${PROGRESS_BYTES_MAX} bytes`);
+    try {
+      const bytes = JSON_CODEC.encode({ progress });
+      if (bytes.byteLength > PROGRESS_BYTES_MAX) throw new Error(`it exceeds ${PROGRESS_BYTES_MAX} bytes`);
+      this.progress = (JSON_CODEC.decode(bytes) as { progress?: unknown }).progress;
+    } catch (cause) {
+      // The job matters more than its progress.
+      this.#parts.report(
+        new AspenError("invalid_request", `the progress cannot be stored: ${messageOf(cause)}`, { cause }),
+      );
     }
-    this.progress = (JSON_CODEC.decode(bytes) as { progress?: unknown }).progress;
     if (this.#isReportWaiting) return this.#lastReport;
     this.#isReportWaiting = true;
     this.#lastReport = this.#lastReport.then(() => {
@@ -90,6 +98,9 @@ export class JobData {
     const entries = await persist(context, signal, () =>
       entriesUnder(context.store, `${this.#prefix}steps/`, { signal }),
     );
+    // The steps may have been deleted with the job. Then the write makes the worker notice that, and rejects.
+    const own = await persist(context, signal, () => lastUnder(this.#parts.queue, this.#host.key, { signal }));
+    if (own === undefined) await this.#host.write([{ kind: "scan", range: prefixRange(this.#prefix), limit: 0 }]);
     return new Map(entries.map(({ key, value }) => [key, value]));
   }
 }

@@ -18,7 +18,8 @@ import { follow } from "../follow.ts";
 import type { JobState } from "../job-info.ts";
 import { infoOf } from "../jobs/find.ts";
 import { asError } from "../problems.ts";
-import { isAbsent, stampIn } from "../queue-keys.ts";
+import { readLogTime } from "../queue-counts.ts";
+import { isAbsent, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import { Attempt, attemptOver, type AttemptHost } from "./attempt.ts";
 import { crewOf, type Crew } from "./crew.ts";
 import { Doorbell } from "./doorbell.ts";
@@ -31,6 +32,7 @@ import type { WorkerParts } from "./worker-parts.ts";
 
 /** The compares and steps of a transaction besides those of the attempts. */
 const OWN_ITEMS = 5;
+const FULL_REPORT_INTERVAL_MS = 60_000;
 const CLAIM_MAX = 1_000;
 /** How long an outcome waits for handlers that are about to start, and may end at once. */
 const GATHER_MS = 10;
@@ -82,7 +84,7 @@ export class Shift<Job> implements AttemptHost<Job> {
   #singleCount = 0;
   #isBehind = true;
   #isPaused = false;
-  #logOffsetMs = 0;
+  #logOffsetMs = -Infinity;
   #doubt: Promise<void> | undefined;
   #cancelGivingUp: CancelTimer | undefined;
   #cancelStuck: CancelTimer | undefined;
@@ -217,6 +219,7 @@ export class Shift<Job> implements AttemptHost<Job> {
     let limit = isSingle
       ? 0
       : this.#claimLimit(batch.filter((item) => this.#slots.has(item.attempt) && freesSlot(item)).length);
+    const sentMs = context.clock.nowMs();
     let result: TransactionResult;
     try {
       if (limit > 0 && this.#throttle !== undefined) limit = await this.#throttle.take(limit, signal);
@@ -240,12 +243,21 @@ export class Shift<Job> implements AttemptHost<Job> {
     this.#isBehind = !result.succeeded;
     if (last?.kind !== "move") return;
     this.#own.turn += 1;
-    this.#logOffsetMs = last.logTimeMs - context.clock.nowMs();
+    this.#noteLogTime(last.logTimeMs, sentMs);
     this.#noteResults(steps, result);
     if (limit === 0) return;
     this.#doorbell.noteClaim(last, result.revision);
     this.#start(last.entries, last.logTimeMs);
-    if (this.#throttle !== undefined) await this.#throttle.refund(limit - last.entries.length, signal);
+    if (this.#throttle === undefined) return;
+    // A job of a group is claimed once more, after it has been sorted in.
+    const starting = last.entries.filter(({ key }) => !key.startsWith(UNSORTED_LANE, this.prefix.length));
+    await this.#throttle.refund(limit - starting.length, signal);
+  }
+
+  /** The estimate stays as long as it fits the call, so an answer that is read late does not set it back. */
+  #noteLogTime(logTimeMs: number, sentMs: number): void {
+    const leastMs = logTimeMs - this.#context.clock.nowMs();
+    this.#logOffsetMs = Math.max(leastMs, Math.min(this.#logOffsetMs, logTimeMs + 1 - sentMs));
   }
 
   /** @param steps those of the first items */
@@ -313,7 +325,7 @@ export class Shift<Job> implements AttemptHost<Job> {
 
   readonly #reportFull = (error: unknown): void => {
     const nowMs = this.#context.clock.nowMs();
-    if (nowMs < this.#reportedFullAtMs + 60_000) return;
+    if (nowMs < this.#reportedFullAtMs + FULL_REPORT_INTERVAL_MS) return;
     this.#reportedFullAtMs = nowMs;
     this.parts.report(error);
   };
@@ -323,7 +335,7 @@ export class Shift<Job> implements AttemptHost<Job> {
     const { queue } = this.parts;
     const patiently = <Value>(call: () => Promise<Value>) =>
       persistUntilStored(this.#context, signal, this.#reportFull, call);
-    const { turn } = this.#own;
+    const { turn, revision } = this.#own;
     this.#isBehind = true;
     const wasTaken = await patiently(() => this.#own.refresh(signal));
     const sent = [...this.#items, ...this.#postponed].filter(
@@ -332,10 +344,18 @@ export class Shift<Job> implements AttemptHost<Job> {
     const recorded = new Set(sent.map(({ attempt }) => attempt));
     const wanted = [...this.#attempts.values()].filter((attempt) => !recorded.has(attempt));
     const { active, woken, isPaused } = await patiently(() => takeStock(queue, this.#own, wanted, signal));
+    if (active.size > 0 && this.#logOffsetMs === -Infinity) {
+      this.#noteLogTime(await patiently(() => readLogTime(queue, { signal })), 0);
+    }
+    // After a conflict, a job may be gone because it was cancelled.
+    const isTouched =
+      recorded.size > 0 &&
+      (await patiently(() => queue.context.store.get({ key: this.#own.key }, { signal }))).entry?.modRevision !==
+        revision;
     for (const attempt of this.#attempts.values()) {
       const entry = active.get(attempt.key);
       if (entry !== undefined) attempt.version = entry.version;
-      else if (recorded.has(attempt)) this.#noteRecorded(attempt, Infinity);
+      else if (recorded.has(attempt) && !(isTouched && mayConflict(attempt))) this.#noteRecorded(attempt, Infinity);
       else this.#release(attempt);
     }
     this.#dropItems();
@@ -346,7 +366,7 @@ export class Shift<Job> implements AttemptHost<Job> {
       [...active.values()].filter(({ key }) => !this.#attempts.has(key)),
       undefined,
     );
-    for (const attempt of this.#attempts.values()) if (woken.has(stampIn(attempt.key))) attempt.noteWoken();
+    for (const attempt of this.#attempts.values()) attempt.noteWoken(woken.get(stampIn(attempt.key)));
   }
 
   async #waitForResume(): Promise<void> {
@@ -441,8 +461,11 @@ function stepsOf<Job>({ attempt, write }: Item<Job>): readonly TransactionOperat
 }
 
 /** An attempt whose reads may conflict keeps its slot, because it may run again. */
-function freesSlot<Job>({ attempt: { outcome, isRunning }, write }: Item<Job>): boolean {
+function freesSlot<Job>({ attempt, write }: Item<Job>): boolean {
+  return write === undefined && !attempt.isRunning && !mayConflict(attempt);
+}
+
+function mayConflict<Job>({ outcome }: Attempt<Job>): boolean {
   const step = outcome?.steps[0];
-  const mayConflict = outcome?.kind === "committed" && step?.kind === "transaction" && step.compares.length > 0;
-  return write === undefined && !isRunning && !mayConflict;
+  return outcome?.kind === "committed" && step?.kind === "transaction" && step.compares.length > 0;
 }

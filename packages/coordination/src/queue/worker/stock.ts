@@ -1,11 +1,11 @@
 import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
+import { entriesUnder } from "../../holds/tickets.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { foundAt, lastUnder } from "../jobs/find.ts";
 import { isPaused } from "../jobs/inspection.ts";
-import { stampsUnder } from "../jobs/lost-jobs.ts";
-import { isUnchanged, moveOne, prefixRange } from "../queue-keys.ts";
+import { isUnchanged, moveOne, prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import type { Attempt } from "./attempt.ts";
 import type { WorkerKeys } from "./worker-keys.ts";
@@ -13,8 +13,8 @@ import type { WorkerKeys } from "./worker-keys.ts";
 interface Stock {
   /** The jobs that the worker has, by key. */
   readonly active: ReadonlyMap<string, KeyValueEntry>;
-  /** The stamps of jobs that were woken while they ran. */
-  readonly woken: ReadonlySet<string | undefined>;
+  /** The stamps of jobs that were woken while they ran, with the revisions of that. */
+  readonly woken: ReadonlyMap<string, number>;
   readonly isPaused: boolean;
 }
 
@@ -35,8 +35,15 @@ export async function takeStock<Job>(
     const missing = attempts.filter(({ key }) => !active.has(key));
     const steps = (await Promise.all(missing.map((attempt) => takingBack(queue, attempt, options)))).flat();
     if (steps.length === 0) {
-      const [woken, paused] = await Promise.all([stampsUnder(queue, keys.wakes, options), isPaused(queue, options)]);
-      return { active, woken, isPaused: paused };
+      const [wakes, paused] = await Promise.all([
+        entriesUnder(context.store, keys.wakes, options),
+        isPaused(queue, options),
+      ]);
+      return {
+        active,
+        woken: new Map(wakes.map(({ key, modRevision }) => [stampIn(key), modRevision])),
+        isPaused: paused,
+      };
     }
     const fitting = steps.slice(
       0,
@@ -57,7 +64,5 @@ async function takingBack<Job>(
   if (entry?.version !== version + 1) return [];
   const { mark, used } = (await foundAt(queue, entry, options)).header;
   if (mark !== job.header.mark || used !== job.header.used) return [];
-  // A wake-up leaves no trace on a job that is due.
-  attempt.noteWoken();
   return [transaction([moveOne(place, key)], [isUnchanged(place, entry.modRevision)])];
 }

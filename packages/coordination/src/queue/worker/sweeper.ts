@@ -19,9 +19,10 @@ import type { JobHeader } from "../stored-job.ts";
 const DELAY_MS = 500;
 const DEAD_BATCH_MAX = 200;
 const SEARCH_INTERVAL_MS = 600_000;
+const IDLE_MS_MIN = 60_000;
 const TIMER_MS_MAX = 86_400_000;
 
-/** A worker's upkeep of its queue. It runs at the start and after jobs have ended, so an idle worker makes no calls. */
+/** A worker's upkeep of its queue. It runs at the start and after jobs have ended, and when dead jobs may be too old. */
 export class Sweeper {
   readonly #queue: AnyQueue;
   readonly #report: (error: unknown) => void;
@@ -79,9 +80,17 @@ export class Sweeper {
     }
   }
 
+  #lookAgain(delayMs: number): void {
+    if (delayMs === Infinity) return;
+    this.#cancelTimer = this.#queue.context.clock.setTimer(Math.min(TIMER_MS_MAX, delayMs), () => {
+      this.#due.add("dead");
+      this.#wake?.();
+    });
+  }
+
   async #trimDead({ ageMs = Infinity, count = Infinity }: Retention, options: WaitOptions): Promise<void> {
     const queue = this.#queue;
-    const { store, clock } = queue.context;
+    const { store } = queue.context;
     const range = prefixRange(queue.keys.dead);
     this.#cancelTimer?.();
     for (;;) {
@@ -91,19 +100,13 @@ export class Sweeper {
         this.#dead = all.sort((left, right) => compareKeys(stampIn(right), stampIn(left)));
       }
       const oldest = this.#dead.slice(-DEAD_BATCH_MAX).reverse();
-      if (oldest[0] === undefined) return;
+      // Another worker may bury a job, and close.
+      if (oldest[0] === undefined) return this.#lookAgain(Math.max(ageMs, IDLE_MS_MIN));
       const excess = count === Infinity ? 0 : (await countKeys(store, range, options)) - count;
       const logTimeMs = ageMs === Infinity ? 0 : await readLogTime(queue, options);
       const leftMsOf = (key: string): number => (stampOf(key)?.dueMs ?? 0) + ageMs - logTimeMs;
       const old = oldest.filter((key, position) => position < excess || leftMsOf(key) <= 0);
-      if (old.length === 0) {
-        if (ageMs === Infinity) return;
-        this.#cancelTimer = clock.setTimer(Math.min(TIMER_MS_MAX, leftMsOf(oldest[0])), () => {
-          this.#due.add("dead");
-          this.#wake?.();
-        });
-        return;
-      }
+      if (old.length === 0) return this.#lookAgain(leftMsOf(oldest[0]));
       const commands: TransactionCommand[] = [];
       for (const entry of await Promise.all(old.map((key) => lastUnder(queue, key, options)))) {
         if (entry !== undefined) commands.push(deadRemoval(queue, await foundAt(queue, entry, options)));

@@ -29,7 +29,7 @@ export class WorkerKeys {
   readonly #totals = { completed: 0, failed: 0 };
   #leaseId = 0;
   /** Of the worker's key: as last read or written, and as last reported by the watch. */
-  #revision = 0;
+  revision = 0;
   #changedRevision = 0;
   #cancelTotals: CancelTimer | undefined;
 
@@ -50,7 +50,7 @@ export class WorkerKeys {
 
   /** The conditions of this turn's transaction (QS1). */
   get guard(): Compare[] {
-    return [isUnchanged(this.key, this.#revision), exists(this.#turnKey(0))];
+    return [isUnchanged(this.key, this.revision), exists(this.#turnKey(0))];
   }
 
   /** A move, because a node that is short of space still accepts that. */
@@ -60,7 +60,7 @@ export class WorkerKeys {
 
   /** The guard is known not to hold. */
   get isStale(): boolean {
-    return this.#changedRevision > this.#revision || this.#leaseId !== this.#lease.id;
+    return this.#changedRevision > this.revision || this.#leaseId !== this.#lease.id;
   }
 
   checkFresh(): boolean {
@@ -82,7 +82,7 @@ export class WorkerKeys {
       );
       const [own, current, next] = entries;
       if (own?.leaseId !== undefined && own.leaseId === this.#lease.id && (current ?? next) !== undefined) {
-        [this.#revision, this.#leaseId] = [own.modRevision, own.leaseId];
+        [this.revision, this.#leaseId] = [own.modRevision, own.leaseId];
         if (this.#changedRevision <= revision) this.#changedRevision = 0;
         if (next !== undefined) this.turn += 1;
         return next !== undefined;
