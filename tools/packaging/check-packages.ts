@@ -27,6 +27,7 @@ import { requireCommand } from "../workspace/run-command.ts";
 import { startTrialCluster } from "../workspace/trial-cluster.ts";
 import { entryPoints, ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/workspace.ts";
 import { allOf, failedChecks, record } from "./checks.ts";
+import { checkEmbeddedDashboard } from "./embedded-dashboard.ts";
 import { installFromGit } from "./git-installation.ts";
 import { walkNewcomerPath, type NewcomerProject } from "./newcomer-path.ts";
 import { checkNotesExample } from "./notes-application.ts";
@@ -96,6 +97,7 @@ async function checkPrograms(directory: string): Promise<void> {
   const light = await installLightClient(directory, scratch);
   if (light !== undefined) await checkClients(directory, light, scratch);
   await checkEmbedded(directory);
+  await checkEmbeddedDashboard(directory);
   await onEachNode("newcomer with git", (nodeDirectory) => newcomerProblems({ directory, nodeDirectory }));
   await checkClientSize(directory, "aspen");
   await checkDocumentsSize(directory, "aspen", "aspen/docs-crdt");

@@ -1,6 +1,7 @@
 /** `lock`, `elect`, `queue` and `service` on a store in memory. The commands that they run are real processes. */
+import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { AspenError, type KeyValueStore } from "@aspenjs/api";
 import { createNamespace } from "@aspenjs/api/views";
@@ -67,7 +68,7 @@ describe("lock", () => {
       });
     }
     expect((await aspen("lock", "a\u001b", "--shared", "--no-wait", "--", "true")).exitCode).toBe(0);
-    expect((await aspen("lock", "ls")).output).toMatch(/\na\\u001b +holds .* program +shared\n$/);
+    expect((await aspen("lock", "ls")).output).toMatch(/\na\\u001b +holds .* program +\S+:\d+ +shared\n$/);
   });
 
   test("children that the command leaves end before the lock moves on", async () => {
@@ -202,6 +203,70 @@ describe("queue", () => {
     expect(await queue.dead.list()).toMatchObject([{ error: "timed out after 50 ms" }]);
     expect((await aspen("queue", "rm", "q", "bad", "--dead")).exitCode).toBe(0);
     expect(await queue.dead.list()).toEqual([]);
+  });
+
+  test("jobs of every state are listed and shown, and their text cannot control the terminal", async () => {
+    const hostile = "\u001b[8m\u001b]0;x\u0007\u009b2J\r";
+    const queue = program.queue("q", { attempts: 1, keep: { completed: { count: 9 } } });
+    for (const id of ["completed", "dead", "active", "waiting", "cancelled"]) await queue.add(hostile, { id });
+    await queue.add(hostile, { id: "delayed", delayMs: 3_600_000, group: hostile });
+    queue.work(
+      async (job, { id, progress, signal }) => {
+        if (id === "dead") throw new TypeError(hostile, { cause: new RangeError("inner") });
+        if (id === "active") await Promise.all([progress(job), once(signal, "abort")]);
+        return job;
+      },
+      { onFail: () => undefined },
+    );
+    await vi.waitUntil(async () => (await queue.get("active"))?.progress, WAIT);
+    expect((await aspen("queue", "cancel", "q", "cancelled")).output).toBe("cancelled 1 job\n");
+    const states = ["waiting", "delayed", "active", "completed", "cancelled", "dead"];
+    const jobs = states.map((state) => ({ id: state, state, job: hostile }));
+    expect(await json("queue", "ls", "q", "--state", "all")).toMatchObject({ jobs });
+    for (const state of states) {
+      for (const words of [`ls q --state ${state}`, `show q ${state}`, `show q ${state} -o json`]) {
+        const { output } = await aspen("queue", ...words.split(" "));
+        expect(output).toContain("\\u001b[8m");
+        expect(output).not.toMatch(/[^\n -~]/);
+      }
+    }
+    expect((await aspen("queue", "show", "q", "dead")).output).toMatch(/^TypeError.*\n +at [^]*RangeError: inner/m);
+    expect(await json("queue", "show", "q", "dead")).toMatchObject({ error: hostile, reason: { name: "TypeError" } });
+    expect((await aspen("queue", "show", "q", "active")).output).toContain(`${hostname()}:${process.pid}`);
+    expect((await aspen("queue", "workers", "q")).output).toContain(`${hostname()}:${process.pid}`);
+    expect((await aspen("queue", "show", "q", "unknown")).exitCode).toBe(3);
+    expect((await aspen("queue", "cancel", "q", "active", "dead")).exitCode).toBe(3);
+  });
+
+  test("a queue is paused and resumed, and cleared only after a confirmation", async () => {
+    const queue = program.queue("q");
+    await queue.addMany(Array(250).fill(1), { delayMs: 3_600_000 });
+    expect(await aspen("queue", "pause", "q")).toMatchObject({ output: "paused q\n", errors: "" });
+    expect((await aspen("queue", "resume", "typo")).errors).toContain("no jobs and no workers");
+    expect((await aspen("queue", "wake", "q", "--all", "-o", "raw")).output).toBe("250\n");
+    expect((await aspen("queue", "ls")).output).toMatch(/^q +250 .* paused$/m);
+    await aspen("queue", "resume", "q");
+    expect(await queue.isPaused()).toBe(false);
+    const answer = (text: string) => {
+      const prompt = { read: async () => ({ kind: "line", text }) as const, onInterrupt: () => () => {}, close() {} };
+      return hostOf({ isTty: true, prompt }).run("queue", "clear", "q");
+    };
+    expect(await aspen("queue", "clear", "q")).toMatchObject({
+      exitCode: 2,
+      errors: expect.stringMatching(/--yes.*250/),
+    });
+    expect((await answer("")).exitCode).toBe(1);
+    expect(await json("queue", "clear", "q", "--state", "dead", "delayed", "--yes")).toEqual({ cleared: 0 });
+    expect((await answer("y")).output).toBe("cleared 250 jobs\n");
+  });
+
+  test("cancel ends the command of a job", async () => {
+    await program.queue("q").add(1, { id: "a" });
+    const run = aspen("queue", "work", "q", "--until-empty", "--ttl", "5s", ...shell(`${STUBBORN_CHILD}; wait`));
+    const pid = Number(await written("pid"));
+    await aspen("queue", "cancel", "q", "--all");
+    expect(await run).toMatchObject({ exitCode: 0, errors: "" });
+    expect(isProcessRunning(pid)).toBe(false);
   });
 
   test("a command that is not found costs no attempt", async () => {

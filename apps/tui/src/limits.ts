@@ -46,7 +46,7 @@ export const limits = {
   refreshPauseMsMax: 60_000,
   /** The time over which the rates of a queue are averaged. */
   rateWindowMs: 10_000,
-  deadPageRows: 500,
+  jobPageRows: 500,
   documentPageRows: 1_000,
   /** Screens that Esc can return to. */
   trailScreens: 100,

@@ -95,6 +95,7 @@ const DOCUMENT_NOTES: readonly Note[] = [
 
 const OPERATOR_NOTES: readonly Note[] = [
   { when: /^aspen[ -]tui/, prints: /leader/i, keys: "q" },
+  { when: /queue show/, before: "aspen queue add emails hello --id welcome-ada --delay 1h", prints: /delayed/ },
   { when: /ticket --revoke/, replace: [[/\b[\da-f]{32}\b/, "$(aspen cluster ticket -o raw)"]] },
   // Later commands need a ticket of the new secret.
   { when: /--finish-after/, replace: [["10m", "100ms"]], after: "cat new.ticket > .aspen/ticket" },

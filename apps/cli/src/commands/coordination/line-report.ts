@@ -1,6 +1,6 @@
 import type { Claimant } from "@aspenjs/coordination";
 import { listLines, type LineListing } from "@aspenjs/coordination/internal";
-import { formatDuration, printable } from "@aspenjs/operator/internal";
+import { formatDuration, printable, processText } from "@aspenjs/operator/internal";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { JsonValue } from "../../output/report.ts";
 import { itemTable, right } from "../../output/table.ts";
@@ -35,6 +35,7 @@ export async function printLines(
         TOKEN: right(({ token }) => token),
         AGE: right(({ joinedAtMs }) => formatDuration(Math.max(0, Date.now() - joinedAtMs))),
         LABEL: ({ label }) => printable(label),
+        PROCESS: (row) => printable(processText(row)),
         ...last,
       }),
     raw: () => lines.map(({ name }) => `${name}\n`).join(""),

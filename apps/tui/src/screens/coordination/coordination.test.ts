@@ -46,14 +46,56 @@ test("dead letters are read, retried and deleted, and rates follow from the work
   await memory.clock.advance(4_000);
   expect(memory.text).toMatch(/^mail +0 +0 +0 +2 +[1-9]\S* +\S+ +- +1$/m);
   await memory.press("o");
-  expect(memory.text).toMatch(/^mailer +1 +20 +2 /m);
+  expect(memory.text).toMatch(/^mailer +\S+ +\S+ +1 +20 +2 /m);
   await memory.clock.settle(worker.close());
   await memory.press("esc", "enter", "enter");
-  expect(memory.text).toMatch(/ERROR\n.*a\/\\u001b\[2J[^]*JOB\n"job one"/);
+  expect(memory.text).toMatch(/JOB\n"job one"\n\nERROR\n.*a\/\\u001b\[2J/);
   await memory.press("esc", "r");
   expect(memory.text).toContain("press w to allow writes");
   await memory.press("w", "r", "y", "d", "y");
-  expect(memory.text).toContain("1 waiting, 0 delayed, 0 active, 0 dead");
+  expect(memory.text).toMatch(/1 waiting .*\[0 dead\]/);
+});
+
+test("Tab shows the jobs of each state, and a queue is paused, retried and cleared", async () => {
+  const { memory, as, go } = await start();
+  const queue = as("mailer").queue<string>("mail", { attempts: 1, keep: { completed: { count: 9 } } });
+  for (const id of ["completed", "dead", "active", "waiting", "cancelled", "delayed"]) {
+    await memory.clock.settle(queue.add(`is ${id}`, { id, delayMs: id === "delayed" ? 3_600_000 : 0 }));
+  }
+  queue.work(
+    async (_job, { id, signal }) => {
+      if (id === "dead") throw new TypeError("outer", { cause: new RangeError("inner") });
+      if (id === "active") await new Promise((resolve) => signal.addEventListener("abort", resolve));
+    },
+    { onFail: () => undefined },
+  );
+  await memory.clock.settle(queue.cancel("cancelled"));
+  await go("queues");
+  await memory.press("w", "p", "y");
+  expect(memory.text).toMatch(/^mail .* paused 1 /m);
+  await memory.press("enter");
+  for (const state of ["waiting", "delayed", "active", "completed", "cancelled", "dead"]) {
+    await memory.press("tab");
+    expect(memory.text).toMatch(new RegExp(`\\[1 ${state}\\][^]*^${state} .* "is ${state}"`, "m"));
+  }
+  await memory.press("enter");
+  expect(memory.text).toMatch(/^TypeError: outer\n +at /m);
+  await memory.press("esc", "R", "y", "tab", "tab", "r", "y", "tab", "enter", "d", "y");
+  expect(memory.text).toMatch(/^state +cancelled$/m);
+  await memory.press("esc", "shift-tab", "shift-tab", "C", "y", "enter");
+  expect(memory.text).toContain("that is not 3");
+  await memory.press("backspace", "3", "enter", "p", "y");
+  expect(memory.text).toContain("[0 waiting] 0 delayed  0 active  1 completed  2 cancelled  0 dead");
+  expect(await memory.clock.settle(queue.isPaused())).toBe(false);
+});
+
+test("many jobs come in pages, and a job that goes away says so", async () => {
+  const { memory, as, go } = await start();
+  const queue = as("producer").queue("q");
+  await memory.clock.settle(queue.addMany(Array.from({ length: 501 }, (_, at) => `job ${at}`)));
+  await go("queues");
+  await memory.press("enter", "G", "enter", "enter", "w", "d", "y");
+  expect(memory.text).toMatch(/the job is gone[^]*"job 500"/);
 });
 
 test("UP1: only the queues on the screen are counted, and rarely if that is slow", async () => {

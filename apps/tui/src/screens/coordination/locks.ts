@@ -1,12 +1,13 @@
 /** Locks, semaphores and elections: who holds them and who waits. */
 import { listLines, type LineListing } from "@aspenjs/coordination/internal";
+import { processText } from "@aspenjs/operator/internal";
 import { toned } from "../../view/line.ts";
 import { shortAge, shortCount } from "../../view/short-text.ts";
 import type { TableColumn } from "../../view/table.ts";
 import { valuePage, type Page, type Row } from "../pages/page.ts";
 import { pagesScreen, rowBinding } from "../pages/pages-screen.ts";
 import { DELETE_KEYS } from "../screen.ts";
-import { deleteOwnKeyDialog, placedPage, quoted, startAt, type GivenPrefix } from "./place.ts";
+import { deleteOwnKeyDialog, namesOf, placedPage, processCells, quoted, startAt, type GivenPrefix } from "./place.ts";
 
 type Claimant = LineListing["holders"][number];
 
@@ -21,6 +22,8 @@ const LINE_COLUMNS: readonly TableColumn[] = [
 const CLAIMANT_COLUMNS: readonly TableColumn[] = [
   { heading: "STATE" },
   { heading: "LABEL", widthMin: 12 },
+  { heading: "HOST", widthMin: 10, dropOrder: 0 },
+  { heading: "PID", align: "right", dropOrder: 0 },
   { heading: "TOKEN", align: "right" },
   { heading: "AGE", align: "right" },
   { heading: "LEASE", align: "right", dropOrder: 2 },
@@ -53,7 +56,7 @@ function linesPage(given: GivenPrefix): Page {
 function lineRow(line: LineListing, given: GivenPrefix, wallMs: number): Row {
   const { kind, name, holders, waiters, limit } = line;
   const permits = holders.reduce((sum, holder) => sum + (holder.permits ?? 1), 0);
-  const labels = holders.map(({ label }) => label).join(", ");
+  const labels = namesOf(holders);
   return {
     id: `${kind} ${name}`,
     text: `${name} ${kind} ${labels}`,
@@ -87,10 +90,11 @@ function claimantRow({ kind, name }: LineListing, claimant: Claimant, state: str
   const claim = kind === "election" ? JSON.stringify(value ?? null) : share;
   return {
     id: key,
-    text: `${label} ${state} ${claim}`,
+    text: `${label} ${processText(claimant)} ${state} ${claim}`,
     cells: [
       toned(state === "waits" ? "warning" : "good", state),
       label,
+      ...processCells(claimant),
       String(token),
       ageOf(claimant, wallMs),
       String(leaseId ?? "-"),

@@ -1,6 +1,8 @@
 /** Where the keys of locks, queues and services are. */
 import { AspenError, type KeyValueStore } from "@aspenjs/api";
+import type { Claimant } from "@aspenjs/coordination";
 import { coordinationPrefixOf } from "@aspenjs/coordination/internal";
+import { processText } from "@aspenjs/operator/internal";
 import type { Resources } from "../../cluster/resources.ts";
 import type { Dialog } from "../../state/dialog.ts";
 import type { Content, Page, PageRequest } from "../pages/page.ts";
@@ -63,4 +65,18 @@ export function deleteOwnKeyDialog(title: string, key: string, lines: readonly s
 export function quoted(text: string): string {
   const unitsMax = 60;
   return text.length > unitsMax ? `"${text.slice(0, unitsMax).toWellFormed()}..."` : `"${text}"`;
+}
+
+type Named = Pick<Claimant, "label" | "host" | "pid">;
+
+/** Two cells, so that a long host name is cut and the process ID is not. */
+export function processCells({ host = "-", pid }: Named): readonly string[] {
+  return [host, String(pid ?? "-")];
+}
+
+/** A label that names the process already is not repeated. */
+export function namesOf(all: readonly Named[]): string {
+  const nameOf = (one: Named): string =>
+    one.host === undefined || one.label === processText(one) ? one.label : `${one.label} ${processText(one)}`;
+  return all.map(nameOf).join(", ");
 }

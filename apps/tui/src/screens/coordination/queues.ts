@@ -1,14 +1,23 @@
-/** Queues with their counts and rates, their workers and their dead letters. */
-import { describeQueue, listQueueNames, workSince, type QueueListing } from "@aspenjs/coordination/internal";
+/** Queues with their counts and rates, their workers and their jobs. */
+import type { JobState } from "@aspenjs/coordination";
+import {
+  describeQueue,
+  JOB_STATES,
+  listQueueNames,
+  workSince,
+  type QueueListing,
+} from "@aspenjs/coordination/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
 import { toned, type Line, type Part } from "../../view/line.ts";
 import { shortAge, shortCount } from "../../view/short-text.ts";
 import type { TableColumn } from "../../view/table.ts";
-import type { Page, PageRequest, Row } from "../pages/page.ts";
+import { valuePage, type Page, type PageRequest, type Row } from "../pages/page.ts";
 import { pageBinding, pagesScreen, rowBinding } from "../pages/pages-screen.ts";
 import { DELETE_KEYS } from "../screen.ts";
-import { DEAD_COLUMNS, readDeadRows } from "./dead-letters.ts";
-import { placedPage, startAt, type GivenPrefix, type Place } from "./place.ts";
+import { jobTable } from "./jobs.ts";
+import { namesOf, placedPage, processCells, startAt, type GivenPrefix, type Place } from "./place.ts";
+import { clearAction, queueActions, withQueue, type QueueAddress } from "./queue-actions.ts";
 
 interface Sample {
   readonly queue: QueueListing;
@@ -31,23 +40,38 @@ const QUEUE_COLUMNS: readonly TableColumn[] = [
 ];
 const WORKER_COLUMNS: readonly TableColumn[] = [
   { heading: "LABEL", widthMin: 10 },
-  { heading: "CONCURRENCY", align: "right" },
+  { heading: "HOST", widthMin: 10 },
+  { heading: "PID", align: "right" },
+  { heading: "CONCURRENCY", align: "right", dropOrder: 0 },
   { heading: "DONE", align: "right" },
   { heading: "FAILED", align: "right" },
   { heading: "ID", widthMin: 8, dropOrder: 1 },
 ];
-const NO_DEAD_LETTER = "press Enter on a queue, and select a dead letter";
+const SELECT = "press Enter on a queue, and select";
 
 export const queuesScreen = pagesScreen({
   name: "queues",
   aliases: ["queue", "jobs"],
   title: "Queues",
   start: startAt(queuesPage),
-  opens: "show the queue with its dead letters, then the error and the job of one",
+  opens: "show the jobs of the queue, then one job with its stack",
   bindings: [
+    pageBinding("next", { keys: ["tab"], does: "show the jobs of the next state", hint: "state" }),
+    pageBinding("previous", { keys: ["shift-tab"], does: "show the jobs of the previous state" }),
     pageBinding("workers", { keys: ["o"], does: "show the workers of the queue", hint: "workers" }),
-    rowBinding("retry", { keys: ["r"], does: "add the dead letter to its queue again", hint: "retry" }, NO_DEAD_LETTER),
-    rowBinding("delete", { keys: DELETE_KEYS, does: "delete the dead letter", hint: "delete" }, NO_DEAD_LETTER),
+    rowBinding(
+      "retry",
+      { keys: ["r"], does: "retry the dead job, or wake the delayed one", hint: "retry" },
+      `${SELECT} a dead or delayed job`,
+    ),
+    rowBinding("retryAll", { keys: ["R"], does: "retry all dead jobs of the queue", hint: "all" }, "select a queue"),
+    rowBinding("pause", { keys: ["p"], does: "pause or resume the queue", hint: "pause" }, "select a queue"),
+    rowBinding(
+      "delete",
+      { keys: DELETE_KEYS, does: "cancel the job, or delete the dead one", hint: "delete" },
+      `${SELECT} a job that waits, runs or is dead; C clears a whole state`,
+    ),
+    rowBinding("clear", { keys: ["C"], does: "delete all jobs of the state that is shown" }, `${SELECT} a state`),
   ],
 });
 
@@ -57,11 +81,13 @@ function queuesPage(given: GivenPrefix): Page {
   let known = new Map<string, Samples>();
   const rowOf = (name: string): Row => {
     const samples = known.get(name);
+    const queue = samples?.at(-1)?.queue;
     return {
       id: name,
       text: name,
       cells: samples && queueCells(samples),
-      open: () => queuePage(name, given),
+      open: () => queuePage({ name, given }, samples),
+      ...(queue && queueActions({ name, given }, queue)),
       workers: () => workersPage(name, given),
     };
   };
@@ -99,7 +125,8 @@ function queueCells(samples: Samples): readonly Part[] {
   const { name, waiting, delayed, active, dead, oldestWaitMs, workers } = queue;
   return [
     name,
-    ...[waiting, delayed, active].map(shortCount),
+    ...[waiting, delayed].map(shortCount),
+    queue.isPaused ? toned("warning", `paused ${shortCount(active)}`) : shortCount(active),
     dead === 0 ? "0" : toned("bad", shortCount(dead)),
     rateOf(samples, "completed"),
     rateOf(samples, "failed"),
@@ -108,28 +135,50 @@ function queueCells(samples: Samples): readonly Part[] {
   ];
 }
 
-/** @param after the last dead letter of the page before */
-function queuePage(name: string, given: GivenPrefix, after?: string): Page {
-  let samples: Samples = [];
+/** Without a state, it starts with the dead jobs, or else with the first state that has jobs. */
+function queuePage(address: QueueAddress, earlier: Samples = [], chosen?: JobState, after?: string): Page {
+  const { name, given } = address;
+  let samples = earlier;
+  let shown = chosen;
   return placedPage(`queue ${name}`, given, async (place, request) => {
     samples = await sampled(samples, name, place, request);
-    const next = (last: string): Page => queuePage(name, given, last);
-    const rows = await readDeadRows({ name, prefix: place.prefix, after, next }, request);
-    const actions = { workers: () => workersPage(name, given) };
-    return { kind: "table", head: summary(samples), columns: DEAD_COLUMNS, rows, empty: "no dead letters", actions };
+    const listing = samples.at(-1)?.queue;
+    assert(listing !== undefined, "a reading adds a sample");
+    const state = (shown ??= ["dead" as const, ...JOB_STATES].find((each) => listing[each] > 0) ?? "waiting");
+    const { jobs, next } = await withQueue(address, request, (queue, options) =>
+      queue.list(state, { ...options, limit: limits.jobPageRows, after }),
+    );
+    const table = jobTable(address, state, jobs, request.host.clock.wallMs());
+    const open = (): Page => queuePage(address, samples, state, next);
+    const more =
+      next === undefined ? [] : [{ id: "", text: "", cells: [toned("accent", "Enter: the next page")], open }];
+    const beside = (step: number) => () =>
+      queuePage(address, samples, JOB_STATES.at((JOB_STATES.indexOf(state) + step) % JOB_STATES.length));
+    const actions = {
+      ...queueActions(address, listing),
+      clear: clearAction(address, state),
+      workers: () => workersPage(name, given),
+      next: beside(1),
+      previous: beside(-1),
+    };
+    return { ...table, head: summary(listing, samples, state), rows: [...table.rows, ...more], actions };
   });
 }
 
-function summary(samples: Samples): readonly Line[] {
-  const queue = samples.at(-1)?.queue;
-  if (queue === undefined) return [];
-  const { waiting, delayed, active, dead, oldestWaitMs, workers } = queue;
-  const oldest = oldestWaitMs === undefined ? "" : `; the oldest has waited ${shortAge(oldestWaitMs)}`;
-  const rates = `${rateOf(samples, "completed")} done/s, ${rateOf(samples, "failed")} failed/s`;
-  const labels = workers.map(({ label }) => label).join(", ");
+function summary(queue: QueueListing, samples: Samples, shown: JobState): readonly Line[] {
+  const { oldestWaitMs, workers, isPaused } = queue;
+  const oldest = oldestWaitMs === undefined ? "" : `; oldest ${shortAge(oldestWaitMs)}`;
+  const rates = `${rateOf(samples, "completed")} done/s, ${rateOf(samples, "failed")} failed/s${oldest}`;
   return [
-    [`${waiting} waiting, ${delayed} delayed, ${active} active, ${dead} dead${oldest}`],
-    [`${rates}; ${workers.length} ${workers.length === 1 ? "worker" : "workers"} `, toned("faint", labels)],
+    JOB_STATES.map((state) => {
+      const text = `${shortCount(queue[state])} ${state}`;
+      return state === shown ? { text: `[${text}]`, isSelected: true } : ` ${text} `;
+    }),
+    [
+      toned("warning", isPaused ? "paused; " : ""),
+      `${rates}; ${workers.length} ${workers.length === 1 ? "worker" : "workers"} `,
+      toned("faint", namesOf(workers)),
+    ],
     [],
   ];
 }
@@ -137,11 +186,11 @@ function summary(samples: Samples): readonly Line[] {
 function workersPage(name: string, given: GivenPrefix): Page {
   return placedPage(`workers of ${name}`, given, async ({ store, prefix }, { signal }) => {
     const { workers } = await describeQueue(store, name, { prefix, signal });
-    const rows = workers.map(({ id, label, concurrency, completed, failed }) => ({
-      id,
-      text: `${label} ${id}`,
-      cells: [label, String(concurrency), String(completed), String(failed), id],
-    }));
+    const rows = workers.map((worker) => {
+      const { id, label, concurrency, completed, failed } = worker;
+      const cells = [label, ...processCells(worker), ...[concurrency, completed, failed].map(String), id];
+      return { id, text: `${namesOf([worker])} ${id}`, cells, open: () => valuePage(label, JSON.stringify(worker)) };
+    });
     return { kind: "table", columns: WORKER_COLUMNS, rows, empty: "no workers" };
   });
 }

@@ -4,13 +4,13 @@ import type { Dialog } from "../../state/dialog.ts";
 import type { Line, Part } from "../../view/line.ts";
 import type { TableColumn } from "../../view/table.ts";
 
+export type PageAction = "open" | "workers" | "next" | "previous";
+export type DialogAction = "delete" | "retry" | "retryAll" | "pause" | "clear";
+
 /** What the keys of a screen do with a row. */
-export interface RowActions {
-  readonly open?: (() => Page) | undefined;
-  readonly workers?: () => Page;
-  readonly delete?: () => Dialog;
-  readonly retry?: () => Dialog;
-}
+export type RowActions = { readonly [Name in PageAction]?: (() => Page) | undefined } & {
+  readonly [Name in DialogAction]?: (() => Dialog) | undefined;
+};
 
 export interface Row extends RowActions {
   /** The selection stays on this row when others come and go. */
@@ -37,6 +37,7 @@ export interface ValueContent {
   readonly kind: "value";
   readonly head?: readonly Line[];
   readonly value: Uint8Array;
+  readonly actions?: RowActions;
 }
 
 export type Content = TableContent | ValueContent;

@@ -8,7 +8,6 @@ import { limits } from "../../limits.ts";
 import { LIST_START, moveInList, MOVES } from "../../state/list-position.ts";
 import { editField, EMPTY_FIELD, fieldWith, pasteText, type TextField } from "../../state/text-field.ts";
 import type { Effect, KeyBinding, Screen, ScreenContext, Step } from "../screen.ts";
-import type { Content, Page, RowActions } from "./page.ts";
 import {
   extentOf,
   matchingRows,
@@ -19,6 +18,7 @@ import {
   shownRowsOf,
   type OpenPage,
 } from "./page-view.ts";
+import type { Content, DialogAction, Page, PageAction, RowActions } from "./page.ts";
 
 /** The last page is shown. */
 export type Pages = readonly OpenPage[];
@@ -88,19 +88,20 @@ export function pagesScreen({ start, opens, bindings = [], ...names }: PagesScre
 
 type Label = Pick<KeyBinding<Pages>, "keys" | "does" | "hint">;
 
-/** A key that opens a page of the selected row. */
-export function pageBinding(name: "open" | "workers", label: Label): KeyBinding<Pages> {
+/** A key that opens a page of the selected row. `next` and `previous` replace the page that is shown. */
+export function pageBinding(name: PageAction, label: Label): KeyBinding<Pages> {
   return {
     ...label,
     run: (pages, context) => {
       const page = actionOf(pages, name)?.();
-      return page === undefined ? { state: pages } : read([...pages, openPage(page)], context, true);
+      const below = name === "next" || name === "previous" ? pages.slice(0, -1) : pages;
+      return page === undefined ? { state: pages } : read([...below, openPage(page)], context, true);
     },
   };
 }
 
 /** A key that changes the selected row. @param otherwise says which rows it works on */
-export function rowBinding(name: "delete" | "retry", label: Label, otherwise: string): KeyBinding<Pages> {
+export function rowBinding(name: DialogAction, label: Label, otherwise: string): KeyBinding<Pages> {
   return {
     ...label,
     isWrite: true,
@@ -116,7 +117,7 @@ export function rowBinding(name: "delete" | "retry", label: Label, otherwise: st
 
 function actionOf<Name extends keyof RowActions>(pages: Pages, name: Name): RowActions[Name] | undefined {
   const top = pages.at(-1);
-  if (top?.content?.kind !== "table") return undefined;
+  if (top?.content === undefined) return undefined;
   const row: RowActions | undefined = selectedRowOf(top);
   return row?.[name] ?? top.content.actions?.[name];
 }

@@ -1,16 +1,18 @@
-/** `queue retry` and `queue rm`, which do one thing to each of some jobs. */
+/** The commands that do one thing to each of some jobs. */
 import { AspenError } from "@aspenjs/api";
 import { listJobs } from "@aspenjs/coordination/internal";
 import { formatCount, printable, UsageError } from "@aspenjs/operator/internal";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";
+import type { Report } from "../../../output/report.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
 import { scopedCommand, withScope, type Scope, type ScopeOptions } from "../scope.ts";
-import { deadJobs } from "./list.ts";
+import { deadJobs, jobsIn } from "./list.ts";
 import { queueOf } from "./payload.ts";
 
 const CALLS_AT_ONCE = 64;
+const NOT_LIVE = "it has ended or does not exist";
 
 interface ChangeOptions extends ScopeOptions {
   readonly all?: boolean;
@@ -18,7 +20,7 @@ interface ChangeOptions extends ScopeOptions {
 }
 
 interface Change {
-  readonly verb: "retried" | "removed";
+  readonly verb: "retried" | "removed" | "cancelled" | "woken";
   readonly missing: string;
   readonly all: () => AsyncIterable<{ readonly id: string }>;
   /** `false` if there is no such job. */
@@ -38,6 +40,48 @@ export function queueRetryCommand(): AspenCommand {
         const queue = queueOf(scope, name);
         const apply = (id: string): Promise<boolean> => queue.dead.retry(id);
         return { verb: "retried", missing: "no dead letter has this ID", all: () => deadJobs(queue), apply };
+      }),
+    );
+}
+
+export function queueWakeCommand(): AspenCommand {
+  return scopedCommand("wake")
+    .alias("promote")
+    .summary("make delayed jobs due now")
+    .description("Ends the delay, backoff or snooze of jobs. It exits with 3 if one has ended or is missing.")
+    .argument("<name>", "the queue")
+    .argument("[id...]", 'IDs from "aspen queue ls NAME"')
+    .option("--all", "wake all delayed jobs")
+    .examples("aspen queue wake emails welcome-ada")
+    .run((invocation, name: string, ids: string[], options: ChangeOptions) =>
+      changeJobs(invocation, ids, options, (scope) => {
+        const queue = queueOf(scope, name);
+        return {
+          verb: "woken",
+          missing: NOT_LIVE,
+          all: () => jobsIn(queue, ["delayed"]),
+          apply: (id) => queue.wake(id),
+        };
+      }),
+    );
+}
+
+export function queueCancelCommand(): AspenCommand {
+  return scopedCommand("cancel")
+    .summary("cancel jobs, even if they run")
+    .description(
+      "Cancels jobs, and aborts the signal of those that run. It exits with 3 if one has ended or is missing.",
+    )
+    .argument("<name>", "the queue")
+    .argument("[id...]", 'IDs from "aspen queue ls NAME"')
+    .option("--all", "cancel all jobs that wait, are delayed or run")
+    .examples("aspen queue cancel emails welcome-ada")
+    .run((invocation, name: string, ids: string[], options: ChangeOptions) =>
+      changeJobs(invocation, ids, options, (scope) => {
+        const queue = queueOf(scope, name);
+        // Active jobs come last, so that their workers find nothing else to start.
+        const all = () => jobsIn(queue, ["delayed", "waiting", "active"]);
+        return { verb: "cancelled", missing: NOT_LIVE, all, apply: (id) => queue.cancel(id) };
       }),
     );
 }
@@ -94,7 +138,7 @@ async function changeJobs(
         if (await apply(id)) changed.push(id);
         else if (!isAll) refuse(id, missing);
       } catch (error) {
-        if (!AspenError.isCode(error, "conflict")) throw error;
+        if (!AspenError.isCode(error, "conflict") && !AspenError.isCode(error, "unsupported")) throw error;
         refuse(id, error.message);
       }
     };
@@ -102,12 +146,12 @@ async function changeJobs(
     for (let start = 0; start < ids.length && !interruption.signal.aborted; start += CALLS_AT_ONCE) {
       await Promise.all(ids.slice(start, start + CALLS_AT_ONCE).map(change));
     }
-    await invocation.print({
-      json: { [verb]: changed, refused },
-      table: () => `${verb} ${formatCount(changed.length)} ${changed.length === 1 ? "job" : "jobs"}`,
-      raw: () => `${changed.length}\n`,
-    });
+    await invocation.print({ json: { [verb]: changed, refused }, ...countReport(verb, changed.length) });
     if (interruption.signal.aborted) return EXIT_CODES.failed;
     return refused.length === 0 ? EXIT_CODES.ok : EXIT_CODES.negative;
   });
+}
+
+export function countReport(verb: string, count: number): Omit<Report, "json"> {
+  return { table: () => `${verb} ${formatCount(count)} ${count === 1 ? "job" : "jobs"}`, raw: () => `${count}\n` };
 }

@@ -1,9 +1,11 @@
-import type { DeadJob, Queue } from "@aspenjs/coordination";
-import { listJobs, listQueues, type JobListing, type QueueListing } from "@aspenjs/coordination/internal";
+import type { DeadJob, JobInfo, JobState, Queue } from "@aspenjs/coordination";
+import { JOB_STATES, listJobs, listQueues, type JobListing, type QueueListing } from "@aspenjs/coordination/internal";
 import {
+  cutToWidth,
   decodeText,
   formatCount,
   formatDuration,
+  jobTimeText,
   printable,
   printableValue,
   UsageError,
@@ -12,17 +14,18 @@ import { Option } from "commander";
 import { countParser } from "../../../arguments/arg-parser.ts";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";
 import { limits } from "../../../limits.ts";
-import type { JsonValue, Report } from "../../../output/report.ts";
+import type { JsonValue, Report, TableView } from "../../../output/report.ts";
 import { itemTable, right } from "../../../output/table.ts";
 import { jsonOf } from "../json-text.ts";
 import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
 import { queueOf } from "./payload.ts";
 
-/** The width to which a job is cut unless it is in the last column. */
-const JOB_COLUMNS_MAX = 40;
+/** The width to which a dead job is cut if the output is not a terminal. */
+const JOB_COLUMNS_MAX = 80;
 
 interface ListOptions extends ScopeOptions {
   readonly dead?: boolean;
+  readonly state?: JobState | "all";
   readonly limit: number;
   readonly all?: boolean;
 }
@@ -30,18 +33,24 @@ interface ListOptions extends ScopeOptions {
 export function queueListCommand(): AspenCommand {
   return scopedCommand("ls")
     .alias("list")
-    .summary("list queues, jobs or dead letters")
+    .summary("list queues or jobs")
     .description(
       "Lists the queues with their numbers of jobs. With a name, it lists the jobs of that queue: those that run, those that\n" +
         "wait for their group, and then the others by priority and due time. With -o raw, each line is a name or an ID.",
     )
     .argument("[name]", "the queue")
+    .addOption(stateOption("--state <state>", "list the jobs in this state").conflicts("dead"))
     .option("--dead", "list the jobs that have used up their attempts")
     .option("--limit <n>", "list at most this many jobs", countParser(1), limits.jobsListedDefault)
-    .addOption(new Option("--all", "list all jobs").conflicts("limit"))
-    .examples("aspen queue ls")
+    .addOption(new Option("--all", "list jobs without a limit").conflicts("limit"))
+    .notes(`
+TIME is when a job is due, has started or has ended. Completed and cancelled jobs are kept only if the program sets the
+queue option keep.completed.
+`)
+    .examples("aspen queue ls", "aspen queue ls emails --state all")
     .run(async (invocation, name: string | undefined, options: ListOptions) => {
       if (name === undefined && options.dead === true) throw new UsageError("--dead needs the name of a queue");
+      if (name === undefined && options.state !== undefined) throw new UsageError("--state needs the name of a queue");
       const limit = options.all === true ? Infinity : options.limit;
       const take = async <Item>(items: AsyncIterable<Item>): Promise<[Item[], boolean]> => {
         const taken: Item[] = [];
@@ -55,10 +64,33 @@ export function queueListCommand(): AspenCommand {
       const report = await withScope(invocation, options, async (scope) => {
         if (name === undefined) return queuesReport(await listQueues(scope.store, scope.where));
         if (options.dead === true) return deadReport(...(await take(deadJobs(queueOf(scope, name)))));
+        if (options.state !== undefined) {
+          return stateReport(options.state, ...(await take(jobsIn(queueOf(scope, name), statesOf([options.state])))));
+        }
         return jobsReport(...(await take(listJobs(scope.store, name, scope.where))));
       });
       await invocation.print(report);
     });
+}
+
+export function stateOption(flags: string, description: string): Option {
+  return new Option(flags, description).choices([...JOB_STATES, "all"]);
+}
+
+export function statesOf(chosen: readonly (JobState | "all")[]): readonly JobState[] {
+  return JOB_STATES.filter((state) => chosen.includes(state) || chosen.includes("all"));
+}
+
+export async function* jobsIn(
+  queue: Queue<Uint8Array>,
+  states: readonly JobState[],
+): AsyncGenerator<JobInfo<Uint8Array>, void> {
+  for (const state of states) {
+    for (let page = await queue.list(state); ; page = await queue.list(state, { after: page.next })) {
+      yield* page.jobs;
+      if (page.next === undefined) break;
+    }
+  }
 }
 
 export async function* deadJobs(queue: Queue<Uint8Array>): AsyncGenerator<DeadJob<Uint8Array>, void> {
@@ -87,6 +119,7 @@ function queuesReport(listings: readonly QueueListing[]): Report {
         DEAD: right(({ dead }) => formatCount(dead)),
         WORKERS: right(({ workers }) => workers.length),
         OLDEST: right(({ oldestWaitMs }) => (oldestWaitMs === null ? "-" : formatDuration(oldestWaitMs))),
+        ...(queues.some(({ isPaused }) => isPaused) && { STATE: ({ isPaused }) => (isPaused ? "paused" : "") }),
       }),
     raw: () => queues.map(({ name }) => `${name}\n`).join(""),
   };
@@ -94,7 +127,7 @@ function queuesReport(listings: readonly QueueListing[]): Report {
 
 function jobsReport(jobs: readonly JobListing[], isTruncated: boolean): Report {
   return {
-    ...machineReport(jobs, isTruncated),
+    ...machineReport(jobs.map(jobJson), isTruncated),
     table: (view) =>
       itemTable(jobs, view, {
         ID: ({ id }) => printable(id),
@@ -107,26 +140,51 @@ function jobsReport(jobs: readonly JobListing[], isTruncated: boolean): Report {
   };
 }
 
-function deadReport(jobs: readonly DeadJob<Uint8Array>[], isTruncated: boolean): Report {
-  return {
-    ...machineReport(jobs, isTruncated),
-    table: (view) =>
-      itemTable(jobs, view, {
-        ID: ({ id }) => printable(id),
-        ATTEMPTS: right(({ attempts }) => attempts),
-        FAILED: ({ failedAtMs }) => `${formatDuration(Math.max(0, Date.now() - failedAtMs))} ago`,
-        JOB: ({ job }) => jobCell(job, JOB_COLUMNS_MAX),
-        ERROR: ({ error }) => printable(error),
-      }),
+function stateReport(chosen: JobState | "all", jobs: readonly JobInfo<Uint8Array>[], isTruncated: boolean): Report {
+  const table = (view: TableView): string => {
+    if (chosen === "dead") {
+      return deadTable(
+        jobs.map((job) => ({ ...job, error: job.error?.message ?? "", failedAtMs: job.endedAtMs ?? 0 })),
+        view,
+      );
+    }
+    return itemTable(jobs, view, {
+      ID: ({ id }) => printable(id),
+      ...(chosen === "all" ? { STATE: ({ state }) => state } : { ATTEMPTS: right(({ attempts }) => attempts) }),
+      TIME: (job) => jobTimeText(job, Date.now()),
+      JOB: ({ job }) => jobCell(job, view.widthMax),
+    });
   };
+  return { ...machineReport(jobs.map(infoJson), isTruncated), table };
 }
 
-function machineReport(
-  jobs: readonly (JobListing | DeadJob<Uint8Array>)[],
-  isTruncated: boolean,
-): Omit<Report, "table"> {
-  const lines = jobs.map(({ job, ...rest }) => ({ ...rest, ...jobFields(job) }));
-  return { json: { jobs: lines, isTruncated }, jsonLines: lines, raw: () => jobs.map(({ id }) => `${id}\n`).join("") };
+function deadReport(jobs: readonly DeadJob<Uint8Array>[], isTruncated: boolean): Report {
+  return { ...machineReport(jobs.map(jobJson), isTruncated), table: (view) => deadTable(jobs, view) };
+}
+
+function deadTable(jobs: readonly Omit<DeadJob<Uint8Array>, "reason">[], view: TableView): string {
+  const jobWidth = view.widthMax === undefined ? JOB_COLUMNS_MAX : Math.floor(view.widthMax / 6);
+  return itemTable(jobs, view, {
+    ID: ({ id }) => printable(id),
+    ATTEMPTS: right(({ attempts }) => attempts),
+    FAILED: ({ failedAtMs }) => `${formatDuration(Math.max(0, Date.now() - failedAtMs))} ago`,
+    JOB: ({ job }) => cutToWidth(jobCell(job, jobWidth), jobWidth),
+    ERROR: ({ error }) => printable(error),
+  });
+}
+
+function machineReport(jobs: readonly { readonly id: string }[], isTruncated: boolean): Omit<Report, "table"> {
+  return { json: { jobs, isTruncated }, jsonLines: jobs, raw: () => jobs.map(({ id }) => `${id}\n`).join("") };
+}
+
+/** In every listing, `error` is the message. */
+export function infoJson(info: JobInfo<Uint8Array>): { readonly id: string } {
+  const fields = { ...info, error: info.error?.message, reason: info.error };
+  return jobJson(fields);
+}
+
+function jobJson({ job, ...rest }: Pick<JobListing, "id" | "job">): { readonly id: string } {
+  return { ...rest, ...jobFields(job) };
 }
 
 function jobFields(payload: Uint8Array | undefined): Readonly<Record<string, JsonValue>> {

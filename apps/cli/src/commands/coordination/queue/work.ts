@@ -168,7 +168,8 @@ class CommandWorker {
       .toString()
       .replace(/^\ufffd+/, "")
       .trim();
-    throw new Error(output === "" ? problem : `${problem}: ${output}`);
+    // The stack would be stored with the job, and says nothing about the command.
+    throw Object.assign(new Error(output === "" ? problem : `${problem}: ${output}`), { stack: "" });
   }
 
   /** After `| head`, every other job would fail too. Only a write shows that the reader has gone, by an interruption. */

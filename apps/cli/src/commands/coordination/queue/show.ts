@@ -1,0 +1,83 @@
+import { AspenError } from "@aspenjs/api";
+import { errorText } from "@aspenjs/coordination/internal";
+import {
+  formatCount,
+  jobFacts,
+  printable,
+  printableLines,
+  printableValue,
+  processText,
+} from "@aspenjs/operator/internal";
+import type { AspenCommand } from "../../../invocation/aspen-command.ts";
+import { formatFields, itemTable, right } from "../../../output/table.ts";
+import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
+import { infoJson } from "./list.ts";
+import { queueOf } from "./payload.ts";
+
+export function queueShowCommand(): AspenCommand {
+  return scopedCommand("show")
+    .alias("get")
+    .summary("show one job")
+    .description(
+      "Shows a job with its state, times, data and result, and its last error with stack and causes. With -o raw, it prints\n" +
+        "only the data. It exits with 3 if the job is unknown.",
+    )
+    .argument("<name>", "the queue")
+    .argument("<id>", 'an ID from "aspen queue ls NAME"')
+    .examples("aspen queue show emails welcome-ada")
+    .run(async (invocation, name: string, id: string, options: ScopeOptions) => {
+      const [info, workers] = await withScope(invocation, options, (scope) => {
+        const queue = queueOf(scope, name);
+        return Promise.all([queue.get(id), queue.workers()]);
+      });
+      if (info === undefined) {
+        const advice = "completed and cancelled jobs are kept only with the queue option keep.completed";
+        throw new AspenError("not_found", `the queue "${name}" has no job "${id}"; ${advice}`);
+      }
+      const { job, result, error } = info;
+      await invocation.print({
+        json: infoJson(info),
+        table: ({ style }) => {
+          const facts = [...jobFacts(info, workers, Date.now(), (atMs) => new Date(atMs).toJSON())];
+          facts.push(["job", job === undefined ? "(lost)" : printableValue(job)]);
+          if (result !== undefined) facts.push(["result", JSON.stringify(result)]);
+          const fields = formatFields(
+            facts.map(([label, value]) => [label, printable(value)]),
+            style,
+          );
+          return error === undefined ? fields : `${fields}\n\n${printableLines(errorText(error))}`;
+        },
+        raw: () => {
+          if (job === undefined) throw new AspenError("corrupt", "the data of the job is lost");
+          return job;
+        },
+      });
+    });
+}
+
+export function queueWorkersCommand(): AspenCommand {
+  return scopedCommand("workers")
+    .summary("list the workers of a queue")
+    .description(
+      "Lists the workers of a queue with their host and process ID, and what they have done since their start.",
+    )
+    .argument("<name>", "the queue")
+    .examples("aspen queue workers emails")
+    .run(async (invocation, name: string, options: ScopeOptions) => {
+      const found = await withScope(invocation, options, (scope) => queueOf(scope, name).workers());
+      const workers = found.map((worker) => ({ ...worker }));
+      await invocation.print({
+        json: { workers },
+        jsonLines: workers,
+        table: (view) =>
+          itemTable(workers, view, {
+            PROCESS: (worker) => printable(processText(worker)),
+            CONCURRENCY: right(({ concurrency }) => concurrency),
+            DONE: right(({ completed }) => formatCount(completed)),
+            FAILED: right(({ failed }) => formatCount(failed)),
+            LABEL: ({ label }) => printable(label),
+          }),
+        raw: () => workers.map(({ id }) => `${id}\n`).join(""),
+      });
+    });
+}

@@ -1,0 +1,72 @@
+/** The jobs of one state as a table, and one job as a page. */
+import type { JobInfo, JobState } from "@aspenjs/coordination";
+import { errorText } from "@aspenjs/coordination/internal";
+import { encodeText, jobFacts, jobTimeText, printable } from "@aspenjs/operator/internal";
+import { toned } from "../../view/line.ts";
+import { shortAge } from "../../view/short-text.ts";
+import type { TableColumn } from "../../view/table.ts";
+import { indentedJson } from "../../view/value-lines.ts";
+import type { Page, Row, TableContent } from "../pages/page.ts";
+import { placedPage } from "./place.ts";
+import { jobActions, withQueue, type QueueAddress } from "./queue-actions.ts";
+
+const TIME_HEADINGS: Partial<Record<JobState, string>> = { waiting: "DUE", delayed: "DUE", active: "STARTED" };
+const DETAIL_HEADINGS: Partial<Record<JobState, string>> = { active: "PROGRESS", completed: "RESULT" };
+
+export function jobTable(
+  address: QueueAddress,
+  state: JobState,
+  jobs: readonly JobInfo<string>[],
+  wallMs: number,
+): TableContent {
+  const columns: readonly TableColumn[] = [
+    { heading: "ID", widthMin: 27 },
+    { heading: "TRIES", align: "right", dropOrder: 3 },
+    { heading: TIME_HEADINGS[state] ?? "ENDED", align: "right", dropOrder: 2 },
+    { heading: "JOB", widthMin: 12 },
+    { heading: DETAIL_HEADINGS[state] ?? "ERROR", widthMin: 22, dropOrder: 1 },
+  ];
+  const rows = jobs.map((info): Row => {
+    const { id, job = "(lost)", attempts, error, result, progress } = info;
+    const detail = (state === "active" ? JSON.stringify(progress) : (error?.message ?? JSON.stringify(result))) ?? "";
+    return {
+      id: `${info.endedAtMs} ${id}`,
+      text: `${id} ${job} ${detail}`,
+      cells: [id, String(attempts), jobTimeText(info, wallMs, shortAge), job, detail],
+      open: () => jobPage(address, info),
+      ...jobActions(address, info),
+    };
+  });
+  const advice = state === "completed" || state === "cancelled" ? "; the queue option keep.completed keeps them" : "";
+  return { kind: "table", columns, rows, empty: `no ${state} jobs${advice}` };
+}
+
+/** Follows the job, unless it has ended and a later one has its id. */
+function jobPage(address: QueueAddress, listed: JobInfo<string>): Page {
+  let info = listed;
+  let isFollowed = listed.endedAtMs === undefined;
+  return placedPage(`job of ${address.name}`, address.given, async (_place, request) => {
+    const [latest, workers] = await withQueue(address, request, (queue, options) =>
+      Promise.all([queue.get(listed.id, options), queue.workers(options)]),
+    );
+    isFollowed ||= latest?.endedAtMs === listed.endedAtMs;
+    if (isFollowed) info = latest ?? info;
+    const { job = "(lost)", error, result } = info;
+    const facts = jobFacts(info, workers, request.host.clock.wallMs(), (atMs) => new Date(atMs).toJSON());
+    const sections = [
+      facts.map(([name, value]) => name.padEnd(10) + printable(value)).join("\n"),
+      // The shortest comes first, so that neither a large job nor a long stack hides the other.
+      ...[
+        ...section("JOB", job),
+        ...section("RESULT", JSON.stringify(result)),
+        ...section("ERROR", error && errorText(error)),
+      ].toSorted((left, right) => left.length - right.length),
+    ];
+    const head = latest === undefined ? [[toned("warning", "the job is gone; this was its last known state")]] : [];
+    return { kind: "value", head, value: encodeText(sections.join("\n\n")), actions: jobActions(address, info) };
+  });
+}
+
+function section(heading: string, text: string | undefined): readonly string[] {
+  return text === undefined ? [] : [`${heading}\n${indentedJson(text) ?? text}`];
+}

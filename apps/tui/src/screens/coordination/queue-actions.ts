@@ -1,0 +1,100 @@
+/** The dialogs that change a queue or one of its jobs. */
+import { AspenError } from "@aspenjs/api";
+import { coordinate, type JobInfo, type JobState, type Queue } from "@aspenjs/coordination";
+import type { QueueListing } from "@aspenjs/coordination/internal";
+import { decodeText, formatCount } from "@aspenjs/operator/internal";
+import type { Resources } from "../../cluster/resources.ts";
+import { limits } from "../../limits.ts";
+import type { Dialog, Review } from "../../state/dialog.ts";
+import type { RowActions } from "../pages/page.ts";
+import { placeOf, quoted, type GivenPrefix } from "./place.ts";
+
+export interface QueueAddress {
+  readonly name: string;
+  readonly given: GivenPrefix;
+}
+
+type QueueCall<Result> = (queue: Queue<string>, options: { readonly signal: AbortSignal }) => Promise<Result>;
+
+/** The codec of the queue is not known here, and of a large job only the start is kept. */
+const AS_TEXT = {
+  encode: (job: string): Uint8Array => new TextEncoder().encode(job),
+  decode: (bytes: Uint8Array): string => {
+    if (bytes.byteLength <= limits.previewBytes) return decodeText(bytes) ?? `(${bytes.byteLength} bytes, not text)`;
+    return `(the start of ${bytes.byteLength} bytes)\n${new TextDecoder().decode(bytes.subarray(0, limits.previewBytes))}`;
+  },
+};
+
+export async function withQueue<Result>(
+  { name, given }: QueueAddress,
+  resources: Resources,
+  use: QueueCall<Result>,
+): Promise<Result> {
+  const { store, prefix } = placeOf(resources, given);
+  await using coordination = coordinate(store, { prefix });
+  return await use(coordination.queue(name, { codec: AS_TEXT }), { signal: resources.signal });
+}
+
+function dialogOf(address: QueueAddress, title: string, review: string | QueueCall<Review>, act: QueueCall<string>) {
+  return (): Dialog => ({
+    title,
+    review: (_values, resources) =>
+      typeof review === "string" ? { lines: [review] } : withQueue(address, resources, review),
+    act: async (_values, context) => ({ kind: "done", text: await withQueue(address, context, act) }),
+  });
+}
+
+export function queueActions(address: QueueAddress, { isPaused, dead }: QueueListing): RowActions {
+  const name = quoted(address.name);
+  const pause = isPaused
+    ? `The jobs of ${name} start again.`
+    : `No job of ${name} starts until you resume it. Jobs that run continue.`;
+  const retry = `Adds all dead jobs of ${name} again, with all their attempts. It has ${formatCount(dead)}.`;
+  return {
+    pause: dialogOf(address, isPaused ? "Resume a queue" : "Pause a queue", pause, async (queue, options) => {
+      await queue[isPaused ? "resume" : "pause"](options);
+      return isPaused ? "the queue is resumed" : "the queue is paused; p resumes it";
+    }),
+    retryAll: dialogOf(address, "Retry all dead jobs", retry, async (queue, options) => {
+      const count = await queue.dead.retryAll(options);
+      return `${formatCount(count)} retried${count < dead ? "; a job stays dead while another one has its id" : ""}`;
+    }),
+  };
+}
+
+export function clearAction(address: QueueAddress, state: JobState): () => Dialog {
+  const line = `Deletes all ${state} jobs of ${quoted(address.name)}, also those that a filter hides. This cannot be undone.`;
+  return dialogOf(
+    address,
+    `Clear ${state} jobs`,
+    async (queue, options) => {
+      const count = await queue.count(state, options);
+      return { lines: [line, `It has ${count} now.`], proof: String(count) };
+    },
+    async (queue, options) => `${formatCount(await queue.clear({ states: [state], ...options }))} deleted`,
+  );
+}
+
+export function jobActions(address: QueueAddress, { id, state }: JobInfo): RowActions {
+  const job = `${quoted(id)} of the queue ${quoted(address.name)}`;
+  const action = (verb: string, line: string, done: string, call: QueueCall<boolean>) =>
+    dialogOf(address, `${verb} a job`, line, async (queue, options) => {
+      if (await call(queue, options)) return `the job ${done}`;
+      throw new AspenError("not_found", `the job is no longer ${state}`);
+    });
+  if (state === "completed" || state === "cancelled") return {};
+  if (state === "dead") {
+    const retry = `Adds ${job} again, with all its attempts.`;
+    const remove = `Deletes every dead letter with the id ${job}. This cannot be undone.`;
+    return {
+      retry: action("Retry", retry, "waits again", (queue, options) => queue.dead.retry(id, options)),
+      delete: action("Delete", remove, "is deleted", (queue, options) => queue.dead.remove(id, options)),
+    };
+  }
+  const wake = action("Wake", `Makes ${job} due now.`, "is due", (queue, options) => queue.wake(id, options));
+  const cancel = `Cancels ${job}. If it runs, its signal aborts. This cannot be undone.`;
+  return {
+    retry: state === "delayed" ? wake : undefined,
+    delete: action("Cancel", cancel, "is cancelled", (queue, options) => queue.cancel(id, options)),
+  };
+}
