@@ -86,7 +86,7 @@ function etcdConnection(client: EtcdClient): Connection {
     putAll: (pairs) => client.putAll(pairs),
     has: async (key) => (await client.get(key)) !== undefined,
     scan: async (prefix) => (await client.range(prefix)).length,
-    scanText: async (prefix) => (await client.range(prefix)).map(({ value }) => value.toString()).length,
+    scanText: async (prefix) => (await client.range(prefix)).map((value) => value.toString()).length,
     close: async () => client.close(),
   };
 }
