@@ -43,7 +43,15 @@ export interface SnapshotContents {
 export interface SnapshotReader {
   readonly contents: SnapshotContents;
   /** The entries after a key, as one part of a backup (SPEC.md of `@aspenjs/protocol`). `undefined`: there are none. */
-  entriesAfter(key: string): Promise<{ readonly part: Uint8Array; readonly lastKey: string } | undefined>;
+  entriesAfter(key: string): Promise<
+    | {
+        readonly part: Uint8Array;
+        readonly lastKey: string;
+        /** Frees `part`. @internal */
+        release?(): void;
+      }
+    | undefined
+  >;
   /** All leases with higher ids, by id. Only a backend with an expiry index needs it. */
   leasesAfter?(leaseId: LeaseId, limit: number): Promise<SnapshotContents["leases"]>;
   close(): Promise<void>;

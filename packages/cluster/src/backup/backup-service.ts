@@ -1,6 +1,7 @@
 import { AspenError, type Clock, type Logger, type Transport, type TransportStream } from "@aspenjs/api";
 import { PROTOCOL_IDS, type BackupOmissions } from "@aspenjs/protocol";
 import { BACKUP_STREAM, BACKUP_WORKING, encodeBackupBytes, encodeBackupOmissions } from "@aspenjs/protocol/internal";
+import { freeBytes } from "@aspenjs/runtime/internal";
 import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
 import { backupBytes, type BackupSourceDeps } from "./backup-source.ts";
@@ -84,8 +85,11 @@ async function send(
       }
       if (result.done === true) break;
       for (let at = 0; at < result.value.byteLength; at += limits.streamChunkBytesMax) {
-        await stream.write(encodeBackupBytes(result.value.subarray(at, at + limits.streamChunkBytesMax)));
+        const chunk = encodeBackupBytes(result.value.subarray(at, at + limits.streamChunkBytesMax));
+        await stream.write(chunk);
+        freeBytes(chunk);
       }
+      freeBytes(result.value);
       next = source.next();
     }
   } finally {

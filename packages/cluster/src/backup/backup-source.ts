@@ -203,7 +203,10 @@ async function* entryParts(reader: SnapshotReader, writer: BackupWriter): AsyncG
     next = reader.entriesAfter(page.lastKey);
     // The reader is closed in between if the client leaves.
     next.catch(() => undefined);
-    yield writer.part("entries", page.part);
+    const part = writer.part("entries", page.part);
+    // The reader of another backend may keep its bytes.
+    page.release?.();
+    yield part;
   }
 }
 

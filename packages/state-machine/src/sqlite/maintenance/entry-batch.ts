@@ -1,5 +1,6 @@
 /** Entries for a new state file, in a form that is cheap to send to the thread that inserts them. */
 import type { KeyValueEntry } from "@aspenjs/api";
+import { freeBytes } from "@aspenjs/runtime/internal";
 import { insertEntries } from "../database/entry-writer.ts";
 import { openBuilder } from "../database/open-database.ts";
 import { withDatabase } from "../database/state-files.ts";
@@ -71,5 +72,6 @@ export function insertPacked(path: string, { keys, numbers, values }: PackedEntr
     }
   };
   withDatabase(openBuilder(path), (database) => database.transaction(() => insertEntries(database, entries(), 6))());
+  freeBytes(values);
   return undefined;
 }

@@ -18,7 +18,7 @@ import { utf8ByteLength } from "@aspenjs/api/internal";
 import { blockIn, EXPIRY_LAYOUT, leasesIn } from "@aspenjs/kv-rules/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import { encodeBackupEntries } from "@aspenjs/protocol/internal";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, freeBytes } from "@aspenjs/runtime/internal";
 import type { Database } from "better-sqlite3";
 import { isBackedUp } from "../../snapshots/backed-up-keys.ts";
 import { contentCrc } from "../database/checksums.ts";
@@ -78,14 +78,15 @@ export async function exportState(
   const append = <Name>(bytes: Uint8Array, first: Name | undefined, last: Name | undefined): ExportedPart<Name> => {
     if (Atomics.load(stop, 0) !== 0) throw new FaultError({ code: "closed", message: "the backup was cancelled" });
     writeFileSync(descriptor, bytes);
-    const { byteLength } = bytes;
+    const [byteLength, crc] = [bytes.byteLength, contentCrc(bytes)];
+    freeBytes(bytes);
     offset += byteLength;
     return {
       first: first as Name,
       last: last as Name,
       offset: offset - byteLength,
       byteLength,
-      crc: contentCrc(bytes),
+      crc,
     };
   };
   const counts = { entryCount: 0, keyCount: 0, entryBytes: 0, leaseCount: 0 };

@@ -2,7 +2,7 @@ import { open, rm, type FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, compareKeys, type LeaseId, type SnapshotContents, type SnapshotReader } from "@aspenjs/api";
 import { decodeBackupEntries, encodeBackupEntries } from "@aspenjs/protocol/internal";
-import { firstWhere } from "@aspenjs/runtime/internal";
+import { firstWhere, freeBytes } from "@aspenjs/runtime/internal";
 import { isShortage, PRIVATE_FILE_MODE, shortageError } from "@aspenjs/runtime/internal/fs";
 import { storageFaultError } from "../../storage-fault-error.ts";
 import { contentCrc } from "../database/checksums.ts";
@@ -48,7 +48,7 @@ export class ExportReader implements SnapshotReader {
     const next = entryParts[firstWhere(entryParts, ({ last }) => compareKeys(last, key) > 0)];
     if (next === undefined) return undefined;
     const whole = await this.#read(next);
-    if (compareKeys(next.first, key) > 0) return { part: whole, lastKey: next.last };
+    if (compareKeys(next.first, key) > 0) return { part: whole, lastKey: next.last, release: () => freeBytes(whole) };
     const rest = decodeBackupEntries(whole).filter((entry) => compareKeys(entry.key, key) > 0);
     return { part: encodeBackupEntries(rest), lastKey: next.last };
   }
