@@ -13,7 +13,7 @@ export {
 export { integerOf } from "./entries/integer-value.ts";
 export { assertKeyRange, isKeyInRange, prefixEnd } from "./entries/key-range.ts";
 export { assertUserKey, utf8ByteLength } from "./entries/key.ts";
-export { assertLeaseBinding, assertLeaseId, assertLeaseTtl } from "./leases/lease-validation.ts";
+export { assertLeaseBinding, assertLeaseId, assertLeaseTtl, computedLifetime } from "./leases/lease-validation.ts";
 export { assertLogSubscription } from "./log/log-subscription-validation.ts";
 export {
   requireMember,

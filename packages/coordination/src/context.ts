@@ -49,13 +49,16 @@ export class Context {
   readonly #label: string | undefined;
   readonly #environment: ClientEnvironment;
   readonly #closer = new AbortController();
+  readonly #parent: Context | undefined;
   #unregister: readonly (() => void)[] | undefined;
   #id: string | undefined;
   #idCount = 0;
   #closed: Promise<void> | undefined;
 
-  constructor(store: KeyValueStore, options: CoordinationOptions = {}) {
+  /** @param parent for a namespace of its store: the two share a lease and an id, and only the parent is closed */
+  constructor(store: KeyValueStore, options: CoordinationOptions = {}, parent?: Context) {
     assertArguments(store, options);
+    this.#parent = parent;
     const outer = environmentOf(store);
     this.origin = store;
     this.clock = options.clock ?? outer.clock;
@@ -63,25 +66,28 @@ export class Context {
     this.random = options.random ?? outer.random;
     this.prefix = options.prefix ?? PREFIX_DEFAULT;
     this.#label = options.label;
-    this.#environment = new ContextEnvironment(this, () => this.#closeWithClient());
+    this.#environment = parent ? parent.#environment : new ContextEnvironment(this, () => this.#closeWithClient());
     this.store = setEnvironment(viewOf(store, this.clock, options.clock === undefined), this.#environment);
-    this.session = new Session(this.store, options.ttlMs ?? TTL_MS_DEFAULT, () => this.closing);
+    this.session = parent?.session ?? new Session(this.store, options.ttlMs ?? TTL_MS_DEFAULT, () => this.closing);
   }
 
   /** Aborts with `shutting_down` when `close` begins. */
   get closing(): AbortSignal {
+    if (this.#parent) return this.#parent.closing;
     this.#closeWithClient();
     return this.#closer.signal;
   }
 
   /** Who holds, waits or works. A run on seeded numbers must be repeatable, so it names no process. */
   get owner(): { readonly label: string; readonly host?: string; readonly pid?: number } {
+    if (this.#parent) return this.#parent.owner;
     const isReal = this.random === PLATFORM_RANDOM || this.random.bytes === createSystemRandom().bytes;
     return { label: this.#label ?? this.#ownId(), ...(isReal && thisProcess()) };
   }
 
   /** Text without "/" that no other call, in any process, returns. */
   uniqueId(): string {
+    if (this.#parent) return this.#parent.uniqueId();
     this.#idCount += 1;
     return `${this.#ownId()}-${this.#idCount.toString(36)}`;
   }

@@ -1,5 +1,6 @@
 import type { KeyValueStore } from "@aspenjs/api";
 import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
+import { createNamespace, type Namespace } from "@aspenjs/api/views";
 import { refusalOfOptions } from "./arguments.ts";
 import { Context, type CoordinationOptions } from "./context.ts";
 import { barrier, type Barrier, type BarrierOptions } from "./holds/barrier.ts";
@@ -10,13 +11,22 @@ import { inspectLock, lock, tryLock, withLock, type LockOptions } from "./holds/
 import { semaphore, type Semaphore, type SemaphoreOptions } from "./holds/semaphore.ts";
 import { partitions, type Partitions, type PartitionsOptions } from "./members/partitions.ts";
 import { service, type Service } from "./members/service.ts";
-import { createCounter, createSequence, type Counter, type Sequence, type SequenceOptions } from "./numbers/counter.ts";
+import {
+  createCounter,
+  createSequence,
+  type Counter,
+  type CounterOptions,
+  type Sequence,
+  type SequenceOptions,
+} from "./numbers/counter.ts";
 import { createRateLimit, type RateLimit, type RateLimitOptions } from "./numbers/rate-limit.ts";
 import { createQueue } from "./queue/create-queue.ts";
 import type { Queue, QueueOptions } from "./queue/queue.ts";
 import type { WaitOptions } from "./signals.ts";
+import { createTopic, type Topic, type TopicOptions } from "./topics/topic.ts";
 import { transact } from "./transactions/transact.ts";
 import type { Transaction, TransactOptions } from "./transactions/transaction.ts";
+import { WeakValues } from "./weak-values.ts";
 
 /** The primitives. A client has them as its own methods, and so has the result of {@link coordinate}. */
 export interface Primitives {
@@ -47,11 +57,15 @@ export interface Primitives {
   /** `count` partitions of work, which the live members share. */
   partitions(name: string, options: PartitionsOptions): Partitions;
   /** An integer that many clients change at once. */
+  counter(name: string, options?: CounterOptions): Counter;
+  // Keeps `names.map(aspen.counter)` well typed.
   counter(name: string): Counter;
   /** A source of unique numbers. */
   sequence(name: string, options?: SequenceOptions): Sequence;
   /** A limit on the rate of calls, shared by all clients. */
   rateLimit(name: string, options: RateLimitOptions): RateLimit;
+  /** Publish and subscribe. Messages are JSON unless the options have a codec. */
+  topic<Message = unknown>(name: string, options?: TopicOptions<Message>): Topic<Message>;
   /** A queue of jobs, which are stored as JSON unless the options have a codec. */
   queue<Job = unknown, Result = unknown>(name: string, options?: QueueOptions<Job>): Queue<Job, Result>;
   /**
@@ -61,6 +75,11 @@ export interface Primitives {
    * await aspen.transact(async (tx) => tx.put("copy", (await tx.get("original")) ?? ""));
    */
   transact<Value>(run: (tx: Transaction) => Value | Promise<Value>, options?: TransactOptions): Promise<Value>;
+}
+
+/** A namespace of a client. Its primitives have their keys inside it, and share the client's lease. */
+export interface ClientNamespace extends Namespace, Primitives {
+  namespace(name: string): ClientNamespace;
 }
 
 /** The primitives on one store, with one lease that is granted when it is first needed. */
@@ -86,8 +105,27 @@ export function coordinate(store: KeyValueStore, options?: CoordinationOptions):
 }
 
 /** The primitives as methods for a client, which ends them through the environment of its store. */
-export function clientPrimitives(store: KeyValueStore): Primitives {
-  return primitivesOf(new Context(store));
+export function clientPrimitives(store: KeyValueStore): Primitives & Pick<ClientNamespace, "namespace"> {
+  const context = new Context(store);
+  const primitives = primitivesOf(context);
+  let contexts: WeakValues<Context> | undefined;
+  const extend = (namespace: Namespace): ClientNamespace => {
+    const nested = namespace.namespace.bind(namespace);
+    const methods = namespace as unknown as Record<string, unknown>;
+    let own: Primitives | undefined;
+    for (const name of Object.keys(primitives) as (keyof Primitives)[]) {
+      // On first use, because most namespaces only hold keys.
+      methods[name] = function (this: unknown, ...given: unknown[]): unknown {
+        contexts ??= new WeakValues();
+        own ??= primitivesOf(contexts.get(namespace.prefix, () => new Context(namespace, {}, context)));
+        return Reflect.apply(own[name], this, given) as unknown;
+      };
+    }
+    namespace.namespace = (...given) => extend(nested(...given));
+    return namespace as ClientNamespace;
+  };
+  const namespace = (name: string): ClientNamespace => extend(createNamespace(store, name));
+  return limitArguments({ ...primitives, namespace }, {}, { namespace: 1 });
 }
 
 function primitivesOf(context: Context): Primitives {
@@ -103,9 +141,16 @@ function primitivesOf(context: Context): Primitives {
     barrier: (name, options) => limitArguments(barrier(context, name, options), { arrive: 1 }),
     service: (name) => limitArguments(service(context, name), { register: 3, instances: 1 }),
     partitions: (name, options) => limitArguments(partitions(context, name, options), { run: 2 }),
-    counter: (name) => limitArguments(createCounter(context, name), { add: 2, get: 1, reset: 1 }),
+    counter(name: string, options?: CounterOptions | number) {
+      // A number is the index that `map` passes, or else a mistake.
+      if (typeof options === "number") assertNoSurplus("counter without options", 1, arguments, this);
+      const counter = createCounter(context, name, typeof options === "number" ? undefined : (options ?? undefined));
+      return limitArguments(counter, { add: 2, get: 1, ttl: 1, reset: 1 });
+    },
     sequence: (name, options) => limitArguments(createSequence(context, name, options), { next: 1 }),
-    rateLimit: (name, options) => limitArguments(createRateLimit(context, name, options), { take: 2 }),
+    rateLimit: (name, options) =>
+      limitArguments(createRateLimit(context, name, options), { take: 2, peek: 2, reset: 2 }),
+    topic: (name, options) => createTopic(context, name, options),
     queue: (name, options) => createQueue(context, name, options),
     transact: (run, options) => transact(context, run, options),
   };
@@ -118,7 +163,8 @@ function primitivesOf(context: Context): Primitives {
       barrier: 2,
       service: 1,
       partitions: 2,
-      counter: 1,
+      counter: 2,
+      topic: 2,
       sequence: 2,
       rateLimit: 2,
       queue: 2,

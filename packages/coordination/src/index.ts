@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 export type { CoordinationOptions } from "./context.ts";
-export { coordinate, type Coordination, type Primitives } from "./coordination.ts";
+export { coordinate, type ClientNamespace, type Coordination, type Primitives } from "./coordination.ts";
 export type { Barrier, BarrierOptions } from "./holds/barrier.ts";
 export type { Claimant, Claimants } from "./holds/claimants.ts";
 export type { Election, Leader } from "./holds/election.ts";
@@ -15,7 +15,7 @@ export type { PartitionMember, Partitions, PartitionsOptions } from "./members/p
 export type { Registration, Service } from "./members/service.ts";
 export type { BackgroundOptions } from "./report.ts";
 export type { WaitOptions } from "./signals.ts";
-export type { Counter, CounterBounds, Sequence, SequenceOptions } from "./numbers/counter.ts";
+export type { Counter, CounterBounds, CounterOptions, Sequence, SequenceOptions } from "./numbers/counter.ts";
 export type { RateLimit, RateLimitOptions, RateLimitResult, TakeOptions } from "./numbers/rate-limit.ts";
 export type { JobError, JobInfo, JobPage, JobState, WorkerInfo } from "./queue/job-info.ts";
 export type {
@@ -43,4 +43,5 @@ export type {
   Worker,
   WorkOptions,
 } from "./queue/queue.ts";
+export type { Topic, TopicOptions, TopicSubscription } from "./topics/topic.ts";
 export type { Transaction, TransactionPutOptions, TransactOptions } from "./transactions/transaction.ts";

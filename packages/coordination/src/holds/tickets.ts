@@ -182,23 +182,24 @@ interface Search {
 }
 
 /** The latest search of each lease and prefix. An outage fails many calls, and those that fail during a search share the next. */
-const SEARCHES = new WeakMap<Lease, Map<string, Search>>();
+const SEARCHES = new WeakMap<Context, Map<string, Search>>();
 
 /** Finds out whether a write of unknown outcome has created the ticket. */
 async function findTicket(context: Context, lease: Lease, prefix: string, id: string): Promise<string | undefined> {
-  const searches = SEARCHES.get(lease) ?? new Map<string, Search>();
-  const latest = searches.get(prefix);
+  const searches = SEARCHES.get(context) ?? new Map<string, Search>();
+  const name = `${lease.id}/${prefix}`;
+  const latest = searches.get(name);
   if (latest?.hasStarted === false) return (await latest.found).get(id);
   const found = Promise.allSettled(latest === undefined ? [] : [latest.found]).then(() => {
     search.hasStarted = true;
     return persist(context, lease.signal, () => findTickets(context.store, lease, prefix));
   });
   const search: Search = { hasStarted: false, found };
-  SEARCHES.set(lease, searches.set(prefix, search));
+  SEARCHES.set(context, searches.set(name, search));
   try {
     return (await found).get(id);
   } finally {
-    if (searches.get(prefix) === search) searches.delete(prefix);
+    if (searches.get(name) === search) searches.delete(name);
   }
 }
 

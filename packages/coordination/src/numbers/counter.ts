@@ -1,14 +1,21 @@
-import type { AddResult, AddStep } from "@aspenjs/api";
-import { integerOf } from "@aspenjs/api/internal";
+import type { AddResult, AddStep, TransactionOperation } from "@aspenjs/api";
+import { computedLifetime, integerOf } from "@aspenjs/api/internal";
+import { bytes, withCodec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, textToBytes } from "@aspenjs/runtime/internal";
 import { assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { throwIfAborted, unlessAborted, type WaitOptions } from "../signals.ts";
-import { writeBatched } from "../transactions/write-batcher.ts";
+import { transaction, writeBatched } from "../transactions/write-batcher.ts";
 
 const { MAX_SAFE_INTEGER, MIN_SAFE_INTEGER } = Number;
 const BLOCK_MAX = 1_000_000_000;
+
+/** The options of a counter. */
+export interface CounterOptions {
+  /** The counter ends this long after the `add` that began it, and then starts at 0 again. Default: never. */
+  readonly ttlMs?: number;
+}
 
 /** The range that a counter must stay in. */
 export interface CounterBounds extends WaitOptions {
@@ -23,6 +30,8 @@ export interface Counter {
   /** @returns the new value, or `undefined` if it would be outside of the bounds; then nothing has changed */
   add(amount: number, options: CounterBounds): Promise<number | undefined>;
   get(options?: WaitOptions): Promise<number>;
+  /** The milliseconds until it ends: `Infinity` if it does not expire, `undefined` if it has not begun. */
+  ttl(options?: WaitOptions): Promise<number | undefined>;
   /** Deletes the counter's key, so that it starts at 0 again. */
   reset(options?: WaitOptions): Promise<void>;
 }
@@ -38,18 +47,37 @@ export interface Sequence {
   next(options?: WaitOptions): Promise<number>;
 }
 
-export async function addTo(context: Context, step: Omit<AddStep, "kind">, signal?: AbortSignal): Promise<AddResult> {
-  const [result] = await writeBatched(context, [{ kind: "add", ...step }], signal);
+/** With `ttlMs`, a key that the step creates gets that lifetime. */
+export async function addTo(
+  context: Context,
+  { ttlMs, ...step }: Omit<AddStep, "kind"> & { readonly ttlMs?: number | undefined },
+  signal?: AbortSignal,
+): Promise<AddResult> {
+  const { key, amount, min = amount, max = amount } = step;
+  const before: TransactionOperation[] = [];
+  if (ttlMs !== undefined && amount >= min && amount <= max) {
+    const isAbsent = { key, target: "version", operator: "=", number: 0 } as const;
+    before.push(transaction([{ kind: "set", key, value: textToBytes("0"), ttlMs }], [isAbsent]));
+  }
+  const result = (await writeBatched(context, [...before, { kind: "add", ...step }], signal)).at(-1);
   assert(result?.kind === "add", "a step has a result of its kind");
   return result;
 }
 
-export function createCounter(context: Context, name: string): Counter {
+export async function resetNumber(context: Context, key: string, options: WaitOptions | undefined): Promise<void> {
+  assertOptions(options, ["signal"]);
+  const range = { kind: "range", start: key, end: `${key}\u0000` } as const;
+  await writeBatched(context, [{ kind: "deleteRange", range }], options?.signal);
+}
+
+export function createCounter(context: Context, name: string, counterOptions?: CounterOptions): Counter {
   const key = `${context.prefixOf("counter", name)}value`;
+  assertOptions(counterOptions, ["ttlMs"]);
+  const { ttlMs } = computedLifetime(counterOptions?.ttlMs ?? Infinity);
   const add = async (amount = 1, options: CounterBounds = {}): Promise<number | undefined> => {
     assertInteger("the amount", amount, MIN_SAFE_INTEGER, MAX_SAFE_INTEGER);
     assertOptions(options, ["min", "max", "signal"]);
-    const { signal, ...bounds } = options;
+    const { signal, ...bounds } = { ...options, ttlMs };
     const { isAdded, number } = await addTo(context, { key, amount, ...bounds }, signal);
     return isAdded ? number : undefined;
   };
@@ -62,14 +90,8 @@ export function createCounter(context: Context, name: string): Counter {
       if (number !== undefined) return number;
       throw new AspenError("unsupported", "the counter's key does not hold an integer", { details: { key } });
     },
-    reset: async (options) => {
-      assertOptions(options, ["signal"]);
-      await writeBatched(
-        context,
-        [{ kind: "deleteRange", range: { kind: "range", start: key, end: `${key}\u0000` } }],
-        options?.signal,
-      );
-    },
+    ttl: (options) => withCodec(context.store, bytes()).ttl(key, options),
+    reset: (options) => resetNumber(context, key, options),
   };
 }
 

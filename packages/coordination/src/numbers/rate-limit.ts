@@ -4,7 +4,7 @@ import { assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { escapeName } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
-import { addTo } from "./counter.ts";
+import { addTo, resetNumber } from "./counter.ts";
 
 /** More than a cluster answers. */
 const CALLS_PER_MS_MAX = 100;
@@ -36,6 +36,10 @@ export interface RateLimitResult {
 export interface RateLimit {
   /** Counts a call for the key, such as a user; without one, all calls count together. A refused call costs nothing. */
   take(key?: string, options?: TakeOptions | number): Promise<RateLimitResult>;
+  /** Whether `take` would allow the call now. It counts nothing. */
+  peek(key?: string, options?: TakeOptions | number): Promise<RateLimitResult>;
+  /** Fills the bucket of the key, as after a successful sign-in. */
+  reset(key?: string, options?: WaitOptions): Promise<void>;
 }
 
 export interface Buckets {
@@ -70,20 +74,29 @@ export function bucketsOf(prefix: string, rate: RateLimitOptions): Buckets {
 
 export function createRateLimit(context: Context, name: string, rate: RateLimitOptions): RateLimit {
   const { buckets, burst, max, timeUsOf, callsIn } = bucketsOf(context.prefixOf("rate-limit", name), rate);
-  return {
-    take: async (key, given = {}) => {
+  const bucketOf = (key: string | undefined): string =>
+    buckets + (key === undefined ? "all" : `keys/${key === "" ? "" : escapeName("the key", key)}`);
+  const ask =
+    (isTaken: boolean): RateLimit["take"] =>
+    async (key, given = {}) => {
       const options = typeof given === "number" ? { cost: given } : given;
       assertOptions(options, ["cost", "signal"]);
       const { cost = 1, signal } = options;
       assertInteger("the cost", cost, 1, burst);
-      const bucket = buckets + (key === undefined ? "all" : `keys/${key === "" ? "" : escapeName("the key", key)}`);
       const amount = timeUsOf(cost);
-      const { isAdded, number } = await addTo(context, { key: bucket, amount, max, isDraining: true }, signal);
+      // A step that is refused tells how full the bucket is by the cluster's time, which no read does.
+      const step = { key: bucketOf(key), amount, max: isTaken ? max : 0, isDraining: true };
+      const { isAdded, number } = await addTo(context, step, signal);
+      const ok = isAdded || number + amount <= max;
       return {
-        ok: isAdded,
+        ok,
         remaining: Math.max(0, Math.min(burst, callsIn(max - number))),
-        retryAfterMs: isAdded ? 0 : Math.ceil((number + amount - max) / 1_000),
+        retryAfterMs: ok ? 0 : Math.ceil((number + amount - max) / 1_000),
       };
-    },
+    };
+  return {
+    take: ask(true),
+    peek: ask(false),
+    reset: async (key, options) => resetNumber(context, bucketOf(key), options),
   };
 }

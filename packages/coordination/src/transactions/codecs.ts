@@ -26,7 +26,8 @@ export function decodeWith<Value>(codec: Codec<Value>, bytes: Uint8Array, detail
     return codec.decode(bytes);
   } catch (cause) {
     const message = cause instanceof AspenError ? cause.message : "the value cannot be read";
-    throw new AspenError("unsupported", message, { details, cause });
+    const where = "key" in details ? ` (key ${JSON.stringify(details["key"])})` : "";
+    throw new AspenError("unsupported", message + where, { details, cause });
   }
 }
 

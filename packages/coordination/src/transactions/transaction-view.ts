@@ -1,4 +1,4 @@
-import { epochMsOf, limitArguments } from "@aspenjs/api/internal";
+import { computedLifetime, epochMsOf, limitArguments } from "@aspenjs/api/internal";
 import { json, namespacePrefix, text, type Codec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOptions } from "../arguments.ts";
@@ -54,7 +54,8 @@ class TransactionView<Value> implements Transaction<Value> {
 
   put(key: string, value: Value, options: TransactionPutOptions = {}): void {
     assertOptions(options, ["ttlMs", "expiresAt", "lease", "keepLifetime"]);
-    const { lease, ...binding } = options;
+    const { lease, ttlMs, ...rest } = options;
+    const binding = { ...(ttlMs === undefined ? {} : computedLifetime(ttlMs)), ...rest };
     if (binding.expiresAt !== undefined) binding.expiresAt = epochMsOf("expiresAt", binding.expiresAt);
     if (lease !== undefined) assertInteger("the id of the lease", lease?.id, 1, MAX_SAFE_INTEGER);
     // A copy, because the caller may use its buffer again before the commit.

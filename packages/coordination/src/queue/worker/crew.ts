@@ -5,11 +5,12 @@ import type { WorkerLease } from "./worker-lease.ts";
 /** In leases: how long a suspect in its last attempt keeps the other suspects waiting. */
 const LAST_TRIAL_TTLS = 60;
 const TIMER_MS_MAX = 2 ** 31 - 1;
-const CREWS = new WeakMap<Context, Crew>();
+/** By session, which the namespaces of a client share. */
+const CREWS = new WeakMap<Context["session"], Crew>();
 
 export function crewOf(context: Context): Crew {
-  const crew = CREWS.get(context) ?? new Crew(context);
-  CREWS.set(context, crew);
+  const crew = CREWS.get(context.session) ?? new Crew(context);
+  CREWS.set(context.session, crew);
   return crew;
 }
 
