@@ -10,13 +10,13 @@ import type {
   SqlStore,
   StateCheck,
 } from "@aspenjs/api";
-import type { Lease, LeaseOptions, Namespace, ScanAllRequest, TextStore } from "@aspenjs/api/views";
-import type { Primitives } from "@aspenjs/coordination";
+import type { Lease, LeaseOptions, ScanAllRequest, TextStore } from "@aspenjs/api/views";
+import type { ClientNamespace, Primitives } from "@aspenjs/coordination";
 import type { SecretRotationStatus } from "@aspenjs/protocol";
 import type { BackupOptions } from "./backup/remote-backup.ts";
 import type { BlobClient } from "./blobs/blob-client.ts";
-import type { DocumentClient } from "./documents/document-client.ts";
 import type { IssueTicketOptions, RotateSecretOptions } from "./calls/request-validation.ts";
+import type { DocumentClient } from "./documents/document-client.ts";
 
 /** A cluster, as far as the client's ticket allows. `get`, `put` and the other short forms have text values. */
 export interface AspenClient extends Primitives, TextStore, AsyncDisposable {
@@ -32,8 +32,8 @@ export interface AspenClient extends Primitives, TextStore, AsyncDisposable {
   readonly log: ReplicatedLog;
   readonly cluster: ClusterController;
   readonly clusterId: string;
-  /** The keys that start with `name/`, as a store of their own. @throws AspenError `invalid_request` */
-  namespace(name: string): Namespace;
+  /** The keys that start with `name/`, as a store of their own with its own primitives. @throws AspenError `invalid_request` */
+  namespace(name: string): ClientNamespace;
   /** All entries of a scan. Each page is read when the program needs it, and has the deadline to itself. */
   scanAll(request: ScanAllRequest, options?: CallOptions): AsyncGenerator<KeyValueEntry, void, void>;
   /** A lease that renews itself until it is revoked or lost, or the client is closed. */

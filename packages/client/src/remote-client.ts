@@ -14,16 +14,7 @@ import {
   type StateCheck,
 } from "@aspenjs/api";
 import { ClientEnvironment, limitArguments, setEnvironment, TextCalls } from "@aspenjs/api/internal";
-import {
-  createNamespace,
-  openLease,
-  scanAll,
-  type Lease,
-  type LeaseOptions,
-  type Namespace,
-  type ScanAllRequest,
-} from "@aspenjs/api/views";
-import type { Primitives } from "@aspenjs/coordination";
+import { openLease, scanAll, type Lease, type LeaseOptions, type ScanAllRequest } from "@aspenjs/api/views";
 import { clientPrimitives } from "@aspenjs/coordination/internal";
 import { encodeClientCall, PROTOCOL_IDS, type SecretRotationStatus } from "@aspenjs/protocol";
 import type { AspenClient } from "./aspen-client.ts";
@@ -80,8 +71,8 @@ export interface RemoteClientParts {
   readonly ownsTransport: boolean;
 }
 
-/** The constructor below assigns the primitives, so that a new one needs no code here. */
-const CallsAndPrimitives = TextCalls as abstract new () => TextCalls & Primitives;
+/** The constructor below assigns the primitives and `namespace`, so that a new one needs no code here. */
+const CallsAndPrimitives = TextCalls as abstract new () => TextCalls & ReturnType<typeof clientPrimitives>;
 
 export class RemoteClient extends CallsAndPrimitives implements AspenClient {
   static {
@@ -99,7 +90,7 @@ export class RemoteClient extends CallsAndPrimitives implements AspenClient {
         backup: 2,
         lease: 1,
       },
-      { namespace: 1, scanAll: 2 },
+      { scanAll: 2 },
     );
   }
 
@@ -214,10 +205,6 @@ export class RemoteClient extends CallsAndPrimitives implements AspenClient {
   async *#backupBytes(options: BackupOptions | undefined): AsyncGenerator<Uint8Array, void> {
     CLIENT_SIGNATURES.backup(options);
     yield* readRemoteBackup(this.#parts.streams, options ?? {});
-  }
-
-  namespace(name: string): Namespace {
-    return createNamespace(this.store, name);
   }
 
   protected keyValueStore(): RemoteKeyValueStore {

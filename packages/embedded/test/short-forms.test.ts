@@ -57,6 +57,7 @@ test("touch gives, changes and removes a lifetime, and leaves the other keys of 
 test.each([
   ["put", (aspen, options) => aspen.put("a", "new", options)],
   ["compareAndSwap", (aspen, options) => aspen.compareAndSwap("a", "old", "new", options)],
+  ["tx.put", (aspen, options) => aspen.transact((tx) => tx.put("a", "new", options))],
   ["update", (aspen, options) => aspen.update("a", () => "new", options)],
 ])("%s takes computed lifetimes", async (_name, write) => {
   await using aspen = await openMemory();
@@ -75,5 +76,43 @@ test("the error about one value of many names its key", async () => {
   await using aspen = await openMemory();
   await Promise.all([aspen.put("a", "1"), aspen.put("b", "{")]);
   await expect(aspen.json().scan()).rejects.toThrow('key "b"');
+  await expect(aspen.transact((tx) => tx.json().scan())).rejects.toThrow('key "b"');
   await expect(aspen.json().getMany(["a", "b"])).rejects.toThrow('key "b"');
+});
+
+test("a counter expires as a whole, counted from the first call that changed it", async () => {
+  await using aspen = await openMemory();
+  const hits = aspen.counter("hits", { ttlMs: 59_999.5 });
+  expect([await hits.add(-1, { min: 0 }), await hits.ttl()]).toEqual([undefined, undefined]);
+  expect(await Promise.all([hits.add(), hits.add(), hits.add(2)])).toEqual([1, 2, 4]);
+  await aspen.clock.advance(40_000);
+  expect([await hits.add(), await hits.ttl()]).toEqual([5, 20_000]);
+  await aspen.clock.advance(20_000);
+  expect([await aspen.count(), await hits.add(), await hits.ttl()]).toEqual([0, 1, 60_000]);
+});
+
+test("a rate limit can be looked at and reset", async () => {
+  await using aspen = await openMemory();
+  const logins = aspen.rateLimit("logins", { limit: 2, perMs: 60_000 });
+  expect([await logins.peek("ada"), await aspen.count()]).toEqual([{ ok: true, remaining: 2, retryAfterMs: 0 }, 0]);
+  await Promise.all([logins.take("ada", 2), logins.take("adam", 2)]);
+  expect(await logins.peek("ada")).toEqual({ ok: false, remaining: 0, retryAfterMs: 30_000 });
+  await Promise.all([logins.reset("ada"), logins.reset("ada")]);
+  expect([(await logins.take("ada", 2)).ok, (await logins.take("adam")).ok]).toEqual([true, false]);
+});
+
+test("the primitives of namespaces stay inside them, share one lease, and end with the client", async () => {
+  await using admin = await openMemory();
+  const client = await admin.connect({ ticket: await admin.issueTicket({ access: "write", keyPrefixes: ["team/"] }) });
+  const holds = await Promise.all(["a", "b"].map((name) => client.namespace("team").namespace(name).lock("x")));
+  expect(await admin.namespace("team/a").tryLock("x")).toBeUndefined();
+  expect(new Set((await admin.scan()).map(({ leaseId }) => leaseId)).size).toBe(1);
+  const queue = client.namespace("team/a").queue("q");
+  await client.namespace("team/a").transact((tx) => tx.enqueue(queue, "job"));
+  const worker = queue.work((job, { tx }) => tx.put("done", job));
+  await queue.untilEmpty();
+  await client.close();
+  await worker.closed;
+  expect(holds.map(({ signal }) => signal.aborted)).toEqual([true, true]);
+  expect(await admin.scan()).toMatchObject([{ key: "team/a/done", value: "job" }]);
 });
