@@ -73,6 +73,7 @@ describe("a job", () => {
       cause: { errors: [{ code: "ECONNREFUSED" }] },
     };
     expect(await queue.dead.list()).toMatchObject([{ attempts: 1, reason }]);
+    expect(result.error.cause.stack).not.toContain("attempt.ts");
     expect(result.error).toMatchObject({ code: "conflict", details: { state: "dead" }, cause: reason });
   });
 

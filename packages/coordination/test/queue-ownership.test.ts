@@ -62,6 +62,15 @@ describe("an outcome counts until another worker has taken the job (QS2)", () =>
   });
 });
 
+test.each([false, true])("a worker closes cleanly before it has started, cut off: %s", async (isCutOff) => {
+  const { world, client, queue } = setUp();
+  if (isCutOff) client.cutOff();
+  const worker = queue.work(hang);
+  if (isCutOff) await world.advance(100);
+  await world.settle(Promise.all([worker.close(), worker.closed]));
+  await world.expectClean();
+});
+
 test("handlers start in separate turns, also those of different queues", async () => {
   const { world, client } = setUp();
   const events = [];

@@ -49,6 +49,15 @@ test("FS6: a new worker empties a full queue, with groups, retries, dead letters
   expect([await queue.counts(), [...errors]]).toMatchObject([{ waiting: 0, dead: 10 }, ["Error: no"]]);
 });
 
+test("FS6: failing jobs do not stall the queue when their errors have used up the room", async () => {
+  const options = { attempts: 2, backoff: { delayMs: 1 } };
+  const aspen = await fullStore((first) => first.queue("jobs", options).addMany(Array(100).fill(0)));
+  const queue = aspen.queue("jobs");
+  queue.work(() => Promise.reject(new Error(JOB)), { concurrency: 16, onError: () => undefined });
+  await queue.untilEmpty({ signal: AbortSignal.timeout(50000) }).catch(String);
+  expect(await queue.counts()).toMatchObject({ active: 0, waiting: 0, dead: 100 });
+});
+
 test("FS6: a clean-up takes a lock, and shrinks and deletes values", async () => {
   const aspen = await fullStore(async (first) => {
     await first.put("large", JOB.repeat(200));

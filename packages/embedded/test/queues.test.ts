@@ -158,3 +158,45 @@ test("a large job whose content is lost is dead, and frees its id and its group 
   ]);
   expect(await queueKeys(aspen)).toEqual(Array(4).fill("dead"));
 });
+
+test("a mirror and a worker report the limit on watches", async () => {
+  await using aspen = await openMemory();
+  await Promise.all(Array.from({ length: 1_000 }, () => aspen.store.watch({ filter: { kind: "key", key: "a" } })));
+  const stopped = new Promise((_, onError) => void aspen.mirror("config/", { onError }).catch(onError));
+  await expect(stopped).rejects.toThrow("at most 1000 watches");
+  await expect(aspen.queue("q").work(String, { onError: () => undefined }).closed).rejects.toThrow(
+    "at most 1000 watches",
+  );
+});
+
+test("a worker, a wait for a result, a lock and a mirror report an expired ticket", async () => {
+  await using admin = await openMemory();
+  await using aspen = await admin.connect({ ticket: await admin.issueTicket({ access: "write", ttlMs: 60_000 }) });
+  const queue = aspen.queue("q");
+  const { id } = await queue.add(1, { delayMs: HOUR_MS });
+  const errors = [];
+  const onError = (error) => void errors.push(error.message);
+  queue.work(String, { onError: () => undefined }).closed.catch(onError);
+  queue.result(id).catch(onError);
+  await aspen.mirror("config/", { onError });
+  const { signal } = await aspen.lock("a");
+  signal.addEventListener("abort", () => onError(signal.reason));
+  await admin.clock.advance(120_000);
+  await expect.poll(() => errors, { timeout: 10_000 }).toEqual(Array(4).fill(expect.stringContaining("expired")));
+});
+
+test("a large job stores a large step and result, and its worker names its process", async () => {
+  await using aspen = await openMemory();
+  const queue = aspen.queue("q", { keep: { completed: { count: 1 } } });
+  const { id } = await queue.add(LARGE);
+  let [runs, steps] = [0, 0];
+  queue.work(async (job, { step, snooze }) => {
+    const copy = await step("copy", () => (steps++, job));
+    return runs++ === 0 ? snooze(0) : copy;
+  });
+  expect([(await queue.result(id)) === LARGE, steps, await queue.workers()]).toMatchObject([
+    true,
+    1,
+    [{ pid: process.pid }],
+  ]);
+});

@@ -11,7 +11,7 @@ import type { AddedJob, AddOptions } from "./job-options.ts";
 import { generatedId } from "./queue-keys.ts";
 import { JOB_OPTIONS, QueueParts, setParts, type NewJob } from "./queue-parts.ts";
 import type { AsJson, Queue, QueueOptions, WorkOptions } from "./queue.ts";
-import { createSchedules } from "./schedules/schedules.ts";
+import { definitionOf } from "./schedules/definition.ts";
 import { startWorker } from "./worker/worker.ts";
 import type * as OnDemand from "./on-demand.ts";
 
@@ -54,7 +54,12 @@ export function createQueue<Job, Result>(
     resume: onDemand((code) => code.resumeQueue),
     isPaused: onDemand((code) => code.isPaused),
     untilEmpty: onDemand((code) => code.untilEmpty),
-    ...createSchedules(parts),
+    schedule: async (id, options, job) => {
+      const definition = definitionOf(parts, id, options, job);
+      await (await loadQueue(context.closing, options.signal)).addSchedule(parts, id, definition, options.signal);
+    },
+    unschedule: onDemand((code) => code.removeSchedule),
+    schedules: onDemand((code) => code.listSchedules),
   };
   setParts(queue, parts);
   limitArguments(queue.dead, { list: 1, retry: 2, retryAll: 1, remove: 2 });

@@ -4,4 +4,6 @@ export { listDead, removeDead, retryAllDead, retryDead } from "./jobs/dead-lette
 export { awaitResult, countOne, getJob, isPaused, listState, listWorkers, untilEmpty } from "./jobs/inspection.ts";
 export { buryIfLost } from "./jobs/lost-jobs.ts";
 export { countJobs } from "./queue-counts.ts";
+export { releaseScheduler, useScheduler } from "./schedules/scheduler.ts";
+export { addSchedule, listSchedules, removeSchedule } from "./schedules/schedules.ts";
 export { Shift } from "./worker/shift.ts";

@@ -4,6 +4,7 @@ import type { JobError } from "./job-info.ts";
 const MESSAGE_LENGTH_MAX = 2_000;
 /** For all texts of an error together. A full cluster lets a failed job grow by 8 KiB. */
 const REASON_LENGTH_MAX = 5_000;
+const WORKER_FRAMES = /\n.*#runJobHandler[^]*/;
 const ERRORS_MAX = 10;
 
 /** A handler may throw anything. */
@@ -50,6 +51,7 @@ export function reasonOf(thrown: unknown): JobError {
       // A long message must not push the frames out. Inner errors keep only their first frames.
       const lines = stack
         ?.replace(error.message, () => plain.message.slice(0, 200))
+        .replace(WORKER_FRAMES, "")
         .split("\n", error === thrown ? 50 : 4);
       const place = lines && { stack: cut(lines.join("\n")) };
       const [cause] = inner(error.cause);

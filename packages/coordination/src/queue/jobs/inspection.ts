@@ -37,9 +37,16 @@ export async function getJob<Job, Result>(
   const live = await findLive(queue, id, options);
   if (live === undefined) {
     const ended = await findEnded(queue, id, options);
-    return ended && describe(queue, ended, ended.state, options);
+    if (ended !== undefined) return describe(queue, ended, ended.state, options);
+    return (await isBack(queue, id, options)) ? getJob(queue, id, options) : undefined;
   }
   return describe(queue, live, stateOf(queue, live), options);
+}
+
+/** `dead.retry` may have revived the job between the two searches. */
+async function isBack(queue: Subject, id: string, options?: WaitOptions): Promise<boolean> {
+  if ((await lastUnder(queue, queue.keys.idPrefix(id), options)) === undefined) return false;
+  return (await searchJob(queue, id, options)).missing === undefined;
 }
 
 async function describe<Job, Result>(
@@ -81,6 +88,7 @@ export async function awaitResult<Result>(queue: AnyQueue, id: string, options?:
     },
   });
   if (ended === undefined) {
+    if (await isBack(queue, id, options)) return awaitResult(queue, id, options);
     throw new AspenError(
       "not_found",
       "the job is unknown or was not kept; results need the queue option keep.completed",

@@ -1,107 +1,66 @@
 import { loadCron } from "#platform/cron";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { assertOneOf, assertOptions, wholeMs } from "../../arguments.ts";
+import { assertOptions } from "../../arguments.ts";
 import { escapeName, unescapeName } from "../../names.ts";
+import type { WaitOptions } from "../../signals.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { wholeEntry } from "../../whole-entry.ts";
 import { warnOf } from "../problems.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { AnyQueue, QueueParts } from "../queue-parts.ts";
-import type { IntervalOptions, Queue, Schedule, ScheduleOptions } from "../queue.ts";
-import { storedValue, type Stored } from "../stored-job.ts";
-import { assertCronTexts, isAhead, occurrencesOf } from "./occurrences.ts";
+import type { Schedule } from "../queue.ts";
+import { storedValue } from "../stored-job.ts";
+import type { Definition } from "./definition.ts";
+import { isAhead, occurrencesOf } from "./occurrences.ts";
 import { releaseScheduler, useScheduler } from "./scheduler.ts";
-import { scheduleOf, type ScheduleHeader } from "./stored-schedule.ts";
+import { scheduleOf } from "./stored-schedule.ts";
 
-const OPTIONS = [
-  "cron",
-  "everyMs",
-  "overlap",
-  "timeZone",
-  "missed",
-  "priority",
-  "group",
-  "attempts",
-  "backoff",
-  "signal",
-];
-/** Every worker keeps all schedules of its queue in memory. */
-const JOB_BYTES_MAX = 32 * 1_024;
-
-export function createSchedules<Job>(
-  parts: QueueParts<Job>,
-): Pick<Queue<Job>, "schedule" | "unschedule" | "schedules"> {
-  const { context, keys, name } = parts;
-  const keyOf = (id: string): string => keys.schedules + escapeName("the id of a schedule", id);
-  return {
-    schedule: async (id, options, job) => {
-      await define(parts, keyOf(id), definitionOf(parts, id, options, job), options.signal);
-      useScheduler(parts, id, (error) => warnOf(name, "a schedule has stopped", error));
-    },
-    unschedule: async (id, options) => {
-      assertOptions(options, ["signal"]);
-      const { deletedCount } = await context.store.write({ kind: "delete", key: keyOf(id) }, options);
-      await releaseScheduler(parts, id);
-      return deletedCount > 0;
-    },
-    schedules: async (options) => {
-      assertOptions(options, ["signal"]);
-      const schedules: Schedule[] = [];
-      for await (const listed of scanAll(context.store, { range: prefixRange(keys.schedules) }, options)) {
-        const entry = await wholeEntry(context.store, listed, options);
-        if (entry === undefined) continue;
-        const { key, value } = entry;
-        const header = scheduleOf(value)?.header;
-        if (header === undefined) {
-          throw new AspenError("unsupported", `the key "${key}" does not hold a schedule; delete it`, {
-            details: { key },
-          });
-        }
-        const id = unescapeName(key.slice(keys.schedules.length));
-        const { cron, timeZone, everyMs } = header;
-        schedules.push({
-          id,
-          cron,
-          timeZone,
-          ...(everyMs !== undefined && { everyMs }),
-          nextAtMs: header.next ?? undefined,
-        });
-      }
-      return schedules;
-    },
-  };
+function keyOf({ keys }: AnyQueue, id: string): string {
+  return keys.schedules + escapeName("the id of a schedule", id);
 }
 
-type Definition = Stored<Omit<ScheduleHeader, "next" | "last">>;
-
-/** A copy of the arguments, so that the caller may change them while the call waits. */
-function definitionOf<Job>(
+export async function addSchedule<Job>(
   parts: QueueParts<Job>,
   id: string,
-  options: Partial<ScheduleOptions & IntervalOptions>,
-  job: Job,
-): Definition {
-  assertOptions(options, OPTIONS);
-  const { cron = "", everyMs: givenMs, timeZone = "UTC", overlap = true, ...others } = options ?? {};
-  const { missed = overlap && givenMs === undefined ? "all" : "last", ...jobOptions } = others;
-  const everyMs = givenMs === undefined ? undefined : wholeMs("everyMs", givenMs, 1);
-  if (everyMs === undefined) assertCronTexts(cron, timeZone);
-  else if (cron !== "" || timeZone !== "UTC") {
-    throw new AspenError("invalid_request", "everyMs excludes cron and timeZone");
-  }
-  assertOneOf("missed", missed, ["all", "last", "skip"]);
-  assertOneOf("overlap", overlap, [true, false]);
-  const times = everyMs === undefined ? { cron } : { cron: `@every ${everyMs}ms`, everyMs };
-  return {
-    header: {
-      ...times,
+  definition: Definition,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  await define(parts, keyOf(parts, id), definition, signal);
+  useScheduler(parts, id, (error) => warnOf(parts.name, "a schedule has stopped", error));
+}
+
+export async function removeSchedule(parts: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
+  assertOptions(options, ["signal"]);
+  const { deletedCount } = await parts.context.store.write({ kind: "delete", key: keyOf(parts, id) }, options);
+  await releaseScheduler(parts, id);
+  return deletedCount > 0;
+}
+
+export async function listSchedules({ context, keys }: AnyQueue, options?: WaitOptions): Promise<Schedule[]> {
+  assertOptions(options, ["signal"]);
+  const schedules: Schedule[] = [];
+  for await (const listed of scanAll(context.store, { range: prefixRange(keys.schedules) }, options)) {
+    const entry = await wholeEntry(context.store, listed, options);
+    if (entry === undefined) continue;
+    const { key, value } = entry;
+    const header = scheduleOf(value)?.header;
+    if (header === undefined) {
+      throw new AspenError("unsupported", `the key "${key}" does not hold a schedule; delete it`, {
+        details: { key },
+      });
+    }
+    const id = unescapeName(key.slice(keys.schedules.length));
+    const { cron, timeZone, everyMs } = header;
+    schedules.push({
+      id,
+      cron,
       timeZone,
-      missed,
-      job: parts.settingsOf(overlap ? jobOptions : { ...jobOptions, id: `schedule:${id}` }),
-    },
-    payload: new Uint8Array(parts.payloadOf(job, JOB_BYTES_MAX)),
-  };
+      ...(everyMs !== undefined && { everyMs }),
+      nextAtMs: header.next ?? undefined,
+    });
+  }
+  return schedules;
 }
 
 async function define(

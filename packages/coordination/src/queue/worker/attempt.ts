@@ -231,11 +231,12 @@ export class Attempt<Job> {
       // QA2
       else if (host.runningIds.has(this.id)) {
         this.#end(snoozed(this.#queue, this.#claim, { delayMs: OVERLAP_DELAY_MS }));
-      } else this.#run().catch(host.fail);
+      } else this.#runJobHandler().catch(host.fail);
     });
   }
 
-  async #run(): Promise<void> {
+  /** `reasonOf` cuts stacks at this name. */
+  async #runJobHandler(): Promise<void> {
     const { parts, crew, runningIds } = this.#host;
     const { queue, handler } = parts;
     const { id, number: attempt } = this;
@@ -274,10 +275,16 @@ export class Attempt<Job> {
   }
 
   #complete(result: unknown, draft: Draft | undefined, changes: readonly TransactionOperation[]): void {
-    const outcome = completed(this.#host.parts, this.#claim, result, this.#host.logTimeMs);
+    const { parts } = this.#host;
+    const { keys } = this.#queue;
+    const steps = [...keys.finish(this.key, this.job.header), ...keys.dropData(this.#origin)];
+    const isNeeded = (parts.hooks.onComplete ?? retentionOf(this.#queue, this.job.header, "completed")) !== undefined;
+    const outcome: Outcome = isNeeded
+      ? completed(parts, this.#claim, { steps, result }, this.#host.logTimeMs)
+      : { kind: "done", steps };
     if (draft === undefined) return this.#end(outcome);
     // The job ends first, so that the handler can add the next one with the same id.
-    const commit = (steps: Outcome["steps"]) => [transaction([...steps, ...changes], draft.compares)];
+    const commit = (own: Outcome["steps"]) => [transaction([...own, ...changes], draft.compares)];
     this.#end({
       ...outcome,
       kind: "committed",

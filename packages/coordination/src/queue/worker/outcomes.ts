@@ -31,19 +31,16 @@ export interface Claim extends StoredJob {
   readonly number: number;
 }
 
+/** Adds the finished job, for hooks and for retention, to the steps that end it. */
 export function completed<Job>(
-  { queue, hooks, report }: WorkerParts<Job>,
+  { queue, report }: WorkerParts<Job>,
   claim: Claim,
-  result: unknown,
+  { steps, result }: Pick<Outcome, "steps"> & { readonly result: unknown },
   logTimeMs: number,
 ): Outcome {
-  const { keys, context } = queue;
-  const steps = [...keys.finish(claim.key, claim.header), ...keys.dropData(claim.header.origin)];
-  const isKept = retentionOf(queue, claim.header, "completed") !== undefined;
-  if (!isKept && hooks.onComplete === undefined) return { kind: "done", steps };
   const change = { id: claim.id, used: claim.number, error: undefined, reason: undefined, result };
-  const job = changedJob(claim, context.clock.wallMs(), change);
-  if (!isKept) return { kind: "done", steps, job };
+  const job = changedJob(claim, queue.context.clock.wallMs(), change);
+  if (retentionOf(queue, claim.header, "completed") === undefined) return { kind: "done", steps, job };
   let kept = job;
   try {
     if (result !== undefined && JSON_CODEC.encode(result).byteLength > JOB_BYTES_MAX) {
@@ -71,7 +68,8 @@ export function failed(queue: AnyQueue, claim: Claim, error: unknown, isDead: bo
     return {
       kind: "dead",
       steps,
-      leanSteps: [moveOne(key, keys.deadPrefix(id) + stampIn(key)), ...keys.finish(key, header)],
+      // The move replaces the deletion, for which a full cluster would count on free space.
+      leanSteps: [moveOne(key, keys.deadPrefix(id) + stampIn(key)), ...keys.finish(key, header).slice(1)],
       job,
       error,
     };

@@ -35,7 +35,7 @@ const OWN_ITEMS = 5;
 const FULL_REPORT_INTERVAL_MS = 60_000;
 const CLAIM_MAX = 1_000;
 /** How long an outcome waits for handlers that are about to start, and may end at once. */
-const GATHER_MS = 10;
+const GATHER_MS = 25;
 /** Jobs that wait in the worker for their retry, because the cluster is full. */
 const PARKED_MAX = 10_000;
 

@@ -9,7 +9,6 @@ import { AnySignal, onAbort, settledWithin } from "../../signals.ts";
 import { asError, warnOf } from "../problems.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import type { JobContext, Worker, WorkOptions } from "../queue.ts";
-import { releaseScheduler, useScheduler } from "../schedules/scheduler.ts";
 import type { Hooks, WorkerParts } from "./worker-parts.ts";
 
 const CONCURRENCY_MAX = 10_000;
@@ -120,16 +119,24 @@ class QueueWorker<Job> implements Worker {
     const { queue, report } = this.#parts;
     const stopping = this.#stopping.signal;
     const signals = { stopping, abandoning: this.#abandoning.signal, ending: this.#ending.signal };
-    useScheduler(queue, this, report);
     try {
-      const { Shift } = await persistLoading(queue.context, stopping, report, loadQueue);
-      await new Shift(this.#parts, signals).run();
+      const { Shift, useScheduler, releaseScheduler } = await persistLoading(
+        queue.context,
+        stopping,
+        report,
+        loadQueue,
+      );
+      useScheduler(queue, this, report);
+      try {
+        await new Shift(this.#parts, signals).run();
+      } finally {
+        await releaseScheduler(queue, this);
+      }
     } catch (error) {
       if (!queue.context.closing.aborted && error !== stopping.reason) {
         this.#failure = { error };
         report(error);
       }
     }
-    await releaseScheduler(queue, this);
   }
 }

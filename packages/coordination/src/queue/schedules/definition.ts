@@ -1,0 +1,53 @@
+import { AspenError } from "@aspenjs/runtime";
+import { assertOneOf, assertOptions, wholeMs } from "../../arguments.ts";
+import type { QueueParts } from "../queue-parts.ts";
+import type { IntervalOptions, ScheduleOptions } from "../queue.ts";
+import type { Stored } from "../stored-job.ts";
+import { assertCronTexts } from "./occurrences.ts";
+import type { ScheduleHeader } from "./stored-schedule.ts";
+
+const OPTIONS = [
+  "cron",
+  "everyMs",
+  "overlap",
+  "timeZone",
+  "missed",
+  "priority",
+  "group",
+  "attempts",
+  "backoff",
+  "signal",
+];
+/** Every worker keeps all schedules of its queue in memory. */
+const JOB_BYTES_MAX = 32 * 1_024;
+
+export type Definition = Stored<Omit<ScheduleHeader, "next" | "last">>;
+
+/** A copy of the arguments, so that the caller may change them while the call waits. */
+export function definitionOf<Job>(
+  parts: QueueParts<Job>,
+  id: string,
+  options: Partial<ScheduleOptions & IntervalOptions>,
+  job: Job,
+): Definition {
+  assertOptions(options, OPTIONS);
+  const { cron = "", everyMs: givenMs, timeZone = "UTC", overlap = true, ...others } = options ?? {};
+  const { missed = overlap && givenMs === undefined ? "all" : "last", ...jobOptions } = others;
+  const everyMs = givenMs === undefined ? undefined : wholeMs("everyMs", givenMs, 1);
+  if (everyMs === undefined) assertCronTexts(cron, timeZone);
+  else if (cron !== "" || timeZone !== "UTC") {
+    throw new AspenError("invalid_request", "everyMs excludes cron and timeZone");
+  }
+  assertOneOf("missed", missed, ["all", "last", "skip"]);
+  assertOneOf("overlap", overlap, [true, false]);
+  const times = everyMs === undefined ? { cron } : { cron: `@every ${everyMs}ms`, everyMs };
+  return {
+    header: {
+      ...times,
+      timeZone,
+      missed,
+      job: parts.settingsOf(overlap ? jobOptions : { ...jobOptions, id: `schedule:${id}` }),
+    },
+    payload: new Uint8Array(parts.payloadOf(job, JOB_BYTES_MAX)),
+  };
+}
