@@ -1,4 +1,4 @@
-import { thisProcess } from "@aspenjs/runtime/internal";
+import { SYSTEM_RANDOMS, thisProcess } from "@aspenjs/runtime/internal";
 import type { KeyValueStore } from "@aspenjs/api";
 import {
   askingWrite,
@@ -12,7 +12,6 @@ import {
   withDurations,
 } from "@aspenjs/api/internal";
 import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
-import { createSystemRandom } from "@aspenjs/runtime/system";
 import { assertOptions } from "./arguments.ts";
 import { escapeName, PREFIX_DEFAULT } from "./names.ts";
 import { Session } from "./session.ts";
@@ -81,7 +80,7 @@ export class Context {
   /** Who holds, waits or works. A run on seeded numbers must be repeatable, so it names no process. */
   get owner(): { readonly label: string; readonly host?: string; readonly pid?: number } {
     if (this.#parent) return this.#parent.owner;
-    const isReal = this.random === PLATFORM_RANDOM || this.random.bytes === createSystemRandom().bytes;
+    const isReal = this.random === PLATFORM_RANDOM || SYSTEM_RANDOMS.has(this.random);
     return { label: this.#label ?? this.#ownId(), ...(isReal && thisProcess()) };
   }
 

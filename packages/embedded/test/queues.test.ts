@@ -162,7 +162,7 @@ test("a large job whose content is lost is dead, and frees its id and its group 
 test("a mirror and a worker report the limit on watches", async () => {
   await using aspen = await openMemory();
   await Promise.all(Array.from({ length: 1_000 }, () => aspen.store.watch({ filter: { kind: "key", key: "a" } })));
-  const stopped = new Promise((_, onError) => void aspen.mirror("config/", { onError }).catch(onError));
+  const stopped = new Promise((_resolve, reject) => void aspen.mirror("config/", { onError: reject }).catch(reject));
   await expect(stopped).rejects.toThrow("at most 1000 watches");
   await expect(aspen.queue("q").work(String, { onError: () => undefined }).closed).rejects.toThrow(
     "at most 1000 watches",

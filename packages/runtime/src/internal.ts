@@ -29,4 +29,4 @@ export { afterInputIfLate, DeadlineTimer } from "./timers/deadline-timer.ts";
 export { sleep } from "./timers/sleep.ts";
 export { Ticker } from "./timers/ticker.ts";
 export { TimerQueue } from "./timers/timer-queue.ts";
-export { thisProcess } from "./process.ts";
+export { SYSTEM_RANDOMS, thisProcess } from "./process.ts";

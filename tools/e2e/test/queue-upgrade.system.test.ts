@@ -29,10 +29,10 @@ test("workers of the last release and of this one share a queue, on a node of th
   const go = Promise.withResolvers<void>();
   const firstIds = [old, queue].map(
     (each) =>
-      new Promise<string>((onStart) => {
+      new Promise<string>((resolve) => {
         each.work(
           async (job, { id, attempt, tx }) => {
-            onStart(id);
+            resolve(id);
             await go.promise;
             if (attempt === 1) throw new Error("once");
             tx.add(`done/${job}`, 1);

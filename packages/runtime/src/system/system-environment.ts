@@ -2,6 +2,7 @@ import { randomBelow, randomBytes } from "#platform/crypto";
 import { defer, nowMs, setTimer } from "#platform/time";
 import type { Clock } from "../ports/clock.ts";
 import type { Random } from "../ports/random.ts";
+import { SYSTEM_RANDOMS } from "../process.ts";
 
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
@@ -21,5 +22,7 @@ export function createSystemClock(): Clock {
 
 /** Cryptographically secure random numbers. */
 export function createSystemRandom(): Random {
-  return { below: randomBelow, bytes: randomBytes };
+  const random = { below: randomBelow, bytes: randomBytes };
+  SYSTEM_RANDOMS.add(random);
+  return random;
 }

@@ -56,7 +56,7 @@ export class Attempt<Job> {
   readonly place: string;
   /** As it is stored. It has no content while a large job is being read. */
   job: StoredJob;
-  /** Of its key. */
+  /** The highest version that this worker may have given its key. */
   version: number;
   /** Set once the attempt has ended. */
   outcome: Outcome | undefined;

@@ -61,8 +61,10 @@ async function takingBack<Job>(
 ): Promise<TransactionOperation[]> {
   const { key, place, version, job } = attempt;
   const entry = await lastUnder(queue, place, options);
-  if (entry?.version !== version + 1) return [];
+  if (entry === undefined || entry.version === 1 || entry.version > version + 1) return [];
   const { mark, used } = (await foundAt(queue, entry, options)).header;
   if (mark !== job.header.mark || used !== job.header.used) return [];
+  // The lease may end again before the next scan shows whether this move has taken effect.
+  attempt.version = entry.version + 1;
   return [transaction([moveOne(place, key)], [isUnchanged(place, entry.modRevision)])];
 }
