@@ -101,7 +101,7 @@ test.skipIf(TMUX_PROBLEM !== undefined)(`hostile keys and values are shown escap
   await terminal.shows(/line\\nbreak\\ttab/);
   await terminal.shows(/漢字かな/);
   const { lines } = terminal;
-  const separators = lines.slice(3, -1).map((line) => Array.from(line.slice(0, line.indexOf("│"))));
+  const separators = lines.slice(4, -1).map((line) => Array.from(line.slice(0, line.indexOf("│"))));
   // tmux counts columns itself: the wide characters have two.
   const wide = (characters: readonly string[]) =>
     characters.filter((character) => /[\u3000-\u9fff]|\p{Emoji_Presentation}/u.test(character)).length;

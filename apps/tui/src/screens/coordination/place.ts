@@ -77,6 +77,6 @@ export function processCells({ host = "-", pid }: Named): readonly string[] {
 /** A label that names the process already is not repeated. */
 export function namesOf(all: readonly Named[]): string {
   const nameOf = (one: Named): string =>
-    one.host === undefined || one.label === processText(one) ? one.label : `${one.label} ${processText(one)}`;
+    one.host === undefined || one.label === processText(one) ? one.label : `${processText(one)} ${one.label}`;
   return all.map(nameOf).join(", ");
 }
