@@ -5,7 +5,8 @@ import { ofThisShard } from "./tools/test-runner/shards.ts";
 import { filesOfTier } from "./tools/test-runner/tiers.ts";
 
 // Tests run on the TypeScript sources: the source condition of every workspace package wins over its build.
-const conditions = ["@aspenjs/source", "node", "import", "default"];
+// Node.js gets these too, so with "import" among them, `require` in a dependency would load ES modules.
+const conditions = ["@aspenjs/source", "node", "default"];
 
 /** For suites that start the programs of `apps`. */
 const globalSetup = ["bundle-programs.ts", "run-directory.ts"].map((name) =>
