@@ -24,6 +24,7 @@ const layers = {
   blobs: ["api", "codec"],
   // blobs: see the rule documents-hash-values-in-pages-alone
   "docs-crdt": ["api", "blobs", "codec", "protocol"],
+  adapters: ["api", "coordination"],
   // Layer 3
   client: ["api", "blobs", "codec", "coordination", "protocol", "transport"],
   connect: ["api", "client", "transport"],

@@ -2,10 +2,16 @@ packages:
   - packages/*
   - apps/*
   - tools/*
+  - examples/express
   - examples/notes
 catalog:
   fast-check: 4.10.2
   hash-wasm: 4.13.0
+# Keyv's suite runs in the Vitest of this repository, and does not import the other two.
+overrides:
+  "@keyv/test-suite>@vitest/coverage-v8": "-"
+  "@keyv/test-suite>sqlite3": "-"
+  "@keyv/test-suite>vitest": "-"
 nodeVersion: 24.21.0
 verifyDepsBeforeRun: install
 pmOnFail: ignore

@@ -28,10 +28,11 @@ export async function bundleLibrary(
   scriptTexts: string,
   output: string,
 ): Promise<void> {
+  const { dependencies = {}, peerDependencies = {} } = readManifest(ROOT_DIRECTORY);
   const options = {
     ...BUNDLE_OPTIONS,
     ...COMPACT,
-    external: [...INSTALLED_PACKAGES, "yjs"],
+    external: [...INSTALLED_PACKAGES, ...Object.keys(peerDependencies), "yjs"],
     outdir: output,
     format: "esm",
     splitting: true,
@@ -53,7 +54,6 @@ export async function bundleLibrary(
     ),
   ]);
   const metafiles = [library, ...scripts].map(({ metafile }) => metafile);
-  const { dependencies = {} } = readManifest(ROOT_DIRECTORY);
   const problems = metafiles.flatMap((metafile) => bundleProblems(metafile, Object.keys(dependencies)));
   if (problems.length > 0) throw new Error(`the library cannot be bundled:\n${problems.join("\n")}`);
   mkdirSync(output, { recursive: true });

@@ -144,7 +144,7 @@ const TYPES = `
   // @ts-expect-error
   scanAll(1);`;
 
-/** The chunks, in both formats, offer what the files for bundlers do. Yjs is for the user to install. */
+/** The chunks, in both formats, offer what the files for bundlers do. Yjs and the optional peers are for the user to install. */
 const ENTRY_POINTS = `
   import assert from "node:assert/strict";
   import { globSync } from "node:fs";
@@ -153,7 +153,7 @@ const ENTRY_POINTS = `
   const folder = "../node_modules/aspen/dist/exports/";
   const names = globSync("**/*.js", { cwd: folder }).map((file) => file.slice(0, -3));
   assert(names.includes("api/views"));
-  for (const name of names.filter((name) => !name.endsWith("yjs"))) {
+  for (const name of names.filter((name) => !/(yjs|bull-board|express-session|socket-io)$/.test(name))) {
     const expected = Object.keys(await import(folder + name + ".js"));
     const imported = await import("aspen/" + name);
     assert.deepEqual(Object.keys(imported), expected, name);

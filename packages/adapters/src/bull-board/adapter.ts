@@ -1,0 +1,157 @@
+import { PLATFORM_CLOCK } from "@aspenjs/api/internal";
+import type { JobInfo, JobState, Queue } from "@aspenjs/coordination";
+import { AspenError } from "@aspenjs/runtime";
+import { BaseAdapter } from "@bull-board/api/dist/queueAdapters/base.js";
+import type {
+  AppJobScheduler,
+  JobCleanStatus,
+  JobCounts,
+  JobStatus,
+  QueueAdapterOptions,
+  QueueJob,
+  QueueJobOptions,
+  Status,
+} from "@bull-board/api/typings/app";
+import { mapInSteps } from "../items.ts";
+import { boardJob, JOB_STATUSES, refuse, statesOf } from "./board-job.ts";
+
+const PAGE_JOBS_MAX = 1_000;
+
+/**
+ * Shows one queue in bull-board. The options are those of bull-board's own adapters, such as `readOnlyMode`.
+ * @example
+ * createBullBoard({ queues: [new AspenAdapter(aspen.queue("mail"))], serverAdapter });
+ */
+export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
+  readonly #queue: Queue<unknown>;
+
+  constructor(queue: Queue<Job, Result>, options: Partial<QueueAdapterOptions> = {}) {
+    // For "bullmq", the board would load that library to look for flows.
+    super("bull", { ...options, allowCompletedRetries: false });
+    if (typeof queue?.list !== "function") {
+      throw new AspenError("invalid_request", 'the first argument must be a queue, such as aspen.queue("mail")');
+    }
+    this.#queue = queue;
+  }
+
+  getName(): string {
+    return this.prefix + this.#queue.name;
+  }
+
+  getStatuses(): Status[] {
+    return ["latest", ...JOB_STATUSES];
+  }
+
+  getJobStatuses(): JobStatus[] {
+    return [...JOB_STATUSES];
+  }
+
+  async getJobCounts(): Promise<JobCounts> {
+    const counts = JOB_STATUSES.map(async (status) => {
+      const parts = await Promise.all(statesOf(status).map((state) => this.#queue.count(state)));
+      return [status, parts.reduce((sum, count) => sum + count)];
+    });
+    return Object.fromEntries(await Promise.all(counts)) as JobCounts;
+  }
+
+  async getJobs(statuses: JobStatus[], start = 0, end = Infinity): Promise<QueueJob[]> {
+    const lists = statuses.map(async (status) => {
+      const jobs: QueueJob[] = [];
+      let position = 0;
+      for await (const info of this.#list(statesOf(status), end + 1)) {
+        if (position++ >= start) jobs.push(boardJob(this.#queue, info));
+        if (position > end) break;
+      }
+      return jobs;
+    });
+    return (await Promise.all(lists)).flat();
+  }
+
+  async getJob(id: string): Promise<QueueJob | undefined> {
+    const info = await this.#queue.get(id);
+    return info && boardJob(this.#queue, info);
+  }
+
+  async addJob(
+    _name: string,
+    job: unknown,
+    options: QueueJobOptions & { jobId?: string; group?: { id: string } } = {},
+  ): Promise<QueueJob> {
+    const { delay = 0, jobId, group, ...others } = options;
+    // `add` refuses the options that it lacks.
+    const { id } = await this.#queue.add(job, {
+      ...others,
+      delayMs: delay,
+      ...(jobId && { id: jobId }),
+      ...(group && { group: group.id }),
+    });
+    // A worker may have finished it already.
+    const finished = { id, job, state: "completed", priority: 0, attempts: 1, addedAtMs: PLATFORM_CLOCK.wallMs() };
+    return (await this.getJob(id)) ?? boardJob(this.#queue, finished as JobInfo<unknown, unknown>);
+  }
+
+  async clean(status: JobCleanStatus): Promise<void> {
+    await this.#queue.clear({ states: statesOf(status === "wait" ? "waiting" : status) });
+  }
+
+  async empty(): Promise<void> {
+    await this.#queue.clear();
+  }
+
+  async promoteAll(): Promise<void> {
+    // All ids first, or a job that fails and is delayed again would be found again.
+    const ids: string[] = [];
+    for await (const { id } of this.#list(["delayed"], PAGE_JOBS_MAX)) ids.push(id);
+    await mapInSteps(ids, (id) => this.#queue.wake(id));
+  }
+
+  isPaused(): Promise<boolean> {
+    return this.#queue.isPaused();
+  }
+
+  pause(): Promise<void> {
+    return this.#queue.pause();
+  }
+
+  resume(): Promise<void> {
+    return this.#queue.resume();
+  }
+
+  async getJobSchedulers(): Promise<Omit<AppJobScheduler, "queueName">[]> {
+    return (await this.#queue.schedules()).map(({ id, cron, everyMs, timeZone, nextAtMs }) => ({
+      id,
+      name: this.#queue.name,
+      next: nextAtMs,
+      ...(everyMs === undefined ? { pattern: cron, tz: timeZone } : { every: everyMs }),
+    }));
+  }
+
+  async getJobSchedulersCount(): Promise<number> {
+    return (await this.#queue.schedules()).length;
+  }
+
+  removeJobScheduler(id: string): Promise<boolean> {
+    return this.#queue.unschedule(id);
+  }
+
+  readonly getJobLogs = async (): Promise<string[]> => [];
+  readonly getRedisInfo = async (): Promise<null> => null;
+  readonly getGlobalConcurrency = async (): Promise<null> => null;
+  readonly getMetrics = (): Promise<never> => refuse("show a history of metrics");
+  readonly obliterate = (): Promise<never> => refuse("obliterate a queue here; call queue.clear({ states })");
+  readonly updateJobScheduler = (): Promise<never> => refuse("change a schedule here; call queue.schedule");
+  readonly runJobSchedulerNow = (): Promise<never> => refuse("run a schedule early; add a job instead");
+  readonly setGlobalConcurrency = (): Promise<never> =>
+    refuse("limit the concurrency of all workers; set that of each");
+
+  async *#list(states: readonly JobState[], wanted: number): AsyncGenerator<JobInfo<unknown, unknown>, void> {
+    for (const state of states) {
+      let after: string | undefined;
+      do {
+        const page = await this.#queue.list(state, { limit: Math.min(wanted, PAGE_JOBS_MAX), after });
+        yield* page.jobs;
+        after = page.next;
+      } while (after !== undefined);
+    }
+  }
+}

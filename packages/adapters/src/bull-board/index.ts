@@ -1,0 +1,5 @@
+/**
+ * Shows queues in bull-board.
+ * @packageDocumentation
+ */
+export { AspenAdapter } from "./adapter.ts";

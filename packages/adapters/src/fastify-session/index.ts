@@ -1,0 +1,7 @@
+/**
+ * A store for `@fastify/session`.
+ * @packageDocumentation
+ */
+export type { AdapterClient, AdapterOptions } from "../client.ts";
+export type { SessionStoreOptions } from "../sessions.ts";
+export { AspenStore } from "./store.ts";

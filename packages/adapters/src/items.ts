@@ -1,0 +1,111 @@
+/**
+ * Values under names of any length and content. A name that cannot be a key is replaced by its start and its hash, and is stored
+ * as a line of JSON before the value, so that listings still have it.
+ */
+import { createHash } from "node:crypto";
+import { limits, type KeyValuePair } from "@aspenjs/api";
+import { scanAll, type Namespace, type TypedStore } from "@aspenjs/api/views";
+
+/** Also fits the name of a primitive, in which a slash counts three times. */
+const PLAIN_BYTES_MAX = 230;
+const HASHED = /#[\da-f]{64}$/;
+const UNFIT = /[\0\p{Surrogate}]/u;
+/** Well below the number of calls that a client lets wait. */
+const CALLS_AT_A_TIME = 500;
+
+function startOf(name: string): string {
+  return name.slice(0, 150).split(UNFIT, 1).join("");
+}
+
+export function keyOf(name: string): string {
+  if (name !== "" && Buffer.byteLength(name) <= PLAIN_BYTES_MAX && !UNFIT.test(name) && !HASHED.test(name)) return name;
+  return `${startOf(name)}#${createHash("sha256").update(name, "utf16le").digest("hex")}`;
+}
+
+export function pairOf(name: string, content: string | Uint8Array): KeyValuePair {
+  const [key, value] = [keyOf(name), Buffer.from(content)];
+  return { key, value: key === name ? value : Buffer.concat([Buffer.from(`${JSON.stringify(name)}\n`), value]) };
+}
+
+export function itemOf({ key, value }: KeyValuePair): { readonly name: string; readonly content: Buffer } {
+  const whole = Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+  const end = isHashed(key) ? whole.indexOf("\n") : -1;
+  return {
+    name: end < 0 ? key : (JSON.parse(whole.toString("utf8", 0, end)) as string),
+    content: whole.subarray(end + 1),
+  };
+}
+
+export function isHashed(key: string): boolean {
+  return HASHED.test(key);
+}
+
+export async function mapInSteps<Item, Result>(
+  items: readonly Item[],
+  call: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  for (let at = 0; at < items.length; at += CALLS_AT_A_TIME) {
+    results.push(...(await Promise.all(items.slice(at, at + CALLS_AT_A_TIME).map((item) => call(item)))));
+  }
+  return results;
+}
+
+export class Items {
+  readonly #values: TypedStore<Uint8Array>;
+
+  constructor(namespace: Namespace) {
+    this.#values = namespace.bytes();
+  }
+
+  async get(name: string): Promise<Buffer | undefined> {
+    const key = keyOf(name);
+    const value = await this.#values.get(key);
+    return value && itemOf({ key, value }).content;
+  }
+
+  async getMany(names: readonly string[]): Promise<(Buffer | undefined)[]> {
+    const keys = names.map(keyOf);
+    const values = await this.#values.getMany(keys);
+    return keys.map((key, at) => values[at] && itemOf({ key, value: values[at] }).content);
+  }
+
+  has(name: string): Promise<boolean> {
+    return this.#values.has(keyOf(name));
+  }
+
+  /** A lifetime that is over deletes the item, and one beyond ten years counts as none. */
+  async put(name: string, content: string | Uint8Array, ttlMs: number): Promise<void> {
+    const { key, value } = pairOf(name, content);
+    if (ttlMs <= 0) await this.#values.delete(key);
+    else await this.#values.put(key, value, { ttlMs: ttlMs > limits.leaseTtlMsMax ? Infinity : ttlMs });
+  }
+
+  delete(name: string): Promise<boolean> {
+    return this.#values.delete(keyOf(name));
+  }
+
+  async clear(prefix = ""): Promise<void> {
+    if (startOf(prefix) === prefix) await this.#values.deletePrefix(prefix, { all: true });
+    else await mapInSteps(await this.names(prefix), (name) => this.delete(name));
+  }
+
+  async names(prefix = ""): Promise<string[]> {
+    const range = { kind: "prefix", prefix: startOf(prefix) } as const;
+    const keys: string[] = [];
+    for await (const { key } of scanAll(this.#values.store, { range, keysOnly: true })) keys.push(key);
+    const names = await mapInSteps(keys, async (key) => {
+      if (!isHashed(key)) return key;
+      const value = await this.#values.get(key);
+      return value && itemOf({ key, value }).name;
+    });
+    return names.filter((name): name is string => name?.startsWith(prefix) === true);
+  }
+
+  async *texts(): AsyncGenerator<[name: string, text: string], void> {
+    for await (const entry of this.#values.scanAll({ range: { kind: "prefix", prefix: "" } })) {
+      const { name, content } = itemOf(entry);
+      yield [name, content.toString()];
+    }
+  }
+}

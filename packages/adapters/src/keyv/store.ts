@@ -1,0 +1,102 @@
+import type { Namespace } from "@aspenjs/api/views";
+import { AspenError } from "@aspenjs/runtime";
+import { namespaceOf, type AdapterClient, type AdapterOptions } from "../client.ts";
+import { Items, mapInSteps } from "../items.ts";
+
+/**
+ * Keeps the entries of one Keyv. The default namespace is `keyv`; each namespace of Keyv is another one inside it.
+ * @example
+ * const cache = new Keyv({ store: new KeyvAspen(aspen), ttl: 60_000 });
+ */
+export class KeyvAspen {
+  /** Keyv 5 iterates only over stores whose dialect it knows. */
+  readonly opts: { dialect: string } = { dialect: "etcd" };
+  readonly #root: Namespace;
+  #items: Items;
+  #namespace: string | undefined;
+  #hasNewOwner = false;
+  #isKeyv6 = false;
+
+  constructor(client: AdapterClient, options: AdapterOptions = {}) {
+    this.#root = namespaceOf(client, options, "keyv");
+    this.#items = new Items(this.#root.namespace("@"));
+  }
+
+  /** Only Keyv 6 asks. Without capabilities it passes durations, as Keyv 5 does. */
+  get capabilities(): undefined {
+    this.#isKeyv6 = true;
+    return undefined;
+  }
+
+  get namespace(): string | undefined {
+    return this.#namespace;
+  }
+
+  set namespace(name: string | undefined) {
+    // Keyv 5 also puts its namespace into each key.
+    if (this.#isKeyv6 && this.#hasNewOwner && this.#namespace !== undefined && name !== this.#namespace) {
+      throw new AspenError(
+        "invalid_request",
+        "two caches would get each other's entries; give each Keyv a new KeyvAspen(aspen)",
+      );
+    }
+    this.#items = new Items(this.#root.namespace(`@${encodeURIComponent(name ?? "")}`));
+    this.#namespace = name;
+    this.#hasNewOwner = false;
+  }
+
+  /** A Keyv calls this when it takes the store. There are no events, since each call reports its own error. */
+  on(_event: string, _listener: (error: never) => void): this {
+    this.#hasNewOwner = true;
+    return this;
+  }
+
+  async get<Value = string>(key: string): Promise<Value | undefined> {
+    return (await this.#items.get(key))?.toString() as Value | undefined;
+  }
+
+  async getMany<Value = string>(keys: readonly string[]): Promise<(Value | undefined)[]> {
+    return (await this.#items.getMany(keys)).map((content) => content?.toString() as Value | undefined);
+  }
+
+  async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
+    if (typeof value !== "string") {
+      throw new AspenError("invalid_request", "the value must be text; leave Keyv's serialization on");
+    }
+    await this.#items.put(key, value, ttlMs || Infinity);
+    return true;
+  }
+
+  /** Returns `true` for each entry. The type is open because Keyv 5 declares another result than it uses. */
+  async setMany<Result = boolean[]>(
+    entries: readonly { key: string; value: unknown; ttl?: number }[],
+  ): Promise<Result> {
+    return (await mapInSteps(entries, ({ key, value, ttl }) => this.set(key, value, ttl))) as Result;
+  }
+
+  async has(key: string): Promise<boolean> {
+    return this.#items.has(key);
+  }
+
+  async hasMany(keys: readonly string[]): Promise<boolean[]> {
+    return mapInSteps(keys, (key) => this.has(key));
+  }
+
+  async delete(key: string): Promise<boolean> {
+    return this.#items.delete(key);
+  }
+
+  /** Returns whether each key existed, or for Keyv 5 whether any did. */
+  async deleteMany<Result = boolean>(keys: readonly string[]): Promise<Result> {
+    const results = await mapInSteps(keys, (key) => this.delete(key));
+    return (this.#isKeyv6 ? results : results.includes(true)) as Result;
+  }
+
+  async clear(): Promise<void> {
+    await this.#items.clear();
+  }
+
+  iterator(): AsyncGenerator<[key: string, value: string], void> {
+    return this.#items.texts();
+  }
+}

@@ -1,0 +1,104 @@
+import { limits, type KeyValuePair, type LeaseId } from "@aspenjs/api";
+import { computedLifetime } from "@aspenjs/api/internal";
+import type { Namespace } from "@aspenjs/api/views";
+import { AspenError } from "@aspenjs/runtime";
+import { namespaceOf, type AdapterClient, type AdapterOptions } from "./client.ts";
+import { itemOf, Items, keyOf, pairOf } from "./items.ts";
+import { msUntil } from "./system/dates.ts";
+
+const DAY_MS = 86_400_000;
+
+/** The options of a store for sessions. The default namespace is `sessions`. */
+export interface SessionStoreOptions extends AdapterOptions {
+  /** How long an unused session lasts if its cookie has no expiry. Default: one day. */
+  readonly ttlMs?: number;
+}
+
+export type Callback<Result = void> = (error: unknown, result?: Result) => void;
+
+interface Cookie {
+  readonly originalMaxAge?: number | null;
+  readonly expires?: Date | string | null;
+}
+
+/** Without a callback, the caller gets the outcome as a promise. */
+export async function answer<Result>(
+  outcome: Promise<Result>,
+  callback: Callback<Result> | undefined,
+): Promise<Result | undefined> {
+  if (callback === undefined) return outcome;
+  const [settled] = await Promise.allSettled([outcome]);
+  if (settled.status === "fulfilled") callback(null, settled.value);
+  else callback(settled.reason);
+  return undefined;
+}
+
+function sessionOf(pair: KeyValuePair): object {
+  return JSON.parse(itemOf(pair).content.toString()) as object;
+}
+
+/** What the stores for Express and Fastify share. A session is a JSON text. */
+export class Sessions {
+  readonly keys: Namespace;
+  readonly items: Items;
+  readonly #ttlMs: number;
+
+  constructor(client: AdapterClient, options: SessionStoreOptions) {
+    this.keys = namespaceOf(client, options, "sessions", ["ttlMs"]);
+    this.items = new Items(this.keys);
+    this.#ttlMs = computedLifetime(options.ttlMs ?? DAY_MS).ttlMs ?? Infinity;
+  }
+
+  async read(id: string): Promise<{ session: object; leaseId?: LeaseId } | undefined> {
+    const { entry } = await this.keys.get({ key: keyOf(id) });
+    return entry && { ...entry, session: sessionOf(entry) };
+  }
+
+  async write(id: string, session: object): Promise<void> {
+    await this.items.put(id, JSON.stringify(session), this.#ttlMsOf(session));
+  }
+
+  /** Writes only if the session still exists. */
+  async replace(id: string, session: object): Promise<void> {
+    const { key, value } = pairOf(id, JSON.stringify(session));
+    const ttlMs = this.#ttlMsOf(session);
+    await this.keys.write({
+      kind: "transaction",
+      compares: [{ key, target: "modRevision", operator: ">", number: 0 }],
+      success: [ttlMs > 0 ? { kind: "set", key, value, ttlMs } : { kind: "delete", key }],
+      failure: [],
+    });
+  }
+
+  /** Writes unless `check` throws for the stored session. Concurrent calls for one session share a write. */
+  async replaceChecked(id: string, session: object, check: (stored: object | undefined) => void): Promise<void> {
+    const pair = pairOf(id, JSON.stringify(session));
+    const change = (value: Uint8Array | undefined): Uint8Array => {
+      check(value && sessionOf({ ...pair, value }));
+      return pair.value;
+    };
+    await this.keys.bytes().update(pair.key, change, { ttlMs: Math.max(1, this.#ttlMsOf(session)) });
+  }
+
+  /** @param leaseId from `read`, which saves looking for it */
+  async touch(id: string, session: object, leaseId: LeaseId | undefined): Promise<void> {
+    const ttlMs = this.#ttlMsOf(session);
+    try {
+      if (leaseId !== undefined && (await this.keys.keepLeaseAlive(leaseId)).ttlMs === ttlMs) return;
+    } catch (error) {
+      if (!AspenError.isCode(error, "not_found")) throw error;
+    }
+    await (ttlMs > 0 ? this.keys.touch(keyOf(id), { ttlMs }) : this.items.delete(id));
+  }
+
+  async destroy(id: string): Promise<void> {
+    await this.items.delete(id);
+  }
+
+  #ttlMsOf({ cookie }: { readonly cookie?: Cookie }): number {
+    // A touch does not change the stored date, so that may have passed while the session is in use.
+    const ttlMs = cookie?.expires ? Math.max(msUntil(cookie.expires), cookie.originalMaxAge ?? 0) : this.#ttlMs;
+    // The age of a cookie varies by milliseconds, and only the same lifetime is renewed without a write of the value.
+    return Math.min(limits.leaseTtlMsMax, Math.ceil(ttlMs / 1_000) * 1_000);
+  }
+}

@@ -1,0 +1,6 @@
+/**
+ * A driver for unstorage.
+ * @packageDocumentation
+ */
+export type { AdapterClient, AdapterOptions } from "../client.ts";
+export { aspenDriver, type AspenDriver, type DriverOptions } from "./driver.ts";
