@@ -1,4 +1,8 @@
+import { viewKey, viewPrefix } from "@aspenjs/docs-crdt";
+import { openDocument as inPage } from "@aspenjs/docs-crdt/indexeddb";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { openDocument } from "@aspenjs/docs-crdt/sqlite";
+import { replicate as direct } from "@aspenjs/replicate";
 import { expect, test } from "vitest";
 import { connect, coordinate, open, openMemory, replicate, syncDocument } from "../src/index.ts";
 
@@ -32,6 +36,7 @@ test("every method refuses an argument that it would ignore", async () => {
   for (const name of ["counter", "sequence", "election", "service"] as const) await check(aspen[name]("a"));
   await check(aspen.semaphore("a", { limit: 1 }));
   await check({ open, openMemory, replicate, syncDocument, coordinate, remote: connect });
+  await check({ viewKey, viewPrefix, openDocument, inPage, direct });
   await check(createMemoryDocument(), ["put", "delete", "write", "get"]);
   await aspen.transact((tx) => check(tx));
 });

@@ -1,3 +1,4 @@
+import { assertNoSurplus } from "@aspenjs/api/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import type { DocumentOptions, SharedDocument } from "../document/shared-document.ts";
 import { setMarked } from "../pages/copy-marks.ts";
@@ -27,6 +28,7 @@ export interface IndexedDbDocumentOptions extends DocumentOptions {
  * await notes.put("title", "Trees");
  */
 export async function openDocument(options: IndexedDbDocumentOptions): Promise<SharedDocument> {
+  assertNoSurplus("openDocument", 1, arguments);
   const databaseName = databaseNameOf(options);
   // A damaged ticket must not leave an empty copy.
   if (options.ticket !== undefined) decodeDocumentTicket(options.ticket);

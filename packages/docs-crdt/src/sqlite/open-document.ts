@@ -1,3 +1,4 @@
+import { assertNoSurplus } from "@aspenjs/api/internal";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import { SqliteStore } from "./sqlite-store.ts";
 
@@ -14,14 +15,9 @@ export interface SqliteDocumentOptions extends DocumentOptions {
  * @throws AspenError `conflict` if the file is open already or holds another document, `disk_full`, `corrupt`, or
  * `unsupported` for a later format
  * @example
- * const notes = await openDocument({ path: "notes.sqlite" });
- * await notes.put("title", "Trees");
- */
-export async function openDocument({
-  path,
-  isDirectoryLocked = false,
-  ...options
-}: SqliteDocumentOptions): Promise<SharedDocument> {
+ * const notes = await openDocument(given: SqliteDocumentOptions): Promise<SharedDocument> {
+  assertNoSurplus("openDocument", 1, arguments);
+  const { path, isDirectoryLocked = false, ...options } = given;
   const store = await SqliteStore.open(path, { isDirectoryLocked });
   try {
     const document = new SharedDocument(store, { wallMs: () => Date.now(), ...options });

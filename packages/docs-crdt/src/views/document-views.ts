@@ -1,6 +1,6 @@
 /** Keys of a document in the shape that user interfaces subscribe to. */
 import { AspenError } from "@aspenjs/api";
-import { assertKnownOptions, frozenMap, Notifier, PLATFORM_CLOCK, warn } from "@aspenjs/api/internal";
+import { assertKnownOptions, assertNoSurplus, frozenMap, Notifier, PLATFORM_CLOCK, warn } from "@aspenjs/api/internal";
 import { text, type Codec, type MapSnapshot, type Subscribable } from "@aspenjs/api/views";
 import type { News } from "../document/news.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
@@ -44,6 +44,7 @@ export function viewPrefix<Value = string>(
   prefix: string,
   options: DocumentViewOptions<Value> = {},
 ): Subscribable<PrefixSnapshot<Value>> {
+  assertNoSurplus("viewPrefix", 3, arguments);
   assertArguments(document, prefix, options, 'viewPrefix(document, "todos/", { codec: json() })');
   return view(document, { prefix }, options, (values, status) => frozenMap(values, status));
 }
@@ -59,6 +60,7 @@ export function viewKey<Value = string>(
   key: string,
   options: DocumentViewOptions<Value> = {},
 ): Subscribable<KeySnapshot<Value>> {
+  assertNoSurplus("viewKey", 3, arguments);
   assertArguments(document, key, options, 'viewKey(document, "title", { codec: json() })');
   return view(document, { key }, options, (values, status) => Object.freeze({ value: values.get(key), ...status }));
 }

@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
+import { assertNoSurplus } from "@aspenjs/api/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
@@ -8,8 +9,8 @@ import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { invalid, saveInitial } from "../arguments.ts";
 import { openDirectory } from "../fs/directory.ts";
 import { AdmissionGate } from "../group/admission.ts";
-import { reasonOf, type AnyMachine } from "../machine/user-state.ts";
 import { limits } from "../limits.ts";
+import { reasonOf, type AnyMachine } from "../machine/user-state.ts";
 import { startNode, type NodeDeps } from "../node.ts";
 import type { Machine, Replicated, ReplicateOptions } from "../replicated.ts";
 import { networkOf } from "./options.ts";
@@ -29,6 +30,7 @@ export async function replicate<State, Command, Result = undefined>(
   machine: Machine<State, Command, Result>,
   options: ReplicateOptions,
 ): Promise<Replicated<State, Command, Result>> {
+  assertNoSurplus("replicate", 2, arguments);
   const initial = saveInitial(machine as AnyMachine);
   const { listen, peers, secret } = await networkOf(options);
   if (listen.length > 0) prepareBundle();
