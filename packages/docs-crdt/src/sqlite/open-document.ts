@@ -15,7 +15,10 @@ export interface SqliteDocumentOptions extends DocumentOptions {
  * @throws AspenError `conflict` if the file is open already or holds another document, `disk_full`, `corrupt`, or
  * `unsupported` for a later format
  * @example
- * const notes = await openDocument(given: SqliteDocumentOptions): Promise<SharedDocument> {
+ * const notes = await openDocument({ path: "notes.sqlite" });
+ * await notes.put("title", "Trees");
+ */
+export async function openDocument(given: SqliteDocumentOptions): Promise<SharedDocument> {
   assertNoSurplus("openDocument", 1, arguments);
   const { path, isDirectoryLocked = false, ...options } = given;
   const store = await SqliteStore.open(path, { isDirectoryLocked });
