@@ -74,9 +74,13 @@ export function processCells({ host = "-", pid }: Named): readonly string[] {
   return [host, String(pid ?? "-")];
 }
 
-/** A label that names the process already is not repeated. */
+const GENERATED_LABEL = /^[\da-f]{16}$/;
+
+/** A label that says no more than the process is left out. */
 export function namesOf(all: readonly Named[]): string {
-  const nameOf = (one: Named): string =>
-    one.host === undefined || one.label === processText(one) ? one.label : `${processText(one)} ${one.label}`;
+  const nameOf = (one: Named): string => {
+    if (one.host === undefined || one.label === processText(one)) return one.label;
+    return GENERATED_LABEL.test(one.label) ? processText(one) : `${one.label} ${processText(one)}`;
+  };
   return all.map(nameOf).join(", ");
 }
