@@ -85,8 +85,9 @@ export class SegmentFile {
   async writeOnce(bytes: Buffer, offset: number, byteLength: number): Promise<boolean> {
     if (this.#isPoolFull) {
       const addedBytes = byteLength - this.#byteLength;
-      if (addedBytes > 0 && writeWithoutPool(this.#path, Buffer.alloc(addedBytes), this.#byteLength))
+      if (addedBytes > 0 && writeWithoutPool(this.#path, Buffer.alloc(addedBytes), this.#byteLength)) {
         this.#byteLength = byteLength;
+      }
       if (byteLength === this.#byteLength && writeWithoutPool(this.#path, bytes, offset)) return true;
     }
     if (this.#overtaken !== undefined) await this.#overtaken;
