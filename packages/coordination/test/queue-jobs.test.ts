@@ -106,6 +106,15 @@ test("jobs are listed in pages, counted and cleared by state", async () => {
   await world.expectClean();
 });
 
+test("retryAll and clear have one write under way at a time", async () => {
+  const { world, client, queue, drain } = setUp({ attempts: 1 });
+  await world.settle(queue.addMany(Array(400).fill(0)));
+  await drain(reject, { concurrency: 400 });
+  let [running, most] = [0, 0];
+  client.intercept = (_, apply) => ((most = Math.max(most, ++running)), apply().finally(() => running--));
+  expect([await queue.dead.retryAll(), await queue.clear(), most]).toEqual([400, 400, 1]);
+});
+
 test("retention bounds jobs by count and then by age, with their steps, although no further job ends", async () => {
   const bounds = { count: 3, ageMs: 60_000 };
   const { world, queue } = setUp({ attempts: 1, keep: { completed: bounds, dead: bounds } });

@@ -13,7 +13,10 @@ export function partlyDone(error: unknown): unknown {
   return new AspenError(code, message, { details: { ...details, outcome: "unknown" }, retryable, cause: error });
 }
 
-/** Sends independent transactions in few writes, all at once. @returns how many have succeeded */
+/**
+ * Sends independent transactions in few writes. They take turns, because a client compares the ranges of all writes under way.
+ * @returns how many have succeeded
+ */
 export async function writeAll(
   queue: AnyQueue,
   commands: readonly TransactionCommand[],
@@ -29,18 +32,16 @@ export async function writeAll(
       return (await write(batch.splice(0, batch.length / 2))) + (await write(batch));
     }
   };
-  const writes: Promise<number>[] = [];
+  let count = 0;
   for (const left = [...commands]; left.length > 0;) {
-    writes.push(
-      write(
-        left.splice(
-          0,
-          countFitting(left, (command) => [command]),
-        ),
+    count += await write(
+      left.splice(
+        0,
+        countFitting(left, (command) => [command]),
       ),
     );
   }
-  return (await Promise.all(writes)).reduce((sum, count) => sum + count, 0);
+  return count;
 }
 
 /** Changes the jobs that are in the range at the start, so it ends although more arrive. @returns their number */

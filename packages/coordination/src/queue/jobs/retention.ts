@@ -13,6 +13,7 @@ import { writeAll } from "./bulk.ts";
 
 type KeptState = "completed" | "cancelled";
 
+const JOBS_PER_WRITE = 200;
 const encoder = new TextEncoder();
 /** Orders the jobs that end within one millisecond. */
 const COUNTS = new WeakMap<Context, number>();
@@ -75,7 +76,9 @@ export async function trimKept(
       const deletion = { kind: "delete", key } as const;
       return transaction([deletion, { kind: "delete", key: pointer }], [isUnchanged(pointer, modRevision)], [deletion]);
     });
-    await writeAll(queue, commands, options);
+    // All at once, to keep up with many workers. These writes have no ranges.
+    const batches = Map.groupBy(commands, (_, position) => Math.floor(position / JOBS_PER_WRITE));
+    await Promise.all(Array.from(batches.values(), (batch) => writeAll(queue, batch, options)));
     deletedCount += old.length;
     if (old.length === 0 || old.length < entries.length) break;
   }
