@@ -274,3 +274,28 @@ test("a scan ends with its last page", async () => {
   await cluster.clock.settle(read());
   expect(cluster.seenOf("scan")).toHaveLength(1);
 });
+
+test("a node is skipped when aborted calls show that it is silent, but not after one that was aborted at once", async () => {
+  const cluster = await new ScriptedCluster().start(3);
+  const client = await cluster.connect();
+  const { clock } = cluster;
+  const write = (options = {}) =>
+    clock.settle(client.store.write({ kind: "set", key: "a", value: Uint8Array.of(1) }, options));
+  const abortAfter = (delayMs: number) => {
+    const abort = new AbortController();
+    clock.setTimer(delayMs, () => abort.abort());
+    return expect(write({ signal: abort.signal })).rejects.toMatchObject({ code: "timeout" });
+  };
+  await write();
+  await clock.advance(10);
+  const { faultOf } = cluster;
+  cluster.faultOf = () => ({ isUnanswered: true });
+  await abortAfter(5);
+  cluster.faultOf = faultOf;
+  await write({ deadlineMs: 100 });
+
+  cluster.faultOf = () => ({ isUnanswered: true });
+  for (let count = 0; count < 8; count += 1) await abortAfter(50);
+  const asked = cluster.seenOf("write").map(({ nodeId }) => nodeId);
+  expect(asked.at(-1)).not.toBe(asked.at(-8));
+});

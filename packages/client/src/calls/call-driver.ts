@@ -40,6 +40,9 @@ import { LargeRequests } from "./large-requests.ts";
 import { deadlineOf, PendingCall, type SharedCall } from "./pending-call.ts";
 import type { AttemptFailure, EndpointStatus } from "./retry-policy.ts";
 
+/** Calls that their callers abort show that a node is unresponsive only once it has been silent for this long. */
+const ABORTED_SILENCE_MS_MIN = 200;
+
 export interface CallDriverOptions {
   readonly transport: ClientTransport;
   readonly clock: Clock;
@@ -77,6 +80,8 @@ export class CallDriver {
   readonly #memberRefreshes = new Map<NodeId, Promise<void>>();
   /** The requests that each peer has not answered. */
   readonly #bytesUnderWay = new Map<PeerId, number>();
+  /** When the first request was sent that has ended without an answer since the node last gave one. */
+  readonly #silentSinceMs = new WeakMap<NodeConnection, number>();
   #membersDueMs: number | undefined;
   #isClosed = false;
   #failure: AspenError | undefined;
@@ -268,7 +273,7 @@ export class CallDriver {
       return { kind: "answer", answer: readAnswer(kind, bytes, call.sharesBytes) };
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      this.#noteResponse(connection, endpoint, error, sentMs);
+      this.#noteResponse(call, connection, endpoint, error, sentMs);
       await this.#learnFrom(call, connection, error);
       const explained = error.code === "invalid_request" ? await explainRefusal(error, sent, connection) : error;
       return { kind: "failed", error: explained, mayAskAnother: routing.failsOverOn.includes(error.code) };
@@ -292,10 +297,22 @@ export class CallDriver {
   }
 
   /** A timeout marks the node as unresponsive, unless it has answered another request meanwhile. */
-  #noteResponse(connection: NodeConnection, endpoint: Endpoint, error: AspenError, sentMs: number): void {
+  #noteResponse(
+    call: PendingCall,
+    connection: NodeConnection,
+    endpoint: Endpoint,
+    error: AspenError,
+    sentMs: number,
+  ): void {
     const { endpoints, connections, clock } = this.#options;
-    if (error.code !== "timeout") connections.noteAnswer(connection);
-    else if (!connections.hasAnsweredSince(connection, sentMs)) endpoints.markUnresponsive(endpoint, clock.nowMs());
+    if (error.code !== "timeout") return connections.noteAnswer(connection);
+    if (connections.hasAnsweredSince(connection, sentMs)) return;
+    const earlierMs = this.#silentSinceMs.get(connection) ?? sentMs;
+    const sinceMs = connections.hasAnsweredSince(connection, earlierMs) ? sentMs : Math.min(earlierMs, sentMs);
+    this.#silentSinceMs.set(connection, sinceMs);
+    // A caller may abort before any node could have answered.
+    if (call.signal?.aborted === true && clock.nowMs() - sinceMs < ABORTED_SILENCE_MS_MIN) return;
+    endpoints.markUnresponsive(endpoint, clock.nowMs());
   }
 
   /** Updates connections and the leader for all calls. */
