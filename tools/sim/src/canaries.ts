@@ -1,6 +1,7 @@
 import type { Canary } from "@aspenjs/canary";
 import { COORDINATION_CANARIES } from "./coordination-canaries.ts";
 import { DEPLOY_CANARIES } from "./deploy-canaries.ts";
+import { QUEUE_CANARIES } from "./queue-canaries.ts";
 import type { StateKind } from "./state-directory.ts";
 import { STORED_STATE_CANARIES } from "./stored-state-canaries.ts";
 import type { SuiteName } from "./suites.ts";
@@ -466,5 +467,5 @@ export const CANARIES: readonly SimulationCanary[] = [
   },
   ...STORED_STATE_CANARIES.map((canary) => ({ ...canary, stateKind: "sqlite" as const })),
   ...DEPLOY_CANARIES.map((canary) => ({ ...canary, suite: "deploys" as const })),
-  ...COORDINATION_CANARIES.map((canary) => ({ ...canary, suite: "coordination" as const })),
+  ...[...COORDINATION_CANARIES, ...QUEUE_CANARIES].map((canary) => ({ ...canary, suite: "coordination" as const })),
 ];

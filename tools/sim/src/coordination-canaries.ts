@@ -1,4 +1,4 @@
-/** At least one bug for each primitive of coordination. A name starts with that of the checker that finds it. */
+/** At least one bug for each primitive besides queues. A name starts with that of the checker that finds it. */
 import type { Canary } from "@aspenjs/canary";
 
 const SOURCES = "packages/coordination/src";
@@ -88,20 +88,6 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
     file: `${SOURCES}/members/partitions.ts`,
     find: "await handler(partition, hold);",
     replace: "void handler(partition, hold);",
-  },
-  {
-    name: "queue-ignores-a-busy-group",
-    why: "a job starts while an earlier one of its group waits or runs",
-    file: `${SOURCES}/queue/queue-keys.ts`,
-    find: "transaction(first, [isAbsent(key)],",
-    replace: "transaction(first, [],",
-  },
-  {
-    name: "queue-acknowledges-without-its-guard",
-    why: "a worker that has lost its lease commits the effect of a job that another worker has taken",
-    file: `${SOURCES}/queue/worker/shift.ts`,
-    find: "this.#own.guard,",
-    replace: 'batch.length > 0 && batch.every(({ outcome }) => outcome?.kind === "committed") ? [] : this.#own.guard,',
   },
   {
     name: "schedule-adds-without-comparing",

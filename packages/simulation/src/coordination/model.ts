@@ -1,4 +1,5 @@
 import type { TransactionCommand } from "@aspenjs/api";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { Change, Ledger } from "./ledger.ts";
 import type { Program } from "./program.ts";
 
@@ -27,6 +28,8 @@ export type ProgramFault = (typeof PROGRAM_FAULTS)[number];
 
 export interface ModelTools {
   readonly ledger: Ledger;
+  /** For choices that all programs share. */
+  readonly random: SeededRandom;
   /** Reports a violation under the model's name unless the guarantee holds. */
   readonly expect: (holds: boolean, problem: string) => void;
   /** Counts an event, to show what the runs have tested, and adds it to the trace. */

@@ -1,4 +1,4 @@
-import { AspenError, type Clock } from "@aspenjs/api";
+import { AspenError, type Clock, type KeyValueStore } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
 import { coordinate, type Coordination } from "@aspenjs/coordination";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
@@ -44,6 +44,10 @@ export class Program {
     this.#client = client;
     this.#countStreams = streams;
     this.co = coordinate(client.store, { ttlMs: TTL_MS, prefix: "", label: host.name, clock: this.#countingClock() });
+  }
+
+  get store(): KeyValueStore {
+    return this.#client.store;
   }
 
   get watchCount(): number {

@@ -17,7 +17,8 @@ import { barrierModel } from "./models/barrier.ts";
 import { electionModel, lockModel, semaphoreModel } from "./models/lines.ts";
 import { partitionsModel, serviceModel } from "./models/members.ts";
 import { counterModel, rateLimitModel, sequenceModel } from "./models/numbers.ts";
-import { QueueModel } from "./models/queue.ts";
+import { QueueModel } from "./models/queue/queue-model.ts";
+import { drawKeep } from "./models/queue/retention.ts";
 import { scheduleModel } from "./models/schedule.ts";
 import { transactModel } from "./models/transact.ts";
 import type { Program } from "./program.ts";
@@ -42,8 +43,9 @@ const MODELS: Readonly<Record<string, (tools: ModelTools) => Model>> = {
   transact: transactModel,
   service: serviceModel,
   partitions: partitionsModel,
+  "kept-queue": (tools) => new QueueModel(tools, "b", drawKeep(tools.random)),
+  queue: (tools) => new QueueModel(tools, "a", {}),
   schedule: scheduleModel,
-  queue: (tools) => new QueueModel(tools),
 };
 
 const NODE_IDS = [1, 2, 3];
@@ -58,8 +60,6 @@ const NODE_FAULTS = new Set([
   ...["kill-process", "kill-midway", "power-cut", "power-cut-everywhere", "pause-process", "transfer-leadership"],
   ...["isolate-node", "split-cluster", "one-way-cut", "reset-connections", "bad-network", "clock-jump"],
 ]);
-/** Keys of a queue that only a job which is neither done nor dead may have. */
-const JOB_KEYS = /^queue\/a\/(?!dead\/)/;
 const NO_WORKLOAD = { clientCount: 0, lockHolderCount: 0, watcherCount: 0, thinkMsMax: 0, consistencies: [] };
 
 const CLUSTER: Pick<WorldOptions, "config" | "quality" | "pace" | "driftPpmMax"> = {
@@ -121,7 +121,7 @@ class CoordinationRun {
       const count: ModelTools["count"] = (event, detail) => this.#count(`${name}: ${event}`, detail);
       const riskFault: ModelTools["riskFault"] = (program, faults) => this.#fleet.riskFault(name, program, faults);
       const linger: ModelTools["linger"] = (program) => this.#fleet.think(name, program, CHAOS_MS);
-      const model = create({ ledger, expect, count, riskFault, linger });
+      const model = create({ ledger, random: this.world.random.child(name), expect, count, riskFault, linger });
       this.#models.set(name, model);
       for (const situation of model.situations) this.counts[`${name}: ${situation}`] = 0;
     }
@@ -179,7 +179,7 @@ class CoordinationRun {
 
   #leftover(): string | undefined {
     const entries = [...this.#ledger.entries.values()];
-    const left = entries.find(({ key, leaseId }) => leaseId !== undefined || JOB_KEYS.test(key));
+    const left = entries.find(({ leaseId }) => leaseId !== undefined);
     // The bucket of a rate limit has a time to live, and ends by itself.
     if (left !== undefined) return `the key ${left.key} is left`;
     const watching = this.#fleet.programs.find(({ watchCount }) => watchCount > 0);

@@ -1,0 +1,148 @@
+import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
+import type { KeepOptions } from "@aspenjs/coordination";
+import { ignoreAspenErrors } from "../../../cluster/simulated-client.ts";
+import type { Change } from "../../ledger.ts";
+import type { Model, ModelTools } from "../../model.ts";
+import type { Program } from "../../program.ts";
+import { Calls, drawJob } from "./calls.ts";
+import { JobHistory } from "./history.ts";
+import { ATTEMPTS, isLive, type Job, type Life } from "./life.ts";
+import { RetentionCheck } from "./retention.ts";
+import { Workers } from "./workers.ts";
+
+const CALL_DELAY_MS_MAX = 80;
+const LATE_ACKNOWLEDGEMENT = "acknowledgement refused after the job has ended";
+
+/** Each program adds jobs to one queue, works on them, and interferes with them. */
+export class QueueModel implements Model {
+  readonly prefixes: readonly string[];
+  readonly situations: readonly string[];
+  readonly #tools: ModelTools;
+  readonly #name: string;
+  readonly #keep: KeepOptions;
+  readonly #retention: RetentionCheck;
+  readonly #history: JobHistory;
+  readonly #workers: Workers;
+  readonly #calls = new Map<Program, Calls>();
+  /** Calls that no round waits for. */
+  readonly #tasks = new Set<{ readonly program: Program; readonly name: string }>();
+  #jobCount = 0;
+  #isEnding = false;
+
+  constructor(tools: ModelTools, name: string, keep: KeepOptions) {
+    this.#tools = tools;
+    this.#name = name;
+    this.#keep = keep;
+    this.#retention = new RetentionCheck(tools, keep);
+    this.#history = new JobHistory(tools, name, this.#retention);
+    this.#workers = new Workers(tools, this.#history, (program, life) => this.#onRun(program, life));
+    this.prefixes = [this.#history.prefix, this.#history.effects];
+    this.situations = [
+      ...[JobHistory, Workers, Calls, this.#retention].flatMap(({ situations }) => situations),
+      ...(keep.completed === undefined ? [] : Calls.situationsIfKept),
+      LATE_ACKNOWLEDGEMENT,
+    ];
+  }
+
+  async round(program: Program): Promise<boolean> {
+    const { random } = program;
+    const calls = this.#callsOf(program);
+    const name = `worker of ${this.#name}`;
+    const keepWorker = () => program.keep(name, () => this.#workers.start(program, calls.queue));
+    const worker = await keepWorker();
+    if (random.below(10) === 0) {
+      await worker.close(random.pick([{}, { timeoutMs: 0 }]));
+      await program.dispose(name);
+      await keepWorker();
+    }
+    const stored = this.#history.where(({ state }) => state !== "gone");
+    if (stored.length > 0 && random.below(2) === 0) this.#interfere(program, random.pick(stored));
+    return program.several([1, 1, 3], () => calls.add(this.#drawJob(program)).then(() => true));
+  }
+
+  onCommit(changes: readonly Change[]): void {
+    this.#history.onCommit(changes);
+  }
+
+  onFailedTransaction({ success }: TransactionCommand): void {
+    const ended = this.#effectsIn(success).filter(({ state }) => !isLive(state));
+    for (const { name } of ended) this.#tools.count(LATE_ACKNOWLEDGEMENT, name);
+  }
+
+  pending(programs: readonly Program[]): string | undefined {
+    const history = this.#history;
+    const live = history.where(({ state }) => isLive(state));
+    this.#isEnding = true;
+    const [helper] = programs;
+    if (helper === undefined) return "no program runs";
+    // It makes up for the calls that faults have ended.
+    if (history.isPaused) this.#spawn(helper, "resume", ({ queue }) => queue.resume());
+    for (const life of live) if (life.hasSnoozed) this.#approve(helper, life);
+    if (live.length > 0) return `these never end: ${live.map(({ name, state }) => `${name} (${state})`).join(", ")}`;
+    const task = [...this.#tasks].find(({ program }) => programs.includes(program));
+    if (task !== undefined) return `${task.name} gets no answer`;
+    const excess = this.#retention.excess(history.lives);
+    // A cancellation that meets an outage leaves the trimming to the next one.
+    if (excess === "cancelled" && this.#keep.completed?.ageMs === undefined) {
+      this.#spawn(helper, "a last cancellation", (calls) => calls.addAndCancel(this.#drawJob(helper)));
+    }
+    return excess === undefined ? this.#workers.pending(programs) : `too many ${excess} jobs are kept, or too old ones`;
+  }
+
+  finish(): void {
+    const { expect, ledger } = this.#tools;
+    const history = this.#history;
+    for (const number of [...this.#calls.values()].flatMap(({ refused }) => refused)) {
+      expect(!history.lives.has(number), `job ${number} was reported as not added, but is stored`);
+    }
+    for (const entry of ledger.under(history.prefix)) expect(history.isKept(entry), `the key ${entry.key} is left`);
+  }
+
+  #drawJob({ random }: Program): Job {
+    return drawJob(random, (this.#jobCount += 1));
+  }
+
+  /** Calls matter most while a job runs, and just after. */
+  #onRun(program: Program, life: Life): void {
+    this.#approve(program, life);
+    if (life.crashCount > 0 || program.random.below(3) === 0) this.#interfere(program, life);
+  }
+
+  #approve(program: Program, life: Life): void {
+    if (life.job.snoozes !== "until woken" || life.approval === "told") return;
+    this.#spawn(program, `wake of ${life.name}`, (calls) => calls.wake(life));
+  }
+
+  #interfere(program: Program, life: Life): void {
+    if (!this.#isEnding) this.#spawn(program, `a call for ${life.name}`, (calls) => calls.interfere(life));
+  }
+
+  #spawn(program: Program, name: string, call: (calls: Calls) => Promise<void>): void {
+    const task = { program, name };
+    this.#tasks.add(task);
+    program.host.run(async () => {
+      await program.idle(program.random.pick([1, CALL_DELAY_MS_MAX]));
+      await ignoreAspenErrors(() => call(this.#callsOf(program)));
+      this.#tasks.delete(task);
+    });
+  }
+
+  #callsOf(program: Program): Calls {
+    const options = { attempts: ATTEMPTS, backoff: { delayMs: 50 }, keep: this.#keep };
+    const calls =
+      this.#calls.get(program) ??
+      new Calls(this.#tools, this.#history, program, program.co.queue<Job, number>(this.#name, options));
+    this.#calls.set(program, calls);
+    return calls;
+  }
+
+  /** The jobs whose effects are among the steps. */
+  #effectsIn(steps: readonly TransactionOperation[]): Life[] {
+    const { effects, lives } = this.#history;
+    return steps.flatMap((step) => {
+      if (step.kind === "transaction") return this.#effectsIn(step.success);
+      if (step.kind !== "add" || !step.key.startsWith(effects)) return [];
+      return lives.get(Number(step.key.slice(effects.length))) ?? [];
+    });
+  }
+}

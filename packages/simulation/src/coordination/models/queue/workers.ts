@@ -1,0 +1,176 @@
+/** Runs the scripts of jobs, and compares what their handlers see with the history. */
+import { AspenError } from "@aspenjs/api";
+import type { JobContext, JobInfo, Queue, Worker } from "@aspenjs/coordination";
+import type { ModelTools } from "../../model.ts";
+import type { Program } from "../../program.ts";
+import type { JobHistory } from "./history.ts";
+import { ATTEMPTS, isLive, SNOOZE_MS, type Job, type Life, type Run } from "./life.ts";
+
+const CONCURRENCY = 2;
+const WORK_MS_MAX = 60;
+const TIMEOUT_MS = 250;
+const TOTAL = "effects/total";
+/** The stack is stored with the job. A real one differs between machines, and so would the run. */
+const FAILURE = Object.assign(new Error("the job fails"), { stack: "" });
+
+interface Seat {
+  readonly program: Program;
+  readonly running: Set<Run>;
+  workerId?: string | undefined;
+}
+
+export class Workers {
+  static readonly situations = [
+    ...["runs while an earlier handler of it still runs", "runs again after a conflict", "told of its cancellation"],
+    ...["step skipped", "step skipped after a lost lease", "step refused"],
+  ];
+  readonly #tools: ModelTools;
+  readonly #history: JobHistory;
+  readonly #onRun: (program: Program, life: Life) => void;
+  readonly #seats: Seat[] = [];
+  readonly #announced = new Set<number | undefined>();
+
+  constructor(tools: ModelTools, history: JobHistory, onRun: (program: Program, life: Life) => void) {
+    this.#tools = tools;
+    this.#history = history;
+    this.#onRun = onRun;
+  }
+
+  start(program: Program, queue: Queue<Job, number>): Worker {
+    const seat: Seat = { program, running: new Set() };
+    this.#seats.push(seat);
+    return queue.work((job, context) => this.#handle(seat, job, context), {
+      concurrency: CONCURRENCY,
+      ...program.random.pick([{}, {}, { timeoutMs: TIMEOUT_MS }]),
+      onStart: ({ worker }) => void (seat.workerId = worker),
+      onComplete: (info) => this.#onComplete(info),
+      onError: (error, failure) => {
+        // A timeout without a job says that handlers which ignore their signals take all slots.
+        const mayTimeOut = failure !== undefined || seat.running.size === CONCURRENCY;
+        if (error !== FAILURE && !(mayTimeOut && AspenError.isCode(error, "timeout"))) program.onError(error);
+      },
+    });
+  }
+
+  pending(programs: readonly Program[]): string | undefined {
+    const [run] = this.#seats.flatMap(({ program, running }) => (programs.includes(program) ? [...running] : []));
+    return run && `${run.life.name} is ${run.life.state}, and its handler still waits for a step or its signal`;
+  }
+
+  #onComplete({ job, result }: JobInfo<Job, number>): void {
+    const isStored = this.#history.lives.get(job?.number ?? 0)?.end?.run?.number === result;
+    this.#tools.expect(
+      isStored && !this.#announced.has(result),
+      `job ${job?.number} is wrongly announced as completed`,
+    );
+    this.#announced.add(result);
+  }
+
+  async #handle(seat: Seat, job: Job, context: JobContext): Promise<number> {
+    const { lives, runs } = this.#history;
+    const life = lives.get(job.number);
+    const claim = life?.claims.findLast(({ worker }) => worker === seat.workerId);
+    this.#tools.expect(claim !== undefined, `job ${job.number} starts, but its worker has not claimed it`);
+    if (life === undefined || claim === undefined) return 0;
+    const run: Run = { number: runs.length + 1, life, claim, attempt: context.attempt };
+    life.id ??= context.id;
+    this.#checkStart(seat, run, context);
+    runs.push(run);
+    claim.lastRun = run;
+    seat.running.add(run);
+    context.signal.addEventListener("abort", () => this.#checkAbort(run, context.signal.reason));
+    this.#onRun(seat.program, life);
+    try {
+      await this.#act(seat.program, run, context);
+      run.end = "returned";
+      return run.number;
+    } catch (error) {
+      throw error instanceof AspenError ? FAILURE : error;
+    } finally {
+      run.end ??= "threw";
+      seat.running.delete(run);
+    }
+  }
+
+  #checkStart({ running }: Seat, { life, claim, attempt }: Run, { id, isLastAttempt }: JobContext): void {
+    const { expect, count } = this.#tools;
+    const { name } = life;
+    const { attemptMin, attemptMax, lastRun } = claim;
+    count("started", `${name}, attempt ${attempt}, worker ${claim.worker}`);
+    expect(id === life.id, `${name} had the id ${life.id}, and has ${id}`);
+    expect(running.size < CONCURRENCY, `${name} starts beyond the concurrency of its worker`);
+    expect(![...running].some((other) => other.life.id === id), `one worker runs ${name} twice at once`);
+    const isCounted = attempt >= attemptMin && attempt <= attemptMax && isLastAttempt === (attempt === ATTEMPTS);
+    expect(isCounted, `${name} is in attempt ${attempt}, not in ${attemptMin} to ${attemptMax}`);
+    if (life.claims.some((earlier) => earlier.lastRun !== undefined && earlier.lastRun.end === undefined)) {
+      count("runs while an earlier handler of it still runs", name);
+    }
+    if (lastRun === undefined) return;
+    expect(life.job.tx === "reads" && attempt === lastRun.attempt, `${name} runs again, but no other worker had it`);
+    count("runs again after a conflict", name);
+  }
+
+  #checkAbort({ life, claim }: Run, reason: unknown): void {
+    if (AspenError.isCode(reason, "timeout")) claim.isTimedOut = true;
+    else if (!AspenError.isCode(reason, "shutting_down")) {
+      this.#tools.expect(life.claim !== claim, `${life.name} is aborted, but no other worker has taken it`);
+    }
+  }
+
+  async #act(program: Program, run: Run, context: JobContext): Promise<void> {
+    const { count, riskFault } = this.#tools;
+    const { effects } = this.#history;
+    const { life, attempt } = run;
+    const { number, failures, steps, snoozes, tx, isSlow } = life.job;
+    const { signal } = context;
+    // Decided first, so that a wake-up can arrive between the decision and the snooze.
+    const isReady = snoozes === "briefly" ? life.hasSnoozed : life.approval !== undefined;
+    if (tx === "reads") await context.tx.get(TOTAL);
+    if (tx === "reads") context.tx.add(TOTAL, 1);
+    if (tx !== "unused") context.tx.add(effects + number, run.number);
+    if (life.steps.size > 0) await program.idle(WORK_MS_MAX);
+    await Promise.all(steps.map((step) => this.#step(program, run, context, step)));
+    if (program.random.below(6) === 0) riskFault(program, ["pause", "kill"]);
+    await program.idle(WORK_MS_MAX);
+    if (isSlow && attempt === 1) await program.host.sleep(1.5 * TIMEOUT_MS);
+    if (!isLive(life.state) && life.claims.at(-1) === run.claim && program.random.below(2) === 0) {
+      if (!signal.aborted) await new Promise((resolve) => signal.addEventListener("abort", resolve));
+      count("told of its cancellation", life.name);
+    }
+    if (program.random.below(6) === 0) void context.progress(run.number);
+    if (program.random.below(6) === 0) riskFault(program, ["cut", "pause", "lose-answers"]);
+    if (snoozes !== "never" && !isReady) {
+      run.end = "snoozed";
+      context.snooze(SNOOZE_MS[snoozes]);
+    }
+    if (failures === "fatal") {
+      run.end = "gave up";
+      context.fail(FAILURE);
+    }
+    if (attempt <= failures) throw FAILURE;
+    // The worker sends the acknowledgement next, and the network may deliver it after the lease has ended.
+    riskFault(program, ["cut"]);
+  }
+
+  async #step(program: Program, run: Run, context: JobContext, step: string): Promise<void> {
+    const { expect, count, riskFault } = this.#tools;
+    const { life, claim } = run;
+    const name = `step ${step} of ${life.name}`;
+    const work = async (): Promise<number> => {
+      const earlier = life.steps.get(step);
+      // Only a worker that has lost the job may not know of a step: one that a later worker has stored.
+      expect(earlier === undefined || earlier.claim.revision > claim.revision, `${name} was stored, and runs again`);
+      await program.idle(WORK_MS_MAX / 3);
+      if (program.random.below(6) === 0) riskFault(program, ["cut", "lose-answers"]);
+      return run.number;
+    };
+    const result = await context.step(step, work).catch((error: unknown) => {
+      expect(context.signal.aborted, `${name} fails while its attempt goes on: ${String(error)}`);
+      count("step refused", name);
+      throw error;
+    });
+    const stored = life.steps.get(step);
+    expect(result === stored?.number, `${name} returns ${result}, but the stored result is ${stored?.number}`);
+    if (stored !== run) count(stored?.claim.hasLostLease ? "step skipped after a lost lease" : "step skipped", name);
+  }
+}
