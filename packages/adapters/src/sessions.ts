@@ -1,5 +1,5 @@
 import { limits, type KeyValuePair, type LeaseId } from "@aspenjs/api";
-import { computedLifetime } from "@aspenjs/api/internal";
+import { computedLifetime, environmentOf } from "@aspenjs/api/internal";
 import type { Namespace } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { namespaceOf, type AdapterClient, type AdapterOptions } from "./client.ts";
@@ -7,6 +7,8 @@ import { itemOf, Items, keyOf, pairOf } from "./items.ts";
 import { msUntil } from "./system/dates.ts";
 
 const DAY_MS = 86_400_000;
+/** The requests of one page share a renewal, if that costs the session at most a hundredth of its lifetime. */
+const RENEWAL_PERIOD_MS = 1_000;
 
 /** The options of a store for sessions. The default namespace is `sessions`. */
 export interface SessionStoreOptions extends AdapterOptions {
@@ -42,6 +44,7 @@ export class Sessions {
   readonly keys: Namespace;
   readonly items: Items;
   readonly #ttlMs: number;
+  #renewals = { untilMs: -Infinity, ttlsMs: new Map<LeaseId, number>() };
 
   constructor(client: AdapterClient, options: SessionStoreOptions) {
     this.keys = namespaceOf(client, options, "sessions", ["ttlMs"]);
@@ -83,16 +86,27 @@ export class Sessions {
   /** @param leaseId from `read`, which saves looking for it */
   async touch(id: string, session: object, leaseId: LeaseId | undefined): Promise<void> {
     const ttlMs = this.#ttlMsOf(session);
-    try {
-      if (leaseId !== undefined && (await this.keys.keepLeaseAlive(leaseId)).ttlMs === ttlMs) return;
-    } catch (error) {
-      if (!AspenError.isCode(error, "not_found")) throw error;
-    }
+    if (leaseId !== undefined && (await this.#renew(leaseId)) === ttlMs) return;
     await (ttlMs > 0 ? this.keys.touch(keyOf(id), { ttlMs }) : this.items.delete(id));
   }
 
   async destroy(id: string): Promise<void> {
     await this.items.delete(id);
+  }
+
+  /** @returns the lifetime of the lease, unless it has ended */
+  async #renew(leaseId: LeaseId): Promise<number | undefined> {
+    const nowMs = environmentOf(this.keys).clock.nowMs();
+    if (nowMs >= this.#renewals.untilMs) this.#renewals = { untilMs: nowMs + RENEWAL_PERIOD_MS, ttlsMs: new Map() };
+    const { ttlsMs } = this.#renewals;
+    try {
+      const ttlMs = ttlsMs.get(leaseId) ?? (await this.keys.keepLeaseAlive(leaseId)).ttlMs;
+      if (ttlMs >= 100 * RENEWAL_PERIOD_MS) ttlsMs.set(leaseId, ttlMs);
+      return ttlMs;
+    } catch (error) {
+      if (AspenError.isCode(error, "not_found")) return undefined;
+      throw error;
+    }
   }
 
   #ttlMsOf({ cookie }: { readonly cookie?: Cookie }): number {

@@ -78,6 +78,24 @@ test("a request that changes nothing writes no value, and so undoes no change", 
   expect(await visit()).toBe("grace");
 });
 
+test.each([
+  [HOUR_MS, 999],
+  [5_000, 0],
+])("a session of %i ms loses %i ms by sharing renewals", async (ttlMs, lostMs) => {
+  await using aspen = await openMemory();
+  const store = new AspenStore(aspen, { ttlMs });
+  await store.set("a", { cookie: {} });
+  for (const [pauseMs, leftMs] of [
+    [0, ttlMs],
+    [999, ttlMs - lostMs],
+    [1, ttlMs],
+  ]) {
+    await aspen.clock.advance(pauseMs);
+    await store.touch("a", await store.get("a"));
+    expect(await aspen.ttl("sessions/a")).toBe(leftMs);
+  }
+});
+
 test("the lifetime comes from the cookie, even if touches have outlasted its date", async () => {
   await using aspen = await openMemory();
   const store = new AspenStore(aspen, { ttlMs: 5_000 });
