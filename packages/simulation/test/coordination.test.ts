@@ -11,3 +11,7 @@ test("the primitives keep their guarantees under faults, and a seed repeats exac
 test.each([206, 374])("seed %i, which once failed, passes", async (seed) => {
   expect((await simulateCoordination(seed)).violation).toBeUndefined();
 });
+
+test("seed 84 passes, in which an aborted call once made a client avoid the leader", async () => {
+  expect((await simulateCoordination(84)).violation).toBeUndefined();
+});
