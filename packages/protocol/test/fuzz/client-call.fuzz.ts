@@ -48,8 +48,8 @@ export const target = defineTarget<ClientCall>({
     {
       name: "bytes after a plain set",
       file: "packages/protocol/src/log-commands/plain-set.ts",
-      find: "cells.cell() === null && cells.isDone;",
-      replace: "cells.cell() === null;",
+      find: "ttlMs === undefined || !cells.isDone ||",
+      replace: "ttlMs === undefined ||",
     },
     {
       name: "cells after a request",
