@@ -15,7 +15,7 @@ import {
 } from "@aspenjs/api";
 import { ClientEnvironment, limitArguments, setEnvironment, TextCalls } from "@aspenjs/api/internal";
 import { openLease, scanAll, type Lease, type LeaseOptions, type ScanAllRequest } from "@aspenjs/api/views";
-import { clientPrimitives } from "@aspenjs/coordination/internal";
+import { clientPrimitives } from "@aspenjs/coordination/client/internal";
 import { encodeClientCall, PROTOCOL_IDS, type SecretRotationStatus } from "@aspenjs/protocol";
 import type { AspenClient } from "./aspen-client.ts";
 import { namesFile, readRemoteBackup, type BackupOptions, type WriteFile } from "./backup/remote-backup.ts";

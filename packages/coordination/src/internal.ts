@@ -1,5 +1,4 @@
 // For the other packages of Aspen. Any release may change or remove these names.
-export { clientPrimitives } from "./coordination.ts";
 export { coordinationPrefixOf, listLines, listServices, type LineListing, type ServiceListing } from "./listings.ts";
 export {
   describeQueue,
