@@ -1,7 +1,7 @@
 import { defineConfig } from "tsup";
 
 export default defineConfig({
-  entry: ["src/*/index.ts"],
+  entry: ["./src/*/index.ts"],
   format: ["esm"],
   onSuccess: "node ../../tools/bundling/declarations.ts",
   sourcemap: true,
