@@ -86,7 +86,7 @@ app.get("/report", limiter, async (request, response) => {
   }
   response.json(report);
 });
-// Whoever reaches the board can read and delete jobs. Admit only your operators.
+// Anyone who reaches the board can read and delete jobs. Admit only your operators.
 app.use("/queues", board.getRouter() as express.Router);
 
 const server = createServer(app);

@@ -48,7 +48,7 @@ test("calls take effect in their order, here and there", async () => {
     .toEqual([[1, 2, 4], [1, 4], false]);
 });
 
-test("nobody waits for a server that has closed, and closing in either order reports nothing", async () => {
+test("no call waits for a server that has closed, and closing in either order reports nothing", async () => {
   await using aspen = await openMemory();
   const [one, two] = await twoServers(aspen);
   expect(await one.io.fetchSockets()).toHaveLength(2);

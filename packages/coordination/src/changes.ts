@@ -114,7 +114,7 @@ class Feed {
   async #read(store: KeyValueStore, filter: WatchFilter): Promise<void> {
     const { signal } = this.#ending;
     for await (const batch of await store.watch({ filter, fromRevision: this.#knownAfter + 1 }, { signal })) {
-      // Nobody joins a narrow watch.
+      // No caller joins a narrow watch.
       if (filter.kind === "prefix") this.#recent.push(batch);
       if (this.#recent.length > RECENT_BATCHES_MAX) this.#knownAfter = this.#recent.shift()?.revision ?? Infinity;
       this.#dispatch(batch);

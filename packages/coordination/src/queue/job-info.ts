@@ -27,11 +27,11 @@ export interface JobInfo<Job = unknown, Result = unknown> {
   readonly addedAtMs: number;
   /** Only while it is waiting or delayed. */
   readonly dueAtMs: number | undefined;
-  /** Of the last attempt. While that runs, it is stored with the first progress, or after 100 ms with `keep.completed`. */
+  /** When the last attempt started. A running job has it after its first progress, or after 100 ms with `keep.completed`. */
   readonly startedAtMs: number | undefined;
   readonly endedAtMs: number | undefined;
   readonly progress: unknown;
-  /** Of the last failed attempt. A completed job has one only if its result could not be stored. */
+  /** The error of the last failed attempt. A completed job has one only if its result could not be stored. */
   readonly error: JobError | undefined;
   readonly result: Result | undefined;
   /** The id of the worker, while the job is active. */

@@ -178,7 +178,7 @@ export async function findEnded(
   );
 }
 
-/** Of a job that has not ended. Wall clocks tell whether it is delayed. */
+/** The state of a job that has not ended. Wall clocks tell whether it is delayed. */
 export function stateOf(
   { context, keys }: Subject,
   { entry: { key, version }, header: { at, delayMs = 0 } }: Found,

@@ -30,7 +30,7 @@ const ATTEMPTS_DEFAULT = 3;
 const STATUS_DELAY_MS = 100;
 /** A job whose last handler still runs here is offered to all workers again after this time. */
 const OVERLAP_DELAY_MS = 1_000;
-/** Of a key that was written and then claimed once. */
+/** The version of a key that was written and then claimed once. */
 const CLAIMED_VERSION = 2;
 
 export interface AttemptHost<Job> {

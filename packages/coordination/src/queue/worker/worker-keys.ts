@@ -28,7 +28,7 @@ export class WorkerKeys {
   readonly #onChange: (error?: unknown) => void;
   readonly #totals = { completed: 0, failed: 0 };
   #leaseId = 0;
-  /** Of the worker's key: as last read or written, and as last reported by the watch. */
+  /** The revisions of the worker's key: as last read or written, and as last reported by the watch. */
   revision = 0;
   #changedRevision = 0;
   #cancelTotals: CancelTimer | undefined;

@@ -117,7 +117,7 @@ export class Calls {
     ])();
   }
 
-  /** After an answer nobody has to wake the job again, so a lost wake-up leaves it asleep. */
+  /** After an answer no client has to wake the job again, so a lost wake-up leaves it asleep. */
   async wake(life: Life): Promise<void> {
     const { expect, count, ledger } = this.#tools;
     const { id = "", name } = life;
