@@ -148,7 +148,7 @@ const dataDirectoryModule: Plugin = {
 const clientWithoutPrimitives: Plugin = {
   name: "client-without-primitives",
   setup(context) {
-    context.onResolve({ filter: /^@aspenjs\/coordination(\/internal)?$/ }, ({ importer }) =>
+    context.onResolve({ filter: /^@aspenjs\/coordination(\/|$)/ }, ({ importer }) =>
       importer.includes(`${sep}packages${sep}client${sep}`) ? { path: "none", namespace: "no-primitives" } : undefined,
     );
     context.onLoad({ filter: /./, namespace: "no-primitives" }, () => ({
