@@ -1,7 +1,8 @@
 import { AspenError } from "@aspenjs/api";
+import { addressOfUrl } from "@aspenjs/api/internal";
 import { NODE_CONFIG_DEFAULTS, type DriftBounds, type NodeConfig } from "@aspenjs/cluster";
-import { driftBoundsProblem, resolveNodeConfig } from "@aspenjs/cluster/internal";
 import type { DiscoveryOptions } from "@aspenjs/cluster/default";
+import { driftBoundsProblem, resolveNodeConfig } from "@aspenjs/cluster/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { parseListenAddress, parseNodeAddress } from "@aspenjs/protocol/internal";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
@@ -46,7 +47,8 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
   // One flag may have the whole list, as a variable does.
   const allowedOrigins = values.allowedOrigins?.flatMap((text) => text.split(","));
   withOrigin(configuration, "allowedOrigins", () => parseAllowedOrigins(allowedOrigins ?? []));
-  for (const name of ["announce", "dht", "dhtPeers"] as const) {
+  withOrigin(configuration, "announce", () => announce?.map(addressOfUrl).map(peerIdOfAddress));
+  for (const name of ["dht", "dhtPeers"] as const) {
     for (const address of values[name] ?? []) withOrigin(configuration, name, () => peerIdOfAddress(address));
   }
   const isListOfMembers = withOrigin(configuration, "peers", () => peers?.map(peerIdOfAddress).includes(undefined));

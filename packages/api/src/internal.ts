@@ -25,6 +25,7 @@ export {
 } from "./membership/membership-change.ts";
 export { assertMembership, membershipProblem } from "./membership/membership.ts";
 export { isWebSocketAddress, selectAddresses, selectAddressesOfNodes } from "./membership/node-addresses.ts";
+export { addressOfUrl, webSocketPathOf } from "./membership/web-socket-urls.ts";
 export { assertNodeRecord, compareNodeIds, isNodeId } from "./membership/node-record.ts";
 export { leasePagesOf } from "./ports/snapshot-leases.ts";
 export { encodeContinuation } from "./reads/continuation.ts";

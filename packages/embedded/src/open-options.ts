@@ -1,4 +1,5 @@
 import { AspenError, type Logger } from "@aspenjs/api";
+import { addressOfUrl, isWebSocketAddress } from "@aspenjs/api/internal";
 import type { NodeConfig } from "@aspenjs/cluster";
 import { protocolLimits, type ClusterSecret } from "@aspenjs/protocol";
 import { parseListenAddress, parseNodeAddress, SECRET_ADVICE, secretOf } from "@aspenjs/protocol/internal";
@@ -16,7 +17,7 @@ export interface OpenOptions {
   readonly shared?: boolean | undefined;
   /**
    * Where other nodes and clients reach this node: `7600` or `":7600"` for all interfaces, `"host:7600"`, or a multiaddr.
-   * Pages need one with `/ws`, as in `[7600, "/ip4/0.0.0.0/tcp/8600/ws"]`. Without it the node opens no port.
+   * Without it the node opens no port. Pages need `handleUpgrade`, or a port such as `"/ip4/0.0.0.0/tcp/8600/ws"`.
    */
   readonly listen?: string | number | readonly (string | number)[] | undefined;
   /**
@@ -31,7 +32,10 @@ export interface OpenOptions {
   readonly voters?: number | undefined;
   /** The same on all nodes, and at least 32 characters or bytes long. `openssl rand -hex 32` prints one. */
   readonly secret?: string | Uint8Array | undefined;
-  /** The addresses that tickets and other nodes get, if not those of `listen`: a forwarded port, for example. */
+  /**
+   * The addresses that tickets and other nodes get, if not those of `listen`: a forwarded port, for example. A URL such as
+   * `wss://example.com/aspen` is for pages, replaces only WebSocket addresses, and may be the same on all nodes.
+   */
   readonly announce?: string | readonly string[] | undefined;
   /**
    * The origins whose pages may connect over WebSockets, such as `https://app.example.org`, `https://*.example.org` or
@@ -57,7 +61,7 @@ export interface OpenOptions {
   readonly config?: Partial<NodeConfig> | undefined;
 }
 
-/** The options with multiaddrs for addresses. */
+/** The options with multiaddrs or URLs for addresses. */
 export interface CheckedOptions extends Omit<OpenOptions, "listen" | "peers" | "secret" | "announce"> {
   readonly listen: readonly string[];
   readonly peers: readonly string[];
@@ -116,9 +120,11 @@ export function checkOptions(
   assertTypes(options);
   const listen = addressesOf("listen", options.listen, parseListenAddress);
   const peers = addressesOf("peers", options.peers, parseNodeAddress);
-  const announce = addressesOf("announce", options.announce, parseNodeAddress);
+  const announce = addressesOf("announce", options.announce, (text) =>
+    addressOfUrl(text) === text ? parseNodeAddress(text) : text,
+  );
   within("allowedOrigins", () => parseAllowedOrigins(options.allowedOrigins ?? []));
-  if (listen.length === 0 && peers.length + announce.length > 0) {
+  if (listen.length === 0 && (peers.length > 0 || !announce.map(addressOfUrl).every(isWebSocketAddress))) {
     throw wrongCall(`options.listen is missing: ${peers.length > 0 ? "peers" : "announce"} needs it`);
   }
   if (peers.length > 0 && options.secret === undefined) {

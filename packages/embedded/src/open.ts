@@ -21,7 +21,13 @@ export async function open(
     /** Gets the log of the node. `console` and a logger of pino work too. */
     readonly logger?: Logger | Record<LogLevel, (...parts: never[]) => void> | undefined;
   },
-): Promise<AspenClient & { readonly nodeId: number }> {
+): Promise<
+  AspenClient & {
+    readonly nodeId: number;
+    /** Gives the node a WebSocket of your HTTP server: call it in the `upgrade` event, and pass its URL as `announce`. */
+    readonly handleUpgrade: (request: { readonly headers: object }, socket: object, head: Uint8Array) => void;
+  }
+> {
   assertNoSurplus("open", 1, arguments);
   const checked = checkOptions(options);
   const { prepareBundle } = await import("./system/prepare-bundle.ts");

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { open, type AspenClient, type OpenOptions } from "../src/index.ts";
+import { open, type OpenOptions } from "../src/index.ts";
 
 export { freePorts } from "../../../tools/workspace/free-ports.ts";
 
@@ -15,7 +15,7 @@ export async function scratchDirectory(): Promise<string> {
 }
 
 /** Closed when the test ends, before its directory is removed. */
-export function openForTest(options: OpenOptions): Promise<AspenClient> {
+export function openForTest(options: OpenOptions): ReturnType<typeof open> {
   const ending = new AbortController();
   const opened = open({ signal: ending.signal, deadlineMs: 120_000, callDeadlineMs: 60_000, ...options });
   onTestFinished(async () => {

@@ -146,6 +146,11 @@ export class Endpoint implements Transport {
     return this.#supervisor.isDesired(peerId);
   }
 
+  /** Where a desired peer is dialled. @internal */
+  addressesOf(peerId: PeerId): readonly string[] {
+    return this.#supervisor.addressesOf(peerId);
+  }
+
   disconnect(peerId: PeerId): Promise<void> {
     this.#sessions.open(peerId)?.end(new AspenError("unavailable", "disconnected"));
     return Promise.resolve();

@@ -33,7 +33,7 @@ export const SETTINGS = {
     section: "top",
     default: undefined,
     unset: "the addresses it listens on",
-    help: "addresses where other nodes and clients reach this node, such as a forwarded port",
+    help: "addresses where other nodes and clients reach this node, such as a forwarded port, or a wss:// URL for pages",
   },
   secretFile: {
     kind: "path",

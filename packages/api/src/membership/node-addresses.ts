@@ -1,7 +1,8 @@
 /** Pages reach a node only at its WebSocket addresses, and all other peers prefer the rest. A list must serve both. */
 import { limits } from "../limits.ts";
 
-const WEB_SOCKET = /^\/(?:ip[46]|dns[46]?)\/[^/]+\/tcp\/\d+\/(?:wss?|tls\/ws)(?:\/p2p\/[^/]+)?$/;
+const WEB_SOCKET =
+  /^\/(?:ip[46]|dns[46]?)\/[^/]+\/tcp\/\d+\/(?:wss?|tls\/ws)(?:\/http-path\/[^/\s?#]+)?(?:\/p2p\/[^/]+)?$/;
 
 /** Whether the multiaddr leads to a WebSocket, with or without TLS, and not through a relay. */
 export function isWebSocketAddress(address: string): boolean {

@@ -9,7 +9,7 @@ import {
   type PeerId,
   type Transport,
 } from "@aspenjs/api";
-import { selectAddresses } from "@aspenjs/api/internal";
+import { isWebSocketAddress, selectAddresses } from "@aspenjs/api/internal";
 import { BLOBS_PROTOCOL } from "@aspenjs/blobs";
 import { ANNOUNCEMENT_PROTOCOL } from "@aspenjs/discovery";
 import { DOCUMENTS_PROTOCOL, PRESENCE_PROTOCOL } from "@aspenjs/docs-crdt";
@@ -31,6 +31,11 @@ import { limits } from "../limits.ts";
  *      pre-vote. Members that left with the latest change need no proof, so that they can learn of the change.
  */
 export class PeerDirectory implements RaftPeers, PeerGate {
+  /**
+   * Whether nodes know where others reach them. If not, an operator may have recorded a forwarded port in the membership,
+   * which tickets need. @internal
+   */
+  trustsAnnouncements = false;
   #membership: Membership = MEMBERSHIP_EMPTY;
   #nodeIds = new Map<PeerId, NodeId>();
   /** Addresses from the node registry, which may be newer than those of the membership. */
@@ -132,8 +137,11 @@ export class PeerDirectory implements RaftPeers, PeerGate {
     return this.members
       .toSorted((left, right) => rank(left) - rank(right))
       .map(({ peerId, addresses }) => {
-        const current = peerId === own.localPeerId ? own.addresses : (this.#describedAddresses.get(peerId) ?? []);
-        return { peerId, addresses: [...new Set([...current, ...addresses])] };
+        const described = peerId === own.localPeerId ? own.addresses : this.#describedAddresses.get(peerId);
+        const current = described ?? this.#latestAddresses.get(peerId) ?? [];
+        if (current.length === 0) return { peerId, addresses };
+        const kept = this.trustsAnnouncements ? [] : addresses.filter((address) => !isWebSocketAddress(address));
+        return { peerId, addresses: [...new Set([...current, ...kept])] };
       });
   }
 
@@ -145,7 +153,10 @@ export class PeerDirectory implements RaftPeers, PeerGate {
   /** The membership with the latest address of each node first, then those that it records. */
   withLatestAddresses(membership: Membership): Membership {
     const nodes = membership.nodes.map((record) => {
-      const addresses = [...(this.#latestAddresses.get(record.peerId) ?? []), ...record.addresses];
+      const latest = this.#latestAddresses.get(record.peerId) ?? [];
+      // Pages must not dial a former proxy. A recorded WebSocket stays only if members may have no other way.
+      const direct = record.addresses.filter((address) => !isWebSocketAddress(address));
+      const addresses = [...latest, ...(latest.length > 0 && direct.length > 0 ? direct : record.addresses)];
       return { ...record, addresses: selectAddresses(addresses) };
     });
     return { ...membership, nodes };

@@ -28,7 +28,7 @@ import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
-import { createLibp2pTransport, relaysAmong } from "@aspenjs/transport/libp2p";
+import { createLibp2pTransport, relaysAmong, type Libp2pTransportOptions } from "@aspenjs/transport/libp2p";
 import { isShortage } from "@aspenjs/runtime/internal/fs";
 import { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
@@ -61,7 +61,7 @@ export interface DefaultNodeOptions {
    * a free port. With a member's address followed by `/p2p/ID/p2p-circuit`, this node is reached through that member.
    */
   readonly listen: readonly string[];
-  /** The addresses at which others reach this node. Left out: those it listens on. */
+  /** The addresses at which others reach this node. Left out: those it listens on. A URL replaces only WebSockets. */
   readonly announce?: readonly string[] | undefined;
   /**
    * The origins whose pages may connect over WebSockets, such as `https://app.example.org`, `https://*.example.org` or
@@ -95,6 +95,8 @@ export interface NodeBuilderOptions extends Omit<DefaultNodeOptions, "listen"> {
   readonly listen?: readonly string[];
   /** @internal */
   readonly isTakeover?: boolean;
+  /** @internal */
+  readonly upgrades?: Libp2pTransportOptions["upgrades"];
 }
 
 /** What a node tells a log store of your own when it opens it. */
@@ -215,6 +217,8 @@ export class NodeBuilder {
     await documentFiles.removeTemporaryFiles();
     const { identity, privateKey } = identityStore;
     const directory = new PeerDirectory();
+    directory.trustsAnnouncements =
+      this.#options.discovery?.members !== undefined || Boolean(this.#options.announce?.length);
     const transport = await this.#openTransport({ privateKey, gate: directory, clock, random }, config.clientsMax);
     const ports = { transport, directory, clock, random, logger };
     // The given secret may have been retired while the node was away.
@@ -278,11 +282,25 @@ export class NodeBuilder {
     context: Pick<TransportContext, "privateKey" | "gate" | "clock" | "random">,
     clientsMax: number,
   ): Promise<Transport> {
-    const { listen = [], announce = [], isRelay = false, isPortMapped = false, allowedOrigins } = this.#options;
+    const {
+      listen = [],
+      announce = [],
+      isRelay = false,
+      isPortMapped = false,
+      allowedOrigins,
+      upgrades,
+    } = this.#options;
     const logger = this.#logger.child({ part: "transport" });
     // A client beyond the limit still gets as far as its hello, whose refusal names the setting.
     const connectionsMax = Math.min(Number.MAX_SAFE_INTEGER, clientsMax + 2 * limits.unauthenticatedPeersMax);
-    const reach = { listen, announce, isRelay, isPortMapped, ...(allowedOrigins && { allowedOrigins }) };
+    const reach = {
+      listen,
+      announce,
+      isRelay,
+      isPortMapped,
+      ...(allowedOrigins && { allowedOrigins }),
+      ...(upgrades && { upgrades }),
+    };
     return this.#createTransport({ ...context, ...reach, limits: { connectionsMax }, logger });
   }
 

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { AspenError, type Logger } from "@aspenjs/api";
 import { NODE_CONFIG_DEFAULTS, type AspenNode, type NodeConfig } from "@aspenjs/cluster";
-import { NodeBuilder } from "@aspenjs/cluster/default";
+import { NodeBuilder, type NodeBuilderOptions } from "@aspenjs/cluster/default";
 import { resolveNodeConfig } from "@aspenjs/cluster/internal";
 import { dataPaths } from "@aspenjs/data-directory";
 import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
@@ -21,13 +21,14 @@ export async function buildNode(
   { directory, settings, isTakeover }: ThreadStart,
   logger: Logger,
   onFailed: (error: AspenError) => void,
+  upgrades: NodeBuilderOptions["upgrades"],
 ): Promise<AspenNode> {
   const { listen, announce, allowedOrigins, peers, secret } = settings;
   const config = configOf(settings.config);
   await makeDirectory(directory);
   await closeToGroup(directory);
   const builder = new NodeBuilder({
-    ...{ dataDirectory: directory, listen, announce, allowedOrigins, config, logger, isTakeover },
+    ...{ dataDirectory: directory, listen, announce, allowedOrigins, config, logger, isTakeover, upgrades },
     secret:
       secret === undefined ? await readOrCreateOwnSecret(directory, createSystemRandom()) : ClusterSecret.parse(secret),
     discovery: { members: peers },

@@ -1,14 +1,25 @@
 /** The script of the thread in which `open` runs its node. */
+import { EventEmitter } from "node:events";
+import { Socket } from "node:net";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { workerData, type MessagePort } from "node:worker_threads";
 import { SILENT_LOGGER, type LogFields, type Logger } from "@aspenjs/api";
+import { isWebSocketAddress } from "@aspenjs/api/internal";
 import type { AspenNode } from "@aspenjs/cluster";
 import { FileOwners, hideFromGit, writeNodeFile } from "@aspenjs/data-directory/internal/fs";
 import { isPresent } from "@aspenjs/runtime/internal/fs";
 import { listenForDirectory, portStream, readLine, serveLocal, writeLine } from "@aspenjs/transport/internal/system";
 import { assertAloneOrListening, buildNode, explained, writeAccessFiles } from "./build-node.ts";
-import { toSent, type FromThread, type Progress, type ThreadStart, type ToThread } from "./thread-messages.ts";
+import {
+  toSent,
+  UPGRADE_ADDRESS,
+  type FromThread,
+  type Progress,
+  type ThreadStart,
+  type ToThread,
+  type UpgradeAnswer,
+} from "./thread-messages.ts";
 
 const { port, ...start } = workerData as ThreadStart & { readonly port: MessagePort };
 const { directory, settings, isShared } = start;
@@ -16,6 +27,7 @@ const logger = start.hasLogger ? forwardingLogger({}) : SILENT_LOGGER;
 const streams = new Set<Duplex>();
 /** One stream of each other process that shares the directory. It learns from the end of it that the node has stopped. */
 const guests = new Set<Duplex>();
+const upgrades = new EventEmitter<{ socket: [Socket] }>();
 const ready = Promise.withResolvers<AspenNode>();
 const stopping = Promise.withResolvers<undefined>();
 let progress: Progress = { kind: "waiting", reason: "the node is starting" };
@@ -35,7 +47,7 @@ async function run(): Promise<void> {
   const fail = (error: unknown): undefined => {
     post({ kind: "failed", error: toSent(explained(error, start)) });
   };
-  const node = await buildNode(start, logger, fail).catch(fail);
+  const node = await buildNode(start, logger, fail, upgrades).catch(fail);
   if (node === undefined) return;
   let closeSocket: (() => Promise<void>) | undefined;
   try {
@@ -81,7 +93,8 @@ function accept(stream: Duplex): void {
   streams.add(stream);
   stream.once("close", () => [streams, guests].forEach((set) => set.delete(stream)));
   const serve = async (): Promise<void> => {
-    const { address } = (await readLine(stream)) as { address?: string };
+    const { address, from } = (await readLine(stream)) as { address?: string; from?: object };
+    if (address === UPGRADE_ADDRESS && stream instanceof Socket) return acceptUpgrade(stream, from);
     if (address !== undefined) {
       return serveLocal(stream, address, async (to) => (await ready.promise).localRoute(to), logger);
     }
@@ -89,6 +102,15 @@ function accept(stream: Duplex): void {
     writeLine(stream, progress);
   };
   serve().catch(noteSocketError);
+}
+
+/** @param from the remote address and port, by which the transport limits and logs connections */
+async function acceptUpgrade(socket: Socket, from: object = {}): Promise<void> {
+  const isAccepted = (await ready.promise).record.addresses.some(isWebSocketAddress);
+  if (socket.destroyed) return;
+  writeLine(socket, { isAccepted } satisfies UpgradeAnswer);
+  if (isAccepted) upgrades.emit("socket", Object.defineProperties(socket, Object.getOwnPropertyDescriptors(from)));
+  socket.resume();
 }
 
 function noteSocketError(error: unknown): void {

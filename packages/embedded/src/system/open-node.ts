@@ -9,8 +9,11 @@ import { Opening } from "../opening.ts";
 import { NodeAccess } from "./node-access.ts";
 import type { NodeEvents } from "./own-node.ts";
 import type { ThreadStart } from "./thread-messages.ts";
+import { Upgrades } from "./upgrades.ts";
 
-export async function openNode(options: CheckedOptions): Promise<AspenClient & { readonly nodeId: number }> {
+export async function openNode(
+  options: CheckedOptions,
+): Promise<AspenClient & { readonly nodeId: number; readonly handleUpgrade: Upgrades["handle"] }> {
   const { logger, callDeadlineMs } = options;
   const start = threadStartOf(options);
   const clock = createSystemClock();
@@ -36,8 +39,10 @@ export async function openNode(options: CheckedOptions): Promise<AspenClient & {
       ...(callDeadlineMs === undefined ? {} : { deadlineMs: callDeadlineMs }),
     });
     const closeClient = client.close.bind(client);
+    const upgrades = new Upgrades(start.directory, logger);
     let closing: Promise<void> | undefined;
     const closeBoth = async (): Promise<void> => {
+      upgrades.close();
       try {
         await closeClient();
       } finally {
@@ -49,7 +54,7 @@ export async function openNode(options: CheckedOptions): Promise<AspenClient & {
     await opening.repeat((call) => client.store.get({ key: "ready" }, call));
     opening.assertWanted();
     failure.signal.addEventListener("abort", () => void report(client, options, failure.signal.reason as AspenError));
-    return Object.assign(client, { nodeId, close: stop });
+    return Object.assign(client, { nodeId, handleUpgrade: upgrades.handle, close: stop });
   } catch (error) {
     await stop().catch((cause: unknown) => logStopFailure(options, cause));
     throw error;

@@ -40,6 +40,12 @@ type Cause = Pick<Error, "name" | "message"> & {
   readonly cause: Cause | undefined;
 };
 
+/** In the first line of a socket that carries a WebSocket. Earlier releases refuse it, as an address that they cannot dial. */
+export const UPGRADE_ADDRESS = "/upgrade";
+export interface UpgradeAnswer {
+  readonly isAccepted?: boolean;
+}
+
 const CAUSES_MAX = 5;
 
 export function asAspenError(cause: unknown): AspenError {

@@ -68,6 +68,10 @@ export class PeerSupervisor {
     return this.#desired.has(peerId);
   }
 
+  addressesOf(peerId: PeerId): readonly string[] {
+    return this.#desired.get(peerId)?.addresses ?? [];
+  }
+
   setDesired(peers: readonly PeerAddress[]): void {
     const wanted = new Map(peers.map((peer) => [peer.peerId, peer.addresses]));
     wanted.delete(this.#init.localPeerId);

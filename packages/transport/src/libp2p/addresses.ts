@@ -96,6 +96,12 @@ export function relaysAmong(listen: readonly string[]): readonly PeerAddress[] {
 function assertListenAddress(address: string): void {
   const parsed = parseAddress(address);
   const kind = transportKindOf(parsed);
+  if (kind === "websocket" && address.includes("/http-path/")) {
+    throw new AspenError(
+      "invalid_request",
+      `nothing can listen on "${address}": a port takes every path, so name the path only in announce`,
+    );
+  }
   if (kind === "tcp" || kind === "quic" || kind === "websocket") return;
   if (kind === "relay" && relayedAddressOf(parsed)?.target === undefined) return;
   const why =
@@ -105,7 +111,9 @@ function assertListenAddress(address: string): void {
 
 function directTransportKindOf(parts: readonly Component[]): TransportKind | undefined {
   const [host, ...rest] = parts.flatMap(({ code, name }) => (code === CODE_P2P ? [] : [name]));
-  return host !== undefined && HOSTS.has(host) ? TRANSPORT_KINDS.get(rest.join("/")) : undefined;
+  return host !== undefined && HOSTS.has(host)
+    ? TRANSPORT_KINDS.get(rest.join("/").replace(/(?<=\/wss?)\/http-path$/, ""))
+    : undefined;
 }
 
 function peerIdOf(address: Multiaddr): PeerId | undefined {

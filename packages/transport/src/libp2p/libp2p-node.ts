@@ -9,16 +9,17 @@ import { yamux } from "@libp2p/yamux";
 import { createLibp2p, type Libp2p, type Libp2pOptions, type ServiceFactoryMap } from "libp2p";
 import type { Endpoint } from "../endpoint.ts";
 import type { TransportLimits } from "../limits.ts";
-import type { SessionBackend } from "../session-backend.ts";
-import { parseAddress, relaysAmong, transportKindOf } from "./addresses.ts";
-import { Libp2pBackend, connectionGater, type OwnServices } from "./libp2p-backend.ts";
 import { HandshakeQueue, waitingSocketsMaxOf } from "../links/handshake-queue.ts";
 import type { LinkParts } from "../links/link-parts.ts";
-import { parseAllowedOrigins } from "../origins/allowed-origins.ts";
-import { WebSocketGate } from "./web-socket-gate.ts";
-import { quicTransport } from "./quic-transport.ts";
-import type { TlsConnections } from "../tls/tls-connections.ts";
 import type { Libp2pTransportOptions } from "../links/transport-options.ts";
+import { parseAllowedOrigins } from "../origins/allowed-origins.ts";
+import type { SessionBackend } from "../session-backend.ts";
+import type { TlsConnections } from "../tls/tls-connections.ts";
+import { parseAddress, relaysAmong, transportKindOf } from "./addresses.ts";
+import { connectionGater, Libp2pBackend, type OwnServices } from "./libp2p-backend.ts";
+import { quicTransport } from "./quic-transport.ts";
+import { WebSocketForwarder } from "./web-socket-forwarder.ts";
+import { WebSocketGate } from "./web-socket-gate.ts";
 import { coalesceWrites } from "./workarounds/coalesced-writes.ts";
 import { DirectDials } from "./workarounds/direct-dials.ts";
 import { withInterfaceAddresses } from "./workarounds/listener-addresses.ts";
@@ -26,7 +27,7 @@ import { OwnAddresses } from "./workarounds/own-addresses.ts";
 import { observeRawConnections, type RawConnectionObserver } from "./workarounds/raw-connections.ts";
 import { RelayTransport } from "./workarounds/relays.ts";
 import { sharePorts, type AcceptSocket } from "./workarounds/shared-ports.ts";
-import { webSocketTransport } from "./workarounds/web-sockets.ts";
+import { webSocketTransport, type WebSocketListener } from "./workarounds/web-sockets.ts";
 
 const KIB = 1_024;
 const YAMUX_WINDOW_BYTES_MIN = 256 * KIB;
@@ -38,7 +39,7 @@ const YAMUX_WINDOW_BYTES_MAX = 512 * KIB;
 /** The system serves its queue in order. With a longer one, a busy node would get only peers that have given up. */
 const LISTEN_BACKLOG = 512;
 
-type NodeOptions = Pick<Libp2pTransportOptions, "listen" | "announce" | "allowedOrigins" | "isPortMapped">;
+type NodeOptions = Pick<Libp2pTransportOptions, "listen" | "announce" | "allowedOrigins" | "isPortMapped" | "upgrades">;
 
 export interface Libp2pNode {
   readonly backend: SessionBackend;
@@ -54,7 +55,14 @@ export async function createLibp2pNode(
 ): Promise<Libp2pNode> {
   const relayTransport = new RelayTransport(parts.limits.connectTimeoutMs);
   const queue = new HandshakeQueue(parts.clock, parts.limits);
-  const node = await createNode(options, parts, relayTransport, queue, (socket, toLibp2p) => {
+  let forwarder: WebSocketForwarder | undefined;
+  const webSockets = webSocketTransport({
+    gate: new WebSocketGate(parts, queue, parseAllowedOrigins(options.allowedOrigins ?? ["*"])),
+    forward: (webSocket) => forwarder?.forward(webSocket),
+    socketsMax: socketsMaxOf(parts.limits) + waitingSocketsMaxOf(parts.limits),
+    interfaces: parts.interfaces,
+  });
+  const node = await createNode(options, parts, relayTransport, webSockets, (socket, toLibp2p) => {
     const resume = (): void => {
       toLibp2p();
       // The queue has paused the socket, so the listener of libp2p does not start it.
@@ -64,7 +72,10 @@ export async function createLibp2pNode(
   });
   return {
     backend: new Libp2pBackend(node, parts.clock, parts.limits, queue),
-    attach: (endpoint) => relayTransport.attach(endpoint, relaysAmong(options.listen).length > 0),
+    attach: (endpoint) => {
+      forwarder = new WebSocketForwarder(endpoint, parts);
+      relayTransport.attach(endpoint, relaysAmong(options.listen).length > 0);
+    },
   };
 }
 
@@ -72,31 +83,33 @@ async function createNode(
   options: NodeOptions,
   parts: LinkParts,
   relayTransport: RelayTransport,
-  queue: HandshakeQueue,
+  webSockets: ReturnType<typeof webSocketTransport>,
   accept: AcceptSocket,
 ): Promise<Libp2p<OwnServices>> {
   const { limits, interfaces } = parts;
-  const announced = (options.announce ?? []).map(parseAddress);
   const hasQuic = options.listen.some((address) => transportKindOf(parseAddress(address)) === "quic");
   const observer = createConnectionObserver(parts);
   const tcpSockets = sharePorts(withInterfaceAddresses(tcp({ backlog: LISTEN_BACKLOG }), interfaces), accept);
-  const webSockets = webSocketTransport({
-    gate: new WebSocketGate(parts, queue, parseAllowedOrigins(options.allowedOrigins ?? ["*"])),
-    socketsMax: socketsMaxOf(limits) + waitingSocketsMaxOf(limits),
-    interfaces,
-  });
   return createLibp2p<OwnServices>({
     start: false,
     privateKey: privateKeyFromProtobuf(parts.identity.privateKey),
     addresses: { listen: [...options.listen] },
     services: {
       ...(options.isPortMapped === true ? await portMapping() : {}),
-      ownAddresses: (components) => new OwnAddresses(components, announced),
+      ownAddresses: (components) => new OwnAddresses(components, options.announce ?? []),
       directDials: (components) => new DirectDials(components),
     },
     transports: [
       observeRawConnections(tcpSockets, observer),
-      observeRawConnections(webSockets, observer),
+      (components) => {
+        const transport = observeRawConnections(webSockets, observer)(components);
+        let listener: WebSocketListener | undefined;
+        options.upgrades?.on("socket", (socket) => {
+          listener ??= transport.createListener({ upgrader: components.upgrader }) as WebSocketListener;
+          listener.adopt(socket);
+        });
+        return transport;
+      },
       ...(hasQuic ? [await quicTransport(limits)] : []),
       relayTransport.create,
     ],

@@ -1,3 +1,5 @@
+import type { EventEmitter } from "node:events";
+import type { Socket } from "node:net";
 import type { Clock, Logger, PeerGate, Random } from "@aspenjs/api";
 import type { TransportLimits } from "../limits.ts";
 
@@ -19,7 +21,7 @@ export interface Libp2pTransportOptions extends ClientTransportOptions {
    * `/ip4/0.0.0.0/udp/7000/quic-v1`. Port 0 picks a free one. An endpoint can dial QUIC only if it listens on QUIC.
    */
   readonly listen: readonly string[];
-  /** Addresses to report to others instead of those in `listen`, for example a forwarded port. */
+  /** Addresses to report to others instead of those in `listen`, for example a forwarded port. A URL replaces only WebSockets. */
   readonly announce?: readonly string[];
   /**
    * The origins whose pages may connect over WebSockets, such as `https://app.example.org`, `https://*.example.org` or
@@ -30,4 +32,9 @@ export interface Libp2pTransportOptions extends ClientTransportOptions {
   readonly isRelay?: boolean;
   /** Asks the router of this network to forward the ports, by UPnP. Off by default. */
   readonly isPortMapped?: boolean;
+  /** @internal */
+  readonly upgrades?: UpgradeSource | undefined;
 }
+
+/** Emits sockets that begin with the request for a WebSocket. Its owner closes them before the transport stops. @internal */
+export type UpgradeSource = EventEmitter<{ socket: [Socket] }>;

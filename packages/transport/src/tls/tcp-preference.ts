@@ -7,14 +7,14 @@ import { once } from "node:events";
 import { connect as connectTcp, isIP } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { AspenError, type PeerId } from "@aspenjs/api";
-import { isWebSocketAddress } from "@aspenjs/api/internal";
+import { isWebSocketAddress, webSocketPathOf } from "@aspenjs/api/internal";
 import { dialError } from "../links/dial-error.ts";
 import type { LinkParts } from "../links/link-parts.ts";
 import { tcpAddressOf, type TcpAddress } from "../links/tcp-address.ts";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import { deadlinePassed } from "../transport-error.ts";
 
-const WEB_SOCKET_PART = /(\/tcp\/\d+)\/(wss?|tls\/ws)/;
+const WEB_SOCKET_PART = /(\/tcp\/\d+)\/(wss?|tls\/ws)(?:\/http-path\/[^/]+)?/;
 /** A TLS link takes about twice the round trips of an upgrade, and some computing. */
 const PATIENCE_PER_UPGRADE = 4;
 
@@ -69,7 +69,7 @@ export class TcpPreference implements SessionBackend {
     const target = tcpAddressOf(address.replace(WEB_SOCKET_PART, "$1"));
     if (target !== undefined && (tcpAddress !== undefined || !this.#hasDialledWebSocket)) {
       const startMs = clock.nowMs();
-      await this.#requireUpgrade(target, WEB_SOCKET_PART.exec(address)?.[2] !== "ws", signal);
+      await this.#requireUpgrade(target, address, signal);
       const patienceMs = limits.addressHeadStartMs + PATIENCE_PER_UPGRADE * (clock.nowMs() - startMs);
       const link = tcpAddress === undefined ? undefined : await this.#tryTcp(tcpAddress, expected, patienceMs, signal);
       if (link !== undefined) return link;
@@ -100,7 +100,8 @@ export class TcpPreference implements SessionBackend {
   }
 
   /** Asks for a WebSocket and closes it. An open port is not enough: a proxy accepts connections for a node that is down. */
-  async #requireUpgrade({ host, port }: TcpAddress, isSecure: boolean, signal: AbortSignal): Promise<void> {
+  async #requireUpgrade({ host, port }: TcpAddress, address: string, signal: AbortSignal): Promise<void> {
+    const isSecure = WEB_SOCKET_PART.exec(address)?.[2] !== "ws";
     const socket = isSecure
       ? connectTls({ host, port, ...(isIP(host) === 0 && { servername: host }) })
       : connectTcp({ host, port });
@@ -110,7 +111,14 @@ export class TcpPreference implements SessionBackend {
     const key = btoa(String.fromCharCode(...this.#parts.random.bytes(16)));
     const headers = ["Connection: Upgrade", "Upgrade: websocket", "Sec-WebSocket-Version: 13"];
     socket.write(
-      ["GET / HTTP/1.1", `Host: ${authority}`, ...headers, `Sec-WebSocket-Key: ${key}`, "", ""].join("\r\n"),
+      [
+        `GET ${webSocketPathOf(address) || "/"} HTTP/1.1`,
+        `Host: ${authority}`,
+        ...headers,
+        `Sec-WebSocket-Key: ${key}`,
+        "",
+        "",
+      ].join("\r\n"),
     );
     try {
       const [bytes] = (await once(socket, "data", { signal })) as unknown[];

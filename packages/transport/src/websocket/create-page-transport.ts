@@ -24,7 +24,7 @@ export async function createPageTransport(options: ClientTransportOptions): Prom
     clock,
     random: secrets,
     scope: globalPageScope(),
-    openSocket: (url) => new WebSocket(url),
+    openSocket: (url, protocols) => new WebSocket(url, protocols),
   });
   const refusalOf = (address: string): AspenError | undefined => backend.refusalOf(address);
   return new Endpoint(backend, { gate, clock, random, logger, limits, refusalOf });

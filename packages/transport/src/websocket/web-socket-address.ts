@@ -1,3 +1,4 @@
+import { webSocketPathOf } from "@aspenjs/api/internal";
 import { AspenError, type PeerId } from "@aspenjs/api";
 
 /** A WebSocket that a peer can be dialled at. */
@@ -9,9 +10,19 @@ export interface WebSocketTarget {
   readonly peerId: PeerId | undefined;
 }
 
+/** A dialler names the node that it wants as a subprotocol, which leaves the URL as proxies and routers expect it (TO2). */
+export const PEER_PROTOCOL_PREFIX = "aspen.";
+
+export function protocolsFor(peerId: PeerId | undefined): string[] {
+  return peerId === undefined ? [] : [PEER_PROTOCOL_PREFIX + peerId];
+}
+
 const PEER_ID = "12D3KooW[1-9A-HJ-NP-Za-km-z]{44}";
 const HOST = "(?:(?:ip4|dns|dns4|dns6)/([\\p{L}\\p{N}_.-]+)|ip6/([\\da-fA-F:.]+))";
-const ADDRESS = new RegExp(`^/${HOST}/tcp/(\\d{1,5})/(ws|wss|tls/ws)(?:/p2p/(${PEER_ID}))?$`, "u");
+const ADDRESS = new RegExp(
+  `^/${HOST}/tcp/(\\d{1,5})/(ws|wss|tls/ws)(?:/http-path/[^/\\s?#]+)?(?:/p2p/(${PEER_ID}))?$`,
+  "u",
+);
 const LOOPBACK = /^(?:127(?:\.\d+){3}|\[::1\]|(?:.+\.)?localhost)$/;
 
 /** `undefined` for text that is not the multiaddr of a WebSocket. */
@@ -22,14 +33,15 @@ export function webSocketTargetOf(address: string): WebSocketTarget | undefined 
   const text = `${isSecure ? "wss" : "ws"}://${name ?? `[${ip6}]`}:${port}`;
   if (!URL.canParse(text)) return undefined;
   const { origin, hostname } = new URL(text);
-  return { url: origin, isSecure, isLoopback: LOOPBACK.test(hostname), peerId };
+  return { url: origin + webSocketPathOf(address), isSecure, isLoopback: LOOPBACK.test(hostname), peerId };
 }
 
 /** The target of an address, or why a page of this origin cannot dial it (TW6). */
 export function dialableTargetOf(address: string, origin: string | undefined): WebSocketTarget | AspenError {
   const target = webSocketTargetOf(address);
   if (target === undefined) {
-    const remedy = "let the nodes listen on an address such as /ip4/0.0.0.0/tcp/7601/ws, and issue a new ticket";
+    const remedy =
+      "let the nodes listen on an address such as /ip4/0.0.0.0/tcp/7601/ws or announce a URL, and issue a new ticket";
     return undialable(address, `a page connects only over WebSockets, and ${address} is not one: ${remedy}`);
   }
   if (target.isSecure || target.isLoopback || origin?.startsWith("https:") !== true) return target;
@@ -53,9 +65,7 @@ export function constructorError(address: string, target: WebSocketTarget, cause
 }
 
 function insecure(address: string, { url }: WebSocketTarget, cause?: unknown): AspenError {
-  const remedy =
-    "put a proxy with TLS in front of each node, let the node announce it as /dns4/HOST/tcp/443/tls/ws, " +
-    "and issue a new ticket";
+  const remedy = "put a proxy with TLS in front of the nodes, let them announce its wss:// URL, and issue a new ticket";
   return undialable(address, `the browser does not let this page connect to ${url}: ${remedy}`, { url }, cause);
 }
 

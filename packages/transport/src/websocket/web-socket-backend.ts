@@ -7,7 +7,13 @@ import { DialPauses } from "./dial-pauses.ts";
 import type { Credentials } from "./identity-proof.ts";
 import { KEY_BYTES, keyPairOf } from "./noise.ts";
 import { onPageEvent, type PageEvent, type PageScope } from "./page-events.ts";
-import { constructorError, dialableTargetOf, webSocketTargetOf, type WebSocketTarget } from "./web-socket-address.ts";
+import {
+  constructorError,
+  dialableTargetOf,
+  protocolsFor,
+  webSocketTargetOf,
+  type WebSocketTarget,
+} from "./web-socket-address.ts";
 import { WebSocketLink, type Socket } from "./web-socket-link.ts";
 
 /** No event tells a visible page, or a worker, that the device has slept. A timer that is this late does. */
@@ -20,7 +26,7 @@ export interface WebSocketBackendInit {
   readonly clock: Clock;
   readonly random: Random;
   readonly scope: PageScope;
-  readonly openSocket: (url: string) => Socket;
+  readonly openSocket: (url: string, protocols: string[]) => Socket;
 }
 
 export class WebSocketBackend implements SessionBackend {
@@ -89,7 +95,7 @@ export class WebSocketBackend implements SessionBackend {
     const { credentials, clock, random, openSocket } = this.#init;
     let socket: Socket;
     try {
-      socket = openSocket(target.url);
+      socket = openSocket(target.url, protocolsFor(expected));
     } catch (cause) {
       throw constructorError(address, target, cause);
     }

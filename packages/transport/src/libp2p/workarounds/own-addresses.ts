@@ -4,9 +4,10 @@
  * report none and no other member would dial it. This service reports every address that the node listens on, and those
  * that are missing.
  */
+import { addressOfUrl, isWebSocketAddress, selectAddresses } from "@aspenjs/api/internal";
 import { loopbackAddressLast } from "@libp2p/utils";
 import { CODE_P2P, type Component, type Multiaddr } from "@multiformats/multiaddr";
-import { selectAddresses } from "@aspenjs/api/internal";
+import { parseAddress } from "../addresses.ts";
 
 interface AddressComponents {
   readonly peerId: { toString(): string };
@@ -27,17 +28,26 @@ const WILDCARDS: ReadonlySet<string | undefined> = new Set(["0.0.0.0", "::", "0"
 
 export class OwnAddresses {
   readonly #components: AddressComponents;
-  readonly #announced: readonly Multiaddr[];
+  readonly #announced: readonly string[];
+  readonly #isReplaced: (address: string) => boolean;
 
-  /** @param announced reported instead of the addresses that the node listens on, unless it is empty */
-  constructor(components: AddressComponents, announced: readonly Multiaddr[]) {
+  /** @param announce reported instead of the addresses that the node listens on @throws AspenError `invalid_request` */
+  constructor(components: AddressComponents, announce: readonly string[]) {
     this.#components = components;
-    this.#announced = announced;
+    this.#announced = announce.map((text) => parseAddress(addressOfUrl(text)).toString());
+    // A URL, also as a multiaddr with a path, may lead to any node. The nodes still need their own addresses.
+    const hasOnlyUrls = announce.every((text) => text.includes("://") || text.includes("/http-path/"));
+    this.#isReplaced = (address) => announce.length > 0 && (!hasOnlyUrls || isWebSocketAddress(address));
   }
 
   /** Addresses that other nodes can dial, with this node's peer id. Those of WebSockets, the slowest, come last. */
   get all(): readonly string[] {
-    const own = (this.#announced.length > 0 ? this.#announced : this.#listening()).map(String);
+    const own = [
+      ...this.#announced,
+      ...this.#listening()
+        .map(String)
+        .filter((address) => !this.#isReplaced(address)),
+    ];
     const suffix = `/p2p/${this.#components.peerId.toString()}`;
     return selectAddresses(
       own.map((address) => (address.endsWith(suffix) ? address : `${address}${suffix}`)),

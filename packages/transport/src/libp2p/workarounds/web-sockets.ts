@@ -7,9 +7,10 @@
 import { once, setMaxListeners } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { webSocketPathOf } from "@aspenjs/api/internal";
 import {
-  TypedEventEmitter,
   transportSymbol,
+  TypedEventEmitter,
   type AbortOptions,
   type ComponentLogger,
   type Connection,
@@ -25,10 +26,11 @@ import {
 import { AbstractMultiaddrConnection, getNetConfig, ipPortToMultiaddr, type SendResult } from "@libp2p/utils";
 import type { Multiaddr } from "@multiformats/multiaddr";
 import { WebSocket, WebSocketServer } from "ws";
-import { errorFrom } from "../../transport-error.ts";
-import { transportKindOf } from "../addresses.ts";
-import type { WebSocketGate } from "../web-socket-gate.ts";
 import type { InterfaceAddresses } from "../../links/interface-addresses.ts";
+import { errorFrom } from "../../transport-error.ts";
+import { protocolsFor } from "../../websocket/web-socket-address.ts";
+import { peerIdOfAddress, transportKindOf } from "../addresses.ts";
+import type { WebSocketGate } from "../web-socket-gate.ts";
 import { reachableAt } from "./listener-addresses.ts";
 
 /** The largest message in either direction: a few encrypted frames, which have at most 64 KiB each. */
@@ -44,6 +46,8 @@ const SOCKET_OPTIONS = { maxPayload: MESSAGE_BYTES_MAX, perMessageDeflate: false
 
 export interface WebSocketTransportOptions {
   readonly gate: WebSocketGate;
+  /** Takes a WebSocket that is meant for another node. */
+  readonly forward: (webSocket: WebSocket) => Promise<void> | undefined;
   readonly socketsMax: number;
   readonly interfaces: InterfaceAddresses;
 }
@@ -89,7 +93,7 @@ class WebSocketTransport implements Transport {
 
   async #open(address: Multiaddr, signal: AbortSignal): Promise<WebSocketConnection> {
     signal.throwIfAborted();
-    const webSocket = new WebSocket(urlOf(address), SOCKET_OPTIONS);
+    const webSocket = new WebSocket(urlOf(address), protocolsFor(peerIdOfAddress(address.toString())), SOCKET_OPTIONS);
     try {
       // The connection is created within the event, so that it receives what the peer sends at once.
       const connected = Promise.withResolvers<WebSocketConnection>();
@@ -108,7 +112,7 @@ class WebSocketTransport implements Transport {
 }
 
 /** A port that opens WebSockets and answers every other HTTP request with 426. */
-class WebSocketListener extends TypedEventEmitter<ListenerEvents> implements Listener {
+export class WebSocketListener extends TypedEventEmitter<ListenerEvents> implements Listener {
   readonly #upgrader: Upgrader;
   readonly #log: Logger;
   readonly #server: Server;
@@ -120,7 +124,7 @@ class WebSocketListener extends TypedEventEmitter<ListenerEvents> implements Lis
 
   constructor(upgrader: Upgrader, log: Logger, options: WebSocketTransportOptions) {
     super();
-    const { interfaces, gate, socketsMax } = options;
+    const { interfaces, gate, forward, socketsMax } = options;
     this.#interfaces = interfaces;
     // Each handshake listens to this signal.
     setMaxListeners(0, this.#closing.signal);
@@ -139,9 +143,14 @@ class WebSocketListener extends TypedEventEmitter<ListenerEvents> implements Lis
     });
     server.on("upgrade", (request, socket, head) => {
       this.#webSockets.handleUpgrade(request, socket, head, (webSocket) => {
-        gate.onWebSocket(webSocket, request, () => this.#accept(webSocket, request));
+        gate.onWebSocket(webSocket, request, () => forward(webSocket) ?? this.#accept(webSocket, request));
       });
     });
+  }
+
+  /** Takes a socket that has not come through the port, and whose HTTP request is unread. */
+  adopt(socket: Socket): void {
+    this.#server.emit("connection", socket);
   }
 
   async listen(address: Multiaddr): Promise<void> {
@@ -262,5 +271,5 @@ function refuseRequest(_request: IncomingMessage, response: ServerResponse): voi
 function urlOf(address: Multiaddr): string {
   const { host, port = 0, type } = getNetConfig(address);
   const scheme = transportKindOf(address) === "websocket" ? "ws" : "wss";
-  return `${scheme}://${type === "ip6" ? `[${host}]` : host}:${port}`;
+  return `${scheme}://${type === "ip6" ? `[${host}]` : host}:${port}${webSocketPathOf(address.toString())}`;
 }

@@ -1,0 +1,75 @@
+/**
+ * Passes the WebSocket requests of the program's own HTTP server to its node. A socket cannot move to another thread, so its
+ * bytes go through the socket of the directory, which has backpressure and also reaches a node in another process.
+ */
+import type { IncomingMessage } from "node:http";
+import { Duplex, pipeline } from "node:stream";
+import { AspenError, type Logger } from "@aspenjs/api";
+import { dialDirectory, readLine, writeLine } from "@aspenjs/transport/internal/system";
+import { UPGRADE_ADDRESS, type UpgradeAnswer } from "./thread-messages.ts";
+
+const EXAMPLE = 'server.on("upgrade", (request, socket, head) => aspen.handleUpgrade(request, socket, head))';
+/** The node has no use for the cookies of the application. */
+const PASSED_HEADER = /^(?:connection|upgrade|origin|sec-websocket-[a-z]+)$/;
+const UNAVAILABLE = "HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
+const ANSWER_MS = 5_000;
+
+export class Upgrades {
+  readonly #directory: string;
+  readonly #logger: Logger | undefined;
+  readonly #sockets = new Set<Duplex>();
+  #isClosed = false;
+  #hasWarned = false;
+
+  constructor(directory: string, logger: Logger | undefined) {
+    this.#directory = directory;
+    this.#logger = logger;
+  }
+
+  readonly handle = (request: object, socket: object, head: Uint8Array, ...surplus: unknown[]): void => {
+    const isRequest = typeof (request as Partial<IncomingMessage> | undefined)?.headers === "object";
+    if (!isRequest || !(socket instanceof Duplex) || !(head instanceof Uint8Array) || surplus.length > 0) {
+      throw new AspenError("invalid_request", `handleUpgrade takes the three arguments of the event: ${EXAMPLE}`);
+    }
+    if (socket.destroyed) return;
+    this.#sockets.add(socket);
+    socket.on("error", this.#noteEnd).once("close", () => this.#sockets.delete(socket));
+    this.#pass(request as IncomingMessage, socket, head).catch((error: unknown) => {
+      this.#logger?.log("warn", "a WebSocket cannot be passed to the node", { reason: String(error) });
+      socket.end(UNAVAILABLE, () => socket.destroy());
+    });
+  };
+
+  close(): void {
+    this.#isClosed = true;
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  async #pass(request: IncomingMessage, socket: Duplex, head: Uint8Array): Promise<void> {
+    const signal = AbortSignal.timeout(ANSWER_MS);
+    const { remoteAddress = "127.0.0.1", remotePort = 1 } = request.socket;
+    const node = this.#isClosed ? undefined : await dialDirectory(this.#directory, signal);
+    if (node === undefined) throw new AspenError("unavailable", "the node does not run, or has no local socket");
+    writeLine(node, { address: UPGRADE_ADDRESS, from: { remoteAddress, remotePort } });
+    const { isAccepted } = (await readLine(node, signal)) as UpgradeAnswer;
+    if (isAccepted !== true) {
+      node.destroy();
+      const problem = 'handleUpgrade needs the URL of the server, as in open({ announce: "wss://example.com/aspen" })';
+      if (!this.#hasWarned) process.emitWarning(problem, "AspenWarning");
+      this.#hasWarned = true;
+      throw new AspenError("unsupported", problem);
+    }
+    if (socket.destroyed) return void node.destroy();
+    const headers = Object.entries(request.headers).filter(([name]) => PASSED_HEADER.test(name));
+    const lines = [`${request.method} / HTTP/1.1`, "host: aspen", ...headers.map((pair) => pair.join(": ")), "", ""];
+    node.write(Buffer.concat([Buffer.from(lines.join("\r\n"), "latin1"), head]));
+    request.socket.setTimeout(0).setNoDelay();
+    // An HTTP server keeps a socket half open for as long as its peer likes.
+    node.once("close", () => socket.destroy());
+    pipeline(socket, node, socket, this.#noteEnd);
+  }
+
+  readonly #noteEnd = (error: Error | null): void => {
+    if (error) this.#logger?.log("debug", "a WebSocket has broken", { reason: error.message });
+  };
+}

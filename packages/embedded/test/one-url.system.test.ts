@@ -1,0 +1,90 @@
+import { once } from "node:events";
+import { createServer, get, type IncomingMessage } from "node:http";
+import type { AddressInfo } from "node:net";
+import { connectClient } from "@aspenjs/client";
+import { decodeDocumentTicket } from "@aspenjs/docs-crdt";
+import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { createClientTransport } from "@aspenjs/transport/client";
+import { expect, onTestFinished, test } from "vitest";
+import { createPageTransport } from "../../transport/src/websocket/create-page-transport.ts";
+import { freePorts, openForTest, scratchDirectory, SECRET } from "./places.ts";
+
+type Copy = Awaited<ReturnType<typeof openForTest>>;
+const ports = { clock: createSystemClock(), random: createSystemRandom() };
+const gate = { mayConnect: () => true, mayUse: () => true };
+const PATIENT = { deadlineMs: 20_000 };
+
+async function serve(choose: () => Copy | undefined): Promise<string> {
+  const server = createServer().on("upgrade", (request, socket, head) => {
+    const copy = request.url === "/app/aspen" ? choose() : undefined;
+    if (copy === undefined) socket.destroy();
+    else copy.handleUpgrade(request, socket, head);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  // Ends only if `close` of each copy has ended its sockets.
+  onTestFinished(() => server[Symbol.asyncDispose]());
+  return `ws://127.0.0.1:${(server.address() as AddressInfo).port}/app/aspen`;
+}
+
+async function writeAsPage(copy: Copy, value: string): Promise<void> {
+  const transport = await createPageTransport({ gate });
+  await transport.start();
+  const ticket = await copy.issueTicket({ access: "write" });
+  await using page = await connectClient({ ...ports, ...PATIENT, ticket, transport, ownsTransport: true });
+  await page.put("key", value);
+  expect(await page.get("key")).toBe(value);
+}
+
+async function peersOf(copy: Copy) {
+  return decodeDocumentTicket(await copy.documents.open("notes").createTicket()).peers;
+}
+
+test("TO2: every node is reached at one URL, whichever copy the balancer sticks to", async () => {
+  let chosen: Copy | undefined;
+  const announce = await serve(() => chosen);
+  const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
+  const start = async (listen: string) =>
+    openForTest({ directory: await scratchDirectory(), listen, peers, announce, secret: SECRET });
+  const copies = await Promise.all(peers.map(start));
+  for (chosen of copies) await writeAsPage(chosen, String(chosen.nodeId).padEnd(900_000));
+
+  const program = await createClientTransport({ gate });
+  await program.start();
+  onTestFinished(() => program.stop());
+  await copies[0].documents.create("notes");
+  for (const { peerId, addresses } of await peersOf(copies[0])) {
+    expect(addresses).toEqual([expect.stringMatching(/tcp\/\d+$/), expect.stringMatching(/app%2Faspen$/)]);
+    expect(await program.connect(`${addresses[1]}/p2p/${peerId}`, PATIENT)).toBe(peerId);
+  }
+}, 120_000);
+
+test("a lone node needs no port, also for a caller that only shares it, and checks origins", async () => {
+  const announce = await serve(() => guest);
+  const options = { directory: await scratchDirectory(), shared: true };
+  await openForTest({ ...options, announce, allowedOrigins: [] });
+  const guest = await openForTest(options);
+  await writeAsPage(guest, "value");
+  const foreign = new WebSocket(announce, { headers: { origin: "https://other.test" } });
+  expect(await once(foreign, "close")).toMatchObject([{ code: 4_403 }]);
+});
+
+test("without a URL, or with wrong arguments, handleUpgrade says what to do", async () => {
+  const url = await serve(() => copy);
+  const copy = await openForTest({ directory: await scratchDirectory() });
+  const warned = once(process, "warning");
+  const request = get(url.replace("ws", "http"), { headers: { connection: "upgrade", upgrade: "websocket" } });
+  const [response] = (await once(request, "response")) as IncomingMessage[];
+  expect(response.resume().statusCode).toBe(503);
+  expect(String(await warned)).toContain("announce:");
+  expect(copy.handleUpgrade).toThrow('server.on("upgrade"');
+});
+
+test("tickets name no address that a node announced before its restart", async () => {
+  const options = { directory: await scratchDirectory(), listen: "127.0.0.1:0" };
+  const [former, present] = (await freePorts(2)).map((port) => `/ip4/127.0.0.1/tcp/${port}`);
+  const first = await openForTest({ ...options, announce: [former, `${former}/ws`] });
+  await first.documents.create("notes");
+  await first.close();
+  const announce = [present, `${present}/ws`];
+  expect(await peersOf(await openForTest({ ...options, announce }))).toMatchObject([{ addresses: announce }]);
+});

@@ -1,0 +1,99 @@
+/**
+ * A balancer gives a WebSocket to any node, and the dialler needs a certain one, such as the leader. Its messages are the
+ * bytes that a TCP port takes too, so this passes them on to that port, unable to read them (TO2 of SPEC.md).
+ */
+import { connect } from "node:net";
+import { pipeline } from "node:stream";
+import type { Logger, PeerId } from "@aspenjs/api";
+import { limitedLogger } from "@aspenjs/runtime/internal";
+import { createWebSocketStream, type WebSocket } from "ws";
+import type { Endpoint } from "../endpoint.ts";
+import type { LinkParts } from "../links/link-parts.ts";
+import { tcpAddressOf, type TcpAddress } from "../links/tcp-address.ts";
+import { PEER_PROTOCOL_PREFIX } from "../websocket/web-socket-address.ts";
+
+interface Route {
+  port: Promise<TcpAddress> | undefined;
+  readonly webSockets: Set<WebSocket>;
+}
+
+export class WebSocketForwarder {
+  readonly #endpoint: Endpoint;
+  readonly #limits: LinkParts["limits"];
+  readonly #logger: Logger;
+  /** Only to connected peers: the address of another one may belong to any program by now. */
+  readonly #routes = new Map<PeerId, Route>();
+  #count = 0;
+
+  constructor(endpoint: Endpoint, { limits, logger, clock }: LinkParts) {
+    this.#endpoint = endpoint;
+    this.#limits = limits;
+    this.#logger = limitedLogger({ logger, clock, linesPerSecondMax: limits.refusalLinesPerSecondMax });
+    endpoint.onPeerEvent(({ kind, peerId }) => {
+      if (kind === "connected") return;
+      for (const webSocket of this.#routes.get(peerId)?.webSockets ?? []) webSocket.terminate();
+      this.#routes.delete(peerId);
+    });
+  }
+
+  /**
+   * @returns `undefined` unless the WebSocket asks for a desired peer. Otherwise it resolves when that peer has answered, or
+   * the WebSocket is closed.
+   */
+  forward(webSocket: WebSocket): Promise<void> | undefined {
+    const peerId = webSocket.protocol.slice(PEER_PROTOCOL_PREFIX.length);
+    if (!this.#endpoint.isDesired(peerId)) return undefined;
+    return this.#join(webSocket, peerId).catch((error: unknown) => {
+      webSocket.terminate();
+      this.#logger.log("warn", "a WebSocket cannot be passed on to its node", { peerId, reason: String(error) });
+    });
+  }
+
+  async #join(webSocket: WebSocket, peerId: PeerId): Promise<void> {
+    const near = createWebSocketStream(webSocket).on("error", (error) => this.#noteEnd(error));
+    if (this.#endpoint.sessionLoad(peerId) === undefined) return webSocket.terminate();
+    webSocket.on("ping", (data) => {
+      if (webSocket.bufferedAmount === 0) webSocket.pong(data);
+    });
+    // Each takes two file descriptors.
+    if (this.#count >= this.#limits.connectionsMax / 2) throw new Error("too many are open; raise clients-max");
+    const route = this.#routes.get(peerId) ?? { port: undefined, webSockets: new Set() };
+    this.#routes.set(peerId, route);
+    route.webSockets.add(webSocket);
+    this.#count += 1;
+    webSocket.once("close", () => {
+      route.webSockets.delete(webSocket);
+      this.#count -= 1;
+    });
+    const { host, port } = await (route.port ??= this.#findPort(peerId, route));
+    if (webSocket.readyState !== webSocket.OPEN) return webSocket.terminate();
+    const far = connect({ host, port, noDelay: true });
+    far.once("connectionAttemptFailed", () => (route.port = undefined));
+    webSocket.once("close", () => far.destroy());
+    pipeline(near, far, near, (error) => this.#noteEnd(error));
+    await new Promise((resolve) => void far.once("data", resolve).once("close", resolve));
+  }
+
+  /** Some addresses of a peer lead elsewhere from here, such as those of its loopback interface. */
+  async #findPort(peerId: PeerId, route: Route): Promise<TcpAddress> {
+    const found = new AbortController();
+    const options = { deadlineMs: this.#limits.connectTimeoutMs, signal: found.signal };
+    const probes = this.#endpoint.addressesOf(peerId).map(async (address) => {
+      const port = tcpAddressOf(address);
+      if (port !== undefined && (await this.#endpoint.probe(address, options)) === peerId) return port;
+      throw new Error(`${address} is not its TCP port`);
+    });
+    try {
+      return await Promise.any(probes);
+    } catch (cause) {
+      route.port = undefined;
+      throw new Error("nodes that share a URL must reach each other over TCP; check listen and announce", { cause });
+    } finally {
+      found.abort();
+    }
+  }
+
+  #noteEnd(error: Error | null): void {
+    if (error) this.#logger.log("debug", "a WebSocket that was passed on has broken", { reason: error.message });
+  }
+}
