@@ -13,7 +13,7 @@ export interface TransportLimits {
   readonly fragmentBytesMax: number;
   /** The whole body of a message, a request or a response. */
   readonly bodyBytesMax: number;
-  /** A request with a larger body is handled in the turn of the event loop after the one in which it has arrived. */
+  /** A larger request is handled in the next turn of the event loop, and a larger response has a lane of its own. */
   readonly promptBodyBytesMax: number;
   /** One write to the link takes fragments of large bodies until it has this size. */
   readonly writeBytesTarget: number;

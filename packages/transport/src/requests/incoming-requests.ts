@@ -3,16 +3,17 @@ import { AspenError, type IncomingRequest, type PeerId, type ProtocolHandlers } 
 import { DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import { BodyAssembly } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
+import type { OutgoingLane } from "../frames/outgoing-lane.ts";
 import { encodeWireError } from "../frames/wire-error.ts";
 import { findHandler, type SessionContext } from "../protocols/session-context.ts";
 import {
   bytesUnauthorized,
   deadlinePassed,
   errorOfHandler,
-  type ProtocolViolation,
   queueFull,
   tooLarge,
   violation,
+  type ProtocolViolation,
 } from "../transport-error.ts";
 
 type RequestHandler = NonNullable<ProtocolHandlers["onRequest"]>;
@@ -34,6 +35,7 @@ export class IncomingRequests {
   readonly #requests = new NumberMap<RequestState>();
   readonly #deadlines: DeadlineTimer;
   #lastId = 0;
+  #responseLane: OutgoingLane | undefined;
 
   constructor(context: SessionContext) {
     this.#context = context;
@@ -154,7 +156,10 @@ export class IncomingRequests {
     } else if (body.byteLength <= limits.fragmentBytesMax) {
       queue.write(FRAME_KINDS.response, id, body);
     } else {
-      queue.openLane().push({ partKind: FRAME_KINDS.responsePart, finalKind: FRAME_KINDS.response, id, body });
+      // Responses that took turns would all arrive last, and caller and handler would work only in alternation (TQ3).
+      const isShort = body.byteLength <= limits.promptBodyBytesMax;
+      const lane = isShort ? (this.#responseLane ??= queue.openLane()) : queue.openLane();
+      lane.push({ partKind: FRAME_KINDS.responsePart, finalKind: FRAME_KINDS.response, id, body });
     }
   }
 

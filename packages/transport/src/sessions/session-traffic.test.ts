@@ -116,6 +116,16 @@ describe("requests", () => {
     expect(script.session.traffic.load.incomingBytes).toBe(201);
   });
 
+  test("responses leave one after the other, but none waits for a very large one (TQ3)", async () => {
+    const sizes = [2 * MIB, 150_000, 150_000];
+    const script = await openScript({ handlers: { "/p": { onRequest: async () => new Uint8Array(sizes.shift()) } } });
+    script.link.answerPings();
+    const requests = [1, 2, 3].map((id) => frame(FRAME_KINDS.request, id, utf8("?"), 0, 60_000));
+    script.link.feed(Buffer.concat([NAME, ...requests]));
+    const ids = (await written(script)).filter((line) => line.startsWith("response")).map((line) => line.at(-1));
+    expect(ids.join("")).toMatch(/^121212131313[1]+$/);
+  });
+
   test("a cancelled request counts until its handler returns, and gets no response (TC6, TC2)", async () => {
     const { answers, handlers } = holdingHandlers();
     const script = await openScript({ handlers, limits: { incomingRequestsMax: 1 } });
