@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
 import { PRIVATE_FILE_MODE } from "../durable-file.ts";
 import { systemErrorCode } from "../file-access.ts";
+import { EarlySyncs } from "./early-syncs.ts";
 import { findOutputTarget, outputError, succeeds } from "./output-target.ts";
 import { existsError, NOT_CHANGEABLE, stageOutputFile, type StagedFileOptions } from "./staged-file.ts";
 
@@ -76,9 +77,14 @@ async function openOutput(path: string, options: OutputFileOptions): Promise<Ope
     await staged.discard();
     throw error;
   });
+  const syncs = new EarlySyncs(file);
   return {
-    write: (content) => file.writeFile(content),
+    write: async (content) => {
+      await file.writeFile(content);
+      syncs.noteWritten(content.length);
+    },
     finish: async () => {
+      await syncs.finish();
       await file.close();
       await staged.commit();
     },
