@@ -1,10 +1,11 @@
 /** The rows in the parts of a backup. SPEC.md, section 11. */
 import type { KeyValueEntry, LeaseId, ValueBlob } from "@aspenjs/api";
-import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+import { CellParser } from "@aspenjs/codec/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { blobCells, readBlob } from "../blobs/blob-cells.ts";
 import { keyIdCell, readKeyId } from "../documents/document-cells.ts";
-import { keyValueEntryRow, readKeyValueEntry } from "../fields/key-value-entry.ts";
+import { encodeEntryList, readEntryList } from "../fields/entry-list.ts";
 import { leaseIdCell, leaseTtlCell, readLeaseId, readLeaseTtl } from "../fields/lease.ts";
 import { protocolLimits } from "../limits.ts";
 import { NODE_REGISTRY_KEY } from "../nodes/node-registry.ts";
@@ -33,15 +34,16 @@ export const KEYS_WITHOUT_BACKUP: readonly string[] = [
 /** @param entries in key order, up to `backupPartEntriesMax` */
 export function encodeBackupEntries(entries: readonly KeyValueEntry[]): Uint8Array {
   assert(entries.length <= protocolLimits.backupPartEntriesMax, "the entries of a part fit their bound");
-  return encodeRow(entries.map(keyValueEntryRow));
+  return encodeEntryList(entries);
 }
 
 /** The values share one copy of the content: a buffer for each would take longer than all the rest. @throws DecodeError */
 export function decodeBackupEntries(content: Uint8Array): readonly KeyValueEntry[] {
   const { backupPartBytesMax, backupPartCellsMax } = protocolLimits;
-  const row = decodeRow(new Uint8Array(content), backupPartBytesMax, backupPartCellsMax, true);
-  const entries: KeyValueEntry[] = [];
-  while (row.remaining > 0) entries.push(readKeyValueEntry(row.row("entry")));
+  if (content.byteLength > backupPartBytesMax) throw new DecodeError("a part is too long");
+  const cells = new CellParser(new Uint8Array(content), backupPartCellsMax, true);
+  const entries = readEntryList(cells, backupPartCellsMax);
+  if (entries === undefined || !cells.isDone) throw new DecodeError("a part has an invalid entry");
   return entries;
 }
 

@@ -75,3 +75,7 @@ export function isStrictlyAscending(values: readonly (number | string)[]): boole
     return previous === undefined || previous < value;
   });
 }
+
+export function isInteger(cell: unknown, min: number, max = Number.MAX_SAFE_INTEGER): cell is number {
+  return typeof cell === "number" && cell >= min && cell <= max;
+}

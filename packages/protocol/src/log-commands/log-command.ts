@@ -10,14 +10,14 @@
  */
 import type { LeaseId, LogAction, WriteCommand } from "@aspenjs/api";
 import { isWrite, WRITE_LEVEL_MAX, type ByTag } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { leaseIdsCell, readLeaseIds } from "../fields/lease.ts";
-import { integerCell } from "../fields/scalars.ts";
+import { integerCell, isInteger } from "../fields/scalars.ts";
 import { emptyVariant, kindOf, variantCodec } from "../fields/variant-codec.ts";
 import { LOG_COMMAND_BYTES_MAX, protocolLimits } from "../limits.ts";
-import { cellsOf, isInteger, readPlainSet } from "./plain-set.ts";
+import { cellsOf, readPlainSet } from "./plain-set.ts";
 import { readSessionReference, sessionReferenceRow, type SessionReference } from "./session-reference.ts";
 import { COMMANDS } from "./write-command.ts";
 

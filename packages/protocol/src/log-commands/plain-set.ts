@@ -6,7 +6,7 @@ import { limits, type SetCommand, type WriteCommand } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import { CellParser, CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
 import { leaseTtlCell, TIME_TO_LIVE } from "../fields/lease.ts";
-import { keyCell, valueCell } from "../fields/scalars.ts";
+import { isInteger, keyCell, valueCell } from "../fields/scalars.ts";
 import { assertSessionReference, type SessionReference } from "./session-reference.ts";
 import { SET } from "./write-command.ts";
 
@@ -115,10 +115,6 @@ function readSession(cells: CellParser): SessionReference | null | undefined {
   if (!followsOne) return { sessionId, sequence, acknowledgedThrough };
   const earlier = cells.cell();
   return isInteger(earlier, 1) ? { sessionId, sequence, acknowledgedThrough, after: [earlier] } : undefined;
-}
-
-export function isInteger(cell: unknown, min: number, max = Number.MAX_SAFE_INTEGER): cell is number {
-  return typeof cell === "number" && cell >= min && cell <= max;
 }
 
 /** Short enough in any alphabet: a UTF-16 code unit has at most three bytes in UTF-8. */

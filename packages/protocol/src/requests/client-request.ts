@@ -2,11 +2,11 @@
  * Requests of clients over `/aspen/client/1`: rows `[version, kind, deadlineMs, ...fields]`. SPEC.md, section 2, says what
  * a node does with each. PE1 to PE3 hold for the bytes.
  */
-import { assert } from "@aspenjs/runtime/internal";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
-import { readEnum } from "../fields/scalars.ts";
+import { assert } from "@aspenjs/runtime/internal";
+import { isInteger, readEnum } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
-import { cellsOf, encodePlainSet, isInteger, readPlainSet } from "../log-commands/plain-set.ts";
+import { cellsOf, encodePlainSet, readPlainSet } from "../log-commands/plain-set.ts";
 import { operationOf, REQUEST_KINDS, type ClientRequest } from "../operations/operation-table.ts";
 
 /** A request with the remaining time of its call. */

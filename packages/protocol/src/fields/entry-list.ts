@@ -1,0 +1,86 @@
+/** Lists of entries, written and read without a row for each. The bytes are those of `keyValueEntryRow`. */
+import { limits, type KeyValueEntry } from "@aspenjs/api";
+import { utf8ByteLength } from "@aspenjs/api/internal";
+import { CellWriter, headLength, type CellParser } from "@aspenjs/codec/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import { leaseIdCell } from "./lease.ts";
+import { integerCell, isInteger, valueCell } from "./scalars.ts";
+
+const ENTRY_CELLS = 6;
+const NO_BYTES = new Uint8Array();
+const writer = new CellWriter();
+
+export function encodeEntryList(
+  entries: readonly KeyValueEntry[],
+  before: Uint8Array = NO_BYTES,
+  after: Uint8Array = NO_BYTES,
+): Uint8Array {
+  const keyLengths = entries.map(({ key }) => utf8ByteLength(key));
+  let byteLength = before.byteLength + headLength(entries.length) + after.byteLength;
+  for (let at = 0; at < entries.length; at += 1) {
+    byteLength += entryLength(entries[at] as KeyValueEntry, keyLengths[at] as number);
+  }
+  const bytes = new Uint8Array(byteLength);
+  writer.moveTo(bytes, 0);
+  writer.copy(before);
+  writer.list(entries.length);
+  for (let at = 0; at < entries.length; at += 1) writeEntry(entries[at] as KeyValueEntry, keyLengths[at] as number);
+  writer.copy(after);
+  assert(writer.offset === byteLength, "a row has the computed length");
+  return bytes;
+}
+
+/** Asserts the same bounds as `keyValueEntryRow`. */
+function entryLength(entry: KeyValueEntry, keyLength: number): number {
+  assert(keyLength <= limits.keyBytesMax, "a key fits its bound");
+  const valueLength = valueCell(entry.value).byteLength;
+  const numbersLength =
+    headLength(integerCell("the revision of a creation", entry.createRevision, 1)) +
+    headLength(integerCell("the revision of an entry", entry.modRevision, 1)) +
+    headLength(integerCell("the version of an entry", entry.version, 1)) +
+    (entry.leaseId === undefined ? 1 : headLength(leaseIdCell(entry.leaseId)));
+  return 1 + headLength(keyLength) + keyLength + headLength(valueLength) + valueLength + numbersLength;
+}
+
+function writeEntry(entry: KeyValueEntry, keyLength: number): void {
+  writer.list(ENTRY_CELLS);
+  writer.text(entry.key, keyLength);
+  writer.bytes(entry.value);
+  writer.integer(entry.createRevision);
+  writer.integer(entry.modRevision);
+  writer.integer(entry.version);
+  if (entry.leaseId === undefined) writer.nothing();
+  else writer.integer(entry.leaseId);
+}
+
+/** @returns `undefined` for anything else @throws DecodeError */
+export function readEntryList(cells: CellParser, entriesMax: number): KeyValueEntry[] | undefined {
+  const entryCount = cells.listLength();
+  if (entryCount === undefined || entryCount > entriesMax) return undefined;
+  const entries: KeyValueEntry[] = [];
+  while (entries.length < entryCount) {
+    const entry = readEntry(cells);
+    if (entry === undefined) return undefined;
+    entries.push(entry);
+  }
+  return entries;
+}
+
+/** Checks the same bounds as `readKeyValueEntry`. */
+function readEntry(cells: CellParser): KeyValueEntry | undefined {
+  if (!cells.skipsListHead(ENTRY_CELLS)) return undefined;
+  const key = cells.cell();
+  const value = cells.cell();
+  const createRevision = cells.cell();
+  const modRevision = cells.cell();
+  const version = cells.cell();
+  const leaseId = cells.cell();
+  // A UTF-16 unit has at most three bytes, so most keys need not be measured.
+  const isKey =
+    typeof key === "string" && (key.length * 3 <= limits.keyBytesMax || utf8ByteLength(key) <= limits.keyBytesMax);
+  if (!isKey || !(value instanceof Uint8Array) || value.byteLength > limits.valueBytesMax) return undefined;
+  if (!isInteger(createRevision, 1) || !isInteger(modRevision, 1) || !isInteger(version, 1)) return undefined;
+  if (leaseId === null) return { key, value, createRevision, modRevision, version };
+  if (!isInteger(leaseId, 1, limits.leaseIdMax)) return undefined;
+  return { key, value, createRevision, modRevision, version, leaseId };
+}
