@@ -24,6 +24,11 @@ export function entryCells(entry: KeyValueEntry, format: StateFormat): Cell[] {
 
 /** Call it in a transaction, which must be rolled back after an error. */
 export function insertEntries(database: Database, entries: Iterable<KeyValueEntry>, format: StateFormat): void {
+  insertRows(database, entries, (entry) => entryCells(entry, format));
+}
+
+/** The same for anything that gives the values of `COLUMNS`. */
+export function insertRows<Row>(database: Database, rows: Iterable<Row>, cellsOf: (row: Row) => Cell[]): void {
   // With `OR FAIL`, SQLite keeps no journal to undo the statement.
   const insert = (rowCount: number): Statement<Cell[]> =>
     database.prepare(
@@ -31,8 +36,8 @@ export function insertEntries(database: Database, entries: Iterable<KeyValueEntr
     );
   let insertMany: Statement<Cell[]> | undefined;
   let [cells, rowCount]: [Cell[], number] = [[], 0];
-  for (const entry of entries) {
-    cells.push(...entryCells(entry, format));
+  for (const row of rows) {
+    cells.push(...cellsOf(row));
     rowCount += 1;
     if (rowCount < ROWS_PER_INSERT) continue;
     (insertMany ??= insert(ROWS_PER_INSERT)).run(...cells);

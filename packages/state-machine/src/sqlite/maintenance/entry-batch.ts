@@ -1,14 +1,16 @@
 /** Entries for a new state file, in a form that is cheap to send to the thread that inserts them. */
 import type { KeyValueEntry } from "@aspenjs/api";
 import { freeBytes } from "@aspenjs/runtime/internal";
-import { insertEntries } from "../database/entry-writer.ts";
+import { entryChecksum } from "../database/checksums.ts";
+import { insertRows } from "../database/entry-writer.ts";
 import { openBuilder } from "../database/open-database.ts";
 import { withDatabase } from "../database/state-files.ts";
+import type { Cell } from "../database/statements.ts";
 
 const ENTRIES_MAX = 16_384;
 const BYTES_MAX = 4 * 1_048_576;
-/** The two revisions, the version, the lease or 0, and the end of the value. */
-const NUMBERS = 5;
+/** The two revisions, the version, the lease or 0, the checksum, and the end of the value. */
+const NUMBERS = 6;
 
 export interface PackedEntries {
   readonly keys: readonly string[];
@@ -51,27 +53,30 @@ export class EntryBatch {
     numbers[at + 1] = entry.modRevision;
     numbers[at + 2] = entry.version;
     numbers[at + 3] = entry.leaseId ?? 0;
-    numbers[at + 4] = this.#valueBytes;
+    // Here, because the other thread has more to do.
+    numbers[at + 4] = entryChecksum(entry, 6);
+    numbers[at + 5] = this.#valueBytes;
   }
 }
 
 /** After an error the file is of no use. */
 export function insertPacked(path: string, { keys, numbers, values }: PackedEntries): undefined {
-  const entries = function* (): Generator<KeyValueEntry> {
-    for (let at = 0, start = 0; at < NUMBERS * keys.length; at += NUMBERS) {
-      const [leaseId, end] = [numbers[at + 3] as number, numbers[at + 4] as number];
-      const unbound = {
-        key: keys[at / NUMBERS] as string,
-        value: values.subarray(start, end),
-        createRevision: numbers[at] as number,
-        modRevision: numbers[at + 1] as number,
-        version: numbers[at + 2] as number,
-      };
-      yield leaseId === 0 ? unbound : { ...unbound, leaseId };
-      start = end;
-    }
+  const cellsOf = (row: number): Cell[] => {
+    const at = NUMBERS * row;
+    const value = values.subarray(row === 0 ? 0 : numbers[at - 1], numbers[at + 5]);
+    return [
+      numbers[at],
+      numbers[at + 1],
+      numbers[at + 2],
+      numbers[at + 3] || null,
+      numbers[at + 4],
+      value,
+      keys[row],
+    ] as Cell[];
   };
-  withDatabase(openBuilder(path), (database) => database.transaction(() => insertEntries(database, entries(), 6))());
+  withDatabase(openBuilder(path), (database) =>
+    database.transaction(() => insertRows(database, keys.keys(), cellsOf))(),
+  );
   freeBytes(values);
   return undefined;
 }
