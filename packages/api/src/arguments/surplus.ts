@@ -22,7 +22,7 @@ function isCallback(given: ArrayLike<unknown>, receiver: unknown): boolean {
 
 /**
  * Replaces methods of an object or a prototype by ones that refuse more arguments than these. Leave out methods like `close`,
- * which programs use as listeners.
+ * which programs use as listeners. It includes `keepUnproxied`.
  * @param rejecting the methods that return a promise
  * @param throwing the others
  */
@@ -47,7 +47,15 @@ export function limitArguments<Target extends object>(
     };
     Object.defineProperty(target, name, { value, writable: true, configurable: true });
   }
-  return target;
+  return keepUnproxied(target);
+}
+
+/**
+ * Marks an object or a prototype as Vue's `markRaw` does. Otherwise `ref` and `reactive` wrap it in a proxy, through which
+ * private fields cannot be read.
+ */
+function keepUnproxied<Target extends object>(target: Target): Target {
+  return Object.defineProperty(target, "__v_skip", { value: true, configurable: true });
 }
 
 export const STORE_ARGUMENTS = {

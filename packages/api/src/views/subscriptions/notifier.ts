@@ -8,6 +8,10 @@ const PERIOD_MS = 16;
 const PROMPT_ROUNDS = 8;
 /** Slow listeners get longer pauses, so that they take at most a third of the time. */
 const PERIODS_PER_COST = 3;
+/** Input events come less often than this. Writes in a loop do not, and soon share their rounds. */
+const INPUT_PERIOD_MS = 0.5;
+/** So that one stall of the page does not delay the next keystroke. */
+const INPUT_CREDIT_MS = 500;
 
 interface Followed {
   readonly read: () => object;
@@ -28,6 +32,9 @@ export class Notifier {
   readonly #followed = new Set<Followed>();
   /** When the rounds so far would have ended if each had taken its period. */
   #paidUntilMs = Number.NEGATIVE_INFINITY;
+  /** The same for the rounds of `changedByUser`, which changes from elsewhere must not hold up. */
+  #inputPaidUntilMs = Number.NEGATIVE_INFINITY;
+  #isInRound = false;
   #isQueued = false;
   #cancelTimer: CancelTimer | undefined;
 
@@ -56,6 +63,20 @@ export class Notifier {
   /** Call it when a snapshot may have changed. It runs no listener before it returns. */
   changed(): void {
     if (this.#followed.size > 0 && this.#cancelTimer === undefined) this.#schedule(PROMPT_ROUNDS);
+  }
+
+  /** Runs the listeners before it returns. React resets a field whose state has not changed by the end of its input event. */
+  changedByUser(): void {
+    if (this.#followed.size === 0) return;
+    const startMs = this.#clock.nowMs();
+    if (this.#isInRound || this.#inputPaidUntilMs - INPUT_CREDIT_MS > startMs) {
+      this.changed();
+      return;
+    }
+    this.#callListeners();
+    const costMs = this.#clock.nowMs() - startMs;
+    this.#inputPaidUntilMs =
+      Math.max(this.#inputPaidUntilMs, startMs) + Math.max(INPUT_PERIOD_MS, PERIODS_PER_COST * costMs);
   }
 
   #subscribe(view: Followed, listener: () => void): () => void {
@@ -101,17 +122,24 @@ export class Notifier {
     this.#isQueued = false;
     this.#stopTimer();
     const startMs = this.#clock.nowMs();
+    if (!this.#callListeners()) return;
+    const costMs = this.#clock.nowMs() - startMs;
+    this.#paidUntilMs = Math.max(this.#paidUntilMs, startMs) + Math.max(PERIOD_MS, PERIODS_PER_COST * costMs);
+  }
+
+  /** @returns whether a view had changed */
+  #callListeners(): boolean {
     const changed = [...this.#followed].filter((view) => {
       const { told } = view;
       view.told = view.read();
       return view.told !== told;
     });
-    if (changed.length === 0) return;
+    this.#isInRound = true;
     for (const { listeners } of changed) {
       for (const listener of [...listeners]) if (listeners.has(listener)) void call(listener);
     }
-    const costMs = this.#clock.nowMs() - startMs;
-    this.#paidUntilMs = Math.max(this.#paidUntilMs, startMs) + Math.max(PERIOD_MS, PERIODS_PER_COST * costMs);
+    this.#isInRound = false;
+    return changed.length > 0;
   }
 }
 

@@ -3,11 +3,12 @@ import type { AspenError } from "@aspenjs/runtime";
 /**
  * State that a user interface shows. Both functions keep their identity and need no `this`.
  * @example
- * const flags = useSyncExternalStore(mirror.subscribe, mirror.getSnapshot);
+ * const flags = useSyncExternalStore(mirror.subscribe, mirror.getSnapshot, mirror.getSnapshot);
  */
 export interface Subscribable<Snapshot> {
   /**
-   * Calls the listener soon after the snapshot has changed. Changes that follow each other quickly share one call.
+   * Calls the listener soon after the snapshot has changed. Changes that follow each other quickly share one call. A view of
+   * a document calls it during a local write.
    * @returns a function that removes the listener
    */
   readonly subscribe: (listener: () => void) => () => void;
