@@ -151,3 +151,28 @@ test.each([[{ prefix: "a" }], ["a", json()], ["a", { codec: json }]])(
     expect(() => viewPrefix(createMemoryDocument(), ...(given as unknown as [string]))).toThrow("viewPrefix(document");
   },
 );
+
+test("listeners see a write before its call returns, and never an earlier one afterwards", async () => {
+  const notes = createMemoryDocument({ values: createMemoryBlobStore() });
+  const { subscribe, getSnapshot } = viewKey(notes, "a");
+  const seen: unknown[] = [];
+  subscribe(() => void seen.push(getSnapshot().value?.length));
+  vi.spyOn(performance, "now").mockReturnValue(0);
+  const writes = [1, 5_000, 2].map((length) => notes.put("a", "x".repeat(length)));
+  expect(seen).toEqual([1, 5_000, 2]);
+  await Promise.all(writes);
+  expect([seen, getSnapshot().value]).toEqual([[1, 5_000, 2], "xx"]);
+});
+
+test("a view shows writes and deletions at once, and takes back those that fail", async () => {
+  const notes = createMemoryDocument();
+  const reader = createMemoryDocument({ ticket: notes.createTicket({ grants: [{ access: "read" }] }) });
+  await notes.put("a/1", "stored");
+  await synchronize(notes, reader);
+  const { getSnapshot } = viewPrefix(reader, "a/");
+  getSnapshot();
+  const writes = [reader.put("a/2", ""), reader.deletePrefix("a"), reader.put("a/3", ""), reader.put("b", "")];
+  expect([...getSnapshot().keys()]).toEqual(["a/3"]);
+  await Promise.allSettled(writes);
+  expect([...getSnapshot()]).toEqual([["a/1", "stored"]]);
+});

@@ -5,7 +5,7 @@ import { applyUpdate, Doc, encodeStateAsUpdate, type Text } from "yjs";
 import type { SharedDocument } from "../src/document/shared-document.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import { synchronize } from "../src/reconciliation/reconciliation.ts";
-import { encodeSegment } from "../src/yjs/update-segment.ts";
+import { encodeSegment } from "../src/snapshots/update-segment.ts";
 import { YjsProvider } from "../src/yjs/yjs-provider.ts";
 
 async function open(document: SharedDocument, doc = new Doc(), key = "page") {

@@ -1,26 +1,30 @@
 /**
  * The entries of a replica and everything that is derived from them. Which entries it holds does not depend on the order
- * in which they came: DE3 to DE5 and DG2 of SPEC.md.
+ * in which they came: DE3 to DE5, DG2 and DM7 of SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
 import { joinBytes, textToBytes } from "@aspenjs/runtime/internal";
-import { storedEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
 import { compareAge, headBytes, headOf, type EntryHead } from "../entries/entry-head.ts";
 import {
   ALL_IDS,
+  authorOfId,
   entryId,
   isRevocationId,
   isValueId,
+  keyOfId,
   keyRange,
   prefixRange,
   type IdRange,
 } from "../entries/entry-id.ts";
+import { storedEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
 import { FingerprintIndex } from "../fingerprints/fingerprint-index.ts";
 import { KEY_BYTES, keyBytes, type KeyId } from "../keys/key-id.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
 import { sharingOf, type ChangedRows } from "../ports/store-sharing.ts";
 import { LAST } from "../rows/byte-order.ts";
 import { numberAt, numberBytes, Table } from "../rows/table.ts";
+import { SnapshotIndex } from "../snapshots/snapshot-index.ts";
+import { isSnapshotKey, placeOf } from "../snapshots/spans.ts";
 import { BlobReferences } from "./blob-references.ts";
 import { PrefixDeletions } from "./prefix-deletions.ts";
 
@@ -42,11 +46,17 @@ interface LargeValue {
 /** Keeps some of the entries that revocations remove, and needs their large values. */
 interface EntryKeeper {
   noteRevoked(head: EntryHead, revocation: Entry): void;
+  noteRevokedSnapshot(head: EntryHead): void;
   blobHashes(): Iterable<string>;
+}
+
+function isSnapshotId(id: Uint8Array): boolean {
+  return isValueId(id) && isSnapshotKey(keyOfId(id));
 }
 
 export class EntrySet {
   readonly blobs: BlobReferences;
+  readonly snapshots: SnapshotIndex = new SnapshotIndex(this);
   readonly #store: SortedStore;
   readonly #sums: Table;
   #fingerprints: FingerprintIndex | undefined;
@@ -96,6 +106,8 @@ export class EntrySet {
     if (sums === "all") this.#fingerprints = undefined;
     else this.#fingerprints?.reload(sums);
     if (this.#entries.isAmong(changed)) this.#lastPosition = this.#readLastPosition();
+    const ids = this.#heads.among(changed);
+    if (ids === "all" || ids.some(isSnapshotId)) this.snapshots.forget({ isLoss: true });
     if (!this.#rules.isAmong(changed)) return false;
     this.#readRules();
     return true;
@@ -120,7 +132,7 @@ export class EntrySet {
   }
 
   /**
-   * Adds a valid entry unless its author has written something newer that replaces it. Within a transaction.
+   * Adds a valid entry unless its author has written something newer, or a snapshot replaces it. Within a transaction.
    * @param hasContent whether a value that lies in a blob store is there
    * @returns whether the set has changed
    */
@@ -134,6 +146,7 @@ export class EntrySet {
       const deletion = this.#deletions.newest(entry.key, entry.author);
       if (deletion !== undefined && compareAge(deletion, head) > 0) return false;
     }
+    if (this.snapshots.replaces(signed)) return false;
     if (current !== undefined) this.#remove(id, current, entry.author);
     this.#lastPosition = head.position;
     this.#heads.put(id, headBytes(head));
@@ -146,7 +159,20 @@ export class EntrySet {
     this.fingerprints.add(id, hash);
     if (entry.content.kind === "deletePrefix") this.#applyDeletion(id, entry, head);
     if (entry.content.kind === "revoke") this.#applyRevocation(id, entry, entry.content.keepUntilUs);
+    if (this.snapshots.isCompletedBy(entry)) this.#applySnapshots(entry.key);
     return true;
+  }
+
+  /** Removes what snapshots replace beside this key, and an earlier release has kept. Within a transaction. */
+  removeReplaced(key: string): void {
+    const [newest] = this.snapshots.beside(key);
+    const head = newest && this.headOf(newest.id);
+    if (head === undefined) return;
+    // An entry of the snapshot moves to the end, so that positions only grow and readers learn of the change.
+    const signed = this.read(head);
+    this.#removeRows(entryId(signed.entry), head, signed.entry.author);
+    this.add(signed);
+    this.#applySnapshots(key);
   }
 
   /** Removes an entry. The same transaction must add another one, so that positions only grow. */
@@ -247,12 +273,28 @@ export class EntrySet {
     this.#rules.put(id);
     for (const written of this.headsOf(author, ALL_IDS)) {
       if (written.head.timeUs <= keepUntilUs) continue;
+      if (isSnapshotId(written.id)) this.#keeper?.noteRevokedSnapshot(written.head);
       this.#keeper?.noteRevoked(written.head, revocation);
       this.#remove(written.id, written.head, author);
     }
   }
 
-  #remove(id: Uint8Array, { position, hash }: EntryHead, author: KeyId): void {
+  #applySnapshots(key: string): void {
+    const prefix = placeOf(key)?.prefix ?? key;
+    this.snapshots.forget({ isLoss: false });
+    for (const { id, head } of this.headsIn(prefixRange(prefix))) {
+      const isReplaced = placeOf(keyOfId(id))?.prefix === prefix && this.snapshots.replaces(this.read(head));
+      if (isReplaced) this.#removeRows(id, head, authorOfId(id));
+    }
+    this.snapshots.forget({ isLoss: false });
+  }
+
+  #remove(id: Uint8Array, head: EntryHead, author: KeyId): void {
+    this.#removeRows(id, head, author);
+    if (isSnapshotId(id)) this.snapshots.forget({ isLoss: true });
+  }
+
+  #removeRows(id: Uint8Array, { position, hash }: EntryHead, author: KeyId): void {
     this.#heads.delete(id);
     this.#entries.delete(numberBytes(position));
     this.#authors.delete(joinBytes([keyBytes(author), id]));

@@ -1,4 +1,4 @@
-/** Carries the changes of a copy over to its next ticket. Keeps the invariants DG4 and DG5 of SPEC.md. */
+/** Carries the changes of a copy over to its next ticket. Keeps the invariants DG4, DG5 and DM10 of SPEC.md. */
 import { equalBytes, joinBytes } from "@aspenjs/runtime/internal";
 import { US_PER_MS } from "../entries/entry-check.ts";
 import type { EntryHead } from "../entries/entry-head.ts";
@@ -9,6 +9,7 @@ import type { SortedStore } from "../ports/sorted-store.ts";
 import type { ChangedRows } from "../ports/store-sharing.ts";
 import { NO_BYTES } from "../rows/byte-order.ts";
 import { Table } from "../rows/table.ts";
+import { placeOf } from "../snapshots/spans.ts";
 import type { EntrySet } from "./entry-set.ts";
 import { changesText } from "./held-back.ts";
 import type { Membership } from "./membership.ts";
@@ -77,6 +78,18 @@ export class OwnChanges {
     if (!this.#known.has(revocation.key)) return;
     const isUnseen = head.timeUs > revocation.timeUs || head.position > peerPositions.highest;
     if (isUnseen) this.#setAside(set.read(head), head.position);
+  }
+
+  /** Before a revocation removes a part of a snapshot, which may be all that is left of the edits of other authors. */
+  noteRevokedSnapshot(head: EntryHead): void {
+    const { set, membership } = this.#copy;
+    const { entry, bytes } = set.read(head);
+    const prefix = placeOf(entry.key)?.prefix ?? "";
+    // A snapshot that its author was not allowed to make must not gain the rights of this copy.
+    if (!prefix.startsWith(entry.grant?.prefix ?? "") || entry.content.kind !== "put") return;
+    if (!membership.grants.some((grant) => grant.access === "write" && prefix.startsWith(grant.prefix))) return;
+    this.#aside.put(entryId(entry), joinBytes([Uint8Array.of(1), bytes]));
+    this.#isDue = true;
   }
 
   /** Signs again what the ticket allows. Entries keep their times, so they replace nothing that was written since. */

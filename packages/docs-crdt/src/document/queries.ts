@@ -4,6 +4,7 @@ import { isValueId, keyOfId, keyRange, prefixRange, type IdRange } from "../entr
 import type { Entry } from "../entries/entry.ts";
 import { assertKeyId, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
+import { assertOptions } from "./arguments.ts";
 import type { EntrySet } from "./entry-set.ts";
 
 /** Selects one page of a document's current values, in key order. */
@@ -22,8 +23,11 @@ export interface EntryQuery extends ValueQuery {
   readonly author?: KeyId;
 }
 
+const VALUE_QUERY = { prefix: "string", after: "string", isDescending: "boolean", limit: "number" };
+
 /** The current values in the order of their keys: for each key the newest entry of all authors. */
 export function listValues(set: EntrySet, query: ValueQuery): readonly Entry[] {
+  assertOptions(query, VALUE_QUERY, 'document.list({ prefix: "todos/" })');
   const limit = limitOf(query);
   const values: Entry[] = [];
   let last: string | undefined;
@@ -48,6 +52,7 @@ export function readValue(set: EntrySet, key: string): Entry | undefined {
 
 /** What each author wrote last to each key, deletions included. */
 export function listEntries(set: EntrySet, query: EntryQuery): readonly Entry[] {
+  assertOptions(query, { ...VALUE_QUERY, key: "string", author: "string" }, 'document.entries({ key: "title" })');
   const limit = limitOf(query);
   if (query.author !== undefined) assertKeyId(query.author);
   const range = query.key === undefined ? rangeOf(query) : keyRange(query.key);

@@ -1,10 +1,10 @@
 import { AspenError, type PeerAddress } from "@aspenjs/api";
-import { limitArguments } from "@aspenjs/api/internal";
+import { assertKnownOptions, limitArguments } from "@aspenjs/api/internal";
 import { SigningKey } from "@aspenjs/protocol";
 import { textByteLength } from "@aspenjs/runtime/internal";
 import { US_PER_MS, type EntryRefusal } from "../entries/entry-check.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
-import { assertKey, signEntry, type Entry, type EntryContent, type SignedEntry } from "../entries/entry.ts";
+import { signEntry, type Entry, type EntryContent, type SignedEntry } from "../entries/entry.ts";
 import { assertGrantPrefix, issueGrant, type Grant, type GrantAccess } from "../grants/grant.ts";
 import { assertKeyId, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
@@ -13,9 +13,11 @@ import type { SortedStore } from "../ports/sorted-store.ts";
 import { sharingOf } from "../ports/store-sharing.ts";
 import type { ValueStore } from "../ports/value-store.ts";
 import { decodeDocumentTicket, encodeDocumentTicket } from "../tickets/document-ticket.ts";
+import { assertOptions, assertText, assertTicketOptions, assertWrites } from "./arguments.ts";
 import { datedCount, expiryText, waitingHereText } from "./held-back.ts";
 import { encodeMembership } from "./membership.ts";
 import { waitFor } from "./news.ts";
+import { PendingWrites } from "./pending-writes.ts";
 import { preloadValue } from "./preloading.ts";
 import { listEntries, listValues, readValue, type EntryQuery, type ValueQuery } from "./queries.ts";
 import { Replica, type ReplicaOptions } from "./replica.ts";
@@ -71,7 +73,7 @@ export interface DocumentChange {
 }
 
 /** The author, the grant and the signatures of an entry. */
-const ENTRY_OVERHEAD_BYTES = 256;
+export const ENTRY_OVERHEAD_BYTES = 256;
 
 type BlobContent = Extract<EntryContent, { readonly kind: "blob" }>;
 
@@ -102,8 +104,11 @@ export class SharedDocument {
   readonly room: DocumentRoom | undefined;
   /** @internal */
   readonly values: ValueStore | undefined;
+  /** @internal */
+  readonly random: DocumentOptions["random"];
+  /** @internal */
+  readonly pending = new PendingWrites();
   readonly #store: SortedStore & { readonly usedBytes?: number };
-  readonly #random: DocumentOptions["random"];
   readonly #order = new WriteOrder();
 
   constructor(store: SortedStore, { values, room, ...options }: DocumentOptions = {}) {
@@ -111,7 +116,7 @@ export class SharedDocument {
     this.room = room;
     this.#store = store;
     this.values = values;
-    this.#random = options.random;
+    this.random = options.random;
   }
 
   /** The same for all copies of a document. */
@@ -153,7 +158,21 @@ export class SharedDocument {
    * key take effect in the order of their calls.
    */
   async write(changes: readonly DocumentWrite[]): Promise<void> {
-    for (const { kind, key } of changes) assertKey(kind, key);
+    assertWrites(changes);
+    // The caller may use its array again.
+    const own = changes.map((change) => ({ ...change }));
+    // First, since the listener of a view may write too.
+    const writing = this.writeAt(undefined, own);
+    this.pending.add(own);
+    try {
+      await writing;
+    } finally {
+      this.pending.remove(own);
+    }
+  }
+
+  /** @param timeUs of the entries. Default: later than what they replace. @internal */
+  async writeAt(timeUs: number | undefined, changes: readonly DocumentWrite[]): Promise<void> {
     const hasLarge = changes.some(isLarge);
     const place = this.#order.enter(changes, hasLarge || this.room !== undefined);
     const write = async (): Promise<void> => {
@@ -161,7 +180,7 @@ export class SharedDocument {
         changes.map(async (change) => ({ key: change.key, content: await this.#contentOf(change) })),
       );
       if (place !== undefined) await place.earlier;
-      const writing = this.replica.write(() => written.map(({ key, content }) => this.#sign(key, content)));
+      const writing = this.replica.write(() => written.map(({ key, content }) => this.#sign(key, content, timeUs)));
       place?.leave();
       await writing;
     };
@@ -175,12 +194,14 @@ export class SharedDocument {
 
   /** The newest entry for the key, or `undefined` if there is no value. */
   get(key: string): Entry | undefined {
+    assertText("the key", key, 'document.get("title")');
     this.replica.assertUsable();
     return readValue(this.replica.set, key);
   }
 
   /** @throws AspenError `not_found` if the content of a large value has not been fetched yet */
   async read(key: string): Promise<Uint8Array | undefined> {
+    assertText("the key", key, 'await document.readText("title")');
     const sharing = sharingOf(this.#store);
     if (sharing !== undefined) await preloadValue(sharing, this.replica.set, key);
     const content = this.get(key)?.content;
@@ -194,14 +215,17 @@ export class SharedDocument {
   }
 
   /** Resolves when the content of the current value is in this copy: at once, unless it is a large value of others. */
-  async waitForContent(key: string, { signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
+  async waitForContent(key: string, options: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    const example = 'await document.waitForContent("photo", { signal })';
+    assertText("the key", key, example);
+    assertKnownOptions(options, ["signal"], example);
     for (;;) {
       this.replica.assertUsable();
       const { news, arrivals, set } = this.replica;
       const next = Promise.race([news.next, arrivals.next]);
       const head = set.deciding(key);
       if (head === undefined || !set.blobs.isMissing(head.position)) return;
-      await waitFor(next, signal);
+      await waitFor(next, options.signal);
     }
   }
 
@@ -238,7 +262,9 @@ export class SharedDocument {
    * Entries in the order in which they came to this copy, and then those that come. Entries that were replaced in the
    * meantime are left out. Ends when the document is closed.
    */
-  async *changes({ after = 0, signal }: ChangesOptions = {}): AsyncGenerator<DocumentChange, void> {
+  async *changes(options: ChangesOptions = {}): AsyncGenerator<DocumentChange, void> {
+    assertKnownOptions(options, ["after", "signal"], "document.changes({ after: position, signal })");
+    const { after = 0, signal } = options;
     if (!Number.isSafeInteger(after) || after < 0) {
       throw new AspenError("invalid_request", "`after` is the position of a change, or 0");
     }
@@ -260,13 +286,15 @@ export class SharedDocument {
   }
 
   /** Creates an author with these grants. Only the copy that created the document can do this. */
-  createTicket({ grants = [{ access: "write" }], peers = [] }: TicketOptions = {}): string {
+  createTicket(options: TicketOptions = {}): string {
+    assertTicketOptions(options);
+    const { grants = [{ access: "write" }], peers = [] } = options;
     const owner = this.#owner("issue tickets");
     if (grants.length > limits.grantsMax || peers.length > limits.ticketPeersMax) {
       const message = `a ticket has at most ${limits.grantsMax} grants and ${limits.ticketPeersMax} peers`;
       throw new AspenError("invalid_request", message);
     }
-    const author = SigningKey.generate(this.#random);
+    const author = SigningKey.generate(this.random);
     const issued = grants.map(({ access, prefix = "", expiresAtMs }): Grant => {
       assertGrantPrefix(prefix);
       assertTime("expiresAtMs", expiresAtMs);
@@ -279,7 +307,9 @@ export class SharedDocument {
    * Ends all grants of an author, and removes the entries that are dated after `keepUntilMs`. By default those up to now
    * stay. An author can date entries back, so use 0 for a hostile one.
    */
-  async revoke(author: KeyId, { keepUntilMs }: { readonly keepUntilMs?: number } = {}): Promise<void> {
+  async revoke(author: KeyId, options: { readonly keepUntilMs?: number } = {}): Promise<void> {
+    assertOptions(options, { keepUntilMs: "number" }, "await document.revoke(author, { keepUntilMs: 0 })");
+    const { keepUntilMs } = options;
     assertKeyId(author);
     assertTime("keepUntilMs", keepUntilMs);
     const owner = this.#owner("revoke authors");
@@ -298,6 +328,7 @@ export class SharedDocument {
    * @param ticket its text, or the id of its author
    */
   async revokeTicket(ticket: string): Promise<void> {
+    assertText("the ticket", ticket, "await document.revokeTicket(ticket)");
     this.#owner("revoke tickets");
     const given = /^[0-9a-f]{64}$/.test(ticket) ? undefined : decodeDocumentTicket(ticket);
     if (given !== undefined && given.document !== this.id) {
@@ -347,6 +378,7 @@ export class SharedDocument {
    * @throws AspenError `unsupported` without a file
    */
   async copyTo(path: string): Promise<void> {
+    assertText("the path", path, 'await document.copyTo("copy.sqlite")');
     await this.replica.copyTo(path);
   }
 
@@ -404,11 +436,11 @@ export class SharedDocument {
     throw new AspenError("value_too_large", message, { details: { max: limits.inlineBytesMax } });
   }
 
-  #sign(key: string, content: EntryContent): SignedEntry {
+  #sign(key: string, content: EntryContent, givenUs: number | undefined): SignedEntry {
     const { membership, clock, set } = this.replica;
     const { author, grants } = membership;
     const replacedUs = content.kind === "deletePrefix" ? set.newestTimeBelow(key) : (set.deciding(key)?.timeUs ?? 0);
-    const timeUs = clock.next(replacedUs);
+    const timeUs = givenUs ?? clock.next(replacedUs);
     if (set.isRevoked(author.id)) throw new AspenError("forbidden", "the ticket of this copy was revoked");
     const covering = grants.filter(({ access, prefix }) => access === "write" && key.startsWith(prefix));
     const grant = covering.find(({ expiresAtMs = Number.POSITIVE_INFINITY }) => timeUs <= expiresAtMs * US_PER_MS);

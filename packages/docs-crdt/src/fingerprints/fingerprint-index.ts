@@ -115,10 +115,21 @@ export class FingerprintIndex {
     this.#changed.clear();
   }
 
-  summary({ from, before }: IdRange): RangeSummary {
-    if (from.byteLength === 0 && compareBytes(before, LAST) >= 0) {
-      return { count: this.#total.count, fingerprint: fingerprintOf(this.#total) };
+  /** @param added an index of further entries that count too */
+  summary(range: IdRange, added?: FingerprintIndex): RangeSummary {
+    let { count, sum } = this.#sumOf(range);
+    if (added !== undefined) {
+      const more = added.#sumOf(range);
+      count += more.count;
+      sum = SetHash.of(sum.bytes);
+      sum.add(more.sum);
     }
+    return { count, fingerprint: fingerprintOf({ count, sum }) };
+  }
+
+  /** The sum is valid until the next call. */
+  #sumOf({ from, before }: IdRange): Sum {
+    if (from.byteLength === 0 && compareBytes(before, LAST) >= 0) return this.#total;
     const [first, last] = [this.#positionOf(from), this.#positionOf(before)];
     const sum = this.#summed;
     sum.clear();
@@ -131,7 +142,7 @@ export class FingerprintIndex {
     sum.add(end.sum);
     sum.subtract(below.sum);
     count += end.count - below.count;
-    return { count, fingerprint: fingerprintOf({ count, sum }) };
+    return { count, sum };
   }
 
   /** Cuts the range at up to `parts - 1` ends of blocks. Returns the range itself if no block ends in it. */

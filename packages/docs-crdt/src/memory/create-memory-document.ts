@@ -1,7 +1,13 @@
+import { assertKnownOptions } from "@aspenjs/api/internal";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import { MemoryStore } from "./memory-store.ts";
 
 /** A copy of a document in memory. Without a ticket it is a new document. */
 export function createMemoryDocument(options: DocumentOptions = {}): SharedDocument {
+  assertKnownOptions(
+    options,
+    ["ticket", "keys", "wallMs", "random", "values", "room"],
+    "createMemoryDocument({ ticket })",
+  );
   return new SharedDocument(new MemoryStore(), options);
 }

@@ -1,8 +1,12 @@
-import { isInScope } from "../document/scope.ts";
+import { tryDecode } from "@aspenjs/codec/internal";
 import type { Replica } from "../document/replica.ts";
 import { acceptWithinRoom } from "../document/room.ts";
+import { isInScope } from "../document/scope.ts";
+import { shortName } from "../entries/entry-head.ts";
+import { decodeEntry } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 import type { DocumentRoom } from "../ports/document-room.ts";
+import { Leftovers } from "./leftovers.ts";
 
 interface Span {
   readonly after: number;
@@ -33,6 +37,7 @@ export class OtherCopy {
   /** Later entries that came from the other copy. */
   #received: Span[] = [];
   #undoCount: number;
+  #leftovers: { readonly entries: Leftovers; readonly lossCount: number } | undefined;
 
   /** @param name the same whenever the two meet */
   constructor(replica: Replica, name: string, room?: DocumentRoom) {
@@ -50,7 +55,26 @@ export class OtherCopy {
 
   /** Adds entries that the other copy has sent. @returns how many were new @throws AspenError if there is no room */
   accept(entries: readonly Uint8Array[]): number {
-    return acceptWithinRoom(this.replica, entries, (byteLength) => this.#room?.admitEntries(byteLength, this.#name));
+    const { replica } = this;
+    const accepted = acceptWithinRoom(replica, entries, (byteLength) =>
+      this.#room?.admitEntries(byteLength, this.#name),
+    );
+    for (const bytes of accepted < entries.length ? entries : []) {
+      const signed = tryDecode(decodeEntry, bytes);
+      const { snapshots } = replica.set;
+      if (signed === undefined || replica.incoming.isUnwanted(shortName(signed.hash)) || !snapshots.replaces(signed)) {
+        continue;
+      }
+      this.#leftovers = { entries: this.leftovers ?? new Leftovers(), lossCount: snapshots.lossCount };
+      this.#leftovers.entries.add(signed);
+    }
+    return accepted;
+  }
+
+  /** What the other copy has sent although a snapshot replaces it. */
+  get leftovers(): Leftovers | undefined {
+    const known = this.#leftovers;
+    return known && known.lossCount === this.replica.set.snapshots.lossCount ? known.entries : undefined;
   }
 
   /** The next entries that the other copy probably lacks, until a message is full. */

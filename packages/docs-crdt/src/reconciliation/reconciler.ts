@@ -1,18 +1,19 @@
 /**
  * Range-based set reconciliation. Both sides answer each message in the same way, and need nothing from the messages
  * before: ranges with equal fingerprints are done, others are divided until they are short enough to name their entries.
- * Copies that were equal before first send what has come since. Keeps the invariants DX3 to DX6 of SPEC.md.
+ * Copies that were equal before first send what has come since. Keeps the invariants DX3 to DX6 and DX8 of SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
-import { firstWhere, joinBytes, latin1ToBytes } from "@aspenjs/runtime/internal";
+import { firstWhere, latin1ToBytes } from "@aspenjs/runtime/internal";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { Replica } from "../document/replica.ts";
 import { scopeRanges } from "../document/scope.ts";
 import { SHORT_HASH_BYTES, shortName } from "../entries/entry-head.ts";
 import type { IdRange } from "../entries/entry-id.ts";
-import { EMPTY_FINGERPRINT } from "../fingerprints/fingerprint-index.ts";
+import { EMPTY_FINGERPRINT, type RangeSummary } from "../fingerprints/fingerprint-index.ts";
 import { limits } from "../limits.ts";
 import { compareBytes, nameOfBytes } from "../rows/byte-order.ts";
+import { placeOf } from "../snapshots/spans.ts";
 import type { Differences } from "./differences.ts";
 import type { RangePart, SyncMessage } from "./message.ts";
 import type { OtherCopy } from "./other-copy.ts";
@@ -122,12 +123,13 @@ export class Reconciler {
       }
       this.#answerPart(part, reply);
     }
+    for (const key of reply.replacedKeys.values()) this.#replica.change(() => this.#replica.set.removeReplaced(key));
     return reply;
   }
 
   #answerPart({ kind, range, hashes }: RangePart, reply: Reply): void {
     if (kind === "fingerprint") {
-      const { count, fingerprint } = this.#replica.set.fingerprints.summary(range);
+      const { count, fingerprint } = this.#summaryOf(range);
       if (isSame(hashes, fingerprint.subarray(0, SHORT_HASH_BYTES))) return undefined;
       return isSame(hashes, EMPTY) ? this.#send(range, reply) : this.#describe(range, count, reply);
     }
@@ -138,10 +140,11 @@ export class Reconciler {
     const names = namesIn(hashes);
     if (kind === "wanted") {
       const wanted = new Set(names);
+      this.#other.leftovers?.keep(range, (name) => !wanted.has(name));
       return this.#sendAll(range, own, ({ head }) => wanted.has(shortName(head.hash)), reply);
     }
     const known = new Set(names);
-    const ownNames = new Set(own.map(({ head }) => shortName(head.hash)));
+    const ownNames = this.#namesOf(range, own, (name) => known.has(name));
     const lacked = names.filter((name) => !ownNames.has(name));
     for (const name of lacked) this.#differences?.noteNamed(this.#replica, name);
     const missing = lacked.filter((name) => !this.#replica.incoming.isUnwanted(name));
@@ -163,17 +166,36 @@ export class Reconciler {
   /** Fingerprints of parts of the range, or the hashes of its entries if these are few. */
   #describe(range: IdRange, count: number, reply: Reply): void {
     if (count === 0 && this.#isSendOnly) return;
-    const ranges = count <= NAMED_ENTRIES_MAX ? [range] : this.#replica.set.fingerprints.divide(range, PARTS_OF_RANGE);
+    const ranges = count <= NAMED_ENTRIES_MAX ? [range] : this.#divide(range, count);
     // A side that is told the names keeps silent about those that it holds back, so the other side has to name its own.
     if (ranges.length > 1 || this.#differences !== undefined || this.#isSendOnly) {
       for (const part of ranges) reply.addPart(this.#fingerprintOf(part));
       return;
     }
-    const hashes = Array.from(this.#replica.set.headsIn(range), ({ head }) => head.hash.subarray(0, SHORT_HASH_BYTES));
-    reply.addPart({ kind: "hashes", range, hashes: joinBytes(hashes) });
+    const names = this.#namesOf(range, this.#replica.set.headsIn(range), () => true);
+    reply.addPart({ kind: "hashes", range, hashes: latin1ToBytes([...names].join("")) });
+  }
+
+  /** With the leftovers that the other side may still have. */
+  #namesOf(range: IdRange, own: Iterable<FoundHead>, mayHave: (name: string) => boolean): ReadonlySet<string> {
+    const names = new Set(Array.from(own, ({ head }) => shortName(head.hash)));
+    const leftovers = this.#other.leftovers?.keep(range, (name) => mayHave(name) && !names.has(name));
+    for (const name of leftovers ?? []) names.add(name);
+    return names;
+  }
+
+  #summaryOf(range: IdRange): RangeSummary {
+    return this.#replica.set.fingerprints.summary(range, this.#other.leftovers?.fingerprints);
+  }
+
+  #divide(range: IdRange, count: number): readonly IdRange[] {
+    const [own, leftovers] = [this.#replica.set.fingerprints, this.#other.leftovers?.fingerprints];
+    const larger = leftovers !== undefined && 2 * leftovers.summary(range).count > count ? leftovers : own;
+    return larger.divide(range, PARTS_OF_RANGE);
   }
 
   #send(range: IdRange, reply: Reply): void {
+    this.#other.leftovers?.keep(range, () => false);
     this.#sendAll(range, this.#replica.set.headsIn(range), () => true, reply);
   }
 
@@ -182,13 +204,16 @@ export class Reconciler {
     for (const found of heads) {
       if (!isSent(found) || this.#differences?.noteLacked(found.head) === true) continue;
       if (reply.isFull) return reply.addRest(this.#fingerprintOf({ from: found.id, before: range.before }));
-      reply.addEntry(this.#replica.set.read(found.head).bytes);
+      const signed = this.#replica.set.read(found.head);
+      const { key } = signed.entry;
+      if (!this.#replica.set.snapshots.replaces(signed)) reply.addEntry(signed.bytes);
+      else if (!this.#isSendOnly) reply.replacedKeys.set(placeOf(key)?.prefix, key);
     }
     return undefined;
   }
 
   #fingerprintOf(range: IdRange): RangePart {
-    const { fingerprint } = this.#replica.set.fingerprints.summary(range);
+    const { fingerprint } = this.#summaryOf(range);
     return { kind: "fingerprint", range, hashes: fingerprint.subarray(0, SHORT_HASH_BYTES) };
   }
 
@@ -212,6 +237,8 @@ export class Reconciler {
 class Reply implements SyncMessage {
   readonly entries: Uint8Array[] = [];
   readonly parts: RangePart[] = [];
+  /** For each Yjs document, an entry that was left out because only an earlier release has kept it in this store. */
+  readonly replacedKeys = new Map<string | undefined, string>();
   #byteLength = 0;
 
   get isFull(): boolean {

@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/api";
+import { assertDocument } from "../document/arguments.ts";
 import { redateEntries } from "../document/redating.ts";
 import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
@@ -108,6 +109,7 @@ async function compare(
   for (let message: SyncMessage = first; !isEmpty(message);) {
     const answer = await exchange(message);
     const isFirst = message === first;
+    const leftoverCount = other.leftovers?.count ?? 0;
     const { accepted, reply, isEqual, entryCount } = await borrow(async () => {
       const { replica } = other;
       const answered = await replica.commit(() => reconciler().answer(answer, isFirst));
@@ -118,7 +120,8 @@ async function compare(
     totals.sentEntries += message.entries.length;
     totals.receivedEntries += accepted;
     sentEntries += message.entries.length;
-    idleRoundTrips = accepted === 0 && message.entries.length === 0 ? idleRoundTrips + 1 : 0;
+    const isIdle = accepted === 0 && message.entries.length === 0 && (other.leftovers?.count ?? 0) <= leftoverCount;
+    idleRoundTrips = isIdle ? idleRoundTrips + 1 : 0;
     if (sentEntries > 2 * entryCount + limits.repeatedEntriesMax || idleRoundTrips > limits.idleRoundTripsMax) {
       throw new AspenError("resource_exhausted", "the copies do not become equal: the peer repeats its requests");
     }
@@ -139,6 +142,7 @@ export interface SynchronizationReport extends ReconciliationReport {
 
 /** Makes two copies in this process equal, as far as both may have the keys. `DocumentSync` does it between peers. */
 export async function synchronize(left: SharedDocument, right: SharedDocument): Promise<SynchronizationReport> {
+  for (const document of [left, right]) assertDocument(document, "await synchronize(document, copy)");
   const names = { left: left.author, right: right.author };
   const report = await synchronizeAs(left, right, names);
   if (report.heldBack === undefined || left.replica.incoming.waitingCount === 0) return report;

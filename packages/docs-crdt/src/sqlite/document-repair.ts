@@ -14,9 +14,10 @@ import { CheckedTable, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { compareAge, headOf } from "../entries/entry-head.ts";
-import { ALL_IDS, entryId, isRevocationId, keyOfId } from "../entries/entry-id.ts";
+import { ALL_IDS, entryId, isRevocationId, isValueId, keyOfId } from "../entries/entry-id.ts";
 import { storedEntry } from "../entries/entry.ts";
 import { numberAt, numberBytes, Table } from "../rows/table.ts";
+import { spanAt } from "../snapshots/spans.ts";
 import { damagedError, storageError } from "./document-error.ts";
 import { openDocument, type SqliteDocumentOptions } from "./open-document.ts";
 import { SqliteStore } from "./sqlite-store.ts";
@@ -154,10 +155,11 @@ function assertRestored(copy: SharedDocument, lost: readonly FoundHead[]): void 
   throw damagedError(`${what} cannot be read, and no peer has sent it`);
 }
 
-/** The entry itself, or a newer one of its author that replaces it. */
+/** The entry itself, a newer one of its author, or a snapshot that replaces it. */
 function hasEntry({ replica }: SharedDocument, { id, head }: FoundHead): boolean {
   const current = replica.set.headOf(id);
-  return current !== undefined && compareAge(current, head) >= 0;
+  if (current !== undefined && compareAge(current, head) >= 0) return true;
+  return isValueId(id) && replica.set.snapshots.covers(keyOfId(id), head.timeUs, spanAt(keyOfId(id), head.hash, 1));
 }
 
 function unlessDamaged<Result>(read: () => Result): Result | undefined {

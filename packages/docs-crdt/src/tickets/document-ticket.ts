@@ -3,6 +3,7 @@ import { AspenError, limits as apiLimits, type PeerAddress } from "@aspenjs/api"
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
 import { SigningKey } from "@aspenjs/protocol";
 import { base64UrlToBytes, bytesToBase64Url } from "@aspenjs/runtime/internal";
+import { assertText } from "../document/arguments.ts";
 import { grantCell, readGrant, type Grant } from "../grants/grant.ts";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
@@ -29,6 +30,7 @@ export function encodeDocumentTicket({ document, author, grants, peers }: Docume
  * @throws AspenError `invalid_request`, or `unsupported` for a ticket of a later version
  */
 export function decodeDocumentTicket(text: string): DocumentTicket {
+  assertText("the ticket", text, "{ ticket: await response.text() }");
   if (!text.startsWith(KIND) || text.length > 2 * limits.ticketBytesMax) throw refused(`it begins with ${KIND}`);
   const bytes = base64UrlToBytes(text.slice(KIND.length));
   if (bytes === undefined) throw refused("some of its characters were changed");

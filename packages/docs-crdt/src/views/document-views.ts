@@ -2,6 +2,7 @@
 import { AspenError } from "@aspenjs/api";
 import { assertKnownOptions, assertNoSurplus, frozenMap, Notifier, PLATFORM_CLOCK, warn } from "@aspenjs/api/internal";
 import { text, type Codec, type MapSnapshot, type Subscribable } from "@aspenjs/api/views";
+import { assertDocument, assertText, wrongCall } from "../document/arguments.ts";
 import type { News } from "../document/news.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { ViewedValues, type ViewedKeys } from "./viewed-values.ts";
@@ -37,7 +38,7 @@ const NOTIFIERS = new WeakMap<SharedDocument, Notifier>();
  * The values of all keys that start with the prefix. The view needs no closing.
  * @example
  * const view = viewPrefix(notes, "todos/", { codec: json<Todo>() });
- * const todos = useSyncExternalStore(view.subscribe, view.getSnapshot);
+ * const todos = useSyncExternalStore(view.subscribe, view.getSnapshot, view.getSnapshot);
  */
 export function viewPrefix<Value = string>(
   document: SharedDocument,
@@ -53,7 +54,7 @@ export function viewPrefix<Value = string>(
  * The value of one key. The view needs no closing.
  * @example
  * const view = viewKey(notes, "title");
- * const { value } = useSyncExternalStore(view.subscribe, view.getSnapshot);
+ * const { value } = useSyncExternalStore(view.subscribe, view.getSnapshot, view.getSnapshot);
  */
 export function viewKey<Value = string>(
   document: SharedDocument,
@@ -92,6 +93,7 @@ function notifierOf(document: SharedDocument): Notifier {
   if (known !== undefined) return known;
   const notifier = new Notifier(PLATFORM_CLOCK);
   NOTIFIERS.set(document, notifier);
+  document.pending.onChange = (change) => (change === "added" ? notifier.changedByUser() : notifier.changed());
   void follow(document.replica.news, notifier);
   void follow(document.replica.arrivals, notifier);
   return notifier;
@@ -116,12 +118,11 @@ async function report(onError: (error: AspenError) => unknown, error: AspenError
 
 /** For callers without type checks. */
 function assertArguments(document: unknown, keys: unknown, options: unknown, example: string): void {
-  const refuse = (problem: string): never => {
-    throw new AspenError("invalid_request", `${problem}. Call it like this: ${example}`);
-  };
-  if ((document as Partial<SharedDocument> | undefined)?.replica === undefined) refuse("a view needs an open document");
-  if (typeof keys !== "string") refuse("the key or prefix must be a string");
+  assertDocument(document, example);
+  assertText("the key or prefix", keys, example);
   assertKnownOptions(options, ["codec", "onError"], example);
   const { codec } = options as { readonly codec?: Partial<Codec<unknown>> | null };
-  if (codec !== undefined && typeof codec?.decode !== "function") refuse("the codec has no function decode");
+  if (codec !== undefined && typeof codec?.decode !== "function") {
+    throw wrongCall("the codec has no function decode", example);
+  }
 }

@@ -2,10 +2,13 @@
 import { AspenError, compareKeys } from "@aspenjs/api";
 import type { Codec } from "@aspenjs/api/views";
 import { AssertionFailure } from "@aspenjs/runtime";
+import { textToBytes } from "@aspenjs/runtime/internal";
+import type { PendingChange } from "../document/pending-writes.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { Entry, EntryContent } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 import { compareBytes } from "../rows/byte-order.ts";
+import { isSnapshotKey } from "../snapshots/spans.ts";
 
 export type ViewedKeys = { readonly key: string } | { readonly prefix: string };
 
@@ -31,6 +34,9 @@ export class ViewedValues<Value> {
   readonly #ready = new Set<string>();
   readonly #reading = new Set<EntryContent>();
   #position: number | undefined;
+  /** The keys that show a write which is not durable yet. */
+  #pending = new Map<string, PendingChange>();
+  #pendingVersion = 0;
   #undoCount = 0;
   #nextArrival: Promise<void> | undefined;
   #isSorted = true;
@@ -68,17 +74,18 @@ export class ViewedValues<Value> {
   /** Catches up with the document. A failure ends the view, and is in `error`. */
   refresh(): void {
     if (this.#error !== undefined) return;
-    const { replica } = this.#deps.document;
+    const { replica, pending } = this.#deps.document;
     try {
       replica.assertUsable();
       const { durablePosition, arrivals, undoCount } = replica;
       // The view may have read changes that a full storage has undone since.
       if (this.#undoCount !== undoCount) this.#position = undefined;
       this.#undoCount = undoCount;
-      if (this.#position !== durablePosition) {
+      if (this.#position !== durablePosition || this.#pendingVersion !== pending.version) {
         // A read that fails must not leave half of a write in the view, so all of them come first.
-        for (const [key, entry] of this.#readChanges()) this.#note(key, entry?.content);
+        for (const [key, content] of this.#withPending(this.#readChanges())) this.#note(key, content);
         this.#position = durablePosition;
+        this.#pendingVersion = pending.version;
       }
       if (this.#nextArrival !== arrivals.next) for (const key of this.#missing) this.#place(key);
       this.#nextArrival = arrivals.next;
@@ -87,6 +94,35 @@ export class ViewedValues<Value> {
       this.#error =
         error instanceof AspenError ? error : new AspenError("internal", "the view has failed", { cause: error });
     }
+  }
+
+  /** What to show for each key that may have changed. A key whose write has ended shows what is stored again. */
+  #withPending(stored: ReadonlyMap<string, Entry | undefined>): ReadonlyMap<string, EntryContent | undefined> {
+    const { document, keys } = this.#deps;
+    const contents = new Map(Array.from(stored, ([key, entry]) => [key, entry?.content]));
+    const shown = this.#pending;
+    this.#pending = new Map();
+    const written =
+      "key" in keys
+        ? []
+        : [...document.pending.keys(this.#contents.keys())].filter((key) => key.startsWith(keys.prefix));
+    for (const key of new Set([...stored.keys(), ...shown.keys(), ...written])) {
+      const change = document.pending.of(key);
+      if (change === undefined) {
+        if (shown.has(key) && !stored.has(key)) contents.set(key, document.get(key)?.content);
+        continue;
+      }
+      this.#pending.set(key, change);
+      const { kind, value = "" } = change;
+      if (shown.get(key) === change || kind === "blob") contents.delete(key);
+      else {
+        contents.set(
+          key,
+          kind === "put" ? { kind, value: typeof value === "string" ? textToBytes(value) : value } : undefined,
+        );
+      }
+    }
+    return contents;
   }
 
   /** The current entry of each key that may have changed. */
@@ -104,7 +140,7 @@ export class ViewedValues<Value> {
       // These hide or remove entries, and may show older ones again.
       const isSweeping =
         content.kind === "revoke" || (content.kind === "deletePrefix" && (isInside || prefix.startsWith(key)));
-      if (isSweeping) return this.#list(prefix);
+      if (isSweeping || (isInside && isSnapshotKey(key))) return this.#list(prefix);
       if (isInside) changed.add(key);
     }
     return new Map(Array.from(changed, (key) => [key, document.get(key)]));

@@ -77,9 +77,7 @@ export class EditQueue {
   async #save(): Promise<void> {
     const merged = mergeUpdates(this.#edits);
     this.#edits = [merged];
-    const planned = this.#deps.log.plan(merged);
-    await this.#deps.document.write(planned.writes);
-    planned.done();
+    await this.#deps.log.append(merged);
     this.#edits.shift();
   }
 

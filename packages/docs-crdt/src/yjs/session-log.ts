@@ -1,83 +1,78 @@
 /** The edits of one session as entries of a shared document: DM1 of SPEC.md. */
-import {
-  encodeStateAsUpdate,
-  encodeStateVector,
-  mergeUpdates,
-  parseUpdateMeta,
-  decodeStateVector,
-  type Doc,
-} from "yjs";
-import type { DocumentWrite } from "../document/shared-document.ts";
-import { encodeSegment, SEGMENT_BYTES_MAX, segmentsOf } from "./update-segment.ts";
+import { PLATFORM_RANDOM } from "@aspenjs/api/internal";
+import { mergeUpdates } from "yjs";
+import type { DocumentWrite, SharedDocument } from "../document/shared-document.ts";
+import { SESSION_BYTES, sessionOf, spanLengthOf } from "../snapshots/spans.ts";
+import { encodeSegment, segmentKey, segmentsOf, type UpdateSegment } from "../snapshots/update-segment.ts";
 
-/** The newest entry, which takes further edits until it is full. */
-interface Tail {
-  readonly index: number;
-  readonly update: Uint8Array;
-  /** The clock of the session before these edits, or `undefined` if they include edits of others. */
-  readonly startClock: number | undefined;
-}
-
-export interface PlannedEdits {
-  readonly writes: readonly DocumentWrite[];
-  /** To be called when they are stored. */
-  readonly done: () => void;
-}
-
-const INDEX_DIGITS = 8;
+/** Each edit sends the newest entry again, so it grows only to less than what another entry would cost. */
+const TAIL_BYTES_MAX = 192;
+/** Numbers have eight digits. */
+const NUMBER_MAX = 90_000_000;
 
 export class SessionLog {
-  readonly #doc: Doc;
+  readonly #document: SharedDocument;
   readonly #prefix: string;
-  #tail: Tail | undefined;
-  #nextIndex: number;
+  /** Only this log writes below it. */
+  sessionPrefix: string;
+  /** The update of the newest entry. */
+  #tail: Uint8Array | undefined;
+  #nextNumber = 0;
 
-  /** @param prefix only this session writes below it */
-  constructor(doc: Doc, prefix: string, nextIndex: number) {
-    this.#doc = doc;
+  constructor(document: SharedDocument, prefix: string) {
+    this.#document = document;
     this.#prefix = prefix;
-    this.#nextIndex = nextIndex;
+    this.sessionPrefix = newSessionPrefix(document, prefix);
   }
 
-  plan(edits: Uint8Array): PlannedEdits {
-    const { from } = parseUpdateMeta(edits);
-    const { clientID } = this.#doc;
-    const isOwn = [...from.keys()].every((client) => client === clientID);
-    const startClock = isOwn ? (from.get(clientID) ?? this.#clock) : undefined;
-    const grown = this.#tail === undefined ? undefined : this.#grow(this.#tail, edits, isOwn);
-    if (grown !== undefined && grown.update.byteLength <= SEGMENT_BYTES_MAX) return this.#planned(grown);
-    return this.#planned({ index: this.#nextIndex, update: this.#compact(edits, startClock), startClock });
+  /** One call at a time. Resolves when the edits are durable. */
+  async append(edits: Uint8Array): Promise<void> {
+    if (this.#nextNumber > NUMBER_MAX) this.#restart();
+    const { number, update } = this.#grown(edits) ?? { number: this.#nextNumber, update: edits };
+    const segments = segmentsOf(update);
+    try {
+      await this.#document.write(segmentWrites(this.sessionPrefix, number, segments));
+    } catch (error) {
+      // The write may have been stored, and a span must never stand for two contents.
+      this.#restart();
+      throw error;
+    }
+    this.#tail = update.byteLength < TAIL_BYTES_MAX ? update : undefined;
+    this.#nextNumber = segments.reduce((sum, segment) => sum + spanLengthOf(segment), number);
   }
 
-  get #clock(): number {
-    return decodeStateVector(encodeStateVector(this.#doc)).get(this.#doc.clientID) ?? 0;
+  #grown(edits: Uint8Array): { readonly number: number; readonly update: Uint8Array } | undefined {
+    const tail = this.#tail;
+    if (tail === undefined) return undefined;
+    const number = this.#nextNumber - tail.byteLength;
+    // What a snapshot has replaced must not come back: it may hold deleted text.
+    if (this.#document.get(segmentKey(this.sessionPrefix, number)) === undefined) return undefined;
+    const merged = mergeUpdates([tail, edits]);
+    // Neighbouring deletions merge into the same length, but each version needs a longer span.
+    const update = new Uint8Array(Math.max(merged.byteLength, tail.byteLength + 1));
+    update.set(merged);
+    return update.byteLength <= TAIL_BYTES_MAX ? { number, update } : undefined;
   }
 
-  #grow({ index, update, startClock }: Tail, edits: Uint8Array, isOwn: boolean): Tail {
-    const start = isOwn ? startClock : undefined;
-    return { index, update: this.#compact(mergeUpdates([update, edits]), start), startClock: start };
+  #restart(): void {
+    this.sessionPrefix = newSessionPrefix(this.#document, this.#prefix);
+    this.#tail = undefined;
+    this.#nextNumber = 0;
   }
+}
 
-  /** Yjs joins neighbouring edits in its document, but not in updates: typed text takes a tenth of the space then. */
-  #compact(update: Uint8Array, startClock: number | undefined): Uint8Array {
-    if (startClock === undefined) return update;
-    const known = decodeStateVector(encodeStateVector(this.#doc));
-    known.set(this.#doc.clientID, startClock);
-    const own = encodeStateAsUpdate(this.#doc, encodeStateVector(known));
-    return own.byteLength < update.byteLength ? own : update;
-  }
+export function newSessionPrefix({ random = PLATFORM_RANDOM }: SharedDocument, prefix: string): string {
+  return `${prefix}${sessionOf(random.bytes(SESSION_BYTES))}/`;
+}
 
-  #planned(tail: Tail): PlannedEdits {
-    const segments = segmentsOf(tail.update);
-    const writes = segments.map((segment, part): DocumentWrite => {
-      const key = this.#prefix + String(tail.index + part).padStart(INDEX_DIGITS, "0");
-      return { kind: "put", key, value: encodeSegment(segment) };
-    });
-    const done = (): void => {
-      // An update in several parts is never changed: a copy may have some of the parts already.
-      this.#tail = segments.length === 1 ? tail : undefined;
-      this.#nextIndex = tail.index + segments.length;
-    };
-    return { writes, done };
-  }
+export function segmentWrites(
+  sessionPrefix: string,
+  first: number,
+  segments: readonly UpdateSegment[],
+): DocumentWrite[] {
+  return segments.map((segment) => ({
+    kind: "put",
+    key: segmentKey(sessionPrefix, first + segment.part),
+    value: encodeSegment(segment),
+  }));
 }

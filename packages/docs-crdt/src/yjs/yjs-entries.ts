@@ -3,7 +3,8 @@ import { parseUpdateMeta } from "yjs";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { Entry } from "../entries/entry.ts";
 import type { KeyId } from "../keys/key-id.ts";
-import { StoredUpdates } from "./stored-updates.ts";
+import { placeOf } from "../snapshots/spans.ts";
+import { StoredUpdates, type StoredUpdate } from "../snapshots/stored-updates.ts";
 
 /** `NAME/SESSION/NUMBER`. The last two parts have no slash, so a key belongs to one name only. */
 const ENTRY_KEY = /^(.*)\/\d+\/\d+$/s;
@@ -35,13 +36,10 @@ export class YjsEntries {
     return [...this.#included].flatMap((name) => this.#updatesOf(name));
   }
 
-  /** The number of the next entry of a session, whose keys begin with this prefix. */
-  nextIndex(sessionPrefix: string): number {
-    let next = 0;
-    for (const { key } of this.#list(sessionPrefix)) {
-      if (nameOf(key) === this.#name) next = Math.max(next, Number(key.slice(sessionPrefix.length)) + 1);
-    }
-    return next;
+  /** The complete updates with their entries, without those of the documents below. */
+  loadOwn(): readonly StoredUpdate[] {
+    const stored = new StoredUpdates();
+    return [...this.#entriesOf(this.#name)].flatMap((entry) => (placeOf(entry.key) && stored.add(entry)) ?? []);
   }
 
   /** @returns the update of the document that this entry completes */
@@ -78,19 +76,18 @@ export class YjsEntries {
 
   #read(entry: Entry): Uint8Array | undefined {
     this.#newestUs.set(entry.author, Math.max(entry.timeUs, this.#newestUs.get(entry.author) ?? 0));
-    return this.#stored.add(entry);
+    return this.#stored.add(entry)?.update;
   }
 
   #updatesOf(name: string): readonly Uint8Array[] {
-    const updates: Uint8Array[] = [];
+    return [...this.#entriesOf(name)].flatMap((entry) => this.#read(entry) ?? []);
+  }
+
+  *#entriesOf(name: string): Generator<Entry, void> {
     // A session begins with a digit, so most documents below are not even listed.
     for (const digit of DIGITS) {
-      for (const entry of this.#list(`${name}/${digit}`)) {
-        const update = nameOf(entry.key) === name ? this.#read(entry) : undefined;
-        if (update !== undefined) updates.push(update);
-      }
+      for (const entry of this.#list(`${name}/${digit}`)) if (nameOf(entry.key) === name) yield entry;
     }
-    return updates;
   }
 
   #readClocksBelow(): Map<number, Map<string, number>> {
@@ -102,7 +99,7 @@ export class YjsEntries {
   #noteBelow(entry: Entry, clocks: Map<number, Map<string, number>>): void {
     const name = nameOf(entry.key);
     if (name === undefined || !name.startsWith(`${this.#name}/`)) return;
-    const update = this.#stored.add(entry);
+    const update = this.#stored.add(entry)?.update;
     for (const [client, endClock] of update === undefined ? [] : endClocksOf(update)) {
       const names = clocks.get(client) ?? new Map<string, number>();
       clocks.set(client, names.set(name, Math.max(endClock, names.get(name) ?? 0)));

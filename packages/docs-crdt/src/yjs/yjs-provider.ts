@@ -3,8 +3,9 @@
  * another one has written. Keeps the invariants DM1 to DM6 of SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
-import { BACKGROUND_CLOCK, warn } from "@aspenjs/api/internal";
-import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, getState, transact } from "yjs";
+import { BACKGROUND_CLOCK, limitArguments, warn } from "@aspenjs/api/internal";
+import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, getState, transact, type Transaction } from "yjs";
+import { assertDocument, assertOptions, assertText, wrongCall } from "../document/arguments.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { assertKey, type Entry } from "../entries/entry.ts";
 import { isMarked } from "../pages/copy-marks.ts";
@@ -13,7 +14,9 @@ import { STORAGE_NAMES } from "../pages/storage-names.ts";
 import { shareWithTabs } from "../pages/tab-presence.ts";
 import { presenceOf } from "../presence/presence-table.ts";
 import { AwarenessBridge, type YjsAwareness } from "./awareness-bridge.ts";
+import { Compaction } from "./compaction.ts";
 import { EditQueue } from "./edit-queue.ts";
+import { initialUpdate } from "./initial-content.ts";
 import { SessionLog } from "./session-log.ts";
 import { YjsEntries } from "./yjs-entries.ts";
 
@@ -22,6 +25,11 @@ export interface YjsProviderOptions<Awareness extends YjsAwareness | undefined =
   /** An `Awareness` of y-protocols. Its states, such as cursors, reach the connected copies and are never stored. */
   readonly awareness?: Awareness;
   /**
+   * Writes the first content into the Yjs document that it is given, if this copy has no edits yet. The content appears once,
+   * however many copies do so. The function is called several times, and must always make the same edits.
+   */
+  readonly initialContent?: (doc: Doc) => void;
+  /**
    * Called when edits cannot be stored, for example because the storage is full or the ticket allows only reading, and
    * for stored edits that Yjs refuses. Edits that are not stored stay in the Yjs document. The next edit, or `flush`,
    * tries again, and so does a timer while the storage is full. Default: prints a warning.
@@ -29,11 +37,17 @@ export interface YjsProviderOptions<Awareness extends YjsAwareness | undefined =
   readonly onError?: (error: unknown) => void;
 }
 
-/** The providers that are storing their last edits. The next one for the same Yjs document continues their session. */
+const EXAMPLE = 'new YjsProvider(document, "text", new Y.Doc(), { awareness, onError })';
+
+/** The providers that are storing their last edits. The next one for the same Yjs document waits for them. */
 const ENDING = new WeakMap<Doc, Promise<unknown>>();
 
 /** Stores a Yjs document in a shared document, so that its edits reach every copy. */
 export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwareness | undefined> {
+  static {
+    limitArguments(this.prototype, {});
+  }
+
   /** Resolves when the Yjs document has everything that this copy has. */
   readonly whenSynced: Promise<void>;
   /** The one of the options. The bindings of editors look for it here. */
@@ -45,6 +59,8 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
   readonly #onError: (error: unknown) => void;
   readonly #stopping = new AbortController();
   readonly #entries: YjsEntries;
+  readonly #log: SessionLog;
+  readonly #compaction: Compaction;
   #edits: EditQueue | undefined;
   #rescued: RescuedEdits | undefined;
   #leave: (() => void) | undefined;
@@ -53,16 +69,24 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
 
   /** @param key the Yjs document takes the keys `KEY/SESSION/NUMBER`. Other ones may have keys below it */
   constructor(document: SharedDocument, key: string, doc: Doc, options: YjsProviderOptions<Awareness> = {}) {
-    const { awareness, onError } = options;
+    assertDocument(document, EXAMPLE);
+    assertText("the key", key, EXAMPLE);
+    if ((doc as Partial<Doc> | undefined)?.clientID === undefined) throw wrongCall("a provider needs a Y.Doc", EXAMPLE);
+    assertOptions(options, { awareness: "object", initialContent: "function", onError: "function" }, EXAMPLE);
+    const { awareness, initialContent, onError } = options;
+    const initial = initialContent && initialUpdate(initialContent);
     this.#document = document;
     this.#key = key;
     this.#prefix = `${key}/`;
     this.#entries = new YjsEntries(document, key);
-    this.#doc = doc;
+    // Yjs compares its objects by identity, which a proxy of Vue changes.
+    this.#doc = (doc as { __v_raw?: Doc }).__v_raw ?? doc;
+    this.#log = new SessionLog(document, this.#prefix);
+    this.#compaction = new Compaction(document, this.#prefix, this.#doc, () => this.#entries.loadOwn());
     this.#onError = (error) => report(onError, error);
     this.awareness = awareness as Awareness;
     if (awareness !== undefined) this.#join(awareness);
-    this.whenSynced = this.#load();
+    this.whenSynced = this.#load(initial);
     this.whenSynced.catch(this.#onError);
   }
 
@@ -79,6 +103,17 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     await this.whenSynced;
     await this.#edits?.flush();
     if (this.#isInDoubt) this.#assertStored();
+    await this.#compaction.idle;
+  }
+
+  /**
+   * Replaces the stored edits by their result, which has no deleted text. The provider does this by itself before they take
+   * twice the space of that result.
+   * @throws AspenError `forbidden` if the ticket does not allow writing
+   */
+  async compact(): Promise<void> {
+    await this.flush();
+    await this.#compaction.run("now");
   }
 
   /** Leaves the awareness of others at once, stores the last edits, and ends. It closes nothing that it was given. */
@@ -103,13 +138,30 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
       this.#edits?.close();
       this.#rescued?.close();
     }
+    await this.#compactIfDue();
+  }
+
+  async #compactIfDue(): Promise<void> {
+    try {
+      if (this.#isWriter) await this.#compaction.run("ifDue");
+    } catch (error) {
+      // The copy or its ticket has ended. No edit is lost, and the next writer compacts.
+      const isOver = error instanceof AspenError && ["shutting_down", "not_found", "forbidden"].includes(error.code);
+      if (!isOver) this.#onError(error);
+    }
+  }
+
+  get #isWriter(): boolean {
+    const { grants } = this.#document.replica.membership;
+    return grants.some(({ access, prefix }) => access === "write" && this.#prefix.startsWith(prefix));
   }
 
   readonly #onDestroy = (): void => {
     this.destroy().catch(this.#onError);
   };
 
-  readonly #onUpdate = (update: Uint8Array, origin: unknown): void => {
+  readonly #onUpdate = (update: Uint8Array, origin: unknown, _doc: Doc, transaction: Transaction): void => {
+    this.#compaction.noteEdit(update, transaction);
     if (origin === this) return;
     this.#edits?.add(update);
     this.#rescued?.noteEdit();
@@ -139,14 +191,16 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     };
   }
 
-  async #load(): Promise<void> {
+  async #load(initial: Uint8Array | undefined): Promise<void> {
     // Errors are reported to the caller, who has the provider by then.
     await ENDING.get(this.#doc);
     const document = this.#document;
     const position = document.replica.durablePosition;
-    const session = `${this.#prefix}${this.#doc.clientID}/`;
-    const log = new SessionLog(this.#doc, session, this.#entries.nextIndex(session));
-    const onSaved = (): void => this.#rescued?.noteSaved();
+    const log = this.#log;
+    const onSaved = (): void => {
+      this.#rescued?.noteSaved();
+      if (this.#compaction.mayBeDue) void this.#compactIfDue();
+    };
     this.#edits = new EditQueue({ document, log, clock: BACKGROUND_CLOCK, onError: this.#onError, onSaved });
     const isEmpty = this.#doc.store.clients.size === 0;
     // Before the stored updates, because an observer of the program may answer them with edits.
@@ -154,16 +208,18 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     this.#doc.on("destroy", this.#onDestroy);
     const stored = this.#applyAll(this.#entries.load());
     if (!isEmpty) this.#addFormerEdits(stored);
+    else if (stored.length === 0 && initial !== undefined) {
+      this.#applyAll([initial]);
+      if (this.#isWriter) this.#edits.add(initial);
+    }
     this.#startRescue(this.#edits);
     void this.#follow(position);
   }
 
   #startRescue(edits: EditQueue): void {
-    const { id, replica } = this.#document;
+    const { id } = this.#document;
     const storageName = STORAGE_NAMES.get(this.#document);
-    const { grants } = replica.membership;
-    const isWriter = grants.some(({ access, prefix }) => access === "write" && this.#prefix.startsWith(prefix));
-    if (storageName === undefined || !isWriter) return;
+    if (storageName === undefined || !this.#isWriter) return;
     this.#rescued = rescueEdits({
       storageName,
       place: [id, this.#key],
@@ -180,7 +236,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
    */
   #addFormerEdits(stored: readonly Uint8Array[]): void {
     const known = docOf(stored);
-    known.on("update", (update: Uint8Array) => this.#onUpdate(update, undefined));
+    known.on("update", this.#onUpdate);
     applyUpdate(known, encodeStateAsUpdate(this.#doc, encodeStateVector(known)));
     known.destroy();
   }
@@ -220,8 +276,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
 
   /** Excludes the edits of this session, and deleted entries. */
   #isShown({ key, author, timeUs }: Entry): boolean {
-    const parent = key.slice(0, key.lastIndexOf("/"));
-    if (!key.startsWith(this.#prefix) || parent === `${this.#prefix}${this.#doc.clientID}`) return false;
+    if (!key.startsWith(this.#prefix) || key.startsWith(this.#log.sessionPrefix)) return false;
     const present = this.#document.get(key);
     return present?.author === author && present.timeUs === timeUs;
   }

@@ -1,7 +1,7 @@
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { limits } from "../../src/limits.ts";
-import { decodeSegment, encodeSegment, type UpdateSegment } from "../../src/yjs/update-segment.ts";
+import { decodeSegment, encodeSegment, type UpdateSegment } from "../../src/snapshots/update-segment.ts";
 
 export const target = defineTarget<UpdateSegment>({
   name: "docs-crdt/update-segment",
@@ -17,7 +17,7 @@ export const target = defineTarget<UpdateSegment>({
   canaries: [
     {
       name: "a part after the last one",
-      file: "packages/docs-crdt/src/yjs/update-segment.ts",
+      file: "packages/docs-crdt/src/snapshots/update-segment.ts",
       find: 'row.integer("partCount", part + 1, partCount)',
       replace: 'row.integer("partCount", 0, partCount)',
     },

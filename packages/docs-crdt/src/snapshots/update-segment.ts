@@ -1,4 +1,7 @@
+import { AspenError } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec/internal";
+import type { Entry } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 
 /** A value holds one update of Yjs, or a part of one that is too large for an entry. */
@@ -30,11 +33,24 @@ export function decodeSegment(value: Uint8Array): UpdateSegment {
   return segment;
 }
 
-/** An update in as many segments as it needs. */
+/** An update in as many segments as it needs. @throws AspenError `value_too_large` */
 export function segmentsOf(update: Uint8Array): readonly UpdateSegment[] {
   const partCount = Math.max(1, Math.ceil(update.byteLength / SEGMENT_BYTES_MAX));
+  if (partCount > limits.mergedUpdatePartsMax) {
+    const details = { size: update.byteLength, max: limits.mergedUpdatePartsMax * SEGMENT_BYTES_MAX };
+    const message = `a Yjs update has at most ${details.max} bytes. Keep large content in values of its own`;
+    throw new AspenError("value_too_large", message, { details });
+  }
   return Array.from({ length: partCount }, (_, part) => {
     const start = part * SEGMENT_BYTES_MAX;
     return { part, partCount, bytes: update.subarray(start, start + SEGMENT_BYTES_MAX) };
   });
+}
+
+export function segmentIn({ content }: Entry): UpdateSegment | undefined {
+  return content.kind === "put" ? tryDecode(decodeSegment, content.value) : undefined;
+}
+
+export function segmentKey(sessionPrefix: string, number: number): string {
+  return sessionPrefix + String(number).padStart(8, "0");
 }

@@ -1,0 +1,68 @@
+/** Checks for callers without types. Each refusal shows the right call. */
+import { AspenError, type PeerAddress } from "@aspenjs/api";
+import { assertKnownOptions } from "@aspenjs/api/internal";
+import { assertKey, type EntryKind } from "../entries/entry.ts";
+
+const WRITE = 'document.write([{ kind: "put", key: "title", value: "Trees" }])';
+const WRITE_EXAMPLES = new Map([
+  ["put", 'document.put("todo", JSON.stringify(todo))'],
+  ["blob", 'document.write([{ kind: "blob", key, hash, byteLength }])'],
+  ["delete", 'document.delete("title")'],
+  ["deletePrefix", 'document.deletePrefix("todos/")'],
+]);
+
+export function wrongCall(problem: string, example: string): AspenError {
+  return new AspenError("invalid_request", `${problem}. Call it like this: ${example}`);
+}
+
+export function assertDocument(document: unknown, example: string): void {
+  if ((document as { replica?: unknown } | undefined)?.replica !== undefined) return;
+  throw wrongCall("this needs an open document, from await openDocument(…) or createMemoryDocument()", example);
+}
+
+export function assertText(name: string, value: unknown, example: string): void {
+  if (typeof value !== "string") throw wrongCall(`${name} must be a string`, example);
+}
+
+/** @param types for each option, what `typeof` says of it, or `array` */
+export function assertOptions(options: unknown, types: Readonly<Record<string, string>>, example: string): void {
+  assertKnownOptions(options, Object.keys(types), example);
+  for (const [name, value] of Object.entries(options as object)) {
+    const type = Array.isArray(value) ? "array" : typeof value;
+    if (value !== undefined && (value === null || type !== types[name])) {
+      throw wrongCall(`${name} must be of type ${types[name]}`, example);
+    }
+  }
+}
+
+export function assertWrites(changes: unknown): void {
+  if (!Array.isArray(changes)) throw wrongCall("the changes must be an array", WRITE);
+  for (const change of changes) {
+    const { kind, key, value } = (change ?? {}) as { kind: EntryKind; key: string; value: unknown };
+    const example = WRITE_EXAMPLES.get(kind);
+    if (example === undefined) throw wrongCall("the kind of a change is put, blob, delete or deletePrefix", WRITE);
+    assertText("the key", key, example);
+    assertKey(kind, key);
+    // `instanceof` would refuse the bytes of another realm.
+    if (
+      kind === "put" &&
+      typeof value !== "string" &&
+      Object.prototype.toString.call(value) !== "[object Uint8Array]"
+    ) {
+      throw wrongCall("the value must be a string or a Uint8Array", example);
+    }
+  }
+}
+
+export function assertTicketOptions(options: unknown): void {
+  const example = 'document.createTicket({ grants: [{ access: "read", prefix: "" }], peers: [{ peerId, addresses }] })';
+  assertOptions(options, { grants: "array", peers: "array" }, example);
+  const { grants = [], peers = [] } = options as { grants?: { access: string }[]; peers?: (PeerAddress | null)[] };
+  for (const grant of grants) {
+    assertOptions(grant, { access: "string", prefix: "string", expiresAtMs: "number" }, example);
+    if (!["read", "write"].includes(grant.access)) throw wrongCall('access is "read" or "write"', example);
+  }
+  if (!peers.every((peer) => typeof peer?.peerId === "string" && Array.isArray(peer.addresses))) {
+    throw wrongCall("a peer has a peerId and addresses", example);
+  }
+}

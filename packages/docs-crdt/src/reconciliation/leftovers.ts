@@ -1,0 +1,48 @@
+import { headBytes, headOf, shortName } from "../entries/entry-head.ts";
+import { entryId, type IdRange } from "../entries/entry-id.ts";
+import type { SignedEntry } from "../entries/entry.ts";
+import { FingerprintIndex } from "../fingerprints/fingerprint-index.ts";
+import { MemoryStore } from "../memory/memory-store.ts";
+import { Table } from "../rows/table.ts";
+
+/** About 10 MB. Beyond it, the peer sends the others in every comparison. */
+const LEFTOVERS_MAX = 20_000;
+
+/**
+ * Entries that a peer has, and that a snapshot has replaced here. Releases up to 0.3.0 keep them for ever. Comparisons with that
+ * peer count them as present, so that it finds the copies equal: DX8 of SPEC.md.
+ */
+export class Leftovers {
+  readonly #store = new MemoryStore();
+  readonly #heads = new Table(this.#store, "e");
+  readonly fingerprints = new FingerprintIndex(this.#heads, new Table(this.#store, "b"));
+  count = 0;
+
+  add({ entry, hash }: SignedEntry): void {
+    const id = entryId(entry);
+    this.#remove(id);
+    if (this.count >= LEFTOVERS_MAX) return;
+    this.#heads.put(id, headBytes({ hash, timeUs: entry.timeUs, position: 0 }));
+    this.fingerprints.add(id, hash);
+    this.count += 1;
+  }
+
+  /** Forgets those of the range that are not kept. @returns the short names of the others */
+  keep(range: IdRange, isKept: (name: string) => boolean): readonly string[] {
+    const kept: string[] = [];
+    for (const { key, value } of this.#heads.rows(range)) {
+      const name = shortName(headOf(value).hash);
+      if (isKept(name)) kept.push(name);
+      else this.#remove(key);
+    }
+    return kept;
+  }
+
+  #remove(id: Uint8Array): void {
+    const value = this.#heads.get(id);
+    if (value === undefined) return;
+    this.#heads.delete(id);
+    this.fingerprints.remove(id, headOf(value).hash);
+    this.count -= 1;
+  }
+}

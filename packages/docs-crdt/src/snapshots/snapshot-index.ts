@@ -1,0 +1,98 @@
+/**
+ * Finds the entries that snapshots of Yjs documents replace: DM7 of SPEC.md. It needs no Yjs, which nodes lack. It has no rows
+ * of its own, since an earlier release may write to the same store.
+ */
+import { tryDecode } from "@aspenjs/codec/internal";
+import type { EntryHead } from "../entries/entry-head.ts";
+import { entryId, keyRange, prefixRange, type IdRange } from "../entries/entry-id.ts";
+import type { Entry, SignedEntry } from "../entries/entry.ts";
+import { decodeSpans, isSnapshotKey, placeOf, SNAPSHOT_MARK, spanOf, type Span } from "./spans.ts";
+import { StoredUpdates } from "./stored-updates.ts";
+import { segmentIn, segmentKey } from "./update-segment.ts";
+
+/** The parts of an `EntrySet` that this needs. */
+interface Entries {
+  headsIn(range: IdRange): Iterable<{ readonly head: EntryHead }>;
+  read(head: EntryHead): SignedEntry;
+}
+
+interface Snapshot {
+  /** The id of one of its entries. */
+  readonly id: Uint8Array;
+  readonly timeUs: number;
+  readonly spans: ReadonlyMap<number, readonly Span[]>;
+}
+
+const REMEMBERED_MAX = 1_000;
+
+export class SnapshotIndex {
+  /** Grows when a snapshot may have gone without a successor. What it has replaced is then wanted again. */
+  lossCount = 0;
+  readonly #entries: Entries;
+  readonly #byPrefix = new Map<string, readonly Snapshot[]>();
+
+  constructor(entries: Entries) {
+    this.#entries = entries;
+  }
+
+  replaces(signed: SignedEntry): boolean {
+    const span = spanOf(signed);
+    return span !== undefined && this.covers(signed.entry.key, signed.entry.timeUs, span);
+  }
+
+  covers(key: string, timeUs: number, { session, from, before }: Span): boolean {
+    // Two snapshots must not replace each other.
+    const earliestUs = isSnapshotKey(key) ? timeUs + 1 : timeUs;
+    const includes = (span: Span): boolean => span.from <= from && before <= span.before;
+    return this.beside(key).some(
+      (each) => each.timeUs >= earliestUs && each.spans.get(session)?.some(includes) === true,
+    );
+  }
+
+  /** Whether this entry, which was just added, was the last one that a snapshot lacked. */
+  isCompletedBy(entry: Entry): boolean {
+    const { key } = entry;
+    const segment = isSnapshotKey(key) ? segmentIn(entry) : undefined;
+    if (segment === undefined || this.#countAt(key) > 1) return false;
+    const sessionPrefix = key.slice(0, key.lastIndexOf("/") + 1);
+    for (let part = segment.partCount - 1; part >= 0; part -= 1) {
+      if (this.#countAt(segmentKey(sessionPrefix, part)) === 0) return false;
+    }
+    return true;
+  }
+
+  /** Call it after the entries of a snapshot have changed. */
+  forget({ isLoss }: { readonly isLoss: boolean }): void {
+    this.#byPrefix.clear();
+    if (isLoss) this.lossCount += 1;
+  }
+
+  /** The complete snapshots of the Yjs document to which this key belongs, the newest first. */
+  beside(key: string): readonly Snapshot[] {
+    const prefix = placeOf(key)?.prefix;
+    if (prefix === undefined) return [];
+    const snapshots =
+      this.#byPrefix.get(prefix) ?? [...this.#read(prefix)].sort((left, right) => right.timeUs - left.timeUs);
+    if (this.#byPrefix.size >= REMEMBERED_MAX) this.#byPrefix.clear();
+    this.#byPrefix.set(prefix, snapshots);
+    return snapshots;
+  }
+
+  *#read(prefix: string): Generator<Snapshot> {
+    const stored = new StoredUpdates();
+    for (const { head } of this.#entries.headsIn(prefixRange(prefix + SNAPSHOT_MARK))) {
+      const { entry } = this.#entries.read(head);
+      const place = placeOf(entry.key);
+      const mayReplace = place?.prefix === prefix && place.isSnapshot && prefix.startsWith(entry.grant?.prefix ?? "");
+      const whole = mayReplace ? stored.add(entry) : undefined;
+      const spans = whole && tryDecode(decodeSpans, whole.update);
+      if (whole === undefined || spans === undefined) continue;
+      const timeUs = Math.min(...whole.entries.map((part) => part.timeUs));
+      yield { id: entryId(entry), timeUs, spans: Map.groupBy(spans, ({ session }) => session) };
+    }
+  }
+
+  #countAt(key: string): number {
+    return Array.from(this.#entries.headsIn(keyRange(key))).length;
+  }
+}

@@ -1,0 +1,43 @@
+import { expect, test } from "vitest";
+import { Doc } from "yjs";
+import { decodeDocumentTicket, synchronize, viewKey } from "../src/index.ts";
+import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
+import { YjsProvider } from "../src/yjs/yjs-provider.ts";
+
+const notes = createMemoryDocument();
+const wrong = (value?: unknown): never => value as never;
+
+test.each<() => unknown>([
+  () => notes.put("a", wrong({ done: true })),
+  () => notes.put("a", wrong()),
+  () => notes.put(wrong(1), "a"),
+  () => notes.delete(wrong()),
+  () => notes.deletePrefix(wrong({ prefix: "a" })),
+  () => notes.write(wrong({ kind: "delete", key: "a" })),
+  () => notes.write([wrong({ kind: "set", key: "a", value: "b" })]),
+  () => notes.get(wrong(1)),
+  () => notes.readText(wrong()),
+  () => notes.list(wrong("todos/")),
+  () => notes.entries({ prefix: wrong(1) }),
+  () => notes.changes(wrong(() => {})).next(),
+  () => notes.waitForContent("a", wrong(new AbortController().signal)),
+  () => notes.createTicket(wrong({ access: "read" })),
+  () => notes.createTicket({ grants: [wrong({ access: "admin" })] }),
+  () => notes.createTicket({ peers: [wrong("host:1")] }),
+  () => notes.revoke(notes.author, wrong(0)),
+  () => notes.revokeTicket(wrong()),
+  () => createMemoryDocument(wrong(notes.createTicket())),
+  () => createMemoryDocument({ ticket: wrong(Promise.resolve("")) }),
+  () => decodeDocumentTicket(wrong(null)),
+  () => synchronize(notes, wrong()),
+  () => viewKey(wrong(Promise.resolve(notes)), "a"),
+  () => new YjsProvider(wrong("wss://example.com"), "text", new Doc()),
+  () => new YjsProvider(notes, wrong(new Doc()), wrong()),
+  () => new YjsProvider(notes, "text", wrong(new Doc().getText())),
+  () => new YjsProvider(notes, "text", new Doc(), { initialContent: wrong("Welcome") }),
+  () => new YjsProvider(notes, "text", new Doc(), { initialContent: (doc) => void doc.getMap().set("id", doc.guid) }),
+])("wrong call %# shows the right one, and changes nothing", async (call) => {
+  const refusal = { code: "invalid_request", message: expect.stringContaining("Call it like this") };
+  await expect(Promise.resolve().then(call)).rejects.toMatchObject(refusal);
+  expect(notes.list()).toEqual([]);
+});
