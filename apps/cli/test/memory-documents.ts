@@ -10,6 +10,10 @@ export class MemoryDocuments {
 
   readonly client: DocumentClient = {
     open: (name) => this.#open(name),
+    ensure: async (name) => {
+      if (!this.documents.has(name)) await this.client.create(name);
+      return this.#open(name);
+    },
     list: () => Promise.resolve([...this.documents.keys()].toSorted().map((name) => this.#statusOf(name))),
     create: async (name, { ticket, deadlineMs: _deadline, signal: _signal, ...settings } = {}) => {
       const isNewTicket =

@@ -37,6 +37,16 @@ test("a document that one node creates can be read and changed on all, without a
   });
 });
 
+test("copies that race to ensure a document get the same one", async () => {
+  cluster = new MemoryCluster();
+  await cluster.form(1, 2, 3);
+  const write = async (nodeId: number) => (await cluster.node(nodeId).documents.ensure("notes")).put(`${nodeId}`, "v");
+  await Promise.all([1, 2, 3].map(write));
+  const { documents } = cluster.node(1);
+  await documents.ensure("notes");
+  await cluster.eventually(async () => expect(await documents.list()).toMatchObject([{ entryCount: 3 }]));
+});
+
 test("a program reads and changes the copy of the node that it runs", async () => {
   cluster = new MemoryCluster();
   await cluster.form(1, 2, 3);

@@ -151,6 +151,7 @@ const SUBJECTS: readonly (readonly [string, object, ...Calls[]])[] = [
     onlyOptions("list"),
     {
       open: [["d"]],
+      ensure: [["e", options]],
       create: [["d", { exportedPrefixes: ["x"] }]],
       change: [["absent", { priority: 1, prefixes: ["x"] }, options]],
       revokeTicket: [["absent", hash, options]],

@@ -144,7 +144,13 @@ const SETTINGS = {
   exportedPrefixes: texts,
 };
 
+const NO_SETTINGS = {
+  names: /^(?:ticket|priority|isenabled|(?:exported|excluded)?prefixes)$/,
+  reason: "documents.create takes tickets and settings",
+};
+
 const DOCUMENTS: Signatures<Omit<DocumentClient, "open">> = {
+  ensure: signature('documents.ensure("name")', { name, options: callOptions({}, NO_EXPIRY, NO_SETTINGS) }),
   list: onlyOptions("documents.list"),
   create: signature('documents.create("name", { exportedPrefixes: ["a/"] })', {
     name,

@@ -72,6 +72,8 @@ export interface ClusterDocument {
 export interface DocumentClient {
   /** Does not ask the cluster. @throws AspenError `invalid_request` for a name that no document can have */
   open(name: string): ClusterDocument;
+  /** As `open`, after it has created the document if there was none. Callers that race all get the same document. */
+  ensure(name: string, options?: CallOptions): Promise<ClusterDocument>;
   list(options?: CallOptions): Promise<readonly DocumentStatus[]>;
   /**
    * A new ticket for the document that has this name replaces the old ticket. Its entries stay, and so do the settings that

@@ -40,6 +40,19 @@ export class RemoteDocuments implements DocumentClient {
     return new RemoteDocument(this.#driver, this.#writes, name);
   }
 
+  async ensure(name: string, options?: CallOptions): Promise<ClusterDocument> {
+    const document = this.open(name);
+    try {
+      await this.#driver.call({ kind: "ensureDocument", name }, options);
+    } catch (error) {
+      if (!isUnknownRequest(error)) throw error;
+      await this.create(name, options).catch((refusal: unknown) => {
+        if (!AspenError.isCode(refusal, "conflict")) throw refusal;
+      });
+    }
+    return document;
+  }
+
   async list(options?: CallOptions): Promise<readonly DocumentStatus[]> {
     const documents = await this.#driver.call({ kind: "listDocuments" }, options);
     if (documents.length === 0) return documents;
@@ -68,9 +81,7 @@ export class RemoteDocuments implements DocumentClient {
     try {
       await this.#driver.call(request, options);
     } catch (error) {
-      if (!AspenError.isCode(error, "invalid_request") || !error.message.includes("not a request of this protocol")) {
-        throw error;
-      }
+      if (!isUnknownRequest(error)) throw error;
       const message =
         "the leader has an earlier release, which cannot revoke the tickets of documents; upgrade it first";
       throw new AspenError("unsupported", message, { cause: error });
@@ -164,6 +175,11 @@ class RemoteDocument implements ClusterDocument {
     const peers = await this.#driver.call(request, options);
     return { ...peers, ...(await heldBackByName(this.#driver, options)).get(this.name) };
   }
+}
+
+/** The node has an earlier release. */
+function isUnknownRequest(error: unknown): boolean {
+  return AspenError.isCode(error, "invalid_request") && error.message.includes("not a request of this protocol");
 }
 
 async function heldBackByName(

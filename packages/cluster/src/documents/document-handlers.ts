@@ -66,6 +66,17 @@ export function documentHandlers(available: DocumentHandlerDeps | undefined): Ha
       await addDocument(deps(), request, context.ticket);
       return statusOf(deps(), await find(request, context));
     },
+    async ensureDocument({ name }, { ticket }) {
+      const { catalog } = deps().documents;
+      await catalog.freshen();
+      if (catalog.find(name) !== undefined) return;
+      await deps().space?.content.admitDocumentWrite(NEW_DOCUMENT_BYTES, false);
+      try {
+        await addDocument(deps(), { kind: "createDocument", name, ticket: undefined, settings: {} }, ticket);
+      } catch (error) {
+        if (!AspenError.isCode(error, "conflict")) throw error;
+      }
+    },
     async changeDocument(request, context) {
       await changeDocument(deps(), request, context.ticket);
       return statusOf(deps(), await find(request, context));

@@ -95,6 +95,17 @@ export const DOCUMENT_OPERATIONS = [
     routing: ROUTING.member,
     retry: "once",
   }),
+  // Creates a document unless the name is taken.
+  documentOperation({
+    request: message("ensureDocument", { name: NAME }),
+    answer: NOTHING,
+    tag: 52,
+    access: "write",
+    scope: scopeOfDocument,
+    transferScope: () => "noKeys",
+    routing: ROUTING.member,
+    retry: "repeatable",
+  }),
   documentOperation({
     request: message("changeDocument", { name: NAME, settings: SETTINGS }),
     answer: STATUS,

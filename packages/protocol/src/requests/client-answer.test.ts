@@ -350,6 +350,7 @@ const GOLDEN: readonly Golden[] = [
     `8401182a81826664656c65746583616b5820${documentId}0782617003`,
   ),
   golden("synchronizeDocument", "synchronizeDocument", { equalPeers: 2, failedPeers: 1 }, "8401182b0201"),
+  golden("ensureDocument", "ensureDocument", undefined, "82011834"),
   golden("listHeldBack", "listHeldBack", [{ name: "a", reasons: ["b"] }], "8301183281826161816162"),
   golden("revokeDocumentTicket", "revokeDocumentTicket", undefined, "82011831"),
   golden("keyOrigin", "keyOrigin", { document: "a", documentId, isCurrent: true }, `8301182c8361615820${documentId}f5`),

@@ -168,6 +168,7 @@ const GOLDEN: readonly (readonly [string, number, ClientRequest, string])[] = [
   ["getTime", 100, { kind: "getTime" }, "830118331864"],
   ["checkStateDetails", 100, { kind: "checkStateDetails" }, "830118301864"],
   ["revokeDocumentTicket", 100, { kind: "revokeDocumentTicket", name: "a", ticket: "b" }, "85011831186461616162"],
+  ["ensureDocument", 100, { kind: "ensureDocument", name: "a" }, "8401183418646161"],
   ["listHeldBack", 100, { kind: "listHeldBack" }, "830118321864"],
   ["keyOrigin", 100, { kind: "keyOrigin", key: "k" }, "8401182c1864616b"],
   ["listLeases", 100, { kind: "listLeases", after: 0, limit: 1_000, consistency: "stale" }, "8601151864001903e802"],

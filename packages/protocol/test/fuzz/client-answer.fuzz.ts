@@ -131,6 +131,7 @@ export const target = defineTarget<Answered>({
     answers("scanDocument", documentAnswers.scanDocument),
     answers("followDocument", documentAnswers.followDocument),
     answers("synchronizeDocument", documentAnswers.synchronizeDocument),
+    answers("ensureDocument", documentAnswers.ensureDocument),
     answers("listHeldBack", documentAnswers.listHeldBack),
     answers("keyOrigin", documentAnswers.keyOrigin),
     answers("issueTicket", fc.string({ unit: "grapheme", maxLength: 20 })),

@@ -40,6 +40,7 @@ export const documentRequests: {
 } = {
   listDocuments: fc.constant({}),
   listHeldBack: fc.constant({}),
+  ensureDocument: fc.record({ name: documentName }, plain),
   createDocument: fc.record({ name: documentName, ticket: optional(text), settings }, plain),
   changeDocument: fc.record({ name: documentName, settings }, plain),
   removeDocument: fc.record({ name: documentName }, plain),
@@ -125,6 +126,7 @@ const status = fc.record(
 
 export const documentAnswers = {
   listDocuments: fc.array(status, { maxLength: 3 }),
+  ensureDocument: fc.constant(undefined),
   listHeldBack: fc.array(fc.record({ name: documentName, reasons: fc.array(text, { maxLength: 3 }) }, plain), {
     maxLength: 3,
   }),
