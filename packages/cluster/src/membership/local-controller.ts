@@ -1,3 +1,4 @@
+import { assertRelaysStay } from "./needed-relays.ts";
 import {
   AspenError,
   findNodeRecord,
@@ -250,7 +251,10 @@ export class LocalController implements ClusterController {
       const { leading, committed } = this.#deps.raft.view;
       return leading === undefined || committed >= leading.termStart ? true : undefined;
     });
-    const { voters, learners, nodes } = next(this.#membershipAsLeader());
+    const before = this.#membershipAsLeader();
+    const after = next(before);
+    assertRelaysStay(before, this.#deps.directory.withLatestAddresses(after));
+    const { voters, learners, nodes } = after;
     await this.#deps.raft.changeMembership({ voters, learners, nodes });
     this.#lastChangeMs = this.#deps.clock.nowMs();
   }

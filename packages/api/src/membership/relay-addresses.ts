@@ -1,0 +1,34 @@
+/** Addresses that lead through a relay: one of iroh, or a member. */
+import { AspenError } from "@aspenjs/runtime";
+
+const IROH = /^\/(?:ip[46]|dns)\/[\w.:-]+\/tcp\/\d+(?:\/tls)?\/iroh(?:\/token\/[\w.~=+-]+)?(?:\/p2p\/\w+)?$/;
+/** With a peer id, an address must fit the 190 bytes of discovery. */
+const IROH_CHARACTERS_MAX = 133;
+
+export function isIrohAddress(address: string): boolean {
+  return IROH.test(address);
+}
+
+/** The address to listen on for the URL of a relay. No message holds the token. @throws AspenError `invalid_request` */
+export function irohAddressOf(url: string): string {
+  const [, secure, token, name, ip6, port = secure ? 443 : 80] =
+    /^http(s?):\/\/(?:([^@/]+)@)?(?:([\w.-]+)|\[([\da-fA-F:.]+)\])(?::([1-9]\d*))?\/?$/.exec(url) ?? [];
+  const host = name === undefined ? `ip6/${ip6 ?? ""}` : `${/^[\d.]+$/.test(name) ? "ip4" : "dns"}/${name}`;
+  const address = `/${host}/tcp/${port}${secure ? "/tls" : ""}/iroh${token ? `/token/${token}` : ""}`;
+  if (URL.canParse(url) && isIrohAddress(address) && address.length <= IROH_CHARACTERS_MAX) return address;
+  const form = "http://TOKEN@HOST:PORT or https://…, without a path";
+  throw new AspenError(
+    "invalid_request",
+    `the URL of a relay is ${form}, and has up to 100 characters for token and host`,
+  );
+}
+
+/** The relays of iroh that these addresses of peers lead through, as addresses to listen on. */
+export function irohRelaysOf(addresses: readonly string[]): string[] {
+  return [...new Set(addresses.filter(isIrohAddress).map((address) => address.replace(/\/p2p\/\w+$/, "")))];
+}
+
+/** The address of the node that an address with `/p2p-circuit` leads through. */
+export function relayNodeOf(address: string): string | undefined {
+  return /^(.+)\/p2p-circuit\b/.exec(address)?.[1];
+}

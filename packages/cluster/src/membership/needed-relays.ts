@@ -1,0 +1,29 @@
+import { AspenError, type Membership, type NodeRecord } from "@aspenjs/api";
+import { relayNodeOf } from "@aspenjs/api/internal";
+
+const LOOPBACK = /^\/(ip4\/127\.|ip6\/::1\/)/;
+
+/**
+ * A removed node serves no clients, so they could not reach the members behind it, not even to undo the removal.
+ * @throws AspenError `conflict` if a member would lose its only way in
+ */
+export function assertRelaysStay(before: Membership, after: Membership): void {
+  const leadsThrough = (address: string, { peerId }: NodeRecord) =>
+    relayNodeOf(address)?.endsWith(`/${peerId}`) === true;
+  for (const relay of before.nodes.filter(({ nodeId }) => !after.nodes.some((node) => node.nodeId === nodeId))) {
+    for (const { nodeId, addresses } of after.nodes) {
+      const lost = addresses.find((address) => leadsThrough(address, relay));
+      if (lost === undefined) continue;
+      const hasOtherWay = addresses
+        .filter((address) => LOOPBACK.test(lost) || !LOOPBACK.test(address))
+        .some(
+          (address) => relayNodeOf(address) === undefined || after.nodes.some((node) => leadsThrough(address, node)),
+        );
+      if (hasOtherWay) continue;
+      const remedy = `first restart node ${nodeId} with another address or with --iroh, or remove it`;
+      throw new AspenError("conflict", `node ${relay.nodeId} is the only relay of node ${nodeId}; ${remedy}`, {
+        retryable: false,
+      });
+    }
+  }
+}
