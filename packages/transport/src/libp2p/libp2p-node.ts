@@ -17,7 +17,7 @@ import type { SessionBackend } from "../session-backend.ts";
 import type { TlsConnections } from "../tls/tls-connections.ts";
 import { parseAddress, relaysAmong, transportKindOf } from "./addresses.ts";
 import { connectionGater, Libp2pBackend, type OwnServices } from "./libp2p-backend.ts";
-import { quicTransport } from "./quic-transport.ts";
+import { quicDialer, quicTransport } from "./quic-transport.ts";
 import { WebSocketForwarder } from "./web-socket-forwarder.ts";
 import { WebSocketGate } from "./web-socket-gate.ts";
 import { coalesceWrites } from "./workarounds/coalesced-writes.ts";
@@ -110,7 +110,7 @@ async function createNode(
         });
         return transport;
       },
-      ...(hasQuic ? [await quicTransport(limits)] : []),
+      hasQuic ? await quicTransport(limits) : quicDialer(limits),
       relayTransport.create,
     ],
     connectionEncrypters: [noise()],

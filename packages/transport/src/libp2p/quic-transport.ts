@@ -1,5 +1,6 @@
 import type { QuicComponents } from "@chainsafe/libp2p-quic";
-import type { Transport } from "@libp2p/interface";
+import { stop, transportSymbol, type Startable, type Transport } from "@libp2p/interface";
+import { transportKindOf } from "./addresses.ts";
 import { AspenError } from "@aspenjs/api";
 import type { TransportLimits } from "../limits.ts";
 
@@ -28,6 +29,27 @@ export async function quicTransport({
     maxConcurrentStreamLimit: STREAMS_MAX,
     maxStreamData: WINDOW_BYTES,
     maxConnectionData: 2 * WINDOW_BYTES,
+  });
+}
+
+/** For an endpoint that does not listen on QUIC: loads it for the first dial. */
+export function quicDialer(limits: TransportLimits): (components: QuicComponents) => Transport & Startable {
+  let loaded: Promise<Transport> | undefined;
+  return (components) => ({
+    [transportSymbol]: true,
+    [Symbol.toStringTag]: "quic",
+    dialFilter: (addresses) => addresses.filter((address) => transportKindOf(address) === "quic"),
+    listenFilter: () => [],
+    createListener() {
+      throw new AspenError("internal", "libp2p listens only on addresses that pass listenFilter");
+    },
+    async dial(address, options) {
+      loaded ??= quicTransport(limits).then((create) => create(components));
+      return (await loaded).dial(address, options);
+    },
+    start() {},
+    // A failure to load has failed the dial.
+    stop: () => loaded?.then(stop, () => {}),
   });
 }
 

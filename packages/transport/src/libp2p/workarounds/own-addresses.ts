@@ -65,11 +65,14 @@ export class OwnAddresses {
 
   /** Loopback addresses come last, because other machines that dial them reach themselves. */
   #listening(): readonly Multiaddr[] {
+    const asked = this.#components.addressManager.getListenAddrs();
+    // The order of `listen` is that of preference. libp2p reports by transport.
+    const rank = (address: Multiaddr): number => [...asked, address].findIndex((one) => matches(one, address));
     return this.#components.addressManager
       .getAddressesWithMetadata()
       .filter(({ type, verified }) => type === "transport" || verified)
       .map(({ multiaddr }) => multiaddr)
-      .toSorted(loopbackAddressLast);
+      .toSorted((left, right) => loopbackAddressLast(left, right) || rank(left) - rank(right));
   }
 }
 
