@@ -29,6 +29,7 @@ const layers = {
   client: ["api", "blobs", "codec", "coordination", "protocol", "transport"],
   connect: ["api", "client", "transport"],
   "data-directory": ["api", "blobs", "docs-crdt", "log-store", "protocol", "state-machine", "transport"],
+  iroh: ["api", "codec", "transport"],
   replicate: ["api", "codec", "log-store", "protocol", "raft", "transport"],
   // Layer 4: a node has a client for the program that runs it
   cluster: [
@@ -100,6 +101,7 @@ const appLayers = {
     "cluster",
     "data-directory",
     "discovery",
+    "iroh",
     "log-store",
     "operator",
     "protocol",
@@ -132,9 +134,11 @@ const USERS_OF_NOBLE = "^packages/runtime/src/platform/portable/(crypto|ed25519|
 const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/(test|bench)/)";
 /** It measures Yjs next to Aspen. */
 const RIVAL_PAGE = "^tools/bench/src/browser/page\\.ts$";
+/** The protocol of iroh's relays runs over WebSockets. */
+const IROH_RELAY = "^packages/iroh/src/system/relay/";
 const CONFIG_FILES = "/tsup\\.config\\.ts$";
 /** Entries for programs, which need adapters. The tests of `connect` and `embedded` check what those load at once. */
-const MAIN_ENTRY = "^packages/(connect|embedded|replicate)/src/index\\.ts$";
+const MAIN_ENTRY = "^packages/(connect|embedded|iroh|replicate)/src/index\\.ts$";
 /** Released entries of api that re-export kv-rules. Nothing else in api may import that package, or these files. */
 const OLD_ENTRIES_OF_API = "^packages/api/src/(rules|memory)/(index|deprecated)\\.ts$";
 
@@ -180,7 +184,7 @@ const adapterRules = Object.entries(adapters).map(([folder, driver]) => ({
   name: `adapter-${folder}`,
   comment: `only src/${folder} knows this driver; everything else goes through the port`,
   severity: "error",
-  from: { pathNot: [`^packages/[^/]+/src/${folder}/`, TEST_FILES, RIVAL_PAGE] },
+  from: { pathNot: [`^packages/[^/]+/src/${folder}/`, TEST_FILES, RIVAL_PAGE, IROH_RELAY] },
   to: { path: [`node_modules/${driver.slice(1, -1)}/`, driver] },
 }));
 

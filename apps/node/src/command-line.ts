@@ -1,3 +1,4 @@
+import { addRelayCommand, type RelayCommand } from "./run-relay.ts";
 import { createRequire } from "node:module";
 import { fittedHelp, printableLines } from "@aspenjs/operator/internal";
 import { Command, InvalidArgumentError, Option } from "commander";
@@ -13,6 +14,7 @@ export type PrintFormat = "toml" | "json";
 
 export type NodeCommand =
   | { readonly kind: "run" }
+  | RelayCommand
   /** Gives free disk space back, and ends. */
   | { readonly kind: "compact"; readonly isUpgrading: boolean }
   /** Makes the first node of a new cluster from a backup, and ends. */
@@ -83,6 +85,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     .action(() => {
       command = { kind: "undoRecovery" };
     });
+  addRelayCommand(program, (relay) => void (command = relay));
   let chosen: Supervisor | undefined;
   addServiceCommand(program, (supervisor) => {
     chosen = supervisor;

@@ -55,6 +55,7 @@ test("by default a node listens on the loopback interface", () => {
   expect(optionsOf({})).toEqual({
     dataDirectory: "./aspen-data",
     listen: ["/ip4/127.0.0.1/tcp/7600"],
+    isListenDefault: true,
     isRelay: false,
     isPortMapped: false,
     secret: undefined,

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { addressOfUrl } from "@aspenjs/api/internal";
+import { addressOfUrl, irohAddressOf } from "@aspenjs/api/internal";
 import { NODE_CONFIG_DEFAULTS, type DriftBounds, type NodeConfig } from "@aspenjs/cluster";
 import type { DiscoveryOptions } from "@aspenjs/cluster/default";
 import { driftBoundsProblem, resolveNodeConfig } from "@aspenjs/cluster/internal";
@@ -22,6 +22,9 @@ type PlainSettings = Pick<
 export interface NodeOptions extends FileSettings, PlainSettings {
   readonly dataDirectory: string;
   readonly listen: readonly string[];
+  readonly isListenDefault: boolean;
+  /** Addresses to listen on as well. */
+  readonly irohRelays: readonly string[] | undefined;
   readonly isRelay: boolean;
   readonly isPortMapped: boolean;
   readonly secret: ClusterSecret | undefined;
@@ -60,6 +63,8 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
     listen,
     allowedOrigins,
     ...{ announce, secretFile, joinTicketFile, clusterId, nodeId, logStore, logLevel, readyFile },
+    isListenDefault: configuration.origins.listen.kind === "default",
+    irohRelays: withOrigin(configuration, "iroh", () => values.iroh?.split(",").map(irohAddressOf)),
     isRelay: values.relay,
     isPortMapped: values.upnp,
     secret: secret === undefined ? undefined : withOrigin(configuration, "secret", () => ClusterSecret.parse(secret)),

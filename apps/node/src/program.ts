@@ -1,3 +1,4 @@
+import { runRelay } from "./run-relay.ts";
 import { realpathSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { styleText } from "node:util";
@@ -161,6 +162,7 @@ async function perform(task: Task, errors: LogOutput): Promise<number> {
   const { command, options } = task;
   if (command.kind === "run") return run(task, errors);
   const logger = createLevelLogger(errors, () => options.logLevel);
+  if (command.kind === "relay") return runRelay(command, logger).then(() => 0);
   const write = (line: string): void => void process.stdout.write(`${line}\n`);
   const offline = { options, logger, write };
   await assertWritable(options.dataDirectory);

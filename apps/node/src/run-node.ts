@@ -1,3 +1,5 @@
+import { irohRelaysOf } from "@aspenjs/api/internal";
+import { writeFirstTickets } from "./first-tickets.ts";
 import { resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type Logger } from "@aspenjs/api";
@@ -46,6 +48,7 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
   let fault: AspenError | undefined;
   const node = await openDefaultNode({
     ...options,
+    listen: listenOf(options, ticket),
     secret,
     logger,
     ...(options.isTracing ? { traceStep: await createStepTracer() } : {}),
@@ -81,6 +84,11 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
     });
   } else if (!node.isInitialized) {
     logger.log("info", waitingText(options, ticket !== undefined));
+    if (options.irohRelays !== undefined && ticket === undefined && mayInitialize(options)) {
+      writeFirstTickets(node, options.dataDirectory, logger).catch((error: unknown) =>
+        logger.log("error", "the tickets cannot be written", { reason: String(error) }),
+      );
+    }
     if (ticket !== undefined && !mayInitialize(options)) void joinCluster(node, ticket, logger, stopSignal);
     else if (options.bootstrap !== undefined) node.gather(options.bootstrap);
   }
@@ -93,6 +101,14 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
   await node.stop();
   if (fault !== undefined) throw fault;
   return exit;
+}
+
+function listenOf(
+  { listen, isListenDefault, irohRelays }: NodeOptions,
+  ticket: JoinTicket | undefined,
+): readonly string[] {
+  const relays = irohRelays ?? irohRelaysOf(ticket?.addresses ?? []);
+  return relays.length === 0 ? listen : [...new Set([...(isListenDefault ? [] : listen), ...relays])];
 }
 
 function warnOfOtherClusterId(setting: string | undefined, clusterId: string, logger: Logger): void {

@@ -3,7 +3,7 @@ export { headLength } from "./cbor/cell-head.ts";
 export { CellParser } from "./cbor/cell-parser.ts";
 export { CellWriter } from "./cbor/cell-writer.ts";
 export { boundGossipFrames } from "./gossip/gossip-frames.ts";
-export { peerIdOfPublicKey, PUBLIC_KEY_BYTES } from "./identities/peer-id.ts";
+export { peerIdOfPublicKey, publicKeyOfPeerId, PUBLIC_KEY_BYTES } from "./identities/peer-id.ts";
 export { LOG_ENTRY_COMMAND, logEntryToRow, readLogEntry } from "./log/log-entry-row.ts";
 export {
   logIdToRow,

@@ -1,7 +1,7 @@
 import { AspenError, type Logger } from "@aspenjs/api";
-import { addressOfUrl, isWebSocketAddress } from "@aspenjs/api/internal";
+import { addressOfUrl, irohAddressOf, irohRelaysOf, isIrohAddress, isWebSocketAddress } from "@aspenjs/api/internal";
 import type { NodeConfig } from "@aspenjs/cluster";
-import { protocolLimits, type ClusterSecret } from "@aspenjs/protocol";
+import { decodeJoinTicket, protocolLimits, ticketError, type ClusterSecret, type JoinTicket } from "@aspenjs/protocol";
 import { parseListenAddress, parseNodeAddress, SECRET_ADVICE, secretOf } from "@aspenjs/protocol/internal";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 import { asLogger, isHostLogger, type LevelLogger } from "./host-logger.ts";
@@ -42,6 +42,13 @@ export interface OpenOptions {
    * `http://localhost:*`. By default all may. Programs that send no `Origin` header are not affected.
    */
   readonly allowedOrigins?: readonly string[] | undefined;
+  /**
+   * For a node behind a router: the URLs that `aspen-node relay` prints, or those of other relays of iroh. Needs the
+   * package `@number0/iroh`. The node writes `join.ticket` into its directory.
+   */
+  readonly iroh?: string | readonly string[] | undefined;
+  /** The text of a join ticket. It gives `peers`, `secret` and `iroh`, where they are left out. */
+  readonly joinTicket?: string | undefined;
   /** How long `open` waits for the cluster. By default it waits for as long as it takes. */
   readonly deadlineMs?: number | undefined;
   /** For every call of the client that has no deadline of its own. Default 10,000. */
@@ -101,6 +108,8 @@ const RULES: Readonly<Record<keyof OpenOptions, Rule>> = {
   secret: ["a string or a Uint8Array", (value) => isText(value) || value instanceof Uint8Array],
   announce: ["an address or an array of them", (value) => isText(value) || isTextList(value)],
   allowedOrigins: ['an array such as ["https://app.example.org"]', isTextList],
+  iroh: ["a URL or an array of them", (value) => isText(value) || isTextList(value)],
+  joinTicket: ["a string", isText],
   deadlineMs: duration(Infinity),
   callDeadlineMs: duration(protocolLimits.deadlineMsMax),
   signal: ["an AbortSignal", (value) => isObject(value) && "aborted" in value && "addEventListener" in value],
@@ -118,8 +127,13 @@ export function checkOptions(
   options: Omit<OpenOptions, "logger"> & { readonly logger?: Logger | LevelLogger | undefined },
 ): CheckedOptions {
   assertTypes(options);
-  const listen = addressesOf("listen", options.listen, parseListenAddress);
-  const peers = addressesOf("peers", options.peers, parseNodeAddress);
+  const ticket = within("joinTicket", () => joinTicketOf(options.joinTicket));
+  const relays =
+    options.iroh === undefined
+      ? irohRelaysOf(ticket?.addresses ?? [])
+      : addressesOf("iroh", options.iroh, irohAddressOf);
+  const listen = [...addressesOf("listen", options.listen, parseListenAddress), ...relays];
+  const peers = addressesOf("peers", options.peers ?? peersOf(ticket), parseNodeAddress);
   const announce = addressesOf("announce", options.announce, (text) =>
     addressOfUrl(text) === text ? parseNodeAddress(text) : text,
   );
@@ -127,13 +141,25 @@ export function checkOptions(
   if (listen.length === 0 && (peers.length > 0 || !announce.map(addressOfUrl).every(isWebSocketAddress))) {
     throw wrongCall(`options.listen is missing: ${peers.length > 0 ? "peers" : "announce"} needs it`);
   }
-  if (peers.length > 0 && options.secret === undefined) {
+  if (peers.length > 0 && options.secret === undefined && ticket === undefined) {
     throw wrongCall(`options.secret is missing: peers needs it. ${SECRET_ADVICE}`);
   }
   const { secret } = options;
-  const checked = secret === undefined ? undefined : within("secret", () => secretOf(secret));
+  const checked = secret === undefined ? ticket?.secret : within("secret", () => secretOf(secret));
   const logger = options.logger && asLogger(options.logger);
   return { ...options, logger, listen: withIp6(listen, peers, options.listen), peers, announce, secret: checked };
+}
+
+function joinTicketOf(text: string | undefined): JoinTicket | undefined {
+  const outcome = text === undefined ? undefined : decodeJoinTicket(text.trim());
+  if (outcome?.kind === "refused") throw ticketError(outcome.reason);
+  return outcome?.ticket;
+}
+
+/** One address of each node, since a silent one counts as a further member. That of iroh reaches it from anywhere. */
+function peersOf(ticket: JoinTicket | undefined): string[] {
+  const nodes = Map.groupBy(ticket?.addresses ?? [], (address) => address.split("/p2p/").at(-1));
+  return [...nodes.values()].flatMap((addresses) => addresses.find(isIrohAddress) ?? addresses.slice(0, 1));
 }
 
 export function wrongCall(problem: string): AspenError {

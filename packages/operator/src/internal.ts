@@ -1,6 +1,6 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { parseDuration } from "./arguments/duration.ts";
-export { listenArgument, parseEndpoint } from "./arguments/endpoint-address.ts";
+export { irohArgument, listenArgument, parseEndpoint } from "./arguments/endpoint-address.ts";
 export { parseMember, parseNodeId, parseNodeIds } from "./arguments/node-argument.ts";
 export {
   clusterFindings,
@@ -43,3 +43,4 @@ export {
 export { UsageError } from "./usage-error.ts";
 export type { Checked, CheckedEntry, CheckedStore } from "./values/checked-store.ts";
 export { attemptAddresses } from "./members/web-socket-turn.ts";
+export { linksText } from "./members/member-links.ts";

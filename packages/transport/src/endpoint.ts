@@ -114,6 +114,7 @@ export class Endpoint implements Transport {
     try {
       await this.#backend.start((link) => this.#sessions.adopt(link));
     } catch (cause) {
+      if (cause instanceof AspenError && !cause.retryable) throw cause;
       throw new AspenError("unavailable", "cannot listen", { cause });
     }
     if (this.#phase === "running") this.#supervisor.start();
@@ -154,6 +155,10 @@ export class Endpoint implements Transport {
   disconnect(peerId: PeerId): Promise<void> {
     this.#sessions.open(peerId)?.end(new AspenError("unavailable", "disconnected"));
     return Promise.resolve();
+  }
+
+  linkTo(peerId: PeerId): "direct" | "relayed" | undefined {
+    return this.#sessions.open(peerId)?.path;
   }
 
   onPeerEvent(listener: (event: PeerEvent) => void): () => void {

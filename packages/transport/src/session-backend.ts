@@ -26,6 +26,8 @@ export interface SessionLink {
   readonly peerId: PeerId;
   /** Whether this side dialled. */
   readonly isDialer: boolean;
+  /** Whether the bytes pass through a relay at this moment. */
+  readonly isRelayed?: boolean;
   attach(receiver: LinkReceiver): void;
   /**
    * Takes ownership of the bytes. `false`: they were accepted, but wait for `onWritable` before the next write.

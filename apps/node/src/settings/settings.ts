@@ -358,6 +358,13 @@ export const SETTINGS = {
     unset: "all",
     help: "origins whose pages may connect over WebSockets, such as https://app.example.org or http://localhost:5173, or none",
   },
+  iroh: {
+    kind: "word",
+    section: "network",
+    default: undefined,
+    unset: "those in the join ticket",
+    help: "URLs of iroh relays, separated by commas, through which this node is reached behind a router; replaces the default of listen",
+  },
   relay: {
     kind: "switch",
     section: "network",

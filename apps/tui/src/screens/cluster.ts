@@ -1,6 +1,7 @@
 /** The nodes at a glance, what is wrong with them and how to fix it, and the last elections. */
 import type { NodeActivity } from "@aspenjs/api";
-import { formatDuration, healthText, type Member } from "@aspenjs/operator/internal";
+import { isIrohAddress, relayNodeOf } from "@aspenjs/api/internal";
+import { formatDuration, healthText, linksText, type Member } from "@aspenjs/operator/internal";
 import {
   addLearnerDialog,
   initDialog,
@@ -92,7 +93,7 @@ export const clusterScreen: Screen<ClusterScreenState> = {
     const { selected, top } = selectRow(state.list, state.list.selected, { count: cluster.nodes.length, rows: room });
     const rows = cluster.nodes.slice(top, top + room).map((node) => nodeCells(node, context));
     const table = tableLines(COLUMNS, rows, { columns, appearance, selected: selected - top });
-    return [...table, [], ...healthLines(context), [], ...electionLines(context)];
+    return [...table, [], ...healthLines(context), [], ...linkLines(cluster), ...electionLines(context)];
   },
 };
 
@@ -193,6 +194,16 @@ function offsetText(offsetMs: number): string {
   const sign = offsetMs < 0 ? "-" : "+";
   if (distanceMs >= 10_000) return `${sign}${shortAge(distanceMs)}`;
   return `${sign}${Math.round(distanceMs / CLOCK_STEP_MS) * CLOCK_STEP_MS}ms`;
+}
+
+/** Only for a cluster that has a relay. */
+function linkLines({ nodes }: ClusterView): readonly Line[] {
+  const addresses = nodes.flatMap(({ member }) => member.addresses);
+  if (!addresses.some((address) => isIrohAddress(address) || relayNodeOf(address) !== undefined)) return [];
+  const lines = nodes.map(({ member, reading, failure }) => [
+    `  node ${member.nodeId}  ${linksText(failure === undefined ? reading?.answer.observation : undefined)}`,
+  ]);
+  return [[toned("strong", "Links")], ...lines, []];
 }
 
 function healthLines(context: ScreenContext): readonly Line[] {

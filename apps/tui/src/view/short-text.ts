@@ -41,6 +41,6 @@ export function shortLatency(durationMs: number): string {
 /** `10.0.0.1:7600` for a multiaddr over TCP; others as they are, without the peer ID. */
 export function shortAddress(address: string): string {
   const [, host, port] = /^\/(?:ip4|ip6|dns|dns4|dns6)\/([^/]+)\/tcp\/(\d+)(?:\/p2p\/[^/]+)?$/.exec(address) ?? [];
-  if (host === undefined) return address.replace(/\/p2p\/[^/]+$/, "");
+  if (host === undefined) return address.replace(/(?<=\/iroh)\/token\/.*|\/p2p\/[^/]+$/, "");
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }

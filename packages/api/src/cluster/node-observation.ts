@@ -24,6 +24,8 @@ export interface PeerObservation {
   readonly contactAgeMs: number;
   /** `undefined` before the first comparison. */
   readonly clock: PeerClock | undefined;
+  /** Left out without a connection, and by nodes before release 0.4.0. */
+  readonly link?: "direct" | "relayed";
 }
 
 /** Whether another member can reach this node at its announced addresses. A node behind a router cannot test this. */

@@ -89,6 +89,8 @@ export interface Transport {
   setDesiredPeers(peers: readonly PeerAddress[]): void;
   disconnect(peerId: PeerId): Promise<void>;
   readonly connectedPeers: readonly PeerId[];
+  /** Whether the session with a peer passes through a relay at this moment. `undefined` without a session. */
+  linkTo?(peerId: PeerId): "direct" | "relayed" | undefined;
   onPeerEvent(listener: (event: PeerEvent) => void): () => void;
   /** Never waits. Drops the message if its queue is full; the outcome says so. */
   send(peerId: PeerId, protocol: string, body: Uint8Array): SendOutcome;

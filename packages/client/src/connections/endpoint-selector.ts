@@ -17,7 +17,7 @@
  *      from the ticket.
  */
 import type { NodeId, NodeRecord, PeerId, Random } from "@aspenjs/api";
-import { isWebSocketAddress } from "@aspenjs/api/internal";
+import { isIrohAddress, isWebSocketAddress } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
@@ -52,6 +52,7 @@ export class EndpointSelector {
   readonly #random: Random;
   readonly #canDial: (address: string) => boolean;
   /** The addresses from the ticket. */
+  readonly #addresses: readonly string[];
   readonly #seeds: readonly Endpoint[];
   readonly #nearestSeed: Endpoint | undefined;
   /** The node that answered last at the address of a seed. */
@@ -68,13 +69,13 @@ export class EndpointSelector {
   constructor({ addresses, nearest, isPinned, random, canDial = () => true }: EndpointSelectorOptions) {
     assert(addresses.length > 0, "there is an address to connect to");
     this.#canDial = canDial;
+    this.#addresses = addresses;
     this.isPinned = isPinned;
     this.#random = random;
     const seeds = [...new Set(addresses)].map((address) => ({ key: address, node: undefined, addresses: [address] }));
-    // On Node.js, WebSockets are for networks that allow nothing else.
-    this.#seeds = shuffled(seeds, random).toSorted(
-      (left, right) => Number(isWebSocketAddress(left.key)) - Number(isWebSocketAddress(right.key)),
-    );
+    // On Node.js, WebSockets and QUIC need libp2p, which is slow to load.
+    const rank = ({ key }: Endpoint): number => Number(isWebSocketAddress(key) || key.includes("/quic-v1"));
+    this.#seeds = shuffled(seeds, random).toSorted((left, right) => rank(left) - rank(right));
     this.#nearestSeed = seeds.find(({ key }) => key === nearest);
   }
 
@@ -170,6 +171,13 @@ export class EndpointSelector {
     const last = this.#documentNode === undefined ? undefined : this.#nodes.get(this.#documentNode);
     if (nearest !== undefined || last === undefined) return nearest;
     return tried.has(last.key) || this.isCoolingDown(last, nowMs) ? undefined : last;
+  }
+
+  /** What to dial together. Behind a router, a node's other addresses may lead nowhere, and each would take its timeout. */
+  rivalsOf(endpoint: Endpoint, address: string): readonly string[] {
+    const peer = address.slice(address.lastIndexOf("/"));
+    const all = endpoint.node ? endpoint.addresses : this.#addresses.filter((other) => other.endsWith(peer));
+    return all.some(isIrohAddress) ? all : [address];
   }
 
   nodeEndpoint(nodeId: NodeId): Endpoint | undefined {

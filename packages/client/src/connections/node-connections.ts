@@ -3,7 +3,7 @@
  *
  * CC1  The first request on every new connection is a hello with the ticket.
  * CC2  A client ticket is a bearer token. It is sent only to the peer that the membership names, or to the peer at an
- *      address in the ticket.
+ *      address in the ticket, and to the node that such an address names as its relay.
  * CC3  A node of another cluster gets no further request.
  */
 import {
@@ -15,7 +15,7 @@ import {
   type PeerId,
   type Random,
 } from "@aspenjs/api";
-import { WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
+import { relayNodeOf, WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
 import { isOfOtherCluster, LARGE_VALUES, type HelloAnswer } from "@aspenjs/protocol/internal";
@@ -188,7 +188,14 @@ export class NodeConnections {
 
   async #dialAddress(endpoint: Endpoint, address: string): Promise<DialOutcome> {
     try {
-      const peerId = await this.#connect(address);
+      const relay = relayNodeOf(address);
+      if (relay !== undefined) await this.#greetRelay(relay);
+      const rivals = this.#options.endpoints.rivalsOf(endpoint, address);
+      const peerId = await Promise.any(rivals.map((rival) => this.#connect(rival))).catch(
+        ({ errors }: AggregateError) => {
+          throw errors[rivals.indexOf(address)] as Error;
+        },
+      );
       if (endpoint.node !== undefined && endpoint.node.peerId !== peerId) {
         return unreachable("another peer answered at the address of a member", { answeredBy: peerId });
       }
@@ -202,6 +209,16 @@ export class NodeConnections {
     } catch (error) {
       return dialFailureOf(error);
     }
+  }
+
+  /** A relay serves only clients that have shown their ticket. If that fails, the dial through it reports the outcome. */
+  async #greetRelay(relay: string): Promise<void> {
+    await this.#connect(relay)
+      .then(async (peerId) => this.#byPeer.get(peerId) ?? this.#sendHello(peerId))
+      .catch((error: unknown) => {
+        if (AspenError.isCode(error, "unauthorized")) throw error;
+        this.#options.logger.log("debug", "greeting a relay failed", { error });
+      });
   }
 
   async #connect(address: string): Promise<PeerId> {

@@ -1,3 +1,4 @@
+import { isIrohAddress } from "@aspenjs/api/internal";
 import { lookup } from "node:dns/promises";
 import { AspenError } from "@aspenjs/api";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
@@ -8,7 +9,7 @@ import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
  */
 export async function withIpAddress(address: string): Promise<string> {
   const [, host, rest = ""] = /^\/dns\/([^/]+)(\/.*)$/.exec(address) ?? [];
-  if (host === undefined || rest.includes("/p2p-circuit")) return address;
+  if (host === undefined || rest.includes("/p2p-circuit") || isIrohAddress(address)) return address;
   try {
     const found = await lookup(host, { order: "ipv4first" });
     return `/ip${found.family}/${found.address}${rest}`;

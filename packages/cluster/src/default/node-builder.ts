@@ -57,7 +57,7 @@ export interface DefaultNodeOptions {
   readonly clusterId?: string | undefined;
   /**
    * Multiaddrs such as `/ip4/0.0.0.0/tcp/7600`, `/ip4/0.0.0.0/tcp/7601/ws` for WebSockets, or
-   * `/ip4/0.0.0.0/udp/7600/quic-v1`, through which only members with such an address of their own connect. Port 0 picks
+   * `/ip4/0.0.0.0/udp/7600/quic-v1` for QUIC, in the order of preference. Port 0 picks
    * a free port. With a member's address followed by `/p2p/ID/p2p-circuit`, this node is reached through that member.
    */
   readonly listen: readonly string[];

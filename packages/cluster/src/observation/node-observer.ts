@@ -41,7 +41,7 @@ export interface ObservationParts {
 
 export interface NodeObserverDeps extends ObservationParts {
   readonly nodeId: NodeId;
-  readonly transport: Pick<Transport, "addresses" | "connect" | "connectedPeers" | "request">;
+  readonly transport: Pick<Transport, "addresses" | "connect" | "connectedPeers" | "linkTo" | "request">;
   readonly members: () => readonly NodeRecord[];
   readonly clock: Clock;
   readonly logger: Logger;
@@ -172,8 +172,10 @@ export class NodeObserver {
   #describe({ nodeId, peerId, contact, contactSinceMs, estimate, standing }: ObservedPeer): PeerObservation {
     // The connection ended after the last contact: what the next contact will show is not known.
     const isGone = contact === "answering" && !this.#deps.transport.connectedPeers.includes(peerId);
+    const link = this.#deps.transport.linkTo?.(peerId);
     return {
       nodeId,
+      ...(link && { link }),
       contact: isGone ? "unknown" : contact,
       contactAgeMs: this.#deps.clock.nowMs() - contactSinceMs,
       clock: estimate === undefined ? undefined : { ...estimate, standing },

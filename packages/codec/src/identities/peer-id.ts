@@ -28,3 +28,11 @@ export function peerIdOfPublicKey(publicKey: Uint8Array): PeerId {
   }
   return `1${text.slice(-PEER_ID_DIGITS)}`;
 }
+
+/** `undefined` for text that is not the peer id of an Ed25519 key. */
+export function publicKeyOfPeerId(peerId: string): Uint8Array | undefined {
+  let number = 0n;
+  for (const digit of peerId.slice(-PEER_ID_DIGITS)) number = number * 58n + BigInt(BASE58.indexOf(digit));
+  const key = Uint8Array.from({ length: PUBLIC_KEY_BYTES }, (_, at) => Number((number >> BigInt(8 * at)) & 0xffn));
+  return peerIdOfPublicKey(key.reverse()) === peerId ? key : undefined;
+}

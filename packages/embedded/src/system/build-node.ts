@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { AspenError, type Logger } from "@aspenjs/api";
+import { isIrohAddress } from "@aspenjs/api/internal";
 import { NODE_CONFIG_DEFAULTS, type AspenNode, type NodeConfig } from "@aspenjs/cluster";
 import { NodeBuilder, type NodeBuilderOptions } from "@aspenjs/cluster/default";
 import { resolveNodeConfig } from "@aspenjs/cluster/internal";
@@ -78,6 +79,7 @@ export async function writeAccessFiles(
   if (listen.length === 0) return;
   // The node may have learned the id of its cluster since it started.
   await writeNodeFile(directory, node);
+  if (listen.some(isIrohAddress)) await replaceFile(join(directory, "join.ticket"), `${node.joinTicket()}\n`);
   await replaceFile(join(directory, TICKET_FILE_NAME), `${node.issueTicket({ access: "admin" })}\n`);
 }
 

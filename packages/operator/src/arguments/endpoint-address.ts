@@ -1,3 +1,4 @@
+import { irohAddressOf } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/api";
 import { parseListenAddress, parseNodeAddress } from "@aspenjs/protocol/internal";
 import { UsageError } from "../usage-error.ts";
@@ -13,6 +14,11 @@ export function parseEndpoint(text: string): string {
 /** As `parseEndpoint`, for an address to listen on, whose port may be 0. @throws UsageError */
 export function listenArgument(text: string): string {
   return asArgument(parseListenAddress, text);
+}
+
+/** The address to listen on for the URL of a relay. @throws UsageError */
+export function irohArgument(text: string): string {
+  return asArgument(irohAddressOf, text);
 }
 
 function asArgument(parse: (text: string) => string, text: string): string {

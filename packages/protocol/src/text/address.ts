@@ -1,4 +1,5 @@
 /** Addresses as people write them, for all programs and options. No library of multiaddrs is loaded for this. */
+import { isIrohAddress } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/api";
 
 const PORT_MAX = 65_535;
@@ -36,7 +37,12 @@ function multiaddrOf(text: string, portMin: number): string | undefined {
   const isPort = (digits: string): boolean => Number(digits) >= portMin && Number(digits) <= PORT_MAX;
   if (text.startsWith("/")) {
     const [, protocol, host = "", port = "", rest = ""] = MULTIADDR.exec(text) ?? [];
-    return protocol !== undefined && isHost(protocol, host) && isPort(port) && AFTER_PORT.test(rest) ? text : undefined;
+    return protocol !== undefined &&
+      isHost(protocol, host) &&
+      isPort(port) &&
+      (AFTER_PORT.test(rest) || isIrohAddress(text))
+      ? text
+      : undefined;
   }
   const [, bracketed, name = "", port] = HOST_AND_PORT.exec(text) ?? [];
   const protocol = bracketed === undefined ? (/^[\d.]+$/.test(name) ? "ip4" : "dns") : "ip6";
@@ -58,6 +64,6 @@ function malformed(text: string, forms: string): AspenError {
 /** `host:port` for a multiaddr that has this form, for messages. */
 export function shortAddress(address: string): string {
   const [, protocol, host, port] = /^\/(ip4|ip6|dns)\/([^/]+)\/tcp\/(\d+)$/.exec(address) ?? [];
-  if (protocol === undefined) return address;
+  if (protocol === undefined) return address.replace(/\/iroh\/token\/[^/]+/, "/iroh");
   return protocol === "ip6" ? `[${host}]:${port}` : `${host}:${port}`;
 }

@@ -1,3 +1,4 @@
+import { WithIroh } from "../links/with-iroh.ts";
 import { Endpoint } from "../endpoint.ts";
 import { DeferredBackend } from "./deferred-backend.ts";
 import { createLinkParts } from "../links/link-parts.ts";
@@ -20,7 +21,7 @@ export async function createClientTransport(options: ClientTransportOptions): Pr
     node.attach(endpoint);
     return node.backend;
   });
-  const endpoint = new Endpoint(new TcpPreference(new DirectBackend(libp2p, connections), parts), {
+  const endpoint = new Endpoint(new TcpPreference(new WithIroh(new DirectBackend(libp2p, connections), parts), parts), {
     gate: options.gate,
     clock,
     random,

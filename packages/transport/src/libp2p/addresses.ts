@@ -1,3 +1,5 @@
+import { isIrohAddress } from "@aspenjs/api/internal";
+import { lastPeerIn } from "../links/tcp-address.ts";
 import { CODE_P2P, CODE_P2P_CIRCUIT, multiaddr, type Component, type Multiaddr } from "@multiformats/multiaddr";
 import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
 import { limits } from "../limits.ts";
@@ -40,7 +42,7 @@ export function parseAddress(address: string): Multiaddr {
 
 /** The peer in the last `/p2p/` part of an address. Throws `invalid_request` for text that is not a multiaddr. */
 export function peerIdOfAddress(address: string): PeerId | undefined {
-  return peerIdOf(parseAddress(address));
+  return isIrohAddress(address) ? lastPeerIn(address) : peerIdOf(parseAddress(address));
 }
 
 /** The address with the expected peer's id, which libp2p compares with the key of the peer that answers. */
@@ -78,7 +80,7 @@ export function relayedAddressOf(address: Multiaddr): RelayedAddress | undefined
  */
 export function assertListenAddresses(listen: readonly string[], relaysMax = limits.relaysMax): void {
   for (const address of listen) assertListenAddress(address);
-  if (relaysAmong(listen).length > relaysMax) {
+  if (relaysAmong(listen).length + listen.filter(isIrohAddress).length > relaysMax) {
     throw new AspenError("invalid_request", `a node listens at ${relaysMax} relays at most`);
   }
 }
@@ -86,7 +88,7 @@ export function assertListenAddresses(listen: readonly string[], relaysMax = lim
 /** The relays among the addresses to listen on, each with all its addresses. */
 export function relaysAmong(listen: readonly string[]): readonly PeerAddress[] {
   const relays = new Map<PeerId, string[]>();
-  for (const text of listen) {
+  for (const text of listen.filter((address) => !isIrohAddress(address))) {
     const relay = relayedAddressOf(parseAddress(text))?.relay;
     if (relay !== undefined) relays.set(relay.peerId, [...(relays.get(relay.peerId) ?? []), relay.address]);
   }
@@ -94,6 +96,7 @@ export function relaysAmong(listen: readonly string[]): readonly PeerAddress[] {
 }
 
 function assertListenAddress(address: string): void {
+  if (isIrohAddress(address) && lastPeerIn(address) === undefined) return;
   const parsed = parseAddress(address);
   const kind = transportKindOf(parsed);
   if (kind === "websocket" && address.includes("/http-path/")) {

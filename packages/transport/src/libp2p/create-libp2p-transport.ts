@@ -1,3 +1,5 @@
+import { isIrohAddress } from "@aspenjs/api/internal";
+import { WithIroh } from "../links/with-iroh.ts";
 import { Endpoint } from "../endpoint.ts";
 import { Relay } from "../relay.ts";
 import { assertListenAddresses, relaysAmong } from "./addresses.ts";
@@ -23,8 +25,13 @@ export async function createLibp2pTransport(options: Libp2pTransportOptions): Pr
   assertListenAddresses(listen, limits.relaysMax);
   const connections = new TlsConnections(parts);
   const { createLibp2pNode } = await import("./libp2p-node.ts");
-  const libp2p = await createLibp2pNode(options, parts, connections);
-  const endpoint = new Endpoint(new TcpPreference(new DirectBackend(libp2p.backend, connections), parts), {
+  const libp2p = await createLibp2pNode(
+    { ...options, listen: listen.filter((address) => !isIrohAddress(address)) },
+    parts,
+    connections,
+  );
+  const backend = new WithIroh(new DirectBackend(libp2p.backend, connections), parts, listen.filter(isIrohAddress));
+  const endpoint = new Endpoint(new TcpPreference(backend, parts), {
     gate: options.gate,
     clock,
     random,

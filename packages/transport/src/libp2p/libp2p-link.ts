@@ -21,6 +21,10 @@ export class Libp2pLink implements SessionLink {
     this.#connection = connection;
   }
 
+  get isRelayed(): boolean {
+    return this.#connection.remoteAddr.toString().includes("/p2p-circuit");
+  }
+
   attach(receiver: LinkReceiver): void {
     assert(this.#state.kind === "created", "a link has one receiver");
     this.#state = { kind: "attached", receiver };

@@ -18,7 +18,7 @@ export interface ClientTransportOptions {
 export interface Libp2pTransportOptions extends ClientTransportOptions {
   /**
    * Multiaddrs such as `/ip4/0.0.0.0/tcp/7000`, `/ip6/::/tcp/7000`, `/ip4/0.0.0.0/tcp/7001/ws` or
-   * `/ip4/0.0.0.0/udp/7000/quic-v1`. Port 0 picks a free one. An endpoint can dial QUIC only if it listens on QUIC.
+   * `/ip4/0.0.0.0/udp/7000/quic-v1`. Port 0 picks a free one. Peers prefer earlier addresses.
    */
   readonly listen: readonly string[];
   /** Addresses to report to others instead of those in `listen`, for example a forwarded port. A URL replaces only WebSockets. */

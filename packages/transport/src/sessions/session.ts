@@ -97,6 +97,10 @@ export class Session {
   }
 
   /** Sends hello. Separate from the constructor, so that the observer knows the session before its first call. */
+  get path(): "direct" | "relayed" {
+    return this.#link.isRelayed === true ? "relayed" : "direct";
+  }
+
   start(): void {
     this.#queue.write(FRAME_KINDS.hello, PROTOCOL_VERSION, encodeHello(this.#environment.hello));
     this.#link.attach({

@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { connect as connectTcp, isIP } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { AspenError, type PeerId } from "@aspenjs/api";
-import { isWebSocketAddress, webSocketPathOf } from "@aspenjs/api/internal";
+import { isIrohAddress, isWebSocketAddress, webSocketPathOf } from "@aspenjs/api/internal";
 import { dialError } from "../links/dial-error.ts";
 import type { LinkParts } from "../links/link-parts.ts";
 import { tcpAddressOf, type TcpAddress } from "../links/tcp-address.ts";
@@ -56,11 +56,26 @@ export class TcpPreference implements SessionBackend {
 
   async dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
     if (isWebSocketAddress(address)) return this.#dialWebSocket(address, expected, signal);
+    if (isIrohAddress(address)) return this.#dialIroh(address, expected, signal);
     if (tcpAddressOf(address) === undefined) return this.#backend.dial(address, expected, signal);
     if (expected !== undefined) this.#remember(expected, this.#tcpAddresses.get(expected) ?? address);
     const link = await this.#backend.dial(address, expected, signal);
     this.#remember(link.peerId, address);
     return link;
+  }
+
+  /** A dial over iroh waits for a peer that is down, and so would always win when it starts. */
+  async #dialIroh(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
+    const link = await this.#backend.dial(address, expected, signal);
+    const tcpAddress = this.#tcpAddresses.get(link.peerId);
+    if (tcpAddress === undefined) return link;
+    let best: SessionLink | undefined;
+    try {
+      best = (await this.#tryTcp(tcpAddress, link.peerId, this.#parts.limits.addressHeadStartMs, signal)) ?? link;
+      return best;
+    } finally {
+      if (best !== link) link.close();
+    }
   }
 
   async #dialWebSocket(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {

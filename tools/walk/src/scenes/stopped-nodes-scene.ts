@@ -11,6 +11,7 @@ export const stoppedNodesScene: Scene = {
     await cluster.interrupt();
     await shell.run(`${NEW_SECRET}; mkdir -p tmp var/lib; cp -a first/1 var/lib/aspen`);
     return [
+      { when: /^aspen-node relay /, replace: [["7700", "$PORT"]], prints: /@127/, isEndless: true },
       { when: /^aspen up(?! --once)/, replace: [[/( --port \d+)?$/, " --port $PORT"]], prints: READY, isEndless: true },
       { when: /--allowed-origins/, replace: [[/app\.test:5173/, "127.0.0.2:5173 --data origins"]] },
       { when: /^aspen-node --data-dir/, replace: [[/(?<=:)7600/, "$PORT"]], prints: NODE_STARTED, isEndless: true },

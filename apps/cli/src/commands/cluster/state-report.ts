@@ -38,5 +38,5 @@ export function logIdJson({ term, index }: LogId): JsonValue {
 
 /** Leaves out the peer ID at the end of an address, which has a column of its own. */
 export function addressText(addresses: readonly string[]): string {
-  return printable(addresses.map((address) => address.replace(/\/p2p\/[^/]+$/, "")).join(" "));
+  return printable(addresses.map((address) => address.replace(/(?<=\/iroh)\/token\/.*|\/p2p\/[^/]+$/, "")).join(" "));
 }

@@ -1,5 +1,5 @@
 import type { NodeMetrics } from "@aspenjs/api";
-import { unreachableCauseText, type MemberStatus, type Probe } from "@aspenjs/operator/internal";
+import { linksText, unreachableCauseText, type MemberStatus, type Probe } from "@aspenjs/operator/internal";
 import { EXIT_CODES } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { limits } from "../../limits.ts";
@@ -60,6 +60,7 @@ function statusTable(members: readonly MemberStatus[], view: TableView): string 
     COMMITTED: metric(({ committedIndex }) => committedIndex),
     LAST: metric(({ lastLogId }) => lastLogId.index),
     LAG: right(({ lag }) => lag ?? "-"),
+    LINKS: ({ probe }) => linksText(probe.kind === "answered" ? probe.observation : undefined),
     ADDRESSES: ({ member }) => addressText(member.addresses),
   });
 }
@@ -88,5 +89,18 @@ function statusJson({ member, probe, lag, unreachableCause: cause }: MemberStatu
     return { ...identity, state: "unreachable", code: probe.code, absence: cause?.kind ?? null };
   }
   const { role, term, appliedIndex, committedIndex, lastLogId } = probe.metrics;
-  return { ...identity, state: "answered", role, term, appliedIndex, committedIndex, lastIndex: lastLogId.index, lag };
+  const links = (probe.observation?.peers ?? []).flatMap((peer) =>
+    peer.link ? [{ nodeId: String(peer.nodeId), link: peer.link }] : [],
+  );
+  return {
+    ...identity,
+    state: "answered",
+    role,
+    term,
+    appliedIndex,
+    committedIndex,
+    lastIndex: lastLogId.index,
+    lag,
+    links,
+  };
 }

@@ -1,5 +1,5 @@
 import { AspenError, type DocumentSynchronization } from "@aspenjs/api";
-import { listenArgument, parseEndpoint, printable, UsageError } from "@aspenjs/operator/internal";
+import { irohArgument, listenArgument, parseEndpoint, printable, UsageError } from "@aspenjs/operator/internal";
 import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
@@ -15,6 +15,7 @@ import {
 interface SyncOptions {
   readonly watch?: boolean;
   readonly listen?: readonly string[];
+  readonly iroh?: readonly string[];
   readonly peer?: readonly string[];
 }
 
@@ -34,6 +35,11 @@ export function docSyncCommand(): AspenCommand {
       repeatableArgParser(listenArgument),
     )
     .option(
+      "--iroh <url>",
+      "like --listen, behind a router: at the URL that aspen-node relay prints",
+      repeatableArgParser(irohArgument),
+    )
+    .option(
       "--peer <address>",
       "connect to the copy that listens at this host:port, instead of the peers of the ticket",
       repeatableArgParser(parseEndpoint),
@@ -50,8 +56,9 @@ export function docSyncCommand(): AspenCommand {
 async function synchronize(
   invocation: Invocation,
   document: DocumentArgument,
-  { watch = false, listen = [], peer: peers = [] }: SyncOptions,
+  { watch = false, listen: ports = [], iroh = [], peer: peers = [] }: SyncOptions,
 ): Promise<void> {
+  const listen = [...ports, ...iroh];
   const isKept = watch || listen.length > 0;
   if (document.kind === "cluster") {
     if (!isKept && peers.length === 0) {

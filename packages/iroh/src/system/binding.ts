@@ -1,0 +1,27 @@
+import type * as Iroh from "@number0/iroh";
+import { AspenError } from "@aspenjs/api";
+
+export type Binding = typeof Iroh;
+
+/** @throws AspenError `unsupported`, which says what to install */
+export async function loadBinding(): Promise<Binding> {
+  // Bundlers must not follow the name: the package is native code, and may be missing.
+  const name = ["@number0", "iroh"].join("/");
+  try {
+    const loaded = (await import(/* webpackIgnore: true */ /* @vite-ignore */ name)) as { readonly default: Binding };
+    return loaded.default;
+  } catch (error) {
+    const message = `iroh cannot be loaded; run "npm install ${name}@1.2.0" where Aspen is installed, with -g if that is global`;
+    throw new AspenError("unsupported", `${message} (${String(error).split("\n")[0]})`);
+  }
+}
+
+/** The only way to an endpoint here. `Endpoint.bind` and the other presets use the relays and the DNS of iroh's maker. */
+export function endpointBuilder(iroh: Binding, relay?: Iroh.RelayConfig): Iroh.EndpointBuilder {
+  const builder = iroh.Endpoint.builder();
+  builder.applyMinimal();
+  const relays = iroh.RelayMap.empty();
+  if (relay !== undefined) relays.insert(relay);
+  builder.relayMode(relay === undefined ? iroh.RelayMode.disabled() : iroh.RelayMode.custom(relays));
+  return builder;
+}

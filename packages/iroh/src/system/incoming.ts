@@ -1,0 +1,36 @@
+import type { Connection, Endpoint, Incoming } from "@number0/iroh";
+import type { Logger } from "@aspenjs/api";
+import { limits } from "../limits.ts";
+
+/** Accepts connections until the endpoint closes. One that `greet` has not dealt with in time is closed. */
+export async function acceptAll(
+  endpoint: Endpoint,
+  logger: Logger,
+  greet: (connection: Connection, from: string) => Promise<void>,
+): Promise<void> {
+  let running = 0;
+  const accept = async (incoming: Incoming): Promise<void> => {
+    if (running > limits.handshakesMax) return incoming.refuse();
+    const { kind, addr = "" } = await incoming.remoteAddr();
+    // Packets with forged senders must not take all places.
+    if (running > limits.handshakesMax / 2 && kind === "ip" && !(await incoming.remoteAddrValidated())) {
+      return incoming.retry();
+    }
+    const connection = narrowed(await (await incoming.accept()).connect());
+    const timer = setTimeout(() => connection.close(0n, []), limits.handshakeTimeoutMs);
+    await greet(connection, addr).finally(() => clearTimeout(timer));
+  };
+  for (let incoming = await endpoint.acceptNext(); incoming !== null; incoming = await endpoint.acceptNext()) {
+    running += 1;
+    void accept(incoming)
+      .catch((error: unknown) => logger.log("debug", "an incoming connection over iroh failed", { error }))
+      .finally(() => (running -= 1));
+  }
+}
+
+export function narrowed(connection: Connection): Connection {
+  connection.setMaxConcurrentBiStreams(1n);
+  connection.setMaxConcurrentUniStreams(0n);
+  connection.setReceiveWindow(BigInt(limits.windowBytes));
+  return connection;
+}

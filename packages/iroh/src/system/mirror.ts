@@ -1,0 +1,52 @@
+/** To punch a hole, an endpoint must know the outside address of its UDP socket. A mirror next to the relay tells it. */
+import type { Endpoint } from "@number0/iroh";
+import type { Logger } from "@aspenjs/api";
+import { endpointBuilder, loadBinding, type Binding } from "./binding.ts";
+import { acceptAll } from "./incoming.ts";
+import type { CheckedRelay } from "./relay-check.ts";
+
+const ADDRESS_BYTES_MAX = 64;
+
+/** Only holders of the token learn the key, so others cannot complete a handshake. */
+const protocolOf = (key: string): number[] => [...Buffer.from(`aspen/mirror/1/${key}`)];
+
+export async function startMirror(address: string, logger: Logger): Promise<{ key: string; close(): Promise<void> }> {
+  const builder = endpointBuilder(await loadBinding());
+  builder.bindAddr(address);
+  const endpoint = await builder.bind();
+  const key = Buffer.from(endpoint.id().toBytes()).toString("hex");
+  endpoint.setAlpns([protocolOf(key)]);
+  void acceptAll(endpoint, logger, async (connection, from) => {
+    const stream = await connection.openUni();
+    await stream.writeAll([...Buffer.from(from)]);
+    await stream.finish();
+    await connection.closed();
+  });
+  return { key, close: () => endpoint.close() };
+}
+
+/** Keeps the outside address of one endpoint up to date. */
+export class OutsideAddress {
+  #known: string | undefined;
+  #isAsking = false;
+
+  async renew(iroh: Binding, endpoint: Endpoint, { mirror }: CheckedRelay): Promise<void> {
+    if (mirror === undefined || this.#isAsking) return;
+    this.#isAsking = true;
+    try {
+      const id = iroh.EndpointId.fromBytes([...Buffer.from(mirror.key, "hex")]);
+      const connection = await endpoint.connect(
+        new iroh.EndpointAddr(id, null, [mirror.address]),
+        protocolOf(mirror.key),
+      );
+      const reading = connection.acceptUni().then((stream) => stream.readToEnd(ADDRESS_BYTES_MAX));
+      const address = Buffer.from(await reading.finally(() => connection.close(0n, []))).toString();
+      if (address === this.#known) return;
+      await endpoint.addExternalAddr(address);
+      if (this.#known !== undefined) await endpoint.removeExternalAddr(this.#known);
+      this.#known = address;
+    } finally {
+      this.#isAsking = false;
+    }
+  }
+}

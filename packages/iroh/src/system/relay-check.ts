@@ -1,0 +1,85 @@
+/** iroh reports no error of a relay, and tries for ever. So a relay is asked over HTTP before iroh learns of it. */
+import { lookup } from "node:dns";
+import { once } from "node:events";
+import { get as getHttp, type IncomingMessage } from "node:http";
+import { get as getHttps } from "node:https";
+import { isIPv4, isIPv6 } from "node:net";
+import type { RelayConfig } from "@number0/iroh";
+import { AspenError } from "@aspenjs/api";
+import { limits } from "../limits.ts";
+
+/** In the answer of Aspen's relay: the key and UDP port of the endpoint that tells callers their outside address. */
+export const MIRROR_HEADER = "aspen-mirror";
+/** In a request: the key of an endpoint that is about to listen. */
+export const KEY_HEADER = "aspen-key";
+/** Where the official relay tells callers their outside address, if it has a certificate. */
+const OFFICIAL_QUIC_PORT = 7_842;
+const RELAY = /^\/(?:ip[46]|dns)\/([\w.:-]+)\/tcp\/(\d{1,5})(\/tls)?\/iroh(?:\/token\/([\w.~=+-]+))?$/;
+
+export interface CheckedRelay {
+  readonly config: RelayConfig;
+  readonly mirror: { readonly key: string; readonly address: string } | undefined;
+}
+
+/**
+ * @param relay an address with `/iroh`, without a peer
+ * @throws AspenError `invalid_request`, `unavailable`, `unauthorized`; `conflict` if another endpoint has `ownKey`
+ */
+export async function checkRelay(relay: string, signal: AbortSignal, ownKey = ""): Promise<CheckedRelay> {
+  const [, host = "", port, tls, authToken] = RELAY.exec(relay) ?? [];
+  const urlOf = (name: string): string => `${tls ? "https" : "http"}://${isIPv6(name) ? `[${name}]` : name}:${port}`;
+  const url = urlOf(host);
+  if (!URL.canParse(url)) {
+    throw new AspenError("invalid_request", "an address of iroh is /ip4/HOST/tcp/PORT[/tls]/iroh[/token/TOKEN]");
+  }
+  const { status, ip, mirror } = await ask(
+    url,
+    { authorization: `Bearer ${authToken ?? ""}`, [KEY_HEADER]: ownKey },
+    signal,
+  );
+  if (status === 401) {
+    throw new AspenError("unauthorized", `the relay ${url} refuses the token; use the URL that it prints`);
+  }
+  if (status === 409) {
+    throw new AspenError(
+      "conflict",
+      `a clone of this directory is connected to the relay ${url}; keep only one of the two`,
+    );
+  }
+  if (status === 429) throw new AspenError("unavailable", `the relay ${url} is full; raise its --connections-max`);
+  if (status !== 200) {
+    throw new AspenError("unavailable", `${url} is no relay of iroh, or is down: HTTP status ${status}`);
+  }
+  const [, key, udpPort] = /^([\da-f]{64}) (\d{1,5})$/.exec(mirror) ?? [];
+  return {
+    // The resolver of iroh turns to public servers when those of the system fail. Only a certificate needs the name.
+    config: {
+      url: tls ? url : urlOf(ip),
+      ...(authToken && { authToken }),
+      ...(tls && !key && { quicPort: OFFICIAL_QUIC_PORT }),
+    },
+    mirror: key !== undefined && isIPv4(ip) ? { key, address: `${ip}:${udpPort}` } : undefined,
+  };
+}
+
+async function ask(url: string, headers: Readonly<Record<string, string>>, signal: AbortSignal) {
+  const request = (url.startsWith("https") ? getHttps : getHttp)(`${url}/ping`, {
+    ...{ headers, signal, agent: false },
+    lookup: (name, options, done) => lookup(name, { ...options, order: "ipv4first" }, done),
+  });
+  const timer = setTimeout(() => request.destroy(new Error("no answer in time")), limits.relayAnswerMs);
+  try {
+    const [response] = (await once(request, "response")) as [IncomingMessage];
+    return {
+      status: response.statusCode,
+      ip: response.socket.remoteAddress ?? "",
+      mirror: String(response.headers[MIRROR_HEADER]),
+    };
+  } catch (error) {
+    // As a cause, a refused connection would be taken for a sign that the peer's process has ended.
+    throw new AspenError("unavailable", `the relay ${url} cannot be reached (${String(error)})`);
+  } finally {
+    clearTimeout(timer);
+    request.on("error", () => {}).destroy();
+  }
+}

@@ -1,0 +1,146 @@
+import { hash, timingSafeEqual } from "node:crypto";
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type Server } from "node:http";
+import { isIPv4, type AddressInfo } from "node:net";
+import type { Duplex } from "node:stream";
+import { WebSocketServer } from "ws";
+import { AspenError, SILENT_LOGGER, type Logger } from "@aspenjs/api";
+import { limits } from "../../limits.ts";
+import { startMirror } from "../mirror.ts";
+import { KEY_HEADER, MIRROR_HEADER } from "../relay-check.ts";
+import { Forwarder } from "./forwarder.ts";
+
+/** Where a relay listens, and whom it serves. */
+export interface RelayOptions {
+  /** For TCP and UDP. 0 picks a free one. */
+  readonly port: number;
+  /** An IP address. Default: all interfaces. */
+  readonly host?: string | undefined;
+  /** Admits nodes and clients. At least 16 characters. */
+  readonly token: string;
+  /** Nodes and clients at a time. Default 1,000. */
+  readonly connectionsMax?: number | undefined;
+  /** What each of them may send. Default 8 MiB. */
+  readonly bytesPerSecondMax?: number | undefined;
+  /** With `false`, the relay needs neither UDP nor native code, but links between routers stay relayed. */
+  readonly holePunching?: boolean | undefined;
+  readonly logger?: Logger | undefined;
+}
+
+/** A relay that listens. */
+export interface RunningRelay {
+  readonly port: number;
+  close(): Promise<void>;
+}
+
+const PROTOCOL = "iroh-relay-v2";
+
+/**
+ * Starts a relay for iroh. It stores nothing, and cannot read what it forwards.
+ * @throws AspenError `invalid_request`, `unavailable` if the port is taken, `unsupported` without `@number0/iroh`
+ */
+export async function startRelay(options: RelayOptions): Promise<RunningRelay> {
+  const { host, token, connectionsMax = limits.connectionsMax, bytesPerSecondMax = limits.bytesPerSecondMax } = options;
+  const { logger = SILENT_LOGGER } = options;
+  if (
+    typeof token !== "string" ||
+    token.length < limits.tokenCharactersMin ||
+    !(connectionsMax >= 1 && bytesPerSecondMax >= 1)
+  ) {
+    throw new AspenError(
+      "invalid_request",
+      `a relay needs a token of at least ${limits.tokenCharactersMin} characters, and limits above 0`,
+    );
+  }
+  const headers: Record<string, string> = {};
+  const { server, sockets } = createRelayServer(new Forwarder(bytesPerSecondMax), {
+    token,
+    connectionsMax,
+    headers,
+    logger,
+  });
+  let mirror: Awaited<ReturnType<typeof startMirror>> | undefined;
+  const close = async (): Promise<void> => {
+    server.close().closeAllConnections();
+    for (const socket of sockets.clients) socket.terminate();
+    await mirror?.close();
+  };
+  try {
+    await once(server.listen(options.port, host), "listening");
+    server.on("error", (error) => logger.log("warn", "the relay cannot accept a connection", { error }));
+    const { address, port } = server.address() as AddressInfo;
+    if (options.holePunching !== false) {
+      mirror = await startMirror(`${isIPv4(address) ? address : "0.0.0.0"}:${port}`, logger);
+      headers[MIRROR_HEADER] = `${mirror.key} ${port}`;
+    }
+    return { port, close };
+  } catch (cause) {
+    await close();
+    throw cause instanceof AspenError
+      ? cause
+      : new AspenError("unavailable", `cannot listen on port ${options.port}`, { cause });
+  }
+}
+
+interface Admission {
+  readonly token: string;
+  readonly connectionsMax: number;
+  /** For holders of the token. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly logger: Logger;
+}
+
+function createRelayServer(forwarder: Forwarder, { token, connectionsMax, headers, logger }: Admission) {
+  const sockets = new WebSocketServer({
+    ...{ noServer: true, path: "/relay", maxPayload: limits.frameBytesMax, autoPong: false },
+    handleProtocols: (offered) => offered.has(PROTOCOL) && PROTOCOL,
+  });
+  const expected = hash("sha256", `Bearer ${token}`, "buffer");
+  const statusOf = ({ headers: { authorization = "" } }: IncomingMessage): number => {
+    if (!timingSafeEqual(hash("sha256", authorization, "buffer"), expected)) return 401;
+    return sockets.clients.size >= connectionsMax ? 429 : 200;
+  };
+  const server = createServer((request, response) => {
+    response.setHeader("connection", "close");
+    // iroh measures the delay without its token.
+    if (request.headers.authorization === undefined) {
+      return void response.writeHead(request.url === "/ping" ? 200 : 404).end();
+    }
+    const status = statusOf(request);
+    if (status !== 200) return void response.writeHead(status).end();
+    void forwarder
+      .isAnswering(String(request.headers[KEY_HEADER]))
+      .then((isTaken) => response.writeHead(isTaken ? 409 : 200, headers).end());
+  });
+  const admit = limitStrangers(server);
+  const onError = (error: Error): void => logger.log("debug", "a connection to the relay broke", { error });
+  server.on("upgrade", (request, raw, head) => {
+    raw.on("error", onError);
+    const status = statusOf(request);
+    if (status !== 200) return void raw.end(`HTTP/1.1 ${status} Refused\r\nConnection: close\r\n\r\n`);
+    sockets.handleUpgrade(request, raw, head, (socket) => {
+      admit(raw);
+      forwarder.add(socket.on("error", onError));
+    });
+  });
+  return { server, sockets };
+}
+
+/** Ends the oldest socket that is not admitted, so that idle ones keep nobody out. @returns what admits a socket */
+function limitStrangers(server: Server): (socket: Duplex) => void {
+  const timers = new Map<Duplex, NodeJS.Timeout>();
+  const release = (socket: Duplex): void => {
+    clearTimeout(timers.get(socket));
+    timers.delete(socket);
+  };
+  server.on("connection", (socket) => {
+    const [oldest] = timers.keys();
+    if (oldest !== undefined && timers.size >= limits.handshakesMax) release(oldest.destroy());
+    timers.set(
+      socket,
+      setTimeout(() => socket.destroy(), limits.handshakeTimeoutMs),
+    );
+    socket.once("close", () => release(socket));
+  });
+  return release;
+}

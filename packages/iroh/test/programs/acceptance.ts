@@ -1,0 +1,36 @@
+/** Runs `transportCases` over iroh, and prints the outcome of each as JSON. Start it in a network namespace of its own. */
+import { SILENT_LOGGER } from "@aspenjs/api";
+import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { Endpoint } from "@aspenjs/transport";
+import { generateIdentity, type Identity } from "@aspenjs/transport/libp2p";
+import { transportCases, type TransportHarness } from "@aspenjs/transport/testing";
+import { createIrohBackend, startRelay } from "../../src/index.ts";
+
+const token = "0123456789abcdef";
+const relay = await startRelay({ port: 7700, token });
+const listen = [`/ip4/127.0.0.1/tcp/7700/iroh/token/${token}`];
+const ports = { clock: createSystemClock(), random: createSystemRandom(), logger: SILENT_LOGGER };
+
+function createHarness(): TransportHarness {
+  const identities = new Map<string, Identity>();
+  return {
+    clock: ports.clock,
+    async create(name, { gate = { mayConnect: () => true, mayUse: () => true }, ...options } = {}) {
+      const identity = identities.get(name) ?? (await generateIdentity());
+      identities.set(name, identity);
+      const backend = await createIrohBackend({
+        ...ports,
+        ...identity,
+        listen,
+        isRefused: (id) => !gate.mayConnect(id),
+      });
+      return new Endpoint(backend, { ...ports, ...options, gate });
+    },
+    crash: (endpoint) => endpoint.stop(),
+  };
+}
+
+for (const each of transportCases) {
+  console.log(JSON.stringify([each.name, await each.run(createHarness()).then(() => "passed", String)]));
+}
+await relay.close();

@@ -1,0 +1,87 @@
+import { AspenError, type PeerId } from "@aspenjs/api";
+import { isIrohAddress } from "@aspenjs/api/internal";
+import type { SessionBackend, SessionLink } from "../session-backend.ts";
+import type { LinkParts } from "./link-parts.ts";
+import { lastPeerIn } from "./tcp-address.ts";
+
+/** Three addresses of a peer are dialled at a time, and as many are in the ticket of a document. */
+const ADDRESSES_BEFORE_IROH = 2;
+
+/**
+ * The optional package, under its name in a registry or in an installation from git. Bundlers must not follow it.
+ * @throws AspenError `unsupported`
+ */
+export async function importIroh(): Promise<unknown> {
+  let failure: unknown;
+  for (const name of ["@aspenjs/iroh", "aspen/iroh"]) {
+    try {
+      return await import(/* webpackIgnore: true */ /* @vite-ignore */ name);
+    } catch (error) {
+      failure ??= error;
+    }
+  }
+  const remedy = 'run "npm install @aspenjs/iroh", or install "aspen" and "@number0/iroh" next to this program';
+  throw new AspenError("unsupported", `iroh cannot be loaded; ${remedy} (${String(failure).split("\n")[0]})`);
+}
+
+/** Adds addresses with `/iroh` to a backend. The package is loaded for the first of them. */
+export class WithIroh implements SessionBackend {
+  readonly localPeerId: PeerId;
+  readonly #backend: SessionBackend;
+  readonly #parts: LinkParts;
+  readonly #listen: readonly string[];
+  #onLink: (link: SessionLink) => void = () => {};
+  #iroh: Promise<SessionBackend> | undefined;
+
+  constructor(backend: SessionBackend, parts: LinkParts, listen: readonly string[] = []) {
+    this.localPeerId = backend.localPeerId;
+    this.#backend = backend;
+    this.#parts = parts;
+    this.#listen = listen;
+  }
+
+  get addresses(): readonly string[] {
+    const own = this.#listen.map((relay) => `${relay}/p2p/${this.localPeerId}`);
+    return this.#backend.addresses.toSpliced(ADDRESSES_BEFORE_IROH, 0, ...own);
+  }
+
+  async start(onLink: (link: SessionLink) => void): Promise<void> {
+    this.#onLink = onLink;
+    await this.#backend.start(onLink);
+    if (this.#listen.length > 0) await (this.#iroh ??= this.#startIroh());
+  }
+
+  async stop(): Promise<void> {
+    // A failed start has been reported.
+    await Promise.all([
+      this.#backend.stop(),
+      this.#iroh?.then(
+        (iroh) => iroh.stop(),
+        () => {},
+      ),
+    ]);
+  }
+
+  peerIdOf(address: string): PeerId | undefined {
+    return isIrohAddress(address) ? lastPeerIn(address) : this.#backend.peerIdOf(address);
+  }
+
+  async dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
+    if (!isIrohAddress(address)) return this.#backend.dial(address, expected, signal);
+    const iroh = await (this.#iroh ??= this.#startIroh()).catch((error: Error) => {
+      throw new AspenError("unsupported", error.message, { details: { address } });
+    });
+    return iroh.dial(address, expected, signal);
+  }
+
+  async #startIroh(): Promise<SessionBackend> {
+    const loaded = (await importIroh()) as { createIrohBackend(options: object): Promise<SessionBackend> };
+    const { privateKey } = this.#parts.identity;
+    const iroh = await loaded.createIrohBackend({ ...this.#parts, privateKey, listen: this.#listen });
+    await iroh.start(this.#onLink).catch(async (error: unknown) => {
+      await iroh.stop();
+      throw error;
+    });
+    return iroh;
+  }
+}
