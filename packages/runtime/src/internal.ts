@@ -30,3 +30,4 @@ export { sleep } from "./timers/sleep.ts";
 export { Ticker } from "./timers/ticker.ts";
 export { TimerQueue } from "./timers/timer-queue.ts";
 export { SYSTEM_RANDOMS, thisProcess } from "./process.ts";
+export { keepUnproxied } from "./keep-unproxied.ts";

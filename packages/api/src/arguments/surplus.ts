@@ -1,5 +1,6 @@
 /** JavaScript drops an argument for which a function has no parameter, although its caller expects an effect of it. */
 import { AspenError } from "@aspenjs/runtime";
+import { keepUnproxied } from "@aspenjs/runtime/internal";
 
 type Counts<Target> = { readonly [Name in keyof Target]?: number };
 type Method = (this: unknown, ...given: unknown[]) => unknown;
@@ -48,14 +49,6 @@ export function limitArguments<Target extends object>(
     Object.defineProperty(target, name, { value, writable: true, configurable: true });
   }
   return keepUnproxied(target);
-}
-
-/**
- * Marks an object or a prototype as Vue's `markRaw` does. Otherwise `ref` and `reactive` wrap it in a proxy, through which
- * private fields cannot be read.
- */
-function keepUnproxied<Target extends object>(target: Target): Target {
-  return Object.defineProperty(target, "__v_skip", { value: true, configurable: true });
 }
 
 export const STORE_ARGUMENTS = {

@@ -1,3 +1,4 @@
+import { keepUnproxied } from "@aspenjs/runtime/internal";
 import type { Revision } from "../entries/key-value-entry.ts";
 import type { Watch, WatchBatch } from "../watches/watch.ts";
 
@@ -19,6 +20,10 @@ export function viewOfWatch<Batch>(
 }
 
 class MappedWatch<Batch> implements WatchView<Batch> {
+  static {
+    keepUnproxied(this.prototype);
+  }
+
   readonly fromRevision: Revision;
   readonly #watch: Watch;
   readonly #view: (batch: WatchBatch) => Batch | Promise<Batch>;

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { abandonedError, keepUnproxied } from "@aspenjs/runtime/internal";
 import { Blake3, GROUP_BYTES, PIECE_BYTES } from "../blake3/blake3.ts";
 import { decodeSequence } from "../collections/hash-sequence.ts";
 import { hashText, parseBlobHash, type BlobFormat, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
@@ -94,6 +94,10 @@ type PartialPlace = Extract<BlobPlace, { kind: "partial" }>;
 
 /** Content under its hash. Everything that a call returned is durable (WS1). */
 export class BlobStore {
+  static {
+    keepUnproxied(this.prototype);
+  }
+
   /** @internal */
   readonly catalog: BlobCatalog;
   /** @internal */

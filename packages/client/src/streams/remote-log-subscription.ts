@@ -18,6 +18,7 @@ import {
 } from "@aspenjs/api";
 import { PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import { decodeLogStreamEvent, encodeLogStreamRequest, type LogProgress } from "@aspenjs/protocol/internal";
+import { keepUnproxied } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { BatchQueue } from "./batch-queue.ts";
 import { historyCheck, ReconnectingStream, wentBack, type FollowingOptions } from "./reconnecting-stream.ts";
@@ -38,6 +39,10 @@ interface SizedBatch {
 }
 
 export class RemoteLogSubscription implements LogSubscription {
+  static {
+    keepUnproxied(this.prototype);
+  }
+
   readonly opened: Promise<LogSubscription>;
   readonly #options: RemoteLogSubscriptionOptions;
   readonly #queue: BatchQueue<SizedBatch>;

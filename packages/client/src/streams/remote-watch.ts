@@ -19,6 +19,7 @@ import {
 } from "@aspenjs/api";
 import { wantsPromptProgress } from "@aspenjs/api/internal";
 import { keyChangeBytes } from "@aspenjs/protocol/internal";
+import { keepUnproxied } from "@aspenjs/runtime/internal";
 import { changesWithValueBlobs } from "../blobs/large-values.ts";
 import { limits } from "../limits.ts";
 import { BatchQueue } from "./batch-queue.ts";
@@ -36,6 +37,10 @@ export interface RemoteWatchOptions {
 }
 
 export class RemoteWatch implements Watch {
+  static {
+    keepUnproxied(this.prototype);
+  }
+
   readonly request: WatchRequest;
   readonly opened: Promise<Watch>;
   /** Why a node last refused to open this watch. Another node may still open it. */

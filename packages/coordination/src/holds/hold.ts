@@ -1,7 +1,7 @@
 import type { Compare, Revision } from "@aspenjs/api";
 import type { Lease } from "@aspenjs/api/views";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { abandonedError, keepUnproxied } from "@aspenjs/runtime/internal";
 import { refusalOfOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
@@ -45,6 +45,10 @@ export interface Grant {
 }
 
 export class KeyHold implements Hold {
+  static {
+    keepUnproxied(this.prototype);
+  }
+
   readonly token: number;
   readonly guard: Compare;
   readonly #context: Context;

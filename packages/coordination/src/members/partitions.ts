@@ -7,7 +7,7 @@
 import type { KeyValueEntry, OperationResult, TransactionCommand, TransactionResult } from "@aspenjs/api";
 import { json, openMirror, type Lease, type Mirror } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { abandonedError, keepUnproxied } from "@aspenjs/runtime/internal";
 import { assertFunction, assertInteger, assertOptions, refusalOfOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { isCausedBy, KeyHold, lossOfKey, type Hold } from "../holds/hold.ts";
@@ -116,6 +116,10 @@ interface Owned {
 }
 
 class Member implements PartitionMember {
+  static {
+    keepUnproxied(this.prototype);
+  }
+
   readonly #setup: Setup;
   readonly #membership: Membership;
   readonly #keys: readonly string[];

@@ -13,7 +13,7 @@ export interface UpdateSegment {
 
 /** Two numbers and the heads of the cells. */
 const FRAME_BYTES = 16;
-export const SEGMENT_BYTES_MAX = limits.inlineBytesMax - FRAME_BYTES;
+const SEGMENT_BYTES_MAX = limits.inlineBytesMax - FRAME_BYTES;
 
 export function encodeSegment({ part, partCount, bytes }: UpdateSegment): Uint8Array {
   return encodeRow([part, partCount, bytes]);

@@ -3,7 +3,8 @@
  * another one has written. Keeps the invariants DM1 to DM6 of SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
-import { BACKGROUND_CLOCK, limitArguments, warn } from "@aspenjs/api/internal";
+import { BACKGROUND_CLOCK, warn } from "@aspenjs/api/internal";
+import { keepUnproxied } from "@aspenjs/runtime/internal";
 import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, getState, transact, type Transaction } from "yjs";
 import { assertDocument, assertOptions, assertText, wrongCall } from "../document/arguments.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
@@ -45,7 +46,7 @@ const ENDING = new WeakMap<Doc, Promise<unknown>>();
 /** Stores a Yjs document in a shared document, so that its edits reach every copy. */
 export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwareness | undefined> {
   static {
-    limitArguments(this.prototype, {});
+    keepUnproxied(this.prototype);
   }
 
   /** Resolves when the Yjs document has everything that this copy has. */
@@ -79,8 +80,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     this.#key = key;
     this.#prefix = `${key}/`;
     this.#entries = new YjsEntries(document, key);
-    // Yjs compares its objects by identity, which a proxy of Vue changes.
-    this.#doc = (doc as { __v_raw?: Doc }).__v_raw ?? doc;
+    this.#doc = doc;
     this.#log = new SessionLog(document, this.#prefix);
     this.#compaction = new Compaction(document, this.#prefix, this.#doc, () => this.#entries.loadOwn());
     this.#onError = (error) => report(onError, error);

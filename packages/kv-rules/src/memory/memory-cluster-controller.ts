@@ -32,7 +32,7 @@ import {
   withPromoted,
   withVoters,
 } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, keepUnproxied } from "@aspenjs/runtime/internal";
 import { assertStillWanted } from "./call-gate.ts";
 
 /** The id of an in-memory cluster, and how far its nodes lag. */
@@ -64,6 +64,10 @@ interface Agreement {
 const NO_LATENCY: LatencySummary = { count: 0, p50Ms: 0, p99Ms: 0, maxMs: 0 };
 
 class MemoryClusterController implements ClusterController {
+  static {
+    keepUnproxied(this.prototype);
+  }
+
   readonly #clusterId: string;
   readonly #lagEntries: (nodeId: NodeId) => number;
   #agreement: Agreement | undefined;

@@ -10,7 +10,7 @@ import {
   type WatchRequest,
 } from "@aspenjs/api";
 import { isWatched, wantsPromptProgress } from "@aspenjs/api/internal";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { abandonedError, keepUnproxied } from "@aspenjs/runtime/internal";
 import { changedKey, type ChangeRecorder } from "../commands/key-changes.ts";
 import { copyOf } from "../keys/memory-table.ts";
 import type { ExpiryTimer } from "./expiry-timer.ts";
@@ -51,6 +51,10 @@ const DONE: IteratorResult<WatchBatch, undefined> = { done: true, value: undefin
 
 /** Reads the history on from its revision, and waits at the end for more. */
 export class MemoryWatch implements Watch {
+  static {
+    keepUnproxied(this.prototype);
+  }
+
   readonly fromRevision: Revision;
   readonly #history: MemoryHistory;
   readonly #expiry: ExpiryTimer;

@@ -1,4 +1,5 @@
 import type { AspenError } from "@aspenjs/runtime";
+import { keepUnproxied } from "@aspenjs/runtime/internal";
 import type { MirrorChange } from "./mirror.ts";
 
 const EXACT_CHANGES_MAX = 10_000;
@@ -17,6 +18,10 @@ export interface AppliedChange<Value> {
  * memory than the content that the reader saw last and the current one.
  */
 export class ChangeReader<Value> implements AsyncIterableIterator<MirrorChange<Value>, undefined> {
+  static {
+    keepUnproxied(this.prototype);
+  }
+
   readonly #onEnded: () => void;
   /** Read first, from its end. */
   #reading: AppliedChange<Value>[] = [];

@@ -2,6 +2,7 @@ import { loadQueue } from "#platform/queue";
 import { limits } from "@aspenjs/api";
 import { assertNoSurplus } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { keepUnproxied } from "@aspenjs/runtime/internal";
 import { assertFunction, assertInteger, assertOptions, wholeMs } from "../../arguments.ts";
 import { bucketsOf } from "../../numbers/rate-limit.ts";
 import { persistLoading } from "../../retry.ts";
@@ -70,6 +71,10 @@ function reporter<Job>(name: string, { onError, onFail }: Hooks<Job>): WorkerPar
 }
 
 class QueueWorker<Job> implements Worker {
+  static {
+    keepUnproxied(this.prototype);
+  }
+
   readonly closed: Promise<void>;
   readonly #parts: WorkerParts<Job>;
   readonly #stopping = new AnySignal();
