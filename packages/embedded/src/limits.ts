@@ -14,6 +14,10 @@ export const limits = {
   syncOfflineRetryMsMax: 120_000,
   /** A worker may get no event when the device is online again, so it checks this often. */
   syncOnlineCheckMs: 1_000,
+  /** How often the age of a ticket is checked. A timer for its end would be late after a sleep. */
+  syncTicketCheckMs: 1_000,
+  /** After this many rounds without an answer, the addresses in the ticket may be out of date. */
+  syncSilentRoundsMax: 16,
   /** Comparisons with a busy peer that may fail in a row before another peer is tried. */
   syncAttemptsMax: 3,
   /** Between two comparisons while the copy keeps changing, and before the first question about a large value. */

@@ -1,5 +1,6 @@
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { openDocument } from "@aspenjs/docs-crdt/sqlite";
 import { expect, onTestFinished, test } from "vitest";
 import { syncDocument } from "../src/index.ts";
 import { openForTest, scratchDirectory } from "./places.ts";
@@ -28,10 +29,35 @@ test("a copy and a node exchange small and large values, until the ticket is rev
 test("wrong arguments are refused with an example", async () => {
   const notes = createMemoryDocument();
   const call = syncDocument as (...parameters: unknown[]) => Promise<unknown>;
-  const options = [null, { peer: [] }, { peers: "a:7600" }, { peers: [{ peerId: "a" }] }, { logger: console }];
+  const options = [
+    null,
+    { ticket: "text" },
+    { peer: [] },
+    { peers: "a:7600" },
+    { peers: [{ peerId: "a" }] },
+    { logger: console },
+  ];
   for (const parameters of [[], [Promise.resolve(notes)], ...options.map((each) => [notes, each])]) {
     await expect(call(...parameters)).rejects.toThrow(/Call it like this: await syncDocument/);
   }
   await notes.close();
   await expect(syncDocument(notes)).rejects.toMatchObject({ code: "shutting_down" });
+});
+
+test("only a new copy waits for its function, and a document that was made again counts as deleted", async () => {
+  const aspen = await openForTest({ directory: await scratchDirectory(), listen: "127.0.0.1:0" });
+  const path = `${await scratchDirectory()}/notes.sqlite`;
+  let count = 0;
+  const ticket = async () => ((count += 1), (await aspen.documents.ensure("notes")).createTicket({ ttlMs: 3_600_000 }));
+  await expect(openDocument({ path, ticket: () => new Response() as never })).rejects.toThrow("the text of a ticket");
+  await (await openDocument({ path, ticket })).close();
+  const notes = await openDocument({ path, ticket });
+  onTestFinished(() => notes.close());
+  await using sync = await syncDocument(notes);
+  await sync.whenSynced();
+  expect(count).toBe(1);
+  await aspen.documents.remove("notes");
+  await notes.put("title", "Trees");
+  await expect.poll(sync.getSnapshot, { timeout: 20_000 }).toHaveProperty("error.details.reason", "deleted");
+  expect(await notes.readText("title")).toBe("Trees");
 });

@@ -7,6 +7,7 @@ import type { SortedStore } from "../ports/sorted-store.ts";
 import { sharingOf, type ChangedRows } from "../ports/store-sharing.ts";
 import { numberAt, numberBytes, Table } from "../rows/table.ts";
 import { decodeDocumentTicket } from "../tickets/document-ticket.ts";
+import { fetchTicket, TicketRenewal, type RenewalClock, type TicketSource } from "../tickets/ticket-renewal.ts";
 import { EntrySet } from "./entry-set.ts";
 import { HybridClock } from "./hybrid-clock.ts";
 import { Incoming } from "./incoming.ts";
@@ -28,6 +29,8 @@ import { coveringPrefixes, isInScope } from "./scope.ts";
 export interface ReplicaOptions {
   /** Makes this a copy of the document of the ticket. Without it, a new document is created, or the stored one opened. */
   readonly ticket?: string;
+  /** @internal */
+  readonly ticketSinceMs?: number;
   /** The `keys` of another copy. This one can then do all that the other can, as its equal. */
   readonly keys?: Uint8Array;
   /** Milliseconds since 1970. Without it, entries are ordered by counting alone, which suits tests. */
@@ -39,6 +42,7 @@ export interface ReplicaOptions {
 const MEMBERSHIP = textToBytes("membership");
 const CLOCK = textToBytes("clock");
 const PEERS = textToBytes("peers");
+const TICKET_SINCE = textToBytes("ticket since");
 const LISTENER = textToBytes("listener");
 const LISTENER_KEY = textToBytes("listener key");
 
@@ -48,13 +52,27 @@ interface Listener {
   readonly privateKey: Uint8Array;
 }
 
+/** The options that a copy in this store starts with. Only a new copy waits for a function's ticket. */
+export async function firstTicket(
+  store: SortedStore,
+  ticket: string | TicketSource | undefined,
+  clock: RenewalClock,
+): Promise<ReplicaOptions> {
+  if (typeof ticket !== "function") return ticket === undefined ? {} : { ticket };
+  if (new Table(store, "m").get(MEMBERSHIP) !== undefined) return {};
+  return { ticket: await fetchTicket(ticket, clock), ticketSinceMs: clock.wallMs() };
+}
+
 /** The state of one copy, which `SharedDocument` shows to users and the reconciliation to peers. */
 export class Replica {
-  readonly membership: Membership;
+  membership: Membership;
   /** Peers that have the document, as the latest ticket names them. */
-  readonly peers: readonly PeerAddress[];
+  peers: readonly PeerAddress[];
   /** The key prefixes that this copy holds. */
-  readonly prefixes: readonly string[];
+  prefixes: readonly string[];
+  /** When a function gave the ticket. 0 if that is not known. */
+  ticketSinceMs: number;
+  renewal: TicketRenewal | undefined;
   readonly set: EntrySet;
   readonly clock: HybridClock;
   readonly incoming: Incoming;
@@ -71,7 +89,7 @@ export class Replica {
   #undoCount = 0;
   #fault: AspenError | undefined;
 
-  constructor(store: SortedStore, { ticket, keys, wallMs, random }: ReplicaOptions) {
+  constructor(store: SortedStore, { ticket, ticketSinceMs, keys, wallMs, random }: ReplicaOptions) {
     this.#store = store;
     this.#settings = new Table(store, "m");
     const stored = this.#settings.get(MEMBERSHIP);
@@ -92,11 +110,9 @@ export class Replica {
       onAdded: (signed) => this.own.noteReceived(signed),
     });
     this.peerPositions = new PeerPositions(store);
-    this.change(() => {
-      this.#setSetting(MEMBERSHIP, encodeMembership(this.membership));
-      this.#setSetting(PEERS, encodePeers(this.peers));
-      if (known !== undefined && known.author.id !== this.membership.author.id) this.own.noteReplaced(known.author.id);
-    });
+    const since = this.#settings.get(TICKET_SINCE);
+    this.ticketSinceMs = ticketSinceMs ?? (since === undefined ? 0 : numberAt(since, 0));
+    this.#storeTicket(known);
     // The caller flushes the store after opening it, including the entries that a new ticket has signed again.
     this.#durablePosition = this.set.lastPosition;
     sharingOf(store)?.follow({
@@ -150,13 +166,53 @@ export class Replica {
     if (this.#fault !== undefined) throw this.#fault;
   }
 
+  renewWith(source: TicketSource, clock: RenewalClock): void {
+    this.renewal = new TicketRenewal(this, source, clock);
+  }
+
+  /** As opening the copy with this ticket. @throws AspenError `conflict` for the ticket of another document */
+  async replaceTicket(ticket: string, nowMs: number): Promise<void> {
+    const former = this.membership;
+    const membership = membershipFor(former, ticket, undefined) ?? former;
+    try {
+      await this.commit(() => {
+        this.membership = membership;
+        this.peers = decodeDocumentTicket(ticket).peers;
+        this.prefixes = coveringPrefixes(membership.grants.map(({ prefix }) => prefix));
+        this.ticketSinceMs = nowMs;
+        this.own.reload("all");
+        this.#storeTicket(former);
+      });
+    } catch (error) {
+      // The ticket works without being stored, and may be the only way to synchronize what a full storage holds.
+      if (!AspenError.isCode(error, "disk_full") || this.membership !== membership) throw error;
+    }
+    this.news.announce();
+  }
+
+  #storeTicket(former: Membership | undefined): void {
+    this.change(() => {
+      this.#setSetting(MEMBERSHIP, encodeMembership(this.membership));
+      this.#setSetting(PEERS, encodePeers(this.peers));
+      if (this.ticketSinceMs > 0) this.#setSetting(TICKET_SINCE, numberBytes(Math.floor(this.ticketSinceMs)));
+      if (former !== undefined && former.author.id !== this.membership.author.id)
+        this.own.noteReplaced(former.author.id);
+    });
+  }
+
   /** Adds own entries, all or none. Resolves when they are durable. */
   async write(sign: () => readonly SignedEntry[]): Promise<void> {
-    await this.commit(() => {
-      this.admitDue();
-      const signed = sign();
-      this.change(() => signed.forEach((entry) => this.set.add(entry)));
-    });
+    const renewing = this.renewal?.whenUsable();
+    if (renewing !== undefined) await renewing;
+    try {
+      await this.commit(() => {
+        this.admitDue();
+        const signed = sign();
+        this.change(() => signed.forEach((entry) => this.set.add(entry)));
+      });
+    } catch (error) {
+      throw this.renewal?.explained(error) ?? error;
+    }
   }
 
   /** As `inTurn`, and resolves when the changes are durable. */

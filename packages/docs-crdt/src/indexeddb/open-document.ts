@@ -1,5 +1,7 @@
 import { assertNoSurplus } from "@aspenjs/api/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
+import { preloadOpening } from "../document/preloading.ts";
+import { firstTicket } from "../document/replica.ts";
 import type { DocumentOptions, SharedDocument } from "../document/shared-document.ts";
 import { setMarked } from "../pages/copy-marks.ts";
 import { removeRescuedEdits } from "../pages/rescued-edits.ts";
@@ -27,16 +29,25 @@ export interface IndexedDbDocumentOptions extends DocumentOptions {
  * const notes = await openDocument({ name: "notes", ticket });
  * await notes.put("title", "Trees");
  */
-export async function openDocument(options: IndexedDbDocumentOptions): Promise<SharedDocument> {
+export async function openDocument(
+  options: Omit<IndexedDbDocumentOptions, "ticket"> & {
+    /** A function is asked if the copy is new, and whenever its ticket has to be replaced. */
+    readonly ticket?: string | (() => string | Promise<string>);
+  },
+): Promise<SharedDocument> {
   assertNoSurplus("openDocument", 1, arguments);
   const databaseName = databaseNameOf(options);
+  const { ticket, ...others } = options;
   // A damaged ticket must not leave an empty copy.
-  if (options.ticket !== undefined) decodeDocumentTicket(options.ticket);
+  if (ticket !== undefined && typeof ticket !== "function") decodeDocumentTicket(ticket);
   const store = await openStore(databaseName);
   try {
     const clock = createSystemClock();
     const values = options.values ?? new IndexedDbValues(databaseName);
-    const document = await startDocument(store, { wallMs: () => clock.wallMs(), ...options, values });
+    await preloadOpening(store);
+    const first = await firstTicket(store, ticket, clock);
+    const document = await startDocument(store, { wallMs: () => clock.wallMs(), ...others, ...first, values });
+    if (typeof ticket === "function") document.replica.renewWith(ticket, clock);
     if (values instanceof IndexedDbValues) void collectValueGarbage(values, document, clock);
     STORAGE_NAMES.set(document, databaseName);
     return document;

@@ -1,4 +1,6 @@
 import { assertNoSurplus } from "@aspenjs/api/internal";
+import { createSystemClock } from "@aspenjs/runtime/system";
+import { firstTicket } from "../document/replica.ts";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import { SqliteStore } from "./sqlite-store.ts";
 
@@ -18,12 +20,20 @@ export interface SqliteDocumentOptions extends DocumentOptions {
  * const notes = await openDocument({ path: "notes.sqlite" });
  * await notes.put("title", "Trees");
  */
-export async function openDocument(given: SqliteDocumentOptions): Promise<SharedDocument> {
+export async function openDocument(
+  given: Omit<SqliteDocumentOptions, "ticket"> & {
+    /** A function is asked if the copy is new, and whenever its ticket has to be replaced. */
+    readonly ticket?: string | (() => string | Promise<string>);
+  },
+): Promise<SharedDocument> {
   assertNoSurplus("openDocument", 1, arguments);
-  const { path, isDirectoryLocked = false, ...options } = given;
+  const { path, isDirectoryLocked = false, ticket, ...options } = given;
   const store = await SqliteStore.open(path, { isDirectoryLocked });
   try {
-    const document = new SharedDocument(store, { wallMs: () => Date.now(), ...options });
+    const clock = createSystemClock();
+    const first = await firstTicket(store, ticket, clock);
+    const document = new SharedDocument(store, { wallMs: () => Date.now(), ...options, ...first });
+    if (typeof ticket === "function") document.replica.renewWith(ticket, clock);
     // The keys of a new document exist nowhere else.
     await store.flush();
     document.replica.admitDue();

@@ -152,13 +152,18 @@ export class PeerCopy {
     throw new OtherPrefixes();
   }
 
-  /** A peer does not say that a ticket has expired, since that would tell that it has the document (DY1). */
+  /** Earlier releases give no reason, so only the clock of this copy can tell that its ticket has expired. */
   #explained(cause: unknown): unknown {
     const { grants } = this.document.replica.membership;
     const endMs = lastExpiryMs(grants);
     if (!AspenError.isCode(cause, "not_found") || !Number.isFinite(endMs)) return cause;
+    if (cause.details["reason"] === "missing") return cause;
     const possibly = `${cause.message}; or its clock is past ${timeText(endMs)}, when the ticket of this copy expires`;
-    return new AspenError("not_found", expiryText(grants, this.#deps.clock.wallMs()) ?? possibly, { cause });
+    const expiry = expiryText(grants, cause.details["reason"] === "expired" ? Infinity : this.#deps.clock.wallMs());
+    return new AspenError("not_found", expiry ?? possibly, {
+      cause,
+      details: expiry === undefined ? {} : { reason: "expired" },
+    });
   }
 }
 

@@ -31,18 +31,21 @@ export function readablePrefixes(
   nowMs: number,
 ): readonly string[] {
   const { document } = membership;
-  const valid = grants.filter(
-    (grant) => (grant.expiresAtMs ?? nowMs) >= nowMs && isGrantGenuine(checker, document, grant),
-  );
-  if (valid.length === 0 || !checker.isValidAgain(author, signedRow(document, from, to), signature)) {
+  const genuine = grants.filter((grant) => isGrantGenuine(checker, document, grant));
+  if (genuine.length === 0 || !checker.isValidAgain(author, signedRow(document, from, to), signature)) {
     throw documentNotFound();
   }
+  const valid = genuine.filter((grant) => (grant.expiresAtMs ?? nowMs) >= nowMs);
+  if (valid.length === 0) throw documentNotFound("expired");
   if (set.isRevoked(author)) throw new AspenError("forbidden", "the document has revoked this author");
   return coveringPrefixes(valid.map(({ prefix }) => prefix));
 }
 
-export function documentNotFound(): AspenError {
-  return new AspenError("not_found", "this peer does not have the document, or may not share it");
+/** Only the holder of a genuine ticket gets another reason than for a document that is not here. */
+export function documentNotFound(reason: "missing" | "expired" = "missing"): AspenError {
+  return new AspenError("not_found", "this peer does not have the document, or may not share it", {
+    details: { reason },
+  });
 }
 
 function signedRow(document: KeyId, from: PeerId, to: PeerId): Row {

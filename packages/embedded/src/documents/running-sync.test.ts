@@ -53,24 +53,40 @@ function createScene() {
   };
   const device = { isOffline: false };
   const startCopy = async (
-    { store = new MemoryStore(), ...options }: DocumentOptions & { store?: MemoryStore } = {},
+    {
+      store = new MemoryStore(),
+      source,
+      ...options
+    }: DocumentOptions & { store?: MemoryStore; source?: () => string | Promise<string> } = {},
     terms: TicketOptions = {},
     adapt?: (transport: Transport) => void,
   ) => {
     const document = new SharedDocument(store, { ticket: owner.createTicket({ peers, ...terms }), wallMs, ...options });
     const transport = network.createTransport("page", { gate });
+    if (source)
+      document.replica.renewWith(source, { wallMs: options.wallMs ?? wallMs, setTimer: clock.setTimer.bind(clock) });
     adapt?.(transport);
     const wakers = new Set<() => void>();
     const onWake = (listener: () => void) => (wakers.add(listener), () => void wakers.delete(listener));
     const ports = { clock, random, logger: SILENT_LOGGER, onWake, isOffline: () => device.isOffline };
-    const sync = await RunningSync.start({ ...ports, document, peers: document.peers, transport });
+    const sync = await RunningSync.start({ ...ports, document, transport });
     const { subscribe, getSnapshot } = sync;
     const seen = [getSnapshot().kind];
     subscribe(() => void seen.push(getSnapshot().kind));
     const synced = (withinMs = 10_000): Promise<void> => clock.settle(sync.whenSynced(), withinMs);
     return { document, transport, sync, seen, synced, wakers };
   };
-  return { clock, owner, device, startMember, startCopy };
+  const forMinute = (prefix = "") => ({
+    peers,
+    grants: [{ access: "write" as const, prefix, expiresAtMs: wallMs() + 60_000 }],
+  });
+  const server = { isDown: false, count: 0, prefix: "" };
+  const source = (): string => {
+    server.count += 1;
+    if (server.isDown) throw new Error("signed out");
+    return owner.createTicket(forMinute(server.prefix));
+  };
+  return { clock, owner, device, forMinute, server, source, startMember, startCopy };
 }
 
 const failure = (code: string, text: RegExp) => ({
@@ -237,6 +253,7 @@ test.each([
   if (event === "a deleted document") member.sync.remove(member.document);
   await clock.advance(limits.syncCheckMs + 1_000);
   expect(copy.sync.getSnapshot()).toMatchObject(failure(code, text));
+  expect(copy.sync.getSnapshot()).toHaveProperty("error.details.reason", event.split(" ")[1]);
 });
 
 test.each(["write", "read"] as const)(
@@ -343,4 +360,74 @@ test("after a wake-up it is synced only when the peer has answered again", async
   expect(copy.sync.getSnapshot().kind).toBe("syncing");
   network.resolve();
   await copy.synced();
+});
+
+test.each([0, -600_000])("a function replaces tickets without a failure (clock off by %i ms)", async (offMs) => {
+  const { clock, forMinute, server, source, startMember, startCopy } = createScene();
+  const member = await startMember("a");
+  const copy = await startCopy({ source, wallMs: () => clock.wallMs() + offMs }, forMinute());
+  for (let step = 0; step < 10; step += 1) {
+    await clock.advance(20_000);
+    await copy.document.put("step", String(step));
+    await copy.synced();
+  }
+  expect(await member.document.readText("step")).toBe("9");
+  expect(copy.seen).not.toContain("failed");
+  expect(copy.seen.lastIndexOf("connecting") === 0).toBe(offMs === 0);
+  expect(server.count).toBeLessThanOrEqual(7);
+});
+
+test("while the function fails, the state and writes say why, and both recover by themselves", async () => {
+  const { clock, forMinute, server, source, startMember, startCopy } = createScene();
+  server.isDown = true;
+  const copy = await startCopy({ source }, forMinute());
+  await copy.document.put("early", "kept");
+  await clock.advance(70_000);
+  const member = await startMember("a");
+  await clock.advance(50_000);
+  const expired = { details: { reason: "expired" }, cause: { message: "signed out" } };
+  expect(copy.sync.getSnapshot()).toMatchObject({ kind: "failed", error: expired });
+  await expect(copy.document.put("late", "")).rejects.toMatchObject({ code: "unavailable", ...expired });
+  expect(server.count).toBeLessThan(15);
+  server.isDown = false;
+  await clock.advance(20_000);
+  await copy.synced();
+  expect(await member.document.readText("early")).toBe("kept");
+});
+
+test("writes after a sleep wait for the next ticket, in their order", async () => {
+  const { clock, forMinute, source, startCopy } = createScene();
+  const { document, sync } = await startCopy({ source }, forMinute());
+  await clock.settle(sync.close(), 10_000);
+  await clock.advance(600_000);
+  const writes = [];
+  for (let step = 0; step < 40; step += 1) writes.push(document.put("step", await Promise.resolve(String(step))));
+  await Promise.all(writes);
+  expect(await document.readText("step")).toBe("39");
+});
+
+test("a new ticket brings its peers and its keys, and replaces a revoked one", async () => {
+  const { clock, server, source, startMember, startCopy } = createScene();
+  const member = await startMember("a");
+  await member.document.put("b/1", "hidden");
+  server.prefix = "a/";
+  const copy = await startCopy({ source }, { peers: [], grants: [{ access: "read", prefix: "a/" }] });
+  await clock.advance(5_000);
+  await copy.synced();
+  expect(copy.document.get("b/1")).toBeUndefined();
+  server.prefix = "";
+  await clock.advance(35_000);
+  expect(await copy.document.readText("b/1")).toBe("hidden");
+  await member.document.revoke(copy.document.author);
+  await copy.document.put("title", "Trees");
+  await clock.advance(8_000);
+  expect(await member.document.readText("title")).toBe("Trees");
+});
+
+test("a function that never answers does not hold up close", async () => {
+  const { clock, forMinute, startMember, startCopy } = createScene();
+  await startMember("a");
+  const copy = await startCopy({ source: () => new Promise(() => {}) }, forMinute());
+  await clock.advance(66_000);
+  await expect(clock.settle(copy.sync.close(), 500)).resolves.toBeUndefined();
 });

@@ -1,6 +1,7 @@
 /** Keeps one copy connected to one of its peers, and tells how the two stand. */
 import {
   AspenError,
+  type CancelTimer,
   type Clock,
   type Logger,
   type PeerAddress,
@@ -9,7 +10,7 @@ import {
   type Random,
   type Transport,
 } from "@aspenjs/api";
-import { assertKnownOptions, Notifier } from "@aspenjs/api/internal";
+import { assertKnownOptions, limitArguments, Notifier } from "@aspenjs/api/internal";
 import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
 import { News, waitFor } from "@aspenjs/docs-crdt/internal";
 import { limits } from "../limits.ts";
@@ -22,7 +23,8 @@ import { ValueChannel } from "./value-channel.ts";
 
 export interface RunningSyncDeps {
   readonly document: SharedDocument;
-  readonly peers: readonly PeerAddress[];
+  /** Default: those of the current ticket. */
+  readonly peers?: readonly PeerAddress[] | undefined;
   /** Not started yet. It is stopped with the synchronization. */
   readonly transport: Transport;
   readonly clock: Clock;
@@ -37,6 +39,10 @@ export interface RunningSyncDeps {
 type Trouble = Extract<SyncState, { readonly error: AspenError }>;
 
 export class RunningSync implements SyncHandle {
+  static {
+    limitArguments(this.prototype, { whenSynced: 1 });
+  }
+
   readonly subscribe: SyncHandle["subscribe"];
   readonly getSnapshot: SyncHandle["getSnapshot"];
   readonly #deps: RunningSyncDeps;
@@ -51,6 +57,14 @@ export class RunningSync implements SyncHandle {
   #trouble: Trouble | undefined;
   /** The last state, once the synchronization has ended. */
   #end: Trouble | undefined;
+  readonly #ended = Promise.withResolvers<void>();
+  #ticket: { readonly author: string; readonly prefixes: readonly string[] };
+  /** Since a peer was last met: whether a new ticket has had its chance, and how many rounds have failed. */
+  #hasRetried = false;
+  #failedRounds = 0;
+  /** The round in which a new ticket was last asked for. Such rounds get rarer while no ticket helps. */
+  #doubtedRound = 0;
+  #cancelTicketCheck: CancelTimer | undefined;
   #running: Promise<void> = Promise.resolve();
 
   static async start(deps: RunningSyncDeps): Promise<RunningSync> {
@@ -63,6 +77,7 @@ export class RunningSync implements SyncHandle {
   private constructor(deps: RunningSyncDeps) {
     const { document, transport, clock, random, logger } = deps;
     this.#deps = deps;
+    this.#ticket = { author: document.author, prefixes: document.replica.prefixes };
     const mayAsk = (peerId: PeerId): boolean => peerId === this.#session?.peerId;
     this.#sync = new DocumentSync({ transport, clock, random, logger, mayAsk });
     const mayRead = (peerId: PeerId, hash: string): boolean => this.#sync.mayRead(peerId, hash);
@@ -92,12 +107,14 @@ export class RunningSync implements SyncHandle {
   async #run(): Promise<void> {
     const { document, transport, onWake, random } = this.#deps;
     const stopWaking = onWake(() => {
+      document.replica.renewal?.wake();
       this.#retry.ring();
       this.#session?.doubt();
     });
     transport.onPeerEvent((event) => this.#onPeerEvent(event));
     try {
       this.#sync.add(document);
+      this.#checkTicket();
       void this.#follow(document.replica.news);
       void this.#follow(document.replica.arrivals);
       for (let delayMs: number = limits.syncRetryMsMin; this.#end === undefined;) {
@@ -139,10 +156,11 @@ export class RunningSync implements SyncHandle {
    * @returns whether a connection has worked for a while
    */
   async #tryPeers(): Promise<boolean> {
-    const { peers, random, clock } = this.#deps;
+    const { document, random, clock, peers = document.peers } = this.#deps;
+    const { membership, renewal } = document.replica;
     const first = random.below(Math.max(1, peers.length));
     let untried = [...peers.slice(first), ...peers.slice(0, first)];
-    let refusal: Trouble | undefined;
+    let refusal: AspenError | undefined;
     let failure = noPeersError();
     while (untried.some(({ addresses }) => addresses.length > 0) && this.#end === undefined) {
       const found = await connectToAny(this.#deps, untried);
@@ -153,14 +171,53 @@ export class RunningSync implements SyncHandle {
       const startMs = clock.nowMs();
       const { kind, error, hasMet } = await this.#stayWith(found);
       if (hasMet && kind === "lost") return clock.nowMs() - startMs >= limits.syncRetryMsMax;
-      if (kind === "refused") refusal = { kind: "failed", error: refusedError(error) };
+      // A document counts as deleted only if no peer knows better.
+      if (kind === "refused" && (refusal === undefined || error.details["reason"] !== "missing")) refusal = error;
       failure = error;
       untried = untried.filter(({ peerId }) => peerId !== found);
     }
     const isHopeless = ["unsupported", "forbidden", "invalid_request"].includes(failure.code);
-    refusal ??= isHopeless ? { kind: "failed", error: failure } : undefined;
-    this.#trouble = refusal ?? { kind: "offline", error: unreachableError(failure) };
+    const isRefused = refusal?.code === "not_found" || refusal?.code === "forbidden";
+    this.#noteFailedRound(isRefused || isHopeless || "answeredBy" in failure.details);
+    // A refusal that the next ticket ends is no failure.
+    if (isRefused && this.#end === undefined) await Promise.race([renewal?.renewIfDue(), this.#ended.promise]);
+    if (document.replica.membership.author.id !== membership.author.id && !this.#hasRetried) {
+      this.#hasRetried = true;
+      return true;
+    }
+    const error = refusal === undefined ? failure : refusedError(refusal, renewal?.failure);
+    this.#trouble =
+      refusal !== undefined || isHopeless
+        ? { kind: "failed", error }
+        : { kind: "offline", error: unreachableError(error) };
     return false;
+  }
+
+  #noteFailedRound(isTicketSuspect: boolean): void {
+    this.#failedRounds += 1;
+    if (this.#failedRounds < Math.max(4 * this.#doubtedRound, isTicketSuspect ? 0 : limits.syncSilentRoundsMax)) return;
+    this.#doubtedRound = this.#failedRounds;
+    this.#deps.document.replica.renewal?.doubt();
+  }
+
+  #checkTicket(): void {
+    const { document, clock } = this.#deps;
+    const { renewal } = document.replica;
+    if (renewal === undefined) return;
+    this.#cancelTicketCheck = clock.setTimer(limits.syncTicketCheckMs, () => this.#checkTicket());
+    void renewal.renewIfDue();
+  }
+
+  /** The peer learns of a new ticket by the next comparison. What both may read is fixed for a connection. */
+  #followTicket(): void {
+    const { document, transport } = this.#deps;
+    const { membership, prefixes } = document.replica;
+    if (membership.author.id === this.#ticket.author) return;
+    const hasSameKeys = prefixes.join("\0") === this.#ticket.prefixes.join("\0");
+    this.#ticket = { author: membership.author.id, prefixes };
+    if (this.#session === undefined) this.#retry.ring();
+    else if (hasSameKeys) this.#session.doubt();
+    else void transport.disconnect(this.#session.peerId);
   }
 
   async #stayWith(peerId: PeerId): Promise<SessionEnd & { readonly hasMet: boolean }> {
@@ -171,7 +228,11 @@ export class RunningSync implements SyncHandle {
     this.#update();
     const end = await session.run();
     this.#session = undefined;
-    if (session.hasMet) this.#trouble = undefined;
+    if (session.hasMet) {
+      this.#trouble = undefined;
+      this.#hasRetried = false;
+      this.#failedRounds = this.#doubtedRound = 0;
+    }
     this.#update();
     return { ...end, hasMet: session.hasMet };
   }
@@ -203,6 +264,7 @@ export class RunningSync implements SyncHandle {
   async #follow(news: News): Promise<void> {
     while (this.#end === undefined && !news.isOver) {
       await news.next;
+      this.#followTicket();
       this.#session?.review();
       this.#update();
     }
@@ -212,6 +274,8 @@ export class RunningSync implements SyncHandle {
     if (this.#end !== undefined) return;
     this.#end = end;
     this.#sync.close();
+    this.#cancelTicketCheck?.();
+    this.#ended.resolve();
     this.#retry.ring();
     // This ends the dials and the requests that `#run` waits for. It waits for the same stop.
     this.#deps.transport.stop().catch(() => {});

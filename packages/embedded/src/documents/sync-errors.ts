@@ -22,13 +22,18 @@ export function unreachableError(cause: AspenError): AspenError {
   return new AspenError("unavailable", `no peer of the document can be reached: ${cause.message}`, { cause });
 }
 
-/** A connected peer does not synchronize with this copy. */
-export function refusedError(cause: AspenError): AspenError {
-  const { code, message } = cause;
+/** A connected peer does not synchronize with this copy. @param renewal why the function has given no new ticket */
+export function refusedError(cause: AspenError, renewal?: { readonly cause: unknown }): AspenError {
+  const { code, message, details } = cause;
   // Peers keep the faults of their disks to themselves, so it is the storage of this copy.
   if (code === "disk_full") return cause;
-  const explained = (text: string): AspenError => new AspenError(code, `${text}. ${KEPT}`, { cause });
-  if (code === "forbidden") return explained(`the ticket was revoked (${message}): ${NEW_TICKET}`);
+  const explained = (text: string, reason?: string): AspenError =>
+    new AspenError(code, `${text}. ${KEPT}`, { cause, ...renewal, details: reason === undefined ? {} : { reason } });
+  const remedy = renewal === undefined ? NEW_TICKET : `renewing it failed with ${String(renewal.cause)}`;
+  if (code === "forbidden") return explained(`the ticket was revoked (${message}): ${remedy}`, "revoked");
+  if (details["reason"] === "expired") return explained(`${message}: ${remedy}`, "expired");
+  if (details["reason"] === "missing")
+    return explained("the document was deleted, or its peers no longer share it", "deleted");
   if (code !== "not_found") return explained(`a peer does not take the changes: ${message}`);
   return explained(`the ticket has expired, or the document was deleted (${message}): if it exists, ${NEW_TICKET}`);
 }

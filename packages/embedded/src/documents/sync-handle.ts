@@ -13,6 +13,8 @@ export type SyncState =
 export interface SyncDocumentOptions {
   /** Default: the peers of the document's ticket. */
   readonly peers?: readonly PeerAddress[] | undefined;
+  /** Gives a new ticket whenever the copy needs one. Default: the function that `openDocument` got. */
+  readonly ticket?: (() => string | Promise<string>) | undefined;
   readonly logger?: Logger | undefined;
 }
 

@@ -20,15 +20,19 @@ const GATE = { mayConnect: () => true, mayUse: () => true };
  * await sync.whenSynced();
  */
 export async function syncDocument(document: SharedDocument, options: SyncDocumentOptions = {}): Promise<SyncHandle> {
-  assertKnownOptions(options, ["peers", "logger"], EXAMPLE);
+  assertKnownOptions(options, ["peers", "ticket", "logger"], EXAMPLE);
   if (!isObject(document) || !("replica" in document)) throw wrongCall("the first argument must be an open document");
-  const { peers = document.peers, logger = SILENT_LOGGER } = options;
-  if (!Array.isArray(peers) || !peers.every(isPeer)) throw wrongCall("options.peers must be an array of peers");
+  const { peers, ticket, logger = SILENT_LOGGER } = options;
+  if (peers !== undefined && (!Array.isArray(peers) || !peers.every(isPeer)))
+    throw wrongCall("options.peers must be an array of peers");
+  if (ticket !== undefined && typeof ticket !== "function")
+    throw wrongCall("options.ticket must be a function that returns a ticket");
   if (!isObject(logger) || !("log" in logger && "child" in logger)) {
     throw wrongCall("options.logger must be an object with the methods log and child");
   }
   document.replica.assertUsable();
   const ports = { clock: createSystemClock(), random: createSystemRandom(), logger };
+  if (ticket !== undefined) document.replica.renewWith(ticket, ports.clock);
   const transport = await createClientTransport({ ...ports, gate: GATE });
   return await RunningSync.start({ ...ports, document, peers, transport, onWake, isOffline });
 }
