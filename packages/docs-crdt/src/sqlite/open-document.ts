@@ -1,5 +1,6 @@
 import { assertNoSurplus } from "@aspenjs/api/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
+import { assertText } from "../document/arguments.ts";
 import { firstTicket } from "../document/replica.ts";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import { SqliteStore } from "./sqlite-store.ts";
@@ -27,6 +28,11 @@ export async function openDocument(
   },
 ): Promise<SharedDocument> {
   assertNoSurplus("openDocument", 1, arguments);
+  assertText(
+    "the path",
+    (given as Partial<typeof given> | undefined)?.path,
+    'await openDocument({ path: "notes.sqlite", ticket })',
+  );
   const { path, isDirectoryLocked = false, ticket, ...options } = given;
   const store = await SqliteStore.open(path, { isDirectoryLocked });
   try {
