@@ -195,8 +195,9 @@ export class Replica {
       this.#setSetting(MEMBERSHIP, encodeMembership(this.membership));
       this.#setSetting(PEERS, encodePeers(this.peers));
       if (this.ticketSinceMs > 0) this.#setSetting(TICKET_SINCE, numberBytes(Math.floor(this.ticketSinceMs)));
-      if (former !== undefined && former.author.id !== this.membership.author.id)
+      if (former !== undefined && former.author.id !== this.membership.author.id) {
         this.own.noteReplaced(former.author.id);
+      }
     });
   }
 

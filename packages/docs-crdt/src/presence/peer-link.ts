@@ -174,8 +174,9 @@ export class PeerLink {
   async #request(batch: ReportBatch): Promise<void> {
     const { transport } = this.#deps;
     const { id, replica } = this.#document;
-    if (this.#ownProof?.grants !== replica.membership.grants)
+    if (this.#ownProof?.grants !== replica.membership.grants) {
       this.#ownProof = provePeer(replica, transport.localPeerId, this.#peerId);
+    }
     const message = encodePresenceMessage({ document: id, proof: this.#ownProof, ...batch });
     await transport.request(this.#peerId, PRESENCE_PROTOCOL, message, { deadlineMs: limits.answerTimeoutMs });
   }

@@ -46,6 +46,7 @@ export async function connectToAny(
 /** Every ticket has TCP addresses that a page cannot dial. Their errors matter only if there are no others. */
 function mostTelling(failures: readonly Failure[]): AspenError | undefined {
   const failure =
+    failures.find(({ error }) => "answeredBy" in error.details) ??
     failures.find(({ error }) => error.code !== "unsupported") ??
     failures.find(({ address }) => isWebSocketAddress(address)) ??
     failures[0];

@@ -63,8 +63,9 @@ function createScene() {
   ) => {
     const document = new SharedDocument(store, { ticket: owner.createTicket({ peers, ...terms }), wallMs, ...options });
     const transport = network.createTransport("page", { gate });
-    if (source)
+    if (source) {
       document.replica.renewWith(source, { wallMs: options.wallMs ?? wallMs, setTimer: clock.setTimer.bind(clock) });
+    }
     adapt?.(transport);
     const wakers = new Set<() => void>();
     const onWake = (listener: () => void) => (wakers.add(listener), () => void wakers.delete(listener));

@@ -17,7 +17,14 @@ import { limits } from "../limits.ts";
 import { Alarm } from "./alarm.ts";
 import { connectToAny } from "./connect-to-any.ts";
 import { PeerSession, type SessionEnd } from "./peer-session.ts";
-import { asAspenError, closedError, noPeersError, refusedError, unreachableError } from "./sync-errors.ts";
+import {
+  asAspenError,
+  closedError,
+  noPeersError,
+  refusedError,
+  replacedError,
+  unreachableError,
+} from "./sync-errors.ts";
 import type { SyncHandle, SyncState } from "./sync-handle.ts";
 import { ValueChannel } from "./value-channel.ts";
 
@@ -185,6 +192,9 @@ export class RunningSync implements SyncHandle {
       this.#hasRetried = true;
       return true;
     }
+    // The cluster was made anew: nobody is left to say that the document is gone.
+    const cause = renewal?.failure?.cause;
+    if ("answeredBy" in failure.details && AspenError.isCode(cause, "conflict")) refusal ??= replacedError();
     const error = refusal === undefined ? failure : refusedError(refusal, renewal?.failure);
     this.#trouble =
       refusal !== undefined || isHopeless

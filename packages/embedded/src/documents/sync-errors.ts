@@ -32,10 +32,16 @@ export function refusedError(cause: AspenError, renewal?: { readonly cause: unkn
   const remedy = renewal === undefined ? NEW_TICKET : `renewing it failed with ${String(renewal.cause)}`;
   if (code === "forbidden") return explained(`the ticket was revoked (${message}): ${remedy}`, "revoked");
   if (details["reason"] === "expired") return explained(`${message}: ${remedy}`, "expired");
-  if (details["reason"] === "missing")
+  if (details["reason"] === "missing") {
     return explained("the document was deleted, or its peers no longer share it", "deleted");
+  }
   if (code !== "not_found") return explained(`a peer does not take the changes: ${message}`);
   return explained(`the ticket has expired, or the document was deleted (${message}): if it exists, ${NEW_TICKET}`);
+}
+
+export function replacedError(): AspenError {
+  const message = "other nodes answer, and new tickets are for another document";
+  return new AspenError("not_found", message, { details: { reason: "missing" } });
 }
 
 export function heldBackError(reasons: readonly string[]): AspenError {

@@ -23,10 +23,12 @@ export async function syncDocument(document: SharedDocument, options: SyncDocume
   assertKnownOptions(options, ["peers", "ticket", "logger"], EXAMPLE);
   if (!isObject(document) || !("replica" in document)) throw wrongCall("the first argument must be an open document");
   const { peers, ticket, logger = SILENT_LOGGER } = options;
-  if (peers !== undefined && (!Array.isArray(peers) || !peers.every(isPeer)))
+  if (peers !== undefined && (!Array.isArray(peers) || !peers.every(isPeer))) {
     throw wrongCall("options.peers must be an array of peers");
-  if (ticket !== undefined && typeof ticket !== "function")
+  }
+  if (ticket !== undefined && typeof ticket !== "function") {
     throw wrongCall("options.ticket must be a function that returns a ticket");
+  }
   if (!isObject(logger) || !("log" in logger && "child" in logger)) {
     throw wrongCall("options.logger must be an object with the methods log and child");
   }

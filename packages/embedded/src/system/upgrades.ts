@@ -12,6 +12,7 @@ const EXAMPLE = 'server.on("upgrade", (request, socket, head) => aspen.handleUpg
 /** The node has no use for the cookies of the application. */
 const PASSED_HEADER = /^(?:connection|upgrade|origin|sec-websocket-[a-z]+)$/;
 const UNAVAILABLE = "HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
+const TAKEN = new WeakSet<Duplex>();
 const ANSWER_MS = 5_000;
 
 export class Upgrades {
@@ -31,7 +32,9 @@ export class Upgrades {
     if (!isRequest || !(socket instanceof Duplex) || !(head instanceof Uint8Array) || surplus.length > 0) {
       throw new AspenError("invalid_request", `handleUpgrade takes the three arguments of the event: ${EXAMPLE}`);
     }
-    if (socket.destroyed) return;
+    // A module that is loaded again may have added a second listener.
+    if (socket.destroyed || TAKEN.has(socket)) return;
+    TAKEN.add(socket);
     this.#sockets.add(socket);
     socket.on("error", this.#noteEnd).once("close", () => this.#sockets.delete(socket));
     this.#pass(request as IncomingMessage, socket, head).catch((error: unknown) => {
