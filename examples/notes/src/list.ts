@@ -12,7 +12,19 @@ interface Item {
 export function showList(notes: SharedDocument): void {
   const items = viewPrefix(notes, "list/", { codec: json<Item | null>(), onError: showProblem });
   const list = find("#list", HTMLElement);
-  const save = (key: string, item: Item): Promise<void> => notes.put(key, JSON.stringify(item));
+  let savingCount = 0;
+
+  /** The view shows a change at once. The list is busy until the change is stored too. */
+  async function save(key: string, item: Item): Promise<void> {
+    savingCount += 1;
+    list.ariaBusy = "true";
+    try {
+      await notes.put(key, JSON.stringify(item));
+    } finally {
+      savingCount -= 1;
+      list.ariaBusy = String(savingCount > 0);
+    }
+  }
 
   function row(key: string, { text, isDone }: Item): HTMLElement {
     const box = create("input", { id: `done ${key}`, type: "checkbox", checked: isDone });

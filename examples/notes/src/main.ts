@@ -1,20 +1,25 @@
 import { AspenError, syncDocument } from "aspen";
 import type { SharedDocument } from "aspen/docs-crdt";
-import { openDocument } from "aspen/docs-crdt/indexeddb";
+import { deleteDocument, openDocument } from "aspen/docs-crdt/indexeddb";
 import { YjsProvider } from "aspen/docs-crdt/yjs";
 import { Awareness } from "y-protocols/awareness";
 import * as Y from "yjs";
 import { find } from "./dom.ts";
 import { showList } from "./list.ts";
 import { keepPageOffline } from "./offline.ts";
-import type { Pass } from "./pass.ts";
 import { showPeople } from "./people.ts";
 import { showProblem, showSyncState } from "./status.ts";
 import { bindText } from "./text.ts";
-import { keepPassFresh, loadPass } from "./tickets.ts";
 
-async function openNotes({ documentId, ticket }: Pass): Promise<SharedDocument> {
-  const options = { name: `notes-${documentId}`, ticket };
+/** Aspen stores the ticket with the copy, and calls this on the first visit and whenever it needs a new one. */
+async function fetchTicket(): Promise<string> {
+  const response = await fetch("/api/ticket", { method: "POST" });
+  if (!response.ok) throw new Error(`The server gave no ticket (status ${response.status}).`);
+  return response.text();
+}
+
+async function openNotes(): Promise<SharedDocument> {
+  const options = { name: "notes", ticket: fetchTicket };
   try {
     return await openDocument(options);
   } catch (error) {
@@ -27,10 +32,13 @@ async function openNotes({ documentId, ticket }: Pass): Promise<SharedDocument> 
 
 async function start(): Promise<void> {
   if (!isSecureContext) throw new Error("This page needs HTTPS or localhost to store the notes.");
-  const pass = await loadPass();
-  keepPassFresh(pass, () => location.reload());
-  const notes = await openNotes(pass);
+  const notes = await openNotes();
   showSyncState(await syncDocument(notes));
+  find("#reset", HTMLElement).onclick = () => {
+    if (confirm("Discard the notes in this browser, with all changes that were not sent?")) {
+      deleteDocument({ name: "notes" }).then(() => location.reload(), showProblem);
+    }
+  };
   showList(notes);
 
   const ydoc = new Y.Doc();

@@ -25,6 +25,7 @@ export function showSyncState(sync: SyncHandle): void {
     badge.dataset["kind"] = state.kind;
     badge.textContent = LABELS[state.kind];
     badge.title = "error" in state ? state.error.message : "";
+    find("#reset", HTMLElement).hidden = state.kind !== "failed";
     if (state.kind === "failed") showProblem(state.error);
   };
   sync.subscribe(render);

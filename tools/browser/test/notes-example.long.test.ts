@@ -25,6 +25,7 @@ async function add(page: Page, text: string): Promise<void> {
   await page.locator("main:not([inert]) #item").fill(text);
   await page.locator("#item").press("Enter");
   await expect.poll(() => itemsOf(page), SOON).toContain(text);
+  await page.locator("#list[aria-busy=false]").waitFor();
 }
 
 async function type(page: Page, place: "Home" | "End", text: string): Promise<void> {
