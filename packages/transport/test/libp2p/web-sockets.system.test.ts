@@ -127,3 +127,29 @@ test("TL6: serves many more peers from one host at once than may be in their han
   const answering = await Promise.all(peers.map((peer) => peer.connect(addressOf(endpoint), { deadlineMs: 60_000 })));
   expect(new Set(answering)).toEqual(new Set([endpoint.localPeerId]));
 }, 60_000);
+
+test("TO2: passes a limited number of WebSockets on, to the proven port of a desired peer, while it is connected", async () => {
+  const start = async (listen: string[], limits = {}): Promise<Endpoint> => {
+    const endpoint = await createLibp2pTransport({ listen, gate: OPEN_GATE, limits });
+    await endpoint.start();
+    onTestFinished(() => endpoint.stop());
+    return endpoint;
+  };
+  const front = await start(["/ip4/127.0.0.1/tcp/0/ws"], { connectionsMax: 2 });
+  const [wanted, other] = [await start(["/ip4/127.0.0.1/tcp/0"]), await start(["/ip4/127.0.0.1/tcp/0"])];
+  const [first, second] = [await start([]), await start([])];
+  const peerId = wanted.localPeerId;
+  const at = (endpoint: Endpoint): string => addressOf(endpoint).replace(endpoint.localPeerId, peerId);
+  const options = { deadlineMs: HANDSHAKE_MS };
+  await front.connect(at(wanted), options);
+  await expect(first.connect(at(front), options)).rejects.toHaveProperty("details.answeredBy", front.localPeerId);
+
+  front.setDesiredPeers([{ peerId, addresses: [at(other)] }]);
+  await expect(first.connect(at(front), options)).rejects.not.toHaveProperty("details.answeredBy");
+  front.setDesiredPeers([{ peerId, addresses: [at(other), at(wanted)] }]);
+  expect(await first.connect(at(front), options)).toBe(peerId);
+  await expect(second.connect(at(front), options)).rejects.toMatchObject({ code: "unavailable" });
+
+  await front.disconnect(peerId);
+  await expect.poll(() => first.connectedPeers, { timeout: HANDSHAKE_MS }).toEqual([]);
+});
