@@ -1,12 +1,12 @@
 import { once } from "node:events";
 import { createServer, get, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
+import { AspenError } from "@aspenjs/api";
 import { connectClient } from "@aspenjs/client";
 import { decodeDocumentTicket } from "@aspenjs/docs-crdt";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createClientTransport } from "@aspenjs/transport/client";
 import { expect, onTestFinished, test } from "vitest";
-import { createPageTransport } from "../../transport/src/websocket/create-page-transport.ts";
 import { freePorts, openForTest, scratchDirectory, SECRET } from "./places.ts";
 
 type Copy = Awaited<ReturnType<typeof openForTest>>;
@@ -27,7 +27,9 @@ async function serve(choose: () => Copy | undefined): Promise<string> {
 }
 
 async function writeAsPage(copy: Copy, value: string): Promise<void> {
-  const transport = await createPageTransport({ gate });
+  const refusalOf = (address: string) =>
+    address.includes("/ws/") ? undefined : new AspenError("unsupported", "not for a page");
+  const transport = Object.assign(await createClientTransport({ gate }), { refusalOf });
   await transport.start();
   const ticket = await copy.issueTicket({ access: "write" });
   await using page = await connectClient({ ...ports, ...PATIENT, ticket, transport, ownsTransport: true });

@@ -12,8 +12,9 @@ import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
 import { installFromGit } from "../git-installation.ts";
 
 const SOON = { timeout: 90_000, interval: 200 };
+const PROXY = "nginx";
 const TICKET_MS = 20_000;
-const hasPrograms = findChromium() !== undefined && spawnSync("nginx", ["-v"]).status === 0;
+const hasPrograms = findChromium() !== undefined && spawnSync(PROXY, ["-v"]).status === 0;
 
 /** What the guide leaves to an editor, and what the test looks at. */
 const EDITOR = `
@@ -66,7 +67,7 @@ async function startSite(project: string, port: number, upstreams: readonly numb
       }
     }`;
   writeFileSync(join(root, "nginx.conf"), config);
-  start("nginx", ["-p", root, "-c", "nginx.conf", "-e", "error.log"], root);
+  start(PROXY, ["-p", root, "-c", "nginx.conf", "-e", "error.log"], root);
 }
 
 async function answers(port: number): Promise<void> {
