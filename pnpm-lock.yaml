@@ -974,6 +974,9 @@ importers:
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../transport
+      yjs:
+        specifier: 13.6.33
+        version: 13.6.33
 
   packages/state-machine:
     dependencies:

@@ -1,4 +1,4 @@
-import { simulateCoordination, simulateDeploys } from "@aspenjs/simulation/internal";
+import { simulateCoordination, simulateDeploys, simulateTexts } from "@aspenjs/simulation/internal";
 
 /** The kinds of run besides the general one. A seed is their only option. */
 export const SUITES = {
@@ -10,6 +10,7 @@ export const SUITES = {
     simulate: simulateDeploys,
     description: "simulate copies of a service that are started, replaced, cloned and scaled",
   },
+  texts: { simulate: simulateTexts, description: "simulate peers that edit and compact a shared text" },
 };
 
 export type SuiteName = keyof typeof SUITES;

@@ -23,7 +23,7 @@ import { scheduleModel } from "./models/schedule.ts";
 import { transactModel } from "./models/transact.ts";
 import type { Program } from "./program.ts";
 
-/** The result of a run of coordination or of deploys. It has passed if `violation` is `undefined`. */
+/** The result of a run of coordination, deploys or texts. It has passed if `violation` is `undefined`. */
 export interface SuiteReport {
   readonly violation: Violation | undefined;
   readonly traceHash: string;
@@ -62,7 +62,7 @@ const NODE_FAULTS = new Set([
 ]);
 const NO_WORKLOAD = { clientCount: 0, lockHolderCount: 0, watcherCount: 0, thinkMsMax: 0, consistencies: [] };
 
-const CLUSTER: Pick<WorldOptions, "config" | "quality" | "pace" | "driftPpmMax"> = {
+export const CLUSTER: Pick<WorldOptions, "config" | "quality" | "pace" | "driftPpmMax"> = {
   config: { tickMs: 50, heartbeatMs: 150, electionMsMin: 450, electionMsMax: 900 },
   quality: {
     delayUsMin: 200,
