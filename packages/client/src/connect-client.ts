@@ -114,6 +114,11 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
     logger,
     endpoints,
     ticket: ticketBytes,
+    onStranger: () => {
+      if (typeof ticket === "string" || (endpoint ?? nearest) !== undefined) return;
+      const current = readTicket(ticket()).ticket;
+      if (current.clusterId === clusterId) endpoints.learnSeeds(current.addresses.filter(canDial));
+    },
     clusterId,
   });
   const shared = { transport, clock, random, logger, endpoints, connections, deadlineMsDefault };

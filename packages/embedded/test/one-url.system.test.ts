@@ -1,12 +1,14 @@
 import { once } from "node:events";
 import { createServer, get, type IncomingMessage } from "node:http";
-import type { AddressInfo } from "node:net";
+import { connect as connectTcp, type AddressInfo } from "node:net";
 import { AspenError } from "@aspenjs/api";
 import { connectClient } from "@aspenjs/client";
 import { decodeDocumentTicket } from "@aspenjs/docs-crdt";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createClientTransport } from "@aspenjs/transport/client";
 import { expect, onTestFinished, test } from "vitest";
+import { connect, syncDocument } from "../src/index.ts";
 import { freePorts, openForTest, scratchDirectory, SECRET } from "./places.ts";
 
 type Copy = Awaited<ReturnType<typeof openForTest>>;
@@ -18,7 +20,8 @@ async function serve(choose: () => Copy | undefined): Promise<string> {
   const server = createServer().on("upgrade", (request, socket, head) => {
     const copy = request.url === "/app/aspen" ? choose() : undefined;
     if (copy === undefined) socket.destroy();
-    else copy.handleUpgrade(request, socket, head);
+    // Twice, as after a module was loaded again.
+    else for (const each of [copy, copy]) each.handleUpgrade(request, socket, head);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   // Ends only if `close` of each copy has ended its sockets.
@@ -60,11 +63,17 @@ test("TO2: every node is reached at one URL, whichever copy the balancer sticks 
   }
 }, 120_000);
 
-test("a lone node needs no port, also for a caller that only shares it, and checks origins", async () => {
+test("a lone node needs no port, also for a caller that only shares it, survives resets, and checks origins", async () => {
   const announce = await serve(() => guest);
   const options = { directory: await scratchDirectory(), shared: true };
   await openForTest({ ...options, announce, allowedOrigins: [] });
   const guest = await openForTest(options);
+  for (let count = 0; count < 10; count += 1) {
+    const socket = connectTcp(Number(new URL(announce).port), "127.0.0.1");
+    const request = "GET /app/aspen HTTP/1.1\r\nHost: a\r\nConnection: upgrade\r\nUpgrade: websocket\r\n\r\n";
+    socket.write(request, () => socket.resetAndDestroy());
+    await once(socket, "close");
+  }
   await writeAsPage(guest, "value");
   const foreign = new WebSocket(announce, { headers: { origin: "https://other.test" } });
   expect(await once(foreign, "close")).toMatchObject([{ code: 4_403 }]);
@@ -89,4 +98,20 @@ test("tickets name no address that a node announced before its restart", async (
   await first.close();
   const announce = [present, `${present}/ws`];
   expect(await peersOf(await openForTest({ ...options, announce }))).toMatchObject([{ addresses: announce }]);
+});
+
+test("clients and copies ask their functions again when no node of their tickets is behind the URL any more", async () => {
+  const announce = await serve(() => copy);
+  const start = async () => openForTest({ directory: await scratchDirectory(), announce, secret: SECRET });
+  const [former, copy] = await Promise.all([start(), start()]);
+  const outdated = [await former.issueTicket({ access: "write" })];
+  const notes = createMemoryDocument({ ticket: await (await former.documents.ensure("notes")).createTicket() });
+  await former.close();
+  await using client = await connect(() => outdated.pop() ?? copy.issueTicket({ access: "write" }), PATIENT);
+  await client.put("key", "value");
+  expect(await copy.get("key")).toBe("value");
+  await using sync = await syncDocument(notes, {
+    ticket: async () => (await copy.documents.ensure("notes")).createTicket(),
+  });
+  await expect(sync.whenSynced()).rejects.toHaveProperty("details.reason", "deleted");
 });

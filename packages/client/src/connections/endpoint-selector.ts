@@ -52,8 +52,8 @@ export class EndpointSelector {
   readonly #random: Random;
   readonly #canDial: (address: string) => boolean;
   /** The addresses from the ticket. */
-  readonly #addresses: readonly string[];
-  readonly #seeds: readonly Endpoint[];
+  #addresses: readonly string[] = [];
+  #seeds: readonly Endpoint[] = [];
   readonly #nearestSeed: Endpoint | undefined;
   /** The node that answered last at the address of a seed. */
   readonly #seedNodes = new Map<string, NodeId>();
@@ -69,14 +69,20 @@ export class EndpointSelector {
   constructor({ addresses, nearest, isPinned, random, canDial = () => true }: EndpointSelectorOptions) {
     assert(addresses.length > 0, "there is an address to connect to");
     this.#canDial = canDial;
-    this.#addresses = addresses;
     this.isPinned = isPinned;
     this.#random = random;
+    this.learnSeeds(addresses);
+    this.#nearestSeed = this.#seeds.find(({ key }) => key === nearest);
+  }
+
+  /** Replaces the addresses from the ticket. */
+  learnSeeds(addresses: readonly string[]): void {
+    if (addresses.length === 0) return;
+    this.#addresses = addresses;
     const seeds = [...new Set(addresses)].map((address) => ({ key: address, node: undefined, addresses: [address] }));
     // On Node.js, WebSockets and QUIC need libp2p, which is slow to load.
     const rank = ({ key }: Endpoint): number => Number(isWebSocketAddress(key) || key.includes("/quic-v1"));
-    this.#seeds = shuffled(seeds, random).toSorted((left, right) => rank(left) - rank(right));
-    this.#nearestSeed = seeds.find(({ key }) => key === nearest);
+    this.#seeds = shuffled(seeds, this.#random).toSorted((left, right) => rank(left) - rank(right));
   }
 
   get leader(): NodeId | undefined {

@@ -46,6 +46,8 @@ export interface NodeConnectionsOptions {
   readonly endpoints: EndpointSelector;
   /** The ticket for a new connection. */
   readonly ticket: () => Uint8Array;
+  /** An unknown node has answered while no member is connected. */
+  readonly onStranger?: () => void;
   readonly clusterId: string;
 }
 
@@ -164,7 +166,9 @@ export class NodeConnections {
       const outcome = await this.#dialAddress(endpoint, address);
       if (this.#byNode.size > 0) this.#strangers.noteMember();
       if (outcome.kind === "open") return outcome;
-      this.#strangers.noteFailure(address, this.#isStranger(outcome.error), clock.nowMs());
+      const isStranger = this.#isStranger(outcome.error);
+      if (isStranger) this.#options.onStranger?.();
+      this.#strangers.noteFailure(address, isStranger, clock.nowMs());
       logger.log("debug", "connecting to a node failed", { address, code: outcome.error.code, error: outcome.error });
       // The node may answer later at an address that can be dialed, so the call must not give up (CR6).
       if (failure === undefined || !isUndialable(outcome.error)) failure = outcome;

@@ -53,7 +53,11 @@ export class RenewedTicket {
   renewingOn(transport: ClientTransport): ClientTransport {
     return {
       connect: async (address, options) => {
-        const peerId = await transport.connect(address, options);
+        const peerId = await transport.connect(address, options).catch(async (error: unknown) => {
+          // A deploy may have replaced all nodes that the ticket names.
+          if (error instanceof AspenError && "answeredBy" in error.details) await this.#renew();
+          throw error;
+        });
         await this.#renew();
         return peerId;
       },
