@@ -147,7 +147,11 @@ export class RemoteClient extends CallsAndPrimitives implements AspenClient {
 
   async observe(options?: CallOptions): Promise<NodeObservation> {
     CLIENT_SIGNATURES.observe(options);
-    return this.#driver.call({ kind: "observe" }, options);
+    return this.#driver.call({ kind: "observeLinks" }, options).catch((error: unknown) => {
+      // The node has an earlier release.
+      if (!AspenError.isCode(error, "invalid_request")) throw error;
+      return this.#driver.call({ kind: "observe" }, options);
+    });
   }
 
   async listNodes(options?: CallOptions): Promise<readonly RegisteredNode[]> {

@@ -44,6 +44,7 @@ export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
       };
     },
     observe: () => observe(),
+    observeLinks: () => observe(),
     listNodes: () => registry.list(),
     activity: () => clients.activity.describe(),
     checkState: () => ({

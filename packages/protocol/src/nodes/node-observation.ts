@@ -12,37 +12,47 @@ import type { Row, RowReader } from "@aspenjs/codec";
 import { signedDurationCell, durationCell, readSignedDurationMs, readDurationMs } from "../fields/duration.ts";
 import { enumCell, readEnum } from "../fields/scalars.ts";
 
-export function nodeObservationRow({ nodeId, diskAvailableBytes, peers, reach }: NodeObservation): Row {
-  return [nodeId, diskAvailableBytes ?? null, peers.map(peerRow), reach === undefined ? null : reachRow(reach)];
+export function nodeObservationRow(
+  { nodeId, diskAvailableBytes, peers, reach }: NodeObservation,
+  withLinks = false,
+): Row {
+  return [
+    nodeId,
+    diskAvailableBytes ?? null,
+    peers.map((peer) => peerRow(peer, withLinks)),
+    reach === undefined ? null : reachRow(reach),
+  ];
 }
 
 /** Reads the row to its end. @throws DecodeError */
-export function readNodeObservation(row: RowReader): NodeObservation {
+export function readNodeObservation(row: RowReader, withLinks = false): NodeObservation {
   const observation = {
     nodeId: row.integer("nodeId", 1),
     diskAvailableBytes: row.optional((cells) => cells.integer("diskAvailableBytes")),
-    peers: row.list("peers", limits.peersMax, (items) => readPeer(items.row("peer"))),
+    peers: row.list("peers", limits.peersMax, (items) => readPeer(items.row("peer"), withLinks)),
     reach: row.optional((cells) => readReach(cells.row("reach"))),
   };
   row.end();
   return observation;
 }
 
-function peerRow({ nodeId, contact, contactAgeMs, clock }: PeerObservation): Row {
+function peerRow({ nodeId, contact, contactAgeMs, clock, link }: PeerObservation, withLink: boolean): Row {
   return [
     nodeId,
     enumCell(PEER_CONTACTS, contact),
     durationCell(contactAgeMs),
     clock === undefined ? null : clockRow(clock),
+    ...(withLink && link ? [link] : []),
   ];
 }
 
-function readPeer(row: RowReader): PeerObservation {
+function readPeer(row: RowReader, withLink: boolean): PeerObservation {
   const peer = {
     nodeId: row.integer("nodeId", 1),
     contact: readEnum(row, "contact", PEER_CONTACTS),
     contactAgeMs: readDurationMs(row, "contactAge"),
     clock: row.optional((cells) => readClock(cells.row("clock"))),
+    ...(withLink && row.remaining > 0 && { link: row.word("link", ["direct", "relayed"]) }),
   };
   row.end();
   return peer;

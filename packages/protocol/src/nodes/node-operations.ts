@@ -1,5 +1,5 @@
 /** Operations with which a client learns about the node that it is connected to. */
-import { limits, type StateCheck } from "@aspenjs/api";
+import { limits, type NodeObservation, type StateCheck } from "@aspenjs/api";
 import { errorMessageCell, readErrorMessage } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import {
@@ -62,6 +62,16 @@ export const NODE_OPERATIONS = [
     request: message("observe"),
     answer: nested(nodeObservationRow, readNodeObservation),
     tag: 24,
+    ...ABOUT_NODE,
+  }),
+  // As `observe`, whose answer earlier clients read to its end.
+  operation({
+    request: message("observeLinks"),
+    answer: nested(
+      (seen: NodeObservation) => nodeObservationRow(seen, true),
+      (row) => readNodeObservation(row, true),
+    ),
+    tag: 53,
     ...ABOUT_NODE,
   }),
   // The registry of nodes, as the answering node has applied it.

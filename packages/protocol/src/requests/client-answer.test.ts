@@ -212,6 +212,17 @@ const GOLDEN: readonly Golden[] = [
     "8301181884" + "0119012c82" + "8402011905dc" + "8438f91901f40300" + "84030200f6" + "83021903e88182622f6101",
   ),
   golden(
+    "observeLinks",
+    "observeLinks",
+    {
+      nodeId: 1,
+      diskAvailableBytes: undefined,
+      peers: [{ nodeId: 3, contact: "answering", contactAgeMs: 0, clock: undefined, link: "direct" }],
+      reach: undefined,
+    },
+    "8301183584" + "01f681" + "85030100f666646972656374" + "f6",
+  ),
+  golden(
     "activity",
     "activity",
     {

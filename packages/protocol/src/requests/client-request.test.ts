@@ -73,6 +73,7 @@ const GOLDEN: readonly (readonly [string, number, ClientRequest, string])[] = [
   ["currentState", 100, { kind: "currentState" }, "83010c1864"],
   ["getMetrics", 100, { kind: "getMetrics" }, "83010d1864"],
   ["observe", 100, { kind: "observe" }, "830118181864"],
+  ["observeLinks", 100, { kind: "observeLinks" }, "830118351864"],
   ["listNodes", 100, { kind: "listNodes" }, "8301181a1864"],
   ["activity", 100, { kind: "activity" }, "8301181b1864"],
   ["checkState", 100, { kind: "checkState" }, "8301181c1864"],
