@@ -6,7 +6,9 @@ import { findInconsistency } from "../src/document/consistency.ts";
 import { SharedDocument } from "../src/document/shared-document.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import { MemoryStore } from "../src/memory/memory-store.ts";
-import { synchronize } from "../src/reconciliation/reconciliation.ts";
+import { OtherCopy } from "../src/reconciliation/other-copy.ts";
+import { Reconciler } from "../src/reconciliation/reconciler.ts";
+import { reconcile, synchronize } from "../src/reconciliation/reconciliation.ts";
 import { encodeSnapshot, isSnapshotKey, spanOf } from "../src/snapshots/spans.ts";
 import { segmentsOf } from "../src/snapshots/update-segment.ts";
 import { viewPrefix } from "../src/views/document-views.ts";
@@ -234,6 +236,24 @@ test("DX8: a copy of an earlier release is found equal in both directions, and s
   expect((await synchronize(old, owner)).heldBack).toBeUndefined();
   expect(old.fingerprint).toBe(owner.fingerprint);
 });
+
+test.each([1, 2, 3])(
+  "DX8: such a copy reports nothing as held back if a compaction precedes message %d",
+  async (number) => {
+    const owner = createMemoryDocument();
+    const old = copyOf(owner);
+    ignoreSnapshots(old);
+    await Promise.all([append(owner, "All"), append(old, "trees")]);
+    const reconciler = new Reconciler(owner.replica, [""], new OtherCopy(owner.replica, "old"));
+    let count = 0;
+    const report = await reconcile(new OtherCopy(old.replica, "owner"), [""], async (message) => {
+      count += 1;
+      if (count === number) await compact(owner);
+      return (await owner.replica.commit(() => reconciler.answer(message))).reply;
+    });
+    expect([count >= number, report.heldBack]).toEqual([true, undefined]);
+  },
+);
 
 test("DM8: entries of earlier releases are compacted, except those that refer to a document below", async () => {
   const sample = Object.entries<string>(

@@ -282,10 +282,14 @@ export class EntrySet {
   #applySnapshots(key: string): void {
     const prefix = placeOf(key)?.prefix ?? key;
     this.snapshots.forget({ isLoss: false });
+    const replaced = [];
     for (const { id, head } of this.headsIn(prefixRange(prefix))) {
       const isReplaced = placeOf(keyOfId(id))?.prefix === prefix && this.snapshots.replaces(this.read(head));
-      if (isReplaced) this.#removeRows(id, head, authorOfId(id));
+      if (!isReplaced) continue;
+      this.#removeRows(id, head, authorOfId(id));
+      replaced.push({ id, hash: head.hash });
     }
+    if (replaced.length > 0) this.snapshots.lastReplaced = replaced;
     this.snapshots.forget({ isLoss: false });
   }
 

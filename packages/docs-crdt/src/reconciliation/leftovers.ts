@@ -1,6 +1,5 @@
 import { headBytes, headOf, shortName } from "../entries/entry-head.ts";
-import { entryId, type IdRange } from "../entries/entry-id.ts";
-import type { SignedEntry } from "../entries/entry.ts";
+import type { IdRange } from "../entries/entry-id.ts";
 import { FingerprintIndex } from "../fingerprints/fingerprint-index.ts";
 import { MemoryStore } from "../memory/memory-store.ts";
 import { Table } from "../rows/table.ts";
@@ -18,11 +17,10 @@ export class Leftovers {
   readonly fingerprints = new FingerprintIndex(this.#heads, new Table(this.#store, "b"));
   count = 0;
 
-  add({ entry, hash }: SignedEntry): void {
-    const id = entryId(entry);
+  add(id: Uint8Array, hash: Uint8Array): void {
     this.#remove(id);
     if (this.count >= LEFTOVERS_MAX) return;
-    this.#heads.put(id, headBytes({ hash, timeUs: entry.timeUs, position: 0 }));
+    this.#heads.put(id, headBytes({ hash, timeUs: 0, position: 0 }));
     this.fingerprints.add(id, hash);
     this.count += 1;
   }

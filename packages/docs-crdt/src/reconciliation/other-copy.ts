@@ -3,6 +3,7 @@ import type { Replica } from "../document/replica.ts";
 import { acceptWithinRoom } from "../document/room.ts";
 import { isInScope } from "../document/scope.ts";
 import { shortName } from "../entries/entry-head.ts";
+import { entryId } from "../entries/entry-id.ts";
 import { decodeEntry } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 import type { DocumentRoom } from "../ports/document-room.ts";
@@ -37,6 +38,8 @@ export class OtherCopy {
   /** Later entries that came from the other copy. */
   #received: Span[] = [];
   #undoCount: number;
+  /** While a comparison is under way: `lastReplaced` at its latest message. */
+  #seenReplaced: object | undefined;
   #leftovers: { readonly entries: Leftovers; readonly lossCount: number } | undefined;
 
   /** @param name the same whenever the two meet */
@@ -59,16 +62,23 @@ export class OtherCopy {
     const accepted = acceptWithinRoom(replica, entries, (byteLength) =>
       this.#room?.admitEntries(byteLength, this.#name),
     );
+    const { snapshots } = replica.set;
     for (const bytes of accepted < entries.length ? entries : []) {
       const signed = tryDecode(decodeEntry, bytes);
-      const { snapshots } = replica.set;
-      if (signed === undefined || replica.incoming.isUnwanted(shortName(signed.hash)) || !snapshots.replaces(signed)) {
-        continue;
-      }
-      this.#leftovers = { entries: this.leftovers ?? new Leftovers(), lossCount: snapshots.lossCount };
-      this.#leftovers.entries.add(signed);
+      if (signed === undefined || replica.incoming.isUnwanted(shortName(signed.hash))) continue;
+      if (snapshots.replaces(signed)) this.#addLeftover(entryId(signed.entry), signed.hash);
     }
+    // The other copy would take entries that vanish during a comparison for refused ones.
+    if (this.#seenReplaced !== undefined && this.#seenReplaced !== snapshots.lastReplaced) {
+      for (const { id, hash } of snapshots.lastReplaced) this.#addLeftover(id, hash);
+    }
+    this.#seenReplaced = snapshots.lastReplaced;
     return accepted;
+  }
+
+  #addLeftover(id: Uint8Array, hash: Uint8Array): void {
+    this.#leftovers = { entries: this.leftovers ?? new Leftovers(), lossCount: this.replica.set.snapshots.lossCount };
+    this.#leftovers.entries.add(id, hash);
   }
 
   /** What the other copy has sent although a snapshot replaces it. */
@@ -122,6 +132,7 @@ export class OtherCopy {
   /** Everything up to this position was compared. */
   noteEqual(position: number): void {
     this.#forgetUndone();
+    this.#seenReplaced = undefined;
     let reached = position;
     for (const { after, until } of this.#received) if (after <= reached) reached = Math.max(reached, until);
     this.#received = this.#received.filter(({ until }) => until > reached);

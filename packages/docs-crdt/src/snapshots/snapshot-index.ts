@@ -28,6 +28,8 @@ const REMEMBERED_MAX = 1_000;
 export class SnapshotIndex {
   /** Grows when a snapshot may have gone without a successor. What it has replaced is then wanted again. */
   lossCount = 0;
+  /** What the latest snapshot has removed, for comparisons that were under way. */
+  lastReplaced: readonly { readonly id: Uint8Array; readonly hash: Uint8Array }[] = [];
   readonly #entries: Entries;
   readonly #byPrefix = new Map<string, readonly Snapshot[]>();
 
@@ -64,7 +66,9 @@ export class SnapshotIndex {
   /** Call it after the entries of a snapshot have changed. */
   forget({ isLoss }: { readonly isLoss: boolean }): void {
     this.#byPrefix.clear();
-    if (isLoss) this.lossCount += 1;
+    if (!isLoss) return;
+    this.lossCount += 1;
+    this.lastReplaced = [];
   }
 
   /** The complete snapshots of the Yjs document to which this key belongs, the newest first. */
