@@ -43,12 +43,13 @@ export async function bundleCommandLine(output: string): Promise<Metafile> {
     format: "esm",
     splitting: true,
     outExtension: { ".js": ".cjs" },
-    plugins: [dataDirectoryModule, clientWithoutPrimitives, lazyStringWidth, lazyChildProcess],
+    plugins: [dataDirectoryModule, quicModule, clientWithoutPrimitives, lazyStringWidth, lazyChildProcess],
     write: false,
   });
   const files = new Map<string, string>();
   for (const { path, text } of outputFiles) files.set(basename(path), await toCommonJs(text));
   for (const [name, text] of await joinCore(files, coreFiles(metafile))) writeFileSync(join(output, name), text);
+  writeFileSync(join(output, "quic.mjs"), `export * from "@chainsafe/libp2p-quic";\n`);
   return metafile;
 }
 
@@ -141,6 +142,14 @@ const dataDirectoryModule: Plugin = {
       path: "./data-directory.js",
       external: true,
     }));
+  },
+};
+
+/** The package offers itself only to `import`, and this bundle can only `require`. */
+const quicModule: Plugin = {
+  name: "quic-module",
+  setup(context) {
+    context.onResolve({ filter: /^@chainsafe\/libp2p-quic$/ }, () => ({ path: "./quic.mjs", external: true }));
   },
 };
 

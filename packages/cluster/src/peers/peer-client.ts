@@ -9,6 +9,7 @@ import {
   type Transport,
   type ValueBlob,
 } from "@aspenjs/api";
+import { isIrohAddress } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
 import {
@@ -46,7 +47,7 @@ export class PeerClient {
    * secret
    */
   async identify(record: NodeRecord): Promise<void> {
-    const peerId = await this.#dial(`node ${record.nodeId}`, record.addresses);
+    const peerId = await this.#dial(`node ${record.nodeId}`, record);
     if (peerId !== record.peerId) {
       throw new AspenError("invalid_request", `node ${record.nodeId}: another peer answers at its address`);
     }
@@ -71,7 +72,7 @@ export class PeerClient {
   async describe({ peerId, addresses }: PeerAddress): Promise<NodeDescription> {
     const { transport, admission } = this.#deps;
     if (!transport.connectedPeers.includes(peerId)) {
-      const answering = await this.#dial(`peer ${peerId}`, addresses);
+      const answering = await this.#dial(`peer ${peerId}`, { peerId, addresses });
       if (answering !== peerId) throw new AspenError("not_found", `another peer answers at the addresses of ${peerId}`);
     }
     await admission.admit(peerId);
@@ -158,13 +159,22 @@ export class PeerClient {
     }
   }
 
-  async #dial(name: string, addresses: readonly string[]): Promise<PeerId> {
+  async #dial(name: string, { peerId, addresses }: PeerAddress): Promise<PeerId> {
+    const hasIroh = addresses.some(isIrohAddress);
+    const connect = (address: string): Promise<PeerId> => {
+      // Discovery leaves out the peer id, which a relay needs.
+      const lacksPeer = address.endsWith("/p2p-circuit") || (hasIroh && !address.includes("/p2p/"));
+      return this.#deps.transport.connect(lacksPeer ? `${address}/p2p/${peerId}` : address, {
+        deadlineMs: limits.dialMs,
+      });
+    };
     let failure: unknown;
-    for (const address of addresses) {
+    // Behind a router, the other addresses may lead nowhere, and each would take its timeout.
+    for (const address of hasIroh ? addresses.slice(0, 1) : addresses) {
       try {
-        return await this.#deps.transport.connect(address, { deadlineMs: limits.dialMs });
+        return await (hasIroh ? Promise.any(addresses.map(connect)) : connect(address));
       } catch (error) {
-        failure = error;
+        failure = error instanceof AggregateError ? error.errors.at(-1) : error;
       }
     }
     throw new AspenError("unavailable", `${name} cannot be reached at any of its addresses`, { cause: failure });
