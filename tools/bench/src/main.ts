@@ -6,6 +6,7 @@ import { compare, type CompareFlags } from "./compare/compare.ts";
 import { PEERS, ROWS } from "./compare/rows.ts";
 import { compareCoordination, ROW_NAMES, type RowName } from "./coordination/compare.ts";
 import { addEmbeddedCommand } from "./embedded/command.ts";
+import { addExpressCommand } from "./express/command.ts";
 import { measureFailover } from "./failover.ts";
 import { addFleetCommand } from "./fleet/command.ts";
 import { measureFloor } from "./floor.ts";
@@ -195,12 +196,13 @@ program
 
 addEmbeddedCommand(program, wholeNumber);
 addJobsCommand(program, wholeNumber);
+addExpressCommand(program, wholeNumber);
 addFleetCommand(program, wholeNumber);
 addBrowserCommand(program, wholeNumber);
 
 // Users run a build. From the sources, a node needs 30 MiB more, and twice the time to start.
 program.hook("preAction", (_, command) =>
-  ["browser", "embedded", "jobs"].includes(command.name()) ? undefined : bundlePrograms(),
+  ["browser", "embedded", "express", "jobs"].includes(command.name()) ? undefined : bundlePrograms(),
 );
 await program.parseAsync();
 
