@@ -4,7 +4,8 @@ import { AspenError } from "@aspenjs/runtime";
 const FORMAT = 1;
 export const LENGTH_BYTES = 4;
 
-export function encodeMessageBatch(messages: readonly Uint8Array[]): Uint8Array {
+export function encodeMessageBatch(given: Iterable<Uint8Array>): Uint8Array {
+  const messages = [...given];
   const batch = new Uint8Array(messages.reduce((sum, { length }) => sum + LENGTH_BYTES + length, 1));
   const view = new DataView(batch.buffer);
   batch[0] = FORMAT;
@@ -17,14 +18,16 @@ export function encodeMessageBatch(messages: readonly Uint8Array[]): Uint8Array 
   return batch;
 }
 
-/** @throws AspenError `unsupported` */
-export function decodeMessageBatch(batch: Uint8Array): Uint8Array[] {
+/** Makes the views one at a time, because each takes more memory than a short message. @throws AspenError `unsupported` */
+export function decodeMessageBatch(batch: Uint8Array): Iterable<Uint8Array> {
   const view = new DataView(batch.buffer, batch.byteOffset);
-  const messages: Uint8Array[] = [];
-  let at = 1;
-  while (at + LENGTH_BYTES <= batch.length) {
-    messages.push(batch.subarray(at + LENGTH_BYTES, (at += LENGTH_BYTES + view.getUint32(at))));
+  const endOf = (start: number): number => start + LENGTH_BYTES + view.getUint32(start);
+  function* messages(): Generator<Uint8Array> {
+    for (let start = 1; start < batch.length; start = endOf(start))
+      yield batch.subarray(start + LENGTH_BYTES, endOf(start));
   }
-  if (batch[0] === FORMAT && at === batch.length) return messages;
+  let at = 1;
+  while (at + LENGTH_BYTES <= batch.length) at = endOf(at);
+  if (batch[0] === FORMAT && at === batch.length) return { [Symbol.iterator]: messages };
   throw new AspenError("unsupported", "the value is not a batch of messages that this release can read");
 }

@@ -70,7 +70,7 @@ async function subscribe<Message>(
   const stop = new AnySignal(options?.signal, context.closing);
   const { signal } = stop;
   const close = async (): Promise<void> => stop.abort();
-  async function* messagesOf(changes: ChangeWatch<Uint8Array[]>): AsyncGenerator<Message, void> {
+  async function* messagesOf(changes: ChangeWatch<Iterable<Uint8Array>>): AsyncGenerator<Message, void> {
     try {
       for await (const { value = [] } of changes) {
         for (const message of value) {
@@ -90,7 +90,10 @@ async function subscribe<Message>(
     }
   }
   try {
-    const batches = withCodec<Uint8Array[]>(context.store, { encode: encodeMessageBatch, decode: decodeMessageBatch });
+    const batches = withCodec<Iterable<Uint8Array>>(context.store, {
+      encode: encodeMessageBatch,
+      decode: decodeMessageBatch,
+    });
     const messages = messagesOf(await batches.watch(key, { signal }));
     // A generator would queue `return` behind a `next` that waits for a message.
     const iterator = { next: () => messages.next(), return: () => close().then(() => messages.return()) };

@@ -2,7 +2,7 @@ import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { AspenError } from "@aspenjs/runtime";
 import { decodeMessageBatch, encodeMessageBatch } from "../../src/topics/message-batch.ts";
 
-export const target = defineTarget<Uint8Array[]>({
+export const target = defineTarget<Iterable<Uint8Array>>({
   name: "coordination/message-batch",
   decodes: "the messages of one write to a topic",
   covers: ["decodeMessageBatch"],
