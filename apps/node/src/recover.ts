@@ -11,6 +11,8 @@ import { interruptionSignal } from "./interruption.ts";
 import type { OfflineCommand } from "./offline-command.ts";
 import { oldClusterText } from "./old-cluster-text.ts";
 
+const DOCUMENTS_SHOWN = 20;
+
 const MINUTE_MS = 60_000;
 
 export const IGNORED_CLUSTER_ID =
@@ -83,8 +85,12 @@ function previewLines(preview: RecoveryPreview, nowMs: number): readonly string[
     }
   }
   if (preview.missingDocuments.length > 0) {
-    const names = preview.missingDocuments.map((name) => JSON.stringify(name)).join(", ");
-    lines.push(`  Missing:     the content of the documents ${names}, ${where}.`);
+    const names = preview.missingDocuments.slice(0, DOCUMENTS_SHOWN).map((name) => JSON.stringify(name));
+    const moreCount = preview.missingDocuments.length - names.length;
+    const named = names.join(", ") + (moreCount > 0 ? ` and ${moreCount} more` : "");
+    lines.push(
+      `  Missing:     the content of the documents ${named}, ${where}. Documents that were never written have none.`,
+    );
   }
   if (missing.blobCount === 0) return [...lines, "  Missing:     no large values."];
   return [

@@ -25,6 +25,7 @@ export type {
   DocumentClient,
   DocumentList,
   DocumentListRequest,
+  ListDocumentsOptions,
   ShareOptions,
 } from "./documents/document-client.ts";
 export type { ConnectClientOptions } from "./connect-client.ts";

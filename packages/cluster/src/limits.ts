@@ -182,6 +182,18 @@ const bounds = {
   blobRepairsMax: 4,
   /** How often a node looks for changes in the list of documents, and for peers that it should be connected to. */
   documentReviewMs: 250,
+  /** A copy that nothing has used for this long is closed. Beyond this many unused ones, the oldest are closed sooner. */
+  documentIdleMs: 5_000,
+  idleDocumentsMax: 128,
+  /** Each open copy takes four file descriptors. */
+  openDocumentsMax: 10_000,
+  /** Between comparisons of the digests of two members: the first after a change or a failure, and at rest. */
+  documentRoundMsMin: 1_000,
+  documentRoundMsMax: 60_000,
+  /** Closed copies whose files a node looks for in each `documentRoundMsMax`. */
+  checkedDocumentsMax: 200,
+  /** How long a request waits for work on many documents, which then goes on without it. */
+  documentWorkMs: 500,
   /** How long a member may fail to compare documents, before they are copied. */
   documentPatienceMs: 5_000,
   /** Between attempts to reach a peer that a document's ticket names. */

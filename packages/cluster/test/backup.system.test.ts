@@ -176,6 +176,8 @@ test("PB4: a backup has the clocks, and no key that describes members, tickets o
   expect(systemKeys).toEqual([
     "\u0000clocks",
     "\u0000documents",
+    expect.stringContaining("\u0000documents/by-id/"),
+    "\u0000documents/by-name/notes",
     keyOriginKey("imported/a"),
     "\u0000large-value-members",
   ]);
@@ -231,6 +233,6 @@ test("KK4: a node that was away copies what the others have, and refuses a backu
   const damaged = await cluster.connect(3);
   await expect(collected(damaged.backup())).rejects.toMatchObject({
     code: "corrupt",
-    message: expect.stringContaining('its copy of the document "notes"; ask another node'),
+    message: expect.stringMatching(/its copy of the document "notes".*Ask another node/),
   });
 });

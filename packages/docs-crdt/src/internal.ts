@@ -2,3 +2,7 @@
 export { News, waitFor } from "./document/news.ts";
 export { coveringPrefixes } from "./document/scope.ts";
 export { visibleChanges, visibleValue } from "./document/visible-changes.ts";
+export { hasOwnerKey } from "./document/membership.ts";
+export { Table } from "./rows/table.ts";
+export { documentNotFound, readablePrefixes, type PeerProof } from "./sync/peer-proof.ts";
+export { isSnapshotKey } from "./snapshots/spans.ts";

@@ -43,6 +43,10 @@ export { commandResultRow, readCommandResult } from "./command-results/command-r
 export {
   decodeDocumentCatalog,
   DOCUMENT_CATALOG_KEY,
+  DOCUMENT_ID_PREFIX,
+  DOCUMENT_ROW_PREFIX,
+  documentEntries,
+  documentsIn,
   encodeDocumentCatalog,
   type CatalogedDocument,
   type DocumentCatalog,

@@ -5,6 +5,7 @@ import { addBrowserCommand } from "./browser/command.ts";
 import { compare, type CompareFlags } from "./compare/compare.ts";
 import { PEERS, ROWS } from "./compare/rows.ts";
 import { compareCoordination, ROW_NAMES, type RowName } from "./coordination/compare.ts";
+import { addDocumentsCommand } from "./documents.ts";
 import { addEmbeddedCommand } from "./embedded/command.ts";
 import { addExpressCommand } from "./express/command.ts";
 import { measureFailover } from "./failover.ts";
@@ -195,6 +196,7 @@ program
   });
 
 addEmbeddedCommand(program, wholeNumber);
+addDocumentsCommand(program, wholeNumber);
 addJobsCommand(program, wholeNumber);
 addExpressCommand(program, wholeNumber);
 addFleetCommand(program, wholeNumber);

@@ -42,6 +42,11 @@ async function expectAllData({ store, blobs, documents }: AspenClient): Promise<
   expect(textOf(await buffer(await blobs.get(tag?.hash ?? "")))).toBe("a tagged blob");
   const notes = documents.open("notes");
   expect(textOf((await notes.get("title"))?.value)).toBe("Trees");
+  // A removal changes the list of documents, which moves the old document to a row.
+  await documents.ensure("other");
+  await documents.remove("other");
+  expect(await documents.list()).toMatchObject([{ name: "notes", isOwned: true }]);
+  expect(textOf((await notes.get("title"))?.value)).toBe("Trees");
   await notes.put("title", "Forests");
   expect((await store.write({ kind: "set", key: "new", value: new Uint8Array() })).revision).toBeGreaterThan(REVISION);
 }

@@ -56,7 +56,7 @@ export async function probeEndpoint(
       const checked = await client.checkState({ deadlineMs, withDetails: true }).catch(ignoreRefusal);
       const check = checked?.nodeId === metrics.nodeId ? checked : undefined;
       const { damage, details } = check ?? {};
-      const documents = (await client.documents.list({ deadlineMs }).catch(ignoreRefusal)) ?? [];
+      const documents = (await client.documents.list({ deadlineMs, isWatched: true }).catch(ignoreRefusal)) ?? [];
       const stuckDocuments = metrics.role === "leader" ? stuckAmong(documents) : [];
       const heldBackDocuments = documents.flatMap(({ name, heldBack }) =>
         heldBack ? [{ name, reasons: heldBack }] : [],

@@ -1,5 +1,6 @@
 /** Documents with their values, and how far keys are exported to them or imported from them. */
-import type { DocumentStatus, DocumentValue, KeyTransfer } from "@aspenjs/api";
+import type { CallOptions, DocumentStatus, DocumentValue, KeyTransfer } from "@aspenjs/api";
+import type { AspenClient } from "@aspenjs/client";
 import { formatDuration, printable, printableValue } from "@aspenjs/operator/internal";
 import {
   createDocumentDialog,
@@ -29,6 +30,7 @@ const COLUMNS: readonly TableColumn[] = [
   { heading: "PEERS", align: "right" },
   { heading: "KEYS", widthMin: 4, dropOrder: 1 },
 ];
+const READ_DOCUMENTS = 1_000;
 const LIST_SHARE = 0.5;
 
 export const documentsScreen: Screen<DocumentsState> = {
@@ -80,11 +82,26 @@ function listRowsOf({ rows }: ScreenContext): number {
   return Math.max(1, rows - 1);
 }
 
+/** Reads only the documents near the selected one again. The list grows as the selection moves down. */
+async function readAround(
+  { documents }: Pick<AspenClient, "documents">,
+  state: DocumentsState,
+  target: string | undefined,
+  options: CallOptions,
+): Promise<readonly DocumentStatus[]> {
+  const above = (state.documents ?? []).slice(0, Math.max(0, state.position.selected - READ_DOCUMENTS / 2));
+  const near = await documents.list({ ...options, after: above.at(-1)?.name ?? "", limit: READ_DOCUMENTS });
+  const all = [...above, ...near];
+  if (target === undefined || near.length < READ_DOCUMENTS || all.some(({ name }) => name === target)) return all;
+  const far = await documents.list({ ...options, prefix: target, limit: 1 });
+  return [...all, ...far.filter(({ name }) => name === target)];
+}
+
 function readEffect(state: DocumentsState, target = selectedOf(state)?.name): Effect<DocumentsState> {
   return callEffect(
     "documents",
     async ({ cluster, options }) => {
-      const documents = await cluster.client.documents.list(options);
+      const documents = await readAround(cluster.client, state, target, options);
       const name = (documents.find((document) => document.name === target) ?? documents[0])?.name;
       if (name === undefined) return { documents, name: "", first: [] };
       const request = { limit: limits.documentValuesShown };

@@ -57,6 +57,11 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
   readonly hasExpiryIndex?: boolean | undefined;
   get(key: string): KeyValueEntry | undefined;
   scan(query: ScanQuery): ScanPage;
+  /**
+   * The first system entries from the key `lower` up to, but not including, `upper`. Unless all members have this method, a
+   * cluster has at most 1,000 documents.
+   */
+  scanSystem?(bounds: { readonly lower: string; readonly upper: string }, limit: number): ScanPage;
   lease(leaseId: LeaseId): StoredLease | undefined;
   /** Leases with ids above `after`, in the order of their ids. */
   leases(after: LeaseId, limit: number): readonly StoredLease[];

@@ -17,9 +17,11 @@ export const WRITE_LEVELS = {
   expiryIndex: 2,
   /** A write may name earlier writes of its session that it must follow. */
   writeOrder: 3,
+  /** Documents and their tickets have a system entry each. */
+  documentRows: 4,
 } as const;
 
-export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.writeOrder;
+export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.documentRows;
 
 /** Its value is the level, as one byte. Without this key the level is 0. */
 export const WRITE_LEVEL_KEY = `${SYSTEM_KEY_PREFIX}write-level`;

@@ -151,7 +151,9 @@ const NO_SETTINGS = {
 
 const DOCUMENTS: Signatures<Omit<DocumentClient, "open">> = {
   ensure: signature('documents.ensure("name")', { name, options: callOptions({}, NO_EXPIRY, NO_SETTINGS) }),
-  list: onlyOptions("documents.list"),
+  list: signature('documents.list({ prefix: "a", limit: 100 })', {
+    options: callOptions({ prefix: text, after: text, limit: amount, isWatched: flag }),
+  }),
   create: signature('documents.create("name", { exportedPrefixes: ["a/"] })', {
     name,
     options: callOptions({ ...SETTINGS, ticket: text }, NO_EXPIRY),

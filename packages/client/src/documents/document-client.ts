@@ -16,6 +16,16 @@ export interface CreateClusterDocumentOptions extends CallOptions, DocumentSetti
   readonly ticket?: string;
 }
 
+/** Which documents to list. Default: all. */
+export interface ListDocumentsOptions extends CallOptions {
+  readonly prefix?: string;
+  /** The last name of the list before. */
+  readonly after?: string;
+  readonly limit?: number;
+  /** Leaves out documents that neither transfer keys, nor were joined, nor hold entries back. @internal */
+  readonly isWatched?: boolean;
+}
+
 /** Asks for one page of the values of a document, in key order. */
 export interface DocumentListRequest {
   readonly prefix?: string;
@@ -74,7 +84,8 @@ export interface DocumentClient {
   open(name: string): ClusterDocument;
   /** As `open`, after it has created the document if there was none. Callers that race all get the same document. */
   ensure(name: string, options?: CallOptions): Promise<ClusterDocument>;
-  list(options?: CallOptions): Promise<readonly DocumentStatus[]>;
+  /** In the order of their names. The deadline is for each page of up to 1,000. */
+  list(options?: ListDocumentsOptions): Promise<readonly DocumentStatus[]>;
   /**
    * A new ticket for the document that has this name replaces the old ticket. Its entries stay, and so do the settings that
    * the options do not name.

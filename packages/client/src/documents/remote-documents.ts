@@ -22,6 +22,7 @@ import type {
   DocumentClient,
   DocumentList,
   DocumentListRequest,
+  ListDocumentsOptions,
   ShareOptions,
 } from "./document-client.ts";
 import { DocumentWrites } from "./document-writes.ts";
@@ -53,8 +54,34 @@ export class RemoteDocuments implements DocumentClient {
     return document;
   }
 
-  async list(options?: CallOptions): Promise<readonly DocumentStatus[]> {
-    const documents = await this.#driver.call({ kind: "listDocuments" }, options);
+  async list({
+    prefix = "",
+    after = "",
+    limit = Infinity,
+    isWatched = false,
+    ...options
+  }: ListDocumentsOptions = {}): Promise<readonly DocumentStatus[]> {
+    assertPrefixes([prefix, after]);
+    if (limit < 1 || Math.floor(limit) !== limit) {
+      throw new AspenError("invalid_request", "limit is a positive integer");
+    }
+    let documents: DocumentStatus[] = [];
+    try {
+      for (let hasMore = true; hasMore && documents.length < limit;) {
+        const range = {
+          prefix,
+          after: documents.at(-1)?.name ?? after,
+          limit: Math.min(limit - documents.length, protocolLimits.documentsMax),
+        };
+        const page = await this.#driver.call({ kind: "pageDocuments", ...range, isWatched }, options);
+        documents.push(...page.documents);
+        hasMore = page.isTruncated;
+      }
+    } catch (error) {
+      if (!isUnknownRequest(error)) throw error;
+      const all = await this.#driver.call({ kind: "listDocuments" }, options);
+      documents = all.filter(({ name }) => name.startsWith(prefix) && name > after).slice(0, limit);
+    }
     if (documents.length === 0) return documents;
     const heldBack = await heldBackByName(this.#driver, options);
     return documents.map((document) => ({ ...document, ...heldBack.get(document.name) }));

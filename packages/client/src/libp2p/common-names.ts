@@ -185,6 +185,7 @@ export type {
   DocumentClient,
   DocumentList,
   DocumentListRequest,
+  ListDocumentsOptions,
   ShareOptions,
 } from "../documents/document-client.ts";
 export type { ConnectOptions } from "./connect-arguments.ts";

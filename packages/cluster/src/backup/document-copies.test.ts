@@ -30,10 +30,13 @@ test("KK4: the copy of a document waits only for content that the backup lacks",
 
   const copies = await DocumentCopies.make(
     {
-      gather: async () => [{ row, document }],
+      gather: async () => {},
+      catalog: { refresh: () => {}, removedIds: [] },
+      keeper: { hold: () => undefined, copyClosed: async () => undefined },
+      copies: { use: (_row, work) => work(document) },
       createTemporaryDirectory: () => mkdtemp(join(tmpdir(), "aspen-copies-")),
     },
-    { entriesAfter: async () => ({ part, lastKey: DOCUMENT_CATALOG_KEY }) },
+    { entriesAfter: async (key) => (key < DOCUMENT_CATALOG_KEY ? { part, lastKey: DOCUMENT_CATALOG_KEY } : undefined) },
     { isHere: (hash) => here.has(hash), fetch: async ({ hash }) => void (hash === FETCHED && here.add(hash)) },
   );
   await copies?.remove();

@@ -1,19 +1,17 @@
 import { createReadStream } from "node:fs";
-import { rm, stat } from "node:fs/promises";
+import { readdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import type { BackupDocument } from "@aspenjs/protocol";
-import {
-  decodeBackupEntries,
-  decodeDocumentCatalog,
-  DOCUMENT_CATALOG_KEY,
-  type CatalogedDocument,
-} from "@aspenjs/protocol/internal";
+import { documentsIn } from "@aspenjs/protocol/internal";
 import type { TemporaryFiles } from "../documents/document-files.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 
-export type CopiedDocuments = Pick<NodeDocuments, "gather" | "createTemporaryDirectory" | "temporary">;
+export type CopiedDocuments = Pick<
+  NodeDocuments,
+  "gather" | "catalog" | "copies" | "keeper" | "createTemporaryDirectory" | "temporary"
+>;
 
 interface MissingKey {
   readonly document: string;
@@ -31,8 +29,16 @@ export interface DocumentContent {
 const READ_BYTES = 1_048_576;
 const FILE_SYSTEM: TemporaryFiles = {
   sizeOf: async (path) => (await stat(path)).size,
-  read: (path) => createReadStream(path, { highWaterMark: READ_BYTES }),
-  remove: (directory) => rm(directory, { recursive: true }),
+  async *read(path) {
+    // Most files are small, and a stream allocates its whole buffer for each read.
+    if ((await stat(path)).size <= READ_BYTES) yield await readFile(path);
+    else yield* createReadStream(path, { highWaterMark: READ_BYTES });
+  },
+  async remove(directory) {
+    // A recursive `rm` would begin with all files at once, and the syncs of the log would wait behind them.
+    for (const name of await readdir(directory)) await rm(join(directory, name));
+    await rm(directory, { recursive: true });
+  },
 };
 
 /** Copies of the documents that a snapshot lists, as files for temporary use. */
@@ -71,8 +77,11 @@ export class DocumentCopies {
     snapshot: SnapshotReader,
     content: DocumentContent,
   ): Promise<DocumentCopies | undefined> {
-    const open = (await source?.gather()) ?? [];
-    const listed = await documentsIn(snapshot);
+    using _hold = source?.keeper.hold();
+    source?.catalog.refresh();
+    const removedIds = new Set(source?.catalog.removedIds);
+    await source?.gather();
+    const { documents: listed } = await documentsIn(snapshot);
     if (listed.length === 0) return undefined;
     if (source === undefined) throw new AspenError("unsupported", "this node has no documents; ask another one");
     const files = source.temporary ?? FILE_SYSTEM;
@@ -80,18 +89,22 @@ export class DocumentCopies {
     try {
       const documents: BackupDocument[] = [];
       const values = new NamedValues((hash) => content.isHere(hash));
-      for (const { name, documentId } of listed) {
-        const document = open.find(({ row }) => row.documentId === documentId)?.document;
-        if (document === undefined) {
+      for (const row of listed) {
+        const { name, documentId } = row;
+        if (removedIds.has(documentId)) {
           throw new AspenError("unavailable", `the document "${name}" has just been removed; make the backup again`);
         }
         const path = pathOf(directory, documentId);
-        await fetchAwaited(document, content);
-        // Values may be replaced while the file is written.
-        values.add(name, document);
-        await document.copyTo(path);
-        values.add(name, document);
-        documents.push({ documentId, byteLength: await files.sizeOf(path) });
+        const copyOpen = async (document: SharedDocument): Promise<void> => {
+          await fetchAwaited(document, content);
+          // Values may be replaced while the file is written.
+          values.add(name, document);
+          await document.copyTo(path);
+          values.add(name, document);
+        };
+        const outcome = await source.keeper.copyClosed(documentId, path);
+        if (outcome === undefined) await source.copies.use(row, copyOpen, { isBrief: true });
+        documents.push({ documentId, byteLength: outcome === "empty" ? 0 : await files.sizeOf(path) });
       }
       return new DocumentCopies(files, directory, documents, values);
     } catch (error) {
@@ -100,8 +113,8 @@ export class DocumentCopies {
     }
   }
 
-  read({ documentId }: BackupDocument): ReturnType<TemporaryFiles["read"]> {
-    return this.#files.read(pathOf(this.#directory, documentId));
+  read({ documentId, byteLength }: BackupDocument): ReturnType<TemporaryFiles["read"]> {
+    return byteLength === 0 ? [] : this.#files.read(pathOf(this.#directory, documentId));
   }
 
   remove(): Promise<void> {
@@ -147,13 +160,6 @@ class NamedValues {
       }
     }
   }
-}
-
-async function documentsIn(snapshot: SnapshotReader): Promise<readonly CatalogedDocument[]> {
-  // The list is the first entry after its own key without the last letter.
-  const page = await snapshot.entriesAfter(DOCUMENT_CATALOG_KEY.slice(0, -1));
-  const [entry] = page === undefined ? [] : decodeBackupEntries(page.part);
-  return entry?.key === DOCUMENT_CATALOG_KEY ? decodeDocumentCatalog(entry.value).documents : [];
 }
 
 function pathOf(directory: string, documentId: string): string {

@@ -7,7 +7,7 @@ import type { DiskUsage } from "../space/space-budget.ts";
 /** Parts of the directory may be on disks of their own: the fullest counts. */
 export async function measureDataDirectory(directory: string): Promise<DiskUsage> {
   const { log, state, blobs, documents } = dataPaths(directory);
-  const [snapshots, documentFiles] = await Promise.all([fileSizes(join(state, "snapshots")), fileSizes(documents)]);
+  const snapshots = await fileSizes(join(state, "snapshots"));
   const parts = await Promise.all([log, state, blobs, documents].map((part) => ifPresent(diskSpace(part))));
   let fullest = await diskSpace(directory);
   for (const part of parts) if (part && part.availableBytes < fullest.availableBytes) fullest = part;
@@ -17,7 +17,8 @@ export async function measureDataDirectory(directory: string): Promise<DiskUsage
     walBytes: (await fileLength(join(state, "state.sqlite-wal"))) ?? 0,
     snapshotBytes: totalOf(snapshots, () => true),
     incomingBytes: totalOf(snapshots, (name) => name.startsWith("incoming")),
-    documentBytes: totalOf(documentFiles, (name) => name.endsWith(".sqlite") || name.endsWith(".sqlite-wal")),
+    // The index of documents has their sizes.
+    documentBytes: 0,
   };
 }
 

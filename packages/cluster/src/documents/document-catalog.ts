@@ -5,27 +5,36 @@
  * KI1  A document has one name in the cluster, and a name one document.
  * KI2  Members delete a copy only when the catalog says that the document was removed, not when it lacks the document: a
  *      node that has lost its state knows no document for a while.
+ * KI3  A document is either in the list or in a row. Linked documents are in the list, and so are all others while a member
+ *      may have a release that reads only the list. The list exists from the first document on, even if it is empty.
  */
 import { isDeepStrictEqual } from "node:util";
 import {
   AspenError,
+  compareKeys,
   limits as apiLimits,
   type DocumentImport,
   type DocumentSettings,
   type DocumentSettingsChange,
 } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/api/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
+import { hasOwnerKey } from "@aspenjs/docs-crdt/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
   decodeDocumentCatalog,
   DOCUMENT_CATALOG_KEY,
+  DOCUMENT_ID_PREFIX,
+  DOCUMENT_ROW_PREFIX,
+  documentEntries,
   encodeDocumentCatalog,
   type CatalogedDocument,
   type DocumentCatalog as Catalog,
 } from "@aspenjs/protocol/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
-import { SystemValue } from "../replication/system-value.ts";
+import { systemEntries, writeSystemEntries } from "../replication/system-entries.ts";
+import { firstOf } from "./first-of.ts";
 import { isTransferred } from "./transfer-scope.ts";
 
 type AddedDocument = Omit<CatalogedDocument, keyof DocumentSettings>;
@@ -34,39 +43,80 @@ const EMPTY: Catalog = { documents: [], removedIds: [] };
 const NO_SETTINGS: DocumentSettings = { exportedPrefixes: [], imported: undefined };
 const IMPORT_DEFAULTS: DocumentImport = { priority: 100, isEnabled: true, prefixes: [], excludedPrefixes: [] };
 
+/** Documents of earlier releases that each change of the list moves to rows. */
+const MOVED_MAX = 100;
+const TRIES_MAX = 16;
+
 export class DocumentCatalog {
   readonly #state: ConsensusGateway;
-  readonly #value: SystemValue<Catalog>;
+  #list = EMPTY;
+  #listRevision = 0;
   #byName: ReadonlyMap<string, CatalogedDocument> = new Map();
+  #byId: ReadonlyMap<string, CatalogedDocument> = new Map();
+  #linked: readonly CatalogedDocument[] = [];
+  #changing: Promise<unknown> = Promise.resolve();
 
   constructor(state: ConsensusGateway) {
     this.#state = state;
-    this.#value = new SystemValue(state, {
-      key: DOCUMENT_CATALOG_KEY,
-      decode: decodeOrRefuse,
-      encode: encodeWithinLimit,
-      onChange: () => {
-        this.#byName = new Map(this.documents.map((document) => [document.name, document]));
-      },
-    });
   }
 
-  get documents(): readonly CatalogedDocument[] {
-    return (this.#value.value ?? EMPTY).documents;
+  /** The documents that members keep open, in the order of their names. */
+  get linked(): readonly CatalogedDocument[] {
+    return this.#linked;
   }
 
+  /** The latest removals. It is another object after each change. */
   get removedIds(): readonly string[] {
-    return (this.#value.value ?? EMPTY).removedIds;
+    return this.#list.removedIds;
   }
 
-  /** As of the last `refresh`. */
+  /** Whether the cluster has ever had a document, as of the last `refresh`. */
+  get isUsed(): boolean {
+    return this.#listRevision > 0;
+  }
+
   find(name: string): CatalogedDocument | undefined {
+    const entry = this.#state.machine.get(DOCUMENT_ROW_PREFIX + name);
+    if (entry !== undefined) return decodeOrRefuse(entry.value).documents[0];
+    this.refresh();
     return this.#byName.get(name);
+  }
+
+  findById(documentId: string): CatalogedDocument | undefined {
+    const entry = this.#state.machine.get(DOCUMENT_ID_PREFIX + documentId);
+    const named = entry && this.find(Buffer.from(entry.value).toString());
+    if (named !== undefined) return named;
+    this.refresh();
+    return this.#byId.get(documentId);
+  }
+
+  /** (KI2) */
+  isRemoved(documentId: string): boolean {
+    const entry = this.#state.machine.get(DOCUMENT_ID_PREFIX + documentId);
+    if (entry !== undefined) return entry.value.byteLength === 0;
+    this.refresh();
+    return this.removedIds.includes(documentId);
+  }
+
+  /** The first documents behind the name `after`, in the order of their names. */
+  page(prefix = "", after = "", limit = Infinity): CatalogedDocument[] {
+    this.refresh();
+    const listed = this.#list.documents.filter(({ name }) => name.startsWith(prefix) && compareKeys(name, after) > 0);
+    const entries = systemEntries(this.#state.machine, DOCUMENT_ROW_PREFIX + prefix, DOCUMENT_ROW_PREFIX + after);
+    const rows = firstOf(limit, entries).flatMap(({ value }) => decodeOrRefuse(value).documents);
+    return [...listed, ...rows].sort((left, right) => compareKeys(left.name, right.name)).slice(0, limit);
   }
 
   /** Reads what this node has applied. @throws AspenError if the state cannot be read */
   refresh(): void {
-    this.#value.refresh();
+    const entry = this.#state.machine.get(DOCUMENT_CATALOG_KEY);
+    if ((entry?.modRevision ?? 0) === this.#listRevision) return;
+    this.#list = entry === undefined ? EMPTY : decodeOrRefuse(entry.value);
+    this.#listRevision = entry?.modRevision ?? 0;
+    const { documents } = this.#list;
+    this.#byName = new Map(documents.map((document) => [document.name, document]));
+    this.#byId = new Map(documents.map((document) => [document.documentId, document]));
+    this.#linked = documents.filter(isLinked);
   }
 
   /** Reads what the cluster has applied. @throws AspenError as `RaftNode.readIndex` */
@@ -84,21 +134,19 @@ export class DocumentCatalog {
     added: AddedDocument,
     change: DocumentSettingsChange,
     admit: (replaced: CatalogedDocument | undefined) => Promise<void>,
-  ): Promise<void> {
+  ): Promise<CatalogedDocument> {
     await this.freshen();
     const admitted = this.#replacedBy(added, change);
     const document = { ...added, ...changedSettings(admitted ?? NO_SETTINGS, change) };
     await admit(admitted);
-    await this.#update(({ documents, removedIds }) => {
-      const replaced = this.#replacedBy(added, change);
-      if (!isDeepStrictEqual(replaced, admitted)) {
-        throw new AspenError("conflict", `another client has just changed the document "${added.name}"; try again`);
-      }
-      return {
-        documents: [...documents.filter((each) => each !== replaced), document],
-        removedIds: removedIds.filter((documentId) => documentId !== document.documentId),
-      };
-    });
+    const next = (): CatalogedDocument => {
+      if (isDeepStrictEqual(this.#replacedBy(added, change), admitted)) return document;
+      throw new AspenError("conflict", `another client has just changed the document "${added.name}"; try again`);
+    };
+    // New rows do not change the list, so they need not take turns.
+    const isRow = usesRows(this.#state) && !isLinked(document);
+    if (!isRow || !(await this.#replace(added.name, next))) await this.#update(added.name, next);
+    return document;
   }
 
   /** (KI1) @throws AspenError `conflict` */
@@ -108,7 +156,7 @@ export class DocumentCatalog {
   ): CatalogedDocument | undefined {
     const named = this.find(name);
     if (named === undefined) {
-      const same = this.documents.find((document) => document.documentId === documentId);
+      const same = this.findById(documentId);
       if (same === undefined) return undefined;
       throw new AspenError("conflict", `the cluster has this document already, under the name "${same.name}"`);
     }
@@ -120,10 +168,9 @@ export class DocumentCatalog {
 
   /** @throws AspenError `not_found`; as `RaftNode.propose` */
   async change(name: string, change: DocumentSettingsChange): Promise<CatalogedDocument> {
-    await this.#update(({ documents, removedIds }) => {
+    await this.#update(name, () => {
       const document = this.#existing(name);
-      const changed = { ...document, ...changedSettings(document, change) };
-      return { documents: documents.map((each) => (each === document ? changed : each)), removedIds };
+      return { ...document, ...changedSettings(document, change) };
     });
     return this.#existing(name);
   }
@@ -131,13 +178,10 @@ export class DocumentCatalog {
   /** @param admit throws to refuse @throws AspenError `not_found`; as `RaftNode.propose` */
   async remove(name: string, admit: (removed: CatalogedDocument) => void): Promise<CatalogedDocument> {
     let removed: CatalogedDocument | undefined;
-    await this.#update(({ documents, removedIds }) => {
+    await this.#update(name, () => {
       removed = this.#existing(name);
       admit(removed);
-      return {
-        documents: documents.filter((document) => document !== removed),
-        removedIds: [...removedIds, removed.documentId].slice(-protocolLimits.removedDocumentsMax),
-      };
+      return undefined;
     });
     assert(removed !== undefined, "an update has looked at the catalog");
     return removed;
@@ -149,13 +193,54 @@ export class DocumentCatalog {
     throw documentMissing(name);
   }
 
-  async #update(next: (catalog: Catalog) => Catalog): Promise<void> {
+  /** Changes of the list take turns, since each would make the others fail. */
+  async #update(name: string, next: () => CatalogedDocument | undefined): Promise<void> {
     await this.#state.freshen("linearizable");
-    await this.#value.update(() => {
-      const { documents, removedIds } = next(this.#value.value ?? EMPTY);
-      return { documents: documents.toSorted((left, right) => (left.name < right.name ? -1 : 1)), removedIds };
+    const change = this.#changing.then(async () => {
+      for (let tries = 0; tries < TRIES_MAX; tries += 1) if (await this.#replace(name, next)) return;
+      throw new AspenError("unavailable", "others are changing the same document; try again");
     });
+    this.#changing = Promise.allSettled([change]);
+    await change;
   }
+
+  /** (KI1, KI3) Gives the name to the result of `next`, or to no document. @returns false if another change came first */
+  async #replace(name: string, next: () => CatalogedDocument | undefined): Promise<boolean> {
+    this.refresh();
+    const [before, after] = [this.find(name), next()];
+    const documentId = (after ?? before)?.documentId;
+    assert(documentId !== undefined, "a change concerns a document");
+    const [rowKey, idKey] = [DOCUMENT_ROW_PREFIX + name, DOCUMENT_ID_PREFIX + documentId];
+    const hasRows = usesRows(this.#state);
+    const values = new Map<string, Uint8Array | undefined>([
+      [rowKey, undefined],
+      [idKey, after === undefined && hasRows ? new Uint8Array(0) : undefined],
+    ]);
+    const listed = [after ?? [], this.#list.documents.filter((each) => each !== before)].flat();
+    const isNewRow = hasRows && before === undefined && after !== undefined && !isLinked(after);
+    const moved = isNewRow ? [after] : listed.filter((each) => hasRows && !isLinked(each)).slice(0, MOVED_MAX);
+    for (const { key, value } of moved.flatMap(documentEntries)) values.set(key, value);
+    if (!isNewRow || !this.isUsed) {
+      const documents = listed
+        .filter((each) => !moved.includes(each))
+        .sort((left, right) => (left.name < right.name ? -1 : 1));
+      const others = this.removedIds.filter((each) => each !== documentId);
+      const removedIds =
+        after === undefined ? [...others, documentId].slice(-protocolLimits.removedDocumentsMax) : others;
+      values.set(DOCUMENT_CATALOG_KEY, encodeWithinLimit({ documents, removedIds }, hasRows));
+    }
+    return writeSystemEntries(this.#state, values, [DOCUMENT_CATALOG_KEY, rowKey, idKey]);
+  }
+}
+
+/** Whether every member reads the rows of documents and tickets. */
+export function usesRows({ machine }: ConsensusGateway): boolean {
+  return writeLevelIn(machine) >= WRITE_LEVELS.documentRows;
+}
+
+/** Such a document has work without any request: it transfers keys, or dials the peers of its ticket. */
+function isLinked(document: CatalogedDocument): boolean {
+  return isTransferred(document) || !hasOwnerKey(document.keys);
 }
 
 export function documentMissing(name: string): AspenError {
@@ -179,11 +264,12 @@ function decodeOrRefuse(bytes: Uint8Array): Catalog {
   );
 }
 
-function encodeWithinLimit(catalog: Catalog): Uint8Array {
+function encodeWithinLimit(catalog: Catalog, hasRows: boolean): Uint8Array {
   const { documentsMax } = protocolLimits;
   const bytes = catalog.documents.length > documentsMax ? undefined : encodeDocumentCatalog(catalog);
   if (bytes !== undefined && bytes.byteLength <= apiLimits.valueBytesMax) return bytes;
-  throw new AspenError("resource_exhausted", `a cluster has at most ${documentsMax} documents. Remove one first`, {
-    details: { max: documentsMax },
-  });
+  const message = hasRows
+    ? `a cluster exports, imports or joins at most ${documentsMax} documents. Remove one first`
+    : `a cluster has at most ${documentsMax} documents until all members and their data directories are upgraded`;
+  throw new AspenError("resource_exhausted", message, { details: { max: documentsMax } });
 }

@@ -6,42 +6,51 @@
  *      member answers, but does not compare its documents.
  */
 import { AspenError, type Clock, type NodeRecord, type Transport } from "@aspenjs/api";
-import type { DocumentSync } from "@aspenjs/docs-crdt";
+import { sleep } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
+import { asAspenError } from "../background-faults.ts";
 import { limits } from "../limits.ts";
-import type { DocumentPeers } from "./document-peers.ts";
-import type { TransferredDocument as OpenDocument } from "./transfers/key-comparison.ts";
+import type { MemberDifferences } from "./copies/member-differences.ts";
+import type { MemberCopies } from "./member-copies.ts";
 
 export interface DocumentGatheringDeps {
   readonly transport: Pick<Transport, "connect" | "connectedPeers" | "localPeerId">;
   readonly directory: Pick<PeerDirectory, "members">;
   readonly clock: Clock;
-  readonly peers: DocumentPeers;
-  readonly sync: DocumentSync;
+  readonly differences: MemberDifferences;
+  readonly members: MemberCopies;
 }
 
 /** @throws AspenError `unavailable` */
-export async function gatherDocuments(deps: DocumentGatheringDeps, documents: readonly OpenDocument[]): Promise<void> {
+export async function gatherDocuments(deps: DocumentGatheringDeps): Promise<void> {
   const others = deps.directory.members.filter(({ peerId }) => peerId !== deps.transport.localPeerId);
-  await Promise.all(others.map((member) => gatherFrom(deps, member, documents)));
+  await Promise.all(others.map((member) => gatherFrom(deps, member)));
 }
 
 /** Failures of a moment are normal: a member may have just started, or be busy. */
 async function gatherFrom(
-  deps: DocumentGatheringDeps,
+  { transport, clock, differences, members }: DocumentGatheringDeps,
   member: NodeRecord,
-  documents: readonly OpenDocument[],
 ): Promise<void> {
-  const { transport, clock } = deps;
-  let failures: ReadonlyMap<OpenDocument, AspenError> = new Map();
-  let left = documents;
+  const { nodeId } = member;
   let endMs: number | undefined;
-  while (left.length > 0 && (await isReachable(transport, member))) {
-    if (endMs !== undefined && clock.nowMs() >= endMs) return refuse(member, failures);
-    failures = await compareAll(deps, member, left);
-    if (endMs === undefined || failures.size < left.length) endMs = clock.nowMs() + limits.documentPatienceMs;
-    left = [...failures.keys()];
-    if (left.length > 0) await new Promise<void>((resolve) => void clock.setTimer(limits.documentReviewMs, resolve));
+  let refusal: AspenError | undefined;
+  while (await isReachable(transport, member)) {
+    if (refusal !== undefined && endMs !== undefined && clock.nowMs() >= endMs) throw refusal;
+    const [failure] = await differences
+      .compare(member, (document) => members.exchange(document, member))
+      .then(
+        ({ failures }) => Array.from(failures, ([name, cause]) => ({ what: `the document "${name}"`, cause })),
+        (error: unknown) => [{ what: "documents", cause: asAspenError(error) }],
+      );
+    if (failure === undefined) return;
+    const { what, cause } = failure;
+    const problem = `node ${nodeId} may have changes of ${what} that this node lacks`;
+    refusal = new AspenError("unavailable", `${problem}: ${cause.message}. Try again, or stop node ${nodeId}`, {
+      cause,
+    });
+    endMs ??= clock.nowMs() + limits.documentPatienceMs;
+    await sleep(clock, limits.documentReviewMs);
   }
 }
 
@@ -51,34 +60,4 @@ async function isReachable(transport: DocumentGatheringDeps["transport"], member
   const dials = addresses.map((address) => transport.connect(address, { deadlineMs: limits.dialMs }));
   await Promise.any(dials).catch(() => undefined);
   return transport.connectedPeers.includes(peerId);
-}
-
-/** @returns the documents that are not equal, and why */
-async function compareAll(
-  { peers, sync }: DocumentGatheringDeps,
-  member: NodeRecord,
-  documents: readonly OpenDocument[],
-): Promise<ReadonlyMap<OpenDocument, AspenError>> {
-  const failures = new Map<OpenDocument, AspenError>();
-  for (const open of documents) {
-    try {
-      if (!(await peers.knowsDocuments(sync, member))) return new Map();
-      // A comparison that is under way may have begun before the last write of the member.
-      await sync.synchronize(open.document, member.peerId);
-      await sync.synchronize(open.document, member.peerId);
-    } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
-      failures.set(open, error);
-    }
-  }
-  return failures;
-}
-
-function refuse({ nodeId }: NodeRecord, failures: ReadonlyMap<OpenDocument, AspenError>): void {
-  for (const [{ row }, cause] of failures) {
-    // The member has no copy that it can use.
-    if (cause.code === "not_found") continue;
-    const problem = `node ${nodeId} may have changes of the document "${row.name}" that this node lacks`;
-    throw new AspenError("unavailable", `${problem}: ${cause.message}. Try again, or stop node ${nodeId}`, { cause });
-  }
 }

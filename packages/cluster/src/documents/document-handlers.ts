@@ -8,10 +8,9 @@ import {
   type DocumentValue,
   type KeyOrigin,
 } from "@aspenjs/api";
-import { documentScopeKey } from "@aspenjs/api/internal";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import { visibleChanges, visibleValue } from "@aspenjs/docs-crdt/internal";
-import { protocolLimits, type AnswerOfKind } from "@aspenjs/protocol";
+import { protocolLimits } from "@aspenjs/protocol";
 import {
   keyOriginKey,
   type DocumentNews,
@@ -21,20 +20,15 @@ import {
   type ScanDocumentRequest,
 } from "@aspenjs/protocol/internal";
 import type { Handlers, RequestContext } from "../clients/request-handlers.ts";
-import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
-import type { SpaceGuard } from "../space/space-guard.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
 import { addDocument, changeDocument, shareDocument, type DocumentAccessDeps } from "./document-access.ts";
-import { heldBackOf } from "./held-back.ts";
+import { listHeldBack, pageDocuments, statusOf } from "./document-listing.ts";
 import { isContentAwaited } from "./proven-content.ts";
 import { assertInTransferScope, assertMayTransfer, isTransferred } from "./transfer-scope.ts";
 import { documentOfOrigin } from "./transfers/document-of-origin.ts";
 import type { TransferredDocument as OpenDocument } from "./transfers/key-comparison.ts";
 
-export interface DocumentHandlerDeps extends DocumentAccessDeps {
-  readonly state: ConsensusGateway;
-  readonly space?: SpaceGuard;
-}
+type NamedRequest = DocumentRequest & { readonly name: string };
 
 /** More than fits is left for the next page. */
 const PAGE_BYTES_MAX = 1_048_576;
@@ -43,43 +37,36 @@ const NEW_DOCUMENT_BYTES = 32_768;
 const NEWS_BOUNDS = { countMax: protocolLimits.documentChangesMax, byteLengthMax: PAGE_BYTES_MAX };
 
 /** @param available without it the node refuses these requests */
-export function documentHandlers(available: DocumentHandlerDeps | undefined): Handlers<"documents"> {
-  const deps = (): DocumentHandlerDeps => {
+export function documentHandlers(available: DocumentAccessDeps | undefined): Handlers<"documents"> {
+  const deps = (): DocumentAccessDeps => {
     if (available === undefined) throw new AspenError("unsupported", "this node has no documents");
     return available;
   };
-  const find = async (request: DocumentRequest & { readonly name: string }, { ticket }: RequestContext) => {
-    const open = await deps().documents.find(request.name);
-    assertInTransferScope(ticket, request, open.row);
-    return open;
+  const find = async (request: NamedRequest, { ticket }: RequestContext) => {
+    const row = await deps().documents.find(request.name);
+    assertInTransferScope(ticket, request, row);
+    return row;
   };
+  const onCopy =
+    <Request extends NamedRequest, Answer>(
+      work: (open: OpenDocument, request: Request, context: RequestContext) => Answer | Promise<Answer>,
+    ) =>
+    async (request: Request, context: RequestContext): Promise<Answer> => {
+      const row = await find(request, context);
+      return deps().documents.use(row, (document) => work({ row, document }, request, context));
+    };
   return {
-    async listDocuments(_request, { ticket }) {
-      const { documents } = deps();
-      documents.catalog.refresh();
-      await documents.assertListable((name) => isVisible(name, ticket));
-      return documents.open.filter(({ row }) => isVisible(row.name, ticket)).map((open) => statusOf(deps(), open));
-    },
-    listHeldBack: (_request, { ticket }) => listHeldBack(deps(), ticket),
-    async createDocument(request, context) {
+    listDocuments: (_request, { ticket }) => listAll(deps(), ticket),
+    pageDocuments: (request, { ticket }) => pageDocuments(deps().documents, request, ticket, deps().clock),
+    listHeldBack: (_request, { ticket }) => listHeldBack(deps().documents, ticket),
+    async createDocument(request, { ticket }) {
       await deps().space?.content.admitDocumentWrite(NEW_DOCUMENT_BYTES, false);
-      await addDocument(deps(), request, context.ticket);
-      return statusOf(deps(), await find(request, context));
+      return statusOf(deps().documents, await addDocument(deps(), request, ticket));
     },
-    async ensureDocument({ name }, { ticket }) {
-      const { catalog } = deps().documents;
-      await catalog.freshen();
-      if (catalog.find(name) !== undefined) return;
-      await deps().space?.content.admitDocumentWrite(NEW_DOCUMENT_BYTES, false);
-      try {
-        await addDocument(deps(), { kind: "createDocument", name, ticket: undefined, settings: {} }, ticket);
-      } catch (error) {
-        if (!AspenError.isCode(error, "conflict")) throw error;
-      }
-    },
+    ensureDocument: ({ name }, { ticket }) => ensure(deps(), name, ticket),
     async changeDocument(request, context) {
       await changeDocument(deps(), request, context.ticket);
-      return statusOf(deps(), await find(request, context));
+      return statusOf(deps().documents, await find(request, context));
     },
     async removeDocument({ name }, { ticket }) {
       const { documents } = deps();
@@ -89,37 +76,52 @@ export function documentHandlers(available: DocumentHandlerDeps | undefined): Ha
       await documents.review();
       await documents.tickets.forget(removed.documentId);
     },
-    async shareDocument(request, context) {
-      const { document } = await find(request, context);
-      return shareDocument(deps(), document, request, context.ticket);
-    },
-    async revokeDocumentTicket(request, context) {
-      const { document } = await find(request, context);
-      await document.revokeTicket(request.ticket);
+    shareDocument: async (request, context) =>
+      shareDocument(deps(), await find(request, context), request, context.ticket),
+    revokeDocumentTicket: onCopy(async ({ document }, { ticket }): Promise<undefined> => {
+      await document.revokeTicket(ticket);
       await deps().documents.spread(document);
-    },
-    readDocument: async (request, context) => readValue((await find(request, context)).document, request.key),
-    scanDocument: async (request, context) => scan((await find(request, context)).document, request),
-    async writeDocument(request, context) {
-      const { document } = await find(request, context);
-      await document.write(request.changes);
-      const keys = request.changes.flatMap(({ kind, key }) => (kind === "put" ? key : []));
+    }),
+    readDocument: onCopy(({ document }, { key }) => readValue(document, key)),
+    scanDocument: onCopy(({ document }, request) => scan(document, request)),
+    writeDocument: onCopy(async ({ document }, { changes }): Promise<undefined> => {
+      await document.write(changes);
+      const keys = changes.flatMap(({ kind, key }) => (kind === "put" ? key : []));
       await deps().documents.members.handOn(document, keys);
-    },
-    async followDocument(request, context) {
-      const { document } = await find(request, context);
+    }),
+    followDocument: onCopy(async ({ document }, request, context) => {
       const news = await follow(deps(), document, request, context.incoming.signal);
       // The document may have become an export while the request waited.
       if (context.ticket.keyPrefixes.length > 0) await find(request, context);
       return news;
-    },
-    synchronizeDocument: async (request, context) => synchronize(deps(), await find(request, context)),
+    }),
+    synchronizeDocument: onCopy((open) => synchronize(deps(), open)),
     keyOrigin: ({ key }) => originOf(deps(), key),
   };
 }
 
+/** For clients of earlier releases, which cannot ask for a second page. */
+async function listAll({ documents }: DocumentAccessDeps, ticket: ShownTicket): Promise<readonly DocumentStatus[]> {
+  const limit = protocolLimits.documentsMax;
+  const page = await pageDocuments(documents, { prefix: "", after: "", limit, isWatched: false }, ticket);
+  if (!page.isTruncated) return page.documents;
+  throw new AspenError("unsupported", `the cluster has more than ${limit} documents; upgrade this client to list them`);
+}
+
+async function ensure(deps: DocumentAccessDeps, name: string, ticket: ShownTicket): Promise<undefined> {
+  const { catalog } = deps.documents;
+  await catalog.freshen();
+  if (catalog.find(name) !== undefined) return;
+  await deps.space?.content.admitDocumentWrite(NEW_DOCUMENT_BYTES, false);
+  try {
+    await addDocument(deps, { kind: "createDocument", name, ticket: undefined, settings: {} }, ticket);
+  } catch (error) {
+    if (!AspenError.isCode(error, "conflict")) throw error;
+  }
+}
+
 async function follow(
-  { transport, clock }: DocumentHandlerDeps,
+  { transport, clock }: DocumentAccessDeps,
   document: SharedDocument,
   { after, waitMs }: FollowDocumentRequest,
   signal: AbortSignal,
@@ -141,13 +143,14 @@ async function follow(
 }
 
 async function synchronize(
-  { documents }: DocumentHandlerDeps,
+  { documents }: DocumentAccessDeps,
   { row, document }: OpenDocument,
 ): Promise<DocumentSynchronization> {
   const { sync, peers, transfers, tickets } = documents;
   const end = tickets.endOf(document);
   if (end !== undefined) throw new AspenError("forbidden", `"${row.name}" is no longer synchronized: ${end}`);
   if (transfers.statusOf(row) !== undefined) transfers.compareAll();
+  sync.compareTracked(document);
   const asked = sync.statusOf(document).filter(({ peerId }) => peers.mayAsk(peerId, row.documentId));
   const outcomes = await Promise.allSettled(asked.map(({ peerId }) => sync.synchronize(document, peerId)));
   const reports = outcomes.filter((outcome) => outcome.status === "fulfilled");
@@ -155,47 +158,13 @@ async function synchronize(
   return { equalPeers, failedPeers: outcomes.length - reports.length };
 }
 
-function listHeldBack({ documents }: DocumentHandlerDeps, ticket: ShownTicket): AnswerOfKind<"listHeldBack"> {
-  const { open, sync } = documents;
-  return open
-    .filter(({ row }) => isVisible(row.name, ticket))
-    .map(({ row, document }) => ({
-      name: row.name,
-      reasons: heldBackOf(sync, document, ticket.keyPrefixes.length === 0),
-    }))
-    .filter(({ reasons }) => reasons.length > 0);
-}
-
-function statusOf({ documents }: DocumentHandlerDeps, { row, document }: OpenDocument): DocumentStatus {
-  const { peers, transfers } = documents;
-  const { name, documentId, exportedPrefixes, imported } = row;
-  return {
-    name,
-    documentId,
-    isOwned: document.isOwner,
-    entryCount: document.entryCount,
-    fingerprint: document.fingerprint,
-    peerCount: peers.outsidersOf(documentId).length,
-    exportedPrefixes,
-    imported,
-    transfer: transfers.statusOf(row),
-  };
-}
-
-async function originOf({ documents, state }: DocumentHandlerDeps, key: string): Promise<KeyOrigin | undefined> {
+async function originOf({ documents, state }: DocumentAccessDeps, key: string): Promise<KeyOrigin | undefined> {
   const machine = await state.freshen("linearizable");
   const [entry, origin] = [machine.get(key), machine.get(keyOriginKey(key))];
   if (entry === undefined || origin === undefined) return undefined;
-  documents.catalog.refresh();
   const documentId = documentOfOrigin(origin);
-  const document = documents.catalog.documents.find((row) => row.documentId === documentId)?.name;
+  const document = documents.catalog.findById(documentId)?.name;
   return { document, documentId, isCurrent: origin.modRevision === entry.modRevision };
-}
-
-/** Whether the ticket reaches any key of the document. */
-function isVisible(name: string, { keyPrefixes }: ShownTicket): boolean {
-  const scope = documentScopeKey(name);
-  return keyPrefixes.length === 0 || keyPrefixes.some((prefix) => prefix.startsWith(scope) || scope.startsWith(prefix));
 }
 
 async function readValue(document: SharedDocument, key: string): Promise<DocumentValue | undefined> {

@@ -78,13 +78,21 @@ export class DocumentPeers {
     return this.#readers.get(peerId)?.has(documentId) === true && this.#deps.endOf(documentId) === undefined;
   }
 
-  noteReader(peerId: PeerId, documentId: string, reader?: Reader): void {
+  /** @returns whether the peer is outside of the cluster, and new to this document */
+  noteReader(peerId: PeerId, documentId: string, reader?: Reader): boolean {
     const { directory, transport } = this.#deps;
     // The connection may have ended while the last answer was handled.
-    if (directory.isMember(peerId) || !transport.connectedPeers.includes(peerId)) return;
+    if (directory.isMember(peerId) || !transport.connectedPeers.includes(peerId)) return false;
     const shared = this.#readers.get(peerId) ?? new Map<string, Reader | undefined>();
+    const isNew = !shared.has(documentId);
     this.#readers.set(peerId, shared.set(documentId, reader));
     this.#deps.onReader(peerId);
+    return isNew;
+  }
+
+  /** The ids of the documents that connected peers outside of the cluster share. */
+  get sharedIds(): readonly string[] {
+    return [...this.#readers.values()].flatMap((shared) => [...shared.keys()]);
   }
 
   /** Connected peers outside of the cluster that share the document. */
@@ -122,9 +130,13 @@ export class DocumentPeers {
     this.#askMembers(sync);
     const documentIds = new Set(documents.map(([{ documentId }]) => documentId));
     for (const documentId of this.#dialling.keys()) if (!documentIds.has(documentId)) this.#dialling.delete(documentId);
+    const sharing = [...this.#readers].flatMap(([peerId, shared]) =>
+      Array.from(shared.keys(), (id) => ({ id, peerId, shared })),
+    );
+    const byDocument = Map.groupBy(sharing, ({ id }) => id);
     for (const [row, document] of documents) {
       const isEnded = this.#deps.endOf(row.documentId) !== undefined;
-      this.#dropEnded(sync, row, document, isEnded);
+      this.#dropEnded(sync, [row, document], isEnded, byDocument.get(row.documentId) ?? []);
       if (isEnded || row.peers.length === 0 || this.outsidersOf(row.documentId).length > 0) continue;
       const dialling = this.#dialling.get(row.documentId) ?? {
         failureCount: 0,
@@ -138,10 +150,14 @@ export class DocumentPeers {
   }
 
   /** A peer counts as sharing a document only while its ticket and that of the cluster are good. Without one it is disconnected. */
-  #dropEnded(sync: DocumentSync, row: CatalogedDocument, document: SharedDocument, isEnded: boolean): void {
+  #dropEnded(
+    sync: DocumentSync,
+    [row, document]: readonly [CatalogedDocument, SharedDocument],
+    isEnded: boolean,
+    sharing: readonly { readonly peerId: PeerId; readonly shared: Map<string, Reader | undefined> }[],
+  ): void {
     const { clock, directory, transport } = this.#deps;
-    for (const [peerId, shared] of this.#readers) {
-      if (!shared.has(row.documentId)) continue;
+    for (const { peerId, shared } of sharing) {
       const reader = shared.get(row.documentId);
       const isExpired = reader !== undefined && (endOfGrants(reader.grants) ?? Infinity) < clock.wallMs();
       const isRevoked = reader !== undefined && document.replica.set.isRevoked(reader.author);

@@ -23,6 +23,8 @@ const PAUSE_MS_MAX = 600_000;
 const PAUSE_FACTOR = 10;
 
 export class DocumentRepairs {
+  /** Why copies cannot be opened, by the id of the document. */
+  readonly problems = new Map<string, AspenError>();
   readonly #deps: DocumentRepairsDeps;
   /** By the id of the document. */
   readonly #running = new Map<string, Promise<void>>();
@@ -37,9 +39,42 @@ export class DocumentRepairs {
     return this.#running.has(documentId);
   }
 
-  /** Why the last repair failed. */
-  failureOf(documentId: string): AspenError | undefined {
-    return this.#failed.get(documentId)?.error;
+  /** @throws AspenError the damage that is being repaired */
+  assertNotRunning(documentId: string): void {
+    const problem = this.problems.get(documentId);
+    if (problem !== undefined && this.isRunning(documentId)) throw problem;
+  }
+
+  /** A copy is open between two repairs, and still damaged. @throws AspenError */
+  assertIntact(): void {
+    const [failed] = this.#failed.values();
+    if (failed !== undefined) throw failed.error;
+    const [problem] = this.problems.values();
+    // Whatever keeps a copy closed is a fault of this node's storage, and belongs in its health.
+    if (problem !== undefined) throw new AspenError("internal", problem.message, { cause: problem });
+  }
+
+  /** The copy must be closed. @returns the error for those who want to use it */
+  noteProblem(row: CatalogedDocument, cause: AspenError): AspenError {
+    const { name, documentId } = row;
+    const { logger, directory } = this.#deps;
+    if (!this.problems.has(documentId)) {
+      logger.log("error", "a document cannot be opened", { name, reason: cause.message });
+    }
+    const isDamaged = cause.code === "corrupt";
+    const remedy = isDamaged ? "repairs its copy if it can, and otherwise logs what to do" : "keeps trying to open it";
+    const problem = `this node cannot use its copy of the document "${name}": ${cause.message}`;
+    const message = `${problem}. ${directory.members.length > 1 ? "Ask another node. " : ""}This node ${remedy}`;
+    const error = new AspenError(cause.code, message, { cause });
+    this.problems.set(documentId, error);
+    if (isDamaged) this.#startIfDue(row);
+    return error;
+  }
+
+  /** After the copy was removed. */
+  forget(documentId: string): void {
+    this.problems.delete(documentId);
+    this.#failed.delete(documentId);
   }
 
   isDue(documentId: string): boolean {
@@ -48,7 +83,7 @@ export class DocumentRepairs {
   }
 
   /** The copy must be closed, and stay closed while the repair is running. */
-  startIfDue(row: CatalogedDocument): void {
+  #startIfDue(row: CatalogedDocument): void {
     if (!this.isDue(row.documentId)) return;
     const repairing = this.#repair(row).finally(() => this.#running.delete(row.documentId));
     this.#running.set(row.documentId, repairing);
@@ -71,7 +106,8 @@ export class DocumentRepairs {
       const count = this.#failed.get(documentId)?.count ?? 0;
       const backoffMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** count);
       const pauseMs = Math.max(backoffMs, PAUSE_FACTOR * (clock.nowMs() - startMs));
-      this.#failed.set(documentId, { count: count + 1, nextMs: clock.nowMs() + pauseMs, error });
+      const named = new AspenError(error.code, `the document "${name}": ${error.message}`, { cause });
+      this.#failed.set(documentId, { count: count + 1, nextMs: clock.nowMs() + pauseMs, error: named });
       const remedy =
         this.#deps.directory.members.length <= 1
           ? 'stop the node, and run "aspen-node recover --new-cluster --data-dir DIR", which saves all that is readable'

@@ -4,13 +4,14 @@ import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { LoneConsensus } from "../../test/lone-consensus.ts";
 import type { RevokedTickets } from "../tickets/revoked-tickets.ts";
+import { systemEntries } from "../replication/system-entries.ts";
 import { DocumentTickets } from "./document-tickets.ts";
 
 test("all tickets that a document may have are recorded at once, and forgotten when they have expired", async () => {
   const clock = createVirtualClock();
   const { state } = new LoneConsensus(clock);
   const revoked = { refresh: () => {}, covers: () => false } as unknown as RevokedTickets;
-  const tickets = new DocumentTickets({ state, revoked, clock, isLeading: () => true });
+  const tickets = new DocumentTickets({ state, revoked, clock });
   const issuerId = "00".repeat(protocolLimits.ticketIdBytes);
   const record = (number: number) => {
     const author = number.toString(16).padStart(64, "0");
@@ -27,4 +28,26 @@ test("all tickets that a document may have are recorded at once, and forgotten w
   await clock.advance(61_000);
   await record(max);
   expect(rowCount()).toBe(1);
+});
+
+test("a ticket writes a row of its own, and removes expired ones", async () => {
+  const clock = createVirtualClock();
+  const { state } = new LoneConsensus(clock);
+  const revoked = { refresh: () => {}, covers: () => false } as unknown as RevokedTickets;
+  const issuerId = "00".repeat(protocolLimits.ticketIdBytes);
+  const tickets = new DocumentTickets({ state, revoked, clock });
+  const record = (digit: string, expiresAtMs?: number) =>
+    tickets.recordInRow("notes", { author: digit.repeat(64), issuerId, expiresAtMs });
+  await Promise.all([record("1"), record("2", clock.wallMs() + 10), record("3", clock.wallMs() + 9_000)]);
+  await clock.advance(1_000);
+  await record("4");
+  const rows = () =>
+    Array.from(systemEntries(state.machine, documentIssuersKey("notes")), ({ key, version }) => [key.at(-1), version]);
+  expect(rows()).toEqual([
+    ["3", 1],
+    ["1", 1],
+    ["4", 1],
+  ]);
+  await tickets.forget("notes");
+  expect(rows()).toEqual([]);
 });

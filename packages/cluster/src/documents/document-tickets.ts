@@ -6,19 +6,21 @@
  * KTK3  The cluster exchanges a document of others with peers outside only while its own ticket for it has not expired, and the
  *      client ticket that brought that ticket is not revoked.
  */
-import { AspenError, type Clock } from "@aspenjs/api";
+import { AspenError, limits as apiLimits, type Clock, type KeyValueEntry } from "@aspenjs/api";
 import type { Grant, SharedDocument } from "@aspenjs/docs-crdt";
+import type { PeerProof } from "@aspenjs/docs-crdt/internal";
 import { protocolLimits, ticketError } from "@aspenjs/protocol";
 import { decodeDocumentIssuers, documentIssuersKey, encodeDocumentIssuers } from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
+import { systemEntries, writeSystemEntries } from "../replication/system-entries.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import type { RevokedTickets } from "../tickets/revoked-tickets.ts";
+import { firstOf } from "./first-of.ts";
 
 export interface DocumentTicketsDeps {
   readonly state: ConsensusGateway;
   readonly revoked: RevokedTickets;
   readonly clock: Pick<Clock, "wallMs">;
-  readonly isLeading: () => boolean;
 }
 
 type Issuers = ReturnType<typeof decodeDocumentIssuers>;
@@ -31,6 +33,9 @@ interface Addition {
 
 export const REPLACE_TICKET =
   'get a new one, and give it to "aspen peer-cluster add" or "aspen doc join" under the same name';
+
+/** Each new ticket removes up to this many rows of expired ones. */
+const EXPIRED_ROWS_MAX = 3;
 
 export class DocumentTickets {
   readonly #deps: DocumentTicketsDeps;
@@ -45,22 +50,41 @@ export class DocumentTickets {
     this.#deps = deps;
   }
 
+  /** As `record`, in a row of its own. Needs `usesRows`. @throws AspenError */
+  async recordInRow(documentId: string, added: Issuers[number]): Promise<void> {
+    const { state, clock } = this.#deps;
+    const firstValid = rowKey(documentId, { author: "", expiresAtMs: clock.wallMs() });
+    const values = new Map<string, Uint8Array | undefined>();
+    for (const { key } of firstOf(
+      EXPIRED_ROWS_MAX,
+      systemEntries(state.machine, `${documentIssuersKey(documentId)}/`),
+    )) {
+      if (key < firstValid) values.set(key, undefined);
+    }
+    await writeSystemEntries(state, values.set(rowKey(documentId, added), encodeDocumentIssuers([added])));
+    this.#assertNotRevoked(added.issuerId);
+  }
+
   /**
-   * Call it before the ticket of this author is handed out or used.
+   * Adds to the one list of the document, which every release reads. Call it before the ticket is handed out or used.
    * @param isOver whether the row of an earlier author is no longer needed
    * @throws AspenError `resource_exhausted`; `unauthorized` if the issuer is revoked by now; as `RaftNode.propose`
    */
   async record(documentId: string, added: Issuers[number], isOver: (author: string) => boolean): Promise<void> {
-    const { revoked } = this.#deps;
     const written = Promise.withResolvers<void>();
     const addition = { added, isOver, written };
     const waiting = this.#waiting.get(documentId);
     if (waiting === undefined) void this.#writeAll(documentId, [addition]);
     else waiting.push(addition);
     await written.promise;
-    // A revocation that came first in the log has not seen this row.
+    this.#assertNotRevoked(added.issuerId);
+  }
+
+  /** A revocation that came first in the log has not seen the new row. */
+  #assertNotRevoked(issuerId: string): void {
+    const { revoked } = this.#deps;
     revoked.refresh();
-    if (revoked.covers(added.issuerId)) throw ticketError("revoked");
+    if (revoked.covers(issuerId)) throw ticketError("revoked");
   }
 
   /** A server may ask for hundreds of tickets at once. They share writes, since each would make those of the others fail. */
@@ -99,24 +123,45 @@ export class DocumentTickets {
 
   /** After the document was removed. @throws AspenError as `RaftNode.propose` */
   async forget(documentId: string): Promise<void> {
-    const { state } = this.#deps;
-    const key = documentIssuersKey(documentId);
-    if (state.machine.get(key) !== undefined) await state.propose({ kind: "delete", key });
+    await this.delete(this.#entriesOf(documentId).map(({ key }) => key));
   }
 
-  /** (KTK2) Applies the revocations of client tickets, as of their last `refresh`. @returns whether the copy has changed */
-  async review(document: SharedDocument): Promise<boolean> {
-    const { revoked, isLeading } = this.#deps;
-    const { list } = revoked;
-    if (list.length === 0 || this.#checked.get(document) === list || (document.isOwner && !isLeading())) return false;
-    const issuers = this.#issuersOf(document.id);
-    issuers.refresh();
-    const ended = (issuers.value ?? []).filter(({ issuerId }) => revoked.covers(issuerId)).map(({ author }) => author);
-    if (ended.includes(document.author)) this.#withdrawn.add(document);
-    const due = document.isOwner ? ended.filter((author) => !document.replica.set.isRevoked(author)) : [];
-    await Promise.all(due.map((author) => document.revoke(author)));
+  /** @throws AspenError as `RaftNode.propose` */
+  async delete(keys: readonly string[]): Promise<void> {
+    for (let start = 0; start < keys.length; start += apiLimits.batchItemsMax) {
+      await this.#deps.state.propose({ kind: "deleteMulti", keys: keys.slice(start, start + apiLimits.batchItemsMax) });
+    }
+  }
+
+  /** The tickets of a document that come from revoked client tickets, with the keys of their entries. */
+  endedOf(documentId: string): readonly { readonly key: string; readonly author: string }[] {
+    return this.#entriesOf(documentId).flatMap((entry) =>
+      this.endedIn(entry).map(({ author }) => ({ key: entry.key, author })),
+    );
+  }
+
+  endedIn({ value }: KeyValueEntry): Issuers {
+    return decodeDocumentIssuers(value).filter(({ issuerId }) => this.#deps.revoked.covers(issuerId));
+  }
+
+  /** Whether the leader is going to revoke this author. With many documents that takes a while. */
+  isEnding(documentId: string, { author, grants }: PeerProof): boolean {
+    const { state, revoked } = this.#deps;
+    return (
+      revoked.list.length > 0 &&
+      grants.some(({ expiresAtMs }) => {
+        const entry = state.machine.get(rowKey(documentId, { author, expiresAtMs }));
+        return entry !== undefined && this.endedIn(entry).length > 0;
+      })
+    );
+  }
+
+  /** (KTK3) Applies the revocations of client tickets, as of their last `refresh`, to a document of others. */
+  review(document: SharedDocument): void {
+    const { list } = this.#deps.revoked;
+    if (list.length === 0 || this.#checked.get(document) === list || document.isOwner) return;
+    if (this.endedOf(document.id).some(({ author }) => author === document.author)) this.#withdrawn.add(document);
     this.#checked.set(document, list);
-    return due.length > 0;
   }
 
   /** (KTK3) Why the cluster's own ticket for the document has ended, and what to do. `undefined` while it is valid. */
@@ -131,6 +176,12 @@ export class DocumentTickets {
     return `the ticket was added with a client ticket that is revoked now; ${REPLACE_TICKET}`;
   }
 
+  #entriesOf(documentId: string): readonly KeyValueEntry[] {
+    const { machine } = this.#deps.state;
+    const key = documentIssuersKey(documentId);
+    return [machine.get(key) ?? [], ...systemEntries(machine, `${key}/`)].flat();
+  }
+
   #issuersOf(documentId: string): SystemValue<Issuers> {
     return new SystemValue(this.#deps.state, {
       key: documentIssuersKey(documentId),
@@ -139,6 +190,11 @@ export class DocumentTickets {
       onChange: () => {},
     });
   }
+}
+
+/** The rows of a document sort by their expiry. */
+function rowKey(documentId: string, { author, expiresAtMs }: Omit<Issuers[number], "issuerId">): string {
+  return `${documentIssuersKey(documentId)}/${expiresAtMs?.toFixed(0).padStart(16, "0") ?? "never"}/${author}`;
 }
 
 /** When the last of them expires. `undefined`: never. */

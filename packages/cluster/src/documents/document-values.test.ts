@@ -9,11 +9,9 @@ test("values of a removed document are garbage, also after another document has 
   const failed = createMemoryDocument();
   await removed.put("film", new Uint8Array(5_000));
   await failed.close();
-  let documents = [removed, failed];
-  const values = new DocumentValues(store, { nowMs: () => 0 }, 0, () => documents);
-  expect(() => values.review(true)).toThrow("closed");
-  documents = [];
-  values.review(true);
+  const values = new DocumentValues(store);
+  expect(() => values.renew([removed, failed])).toThrow("closed");
+  values.renew([]);
   await store.collectGarbage();
   expect(store.list()).toEqual([]);
 });

@@ -1,33 +1,17 @@
-import type { Clock } from "@aspenjs/api";
 import type { BlobHold, BlobStore } from "@aspenjs/blobs";
-import type { SharedDocument, ValueStore } from "@aspenjs/docs-crdt";
+import type { ValueStore } from "@aspenjs/docs-crdt";
 
-/** The longest time between two renewals of the protection, which leave out values that no entry names any more. */
-const RENEWAL_MS_MAX = 60_000;
+type Referrer = { references(): Iterable<Parameters<BlobHold["protect"]>[0]> };
 
 /** Keeps the large values of documents in the blob store of the node as long as an entry names them. */
 export class DocumentValues implements ValueStore {
   readonly #store: BlobStore;
-  readonly #clock: Pick<Clock, "nowMs">;
-  readonly #renewalMs: number;
-  readonly #documents: () => Iterable<SharedDocument>;
   /** Holds the values that documents referred to at the last renewal, and those added since. */
   #hold: BlobHold;
-  #renewedMs: number;
 
-  /** @param graceMs how long the store keeps a value that nothing protects */
-  constructor(
-    store: BlobStore,
-    clock: Pick<Clock, "nowMs">,
-    graceMs: number,
-    documents: () => Iterable<SharedDocument>,
-  ) {
-    this.#renewalMs = Math.min(RENEWAL_MS_MAX, graceMs / 2);
+  constructor(store: BlobStore) {
     this.#store = store;
-    this.#clock = clock;
-    this.#documents = documents;
     this.#hold = store.hold();
-    this.#renewedMs = clock.nowMs();
   }
 
   add(bytes: Uint8Array): Promise<{ readonly hash: string }> {
@@ -38,14 +22,12 @@ export class DocumentValues implements ValueStore {
     return this.#store.read(hash);
   }
 
-  /** Call it regularly. Values that peers have sent are protected from the next renewal on, before they can be collected. */
-  review(isDue = this.#clock.nowMs() - this.#renewedMs >= this.#renewalMs, isEveryCopyOpen = true): void {
-    if (!isDue) return;
-    this.#renewedMs = this.#clock.nowMs();
+  /** Call it before blobs are removed. Values that peers have sent are protected from then on. */
+  renew(documents: Iterable<Referrer>, isComplete = true): void {
     const hold = this.#store.hold();
-    // The values of a copy that is closed or damaged stay under the old hold.
+    // The values of a copy that is unread or damaged stay under the old hold.
     const failures: unknown[] = [];
-    for (const document of this.#documents()) {
+    for (const document of documents) {
       try {
         for (const reference of document.references()) {
           hold.protect(reference);
@@ -55,7 +37,7 @@ export class DocumentValues implements ValueStore {
         failures.push(error);
       }
     }
-    if (isEveryCopyOpen && failures.length === 0) {
+    if (isComplete && failures.length === 0) {
       this.#hold.release();
       this.#hold = hold;
     } else {

@@ -1,11 +1,12 @@
+import { AspenError } from "@aspenjs/api";
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { Needs } from "../node/feature.ts";
 import { DOCUMENTS } from "../peers/features.ts";
+import type { PeerHandlers } from "../peers/peer-service.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
 import { serviceOf } from "../service.ts";
 import { documentHandlers } from "./document-handlers.ts";
 import { NodeDocuments } from "./node-documents.ts";
-import type { ContentQuestion } from "./proven-content.ts";
 
 type DocumentNeeds = Needs<"documentFiles" | "blobStore" | "space" | "discovery" | "faults" | "revoked" | "config"> &
   Needs<"raft" | "state" | "transport" | "directory" | "peers" | "unauthenticated" | "clock" | "random" | "logger">;
@@ -30,7 +31,16 @@ export function documentsFeature(node: DocumentNeeds, { largeValues }: { largeVa
   return {
     ...serviceOf("documents", documents),
     handlers: documentHandlers(documents && { ...node, documents }),
-    peerHandlers: { hasDocumentContent: (question: ContentQuestion) => documents?.hasContent(question) === true },
+    peerHandlers: {
+      hasDocumentContent: async (question) => (await documents?.hasContent(question)) === true,
+      digestDocuments: async (question) => {
+        if (documents === undefined) throw new AspenError("unsupported", "this node has no documents");
+        return Array.from(await documents.differences.digestsBelow(question.prefix), ([prefix, digest]) => ({
+          prefix,
+          digest,
+        }));
+      },
+    } satisfies Partial<PeerHandlers>,
     offers: documents === undefined ? [] : [DOCUMENTS],
     leaderDuty: (term: LeaderTerm) => documents?.transfers.begin(term),
     documents,

@@ -60,15 +60,26 @@ export class MemberCopies {
     );
   }
 
-  /** Exchanges entries with these members, and fetches the content that they have. @throws AspenError */
-  async equalize(document: SharedDocument, members: readonly NodeRecord[]): Promise<void> {
-    const { clock, peers, largeValues } = this.#deps;
-    for (const member of members) {
-      await this.#synchronize(document, member).catch((error: unknown) => {
-        // The member has no copy that it can use.
-        if (!AspenError.isCode(error, "not_found")) throw error;
-      });
+  /** Afterwards both have the entries that either had at the call. @throws AspenError */
+  async exchange(document: SharedDocument, member: NodeRecord): Promise<void> {
+    const { sync, knowsDocuments } = this.#deps;
+    if (!(await knowsDocuments(member))) return;
+    try {
+      // A comparison that is under way may have begun before the last write of the member.
+      if (sync.statusOf(document).some(({ peerId }) => peerId === member.peerId)) {
+        await sync.synchronize(document, member.peerId);
+      }
+      await sync.synchronize(document, member.peerId);
+    } catch (error) {
+      // The member has no copy that it can use.
+      if (!AspenError.isCode(error, "not_found")) throw error;
     }
+  }
+
+  /** Exchanges entries with the member, and fetches the content that it has. @throws AspenError */
+  async equalize(document: SharedDocument, member: NodeRecord): Promise<void> {
+    const { clock, peers, largeValues } = this.#deps;
+    await this.exchange(document, member);
     const { replica } = document;
     await fetchEach(Array.from(replica.set.blobs.missingPositions()), clock, async (position) => {
       const entry = replica.set.blobs.isMissing(position) ? replica.set.readAt(position)?.entry : undefined;
@@ -76,10 +87,7 @@ export class MemberCopies {
       const { hash, byteLength } = entry.content;
       // (KTK4) Content that no member has is with an author who may stay offline.
       const question = { documentId: document.id, hash, prefix: entry.grant?.prefix ?? "" };
-      const answers = await Promise.all(
-        members.map(({ peerId }) => peers.hasDocumentContent(peerId, question).catch(asUnknown)),
-      );
-      if (!answers.includes(true)) return;
+      if (!(await peers.hasDocumentContent(member.peerId, question).catch(asUnknown))) return;
       await largeValues.fetch({ hash, byteLength });
       await replica.inTurn(() => replica.setMissing(position, hash, false));
     });

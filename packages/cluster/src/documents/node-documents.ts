@@ -11,7 +11,10 @@ import {
 } from "@aspenjs/api";
 import type { BlobExchange, BlobStore } from "@aspenjs/blobs";
 import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
+import { documentNotFound, readablePrefixes, type PeerProof } from "@aspenjs/docs-crdt/internal";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
+import { sleep } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { BackgroundFaults } from "../background-faults.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
@@ -20,27 +23,33 @@ import type { NodeConfig } from "../node-config.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
+import { settled } from "../service.ts";
 import { documentRoom, exchangeWithinRoom } from "../space/document-space.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
-import { DocumentCatalog, documentMissing } from "./document-catalog.ts";
+import type { DocumentBytes } from "./copies/copy-index.ts";
+import { CopyKeeper } from "./copies/copy-keeper.ts";
+import { MemberDifferences } from "./copies/member-differences.ts";
+import { OpenCopies } from "./copies/open-copies.ts";
+import { DocumentCatalog, documentMissing, usesRows } from "./document-catalog.ts";
 import type { DocumentFiles, TemporaryFiles } from "./document-files.ts";
 import { gatherDocuments } from "./document-gathering.ts";
 import { DocumentPeers } from "./document-peers.ts";
 import { DocumentRepairs } from "./document-repairs.ts";
-import { DocumentTickets, type DocumentTicketsDeps } from "./document-tickets.ts";
+import { DocumentRevocations, type DocumentRevocationsDeps } from "./document-revocations.ts";
+import { DocumentTickets } from "./document-tickets.ts";
 import { DocumentValues } from "./document-values.ts";
 import { MemberCopies } from "./member-copies.ts";
 import { hasContent, provenExchange, type ContentQuestion } from "./proven-content.ts";
 import type { TransferredDocument as OpenDocument } from "./transfers/key-comparison.ts";
 import { KeyTransfers } from "./transfers/key-transfers.ts";
 
-export interface NodeDocumentsDeps extends Pick<DocumentTicketsDeps, "revoked" | "isLeading"> {
+export interface NodeDocumentsDeps extends Pick<DocumentRevocationsDeps, "revoked" | "isLeading"> {
   readonly files: DocumentFiles;
   readonly space?: SpaceGuard;
   readonly discovery?: Pick<NodeDiscovery, "documentGossip"> | undefined;
   /** Without it, values have up to 4 KiB. */
   readonly blobStore: BlobStore | undefined;
-  readonly config: Pick<NodeConfig, "blobGraceMs" | "inlineValueBytesMax" | "valueBytesMax">;
+  readonly config: Pick<NodeConfig, "inlineValueBytesMax" | "valueBytesMax">;
   readonly largeValues: LargeValues | undefined;
   /** Fetches values into the blob store. */
   readonly exchange: BlobExchange | undefined;
@@ -48,7 +57,7 @@ export interface NodeDocumentsDeps extends Pick<DocumentTicketsDeps, "revoked" |
   /** Not started yet. */
   readonly transport: Transport;
   readonly directory: PeerDirectory;
-  readonly peers: Pick<PeerClient, "listFeatures" | "hasDocumentContent">;
+  readonly peers: Pick<PeerClient, "listFeatures" | "hasDocumentContent" | "request">;
   readonly polls?: Pick<Clock, "setTimer">;
   readonly clock: Clock;
   readonly random: Random;
@@ -59,9 +68,15 @@ export interface NodeDocumentsDeps extends Pick<DocumentTicketsDeps, "revoked" |
 }
 
 const CHECK = "the check of documents";
+const REVOCATION = "the revocation of document tickets";
+/** A copy that fails with one of these is of no use to other members. */
+const UNUSABLE: ReadonlySet<string> = new Set(["corrupt", "internal", "unsupported", "conflict", "forbidden"]);
 
 export class NodeDocuments {
   readonly catalog: DocumentCatalog;
+  readonly copies: OpenCopies;
+  readonly keeper: CopyKeeper;
+  readonly differences: MemberDifferences;
   readonly sync: DocumentSync;
   readonly peers: DocumentPeers;
   readonly members: MemberCopies;
@@ -71,100 +86,119 @@ export class NodeDocuments {
   readonly #deps: NodeDocumentsDeps;
   readonly #values: DocumentValues | undefined;
   readonly #repairs: DocumentRepairs;
-  /** By the id of the document. */
-  readonly #open = new Map<string, SharedDocument>();
-  /** The keys with which each copy was opened. */
-  readonly #keys = new WeakMap<SharedDocument, Uint8Array>();
-  readonly #problems = new Map<string, AspenError>();
-  readonly #removed = new Set<string>();
-  /** Closed copies for which all blobs have been protected. */
+  readonly #revocations: DocumentRevocations;
+  /** Background tasks that are under way. */
+  readonly #running = new Set<string>();
+  /** Unread copies for which all blobs have been protected. */
   readonly #covered = new Set<string>();
   #reviewing: Promise<void> = Promise.resolve();
-  #revoking: Promise<void> = Promise.resolve();
   #cancelTimer: CancelTimer = () => {};
+  #bytes: DocumentBytes | undefined;
   #isStopped = false;
 
   constructor(deps: NodeDocumentsDeps) {
     this.#deps = deps;
-    const { blobStore, clock, logger, state } = deps;
+    const { blobStore, clock, state, random, space, directory } = deps;
     this.temporary = deps.files.temporary;
-    this.catalog = new DocumentCatalog(state);
-    this.#values =
-      blobStore && new DocumentValues(blobStore, clock, deps.config.blobGraceMs, () => this.#open.values());
-    this.tickets = new DocumentTickets(deps);
-    this.peers = new DocumentPeers({ ...deps, endOf: (documentId) => this.endOf(documentId) });
+    const catalog = (this.catalog = new DocumentCatalog(state));
+    const values = (this.#values = blobStore && new DocumentValues(blobStore));
+    const tickets = (this.tickets = new DocumentTickets(deps));
+    const peers = (this.peers = new DocumentPeers({ ...deps, endOf: (documentId) => this.endOf(documentId) }));
     this.transfers = new KeyTransfers({ ...deps, documents: this });
-    const { transport, random, space } = deps;
-    const find = (documentId: string) => this.#open.get(documentId);
-    const proven = deps.exchange && provenExchange({ ...deps, exchange: deps.exchange, find });
-    const exchange = space && proven ? exchangeWithinRoom(space.content, proven) : proven;
-    this.sync = new DocumentSync({
-      transport,
-      clock,
-      random,
-      logger,
-      ...(exchange === undefined ? {} : { exchange }),
-      mayAsk: (peerId, documentId) => this.peers.mayAsk(peerId, documentId),
-      mayShare: (peerId, documentId) => deps.directory.isNode(peerId) || this.endOf(documentId) === undefined,
-      onReader: (peerId, documentId, reader) => this.peers.noteReader(peerId, documentId, reader),
+    const sync = (this.sync = this.#createSync());
+    const knowsDocuments = (member: NodeRecord) => peers.knowsDocuments(sync, member);
+    const members = (this.members = new MemberCopies({ ...deps, sync, knowsDocuments }));
+    const repairs = (this.#repairs = new DocumentRepairs({ ...deps, peers, sync }));
+    const room = space && documentRoom(space.content, (peerId) => directory.isMember(peerId));
+    const copies = (this.copies = new OpenCopies({
+      ...deps,
+      repairs,
+      isIndexStale: mayHaveForeignChanges(state),
+      options: { random, wallMs: () => clock.wallMs(), room, ...(values && { values }) },
+      neededIds: () => new Set([...catalog.linked.map(({ documentId }) => documentId), ...peers.sharedIds]),
+      onOpened: (document, isAsIndexed) => {
+        this.#covered.delete(document.id);
+        sync.add(document, { gossip: deps.discovery?.documentGossip });
+        if (!isAsIndexed) sync.compareTracked(document);
+      },
+      onClosing: (document, isChanged) => {
+        sync.remove(document);
+        if (isChanged) this.differences.compareSoon();
+      },
+    }));
+    const keeper = (this.keeper = new CopyKeeper({ ...deps, catalog, copies, repairs, peers }));
+    this.differences = new MemberDifferences({ ...deps, catalog, copies, keeper, members, knowsDocuments });
+    const isLeading = () => !this.#isStopped && deps.isLeading();
+    this.#revocations = new DocumentRevocations({
+      ...deps,
+      isLeading,
+      catalog,
+      copies,
+      tickets,
+      spread: (document) => this.spread(document),
     });
-    const knowsDocuments = (member: NodeRecord) => this.peers.knowsDocuments(this.sync, member);
-    this.members = new MemberCopies({ ...deps, sync: this.sync, knowsDocuments });
-    this.#repairs = new DocumentRepairs({ ...deps, peers: this.peers, sync: this.sync });
   }
 
-  /** The documents that this node has open, in the order of their names. */
+  /** The linked documents that this node has open, in the order of their names. */
   get open(): readonly OpenDocument[] {
-    return this.catalog.documents.flatMap((row) => {
-      const document = this.#open.get(row.documentId);
+    return this.catalog.linked.flatMap((row) => {
+      const document = this.copies.get(row.documentId);
       return document === undefined ? [] : [{ row, document }];
     });
   }
 
   get isImportDamaged(): boolean {
-    return this.catalog.documents.some(
-      ({ documentId, imported }) => imported?.isEnabled === true && !this.#open.has(documentId),
+    return this.catalog.linked.some(
+      ({ documentId, imported }) => imported?.isEnabled === true && this.copies.get(documentId) === undefined,
     );
   }
 
   /** Why the cluster's own ticket for a document has ended. `undefined` while it is valid. */
   endOf(documentId: string): string | undefined {
-    const document = this.#open.get(documentId);
+    const document = this.copies.get(documentId);
     return document && this.tickets.endOf(document);
   }
 
   /** For another member (KTK4). */
-  hasContent(question: ContentQuestion): boolean {
-    const document = this.#open.get(question.documentId);
-    return document !== undefined && hasContent(document, question);
+  async hasContent(question: ContentQuestion): Promise<boolean> {
+    const row = this.catalog.findById(question.documentId);
+    if (row === undefined || this.#isUnusable(row)) return false;
+    return this.copies.use(row, (document) => hasContent(document, question));
   }
 
   /** Ends what revoked client tickets have left behind in documents (KTK2, KTK3). @throws AspenError */
-  applyRevocations(): Promise<void> {
-    const next = this.#revoking.then(async () => {
-      this.#deps.revoked.refresh();
-      for (const { document } of this.open) if (await this.tickets.review(document)) await this.spread(document);
-    });
-    this.#revoking = next.catch(() => {});
-    return next;
+  async applyRevocations(): Promise<void> {
+    this.#reviewTickets();
+    const end = new AbortController();
+    await Promise.race([this.#revocations.apply(), sleep(this.#deps.clock, limits.documentWorkMs, end.signal)]).finally(
+      () => end.abort(),
+    );
   }
 
-  /** Resolves when the connected members have what this copy has. One that fails gets it with the next comparison. */
-  async spread(document: SharedDocument): Promise<void> {
+  /**
+   * Resolves when the connected members have what this copy has. One that fails gets it with the next comparison.
+   * @returns whether all members have it
+   */
+  async spread(document: SharedDocument): Promise<boolean> {
     const { directory } = this.#deps;
     const members = directory.members.filter(({ peerId }) => this.peers.mayAsk(peerId, document.id));
-    await Promise.allSettled(
+    const outcomes = await Promise.allSettled(
       members.map(async ({ peerId }) => {
         // The first call may join a comparison that began before the change.
         await this.sync.synchronize(document, peerId);
         await this.sync.synchronize(document, peerId);
       }),
     );
+    return outcomes.filter(({ status }) => status === "fulfilled").length === directory.members.length - 1;
   }
 
   async start(): Promise<void> {
-    await this.review();
-    await this.#deps.faults.run(CHECK, () => this.applyRevocations());
+    this.catalog.refresh();
+    await this.#deps.faults.run(CHECK, async () => {
+      await this.review();
+      this.#reviewTickets();
+      if (this.catalog.isUsed) await this.keeper.checkFiles();
+    });
     this.#plan();
   }
 
@@ -172,39 +206,52 @@ export class NodeDocuments {
     this.#isStopped = true;
     this.#cancelTimer();
     this.peers.close();
+    this.differences.close();
     this.sync.close();
-    await this.#reviewing;
-    await this.#repairs.stop();
-    await Promise.all([...this.#open.values()].map((document) => document.close()));
-    this.#open.clear();
+    await settled([this.copies.stop(), this.#repairs.stop(), this.#reviewing]);
   }
 
-  /** @throws AspenError `not_found`, also after this node has asked the cluster; or why the copy cannot be used */
-  async find(name: string): Promise<OpenDocument> {
-    this.catalog.refresh();
-    if (this.#find(name) === undefined) {
-      await this.catalog.freshen();
-      await this.review();
-    }
-    if (this.#isStopped) throw new AspenError("shutting_down", "the node is stopping");
-    const found = this.#find(name);
-    if (found !== undefined) return found;
-    const row = this.catalog.find(name);
-    throw (row && this.#problems.get(row.documentId)) ?? documentMissing(name);
+  /** @throws AspenError `not_found`, also after this node has asked the cluster */
+  async find(name: string): Promise<CatalogedDocument> {
+    const row = this.catalog.find(name) ?? (await this.catalog.freshen().then(() => this.catalog.find(name)));
+    if (row === undefined) throw documentMissing(name);
+    return row;
   }
 
-  /** A list must not leave out a document because its copy cannot be opened. @throws AspenError why not */
-  async assertListable(isListed: (name: string) => boolean): Promise<void> {
-    if (this.open.length < this.catalog.documents.length) await this.review();
-    for (const { name, documentId } of this.catalog.documents) {
-      const problem = this.#problems.get(documentId);
-      if (problem !== undefined && isListed(name)) throw problem;
-    }
+  /** For a client, whose document does not wait for its turn while this node catches up. @throws AspenError */
+  use<Result>(row: CatalogedDocument, work: (document: SharedDocument) => Result | Promise<Result>): Promise<Result> {
+    const mayLag = this.copies.get(row.documentId) === undefined && this.differences.isCatchingUp;
+    return this.copies.use(row, (document) => {
+      if (mayLag) this.sync.compareTracked(document);
+      return work(document);
+    });
+  }
+
+  /** @throws AspenError why a copy cannot be opened */
+  async assertReadable(): Promise<void> {
+    await this.keeper.readAll();
+    const [problem] = this.#repairs.problems.values();
+    if (problem !== undefined) throw problem;
+  }
+
+  /** The disk space of all copies. While the index fails it is the last known, so that the node keeps its reserve. */
+  async measure(): Promise<DocumentBytes | undefined> {
+    await this.#deps.faults.run("the measurement of documents", async () => {
+      this.catalog.refresh();
+      if (this.catalog.isUsed) this.#bytes = (await this.copies.currentIndex()).total;
+    });
+    return this.#bytes;
   }
 
   /** Writes a copy of each document, as of one moment, to `DIRECTORY/ID.sqlite`. The directory must exist. */
   async copyTo(directory: string): Promise<void> {
-    for (const { row, document } of await this.gather()) await document.copyTo(`${directory}/${row.documentId}.sqlite`);
+    using _hold = this.keeper.hold();
+    await this.gather();
+    for (const row of this.catalog.page()) {
+      await this.copies.use(row, (document) => document.copyTo(`${directory}/${row.documentId}.sqlite`), {
+        isBrief: true,
+      });
+    }
   }
 
   /** For copies that are needed for a short time. The caller removes it. */
@@ -213,158 +260,153 @@ export class NodeDocuments {
     return this.#deps.files.createTemporaryDirectory();
   }
 
-  /**
-   * All documents that the applied state lists, with what the members had before the call (DP2).
-   * @throws AspenError why a copy cannot be used, or may lack something
-   */
-  async gather(): Promise<readonly OpenDocument[]> {
+  /** (DP2) Fetches what the members had before the call. @throws AspenError why a copy cannot be used, or may lack something */
+  async gather(): Promise<void> {
     await this.review();
-    for (const { name, documentId } of this.catalog.documents) {
-      if (this.#open.has(documentId)) continue;
-      const cause = this.#problems.get(documentId);
-      const message = `this node cannot use its copy of the document "${name}"${this.#deps.directory.members.length > 1 ? "; ask another node" : ""}`;
-      throw new AspenError(cause?.code ?? "unavailable", `${message}: ${cause?.message ?? "it is closed"}`, { cause });
-    }
-    const { open } = this;
-    await gatherDocuments({ ...this.#deps, peers: this.peers, sync: this.sync }, open);
-    return open;
+    if (!this.catalog.isUsed) return;
+    await this.assertReadable();
+    await gatherDocuments({ ...this.#deps, differences: this.differences, members: this.members });
   }
 
   /**
-   * Call it before blobs are removed. A copy that is closed, for whatever reason, may name any blob.
+   * Call it before blobs are removed. A copy that is unread, for whatever reason, may name any blob.
    * @throws AspenError if the content of some document may be unprotected
    */
   async protectContent(): Promise<void> {
+    const { copies, catalog } = this;
     await this.review();
     if (this.#isStopped) throw new AspenError("shutting_down", "the node stops");
-    this.#protectValues(true);
-    const closed = this.catalog.documents.filter(({ documentId }) => !this.#open.has(documentId));
-    if (closed.some(({ documentId }) => !this.#covered.has(documentId))) this.#values?.protectAll();
-    for (const { documentId } of closed) this.#covered.add(documentId);
+    if (!catalog.isUsed || this.#values === undefined) return;
+    await this.keeper.readAll();
+    const index = await copies.currentIndex();
+    const unread = [...copies.unread].filter((documentId) => catalog.findById(documentId) !== undefined);
+    function* references() {
+      for (const [documentId, hashes] of index.rows("blobs")) {
+        if (copies.get(documentId) === undefined) yield* hashes.map((hash) => ({ hash, format: "raw" as const }));
+      }
+    }
+    try {
+      this.#values.renew([...copies.all.map(({ document }) => document), { references }], unread.length === 0);
+      if (unread.some((documentId) => !this.#covered.has(documentId))) this.#values.protectAll();
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      this.#deps.logger.log("warn", "a document cannot list its large values", { reason: error.message });
+      this.#values.protectAll();
+    }
+    this.#covered.clear();
+    for (const documentId of unread) this.#covered.add(documentId);
   }
 
   /** Makes the copies of this node those of the catalog. */
   review(): Promise<void> {
-    const next = this.#reviewing.then(() => this.#review());
+    const next = this.#reviewing.then(async () => {
+      if (this.#isStopped) return;
+      this.catalog.refresh();
+      if (this.catalog.isUsed) await this.keeper.review();
+    });
     this.#reviewing = next.catch(() => {});
     return next;
   }
 
-  #find(name: string): OpenDocument | undefined {
-    const row = this.catalog.find(name);
-    const document = row && this.#open.get(row.documentId);
-    return row && document && { row, document };
+  #createSync(): DocumentSync {
+    const deps = this.#deps;
+    const { transport, clock, random, logger, space, directory } = deps;
+    const find = (documentId: string) => this.copies.get(documentId);
+    const proven = deps.exchange && provenExchange({ ...deps, exchange: deps.exchange, find });
+    const exchange = space && proven ? exchangeWithinRoom(space.content, proven) : proven;
+    return new DocumentSync({
+      ...{ transport, clock, random, logger },
+      ...(exchange === undefined ? {} : { exchange }),
+      mayAsk: (peerId, documentId) => this.peers.mayAsk(peerId, documentId),
+      mayShare: (peerId, documentId) => directory.isNode(peerId) || this.endOf(documentId) === undefined,
+      isTracked: (peerId) => directory.isMember(peerId),
+      withDocument: (peerId, { document, proof }, answer) => this.#answer(peerId, document, proof, answer),
+      onReader: (peerId, documentId, reader) => {
+        const document = find(documentId);
+        // Members pass on awareness after they have compared their copies.
+        if (this.peers.noteReader(peerId, documentId, reader) && document) this.sync.compareTracked(document);
+      },
+    });
   }
 
-  /** One copy that cannot be read must not keep the node from starting, or from serving the others. */
-  #protectValues(isDue?: true): void {
-    const isEveryCopyOpen = this.catalog.documents.every(({ documentId }) => this.#open.has(documentId));
-    try {
-      this.#values?.review(isDue, isEveryCopyOpen);
-    } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
-      this.#deps.logger.log("warn", "a document cannot list its large values", { reason: error.message });
-      this.#values?.protectAll();
+  async #answer(
+    peerId: PeerId,
+    documentId: string,
+    proof: PeerProof,
+    answer: () => Promise<Uint8Array>,
+  ): Promise<Uint8Array> {
+    const { catalog, copies } = this;
+    const { directory, transport, clock } = this.#deps;
+    let row = catalog.findById(documentId);
+    if (row === undefined && !catalog.isRemoved(documentId)) {
+      // The document may be newer than this node's state, and peers do not ask again after `not_found`.
+      await catalog.freshen();
+      row = catalog.findById(documentId);
     }
+    const isNode = directory.isNode(peerId);
+    if (row === undefined || (isNode && this.#isUnusable(row))) throw documentNotFound();
+    const isEnding = !isNode && this.tickets.isEnding(documentId, proof);
+    if (isEnding || (!isNode && copies.get(documentId) === undefined)) {
+      // Only a valid ticket makes this node open a file.
+      readablePrefixes(
+        createMemoryDocument({ keys: row.keys }).replica,
+        proof,
+        peerId,
+        transport.localPeerId,
+        clock.wallMs(),
+      );
+    }
+    if (isEnding) throw new AspenError("forbidden", "the document has revoked this author");
+    return copies.use(row, answer);
+  }
+
+  #isUnusable({ documentId }: CatalogedDocument): boolean {
+    return UNUSABLE.has(this.#repairs.problems.get(documentId)?.code ?? "");
+  }
+
+  #reviewTickets(): void {
+    this.#deps.revoked.refresh();
+    for (const { document } of this.open) this.tickets.review(document);
   }
 
   #plan(): void {
     if (this.#isStopped) return;
     this.#cancelTimer = (this.#deps.polls ?? this.#deps.clock).setTimer(limits.documentReviewMs, () => {
-      void this.#reviewAll().finally(() => this.#plan());
+      void this.#deps.faults.run(CHECK, () => this.#reviewAll()).finally(() => this.#plan());
     });
   }
 
   async #reviewAll(): Promise<void> {
-    await this.#deps.faults.run(CHECK, async () => {
-      await this.review();
-      await this.applyRevocations();
-      const open = this.open.map(({ row, document }) => [row, document] as const);
-      if (this.#isStopped) return;
-      this.peers.review(this.sync, open);
-      this.#protectValues();
-      this.#assertIntact();
-    });
-  }
-
-  /** A copy is open between two repairs, and still damaged. @throws AspenError */
-  #assertIntact(): void {
-    for (const { name, documentId } of this.catalog.documents) {
-      const cause = this.#repairs.failureOf(documentId);
-      if (cause !== undefined) throw new AspenError(cause.code, `the document "${name}": ${cause.message}`, { cause });
-      const problem = this.#problems.get(documentId);
-      // Whatever keeps a copy closed is a fault of this node's storage, and belongs in its health.
-      if (problem !== undefined) throw new AspenError("internal", problem.message, { cause: problem });
-    }
-  }
-
-  async #review(): Promise<void> {
+    await this.review();
     if (this.#isStopped) return;
-    this.catalog.refresh();
-    const listed = new Map(this.catalog.documents.map((row) => [row.documentId, row]));
-    for (const [documentId, document] of this.#open) {
-      const row = listed.get(documentId);
-      const damage = this.#repairs.isDue(documentId) ? document.replica.damage : undefined;
-      const hasNewTicket = row !== undefined && Buffer.compare(row.keys, this.#keys.get(document) ?? row.keys) !== 0;
-      if (row !== undefined && damage === undefined && isUsable(document) && !hasNewTicket) continue;
-      if (hasNewTicket) this.peers.forgetFailures(documentId);
-      this.sync.remove(document);
-      this.#open.delete(documentId);
-      await document.close();
-      if (row !== undefined && damage !== undefined) this.#noteProblem(row, damage);
-    }
-    for (const documentId of this.catalog.removedIds) {
-      if (this.#removed.has(documentId) || this.#repairs.isRunning(documentId)) continue;
-      await this.#deps.files.remove(documentId);
-      this.#problems.delete(documentId);
-      this.#covered.delete(documentId);
-      this.#removed.add(documentId);
-    }
-    const missing = this.catalog.documents.filter(
-      ({ documentId }) => !this.#open.has(documentId) && !this.#repairs.isRunning(documentId),
+    this.#reviewTickets();
+    this.peers.review(
+      this.sync,
+      this.copies.all.map(({ row, document }) => [row, document] as const),
     );
-    for (const row of missing) await this.#openCopy(row);
-    if (missing.some(({ documentId }) => this.#open.has(documentId))) this.#protectValues(true);
+    if (!this.catalog.isUsed) return;
+    this.differences.review();
+    this.#begin(REVOCATION, () => this.#revocations.apply());
+    this.#begin("the index of documents", () => this.keeper.checkFiles().then(() => this.keeper.readAll()));
+    this.#begin("the closing of idle documents", () => this.copies.closeIdle());
+    this.#repairs.assertIntact();
   }
 
-  #noteProblem(row: CatalogedDocument, cause: AspenError): void {
-    const { name, documentId } = row;
-    const isNew = !this.#problems.has(documentId);
-    if (isNew) this.#deps.logger.log("error", "a document cannot be opened", { name, reason: cause.message });
-    const isDamaged = cause.code === "corrupt";
-    const remedy = isDamaged ? "repairs its copy if it can, and otherwise logs what to do" : "keeps trying to open it";
-    const problem = `this node cannot use its copy of the document "${name}": ${cause.message}`;
-    const message = `${problem}. ${this.#deps.directory.members.length > 1 ? "Ask another node. " : ""}This node ${remedy}`;
-    this.#problems.set(documentId, new AspenError(cause.code, message, { cause }));
-    if (isDamaged) this.#repairs.startIfDue(row);
-  }
-
-  async #openCopy(row: CatalogedDocument): Promise<void> {
-    const { documentId, keys } = row;
-    const { files, clock, random, space, directory } = this.#deps;
-    const room = space && documentRoom(space.content, (peerId) => directory.isMember(peerId));
-    const values = this.#values === undefined ? { room } : { room, values: this.#values };
-    this.#removed.delete(documentId);
-    try {
-      const document = await files.open(documentId, { keys, random, wallMs: () => clock.wallMs(), ...values });
-      this.#open.set(documentId, document);
-      this.#keys.set(document, keys);
-      this.sync.add(document, { gossip: this.#deps.discovery?.documentGossip });
-      this.#problems.delete(documentId);
-      this.#covered.delete(documentId);
-    } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
-      this.#noteProblem(row, error);
-    }
+  /** Work on many documents must not hold up the review. */
+  #begin(task: string, work: () => Promise<void>): void {
+    if (this.#running.has(task)) return;
+    this.#running.add(task);
+    void this.#deps.faults.run(task, work).finally(() => this.#running.delete(task));
   }
 }
 
-/** A copy whose disk has failed has to be opened again. */
-function isUsable({ replica }: SharedDocument): boolean {
+/** Below the write level of rows, an earlier release or a recovery may have been the last to write the files. */
+function mayHaveForeignChanges(state: ConsensusGateway): boolean {
   try {
-    replica.assertUsable();
-    return true;
-  } catch {
-    return false;
+    return !usesRows(state);
+  } catch (error) {
+    // A node starts with a damaged state, so that it can be repaired.
+    if (error instanceof AspenError) return true;
+    throw error;
   }
 }

@@ -7,6 +7,7 @@
  *       same, but no longer than `departureMs`.
  */
 import { AspenError, isMember, type Membership, type NodeId, type NodeRecord } from "@aspenjs/api";
+import type { SharedDocument } from "@aspenjs/docs-crdt";
 import { DOCUMENT_CATALOG_KEY, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol/internal";
 import { abandonedError } from "@aspenjs/runtime/internal";
 import { asAspenError } from "../background-faults.ts";
@@ -17,6 +18,7 @@ import type { Needs } from "../node/feature.ts";
 import { FETCHES_CONTENT } from "../peers/features.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import { isQuorum } from "../secrets/rotation-steps.ts";
+import { settled } from "../service.ts";
 import { withinDeadline } from "./waiting.ts";
 
 export interface MemberContentDeps extends Needs<"nodeId" | "state" | "directory" | "transport" | "peers" | "clock"> {
@@ -96,17 +98,21 @@ export class MemberContent {
   async #equalizeDocuments(signal: AbortSignal): Promise<void> {
     const { documents, directory, peers, nodeId } = this.#deps;
     await documents?.review();
-    if (documents === undefined || documents.catalog.documents.length === 0) return;
+    if (documents === undefined || documents.catalog.page("", "", 1).length === 0) return;
     const { membership } = directory;
     const others = membership.nodes.filter((member) => member.nodeId !== nodeId);
     // The connection to a machine that has lost its power stays open for a while.
     const answers = await Promise.allSettled(others.map((member) => peers.listFeatures(member)));
     const sources = others.filter((_member, position) => answers[position]?.status === "fulfilled");
-    for (const { document } of documents.open) {
-      if (signal.aborted) throw abandonedError(signal);
-      await documents.members.equalize(document, sources);
-    }
-    await documents.assertListable(() => true);
+    // At the same time, so that the voters do not wait behind a new member that lacks everything.
+    await settled(
+      sources.map(async (member) => {
+        const equalize = (document: SharedDocument) => documents.members.equalize(document, member);
+        const [failure] = (await documents.differences.compare(member, equalize, signal)).failures.values();
+        if (failure !== undefined) throw failure;
+      }),
+    );
+    await documents.assertReadable();
     if (isQuorum(membership, [nodeId, ...sources.map((member) => member.nodeId)])) return;
     throw new AspenError("unavailable", "most voters do not answer");
   }

@@ -1,7 +1,7 @@
 import { SharedDocument, type DocumentOptions, type SortedRow, type SortedStore } from "@aspenjs/docs-crdt";
 import { MemoryStore } from "@aspenjs/docs-crdt/memory";
 import { assert } from "@aspenjs/runtime/internal";
-import type { DocumentFiles, TemporaryFiles } from "../documents/document-files.ts";
+import type { ClosedFiles, DocumentFiles, TemporaryFiles } from "../documents/document-files.ts";
 
 const ALL_ROWS = { from: Uint8Array.of(), before: Uint8Array.of(0xff, 0xff), limit: Infinity };
 
@@ -18,6 +18,12 @@ export class MemoryDocumentFiles implements DocumentFiles {
       for (const path of this.copies.keys()) if (path.startsWith(directory)) this.copies.delete(path);
     },
   };
+  readonly closed: ClosedFiles = {
+    openIndex: async (isReset) => (isReset ? (this.#index = new MemoryStore()) : this.#index),
+    list: async () => [...this.stores.keys()],
+    sizeOf: async (documentId) => (this.stores.has(documentId) ? 0 : undefined),
+  };
+  #index = new MemoryStore();
   #progress: Uint8Array | undefined;
   #directoryCount = 0;
 

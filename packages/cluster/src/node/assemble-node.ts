@@ -29,8 +29,7 @@ export type AssembledNode = ReturnType<typeof assembleNode>;
 /** Creates the features of a node and connects them. Nothing runs before `startServices`. */
 export function assembleNode(foundation: NodeFoundation) {
   // Documents have peers outside of the cluster, and change without entries.
-  const isAlone = (): boolean =>
-    raft.view.leading?.peers.length === 0 && (documents?.catalog.documents.length ?? 0) === 0;
+  const isAlone = (): boolean => raft.view.leading?.peers.length === 0 && documents?.catalog.isUsed !== true;
   const polls = new Polls(foundation.clock, isAlone);
   const node = { ...foundation, polls, ...createAuthentication(foundation) };
   const { raft, transport, state, clock, logger } = node;

@@ -21,6 +21,7 @@ export const FEATURES: readonly string[] = [SESSION_NUMBERS];
 
 /** What decides the write level that a node allows. */
 export function writeFeaturesOf(machine: KeyValueStateMachine, software: NodeSoftware | undefined): readonly string[] {
-  const level = machine.hasExpiryIndex === true ? WRITE_LEVEL_MAX : WRITE_LEVELS.coordination;
+  const highest = machine.scanSystem === undefined ? WRITE_LEVELS.writeOrder : WRITE_LEVEL_MAX;
+  const level = machine.hasExpiryIndex === true ? highest : WRITE_LEVELS.coordination;
   return [...writeLevelFeatures(level), ...(software?.dataVersion === 1 ? [FIRST_DATA_FORMAT] : [])];
 }

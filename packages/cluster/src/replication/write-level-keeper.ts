@@ -105,7 +105,9 @@ export class WriteLevelKeeper {
       const reason =
         supported === WRITE_LEVELS.coordination
           ? "has a state machine without an expiry index"
-          : "runs an earlier release";
+          : supported === WRITE_LEVELS.writeOrder
+            ? "has a state machine without scanSystem"
+            : "runs an earlier release";
       const message = `node ${node.nodeId} ${reason}, which cannot apply the writes of this cluster. Upgrade it first`;
       throw new AspenError("unsupported", message, { details: { ...NOT_APPLIED, nodeId: node.nodeId } });
     };

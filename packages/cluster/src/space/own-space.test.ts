@@ -15,7 +15,7 @@ test("the quota still holds when the catalog of blobs cannot be read", async () 
     blobStore: { list: () => list() },
     config: { quotaBytes: 500 * MIB },
     ledger,
-    documentUsedBytes: () => 0,
+    measureDocuments: async () => undefined,
     clock: { nowMs: () => 0 },
     logger: SILENT_LOGGER,
   });

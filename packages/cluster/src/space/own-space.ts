@@ -19,7 +19,7 @@ export interface OwnSpaceDeps {
   readonly blobStore?: Pick<BlobStore, "list"> | undefined;
   readonly config: SpaceSettings;
   readonly ledger: SpaceLedger;
-  readonly documentUsedBytes: () => number | undefined;
+  readonly measureDocuments: () => Promise<{ readonly fileBytes: number; readonly usedBytes: number } | undefined>;
   readonly compactLog: (retainedBytes: number) => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -88,8 +88,10 @@ export class OwnSpace {
       const appliedIndex = stateMachine.appliedState.lastApplied.index;
       const state = stateMachine.space ?? NO_STATE;
       const begun = ledger.mark();
-      const disk = await measureDisk();
-      const budget = budgetOf({ disk, state, blobBytes, documentUsedBytes: this.#deps.documentUsedBytes() }, config);
+      const documents = await this.#deps.measureDocuments();
+      const measured = await measureDisk();
+      const disk = { ...measured, documentBytes: Math.max(measured.documentBytes, documents?.fileBytes ?? 0) };
+      const budget = budgetOf({ disk, state, blobBytes, documentUsedBytes: documents?.usedBytes }, config);
       const previous = this.reading?.space;
       const isSettled = reclaimed === this.#reclaimed && this.#isSettled(budget);
       const space = spaceOf(budget, previous, isSettled);

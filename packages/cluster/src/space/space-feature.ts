@@ -7,6 +7,6 @@ export function spaceFeature(
   { space }: Needs<"space">,
   { documents }: { documents: NodeDocuments | undefined },
 ): Service {
-  if (documents !== undefined) space.countDocuments(() => documents.open.map(({ document }) => document));
+  if (documents !== undefined) space.countDocuments(() => documents.measure());
   return serviceOf("disk space", space);
 }

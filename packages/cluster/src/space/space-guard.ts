@@ -58,7 +58,7 @@ export class SpaceGuard {
   readonly #ledger: SpaceLedger;
   readonly #own: OwnSpace | undefined;
   readonly #members: MemberSpace;
-  #documentUsedBytes: () => number | undefined = () => undefined;
+  #measureDocuments: OwnSpaceDeps["measureDocuments"] = async () => undefined;
   #consensus: Consensus | undefined;
   #headroom: Headroom | undefined;
   #refreshedBytes = 0;
@@ -76,7 +76,7 @@ export class SpaceGuard {
     this.#ledger = ledger;
     this.#own =
       measureDisk &&
-      new OwnSpace({ ...deps, measureDisk, ledger, compactLog, documentUsedBytes: () => this.#documentUsedBytes() });
+      new OwnSpace({ ...deps, measureDisk, ledger, compactLog, measureDocuments: () => this.#measureDocuments() });
     this.#members = new MemberSpace({ ...deps, ledger });
     this.content = new ContentSpace({
       ...deps,
@@ -94,12 +94,9 @@ export class SpaceGuard {
     this.#consensus = consensus;
   }
 
-  /** Files of documents do not shrink, so the open copies tell how much of them is in use. */
-  countDocuments(documents: () => Iterable<{ readonly usedBytes: number | undefined }>): void {
-    this.#documentUsedBytes = () => {
-      const sizes = Array.from(documents(), ({ usedBytes }) => usedBytes);
-      return sizes.includes(undefined) ? undefined : sizes.reduce((sum: number, bytes = 0) => sum + bytes, 0);
-    };
+  /** There may be too many files of documents to look at each. */
+  countDocuments(measure: OwnSpaceDeps["measureDocuments"]): void {
+    this.#measureDocuments = measure;
   }
 
   async start(): Promise<void> {

@@ -53,6 +53,14 @@ export function decodeMembership(bytes: Uint8Array): Membership {
   }
 }
 
+/** Whether encoded keys are those of the owner. Decoding them would derive two public keys. @throws DecodeError */
+export function hasOwnerKey(bytes: Uint8Array): boolean {
+  const row = decodeRow(bytes, ROW_BYTES_MAX);
+  row.integer("version");
+  row.fixedBytes("document", KEY_BYTES);
+  return row.optional((cells) => cells.fixedBytes("owner", KEY_BYTES)) !== undefined;
+}
+
 export function encodePeers(peers: readonly PeerAddress[]): Uint8Array {
   return encodeRow([VERSION, peersCell(peers)]);
 }

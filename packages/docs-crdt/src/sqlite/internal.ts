@@ -1,2 +1,3 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { salvageDocument, salvageKeys } from "./document-repair.ts";
+export { copyClosedFile } from "./sqlite-store.ts";

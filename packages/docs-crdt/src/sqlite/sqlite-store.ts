@@ -2,7 +2,7 @@
  * Rows in SQLite. A commit writes to the write-ahead log without a sync, so that it does not hold up the event loop;
  * `flush` syncs the log on a thread of Node.js, once for all commits before it. Keeps DS1, DS2 and DS4 of SPEC.md.
  */
-import { open, rm, stat, type FileHandle } from "node:fs/promises";
+import { copyFile, open, rm, stat, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
@@ -15,13 +15,13 @@ import {
   systemErrorCode,
   withFullSync,
 } from "@aspenjs/runtime/internal/fs";
-import { findOutputTarget } from "@aspenjs/runtime/internal/output";
-import BetterSqlite3, { type Database } from "better-sqlite3";
 import { takeClaim } from "@aspenjs/runtime/internal/locks";
+import { findOutputTarget } from "@aspenjs/runtime/internal/output";
 import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts";
 import { LAST } from "../rows/byte-order.ts";
 import { damagedError, openAlreadyError, storageError } from "./document-error.ts";
 import { openTable } from "./file-format.ts";
+import BetterSqlite3, { type Database } from "better-sqlite3";
 
 /** Keeps the rows of a document in an SQLite file. A commit is durable after the next `flush`. */
 export class SqliteStore implements SortedStore {
@@ -178,10 +178,23 @@ export class SqliteStore implements SortedStore {
   }
 }
 
+/** Makes a verified copy, without a sync, of a closed file that has no write-ahead log. @throws AspenError */
+export async function copyClosedFile(from: string, to: string): Promise<void> {
+  try {
+    await copyFile(from, to);
+    await verifyCopy(to);
+  } catch (error) {
+    await rm(to, { force: true });
+    throw storageError(error);
+  }
+}
+
 /** Reads every row of a copy, so that no damage reaches a backup. */
 async function verifyCopy(path: string): Promise<void> {
   const database = withFullSync(new BetterSqlite3(path, { fileMustExist: true }));
   try {
+    // Saves creating and mapping a file of shared memory.
+    database.pragma("locking_mode = EXCLUSIVE");
     for (const _ of new CheckedTable(database, damagedError).pages(LAST)) await turn();
   } finally {
     database.close();

@@ -14,7 +14,15 @@ import { documentNotFound, provePeer, readablePrefixes, type PeerProof } from ".
 const REFUSALS: ReadonlySet<ErrorCode> = new Set(["invalid_request", "not_found", "forbidden", "resource_exhausted"]);
 const NOTHING = { entries: [], parts: [] };
 
+/** Opens the document of a message, and keeps it open for the answer. */
+export type WithDocument = (
+  peerId: PeerId,
+  request: Pick<PeerMessage, "document" | "proof">,
+  answer: () => Promise<Uint8Array>,
+) => Promise<Uint8Array>;
+
 export interface ServerDeps {
+  readonly withDocument?: WithDocument | undefined;
   readonly localPeerId: PeerId;
   /** The document, if the peer may know of it. */
   readonly documentFor: (peerId: PeerId, id: KeyId) => SharedDocument | undefined;
@@ -53,7 +61,8 @@ export class DocumentServer {
       }
       this.#answering.add(name);
       try {
-        return await this.#answer(peerId, request);
+        const answer = () => this.#answer(peerId, request);
+        return await (this.#deps.withDocument?.(peerId, request, answer) ?? answer());
       } finally {
         this.#answering.delete(name);
       }

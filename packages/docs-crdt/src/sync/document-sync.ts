@@ -22,7 +22,7 @@ import { OtherCopy } from "../reconciliation/other-copy.ts";
 import type { ReconciliationReport } from "../reconciliation/reconciliation.ts";
 import { ContentFetches } from "./content-fetches.ts";
 import { CopyQueue, type PeerStatus } from "./copy-queue.ts";
-import { DocumentServer } from "./document-server.ts";
+import { DocumentServer, type WithDocument } from "./document-server.ts";
 import { GossipedChanges } from "./gossiped-changes.ts";
 import { DOCUMENTS_PROTOCOL, type PeerCopy, type PeerCopyDeps } from "./peer-copy.ts";
 import type { PeerProof } from "./peer-proof.ts";
@@ -42,6 +42,10 @@ export interface DocumentSyncDeps {
   /** A peer has proved that it may read the document, as this author and by these grants. */
   readonly onReader?: (peerId: PeerId, document: KeyId, reader: Pick<PeerProof, "author" | "grants">) => void;
   readonly logger?: Logger;
+  /** For a node that opens its documents on demand, and limits their number itself. @internal */
+  readonly withDocument?: WithDocument;
+  /** Peers whose differences the caller finds. They hear of changes, but not of each opening and round. @internal */
+  readonly isTracked?: (peerId: PeerId) => boolean;
 }
 
 /** Whether the changes of a document also travel by gossip. */
@@ -60,6 +64,8 @@ export class DocumentSync {
   readonly #fetches = new Map<SharedDocument, ContentFetches>();
   readonly #gossips = new Map<SharedDocument, GossipedChanges>();
   readonly #followed = new WeakSet<SharedDocument>();
+  /** Documents with changes that the peers have not heard of. */
+  readonly #changed = new Set<SharedDocument>();
   readonly #server: DocumentServer;
   readonly #presence: PeerPresence;
   readonly #stopListening: () => void;
@@ -67,7 +73,6 @@ export class DocumentSync {
   #cancelRound: CancelTimer;
   #cancelNews: CancelTimer | undefined;
   #cancelRepair: CancelTimer | undefined;
-  #hasNews = false;
   #isClosed = false;
 
   constructor(deps: DocumentSyncDeps) {
@@ -80,6 +85,7 @@ export class DocumentSync {
     this.#queue = new CopyQueue({ ...deps, ...copyDeps, logger, onMet: (document) => this.#onMet(document) });
     this.#server = new DocumentServer({
       localPeerId: transport.localPeerId,
+      withDocument: deps.withDocument,
       documentFor: (peerId, id) => (mayShare(peerId, id) ? this.#documents.get(id) : undefined),
       clock,
       onProof: (peerId, document, proof) => this.#onProof(peerId, document, proof),
@@ -114,7 +120,7 @@ export class DocumentSync {
     assert(!this.#isClosed, "a closed synchronization takes no documents");
     const present = this.#documents.get(document.id);
     if (present === document) return;
-    if (present !== undefined || this.#documents.size >= limits.documentsMax) {
+    if (present !== undefined || (this.#documents.size >= limits.documentsMax && !this.#deps.withDocument)) {
       throw new AspenError("conflict", `a node shares one copy of a document, and ${limits.documentsMax} documents`);
     }
     this.#documents.set(document.id, document);
@@ -128,12 +134,13 @@ export class DocumentSync {
       this.#fetches.set(document, new ContentFetches({ exchange, document, clock, logger, providers }));
     }
     if (!this.#followed.has(document)) void this.#follow(document);
-    this.#requestAll((copy) => copy.document === document);
+    this.#requestAll([document], this.#untrackedPeers);
   }
 
   remove(document: SharedDocument): void {
     if (this.#documents.get(document.id) !== document) return;
     this.#documents.delete(document.id);
+    this.#changed.delete(document);
     this.#queue.forget((copy) => copy.document === document);
     this.#presence.removeDocument(document);
     this.#fetches.get(document)?.close();
@@ -144,7 +151,17 @@ export class DocumentSync {
 
   /** Compares all documents with the copies of a peer, once `mayAsk` allows more than when it connected. */
   compareWith(peerId: PeerId): void {
-    this.#requestAll((copy) => copy.peerId === peerId);
+    if (this.#deps.transport.connectedPeers.includes(peerId)) this.#requestAll(this.documents, [peerId]);
+  }
+
+  /** Compares a document with the copies of tracked peers. @internal */
+  compareTracked(document: SharedDocument): void {
+    const { transport, isTracked } = this.#deps;
+    if (this.#documents.get(document.id) !== document) return;
+    this.#requestAll(
+      [document],
+      transport.connectedPeers.filter((peerId) => isTracked?.(peerId)),
+    );
   }
 
   /** Makes the document equal to the copy of a connected peer now. `heldBack` of the result says why it is not. */
@@ -223,7 +240,7 @@ export class DocumentSync {
 
   /** Both sides learn of a connection, and one of them is enough. */
   #onConnected(peerId: PeerId): void {
-    if (this.#deps.transport.localPeerId < peerId) this.#requestAll((copy) => copy.peerId === peerId);
+    if (this.#deps.transport.localPeerId < peerId) this.compareWith(peerId);
   }
 
   #onDisconnected(peerId: PeerId): void {
@@ -238,6 +255,7 @@ export class DocumentSync {
       await news.next;
       if (this.#isClosed) return;
       this.#presence.endRevoked(document);
+      if (this.#documents.get(document.id) === document) this.#changed.add(document);
       this.#onNews();
     }
     this.remove(document);
@@ -245,16 +263,23 @@ export class DocumentSync {
 
   /** The first change goes to the peers at once. Those that follow soon go together. */
   #onNews(): void {
-    this.#hasNews = this.#cancelNews !== undefined;
-    if (this.#hasNews) return;
-    this.#cancelNews = this.#deps.clock.setTimer(limits.newsDelayMs, () => {
+    if (this.#cancelNews !== undefined || this.#changed.size === 0) return;
+    const { clock, transport } = this.#deps;
+    this.#cancelNews = clock.setTimer(limits.newsDelayMs, () => {
       this.#cancelNews = undefined;
-      if (this.#hasNews) this.#onNews();
+      this.#onNews();
     });
-    for (const fetches of this.#fetches.values()) fetches.start();
-    const told = new Map(Array.from(this.#gossips, ([document, changes]) => [document, changes.publish()]));
-    this.#requestAll((copy) => copy.isBehind && told.get(copy.document)?.has(copy.peerId) !== true);
-    if (told.size > 0) this.#repairSoon();
+    for (const document of this.#changed) {
+      this.#changed.delete(document);
+      this.#fetches.get(document)?.start();
+      const told = this.#gossips.get(document)?.publish();
+      this.#requestAll(
+        [document],
+        transport.connectedPeers,
+        (copy) => copy.isBehind && told?.has(copy.peerId) !== true,
+      );
+      if (told !== undefined) this.#repairSoon();
+    }
   }
 
   /** Gossip may lose messages. One comparison for each node is enough to spread what some have. */
@@ -277,7 +302,7 @@ export class DocumentSync {
       for (const document of this.#documents.values()) void this.#admitDue(document);
       for (const fetches of this.#fetches.values()) fetches.retry();
       this.#presence.probe();
-      this.#requestAll(() => true);
+      this.#requestAll(this.documents, this.#untrackedPeers);
     });
   }
 
@@ -290,12 +315,20 @@ export class DocumentSync {
     }
   }
 
-  #requestAll(isDue: (copy: PeerCopy) => boolean): void {
-    for (const document of this.#documents.values()) {
-      for (const peerId of this.#deps.transport.connectedPeers) {
+  get #untrackedPeers(): readonly PeerId[] {
+    return this.#deps.transport.connectedPeers.filter((peerId) => this.#deps.isTracked?.(peerId) !== true);
+  }
+
+  #requestAll(
+    documents: readonly SharedDocument[],
+    peerIds: readonly PeerId[],
+    isDue?: (copy: PeerCopy) => boolean,
+  ): void {
+    for (const document of documents) {
+      for (const peerId of peerIds) {
         if (!this.#mayAsk(peerId, document.id)) continue;
         const copy = this.#queue.copyOf(peerId, document);
-        if (isDue(copy)) this.#queue.request(copy);
+        if (isDue?.(copy) !== false) this.#queue.request(copy);
       }
     }
   }

@@ -1,10 +1,11 @@
 /**
- * The documents of a cluster, as one value of the replicated state. It holds the private keys by which every member is an
- * equal copy. Clients see neither system keys nor this value.
+ * The documents of a cluster in the replicated state: one list, and from write level 4 on a row for each document that is not in
+ * it. They hold the private keys by which every member is an equal copy. Clients do not see system keys.
  */
-import { limits, SYSTEM_KEY_PREFIX, type DocumentSettings, type PeerAddress } from "@aspenjs/api";
+import { limits, SYSTEM_KEY_PREFIX, type DocumentSettings, type PeerAddress, type SnapshotReader } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
+import { decodeBackupEntries } from "../backup/backup-contents.ts";
 import { readAddresses, readPeerId } from "../fields/node-identity.ts";
 import { isStrictlyAscending } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
@@ -26,6 +27,10 @@ export interface DocumentCatalog {
 }
 
 export const DOCUMENT_CATALOG_KEY = `${SYSTEM_KEY_PREFIX}documents`;
+/** Followed by a name. The value is a list of this one document. */
+export const DOCUMENT_ROW_PREFIX = `${DOCUMENT_CATALOG_KEY}/by-name/`;
+/** Followed by an id. The value is the name of its row, or empty after the document was removed. */
+export const DOCUMENT_ID_PREFIX = `${DOCUMENT_CATALOG_KEY}/by-id/`;
 
 const VERSION = 1;
 const CATALOG_CELLS = 3;
@@ -48,6 +53,40 @@ export function decodeDocumentCatalog(bytes: Uint8Array): DocumentCatalog {
   row.end();
   if (!isStrictlyAscending(documents.map(({ name }) => name))) throw new DecodeError("documents are out of order");
   return { documents, removedIds };
+}
+
+/** The entries of a document that is not in the list: by its id, and by its name. */
+export function documentEntries(document: CatalogedDocument) {
+  return [
+    { key: DOCUMENT_ID_PREFIX + document.documentId, value: new TextEncoder().encode(document.name) },
+    {
+      key: DOCUMENT_ROW_PREFIX + document.name,
+      value: encodeDocumentCatalog({ documents: [document], removedIds: [] }),
+    },
+  ] as const;
+}
+
+/** All documents of a state, with the ids that its rows and removals name. */
+export async function documentsIn(snapshot: Pick<SnapshotReader, "entriesAfter">) {
+  const documents: CatalogedDocument[] = [];
+  /** Empty for a removed document. */
+  const namesById = new Map<string, string>();
+  // This sorts behind the issuers of tickets, and before the list.
+  let page = await snapshot.entriesAfter(`${SYSTEM_KEY_PREFIX}document.`);
+  while (page !== undefined) {
+    for (const { key, value } of decodeBackupEntries(page.part)) {
+      if (!key.startsWith(DOCUMENT_CATALOG_KEY)) return { documents, namesById };
+      if (key.startsWith(DOCUMENT_ID_PREFIX)) {
+        namesById.set(key.slice(DOCUMENT_ID_PREFIX.length), new TextDecoder().decode(value));
+        continue;
+      }
+      const list = decodeDocumentCatalog(value);
+      documents.push(...list.documents);
+      for (const documentId of list.removedIds) namesById.set(documentId, "");
+    }
+    page = await snapshot.entriesAfter(page.lastKey);
+  }
+  return { documents, namesById };
 }
 
 function documentRow({ name, documentId, keys, peers, exportedPrefixes, imported }: CatalogedDocument): Row {

@@ -72,6 +72,22 @@ export const DOCUMENT_OPERATIONS = [
     routing: ROUTING.member,
     retry: "repeatable",
   }),
+  // The documents behind the name `after`. With `isWatched`, only those that transfer keys, were joined or hold entries back.
+  documentOperation({
+    request: message("pageDocuments", {
+      prefix: PREFIX,
+      after: PREFIX,
+      limit: integer(1, documentsMax),
+      isWatched: BOOLEAN,
+    }),
+    answer: fields({ documents: list(documentsMax, STATUS), isTruncated: BOOLEAN }),
+    tag: 54,
+    access: "read",
+    scope: () => "filteredByHandler",
+    transferScope: () => "noKeys",
+    routing: ROUTING.member,
+    retry: "repeatable",
+  }),
   // Asks why the copies of the answering node hold entries back. Documents without a reason are left out.
   documentOperation({
     request: message("listHeldBack"),

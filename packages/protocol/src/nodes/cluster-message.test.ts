@@ -79,6 +79,7 @@ const GOLDEN: readonly (readonly [string, ClusterMessage, string])[] = [
   ["fetchContent", { kind: "fetchContent", voters: [1, 2] }, "830111820102"],
   ["hasOnlyName", { kind: "hasOnlyName", addresses: ["/a"] }, "83011281622f61"],
   ["awaitLeader", { kind: "awaitLeader" }, "820113"],
+  ["digestDocuments", { kind: "digestDocuments", prefix: "a" }, "8301146161"],
 ];
 
 const message: fc.Arbitrary<ClusterMessage> = fc.oneof(

@@ -21,6 +21,8 @@ import {
   NUMBER,
   optional,
   plain,
+  record,
+  text,
   type Field,
   type Message,
 } from "../operations/field.ts";
@@ -48,10 +50,13 @@ export interface KeepBlobMessage {
 
 const CHECKSUM_ANSWERS = ["pending", "absent", "damaged", "computed"] as const;
 const CHECKSUM_BYTES_MAX = 256;
+/** Ids are spread evenly over 4,096 prefixes, so this is enough for ten million documents. */
+const DIGESTS_MAX = 4_096;
 const ACCEPTED = 0;
 const REFUSED = 1;
 
 const SECRET = cell((secret: ClusterSecret) => secret.bytes(), readSecret);
+const ID_PREFIX = text(64);
 const NODE_IDS = list(limits.peersMax, ID);
 const ADDED_BY = optional(TICKET_ID);
 const PREPARE_INIT_ANSWER: Field<PrepareInitAnswer> = { cells: prepareInitAnswerCells, read: readPrepareInitAnswer };
@@ -165,6 +170,12 @@ export const PEER_EXCHANGES = [
   { request: message("hasOnlyName", { addresses: ADDRESSES }), answer: BOOLEAN, tag: 18 },
   // To the leader, before a member's first read in a term. Answered when the leader has deleted the keys that have expired.
   { request: message("awaitLeader"), answer: NOTHING, tag: 19 },
+  // Asks a member for the digests of its copies of documents, one level below this beginning of their ids.
+  {
+    request: message("digestDocuments", { prefix: ID_PREFIX }),
+    answer: list(DIGESTS_MAX, record({ prefix: ID_PREFIX, digest: KEY_ID })),
+    tag: 20,
+  },
 ] as const;
 
 function checksumAnswerCells(answer: ChecksumAnswer): Row {

@@ -32,6 +32,7 @@ import { STATE_CHECK, STATE_DETAILS } from "../../test/state-check-samples.ts";
 import { REQUEST_KINDS, type AnswerOfKind, type RequestKind } from "../operations/operation-table.ts";
 
 const documentId = "ab".repeat(32);
+const documentValue = { kind: "put", key: "k", author: documentId, timeUs: 7, byteLength: 1, value: Uint8Array.of(5) };
 const documentStatus: DocumentStatus = {
   name: "a",
   documentId,
@@ -338,19 +339,11 @@ const GOLDEN: readonly Golden[] = [
   ),
   golden("removeDocument", "removeDocument", undefined, "82011825"),
   golden("shareDocument", "shareDocument", "aspendoc", "8301182668617370656e646f63"),
-  golden(
-    "readDocument",
-    "readDocument",
-    { kind: "put", key: "k", author: documentId, timeUs: 7, byteLength: 1, value: new Uint8Array([5]) },
-    `8301182785616b5820${documentId}07014105`,
-  ),
+  golden("readDocument", "readDocument", documentValue, `8301182785616b5820${documentId}07014105`),
   golden(
     "scanDocument",
     "scanDocument",
-    {
-      values: [{ kind: "put", key: "k", author: documentId, timeUs: 7, byteLength: 1, value: new Uint8Array([5]) }],
-      isTruncated: true,
-    },
+    { values: [documentValue], isTruncated: true },
     `840118288185616b5820${documentId}07014105f5`,
   ),
   golden("writeDocument", "writeDocument", undefined, "82011829"),
@@ -362,6 +355,7 @@ const GOLDEN: readonly Golden[] = [
   ),
   golden("synchronizeDocument", "synchronizeDocument", { equalPeers: 2, failedPeers: 1 }, "8401182b0201"),
   golden("ensureDocument", "ensureDocument", undefined, "82011834"),
+  golden("pageDocuments", "pageDocuments", { documents: [], isTruncated: false }, "8401183680f4"),
   golden("listHeldBack", "listHeldBack", [{ name: "a", reasons: ["b"] }], "8301183281826161816162"),
   golden("revokeDocumentTicket", "revokeDocumentTicket", undefined, "82011831"),
   golden("keyOrigin", "keyOrigin", { document: "a", documentId, isCurrent: true }, `8301182c8361615820${documentId}f5`),

@@ -170,6 +170,12 @@ const GOLDEN: readonly (readonly [string, number, ClientRequest, string])[] = [
   ["checkStateDetails", 100, { kind: "checkStateDetails" }, "830118301864"],
   ["revokeDocumentTicket", 100, { kind: "revokeDocumentTicket", name: "a", ticket: "b" }, "85011831186461616162"],
   ["ensureDocument", 100, { kind: "ensureDocument", name: "a" }, "8401183418646161"],
+  [
+    "pageDocuments",
+    100,
+    { kind: "pageDocuments", prefix: "", after: "a", limit: 2, isWatched: false },
+    "87011836186460616102f4",
+  ],
   ["listHeldBack", 100, { kind: "listHeldBack" }, "830118321864"],
   ["keyOrigin", 100, { kind: "keyOrigin", key: "k" }, "8401182c1864616b"],
   ["listLeases", 100, { kind: "listLeases", after: 0, limit: 1_000, consistency: "stale" }, "8601151864001903e802"],

@@ -132,6 +132,7 @@ export const target = defineTarget<Answered>({
     answers("followDocument", documentAnswers.followDocument),
     answers("synchronizeDocument", documentAnswers.synchronizeDocument),
     answers("ensureDocument", documentAnswers.ensureDocument),
+    answers("pageDocuments", documentAnswers.pageDocuments),
     answers("listHeldBack", documentAnswers.listHeldBack),
     answers("keyOrigin", documentAnswers.keyOrigin),
     answers("issueTicket", fc.string({ unit: "grapheme", maxLength: 20 })),

@@ -40,6 +40,10 @@ export const documentRequests: {
 } = {
   listDocuments: fc.constant({}),
   listHeldBack: fc.constant({}),
+  pageDocuments: fc.record(
+    { prefix: documentName, after: documentName, limit: fc.integer({ min: 1, max: 1_000 }), isWatched: fc.boolean() },
+    plain,
+  ),
   ensureDocument: fc.record({ name: documentName }, plain),
   createDocument: fc.record({ name: documentName, ticket: optional(text), settings }, plain),
   changeDocument: fc.record({ name: documentName, settings }, plain),
@@ -127,6 +131,7 @@ const status = fc.record(
 export const documentAnswers = {
   listDocuments: fc.array(status, { maxLength: 3 }),
   ensureDocument: fc.constant(undefined),
+  pageDocuments: fc.record({ documents: fc.array(status, { maxLength: 3 }), isTruncated: fc.boolean() }, plain),
   listHeldBack: fc.array(fc.record({ name: documentName, reasons: fc.array(text, { maxLength: 3 }) }, plain), {
     maxLength: 3,
   }),

@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/api";
 import type { Copy, Running } from "./copy.ts";
 import type { Deployment } from "./deployment.ts";
-import { DOCUMENT } from "./service-load.ts";
+import { documentOf } from "./service-load.ts";
 
 /** Every large value that was acknowledged so far can be read. */
 export async function expectValues(deployment: Deployment): Promise<void> {
@@ -14,12 +14,12 @@ export async function expectValues(deployment: Deployment): Promise<void> {
   });
 }
 
-/** Every entry of the document that was acknowledged so far reaches this copy. */
+/** Every entry of a document that was acknowledged so far reaches this copy. */
 export async function expectEntries(deployment: Deployment, copy: Copy): Promise<void> {
   const unread = new Map(deployment.load.entries);
   const read = async ({ client }: Running): Promise<void> => {
     for (const [key, value] of unread) {
-      const entry = await client.documents.open(DOCUMENT).get(key);
+      const entry = await client.documents.open(documentOf(key)).get(key);
       expectSoon(new TextDecoder().decode(entry?.value) === value, `${key} is missing`);
       unread.delete(key);
     }

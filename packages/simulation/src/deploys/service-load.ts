@@ -3,7 +3,13 @@ import { ignoreAspenErrors } from "../cluster/simulated-client.ts";
 import type { World } from "../cluster/world.ts";
 import type { Running } from "./copy.ts";
 
-export const DOCUMENT = "notes";
+/** So many that most are closed when a copy is replaced. */
+const DOCUMENTS = 12;
+
+export function documentOf(key: string): string {
+  return `notes-${Number(key.split("/")[1]) % DOCUMENTS}`;
+}
+
 const THINK_MS_MAX = 2_500;
 const LARGE_BYTES = [1_500, 1_500, 5_000, 20_000];
 
@@ -18,7 +24,7 @@ export class ServiceLoad {
   readonly #numbers = new Set<number>();
   #highest = 0;
   #keyCount = 0;
-  #hasDocument = false;
+  readonly #documents = new Set<string>();
 
   constructor(world: World, count: (event: string) => void) {
     this.#world = world;
@@ -39,12 +45,13 @@ export class ServiceLoad {
   }
 
   async putEntry({ client, process }: Running): Promise<void> {
-    const isThere = this.#hasDocument || (await client.documents.list()).some(({ name }) => name === DOCUMENT);
-    if (!isThere) await client.documents.create(DOCUMENT);
-    this.#hasDocument = true;
     const key = `entry/${(this.#keyCount += 1)}`;
     const value = key.padEnd(process.random.pick([10, 10, 5_000]), ".");
-    await client.documents.open(DOCUMENT).put(key, value);
+    const name = documentOf(key);
+    // Writes to a known document need no quorum.
+    if (!this.#documents.has(name)) await client.documents.ensure(name);
+    this.#documents.add(name);
+    await client.documents.open(name).put(key, value);
     this.entries.set(key, value);
     this.#count("acknowledged: document entries");
   }

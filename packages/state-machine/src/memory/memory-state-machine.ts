@@ -19,9 +19,10 @@ import type {
   StoredLease,
   TakeSnapshotOutcome,
 } from "@aspenjs/api";
-import { AllLeases, scanTable } from "@aspenjs/kv-rules";
-import { Blake3 } from "../snapshots/blake3.ts";
+import { AllLeases, scanTable, type KeyBounds } from "@aspenjs/kv-rules";
 import { decodeEntries } from "../decoded-entry.ts";
+import { scanSystem } from "../scan-system.ts";
+import { Blake3 } from "../snapshots/blake3.ts";
 import { isSameSnapshot } from "../snapshots/snapshot-meta.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
 import { MemorySnapshotSink, MemorySnapshotSource } from "./memory-snapshots.ts";
@@ -103,6 +104,10 @@ class MemoryStateMachine implements KeyValueStateMachine {
   scan(query: ScanQuery): ScanPage {
     this.#assertReadable();
     return scanTable(this.#disk.contents.table, query);
+  }
+
+  scanSystem(bounds: KeyBounds, limit: number): ScanPage {
+    return scanSystem(this.#disk.contents.table, bounds, limit);
   }
 
   lease(leaseId: LeaseId): StoredLease | undefined {

@@ -1,5 +1,6 @@
-import type { Logger, StorageFault } from "@aspenjs/api";
+import { AspenError, type Logger, type StorageFault } from "@aspenjs/api";
 import type { ReplicaState } from "../replica-state.ts";
+import { storageFaultError } from "../storage-fault-error.ts";
 import type { DamageRecord } from "./damage-record.ts";
 import type { FileLock } from "./file-lock.ts";
 import type { FlusherParts } from "./flushing/flusher.ts";
@@ -53,4 +54,17 @@ export type Committed = Pick<ReplicaState, "lastApplied" | "membership" | "revis
 
 export function committedOf({ lastApplied, membership, revision, logTimeMs, history }: ReplicaState): Committed {
   return { lastApplied, membership, revision, logTimeMs, firstRevision: history.firstRevision };
+}
+
+/** The first fault stays. */
+export function faultedPhase(phase: Phase, fault: StorageFault): Phase {
+  if (phase.kind === "open") return { kind: "faulted", fault, live: phase.live };
+  return phase.kind === "installing" ? { kind: "faulted", fault, live: undefined } : phase;
+}
+
+/** @throws AspenError unless the machine is open */
+export function liveIn(phase: Phase): LiveState {
+  if (phase.kind === "open") return phase.live;
+  if (phase.kind === "installing") throw new AspenError("unavailable", "a snapshot is being installed");
+  throw storageFaultError(phase.kind === "faulted" ? phase.fault : CLOSED);
 }

@@ -1,6 +1,4 @@
-/**
- * The key-value state machine on SQLite: Raft log, memtable, SQLite. SPEC.md has the design and its invariants, MQ1 to MQ10.
- */
+/** The key-value state machine: Raft log, memtable, SQLite. SPEC.md has the design and its invariants, MQ1 to MQ10. */
 import { Buffer } from "node:buffer";
 import {
   AspenError,
@@ -29,9 +27,10 @@ import {
   type StoredLease,
   type TakeSnapshotOutcome,
 } from "@aspenjs/api";
-import { scanTable } from "@aspenjs/kv-rules";
+import { scanTable, type KeyBounds } from "@aspenjs/kv-rules";
 import { assert } from "@aspenjs/runtime/internal";
 import { decodeEntries, type DecodedEntry } from "../decoded-entry.ts";
+import { scanSystem } from "../scan-system.ts";
 import { snapshotOrderProblem } from "../snapshots/snapshot-meta.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
 import { removeDatabase, stagedPath, swapState } from "./database/state-files.ts";
@@ -43,6 +42,8 @@ import {
   BUG,
   CLOSED,
   committedOf,
+  faultedPhase,
+  liveIn,
   type Committed,
   type Faulted,
   type MachineParts,
@@ -95,7 +96,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
       onError: (error) => this.#fail(error),
     });
     const assertUsable = (): LiveState => {
-      const usable = this.#assertOpen();
+      const usable = liveIn(this.#phase);
       if (this.#blocked !== undefined) throw storageFaultError(this.#blocked);
       return usable;
     };
@@ -130,15 +131,14 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   get sql(): SqlReader | undefined {
     const processes = this.#parts.sqlProcesses;
     if (processes === undefined) return undefined;
-    return {
-      read: async (reading) => {
-        this.#assertOpen();
-        if (this.damage !== undefined) throw storageFaultError(this.damage);
-        const result = await this.#readers.query(processes, reading);
-        this.#assertOpen();
-        return result;
-      },
+    const read: SqlReader["read"] = async (reading) => {
+      liveIn(this.#phase);
+      if (this.damage !== undefined) throw storageFaultError(this.damage);
+      const result = await this.#readers.query(processes, reading);
+      liveIn(this.#phase);
+      return result;
     };
+    return { read };
   }
 
   get space(): KeyValueStateMachine["space"] {
@@ -214,6 +214,10 @@ export class SqliteStateMachine implements KeyValueStateMachine {
 
   scan(query: ScanQuery): ScanPage {
     return this.#read(({ table }) => scanTable(table, query));
+  }
+
+  scanSystem(bounds: KeyBounds, limit: number): ScanPage {
+    return this.#read(({ table }) => scanSystem(table, bounds, limit), true);
   }
 
   lease(leaseId: LeaseId): StoredLease | undefined {
@@ -294,11 +298,11 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   }
 
   async openSnapshot(): Promise<SnapshotSource | undefined> {
-    this.#assertOpen();
+    liveIn(this.#phase);
     if (this.#parts.damage.isTotal) return undefined;
     if (this.#parts.snapshots.latest?.isVerified === false) await this.#exclusive.run(() => this.#verifyLatest());
     for (;;) {
-      this.#assertOpen();
+      liveIn(this.#phase);
       const { latest } = this.#parts.snapshots;
       if (latest === undefined) return undefined;
       try {
@@ -314,7 +318,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   receiveSnapshot(meta: SnapshotMeta): Promise<SnapshotSink> {
     return this.#receiving.run(async () => {
       await this.#sink?.close();
-      this.#assertOpen();
+      liveIn(this.#phase);
       try {
         const receivedBytes = await this.#parts.snapshots.beginIncoming(meta);
         const sink = await SnapshotFileSink.open(meta, this.#parts.snapshots.incomingPath, receivedBytes, {
@@ -440,7 +444,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   }
 
   #read<Result>(read: (live: LiveState) => Result, isNeededForRepair = false): Result {
-    const live = this.#assertOpen();
+    const live = liveIn(this.#phase);
     if (this.#parts.damage.isTotal && !isNeededForRepair) throw storageFaultError(this.damage ?? BUG);
     try {
       return read(live);
@@ -474,12 +478,6 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     return { kind: "damaged", fault, refusable: { index, prepare } };
   }
 
-  #assertOpen(): LiveState {
-    if (this.#phase.kind === "open") return this.#phase.live;
-    if (this.#phase.kind === "installing") throw new AspenError("unavailable", "a snapshot is being installed");
-    throw storageFaultError(this.#refusal().fault);
-  }
-
   #refusal(): Faulted {
     return { kind: "fault", fault: this.#phase.kind === "faulted" ? this.#phase.fault : CLOSED };
   }
@@ -493,8 +491,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   }
 
   #endWith(fault: StorageFault): Faulted {
-    if (this.#phase.kind === "open") this.#phase = { kind: "faulted", fault, live: this.#phase.live };
-    if (this.#phase.kind === "installing") this.#phase = { kind: "faulted", fault, live: undefined };
+    this.#phase = faultedPhase(this.#phase, fault);
     return this.#refusal();
   }
 }

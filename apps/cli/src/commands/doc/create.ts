@@ -11,7 +11,9 @@ import { readTicketArgument } from "./ticket-argument.ts";
 export function docCreateCommand(): AspenCommand {
   return new AspenCommand("create")
     .summary("create a document")
-    .description("Creates a document in the cluster, or in a file. A cluster has at most 1,000 documents.")
+    .description(
+      "Creates a document in the cluster, or in a file. A cluster exports, imports or joins at most 1,000 documents.",
+    )
     .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
     .option(
       "--export <prefix...>",

@@ -11,7 +11,7 @@ import { timeText, valueJson, valueText } from "./document-output.ts";
 
 interface ListOptions {
   readonly prefix?: string;
-  readonly limit: number;
+  readonly limit?: number;
 }
 
 export function docListCommand(): AspenCommand {
@@ -22,21 +22,27 @@ export function docListCommand(): AspenCommand {
       "Lists the documents of the cluster. With a document, lists its keys and values in the order of the keys.",
     )
     .argument("[document]", description, argParser(parseDocument))
-    .option("--prefix <prefix>", "only keys with this prefix")
-    .option("--limit <n>", "maximum number of keys", countParser(1), limits.documentPageValues)
+    .option("--prefix <prefix>", "only documents or keys with this prefix")
+    .option(
+      "--limit <n>",
+      `maximum number of documents (default: all) or keys (default: ${limits.documentPageValues})`,
+      countParser(1),
+    )
     .examples(["aspen doc ls", "the documents of the cluster"], "aspen doc ls notes --prefix drafts/", [
       "aspen doc ls notes.aspendoc -o jsonl",
       "a copy, also offline",
     ])
     .run(async (invocation, document: DocumentArgument | undefined, { prefix = "", limit }: ListOptions) => {
       if (document === undefined) {
-        const statuses = await invocation.withClient(({ documents }) => documents.list());
-        await invocation.print(documentsReport(statuses));
+        const statuses = await invocation.withClient(({ documents }) =>
+          documents.list({ prefix, limit: limit ?? Infinity }),
+        );
+        await invocation.print(documentsReport(statuses, prefix));
         for (const { name, heldBack } of statuses) if (heldBack) invocation.hint(`${name}: ${heldBack.join("; ")}`);
         return undefined;
       }
       const { values, isTruncated } = await withDocument(invocation, document, (opened) =>
-        readValues(opened, prefix, limit),
+        readValues(opened, prefix, limit ?? limits.documentPageValues),
       );
       await invocation.print(valuesReport(values));
       if (isTruncated) invocation.hint("there are more keys; use a larger --limit");
@@ -84,12 +90,13 @@ export function statusJson(status: DocumentStatus): { readonly [name: string]: J
   };
 }
 
-function documentsReport(documents: readonly DocumentStatus[]): Report {
+function documentsReport(documents: readonly DocumentStatus[], prefix: string): Report {
   const lines = documents.map(statusJson);
   return {
     json: { documents: lines },
     jsonLines: lines,
     table: (view) => {
+      if (documents.length === 0 && prefix !== "") return "no document has this prefix";
       if (documents.length === 0) return 'the cluster has no documents; "aspen doc create NAME" creates one';
       return itemTable(documents, view, {
         NAME: ({ name }) => printable(name),

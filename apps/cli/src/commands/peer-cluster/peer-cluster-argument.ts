@@ -14,7 +14,7 @@ function parseName(text: string): string {
 
 /** @throws AspenError `not_found` */
 export async function findPeerCluster(documents: DocumentClient, name: string): Promise<DocumentStatus> {
-  const found = (await documents.list()).find((document) => document.name === name);
+  const found = (await documents.list({ prefix: name, limit: 1 })).find((document) => document.name === name);
   if (found?.imported !== undefined) return found;
   const reason = found === undefined ? "" : "; it is the name of a document that imports no keys";
   throw new AspenError("not_found", `there is no peer cluster "${name}"${reason}`);

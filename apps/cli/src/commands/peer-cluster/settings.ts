@@ -55,7 +55,9 @@ export function peerClusterAddCommand(): AspenCommand {
         const { prefix, exclude, priority, disabled = false } = options;
         const ticket = await readTicketArgument(invocation, text);
         const done = await invocation.withClient(async ({ documents }) => {
-          const exists = (await documents.list()).some((each) => each.name === name && each.imported !== undefined);
+          const exists = (await documents.list({ isWatched: true })).some(
+            (each) => each.name === name && each.imported !== undefined,
+          );
           const hasPriority = !exists || command.getOptionValueSource("priority") === "cli";
           await documents.create(name, {
             ticket,

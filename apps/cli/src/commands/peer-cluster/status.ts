@@ -12,7 +12,7 @@ export function peerClusterListCommand(): AspenCommand {
     .description("Lists the clusters whose keys this one imports, in the order of their priority.")
     .examples("aspen peer-cluster ls")
     .run(async (invocation) => {
-      const documents = await invocation.withClient((client) => client.documents.list());
+      const documents = await invocation.withClient((client) => client.documents.list({ isWatched: true }));
       const peers = documents.filter(({ imported }) => imported !== undefined);
       await invocation.print(listReport(peers.toSorted((left, right) => priorityOf(left) - priorityOf(right))));
     });
@@ -41,7 +41,8 @@ export function peerClusterStatusCommand(): AspenCommand {
             raw: () => `${document ?? ""}\n`,
           });
         }
-        const statuses = name === undefined ? await documents.list() : [await findPeerCluster(documents, name)];
+        const statuses =
+          name === undefined ? await documents.list({ isWatched: true }) : [await findPeerCluster(documents, name)];
         const peers = statuses.filter(({ imported }) => imported !== undefined);
         if (peers.length === 0) throw new AspenError("not_found", "this cluster has no peer clusters");
         for (const status of peers) await invocation.print(statusReport(status));

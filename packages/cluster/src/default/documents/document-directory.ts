@@ -1,6 +1,10 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { existsSync, statSync } from "node:fs";
+import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
+import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
+import { copyClosedFile } from "@aspenjs/docs-crdt/internal/sqlite";
+import { openDocument, repairDocument, SqliteStore, type RepairDocumentOptions } from "@aspenjs/docs-crdt/sqlite";
 import {
   ifPresent,
   isShortage,
@@ -9,15 +13,45 @@ import {
   shortageError,
   systemErrorCode,
 } from "@aspenjs/runtime/internal/fs";
-import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
-import { openDocument, repairDocument, type RepairDocumentOptions } from "@aspenjs/docs-crdt/sqlite";
-import type { DocumentFiles } from "../../documents/document-files.ts";
+import type { ClosedFiles, DocumentFiles } from "../../documents/document-files.ts";
 
 /** The copies of a node, a SQLite file each. */
 export class DocumentDirectory implements DocumentFiles {
   readonly #path: string;
   readonly #temporaryPath: string;
   readonly #progressPath: string;
+
+  readonly closed: ClosedFiles = {
+    openIndex: async (isReset) => {
+      const path = join(this.#path, "index");
+      if (isReset) await onDisk(() => removeDatabase(path));
+      return SqliteStore.open(path, { isDirectoryLocked: true });
+    },
+    list: async () => {
+      const names = (await onDisk(() => ifPresent(readdir(this.#path)))) ?? [];
+      return names.flatMap((name) => /^[0-9a-f]{64}(?=\.sqlite$)/.exec(name)?.[0] ?? []);
+    },
+    sizeOf: (documentId) =>
+      onDisk(async () => {
+        // A missing file is common, and only the synchronous call reports it without the cost of an error.
+        const [file, wal] = ["", "-wal"].map((end) =>
+          statSync(this.#pathOf(documentId) + end, { throwIfNoEntry: false }),
+        );
+        return file && file.size + (wal?.size ?? 0);
+      }),
+    copy: async (documentId, target) => {
+      const path = this.#pathOf(documentId);
+      if (existsSync(`${path}-wal`)) return false;
+      try {
+        await copyClosedFile(path, target);
+        return true;
+      } catch (error) {
+        // The open copy reports its damage, and is repaired.
+        if (AspenError.isCode(error, "corrupt")) return false;
+        throw error;
+      }
+    },
+  };
 
   constructor(path: string) {
     this.#path = path;
@@ -37,9 +71,7 @@ export class DocumentDirectory implements DocumentFiles {
     const path = this.#pathOf(documentId);
     await onDisk(async () => {
       // The document itself comes last, so that an interrupted removal is repeated.
-      for (const file of [`${path}-repair`, path]) {
-        for (const suffix of ["-synced", "-wal", "-shm", ""]) await rm(file + suffix, { force: true });
-      }
+      for (const file of [`${path}-repair`, path]) await removeDatabase(file);
     });
   }
 
@@ -69,6 +101,10 @@ export class DocumentDirectory implements DocumentFiles {
   #pathOf(documentId: string): string {
     return join(this.#path, `${documentId}.sqlite`);
   }
+}
+
+async function removeDatabase(path: string): Promise<void> {
+  for (const suffix of ["-synced", "-wal", "-shm", ""]) await rm(path + suffix, { force: true });
 }
 
 /** A fault of this disk does not end the node, which tries again later. */

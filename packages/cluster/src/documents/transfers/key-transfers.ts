@@ -16,11 +16,12 @@ import {
   type Revision,
 } from "@aspenjs/api";
 import type { DocumentSync } from "@aspenjs/docs-crdt";
+import { isSnapshotKey } from "@aspenjs/docs-crdt/internal";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import { asAspenError } from "../../background-faults.ts";
 import { limits } from "../../limits.ts";
-import type { LeaderTerm } from "../../replication/leader-terms.ts";
 import type { ConsensusGateway } from "../../replication/consensus-gateway.ts";
+import type { LeaderTerm } from "../../replication/leader-terms.ts";
 import type { SpaceGuard } from "../../space/space-guard.ts";
 import type { DocumentFiles } from "../document-files.ts";
 import type { DocumentPeers } from "../document-peers.ts";
@@ -240,7 +241,8 @@ export class KeyTransfers {
         if (at > durablePosition || pending.isFull) break;
         position = at;
         const { key, content } = signed.entry;
-        if (content.kind === "revoke") pending.addAll();
+        // A snapshot of a text removes other entries, as a revocation does.
+        if (content.kind === "revoke" || (isSnapshotKey(key) && comparison.concerns(key))) pending.addAll();
         else if (content.kind === "deletePrefix") pending.addPrefix(key);
         else if (comparison.concerns(key)) pending.add([key]);
       }

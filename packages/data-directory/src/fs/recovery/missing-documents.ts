@@ -4,7 +4,7 @@ import { isPresent } from "@aspenjs/runtime/internal/fs";
 
 export interface RecoveredDocuments {
   readonly documentCount: number;
-  /** Names of documents whose content is on other nodes only. */
+  /** Names of documents without a copy here: they are empty, or their content is on other nodes only. */
   readonly missingDocuments: readonly string[];
 }
 

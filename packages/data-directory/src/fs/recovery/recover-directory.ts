@@ -22,7 +22,9 @@ import {
   decodeDocumentCatalog,
   decodeNodeRegistry,
   DOCUMENT_CATALOG_KEY,
+  documentEntries,
   encodeDocumentCatalog,
+  documentsIn,
   NODE_REGISTRY_KEY,
 } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
@@ -181,22 +183,31 @@ async function takeOldState(task: OldStateTask, node: FoundedNode): Promise<Take
   const { directory, copies, record, losses, signal } = task;
   const paths = dataPaths(directory);
   try {
-    const { reader, listed, summary } = await withOldState(task, async (machine, log) => {
+    const { reader, inList, summary } = await withOldState(task, async (machine, log) => {
       const catalog = machine.get(DOCUMENT_CATALOG_KEY);
       assert(machine.openReader !== undefined, "a state in SQLite can be read for a backup");
       return {
-        listed: catalog && decodeDocumentCatalog(catalog.value).documents,
+        inList: catalog && new Set(decodeDocumentCatalog(catalog.value).documents.map(({ documentId }) => documentId)),
         summary: summaryOf(record, log, machine),
         reader: await machine.openReader(),
       };
     });
     try {
       const { keyCount, blobs } = reader.contents;
-      const documents = listed ?? (losses.notes.length > 0 ? await listDocumentsAgain(task) : []);
-      if (listed === undefined && documents.length > 0) {
-        const value = encodeDocumentCatalog({ documents, removedIds: [] });
-        await node.state.add([{ key: DOCUMENT_CATALOG_KEY, value, createRevision: 1, modRevision: 1, version: 1 }]);
+      const { documents: known, namesById } = await documentsIn(reader);
+      const found = losses.notes.length > 0 ? await listDocumentsAgain(task, known, namesById) : [];
+      const documents = [...known, ...found];
+      // A document has two entries, and damage may have taken either.
+      const lost = [
+        ...documents
+          .filter(({ documentId }) => inList?.has(documentId) !== true && !namesById.has(documentId))
+          .map((row) => documentEntries(row)[0]),
+        ...found.map((row) => documentEntries(row)[1]),
+      ];
+      if (inList === undefined && documents.length > 0) {
+        lost.push({ key: DOCUMENT_CATALOG_KEY, value: encodeDocumentCatalog({ documents: [], removedIds: [] }) });
       }
+      await node.state.add(lost.map((entry) => ({ ...entry, createRevision: 1, modRevision: 1, version: 1 })));
       const files = await salvageFiles(task, documents);
       const catalogOwner = files.replaced.includes(CATALOG_PATH) ? dataPaths(paths.staging) : paths;
       const missing = await MissingBlobs.find(catalogOwner.blobs, blobs);

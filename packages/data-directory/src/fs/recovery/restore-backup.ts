@@ -115,7 +115,10 @@ async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
   const clusterId = secret === undefined ? randomId(random) : clusterIdOf(secret);
   const node = await FoundedNode.begin({ directory, clusterId, nodeId, logStore, random, logger });
   try {
-    const { leases, digest } = await takeItems(items, node, dataPaths(staging));
+    const staged = dataPaths(staging);
+    if (head.documentCount > 0) await makeDirectory(staged.documents);
+    const { leases, digest } = await takeItems(items, node, staged);
+    if (head.documentCount > 0) await syncDirectory(staged.documents);
     if (secret !== undefined) await placeSecret(directory, secret);
     const replaced = [
       ...["state", "log"],
@@ -172,11 +175,11 @@ async function takeBlob(items: Items, { hash, byteLength }: ValueBlob, blobs: Bl
 }
 
 async function takeDocument(items: Items, document: BackupDocument, directory: string): Promise<void> {
-  await makeDirectory(directory);
+  // A document that was never used has no file.
+  if (document.byteLength === 0) return;
   const path = join(directory, `${document.documentId}.sqlite`);
   await writeFile(path, contentFrom(items, document.byteLength), { mode: PRIVATE_FILE_MODE });
   await syncFile(path);
-  await syncDirectory(directory);
 }
 
 /** The next `byteLength` bytes of content. `readBackup` makes sure that they follow. */

@@ -94,32 +94,41 @@ export async function salvageFiles(
     notes.push("the catalog and the hash trees of large values were rebuilt from their content");
     for (const hash of await incompleteBlobs(staged, damaged)) notes.push(`the content of blob ${hash} is lost`);
   }
+  const listed = new Set(documents.map(({ documentId }) => `documents/${documentId}`));
   const unlisted = (await below("documents")).filter(
-    (path) => path.includes(".sqlite") && !documents.some(({ documentId }) => path.includes(documentId)),
+    (path) => path.includes(".sqlite") && !listed.has(path.slice(0, path.indexOf(".sqlite"))),
   );
   return notes.length === 0 ? files : { ...files, linked: [...content, ...unlisted] };
 }
 
-/** For a state that has lost its list of documents. Each file has the keys of its document, but not its name or settings. */
-export async function listDocumentsAgain({ directory, copies, losses }: OldStateTask): Promise<CatalogedDocument[]> {
+/** For a state that has lost entries of documents. Each file has the keys of its document, but not its name or settings. */
+export async function listDocumentsAgain(
+  { directory, copies, losses }: OldStateTask,
+  known: readonly CatalogedDocument[],
+  namesById: ReadonlyMap<string, string>,
+): Promise<CatalogedDocument[]> {
   const documents: CatalogedDocument[] = [];
-  const files = ((await ifPresent(readdir(dataPaths(directory).documents))) ?? []).sort();
-  for (const file of files.filter((name) => name.endsWith(".sqlite"))) {
-    const parts = files.filter((name) => name === file || name === `${file}-wal`);
+  const knownIds = new Set(known.map(({ documentId }) => documentId));
+  const files = new Set(((await ifPresent(readdir(dataPaths(directory).documents))) ?? []).sort());
+  for (const file of files) {
+    const documentId = basename(file, ".sqlite");
+    const name = namesById.get(documentId) ?? documentId;
+    if (!/^[0-9a-f]{64}\.sqlite$/.test(file) || knownIds.has(documentId) || name === "") continue;
+    const parts = [file, `${file}-wal`].filter((part) => files.has(part));
     await copyFiles(
       directory,
       copies,
-      parts.map((name) => `documents/${name}`),
+      parts.map((part) => `documents/${part}`),
     );
-    const [path, documentId] = [join(copies, "documents", file), basename(file, ".sqlite")];
+    const path = join(copies, "documents", file);
     foldWal(path);
     const keys = salvageKeys(sqliteRecords(path));
     await rm(path);
     losses.notes.push(
-      `the list of documents is lost: ${file} is ${keys ? `now named "${documentId}", without settings` : "left out"}`,
+      `the list of documents is lost: ${file} is ${keys ? `now named "${name}", without settings` : "left out"}`,
     );
     if (keys) {
-      documents.push({ name: documentId, documentId, keys, peers: [], exportedPrefixes: [], imported: undefined });
+      documents.push({ name, documentId, keys, peers: [], exportedPrefixes: [], imported: undefined });
     }
   }
   return documents;

@@ -1,0 +1,159 @@
+/** Makes the copies of a node those of the catalog, and the index a true description of them. */
+import { AspenError, type Clock } from "@aspenjs/api";
+import type { SharedDocument } from "@aspenjs/docs-crdt";
+import type { CatalogedDocument } from "@aspenjs/protocol/internal";
+import { fetchEach } from "../../blobs/fetch-each.ts";
+import { limits } from "../../limits.ts";
+import type { DocumentCatalog } from "../document-catalog.ts";
+import type { DocumentFiles } from "../document-files.ts";
+import type { DocumentPeers } from "../document-peers.ts";
+import type { DocumentRepairs } from "../document-repairs.ts";
+import { firstOf } from "../first-of.ts";
+import type { OpenCopies } from "./open-copies.ts";
+
+export interface CopyKeeperDeps {
+  readonly catalog: DocumentCatalog;
+  readonly copies: OpenCopies;
+  readonly repairs: DocumentRepairs;
+  readonly files: DocumentFiles;
+  readonly peers: Pick<DocumentPeers, "forgetFailures">;
+  readonly clock: Clock;
+}
+
+export class CopyKeeper {
+  readonly #deps: CopyKeeperDeps;
+  /** Documents of the catalog's latest removals, of which this node has nothing left. */
+  #removed = new Set<string>();
+  #holdCount = 0;
+  #checked = { documentId: "", nextMs: -Infinity };
+  #reading: Promise<void> | undefined;
+
+  constructor(deps: CopyKeeperDeps) {
+    this.#deps = deps;
+  }
+
+  /** Follows the catalog, and replaces copies that have failed. @throws AspenError */
+  async review(): Promise<void> {
+    const { catalog, copies, repairs, peers } = this.#deps;
+    await copies.index();
+    const linked = new Map(catalog.linked.map((row) => [row.documentId, row]));
+    for (const copy of copies.all) {
+      const { documentId, keys } = copy.row;
+      const damage = repairs.isDue(documentId) ? copy.document.replica.damage : undefined;
+      const hasNewTicket = Buffer.compare(keys, linked.get(documentId)?.keys ?? keys) !== 0;
+      if (hasNewTicket) peers.forgetFailures(documentId);
+      if (damage !== undefined || hasNewTicket || !isUsable(copy.document)) await copies.reopen(copy, damage);
+    }
+    const removed = new Set<string>();
+    for (const documentId of catalog.removedIds) {
+      const isGone = this.#removed.has(documentId) && copies.get(documentId) === undefined;
+      if (isGone || (await this.deleteIfRemoved(documentId))) removed.add(documentId);
+    }
+    this.#removed = removed;
+    for (const row of catalog.linked) await this.#open(row);
+  }
+
+  /** Until it is disposed, the copies of removed documents stay. */
+  hold(): Disposable {
+    this.#holdCount += 1;
+    return { [Symbol.dispose]: () => void (this.#holdCount -= 1) };
+  }
+
+  /** (KI2) @returns whether nothing is left of the copy */
+  deleteIfRemoved(documentId: string): Promise<boolean> {
+    const { catalog, copies, repairs } = this.#deps;
+    return copies.inTurn(documentId, async () => {
+      const index = await copies.index();
+      if (this.#holdCount > 0 || repairs.isRunning(documentId) || !catalog.isRemoved(documentId)) return false;
+      if ((index.get("summary", documentId) ?? index.get("mark", documentId)) !== undefined) {
+        await copies.remove(documentId);
+      }
+      return true;
+    });
+  }
+
+  /** Opens the unread copies, a few at a time. Those that fail are among the problems then. @throws AspenError */
+  async readAll(): Promise<void> {
+    // A pass that is under way may have begun before the catalog knew a document.
+    await this.#reading;
+    await (this.#reading ??= this.#read().finally(() => (this.#reading = undefined)));
+  }
+
+  /** Looks for the next few closed files. One that was lost would otherwise count as a copy until it is used. */
+  async checkFiles(): Promise<void> {
+    const { copies, files, clock } = this.#deps;
+    if (files.closed === undefined || clock.nowMs() < this.#checked.nextMs) return;
+    const index = await copies.index();
+    const rows = firstOf(limits.checkedDocumentsMax, index.rows("summary", "", this.#checked.documentId));
+    this.#checked = {
+      documentId: rows[limits.checkedDocumentsMax - 1]?.[0] ?? "",
+      nextMs: clock.nowMs() + limits.documentRoundMsMax,
+    };
+    for (const [documentId, { fileBytes }] of rows) {
+      if (await this.deleteIfRemoved(documentId)) continue;
+      const isSame = (await files.closed.sizeOf(documentId)) === fileBytes;
+      if (!isSame && copies.get(documentId) === undefined) copies.unread.add(documentId);
+    }
+  }
+
+  /**
+   * Copies a closed file that names no large values, which is several times faster than opening it.
+   * @returns `undefined` if it has to be opened
+   */
+  copyClosed(documentId: string, path: string): Promise<"copied" | "empty" | undefined> {
+    const { copies, files, clock } = this.#deps;
+    return copies.inTurn(documentId, async () => {
+      // Empty documents need no I/O, which would let other work run.
+      await new Promise<void>((resolve) => clock.defer(resolve));
+      const index = await copies.index();
+      if (
+        files.closed === undefined ||
+        (index.get("mark", documentId) ?? index.get("blobs", documentId)) !== undefined
+      ) {
+        return undefined;
+      }
+      const fileBytes = await files.closed.sizeOf(documentId);
+      if (fileBytes !== index.get("summary", documentId)?.fileBytes) {
+        copies.unread.add(documentId);
+        const message = `documents/${documentId}.sqlite was lost or replaced, and this node reads it again; make the backup again`;
+        throw new AspenError("unavailable", message);
+      }
+      if (fileBytes === undefined) return "empty";
+      return (await files.closed.copy?.(documentId, path)) === true ? "copied" : undefined;
+    });
+  }
+
+  async #read(): Promise<void> {
+    const { catalog, copies, files, clock } = this.#deps;
+    const index = await copies.index();
+    for (const { documentId } of files.closed === undefined ? catalog.page() : []) {
+      if ((copies.get(documentId) ?? index.get("summary", documentId)) === undefined) copies.unread.add(documentId);
+    }
+    await fetchEach([...copies.unread], clock, async (documentId) => {
+      // In its turn, because a copy also counts as unread while it is being closed.
+      if (!(await copies.inTurn(documentId, async () => copies.unread.has(documentId)))) return;
+      const row = catalog.findById(documentId);
+      await (row === undefined ? this.deleteIfRemoved(documentId) : this.#open(row));
+    });
+  }
+
+  /** One copy that cannot be read must not keep the node from serving the others. */
+  async #open(row: CatalogedDocument): Promise<void> {
+    const { copies, repairs } = this.#deps;
+    try {
+      await copies.use(row, () => {}, { isBrief: true });
+    } catch (error) {
+      if (!(error instanceof AspenError) || !repairs.problems.has(row.documentId)) throw error;
+    }
+  }
+}
+
+/** A copy whose disk has failed has to be opened again. */
+function isUsable({ replica }: SharedDocument): boolean {
+  try {
+    replica.assertUsable();
+    return true;
+  } catch {
+    return false;
+  }
+}

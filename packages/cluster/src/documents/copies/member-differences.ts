@@ -1,0 +1,180 @@
+/**
+ * Finds the documents in which this node differs from a member, by the digests of their indexes.
+ *
+ * Invariant
+ * DP6  Two connected members compare their digests when they connect, soon after a changed copy is closed, and once a minute.
+ */
+import {
+  AspenError,
+  type Clock,
+  type Logger,
+  type NodeRecord,
+  type PeerId,
+  type Random,
+  type Transport,
+} from "@aspenjs/api";
+import type { SharedDocument } from "@aspenjs/docs-crdt";
+import { abandonedError } from "@aspenjs/runtime/internal";
+import type { PeerDirectory } from "../../admission/peer-directory.ts";
+import { asAspenError } from "../../background-faults.ts";
+import { fetchEach } from "../../blobs/fetch-each.ts";
+import { limits } from "../../limits.ts";
+import type { PeerClient } from "../../peers/peer-client.ts";
+import type { DocumentCatalog } from "../document-catalog.ts";
+import type { MemberCopies } from "../member-copies.ts";
+import { ID_DIGITS } from "./copy-index.ts";
+import type { CopyKeeper } from "./copy-keeper.ts";
+import type { OpenCopies } from "./open-copies.ts";
+
+export interface MemberDifferencesDeps {
+  readonly catalog: DocumentCatalog;
+  readonly copies: OpenCopies;
+  readonly keeper: CopyKeeper;
+  readonly members: Pick<MemberCopies, "equalize">;
+  readonly knowsDocuments: (member: NodeRecord) => Promise<boolean>;
+  readonly peers: Pick<PeerClient, "request">;
+  readonly directory: Pick<PeerDirectory, "members">;
+  readonly transport: Pick<Transport, "connectedPeers" | "onPeerEvent">;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+interface Rounds {
+  nextMs: number;
+  failureCount: number;
+  isRunning: boolean;
+  hasMet: boolean;
+}
+
+export interface Comparison {
+  /** Why documents may still differ, by their names. */
+  readonly failures: Map<string, AspenError>;
+  /** The member has a document that this node's catalog does not know yet. */
+  isAhead: boolean;
+}
+
+export class MemberDifferences {
+  readonly close: () => void;
+  readonly #deps: MemberDifferencesDeps;
+  /** Of connected members. */
+  readonly #rounds = new Map<PeerId, Rounds>();
+
+  constructor(deps: MemberDifferencesDeps) {
+    this.#deps = deps;
+    this.close = deps.transport.onPeerEvent(({ peerId }) => void this.#rounds.delete(peerId));
+  }
+
+  /** Whether closed copies may lack what a member has got while the two were apart. */
+  get isCatchingUp(): boolean {
+    return this.#connected.some(({ peerId }) => this.#rounds.get(peerId)?.hasMet !== true);
+  }
+
+  compareSoon(): void {
+    const soonMs = this.#deps.clock.nowMs() + limits.documentIdleMs;
+    for (const rounds of this.#rounds.values()) {
+      if (rounds.failureCount === 0) rounds.nextMs = Math.min(rounds.nextMs, soonMs);
+    }
+  }
+
+  /** (DP6) Call it regularly. */
+  review(): void {
+    for (const member of this.#connected) {
+      const rounds = this.#rounds.get(member.peerId) ?? {
+        nextMs: -Infinity,
+        failureCount: 0,
+        isRunning: false,
+        hasMet: false,
+      };
+      this.#rounds.set(member.peerId, rounds);
+      if (!rounds.isRunning && this.#deps.clock.nowMs() >= rounds.nextMs) void this.#round(member, rounds);
+    }
+  }
+
+  /** They cover all that this node had when a comparison began with the empty prefix. @throws AspenError */
+  async digestsBelow(prefix: string): Promise<ReadonlyMap<string, string>> {
+    const { keeper, copies } = this.#deps;
+    if (prefix === "") await keeper.readAll();
+    return (await copies.currentIndex()).digestsBelow(prefix);
+  }
+
+  /** Does the work for each document that differs. @throws AspenError if the member does not answer */
+  async compare(
+    member: NodeRecord,
+    work: (document: SharedDocument) => Promise<void>,
+    signal?: AbortSignal,
+  ): Promise<Comparison> {
+    const { catalog, copies, keeper, clock } = this.#deps;
+    const comparison: Comparison = { failures: new Map(), isAhead: false };
+    let isSilent = false;
+    const visit = async (prefix: string): Promise<void> => {
+      if (signal?.aborted === true) throw abandonedError(signal);
+      // Each further document would wait as long.
+      if (isSilent) return;
+      if (prefix.length < ID_DIGITS) {
+        const differing = await this.#differingBelow(member, prefix);
+        if (prefix === "") await fetchEach(differing, clock, visit);
+        else for (const next of differing) await visit(next);
+        return;
+      }
+      const row = catalog.findById(prefix);
+      if (row === undefined) {
+        if (!(await keeper.deleteIfRemoved(prefix))) comparison.isAhead = true;
+        return;
+      }
+      await copies.use(row, work, { isBrief: true }).catch((cause: unknown) => {
+        const error = asAspenError(cause);
+        isSilent ||= error.code === "timeout";
+        if (isSilent || !catalog.isRemoved(prefix)) comparison.failures.set(row.name, error);
+      });
+    };
+    await visit("");
+    return comparison;
+  }
+
+  get #connected(): readonly NodeRecord[] {
+    const { connectedPeers } = this.#deps.transport;
+    return this.#deps.directory.members.filter(({ peerId }) => connectedPeers.includes(peerId));
+  }
+
+  async #differingBelow(member: NodeRecord, prefix: string): Promise<readonly string[]> {
+    const { peers, catalog, knowsDocuments, random } = this.#deps;
+    const ours = await this.digestsBelow(prefix);
+    let theirs: ReadonlyMap<string, string>;
+    try {
+      const answer = await peers.request(member.peerId, { kind: "digestDocuments", prefix });
+      theirs = new Map(answer.map((each) => [each.prefix, each.digest]));
+    } catch (error) {
+      // The member has an earlier release, and so at most 1,000 documents; or it stores none.
+      if (!AspenError.isCode(error, "invalid_request") && !AspenError.isCode(error, "unsupported")) throw error;
+      return (await knowsDocuments(member)) ? catalog.page().map(({ documentId }) => documentId) : [];
+    }
+    // Several comparisons reach a member that was away. In a random order each finds done what the others have done.
+    return [...new Set([...ours.keys(), ...theirs.keys()])]
+      .filter((next) => next.length > prefix.length && ours.get(next) !== theirs.get(next))
+      .map((next) => ({ next, order: random.below(2 ** 30) }))
+      .sort((left, right) => left.order - right.order)
+      .map(({ next }) => next);
+  }
+
+  async #round(member: NodeRecord, rounds: Rounds): Promise<void> {
+    const { members, clock, logger } = this.#deps;
+    rounds.isRunning = true;
+    rounds.nextMs = Infinity;
+    let reason: string | undefined;
+    try {
+      const { failures, isAhead } = await this.compare(member, (document) => members.equalize(document, member));
+      reason = isAhead ? "a document is not known yet" : failures.values().next().value?.message;
+    } catch (error) {
+      reason = asAspenError(error).message;
+    }
+    if (reason !== undefined) {
+      logger.log("debug", "documents may differ from those of a member", { nodeId: member.nodeId, reason });
+    }
+    const pauseMs = reason === undefined ? Infinity : limits.documentRoundMsMin * 2 ** rounds.failureCount;
+    rounds.failureCount = reason === undefined ? 0 : rounds.failureCount + 1;
+    rounds.hasMet ||= reason === undefined;
+    rounds.nextMs = Math.min(rounds.nextMs, clock.nowMs() + Math.min(pauseMs, limits.documentRoundMsMax));
+    rounds.isRunning = false;
+  }
+}

@@ -1,0 +1,284 @@
+/**
+ * Opens the copies of a node when they are used, and closes them when they are not.
+ *
+ * Invariant
+ * DP5  Every copy is open, or unread, or as the index describes it.
+ */
+import { AspenError, type Clock, type Logger } from "@aspenjs/api";
+import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
+import type { CatalogedDocument } from "@aspenjs/protocol/internal";
+import { asAspenError } from "../../background-faults.ts";
+import { limits } from "../../limits.ts";
+import { settled } from "../../service.ts";
+import type { DocumentFiles } from "../document-files.ts";
+import type { DocumentRepairs } from "../document-repairs.ts";
+import { CopyIndex, summarize, type CopySummary } from "./copy-index.ts";
+
+export interface OpenCopiesDeps {
+  readonly files: DocumentFiles;
+  readonly repairs: DocumentRepairs;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** The files may have been changed by something that does not keep the index. */
+  readonly isIndexStale: boolean;
+  readonly options: DocumentOptions;
+  /** The ids of the documents that stay open without a request. */
+  readonly neededIds: () => ReadonlySet<string>;
+  /** @param isAsIndexed false if the file was lost or replaced, or the node has crashed */
+  readonly onOpened: (document: SharedDocument, isAsIndexed: boolean) => void;
+  readonly onClosing: (document: SharedDocument, isChanged: boolean) => void;
+}
+
+interface Copy {
+  readonly row: CatalogedDocument;
+  readonly document: SharedDocument;
+  readonly openedVersion: string;
+  recordedVersion: string | undefined;
+  usedMs: number;
+}
+
+export class OpenCopies {
+  /** The ids of closed copies that the index may describe wrongly. */
+  readonly unread = new Set<string>();
+  readonly #deps: OpenCopiesDeps;
+  /** These three are by the id of the document. */
+  readonly #open = new Map<string, Copy>();
+  readonly #userCounts = new Map<string, number>();
+  readonly #turns = new Map<string, Promise<unknown>>();
+  #index: CopyIndex | undefined;
+  #indexing: Promise<CopyIndex> | undefined;
+  #isIndexStale: boolean;
+  #isStopped = false;
+
+  constructor(deps: OpenCopiesDeps) {
+    this.#deps = deps;
+    this.#isIndexStale = deps.isIndexStale;
+  }
+
+  get all(): readonly Pick<Copy, "row" | "document">[] {
+    return [...this.#open.values()];
+  }
+
+  get(documentId: string): SharedDocument | undefined {
+    return this.#open.get(documentId)?.document;
+  }
+
+  /** Its summaries of open copies may be old. @throws AspenError */
+  async index(): Promise<CopyIndex> {
+    this.#assertRunning();
+    if (this.#index?.hasFailed === false) return this.#index;
+    return (this.#indexing ??= this.#openIndex().finally(() => (this.#indexing = undefined)));
+  }
+
+  /** The index, with what the open copies had at the call. @throws AspenError */
+  async currentIndex(): Promise<CopyIndex> {
+    await this.index();
+    for (const copy of [...this.#open.values()]) {
+      const { document } = copy;
+      if (copy.recordedVersion === versionOf(document)) continue;
+      await this.inTurn(document.id, async () => {
+        if (this.get(document.id) !== document) return;
+        const version = versionOf(document);
+        const summary = await durableSummary(document, await this.#deps.files.closed?.sizeOf(document.id));
+        if (summary !== undefined) (await this.index()).record(document.id, summary);
+        copy.recordedVersion = version;
+      });
+    }
+    await this.turnsEnded();
+    return this.index();
+  }
+
+  /** Copies that are being closed are on their way into the index. */
+  async turnsEnded(): Promise<void> {
+    await Promise.all([...this.#turns].flatMap(([documentId, turn]) => (this.unread.has(documentId) ? [turn] : [])));
+  }
+
+  /**
+   * Keeps the copy open during the work, unless it fails or is removed.
+   * @param isBrief no further use is expected
+   * @throws AspenError why the copy cannot be used
+   */
+  async use<Result>(
+    row: CatalogedDocument,
+    work: (document: SharedDocument) => Result | Promise<Result>,
+    { isBrief = false } = {},
+  ): Promise<Result> {
+    const { documentId } = row;
+    this.#countUsers(documentId, 1);
+    let copy = this.#open.get(documentId);
+    try {
+      if (copy === undefined && this.#open.size > limits.idleDocumentsMax) await this.closeIdle(2);
+      copy ??= await this.inTurn(documentId, () => this.#openCopy(row));
+      return await work(copy.document);
+    } finally {
+      this.#countUsers(documentId, -1);
+      if (copy !== undefined && !isBrief) copy.usedMs = this.#deps.clock.nowMs();
+    }
+  }
+
+  /** Nothing else opens or closes the copy during the work. */
+  inTurn<Result>(documentId: string, work: () => Promise<Result>): Promise<Result> {
+    const result = (this.#turns.get(documentId) ?? Promise.resolve()).then(work);
+    const turn: Promise<unknown> = Promise.allSettled([result]).then(
+      () => this.#turns.get(documentId) === turn && this.#turns.delete(documentId),
+    );
+    this.#turns.set(documentId, turn);
+    return result;
+  }
+
+  async closeIdle(countMax = Infinity): Promise<void> {
+    const { clock, neededIds } = this.#deps;
+    const needed = neededIds();
+    const isIdle = ({ document: { id, replica } }: Copy) =>
+      !needed.has(id) && !this.#userCounts.has(id) && replica.damage === undefined;
+    const idle = [...this.#open.values()].filter((copy) => isIdle(copy) && !this.#turns.has(copy.document.id));
+    const due = idle
+      .sort((left, right) => left.usedMs - right.usedMs)
+      .filter(({ usedMs, document }, position) => {
+        if (position < idle.length - limits.idleDocumentsMax) return true;
+        // Entries that are dated ahead become due only in an open copy.
+        return clock.nowMs() - usedMs >= limits.documentIdleMs && document.replica.incoming.waitingCount === 0;
+      })
+      .slice(0, countMax)
+      .map((copy) => ({ copy, usedMs: copy.usedMs }));
+    for (const { copy, usedMs } of due) {
+      await this.inTurn(copy.document.id, async () => {
+        if (isIdle(copy) && copy.usedMs === usedMs) await this.#close(copy.document);
+      });
+    }
+  }
+
+  /** Closes a copy even if it is in use. It counts as unread, and so is opened again. */
+  reopen({ row, document }: Pick<Copy, "row" | "document">, damage?: AspenError): Promise<void> {
+    return this.inTurn(document.id, async () => {
+      if (this.get(document.id) !== document) return;
+      await this.#close(document);
+      this.unread.add(document.id);
+      if (damage !== undefined) this.#deps.repairs.noteProblem(row, damage);
+    });
+  }
+
+  /** Call it in the turn of the copy. */
+  async remove(documentId: string): Promise<void> {
+    const document = this.get(documentId);
+    if (document !== undefined) await this.#close(document);
+    await this.#deps.files.remove(documentId);
+    (await this.index()).record(documentId, undefined, { blobHashes: [], heldBack: [] });
+    this.unread.delete(documentId);
+    this.#deps.repairs.forget(documentId);
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await Promise.allSettled([this.#indexing, ...this.#turns.values()]);
+    try {
+      await settled(this.all.map(({ document }) => this.#close(document)));
+    } finally {
+      await this.#index?.close();
+    }
+  }
+
+  #assertRunning(): void {
+    if (this.#isStopped) throw new AspenError("shutting_down", "the node is stopping");
+  }
+
+  #countUsers(documentId: string, change: number): void {
+    const count = (this.#userCounts.get(documentId) ?? 0) + change;
+    if (count === 0) this.#userCounts.delete(documentId);
+    else this.#userCounts.set(documentId, count);
+  }
+
+  async #openIndex(): Promise<CopyIndex> {
+    const { files, logger } = this.#deps;
+    const failed = this.#index;
+    if (failed) logger.log("warn", "the index of documents has failed", { isDamaged: failed.isDamaged });
+    this.#index = undefined;
+    this.#isIndexStale ||= failed?.isDamaged === true;
+    await failed?.close();
+    const { index, markedIds } = await CopyIndex.open(files.closed, this.#isIndexStale, logger);
+    if (markedIds.length > 0) logger.log("info", "reading documents for their index", { count: markedIds.length });
+    this.#isIndexStale = false;
+    for (const documentId of markedIds) if (!this.#open.has(documentId)) this.unread.add(documentId);
+    for (const copy of this.#open.values()) copy.recordedVersion = undefined;
+    return (this.#index = index);
+  }
+
+  async #openCopy(row: CatalogedDocument): Promise<Copy> {
+    const { documentId, keys } = row;
+    const { files, repairs, options, clock, onOpened } = this.#deps;
+    const known = this.#open.get(documentId);
+    if (known !== undefined) return known;
+    repairs.assertNotRunning(documentId);
+    if (this.#open.size >= limits.openDocumentsMax) {
+      throw new AspenError(
+        "resource_exhausted",
+        `${limits.openDocumentsMax} documents are in use on this node; ask another one`,
+      );
+    }
+    const index = await this.index();
+    const indexed = index.get("summary", documentId);
+    const isAsIndexed = indexed?.fileBytes === (await files.closed?.sizeOf(documentId)) || indexed === undefined;
+    if (index.get("mark", documentId) === undefined) await index.mark([documentId]);
+    const document = await files.open(documentId, { ...options, keys }).catch((error: unknown) => {
+      this.unread.add(documentId);
+      throw repairs.noteProblem(row, asAspenError(error));
+    });
+    const usedMs = clock.nowMs() - limits.documentIdleMs;
+    const copy = { row, document, openedVersion: versionOf(document), recordedVersion: undefined, usedMs };
+    this.#open.set(documentId, copy);
+    this.unread.delete(documentId);
+    repairs.problems.delete(documentId);
+    this.#assertRunning();
+    onOpened(document, isAsIndexed);
+    // A new index has listed the files before this one was created.
+    if (index !== this.#index) await (await this.index()).mark([documentId]);
+    return copy;
+  }
+
+  /** (DP4) Whatever fails here leaves the copy marked and unread. Opening it again reports a fault that lasts. */
+  async #close(document: SharedDocument): Promise<void> {
+    const { id } = document;
+    const copy = this.#open.get(id);
+    if (copy?.document !== document) return;
+    const version = versionOf(document);
+    this.#open.delete(id);
+    this.unread.add(id);
+    this.#deps.onClosing(document, version !== copy.openedVersion);
+    const details = await unlessFailing(() => ({
+      blobHashes: Array.from(document.references(), ({ hash }) => hash),
+      heldBack: document.heldBack,
+    }));
+    const summary = await durableSummary(document);
+    const isDescribed = version === versionOf(document) && document.replica.damage === undefined;
+    await document.close();
+    await unlessFailing(async () => {
+      const fileBytes = (await this.#deps.files.closed?.sizeOf(id)) ?? 0;
+      if (!isDescribed || summary === undefined || details === undefined || this.#index === undefined) return;
+      this.#index.record(id, { ...summary, fileBytes }, details);
+      this.unread.delete(id);
+    });
+  }
+}
+
+/** Changes whenever the summary may. */
+function versionOf({ replica: { set } }: SharedDocument): string {
+  return `${set.lastPosition} ${set.blobs.missingCount}`;
+}
+
+/** `undefined` for a copy that has failed, which the next review opens again or repairs. */
+function durableSummary(document: SharedDocument, fileBytes?: number): Promise<CopySummary | undefined> {
+  return unlessFailing(async () => {
+    const summary = summarize(document, fileBytes);
+    await document.replica.flush();
+    return summary;
+  });
+}
+
+async function unlessFailing<Result>(work: () => Result | Promise<Result>): Promise<Result | undefined> {
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof AspenError) return undefined;
+    throw error;
+  }
+}

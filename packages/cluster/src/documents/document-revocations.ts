@@ -1,0 +1,92 @@
+import type { AspenError, Clock } from "@aspenjs/api";
+import type { SharedDocument } from "@aspenjs/docs-crdt";
+import { hasOwnerKey } from "@aspenjs/docs-crdt/internal";
+import { documentIssuersKey } from "@aspenjs/protocol/internal";
+import { asAspenError } from "../background-faults.ts";
+import { fetchEach } from "../blobs/fetch-each.ts";
+import { systemEntries } from "../replication/system-entries.ts";
+import { ID_DIGITS } from "./copies/copy-index.ts";
+import type { OpenCopies } from "./copies/open-copies.ts";
+import type { DocumentCatalog } from "./document-catalog.ts";
+import type { DocumentTickets, DocumentTicketsDeps } from "./document-tickets.ts";
+
+/** (KTK2) The leader revokes the authors whose tickets come from revoked client tickets. It opens only their documents. */
+
+export interface DocumentRevocationsDeps extends Pick<DocumentTicketsDeps, "state" | "revoked"> {
+  readonly isLeading: () => boolean;
+  readonly catalog: DocumentCatalog;
+  readonly copies: OpenCopies;
+  readonly tickets: DocumentTickets;
+  /** @returns whether every member has what the copy has */
+  readonly spread: (document: SharedDocument) => Promise<boolean>;
+  readonly clock: Clock;
+}
+
+const ENTRIES_PER_TURN = 256;
+
+export class DocumentRevocations {
+  readonly #deps: DocumentRevocationsDeps;
+  /** The list of revocations for which `#due` was filled. */
+  #searched: object | undefined;
+  readonly #due = new Set<string>();
+  #applying: Promise<unknown> = Promise.resolve();
+
+  constructor(deps: DocumentRevocationsDeps) {
+    this.#deps = deps;
+  }
+
+  /** @throws AspenError; the next call does what is left */
+  apply(): Promise<void> {
+    const next = this.#applying.then(() => this.#apply());
+    this.#applying = Promise.allSettled([next]);
+    return next;
+  }
+
+  async #apply(): Promise<void> {
+    const { revoked, isLeading, copies, clock } = this.#deps;
+    const { list } = revoked;
+    if (list.length === 0 || !isLeading()) return;
+    if (this.#searched !== list) await this.#search();
+    this.#searched = list;
+    // Connected peers get changes until they are revoked, so their documents come first.
+    const open = copies.all.map(({ document }) => document.id).filter((documentId) => this.#due.has(documentId));
+    let failure: AspenError | undefined;
+    await fetchEach([...new Set([...open, ...this.#due])], clock, async (documentId) => {
+      if (!isLeading()) return;
+      try {
+        await this.#revokeIn(documentId);
+        this.#due.delete(documentId);
+      } catch (error) {
+        failure ??= asAspenError(error);
+      }
+    });
+    if (failure !== undefined) throw failure;
+  }
+
+  async #search(): Promise<void> {
+    const { state, catalog, tickets, clock } = this.#deps;
+    if (state.machine.scanSystem === undefined) for (const { documentId } of catalog.page()) this.#due.add(documentId);
+    const prefix = documentIssuersKey("");
+    let count = 0;
+    for (const entry of systemEntries(state.machine, prefix)) {
+      if (tickets.endedIn(entry).length > 0) this.#due.add(entry.key.slice(prefix.length, prefix.length + ID_DIGITS));
+      count += 1;
+      if (count % ENTRIES_PER_TURN === 0) await new Promise<void>((resolve) => clock.defer(resolve));
+    }
+  }
+
+  async #revokeIn(documentId: string): Promise<void> {
+    const { catalog, copies, tickets, spread } = this.#deps;
+    const [row, ended] = [catalog.findById(documentId), tickets.endedOf(documentId)];
+    if (row === undefined || ended.length === 0 || !hasOwnerKey(row.keys)) return;
+    const isEverywhere = await copies.use(row, async (document) => {
+      const due = ended.filter(({ author }) => !document.replica.set.isRevoked(author));
+      await Promise.all(due.map(({ author }) => document.revoke(author)));
+      return spread(document);
+    });
+    // The rows would make each new leader open the document again.
+    if (isEverywhere) {
+      await tickets.delete(ended.map(({ key }) => key).filter((key) => key !== documentIssuersKey(documentId)));
+    }
+  }
+}

@@ -1,0 +1,6 @@
+/** The first items, without reading any further. @param count at least 1 */
+export function firstOf<Item>(count: number, items: Iterable<Item>): Item[] {
+  const first: Item[] = [];
+  for (const item of items) if (first.push(item) >= count) break;
+  return first;
+}

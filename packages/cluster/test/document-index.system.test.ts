@@ -1,0 +1,54 @@
+import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, expect, test } from "vitest";
+import { DiskCluster } from "./disk-cluster.ts";
+
+let cluster: DiskCluster;
+afterEach(() => cluster.dispose());
+
+const folder = () => join(cluster.directory(1), "documents");
+const listAt = async (nodeId: number) => (await cluster.connect(nodeId)).documents.list();
+
+async function formWithNotes(): Promise<string> {
+  cluster = await DiskCluster.form(1, 2);
+  const { documentId } = await cluster.node(1).documents.create("notes");
+  await cluster.node(1).documents.open("notes").put("title", "Trees");
+  await cluster.eventually(async () => expect(await listAt(2)).toMatchObject([{ entryCount: 1 }]));
+  for (const nodeId of [1, 2]) await cluster.stop(nodeId);
+  return documentId;
+}
+
+test("DP4: a write that only a crashed node has reaches the other, although nobody uses the document", async () => {
+  await formWithNotes();
+  await (await cluster.start(1)).documents.open("notes").put("alone", "1");
+  // The files as a killed process leaves them.
+  cpSync(folder(), `${folder()}.crashed`, { recursive: true });
+  await cluster.stop(1);
+  rmSync(folder(), { recursive: true });
+  renameSync(`${folder()}.crashed`, folder());
+  for (const nodeId of [1, 2]) await cluster.start(nodeId);
+  await cluster.eventually(async () => expect(await listAt(2)).toMatchObject([{ entryCount: 2 }]));
+});
+
+test.each<[string, (path: string) => void]>([
+  ["missing", (path) => rmSync(path)],
+  ["overwritten", (path) => writeFileSync(path, "damage".repeat(1_000))],
+  [
+    "changed in one row",
+    (path) => writeFileSync(path, readFileSync(path, "latin1").replace('"entryCount":1', '"entryCount":3'), "latin1"),
+  ],
+])("an index that is %s is computed again", async (_name, damage) => {
+  await formWithNotes();
+  damage(join(folder(), "index"));
+  await cluster.start(1);
+  expect(await listAt(1)).toMatchObject([{ entryCount: 1 }]);
+});
+
+test("a lost file comes back, although nobody uses the document", async () => {
+  const name = `${await formWithNotes()}.sqlite`;
+  rmSync(join(folder(), name));
+  for (const nodeId of [1, 2]) await cluster.start(nodeId);
+  await cluster.eventually(async () => expect(await listAt(1)).toMatchObject([{ entryCount: 1 }]));
+  await cluster.stop(1);
+  expect(readFileSync(join(folder(), name), "latin1")).toContain("Trees");
+});
