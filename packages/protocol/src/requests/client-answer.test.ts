@@ -32,6 +32,7 @@ import { STATE_CHECK, STATE_DETAILS } from "../../test/state-check-samples.ts";
 import { REQUEST_KINDS, type AnswerOfKind, type RequestKind } from "../operations/operation-table.ts";
 
 const documentId = "ab".repeat(32);
+const statusHex = `8961615820${documentId}f5025820${documentId}01816162f68701f6020304056170`;
 const documentValue = { kind: "put", key: "k", author: documentId, timeUs: 7, byteLength: 1, value: Uint8Array.of(5) };
 const documentStatus: DocumentStatus = {
   name: "a",
@@ -319,18 +320,8 @@ const GOLDEN: readonly Golden[] = [
     ],
     "8301182d82820184f50219012c048202f6",
   ),
-  golden(
-    "listDocuments",
-    "listDocuments",
-    [documentStatus],
-    `83011822818961615820${documentId}f5025820${documentId}01816162f68701f6020304056170`,
-  ),
-  golden(
-    "createDocument",
-    "createDocument",
-    documentStatus,
-    `830118238961615820${documentId}f5025820${documentId}01816162f68701f6020304056170`,
-  ),
+  golden("listDocuments", "listDocuments", [documentStatus], `8301182281${statusHex}`),
+  golden("createDocument", "createDocument", documentStatus, `83011823${statusHex}`),
   golden(
     "changeDocument",
     "changeDocument",
