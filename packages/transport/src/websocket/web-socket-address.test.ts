@@ -16,7 +16,7 @@ test.each([
 });
 
 test.each([
-  [`/ip4/10.0.0.1/tcp/7600/p2p/${PEER}`, "listen on an address such as"],
+  [`/ip4/10.0.0.1/tcp/7600/p2p/${PEER}`, "announce a ws:// or wss:// URL"],
   [`/ip4/10.0.0.1/tcp/7601/ws/p2p/${PEER}/p2p-circuit/p2p/${PEER}`, "only over WebSockets"],
   ["/ip4/10.0.0.1/udp/7600/quic-v1", "only over WebSockets"],
   ["/ip4/10.0.0.1/tcp/70000/wss", "only over WebSockets"],

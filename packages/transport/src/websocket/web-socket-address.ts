@@ -40,8 +40,7 @@ export function webSocketTargetOf(address: string): WebSocketTarget | undefined 
 export function dialableTargetOf(address: string, origin: string | undefined): WebSocketTarget | AspenError {
   const target = webSocketTargetOf(address);
   if (target === undefined) {
-    const remedy =
-      "let the nodes listen on an address such as /ip4/0.0.0.0/tcp/7601/ws or announce a URL, and issue a new ticket";
+    const remedy = "let the nodes announce a ws:// or wss:// URL, and issue a new ticket";
     return undialable(address, `a page connects only over WebSockets, and ${address} is not one: ${remedy}`);
   }
   if (target.isSecure || target.isLoopback || origin?.startsWith("https:") !== true) return target;
@@ -65,7 +64,7 @@ export function constructorError(address: string, target: WebSocketTarget, cause
 }
 
 function insecure(address: string, { url }: WebSocketTarget, cause?: unknown): AspenError {
-  const remedy = "put a proxy with TLS in front of the nodes, let them announce its wss:// URL, and issue a new ticket";
+  const remedy = "let the nodes announce a proxy with TLS, by its wss:// URL, and issue a new ticket";
   return undialable(address, `the browser does not let this page connect to ${url}: ${remedy}`, { url }, cause);
 }
 
