@@ -1,5 +1,6 @@
 import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { examineDataDirectory, restoreBackup } from "@aspenjs/data-directory/fs";
 import { afterEach, expect, test } from "vitest";
 import { DiskCluster } from "./disk-cluster.ts";
 
@@ -51,4 +52,19 @@ test("a lost file comes back, although nobody uses the document", async () => {
   await cluster.eventually(async () => expect(await listAt(1)).toMatchObject([{ entryCount: 1 }]));
   await cluster.stop(1);
   expect(readFileSync(join(folder(), name), "latin1")).toContain("Trees");
+});
+
+test("KK4: a backup has closed, open and unused documents, also if they have tickets", async () => {
+  await formWithNotes();
+  for (const nodeId of [1, 2]) await cluster.start(nodeId);
+  const client = await cluster.connect();
+  await (await client.documents.ensure("open")).put("title", "Forests");
+  await (await client.documents.ensure("unused")).createTicket();
+  const directory = cluster.directory(3);
+  const { head } = await restoreBackup({ directory, source: client.backup() });
+  expect(head.documentCount).toBe(3);
+  expect(await examineDataDirectory({ directory })).toMatchObject({
+    documents: { documentCount: 2, entryCount: 2 },
+    findings: [],
+  });
 });

@@ -1,14 +1,6 @@
 import { rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, SILENT_LOGGER, type Logger, type NodeId, type ValueBlob } from "@aspenjs/api";
-import {
-  createFile,
-  isPresent,
-  makeDirectory,
-  PRIVATE_FILE_MODE,
-  syncDirectory,
-  syncFile,
-} from "@aspenjs/runtime/internal/fs";
 import type { BlobStore } from "@aspenjs/blobs";
 import { openBlobStore } from "@aspenjs/blobs/fs";
 import {
@@ -20,13 +12,22 @@ import {
   type BackupItem,
   type BackupLease,
 } from "@aspenjs/protocol";
+import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/internal";
+import {
+  createFile,
+  isPresent,
+  makeDirectory,
+  PRIVATE_FILE_MODE,
+  syncDirectory,
+  syncFile,
+} from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
-import { upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { assertRoom } from "../directory/disk-room.ts";
 import { FileOwners } from "../directory/file-owners.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
+import { upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { FoundedNode, randomId, type Founded } from "./founded-node.ts";
 
 /** Which backup to restore, and into which directory. */
@@ -98,6 +99,10 @@ async function assertWithoutNode(directory: string): Promise<void> {
   }
 }
 
+const WITHOUT_DOCUMENTS =
+  "the backup lacks the content of its documents, which release 0.3.0 left out once a document had a ticket. They are " +
+  'empty. If the directory of an old node is left, use "aspen-node recover" on it instead';
+
 async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
   const { directory, source, nodeId, logStore, logger = SILENT_LOGGER, onBegun } = options;
   const random = createSystemRandom();
@@ -117,7 +122,8 @@ async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
   try {
     const staged = dataPaths(staging);
     if (head.documentCount > 0) await makeDirectory(staged.documents);
-    const { leases, digest } = await takeItems(items, node, staged);
+    const { leases, digest, listedCount } = await takeItems(items, node, staged);
+    if (listedCount > head.documentCount) logger.log("warn", WITHOUT_DOCUMENTS, { documents: listedCount });
     if (head.documentCount > 0) await syncDirectory(staged.documents);
     if (secret !== undefined) await placeSecret(directory, secret);
     const replaced = [
@@ -149,14 +155,18 @@ async function takeItems(
   items: Items,
   node: FoundedNode,
   staging: DataPaths,
-): Promise<{ readonly leases: readonly BackupLease[]; readonly digest: string }> {
+): Promise<{ readonly leases: readonly BackupLease[]; readonly digest: string; readonly listedCount: number }> {
   const leases: BackupLease[] = [];
   let blobs: BlobStore | undefined;
   let digest = "";
+  let listedCount = 0;
   try {
     for await (const item of items) {
-      if (item.kind === "entries") await node.state.add(item.entries);
-      else if (item.kind === "leases") leases.push(...item.leases);
+      if (item.kind === "entries") {
+        const list = item.entries.find(({ key }) => key === DOCUMENT_CATALOG_KEY);
+        if (list !== undefined) listedCount = decodeDocumentCatalog(list.value).documents.length;
+        await node.state.add(item.entries);
+      } else if (item.kind === "leases") leases.push(...item.leases);
       else if (item.kind === "blob") {
         blobs ??= await openBlobStore({ directory: staging.blobs });
         await takeBlob(items, item.blob, blobs);
@@ -166,7 +176,7 @@ async function takeItems(
   } finally {
     await blobs?.close();
   }
-  return { leases, digest };
+  return { leases, digest, listedCount };
 }
 
 async function takeBlob(items: Items, { hash, byteLength }: ValueBlob, blobs: BlobStore): Promise<void> {
