@@ -89,3 +89,4 @@ export { assertNoSurplus, limitArguments, STORE_ARGUMENTS } from "./arguments/su
 export { withoutSorting } from "./views/codecs/json-codec.ts";
 export { elapsedMs, now, type Moment } from "./views/leases/renewed-lease.ts";
 export { BORROWS_VALUES } from "./views/codecs/borrowed-values.ts";
+export { LIFETIME_SETTERS } from "./views/short-forms/lifetimes.ts";

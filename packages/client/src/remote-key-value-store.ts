@@ -33,6 +33,7 @@ import {
   assertUserKey,
   assertWriteCommand,
   blobReaderOf,
+  LIFETIME_SETTERS,
   limitArguments,
   STORE_ARGUMENTS,
   STORE_SIGNATURES,
@@ -92,6 +93,13 @@ export class RemoteKeyValueStore implements LargeValueStore {
     this.#watches = watches;
     this.#streams = streams;
     this.#references = references;
+    LIFETIME_SETTERS.set(this, (change, options) =>
+      driver.call({ kind: "setLifetime", ...change }, options).catch((error: unknown) => {
+        // Nodes of earlier releases do not know the request.
+        if (AspenError.isCode(error, "invalid_request")) return false;
+        throw error;
+      }),
+    );
   }
 
   async write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { openMemory } from "../src/index.ts";
 
 test.each([
@@ -116,3 +116,20 @@ test("the primitives of namespaces stay inside them, share one lease, and end wi
   expect(holds.map(({ signal }) => signal.aborted)).toEqual([true, true]);
   expect(await admin.scan()).toMatchObject([{ key: "team/a/done", value: "job" }]);
 });
+
+test.each([50_000, 2_000_000])(
+  "another lifetime does not move a value of %i bytes through the client",
+  async (size) => {
+    await using aspen = await openMemory();
+    const keys = aspen.namespace("one").namespace("two");
+    await keys.put("a", "v".repeat(size));
+    for (const ttlMs of [600_000, 60_000, Infinity]) {
+      const calls = ["get", "getMulti", "write"].map((name) => vi.spyOn(aspen.store, name).mockClear());
+      expect(await Promise.all([1, 2, 3, 4, 5].map(() => keys.touch("a", { ttlMs })))).not.toContain(false);
+      expect(calls.flatMap(({ mock }) => mock.calls)).toEqual([]);
+      expect((await keys.ttl("a")) / 60_000).toBeCloseTo(ttlMs / 60_000, 0);
+      expect(await keys.get("a")).toHaveLength(size);
+      expect(calls[0]).toHaveBeenCalled();
+    }
+  },
+);

@@ -1,5 +1,12 @@
 import { AspenError, type CommandResult } from "@aspenjs/api";
-import { assertLeaseId, assertWriteCommand, WRITE_LEVELS, writeLevelOf } from "@aspenjs/api/internal";
+import {
+  assertLeaseId,
+  assertUserKey,
+  assertWriteCommand,
+  WRITE_LEVELS,
+  writeLevelOf,
+  writeRefusalError,
+} from "@aspenjs/api/internal";
 import type { WriteRequest } from "@aspenjs/protocol/internal";
 import type { LargeValues } from "../blobs/large-values.ts";
 import { writtenBlobs } from "../blobs/written-blobs.ts";
@@ -42,6 +49,24 @@ export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
     },
     async closeSession({ session }, { ticket }) {
       return state.propose({ kind: "closeSession" }, await sessions.resolve(session, ticket.keyPrefixes));
+    },
+    async setLifetime({ key, modRevision, ttlMs }) {
+      assertUserKey(key);
+      // This also makes the state current.
+      await writeLevel.require(WRITE_LEVELS.coordination);
+      const entry = state.machine.get(key);
+      if (entry?.modRevision !== modRevision) return false;
+      // A reference to a blob needs no admission, because the swap succeeds only while the key still has it.
+      const swap = {
+        kind: "compareAndSwap",
+        key,
+        value: entry.value,
+        expected: { kind: "modRevision", modRevision },
+      } as const;
+      deps.space?.admitWrite(swap, entry.value.byteLength);
+      const outcome = await state.propose(ttlMs === undefined ? swap : { ...swap, ttlMs });
+      if (outcome.kind === "refused") throw writeRefusalError(outcome.reason);
+      return outcome.kind === "written" && outcome.result.kind === "compare" && outcome.result.outcome === "ok";
     },
     async keepLeaseAlive({ leaseId }, { ticket }) {
       assertLeaseId(leaseId);

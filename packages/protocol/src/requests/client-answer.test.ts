@@ -265,6 +265,7 @@ const GOLDEN: readonly Golden[] = [
   golden("getWitnessed", "getWitnessed", { term: 7, ...label, entry: undefined }, "8701182e07000908f6"),
   golden("getTerm", "getTerm", { term: 7, leader: 2 }, "8401182f0702"),
   golden("getTime", "getTime", 7, "8301183307"),
+  golden("setLifetime", "setLifetime", true, "83011837f5"),
   golden("keepLeaseAlive", "keepLeaseAlive", status, "8301138319012c19ea6019e678"),
   golden(
     "getLease",

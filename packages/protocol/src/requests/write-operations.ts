@@ -2,10 +2,17 @@
 import type { WriteCommand } from "@aspenjs/api";
 import { reachOfWrite } from "@aspenjs/api/internal";
 import { commandResultRow, readCommandResult } from "../command-results/command-result.ts";
-import { leaseIdCell, leaseStatusRow, readLeaseId, readLeaseStatus } from "../fields/lease.ts";
+import {
+  leaseIdCell,
+  leaseStatusRow,
+  leaseTtlCell,
+  readLeaseId,
+  readLeaseStatus,
+  readLeaseTtl,
+} from "../fields/lease.ts";
 import { readSessionReference, sessionReferenceRow, type SessionReference } from "../log-commands/session-reference.ts";
 import { readWriteCommand, writeCommandRow } from "../log-commands/write-command.ts";
-import { cell, ID, message, nested, type Message } from "../operations/field.ts";
+import { BOOLEAN, cell, ID, KEY, message, nested, optional, type Message } from "../operations/field.ts";
 import { operation, ROUTING } from "../operations/operation.ts";
 
 export interface WriteRequest {
@@ -65,6 +72,16 @@ export const WRITE_OPERATIONS = [
     tag: 19,
     access: "write",
     scope: () => "filteredByHandler",
+    routing: ROUTING.write,
+    retry: "repeatable",
+  }),
+  // The node adds the value. The revision keeps a request that arrives late from changing a later entry.
+  operation({
+    request: message("setLifetime", { key: KEY, modRevision: ID, ttlMs: optional(cell(leaseTtlCell, readLeaseTtl)) }),
+    answer: BOOLEAN,
+    tag: 55,
+    access: "write",
+    scope: ({ key }) => reachOfWrite({ kind: "delete", key }),
     routing: ROUTING.write,
     retry: "repeatable",
   }),

@@ -111,6 +111,7 @@ export const target = defineTarget<Answered>({
     answers("getTerm", termAnswer),
     answers("getTime", fc.option(fc.nat(), { nil: undefined })),
     answers("keepLeaseAlive", leaseStatus),
+    answers("setLifetime", fc.boolean()),
     answers("getLease", getLeaseResult),
     answers("listLeases", listLeasesResult),
     answers("query", queryResult),

@@ -435,6 +435,7 @@ const requestByKind: { readonly [Kind in RequestKind]: fc.Arbitrary<Omit<Request
     fc.record({ step: fc.constantFrom(...ROTATION_STEPS).filter((step) => step !== "look"), secretName }, plain),
   ),
   getMulti: fc.record({ keys: fc.array(key, { minLength: 1, maxLength: 4 }), consistency }, plain),
+  setLifetime: fc.record({ key, modRevision: integer, ttlMs: fc.constantFrom(undefined, 60_000) }, plain),
   keepLeaseAlive: fc.record({ leaseId: integer }, plain),
   getLease: fc.record({ leaseId: integer, keysLimit: pageLimit, consistency }, plain),
   listLeases: fc.record({ after: fc.maxSafeNat(), limit: pageLimit, consistency }, plain),

@@ -6,10 +6,23 @@ import { assertUserKey } from "../../entries/key.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import type { LeaseId } from "../../leases/lease.ts";
 import { bytes } from "../codecs/codec.ts";
+import { originOf } from "../namespaces/namespace-origin.ts";
 import { update } from "../updates/update.ts";
 import { ValueCoder } from "../value-coder.ts";
 import type { TouchOptions } from "./short-forms.ts";
 import { callOptionsOf, lifetimeOf } from "./short-signatures.ts";
+
+/** @returns `false` if the key has another revision, or the node cannot do it */
+type LifetimeSetter = (
+  change: { readonly key: string; readonly modRevision: number; readonly ttlMs: number | undefined },
+  options: CallOptions | undefined,
+) => Promise<boolean>;
+
+/** The stores that can give a key another lifetime without its value. */
+export const LIFETIME_SETTERS: WeakMap<KeyValueStore, LifetimeSetter> = new WeakMap();
+
+/** A key that changes all the time is left to `update`, which knows how to wait. */
+const SETTING_ATTEMPTS_MAX = 3;
 
 /** The entry with an empty value. */
 export async function headOf(
@@ -52,7 +65,7 @@ export async function touch(store: KeyValueStore, key: string, options: TouchOpt
   const call = callOptionsOf(options);
   const isKept = options.ttlMs === undefined;
   const { ttlMs } = lifetimeOf(store, options);
-  const isDone = await withLeaseOf(store, key, call, ttlMs === undefined, async (leaseId) => {
+  const renew = async (leaseId: LeaseId): Promise<boolean | undefined> => {
     if (!isKept) {
       const { lease, keyCount } = await store.getLease({ leaseId }, call);
       if (keyCount !== 1 || lease?.ttlMs !== ttlMs) return false;
@@ -64,8 +77,17 @@ export async function touch(store: KeyValueStore, key: string, options: TouchOpt
       if (AspenError.isCode(error, "not_found")) return undefined;
       throw error;
     }
-  });
-  if (isDone !== false) return isDone === true;
-  // A lease cannot change its length, and a key gets another lease only with a value.
+  };
+  const origin = originOf(store);
+  const setLifetime = LIFETIME_SETTERS.get(origin.store);
+  for (let attempts = 0; attempts < SETTING_ATTEMPTS_MAX; attempts += 1) {
+    const isDone = await withLeaseOf(store, key, call, ttlMs === undefined, renew);
+    if (isDone !== false) return isDone === true;
+    if (setLifetime === undefined) break;
+    const head = await headOf(store, key, call);
+    if (head && (await setLifetime({ key: origin.prefix + key, modRevision: head.modRevision, ttlMs }, call)))
+      return true;
+  }
+  // The contract of stores gives a key another lease only with a value.
   return (await update(new ValueCoder(store, bytes()), key, (value) => value, options)) !== undefined;
 }

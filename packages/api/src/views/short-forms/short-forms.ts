@@ -23,7 +23,7 @@ export interface PutOptions extends UpdateOptions {
 
 /** Options of `touch`. */
 export interface TouchOptions extends CallOptions {
-  /** The new time to live; `Infinity` for none. If the key had another, its value is read and written again. */
+  /** The new time to live; `Infinity` for none. If the key had another, it gets a new revision. */
   readonly ttlMs?: number;
 }
 
