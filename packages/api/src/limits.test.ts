@@ -81,3 +81,21 @@ test("assert and unreachable throw an AssertionFailure", () => {
   }).toThrow(new AssertionFailure("one is two"));
   expect(() => unreachable("extra" as never)).toThrow(AssertionFailure);
 });
+
+test("the limits fit each other", () => {
+  expect(limits.scanLimitDefault <= limits.scanLimitMax, "the default scan limit is a valid scan limit").toBe(true);
+  expect(
+    limits.keyBytesMax + limits.valueBytesMax <= limits.scanPageBytesMax,
+    "one entry always fits a scan page",
+  ).toBe(true);
+  expect(limits.keyBytesMax + limits.valueBytesMax <= limits.resultBytesMax, "one entry always fits a result").toBe(
+    true,
+  );
+  expect(limits.batchItemsMax <= limits.resultEntriesMax, "a multi command may return all its entries").toBe(true);
+  expect(limits.keyBytesMax + limits.valueBytesMax <= limits.commandBytesMax, "one entry always fits a command").toBe(
+    true,
+  );
+  expect(limits.sqlDeadlineMsDefault <= limits.sqlDeadlineMsMax, "the default query deadline is a valid deadline").toBe(
+    true,
+  );
+});

@@ -1,5 +1,3 @@
-import { assert } from "@aspenjs/runtime/internal";
-
 /** The limits of the public interface. A call that exceeds one fails with a typed error; no value is clamped. */
 export const limits = {
   keyBytesMax: 1_024,
@@ -61,10 +59,3 @@ export const limits = {
   /** A learner may become a voter when it is at most this far behind the leader's last log index. */
   promotionLagEntriesMax: 100,
 } as const;
-
-assert(limits.scanLimitDefault <= limits.scanLimitMax, "the default scan limit is a valid scan limit");
-assert(limits.keyBytesMax + limits.valueBytesMax <= limits.scanPageBytesMax, "one entry always fits a scan page");
-assert(limits.keyBytesMax + limits.valueBytesMax <= limits.resultBytesMax, "one entry always fits a result");
-assert(limits.batchItemsMax <= limits.resultEntriesMax, "a multi command may return all its entries");
-assert(limits.keyBytesMax + limits.valueBytesMax <= limits.commandBytesMax, "one entry always fits a command");
-assert(limits.sqlDeadlineMsDefault <= limits.sqlDeadlineMsMax, "the default query deadline is a valid deadline");

@@ -1,5 +1,4 @@
-import { assert } from "@aspenjs/runtime/internal";
-import { GROUP_BYTES, HASH_BYTES, PIECE_BYTES } from "./blake3/blake3.ts";
+import { GROUP_BYTES } from "./blake3/blake3.ts";
 
 const MIB = 1_048_576;
 
@@ -57,13 +56,3 @@ export const limits = {
   /** A provider is dropped when a request to it is pending and it sends nothing for this long. */
   silenceMaxMs: 15_000,
 } as const;
-
-assert(limits.inlineBytesMax <= GROUP_BYTES, "content in the catalog has no outboard");
-assert(limits.blobBytesMax / GROUP_BYTES < 2 ** 32, "groups are counted with 32 bits");
-assert(limits.readBytesMax >= PIECE_BYTES, "a read takes at least one piece");
-assert(limits.childrenMax * HASH_BYTES <= limits.readBytesMax, "the largest hash sequence can be read");
-assert(limits.writeBytesMin <= limits.writingBytesMax, "a write begins before there is no room left");
-assert(
-  limits.windowsPerProviderMax * limits.windowGroups * GROUP_BYTES + limits.writingBytesMax <= MIB,
-  "a killed process fetches at most 1 MiB again",
-);

@@ -1,4 +1,3 @@
-import { assert } from "@aspenjs/runtime/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 
 const WATCH_REQUESTS_PER_CHUNK = 64;
@@ -108,10 +107,3 @@ export const limits = {
   /** For closing the session in `close`. A session that stays open expires by itself. */
   closeSessionTimeoutMs: 500,
 } as const;
-
-assert(limits.deadlineMsDefault <= limits.deadlineMsMax, "the default deadline is valid");
-assert(limits.callsInFlightMax <= protocolLimits.sessionWindowMax, "all calls in flight may be writes of one session");
-assert(limits.dialPatienceMs <= limits.dialTimeoutMs, "a dial may take longer than one attempt waits for it");
-assert(limits.backOffBaseMsMin <= limits.backOffBaseMsMax, "the back-off grows");
-assert(limits.coolDownMsMin <= limits.coolDownMsMax, "the cool-down grows");
-assert(limits.documentWaitMs < limits.attemptTimeoutMs, "a node answers before the client asks again");

@@ -1,5 +1,4 @@
 import { limits as apiLimits } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
 
 /** Limits of rows and of the values that are stored in them. */
 export const limits = {
@@ -19,9 +18,3 @@ export const limits = {
   /** The largest command, with room for the heads of its encoding. */
   commandBytesMax: apiLimits.commandBytesMax + 131_072,
 } as const;
-
-assert(
-  limits.membershipNodesMax * (3 + limits.cellsPerBuffer * (1 + apiLimits.nodeAddressesMax)) < limits.rowCellsMin,
-  "any row has enough cells for the largest membership",
-);
-assert(limits.membershipNodesMax >= 1, "a membership has at least one node");

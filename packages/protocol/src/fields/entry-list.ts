@@ -8,7 +8,7 @@ import { integerCell, isInteger, valueCell } from "./scalars.ts";
 
 const ENTRY_CELLS = 6;
 const NO_BYTES = new Uint8Array();
-const writer = new CellWriter();
+const writer = /* @__PURE__ */ new CellWriter();
 
 export function encodeEntryList(
   entries: readonly KeyValueEntry[],

@@ -37,8 +37,8 @@ const LIST_HEAD_BYTES = 1;
 const STAMP_BYTES_MAX = 11;
 
 const SLAB_BYTES = 65_536;
-const slabs = new SlabAllocator(SLAB_BYTES);
-const writer = new CellWriter();
+const slabs = /* @__PURE__ */ new SlabAllocator(SLAB_BYTES);
+const writer = /* @__PURE__ */ new CellWriter();
 
 const actionCodec = variantCodec<ByTag<LogAction, "kind">>(kindOf, {
   openSession: emptyVariant(0, { kind: "openSession" }),

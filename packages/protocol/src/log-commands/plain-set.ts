@@ -21,8 +21,8 @@ const SET_CELLS = 5;
 const CELLS_MAX = 64;
 
 const SLAB_BYTES = 8_192;
-const slabs = new SlabAllocator(SLAB_BYTES);
-const writer = new CellWriter();
+const slabs = /* @__PURE__ */ new SlabAllocator(SLAB_BYTES);
+const writer = /* @__PURE__ */ new CellWriter();
 
 /**
  * The row of these integers, the session and the write. Asserts the bounds of the write.

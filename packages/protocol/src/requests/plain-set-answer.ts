@@ -12,8 +12,8 @@ const CBOR_NULL = 0xf6;
 const CBOR_NEGATIVE = 0x20;
 
 const SLAB_BYTES = 8_192;
-const slabs = new SlabAllocator(SLAB_BYTES);
-const writer = new CellWriter();
+const slabs = /* @__PURE__ */ new SlabAllocator(SLAB_BYTES);
+const writer = /* @__PURE__ */ new CellWriter();
 
 /** @returns `undefined` for every other answer */
 export function encodePlainSetAnswer(result: CommandResult): Uint8Array | undefined {
