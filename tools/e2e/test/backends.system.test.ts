@@ -89,6 +89,8 @@ test("DY7, document-gossip: members exchange changes by gossip, and other nodes 
   await client.documents.create("notes", DEADLINE);
   const notes = client.documents.open("notes");
   const [ofMember, ofOutsider] = [await notes.createTicket(), await notes.createTicket()];
+  // A node takes part in the gossip of a document while that is in use. This waits for the first change.
+  const firstChange = notes.changes(DEADLINE).next();
 
   // The test takes the place of one member. The outsider has all that it has, except for its identity.
   await replaced.stop();
@@ -103,6 +105,7 @@ test("DY7, document-gossip: members exchange changes by gossip, and other nodes 
     await Promise.all([outsider.put("outsider", "1"), member.put("member", "1"), notes.put("node", "1")]);
     return member.get("node") !== undefined && (await notes.get("member")) !== undefined;
   });
+  await firstChange;
   // A member without the setting gets them by comparing copies.
   const { documents } = await cluster.connect({ endpoint: plain.address, ...DEADLINE });
   const isCompared = async () => (await documents.open("notes").get("member")) !== undefined;

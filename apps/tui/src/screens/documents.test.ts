@@ -71,3 +71,15 @@ test("documents are shown with their values and imports, shared and removed afte
   await memory.press("enter");
   expect(memory.text).not.toMatch(/^notes +3/m);
 });
+
+test("a long list is read in parts, as the selection moves down", async () => {
+  const names = Array.from({ length: 1_200 }, (_, number) => `user-${1_000 + number}`);
+  const list = async ({ after = "", limit = 0 } = {}) =>
+    names
+      .filter((name) => name > after)
+      .slice(0, limit)
+      .map(statusOf);
+  const memory = await MemoryDashboard.start({ client: { documents: { ...memoryDocuments(), list } }, columns: 100 });
+  for (const key of ["9", "end", "end"]) await memory.press(key);
+  expect(memory.text).toMatch(/^user-2199 /m);
+});
