@@ -8,12 +8,12 @@ export async function acceptAll(
   logger: Logger,
   greet: (connection: Connection, from: string) => Promise<void>,
 ): Promise<void> {
-  let running = 0;
+  const running = new Set<Promise<unknown>>();
   const accept = async (incoming: Incoming): Promise<void> => {
-    if (running > limits.handshakesMax) return incoming.refuse();
+    if (running.size > limits.handshakesMax) return incoming.refuse();
     const { kind, addr = "" } = await incoming.remoteAddr();
     // Packets with forged senders must not take all places.
-    if (running > limits.handshakesMax / 2 && kind === "ip" && !(await incoming.remoteAddrValidated())) {
+    if (running.size > limits.handshakesMax / 2 && kind === "ip" && !(await incoming.remoteAddrValidated())) {
       return incoming.retry();
     }
     const connection = narrowed(await (await incoming.accept()).connect());
@@ -21,11 +21,12 @@ export async function acceptAll(
     await greet(connection, addr).finally(() => clearTimeout(timer));
   };
   for (let incoming = await endpoint.acceptNext(); incoming !== null; incoming = await endpoint.acceptNext()) {
-    running += 1;
-    void accept(incoming)
+    const accepting: Promise<unknown> = accept(incoming)
       .catch((error: unknown) => logger.log("debug", "an incoming connection over iroh failed", { error }))
-      .finally(() => (running -= 1));
+      .finally(() => running.delete(accepting));
+    running.add(accepting);
   }
+  await Promise.all(running);
 }
 
 export function narrowed(connection: Connection): Connection {

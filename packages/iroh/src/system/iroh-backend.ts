@@ -45,6 +45,8 @@ class IrohBackend implements SessionBackend {
   /** By address, as of the last check that succeeded. */
   readonly #relays = new Map<string, { readonly endpoint: Endpoint; readonly url: string; checkedMs: number }>();
   readonly #links = new Map<IrohLink, Promise<unknown>>();
+  /** The binding aborts the process if a thread ends before its calls have. */
+  readonly #pending = new Set<Promise<unknown>>();
   readonly #stopping = new AbortController();
   #onLink: (link: SessionLink) => void = (link) => link.close();
 
@@ -67,6 +69,7 @@ class IrohBackend implements SessionBackend {
     await Promise.all(this.#links.values());
     // One that could not be bound has failed its caller.
     await Promise.allSettled([...this.#endpoints.values()].map(async ({ bound }) => (await bound).close()));
+    await Promise.allSettled(this.#pending);
   }
 
   peerIdOf(address: string): PeerId | undefined {
@@ -76,6 +79,7 @@ class IrohBackend implements SessionBackend {
 
   async dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
     signal.throwIfAborted();
+    this.#stopping.signal.throwIfAborted();
     const peerId = this.peerIdOf(address) ?? expected ?? "";
     const key = publicKeyOfPeerId(peerId);
     if (key === undefined || peerId !== (expected ?? peerId)) {
@@ -89,7 +93,7 @@ class IrohBackend implements SessionBackend {
     const cancelTimer = this.#options.clock.setTimer(limits.dialTimeoutMs, () =>
       reject(new AspenError("timeout", "the peer does not answer through its relay")),
     );
-    const connecting = this.#connect(address.replace(PEER, ""), key);
+    const connecting = this.#track(this.#connect(address.replace(PEER, ""), key));
     try {
       return await this.#linkOver(await Promise.race([connecting, promise]), true);
     } catch (cause) {
@@ -183,7 +187,7 @@ class IrohBackend implements SessionBackend {
       this.#endpoints.delete(url);
       throw error;
     });
-    entry.outside.renew(this.#iroh, endpoint, checked).catch((error: unknown) => {
+    this.#track(entry.outside.renew(this.#iroh, endpoint, checked)).catch((error: unknown) => {
       logger.log("debug", "the UDP port of the relay does not answer, so links may stay relayed", { url, error });
     });
     const known = { endpoint, url, checkedMs: clock.nowMs() };
@@ -203,11 +207,17 @@ class IrohBackend implements SessionBackend {
     builder.secretKey([...privateKey.subarray(-64, -32)]);
     builder.alpns(listen.length > 0 ? [SESSION_PROTOCOL] : []);
     const endpoint = await builder.bind();
-    void acceptAll(endpoint, logger, async (connection) => {
+    const accepting = acceptAll(endpoint, logger, async (connection) => {
       const link = await this.#linkOver(connection, false);
       if (this.#options.isRefused(link.peerId)) connection.close(0n, []);
       else this.#onLink(link);
     });
+    void this.#track(accepting);
     return endpoint;
+  }
+
+  #track<Value>(call: Promise<Value>): Promise<Value> {
+    this.#pending.add(call);
+    return call.finally(() => this.#pending.delete(call));
   }
 }
