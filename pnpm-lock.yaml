@@ -974,6 +974,7 @@ importers:
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../transport
+    devDependencies:
       yjs:
         specifier: 13.6.33
         version: 13.6.33

@@ -6,6 +6,7 @@ export default defineConfig({
     internal: "src/internal.ts",
     "sqlite/index": "src/sqlite/index.ts",
     "testing/index": "src/testing/index.ts",
+    "yjs/internal": "src/yjs/internal.ts",
   },
   format: ["esm"],
   onSuccess: "node ../../tools/bundling/declarations.ts",

@@ -5,4 +5,3 @@ export { FAULTS } from "./faults/fault-catalogue.ts";
 export { OPERATIONS } from "./operator/operator-tasks.ts";
 export { FAULT_POINTS } from "./options/parse-run-options.ts";
 export { sumMetrics } from "./run/run-metrics.ts";
-export { simulateTexts } from "./yjs/simulate-texts.ts";

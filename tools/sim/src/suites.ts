@@ -1,4 +1,5 @@
-import { simulateCoordination, simulateDeploys, simulateTexts } from "@aspenjs/simulation/internal";
+import { simulateCoordination, simulateDeploys } from "@aspenjs/simulation/internal";
+import { simulateTexts } from "@aspenjs/simulation/yjs/internal";
 
 /** The kinds of run besides the general one. A seed is their only option. */
 export const SUITES = {

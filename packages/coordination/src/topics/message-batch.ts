@@ -23,8 +23,9 @@ export function decodeMessageBatch(batch: Uint8Array): Iterable<Uint8Array> {
   const view = new DataView(batch.buffer, batch.byteOffset);
   const endOf = (start: number): number => start + LENGTH_BYTES + view.getUint32(start);
   function* messages(): Generator<Uint8Array> {
-    for (let start = 1; start < batch.length; start = endOf(start))
+    for (let start = 1; start < batch.length; start = endOf(start)) {
       yield batch.subarray(start + LENGTH_BYTES, endOf(start));
+    }
   }
   let at = 1;
   while (at + LENGTH_BYTES <= batch.length) at = endOf(at);

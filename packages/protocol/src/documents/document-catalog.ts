@@ -2,7 +2,14 @@
  * The documents of a cluster in the replicated state: one list, and from write level 4 on a row for each document that is not in
  * it. They hold the private keys by which every member is an equal copy. Clients do not see system keys.
  */
-import { limits, SYSTEM_KEY_PREFIX, type DocumentSettings, type PeerAddress, type SnapshotReader } from "@aspenjs/api";
+import {
+  limits,
+  SYSTEM_KEY_PREFIX,
+  type DocumentSettings,
+  type KeyValuePair,
+  type PeerAddress,
+  type SnapshotReader,
+} from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
 import { decodeBackupEntries } from "../backup/backup-contents.ts";
@@ -56,7 +63,7 @@ export function decodeDocumentCatalog(bytes: Uint8Array): DocumentCatalog {
 }
 
 /** The entries of a document that is not in the list: by its id, and by its name. */
-export function documentEntries(document: CatalogedDocument) {
+export function documentEntries(document: CatalogedDocument): readonly [KeyValuePair, KeyValuePair] {
   return [
     { key: DOCUMENT_ID_PREFIX + document.documentId, value: new TextEncoder().encode(document.name) },
     {

@@ -85,8 +85,9 @@ export async function touch(store: KeyValueStore, key: string, options: TouchOpt
     if (isDone !== false) return isDone === true;
     if (setLifetime === undefined) break;
     const head = await headOf(store, key, call);
-    if (head && (await setLifetime({ key: origin.prefix + key, modRevision: head.modRevision, ttlMs }, call)))
+    if (head && (await setLifetime({ key: origin.prefix + key, modRevision: head.modRevision, ttlMs }, call))) {
       return true;
+    }
   }
   // The contract of stores gives a key another lease only with a value.
   return (await update(new ValueCoder(store, bytes()), key, (value) => value, options)) !== undefined;
