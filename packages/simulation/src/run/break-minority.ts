@@ -13,12 +13,22 @@ export function breakMinority(world: World, random: SeededRandom): () => void {
   const nodes = [...world.nodes.values()];
   const voters = world.leader?.membership?.voters ?? [];
   const undamaged = random.shuffled(voters).filter((nodeId) => !world.node(nodeId).isDamaged);
+  // A leader that reaches only one follower must step down. Random cuts would seldom lead to that.
+  const stranded = voters.length > 3 && random.child("stranded").below(3) === 0 ? world.leader : undefined;
+  undamaged.sort((left, right) => Number(left === stranded?.nodeId) - Number(right === stranded?.nodeId));
   const majorityIds = new Set(undamaged.slice(0, Math.floor(voters.length / 2) + 1));
   const majority = nodes.filter(({ nodeId }) => majorityIds.has(nodeId));
   const others = nodes.filter(({ nodeId }) => !majorityIds.has(nodeId));
-  const dead = others.filter(() => random.below(3) === 0);
+  const dead = others.filter((node) => (stranded === undefined ? random.below(3) === 0 : node !== stranded));
   for (const node of dead) world.endProcess(node, "powerCut");
-  const routes = others.flatMap((other) => majority.flatMap((member) => drawCuts(random, other, member)));
+  const routes = others.flatMap((other) =>
+    other === stranded
+      ? majority.slice(1).flatMap(({ peerId }): Route[] => [
+          [other.peerId, peerId],
+          [peerId, other.peerId],
+        ])
+      : majority.flatMap((member) => drawCuts(random, other, member)),
+  );
   const heal = world.network.cut(routes);
   world.trace.note("fault", "minority", `${[...majorityIds].join(", ")} stay healthy, ${routes.length} routes are cut`);
   return () => {
