@@ -51,6 +51,7 @@ const tags: Calls<AspenClient["blobs"]["tags"]> = {
 const documents: Calls<Omit<AspenClient["documents"], "open">> = {
   list: (client, options) => client.documents.list(options),
   create: (client, options) => client.documents.create("notes", options),
+  ensure: (client, options) => client.documents.ensure("notes", options),
   change: (client, options) => client.documents.change("notes", {}, options),
   remove: (client, options) => client.documents.remove("notes", options),
   originOf: (client, options) => client.documents.originOf("a", options),
@@ -200,7 +201,7 @@ describe.each(calls)("%s", (_name, call) => {
 
 test("the tables contain every method", () => {
   const methodsOf = (prototype: object) =>
-    Object.getOwnPropertyNames(prototype).filter((name) => name !== "constructor");
+    Object.getOwnPropertyNames(prototype).filter((name) => !["constructor", "__v_skip"].includes(name));
   expect(Object.keys(store).sort()).toEqual(methodsOf(RemoteKeyValueStore.prototype).sort());
   expect(Object.keys(controller).sort()).toEqual(methodsOf(RemoteClusterController.prototype).sort());
 });

@@ -118,7 +118,7 @@ describe("another process", { timeout: 120_000 }, () => {
     expect(clock.nowMs() - stoppedAtMs).toBeLessThan(30_000);
   });
 
-  test("cannot be dialled over QUIC by an endpoint that does not listen on QUIC", async () => {
-    await expect(overTcp.connect(addressOf(overQuic), PROMPT)).rejects.toMatchObject({ code: "unavailable" });
+  test("can be dialled over QUIC by an endpoint that does not listen on QUIC", async () => {
+    expect(await overTcp.connect(addressOf(overQuic), PROMPT)).toBe(overQuic.localPeerId);
   });
 });
