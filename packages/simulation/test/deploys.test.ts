@@ -9,6 +9,7 @@ test("copies that are all replaced lose nothing, and a seed repeats exactly", as
 });
 
 test.each([
+  [61, "a dead member does not delay the large value of a document"],
   [68, "a voter that answered a new leader late does not count time twice"],
   [167, "downtime counts although the new leader has compacted its first entry"],
   [277, "voters that close together keep trying while their connections break"],

@@ -39,10 +39,16 @@ export function provenExchange({ exchange, directory, peers, random, find }: Pro
       const question = { documentId: document.id, hash, prefix: entry.grant?.prefix ?? "" };
       // The author's key in a ticket is known to its issuer, too.
       const isOwn = document.isOwner && entry.author === document.author;
-      if (isOwn || hasContent(document, question)) return exchange.fetch(hash, options);
-      const members = options.providers.filter(({ peerId }) => directory.isMember(peerId));
-      const answers = await Promise.all(members.map(({ peerId }) => isVouchedFor(peerId, question)));
-      if (answers.includes(true)) return exchange.fetch(hash, options);
+      if (hasContent(document, question)) return exchange.fetch(hash, options);
+      const members = options.providers.filter(({ peerId }) => directory.isMember(peerId)); // A dead member still counts as connected for seconds. The writer would be answered before its value is safe (DP3).
+      const holder = await firstThat(members, ({ peerId }) => isVouchedFor(peerId, question));
+      if (holder !== undefined) {
+        return exchange.fetch(hash, { ...options, providers: [holder] }).catch((error: unknown) => {
+          if (!(error instanceof AspenError) || options.providers.length === 1) throw error;
+          return exchange.fetch(hash, options);
+        });
+      }
+      if (isOwn) return exchange.fetch(hash, options);
       const providers = options.providers.filter((provider) => !members.includes(provider));
       if (providers.length === 0) throw new AspenError("unavailable", "no member has the content yet");
       const fetched = await exchange.fetch(hash, { ...options, providers });
@@ -53,6 +59,16 @@ export function provenExchange({ exchange, directory, peers, random, find }: Pro
       return fetched;
     },
   };
+}
+
+/** Does not wait for the other tests once one has passed. */
+function firstThat<Item>(items: readonly Item[], test: (item: Item) => Promise<boolean>): Promise<Item | undefined> {
+  return new Promise((resolve, reject) => {
+    const tests = items.map(async (item) => {
+      if (await test(item)) resolve(item);
+    });
+    Promise.all(tests).then(() => resolve(undefined), reject);
+  });
 }
 
 /** Whether the content has arrived for some entry below the prefix. */
