@@ -65,6 +65,7 @@ export function createAuthentication(foundation: NodeFoundation) {
     onDisconnected: (peerId) => tickets.forget(peerId),
   });
   const peers = new PeerClient({
+    clock,
     transport,
     admission,
     get clusterId() {

@@ -2,6 +2,7 @@ import {
   AspenError,
   type BlobCollection,
   type BlobVerification,
+  type Clock,
   type Membership,
   type NodeRecord,
   type PeerAddress,
@@ -9,7 +10,7 @@ import {
   type Transport,
   type ValueBlob,
 } from "@aspenjs/api";
-import { isIrohAddress } from "@aspenjs/api/internal";
+import { isIrohAddress, relayNodeOf } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
 import {
@@ -20,14 +21,18 @@ import {
   type ClusterMessageAnswerOf,
   type NodeDescription,
 } from "@aspenjs/protocol/internal";
+import { sleep } from "@aspenjs/runtime/internal";
 import type { AdmissionService } from "../admission/admission-service.ts";
 import type { ComparisonMessage } from "../comparison/comparison-round.ts";
 import { limits } from "../limits.ts";
+
+const RELAY_RETRY_MS = 250;
 
 export interface PeerClientDeps {
   readonly transport: Transport;
   readonly admission: AdmissionService;
   readonly clusterId: string;
+  readonly clock: Clock;
 }
 
 /**
@@ -47,7 +52,7 @@ export class PeerClient {
    * secret
    */
   async identify(record: NodeRecord): Promise<void> {
-    const peerId = await this.#dial(`node ${record.nodeId}`, record);
+    const peerId = await this.#dialNode(record);
     if (peerId !== record.peerId) {
       throw new AspenError("invalid_request", `node ${record.nodeId}: another peer answers at its address`);
     }
@@ -156,6 +161,19 @@ export class PeerClient {
     } catch (error) {
       if (!AspenError.isCode(error, "unauthorized")) throw error;
       throw new AspenError("forbidden", `node ${nodeId} does not know this cluster's secret`, { cause: error });
+    }
+  }
+
+  /** A node that has just started may still be on its way to its relay, which refuses dials to it until then. */
+  async #dialNode(record: NodeRecord): Promise<PeerId> {
+    const { clock } = this.#deps;
+    const isRelayed = record.addresses.some((address) => relayNodeOf(address) !== undefined);
+    for (const endMs = clock.nowMs() + (isRelayed ? limits.dialMs : 0); ; await sleep(clock, RELAY_RETRY_MS)) {
+      try {
+        return await this.#dial(`node ${record.nodeId}`, record);
+      } catch (error) {
+        if (clock.nowMs() >= endMs) throw error;
+      }
     }
   }
 
