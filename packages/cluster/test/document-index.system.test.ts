@@ -19,7 +19,7 @@ async function formWithNotes(): Promise<string> {
   return documentId;
 }
 
-test("DP4: a write that only a crashed node has reaches the other, although nobody uses the document", async () => {
+test("DP4: a write that only a crashed node has reaches the other, although the document is idle", async () => {
   await formWithNotes();
   await (await cluster.start(1)).documents.open("notes").put("alone", "1");
   // The files as a killed process leaves them.
@@ -45,7 +45,7 @@ test.each<[string, (path: string) => void]>([
   expect(await listAt(1)).toMatchObject([{ entryCount: 1 }]);
 });
 
-test("a lost file comes back, although nobody uses the document", async () => {
+test("a lost file comes back, although the document is idle", async () => {
   const name = `${await formWithNotes()}.sqlite`;
   rmSync(join(folder(), name));
   for (const nodeId of [1, 2]) await cluster.start(nodeId);

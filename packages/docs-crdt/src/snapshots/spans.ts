@@ -70,7 +70,7 @@ export function joinSpans(spans: readonly Span[]): readonly Span[] {
   return joined;
 }
 
-/** Yjs ignores what follows an update, so earlier releases read a snapshot as any other update. */
+/** Appends the spans to the update. Yjs ignores trailing bytes, so release 0.3.0 can still read it. */
 export function encodeSnapshot(update: Uint8Array, spans: readonly Span[]): Uint8Array {
   const view = new DataView(new ArrayBuffer(spans.length * SPAN_BYTES + END_BYTES));
   let offset = 0;

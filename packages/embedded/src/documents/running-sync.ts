@@ -192,7 +192,7 @@ export class RunningSync implements SyncHandle {
       this.#hasRetried = true;
       return true;
     }
-    // The cluster was made anew: nobody is left to say that the document is gone.
+    // The cluster was created again, so no node can report that the document is gone.
     const cause = renewal?.failure?.cause;
     if ("answeredBy" in failure.details && AspenError.isCode(cause, "conflict")) refusal ??= replacedError();
     const error = refusal === undefined ? failure : refusedError(refusal, renewal?.failure);

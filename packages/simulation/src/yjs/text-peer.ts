@@ -30,7 +30,7 @@ export class TextPeer {
   readonly #disk: DocumentDisk;
   readonly #newTicket: () => string;
   document: SharedDocument;
-  /** Of the last visit, which only reads. */
+  /** Set by the last visit, which only reads. */
   lastDoc: Doc | undefined;
 
   constructor(run: TextRun, name: string, newTicket: () => string) {

@@ -48,7 +48,7 @@ const FORMAT = 1;
 const COARSE_DIGITS = 1;
 const NARROW_DIGITS = 3;
 export const ID_DIGITS = 64;
-/** Of an empty copy, which need not have a file. */
+/** The digest of an empty copy, which need not have a file. */
 const NO_DIGEST = "0".repeat(64);
 const NO_BYTES: DocumentBytes = { fileBytes: 0, usedBytes: 0 };
 

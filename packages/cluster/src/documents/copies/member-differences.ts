@@ -57,7 +57,7 @@ export interface Comparison {
 export class MemberDifferences {
   readonly close: () => void;
   readonly #deps: MemberDifferencesDeps;
-  /** Of connected members. */
+  /** Only connected members have an entry. */
   readonly #rounds = new Map<PeerId, Rounds>();
 
   constructor(deps: MemberDifferencesDeps) {

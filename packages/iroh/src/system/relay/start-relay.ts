@@ -126,7 +126,7 @@ function createRelayServer(forwarder: Forwarder, { token, connectionsMax, header
   return { server, sockets };
 }
 
-/** Ends the oldest socket that is not admitted, so that idle ones keep nobody out. @returns what admits a socket */
+/** Ends the oldest socket that is not admitted, so that idle ones cannot block peers. @returns what admits a socket */
 function limitStrangers(server: Server): (socket: Duplex) => void {
   const timers = new Map<Duplex, NodeJS.Timeout>();
   const release = (socket: Duplex): void => {
