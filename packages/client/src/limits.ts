@@ -8,7 +8,9 @@ export const limits = {
   callsInFlightMax: 1_000,
   /** Calls that wait for a slot. Beyond this a call fails with `resource_exhausted`. */
   callsQueuedMax: 10_000,
+  /** The deadline of a call that has none of its own, with all its retries. */
   deadlineMsDefault: 10_000,
+  /** The longest deadline of a call. */
   deadlineMsMax: protocolLimits.deadlineMsMax,
   /** For dialing one address. The attempt that started the dial tries another endpoint after `dialPatienceMs`. */
   dialTimeoutMs: 5_000,

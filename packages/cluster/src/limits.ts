@@ -127,6 +127,7 @@ const bounds = {
   watchPageBytes: 256 * 1_024,
   /** Default of what may be queued for one client. Beyond it the client's watches read the history later. */
   watchQueueBytesMax: 1_048_576,
+  /** Log subscriptions that a node serves. */
   logSubscribersMax: 100,
   /** Backups that a node makes at a time. */
   backupsMax: 2,
@@ -141,8 +142,9 @@ const bounds = {
   leaderlessMsMax: 3_000,
   /** Before the next attempt to write to a client whose queue is full. */
   streamRetryMs: 50,
-  /** Streams on which clients move large values: of one client, and of all. */
+  /** Transfers of large values between a node and one client at a time. */
   valueStreamsPerClientMax: 16,
+  /** The same for all clients of a node together. */
   valueStreamsMax: 256,
   /** A client that sends nothing of its content for this long is given up. */
   valueSilenceMs: 300_000,
@@ -185,7 +187,7 @@ const bounds = {
   /** A copy that nothing has used for this long is closed. Beyond this many unused ones, the oldest are closed sooner. */
   documentIdleMs: 5_000,
   idleDocumentsMax: 128,
-  /** Each open copy takes four file descriptors. */
+  /** Documents that a node has open. Each takes four file descriptors. */
   openDocumentsMax: 10_000,
   /** Between comparisons of the digests of two members: the first after a change or a failure, and at rest. */
   documentRoundMsMin: 1_000,

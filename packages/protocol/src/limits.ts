@@ -128,7 +128,7 @@ export const protocolLimits = {
   featuresMax: 256,
   featureBytesMax: 64,
   sessionKeyBytes: 16,
-  /** Documents of a cluster, and the ids of removed ones that it remembers. */
+  /** Documents that a cluster exports, imports or joins. Its other documents have no fixed limit. */
   documentsMax: DOCUMENTS_MAX,
   removedDocumentsMax: DOCUMENTS_MAX,
   /** The private keys and grants by which a node has a document, and a ticket for one. */
@@ -164,6 +164,7 @@ export const protocolLimits = {
   leaderChangesMax: 32,
   nodeRegistryBytesMax: (limits.peersMax + REMOVED_NODES_MAX) * REGISTERED_NODE_BYTES_MAX + KIB,
   ticketAddressesMax: TICKET_ADDRESSES_MAX,
+  /** Key prefixes of one client ticket. */
   ticketKeyPrefixesMax: TICKET_KEY_PREFIXES_MAX,
   ticketIdBytes: 16,
   /** Revoked tickets that have not expired yet. */

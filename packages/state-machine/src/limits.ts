@@ -31,9 +31,11 @@ export const stateMachineLimits = {
   sessionRowBytesMax: 16 * 1_048_576,
   /** Results may have many tiny entries, so a session may have as many cells as its bytes can hold. */
   sessionRowCellsMax: 4 * 16 * 1_048_576,
-  /** The history keeps at most this many revisions, bytes, and milliseconds of log time. */
+  /** Revisions that the history keeps, for all keys together. */
   historyRevisionsMax: 65_536,
+  /** The size of their changes. */
   historyBytesMax: 32 * 1_048_576,
+  /** Their age in log time, which counts downtime. */
   historyAgeMsMax: 3_600_000,
   /** Previous entries of one revision, keys and values. Beyond it none of them is kept. */
   historyPreviousBytesMax: HISTORY_PREVIOUS_BYTES_MAX,
