@@ -28,7 +28,8 @@ const wellFormed: PackageView = {
     },
   },
   files: ["README.md", "src/index.ts", "src/queue.ts", "tsconfig.json", "tsup.config.ts"],
-  readme: `# @aspenjs/queue\n${"\n".repeat(15)}\`\`\`ts\nconsole.log(1);\n\`\`\`\n`,
+  readme:
+    "# Queue\n## Install\n```sh\nnpm install @aspenjs/queue\n```\n```ts\n1;\n```\n## Entry points\n## Dependencies",
   indexes: { "src/index.ts": 'export { Queue } from "./queue.ts";\n' },
 };
 
@@ -63,7 +64,9 @@ test.each<[string, PackageView, string]>([
     ".browser must start",
   ],
   ["no README", { ...wellFormed, readme: undefined }, "README.md is missing"],
-  ["no example", { ...wellFormed, readme: `# @aspenjs/queue${"\n".repeat(20)}` }, "```ts block"],
+  ["no example", { ...wellFormed, readme: "# Queue" }, "```ts block"],
+  ["no installation", { ...wellFormed, readme: "# Queue" }, "npm install @aspenjs/queue"],
+  ["no entry points", { ...wellFormed, readme: "# Queue" }, "## Entry points"],
   ["a utils folder", { ...wellFormed, files: [...wellFormed.files, "src/utils/x.ts"] }, "src/utils/x.ts: "],
   ["a helpers file", { ...wellFormed, files: [...wellFormed.files, "test/helpers.ts"] }, "test/helpers.ts: "],
   ["a busy index", { ...wellFormed, indexes: { "src/index.ts": "export const a = 1;" } }, "src/index.ts: an index"],

@@ -1,4 +1,4 @@
-import { readmeExample } from "../workspace/readme-example.ts";
+import { readmeExample, readmeInstallation } from "../workspace/readme-example.ts";
 import { BROWSER_CONDITION, SOURCE_CONDITION, type ExportsMap, type Manifest } from "../workspace/workspace.ts";
 
 /** The files and manifest of one package, read by the caller so that the rules below stay pure. */
@@ -20,7 +20,7 @@ export interface CommonRules {
 }
 
 const VAGUE_NAMES = /(^|\/)(utils?|helpers?|common|shared|misc)(\/|\.|$)/;
-const README_LINES_MIN = 15;
+const LIBRARY_HEADINGS = ["## Install", "## Entry points", "## Dependencies"];
 
 /** Parts that every package must have and this one lacks, in words; an empty list when it has all. */
 export function anatomyProblems(view: PackageView, rules: CommonRules): string[] {
@@ -99,11 +99,13 @@ function readmeProblems({ folder, manifest, readme }: PackageView): string[] {
   if (readme === undefined) return ["README.md is missing"];
   const problems: string[] = [];
   if (!readme.startsWith("# ")) problems.push("README.md must start with a title");
-  if (!readme.includes(manifest.name ?? "")) problems.push("README.md must name the package");
-  if (readme.split("\n").length < README_LINES_MIN) problems.push("README.md is too short to be of use");
-  if (folder.startsWith("packages/") && readmeExample(readme) === undefined) {
-    problems.push("README.md needs a ```ts block that runs");
+  if (!readmeInstallation(readme).includes(manifest.name ?? "")) {
+    problems.push(`README.md needs a sh block with "npm install ${manifest.name}"`);
   }
+  if (!folder.startsWith("packages/")) return problems;
+  const missing = LIBRARY_HEADINGS.filter((heading) => !readme.split(/\r?\n/).includes(heading));
+  problems.push(...missing.map((heading) => `README.md needs the heading "${heading}"`));
+  if (readmeExample(readme) === undefined) problems.push("README.md needs a ```ts block that runs");
   return problems;
 }
 

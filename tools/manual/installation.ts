@@ -6,7 +6,7 @@ import { installedName } from "../workspace/installed-names.ts";
 import { entryPoints, readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/workspace.ts";
 
 export interface Installation {
-  /** Programs in and below it can import `aspen`. */
+  /** Programs in and below it can import `aspen`, and each package by its own name. */
   readonly directory: string;
   /** The main file of `aspen`, after any flags of Node.js. */
   readonly aspen: readonly string[];
@@ -53,20 +53,23 @@ const LIBP2P_PACKAGES = ["libp2p", "@libp2p/identify", "@libp2p/noise", "@libp2p
 /**
  * Programs run on the oldest Node.js that is supported.
  * @param directory a project with the installation from git
- * @param lightClient the folder of an installed `@aspenjs/connect`
  */
-export function useInstallation(directory: string, lightClient: string): Installation {
-  linkAdditions(directory, lightClient);
+export function useInstallation(directory: string): Installation {
+  for (const { manifest } of readWorkspace()) {
+    link(directory, manifest.name ?? "", join(directory, "node_modules/aspen/dist/node_modules", manifest.name ?? ""));
+  }
+  linkAdditions(directory);
   const node = join(oldestNodeDirectory() ?? dirname(process.execPath), "node");
   return { directory, aspen: [join(directory, "node_modules/.bin/aspen")], node: [node] };
 }
 
-/** Imitates the installation from git without a build. As there, programs cannot import `@aspenjs/api`. */
+/** Imitates the installation from git without a build. */
 export function linkSources(directory: string): Installation {
   const aspen = join(directory, "node_modules/aspen");
+  mkdirSync(aspen, { recursive: true });
   const exports: Record<string, string> = {};
   for (const { directory: source, manifest } of readWorkspace()) {
-    link(aspen, manifest.name ?? "", source);
+    link(directory, manifest.name ?? "", source);
     for (const entryPoint of entryPoints(manifest)) {
       const name = installedName(entryPoint);
       const file = name.replaceAll("/", "-");
@@ -77,7 +80,7 @@ export function linkSources(directory: string): Installation {
     }
   }
   writeFileSync(join(aspen, "package.json"), JSON.stringify({ name: "aspen", type: "module", exports }));
-  linkAdditions(directory, join(ROOT_DIRECTORY, "packages/connect"));
+  linkAdditions(directory);
   for (const name of LIBP2P_PACKAGES) {
     link(directory, name, join(ROOT_DIRECTORY, "packages/docs-crdt/node_modules", name));
   }
@@ -96,8 +99,7 @@ export function copyExamples(folder: string, target: string): void {
   cpSync(join(ROOT_DIRECTORY, folder), target, { recursive: true, filter });
 }
 
-function linkAdditions(project: string, lightClient: string): void {
-  link(project, "@aspenjs/connect", lightClient);
+function linkAdditions(project: string): void {
   for (const [name, folder] of Object.entries(ADDITIONS)) {
     link(project, name, join(ROOT_DIRECTORY, folder, "node_modules", name));
   }

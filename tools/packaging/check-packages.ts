@@ -101,9 +101,8 @@ async function checkPrograms(directory: string): Promise<void> {
   await onEachNode("newcomer with git", (nodeDirectory) => newcomerProblems({ directory, nodeDirectory }));
   await checkClientSize(directory, "aspen");
   await checkDocumentsSize(directory, "aspen", "aspen/docs-crdt");
-  if (light === undefined) return;
   // It comes last, because it adds packages to the project, which could hide a missing dependency from the checks above.
-  const installation = useInstallation(directory, join(light, "node_modules/@aspenjs/connect"));
+  const installation = useInstallation(directory);
   await allOf([checkManual(installation), checkNotesExample(installation)]);
 }
 

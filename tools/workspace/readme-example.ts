@@ -13,6 +13,12 @@ export function fencedBlocks(readme: string): readonly FencedBlock[] {
   }));
 }
 
+/** The packages that the first `npm install` of a README names. */
+export function readmeInstallation(readme: string): string[] {
+  const words = /^npm install ([^#\r\n]+)/m.exec(readme)?.[1]?.trim().split(/ +/) ?? [];
+  return words.filter((word) => !word.startsWith("-"));
+}
+
 /** The first fenced `ts` block of a README: the example that a reader pastes first, and that therefore must run. */
 export function readmeExample(readme: string): string | undefined {
   return fencedBlocks(readme).find(({ language }) => language === "ts")?.code;
