@@ -1,7 +1,7 @@
 import { defineConfig } from "tsup";
 
 export default defineConfig({
-  entry: { index: "src/index.ts" },
+  entry: { index: "src/index.ts", "iroh-process": "src/system/process/iroh-process.ts" },
   format: ["esm"],
   onSuccess: "node ../../tools/bundling/declarations.ts",
   sourcemap: true,

@@ -18,6 +18,7 @@ export type Program = (typeof PROGRAMS)[number];
 export const SCRIPTS = [
   "packages/blobs/src/fs/workers/store-worker.ts",
   "packages/data-directory/src/fs/examination/examination-process.ts",
+  "packages/iroh/src/system/process/iroh-process.ts",
   "packages/log-store/src/lmdb/audit/probe.ts",
   "packages/state-machine/src/sqlite/maintenance/maintenance-worker.ts",
   "packages/state-machine/src/sqlite/maintenance/writing-worker.ts",

@@ -3,8 +3,8 @@
  * an address with `/iroh`.
  * @packageDocumentation
  */
-export { createIrohBackend } from "./system/iroh-backend.ts";
+export { createIrohBackend } from "./system/create-backend.ts";
 export { startRelay } from "./system/relay/start-relay.ts";
 
-export type { IrohBackendOptions } from "./system/iroh-backend.ts";
+export type { IrohBackendOptions } from "./system/backend-base.ts";
 export type { RelayOptions, RunningRelay } from "./system/relay/start-relay.ts";

@@ -16,6 +16,13 @@ export const limits = {
   relayCheckMs: 10_000,
   relayAnswerMs: 3_000,
   pollMs: 20,
+  /** For the process that runs iroh for a worker thread. */
+  restartMs: 1_000,
+  stopTimeoutMs: 5_000,
+  /** Enough to tell peers. A successor would take a process that stays for a clone. */
+  orphanMs: 50,
+  /** Of one link, while the thread is stalled. */
+  unreadBytesMax: 32 * KIB * KIB,
   /** At the relay. */
   connectionsMax: 1_000,
   bytesPerSecondMax: 8 * KIB * KIB,

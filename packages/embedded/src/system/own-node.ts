@@ -2,7 +2,7 @@ import type { Duplex } from "node:stream";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { AspenError, type Logger } from "@aspenjs/api";
 import { startThread } from "@aspenjs/runtime/internal/fs";
-import { portStream, respectExitHolds } from "@aspenjs/transport/internal/system";
+import { portStream } from "@aspenjs/transport/internal/system";
 import { heapLimitsOf } from "./node-memory.ts";
 import { fromSent, type FromThread, type Ready, type ThreadStart, type ToThread } from "./thread-messages.ts";
 
@@ -26,7 +26,6 @@ export class OwnNode {
     const { port1, port2: port } = new MessageChannel();
     const options = { name: "aspen-node", workerData: { ...start, port }, transferList: [port] };
     const resourceLimits = heapLimitsOf(start.settings.config);
-    respectExitHolds();
     const worker = startThread("node-thread", import.meta.url, { ...options, resourceLimits });
     const ready = Promise.withResolvers<Ready>();
     const fail = (error: AspenError): void => (this.isReady ? events.onFailed(error) : ready.reject(error));

@@ -26,7 +26,6 @@ export async function acceptAll(
       .finally(() => running.delete(accepting));
     running.add(accepting);
   }
-  await Promise.all(running);
 }
 
 export function narrowed(connection: Connection): Connection {

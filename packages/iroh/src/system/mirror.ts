@@ -1,6 +1,7 @@
 /** To punch a hole, an endpoint must know the outside address of its UDP socket. A mirror next to the relay tells it. */
+import { isMainThread } from "node:worker_threads";
+import { AspenError, type Logger } from "@aspenjs/api";
 import type { Endpoint } from "@number0/iroh";
-import type { Logger } from "@aspenjs/api";
 import { endpointBuilder, loadBinding, type Binding } from "./binding.ts";
 import { acceptAll } from "./incoming.ts";
 import type { CheckedRelay } from "./relay-check.ts";
@@ -11,6 +12,8 @@ const ADDRESS_BYTES_MAX = 64;
 const protocolOf = (key: string): number[] => [...Buffer.from(`aspen/mirror/1/${key}`)];
 
 export async function startMirror(address: string, logger: Logger): Promise<{ key: string; close(): Promise<void> }> {
+  // The binding aborts the process when a thread ends during one of its calls.
+  if (!isMainThread) throw new AspenError("unsupported", "start the relay in the main thread, or without holePunching");
   const builder = endpointBuilder(await loadBinding());
   builder.bindAddr(address);
   const endpoint = await builder.bind();

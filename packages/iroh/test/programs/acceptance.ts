@@ -1,4 +1,6 @@
-/** Runs `transportCases` over iroh, and prints the outcome of each as JSON. Start it in a network namespace of its own. */
+/** Runs `transportCases` over iroh, here and in a worker, and prints each outcome. Start it in its own network namespace. */
+import { once } from "node:events";
+import { isMainThread, Worker } from "node:worker_threads";
 import { SILENT_LOGGER } from "@aspenjs/api";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { Endpoint } from "@aspenjs/transport";
@@ -7,7 +9,7 @@ import { transportCases, type TransportHarness } from "@aspenjs/transport/testin
 import { createIrohBackend, startRelay } from "../../src/index.ts";
 
 const token = "0123456789abcdef";
-const relay = await startRelay({ port: 7700, token });
+const relay = isMainThread ? await startRelay({ port: 7700, token }) : undefined;
 const listen = [`/ip4/127.0.0.1/tcp/7700/iroh/token/${token}`];
 const ports = { clock: createSystemClock(), random: createSystemRandom(), logger: SILENT_LOGGER };
 
@@ -33,4 +35,7 @@ function createHarness(): TransportHarness {
 for (const each of transportCases) {
   console.log(JSON.stringify([each.name, await each.run(createHarness()).then(() => "passed", String)]));
 }
-await relay.close();
+if (relay !== undefined) {
+  await once(new Worker(import.meta.filename), "exit");
+  await relay.close();
+}

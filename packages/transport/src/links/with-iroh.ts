@@ -31,7 +31,7 @@ export class WithIroh implements SessionBackend {
   readonly #parts: LinkParts;
   readonly #listen: readonly string[];
   #onLink: (link: SessionLink) => void = () => {};
-  #iroh: Promise<Pick<SessionBackend, "dial" | "stop">> | undefined;
+  #iroh: Promise<SessionBackend> | undefined;
 
   constructor(backend: SessionBackend, parts: LinkParts, listen: readonly string[] = []) {
     this.localPeerId = backend.localPeerId;
@@ -74,16 +74,14 @@ export class WithIroh implements SessionBackend {
     return iroh.dial(address, expected, signal);
   }
 
-  async #startIroh(): Promise<Pick<SessionBackend, "dial" | "stop">> {
+  async #startIroh(): Promise<SessionBackend> {
     const loaded = (await importIroh()) as { createIrohBackend(options: object): Promise<SessionBackend> };
     const { privateKey } = this.#parts.identity;
     const iroh = await loaded.createIrohBackend({ ...this.#parts, privateKey, listen: this.#listen });
-    const { closedBeforeExit } = await import("../system/exit-hold.ts");
-    const stop = closedBeforeExit(() => iroh.stop());
     await iroh.start(this.#onLink).catch(async (error: unknown) => {
-      await stop();
+      await iroh.stop();
       throw error;
     });
-    return { stop, dial: iroh.dial.bind(iroh) };
+    return iroh;
   }
 }
