@@ -31,3 +31,4 @@ export { Ticker } from "./timers/ticker.ts";
 export { TimerQueue } from "./timers/timer-queue.ts";
 export { SYSTEM_RANDOMS, thisProcess } from "./process.ts";
 export { keepUnproxied } from "./keep-unproxied.ts";
+export { withoutToken } from "./errors/without-token.ts";

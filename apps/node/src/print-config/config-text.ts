@@ -1,3 +1,4 @@
+import { withoutToken } from "@aspenjs/runtime/internal";
 import type { Configuration } from "../configuration/configuration.ts";
 import { originText } from "../configuration/parsed-settings.ts";
 import { SECTIONS, type SectionName, type SettingValue } from "../settings/setting.ts";
@@ -42,21 +43,21 @@ function lineOf({ values, origins }: Configuration, name: SettingName): Line {
   if (value === undefined) {
     return { code: `# ${key}`, comment: `${origin}: ${defaultText(settingOf(name))}`, isDefault };
   }
-  if (isSecret(name)) return { code: `# ${key}`, comment: `${origin}: hidden`, isDefault };
+  if (isSecret(name, values[name])) return { code: `# ${key}`, comment: `${origin}: hidden`, isDefault };
   return { code: `${key.padEnd(KEY_WIDTH)} = ${tomlText(value)}`, comment: origin, isDefault };
 }
 
 /** The configuration for `--print-config=json`. Secrets and settings without a value are null. */
 export function configurationRecord({ values, origins }: Configuration): object {
   const records = SETTING_NAMES.map((name) => {
-    const value = isSecret(name) ? undefined : values[name];
+    const value = isSecret(name, values[name]) ? undefined : values[name];
     return [keyOf(name), { value: value ?? null, source: originText(origins[name]) }] as const;
   });
   return Object.fromEntries(records);
 }
 
-function isSecret(name: SettingName): boolean {
-  return settingOf(name).kind === "secret";
+function isSecret(name: SettingName, value: SettingValue | undefined): boolean {
+  return settingOf(name).kind === "secret" || withoutToken(String(value)) !== String(value);
 }
 
 function tomlText(value: SettingValue): string {

@@ -11,7 +11,7 @@ import {
   type MemberStatus,
 } from "@aspenjs/operator/internal";
 import { readNodeFile, recordOf } from "@aspenjs/operator/internal/fs";
-import { sleep } from "@aspenjs/runtime/internal";
+import { sleep, withoutToken } from "@aspenjs/runtime/internal";
 import type { Host, Resources } from "../cluster/resources.ts";
 import { limits } from "../limits.ts";
 import { statusesOf, withState, type ClusterView } from "../state/cluster-view.ts";
@@ -29,7 +29,7 @@ export function addLearnerDialog(): Dialog {
       const { nodeId, addresses } = await readNode(node, host);
       return {
         lines: [
-          `Node ${nodeId} at ${addresses.join(" ")} becomes a learner: it receives all data and has no vote.`,
+          `Node ${nodeId} at ${addresses.map(withoutToken).join(" ")} becomes a learner: it receives all data and has no vote.`,
           "It must be running with the secret of this cluster.",
         ],
       };

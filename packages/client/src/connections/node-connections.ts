@@ -20,6 +20,7 @@ import { DecodeError } from "@aspenjs/codec";
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
 import { isOfOtherCluster, LARGE_VALUES, type HelloAnswer } from "@aspenjs/protocol/internal";
 import type { ErrorDetails } from "@aspenjs/runtime";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import { isUndialable } from "../calls/retry-policy.ts";
 import type { ClientTransport } from "../client-transport.ts";
 import { limits } from "../limits.ts";
@@ -169,7 +170,11 @@ export class NodeConnections {
       const isStranger = this.#isStranger(outcome.error);
       if (isStranger) this.#options.onStranger?.();
       this.#strangers.noteFailure(address, isStranger, clock.nowMs());
-      logger.log("debug", "connecting to a node failed", { address, code: outcome.error.code, error: outcome.error });
+      logger.log("debug", "connecting to a node failed", {
+        address: withoutToken(address),
+        code: outcome.error.code,
+        error: outcome.error,
+      });
       // The node may answer later at an address that can be dialed, so the call must not give up (CR6).
       if (failure === undefined || !isUndialable(outcome.error)) failure = outcome;
       if (outcome.kind === "ticketRefused") break;

@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/api";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 /**
@@ -23,6 +24,8 @@ export class Strangers {
     const [[address, sinceMs] = ["", nowMs]] = this.#sinceMs;
     if (nowMs - sinceMs < limits.strangerPatienceMs) return undefined;
     const message = `no member answers, and another node does at ${address}. If the cluster was replaced or restored, connect with a new ticket`;
-    return new AspenError("unauthorized", message, { details: { reason: "otherCluster", address } });
+    return new AspenError("unauthorized", message, {
+      details: { reason: "otherCluster", address: withoutToken(address) },
+    });
   }
 }

@@ -10,7 +10,7 @@ import type {
   Term,
 } from "@aspenjs/api";
 import type { LocalRoute } from "@aspenjs/transport/internal";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, withoutToken } from "@aspenjs/runtime/internal";
 import type { AspenClient, DocumentClient } from "@aspenjs/client";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { TicketAccess } from "@aspenjs/protocol";
@@ -116,7 +116,7 @@ export class AspenNode {
   async start(): Promise<void> {
     await startServices(this.#node.features);
     const { peerId, clusterId } = this.identity;
-    this.#node.logger.log("info", "node started", { peerId, clusterId, addresses: this.addresses });
+    this.#node.logger.log("info", "node started", { peerId, clusterId, addresses: this.addresses.map(withoutToken) });
   }
 
   /**

@@ -3,6 +3,7 @@
  * `notice` does not: a supervisor that restarts unhealthy nodes must not restart a leader because another node is down.
  */
 import type { NodeId, NodeMetrics, NodeObservation } from "@aspenjs/api";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import { voterSets, type MemberStatus } from "../members/member-status.ts";
 import type { Answered, StuckDocument, Unreachable } from "../members/probe.ts";
 import type { UnreachableCause } from "../members/unreachable-cause.ts";
@@ -198,7 +199,14 @@ function diskFindings(observation: NodeObservation | undefined, bounds: HealthBo
 function reachFindings(observation: NodeObservation | undefined): readonly HealthFinding[] {
   const { nodeId: triedBy, addresses = [] } = observation?.reach ?? {};
   if (triedBy === undefined || addresses.some(({ contact }) => contact === "answering")) return [];
-  return [{ severity: "notice", kind: "unreached", triedBy, addresses: addresses.map(({ address }) => address) }];
+  return [
+    {
+      severity: "notice",
+      kind: "unreached",
+      triedBy,
+      addresses: addresses.map(({ address }) => withoutToken(address)),
+    },
+  ];
 }
 
 function clockFindings(observation: NodeObservation | undefined) {

@@ -1,6 +1,7 @@
 /** Addresses as people write them, for all programs and options. No library of multiaddrs is loaded for this. */
 import { isIrohAddress } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/api";
+import { withoutToken } from "@aspenjs/runtime/internal";
 
 const PORT_MAX = 65_535;
 const HOST_AND_PORT = /^(?:\[([^\]]+)\]|([^:/[\]]+)):(\d{1,5})$/;
@@ -58,12 +59,15 @@ function isHost(protocol: string, host: string): boolean {
 }
 
 function malformed(text: string, forms: string): AspenError {
-  return new AspenError("invalid_request", `"${text.slice(0, SHOWN_CHARACTERS_MAX)}" is not an address; use ${forms}`);
+  return new AspenError(
+    "invalid_request",
+    `"${withoutToken(text).slice(0, SHOWN_CHARACTERS_MAX)}" is not an address; use ${forms}`,
+  );
 }
 
 /** `host:port` for a multiaddr that has this form, for messages. */
 export function shortAddress(address: string): string {
   const [, protocol, host, port] = /^\/(ip4|ip6|dns)\/([^/]+)\/tcp\/(\d+)$/.exec(address) ?? [];
-  if (protocol === undefined) return address.replace(/\/iroh\/token\/[^/]+/, "/iroh");
+  if (protocol === undefined) return withoutToken(address);
   return protocol === "ip6" ? `[${host}]:${port}` : `${host}:${port}`;
 }

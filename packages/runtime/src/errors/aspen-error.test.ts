@@ -76,3 +76,8 @@ test("error codes are distinct, in lower case with underscores", () => {
   expect(new Set(ERROR_CODES).size).toBe(ERROR_CODES.length);
   for (const code of ERROR_CODES) expect(code).toMatch(/^[a-z]+(_[a-z]+)*$/);
 });
+
+test("a message does not contain the token of a relay", () => {
+  const { message } = new AspenError("unavailable", '"/dns/a/tcp/1/iroh/token/hush/p2p/b" or http://hush@a:1');
+  expect(message).toBe('"/dns/a/tcp/1/iroh/p2p/b" or http://***@a:1');
+});

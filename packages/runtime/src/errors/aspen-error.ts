@@ -1,4 +1,5 @@
 import { isRetryable, type ErrorCode } from "./error-code.ts";
+import { withoutToken } from "./without-token.ts";
 
 /** Plain values that are sent along with an error, such as `{ size: 2048, max: 1024 }`. */
 export type ErrorDetails = Readonly<Record<string, string | number | boolean>>;
@@ -24,7 +25,10 @@ export class AspenError extends Error {
   readonly details: ErrorDetails;
 
   constructor(code: ErrorCode, message: string, options: AspenErrorOptions = {}) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause });
+    super(
+      typeof message === "string" ? withoutToken(message) : message,
+      options.cause === undefined ? undefined : { cause: options.cause },
+    );
     this.code = code;
     this.retryable = options.retryable ?? isRetryable(code);
     this.details = options.details ?? {};

@@ -12,7 +12,7 @@ import {
   type PeerId,
   type Random,
 } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, withoutToken } from "@aspenjs/runtime/internal";
 import type { TransportLimits } from "../limits.ts";
 
 export interface PeerSupervisorInit {
@@ -150,7 +150,9 @@ export class PeerSupervisor {
       await this.#init.connect(address, peerId, signal);
       return true;
     } catch (error) {
-      if (!signal.aborted) this.#init.logger.log("debug", "a dial failed", { peerId, address, error });
+      if (!signal.aborted) {
+        this.#init.logger.log("debug", "a dial failed", { peerId, address: withoutToken(address), error });
+      }
       return false;
     }
   }

@@ -1,5 +1,6 @@
 import { AspenError, type PeerId } from "@aspenjs/api";
 import { isIrohAddress } from "@aspenjs/api/internal";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import type { LinkParts } from "./link-parts.ts";
 import { lastPeerIn } from "./tcp-address.ts";
@@ -69,7 +70,7 @@ export class WithIroh implements SessionBackend {
   async dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
     if (!isIrohAddress(address)) return this.#backend.dial(address, expected, signal);
     const iroh = await (this.#iroh ??= this.#startIroh()).catch((error: Error) => {
-      throw new AspenError("unsupported", error.message, { details: { address } });
+      throw new AspenError("unsupported", error.message, { details: { address: withoutToken(address) } });
     });
     return iroh.dial(address, expected, signal);
   }

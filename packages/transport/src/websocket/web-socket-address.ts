@@ -1,5 +1,6 @@
 import { webSocketPathOf } from "@aspenjs/api/internal";
 import { AspenError, type PeerId } from "@aspenjs/api";
+import { withoutToken } from "@aspenjs/runtime/internal";
 
 /** A WebSocket that a peer can be dialled at. */
 export interface WebSocketTarget {
@@ -69,5 +70,5 @@ function insecure(address: string, { url }: WebSocketTarget, cause?: unknown): A
 }
 
 function undialable(address: string, message: string, details = {}, cause?: unknown): AspenError {
-  return new AspenError("unsupported", message, { details: { address, ...details }, cause });
+  return new AspenError("unsupported", message, { details: { address: withoutToken(address), ...details }, cause });
 }

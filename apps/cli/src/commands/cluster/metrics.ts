@@ -1,5 +1,6 @@
 import type { LatencySummary, LogId, NodeMetrics, NodeObservation, OwnReach } from "@aspenjs/api";
 import { formatBytes } from "@aspenjs/operator/internal";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { JsonValue, Report, TableView } from "../../output/report.ts";
 import { formatFields, itemTable, right } from "../../output/table.ts";
@@ -79,7 +80,7 @@ function observationJson({ diskAvailableBytes, peers, reach }: NodeObservation):
         : {
             nodeId: String(reach.nodeId),
             ageMs: reach.ageMs,
-            addresses: reach.addresses.map(({ address, contact }) => ({ address, contact })),
+            addresses: reach.addresses.map(({ address, contact }) => ({ address: withoutToken(address), contact })),
           },
   };
 }
@@ -135,7 +136,7 @@ function observationTexts({ diskAvailableBytes, peers, reach }: NodeObservation,
 /** Whether another member reaches the node at the addresses that it announces. */
 function reachTable({ nodeId, addresses }: OwnReach, view: TableView): string {
   return itemTable(addresses, view, {
-    "OWN ADDRESS": ({ address }) => address,
+    "OWN ADDRESS": ({ address }) => withoutToken(address),
     [`CONTACT FROM NODE ${nodeId}`]: ({ contact }) => contact,
   });
 }

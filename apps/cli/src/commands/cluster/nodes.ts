@@ -1,5 +1,6 @@
 import type { RegisteredNode, RegisteredStatus } from "@aspenjs/api";
 import { printable } from "@aspenjs/operator/internal";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { JsonValue, Report, Style, TableView } from "../../output/report.ts";
 import { itemTable, right } from "../../output/table.ts";
@@ -58,7 +59,7 @@ function nodeJson({ nodeId, status, peerId, software, lastSeenWallMs, addresses 
     release: software?.release ?? null,
     dataVersion: software?.dataVersion ?? null,
     lastSeen: lastSeenWallMs === undefined ? null : timeText(lastSeenWallMs),
-    addresses,
+    addresses: addresses.map(withoutToken),
   };
 }
 

@@ -1,5 +1,6 @@
 import type { ClusterState, LogId } from "@aspenjs/api";
 import { membersOf, printable, type Member } from "@aspenjs/operator/internal";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import type { JsonValue, Report, TableView } from "../../output/report.ts";
 import { itemTable } from "../../output/table.ts";
 
@@ -12,7 +13,7 @@ export function stateReport(state: ClusterState): Report {
     kind,
     isLeader: nodeId === state.leader,
     peerId,
-    addresses,
+    addresses: addresses.map(withoutToken),
   }));
   const { clusterId, term, membershipLogId } = state;
   return {
@@ -38,5 +39,5 @@ export function logIdJson({ term, index }: LogId): JsonValue {
 
 /** Leaves out the peer ID at the end of an address, which has a column of its own. */
 export function addressText(addresses: readonly string[]): string {
-  return printable(addresses.map((address) => address.replace(/(?<=\/iroh)\/token\/.*|\/p2p\/[^/]+$/, "")).join(" "));
+  return printable(addresses.map((address) => withoutToken(address).replace(/\/p2p\/[^/]+$/, "")).join(" "));
 }

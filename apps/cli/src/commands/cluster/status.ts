@@ -1,5 +1,6 @@
 import type { NodeMetrics } from "@aspenjs/api";
 import { linksText, unreachableCauseText, type MemberStatus, type Probe } from "@aspenjs/operator/internal";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import { EXIT_CODES } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { limits } from "../../limits.ts";
@@ -84,7 +85,7 @@ function roleOf(probe: Probe): string {
 
 function statusJson({ member, probe, lag, unreachableCause: cause }: MemberStatus): JsonValue {
   const { nodeId, kind, peerId, addresses } = member;
-  const identity = { nodeId: String(nodeId), kind, peerId, addresses };
+  const identity = { nodeId: String(nodeId), kind, peerId, addresses: addresses.map(withoutToken) };
   if (probe.kind === "unreachable") {
     return { ...identity, state: "unreachable", code: probe.code, absence: cause?.kind ?? null };
   }

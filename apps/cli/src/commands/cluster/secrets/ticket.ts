@@ -10,6 +10,7 @@ import {
   type TicketAccess,
 } from "@aspenjs/protocol";
 import { Option } from "commander";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import { argParser, prefixParser, repeatableArgParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
 import { readSecretArgument } from "../../../arguments/secret-argument.ts";
@@ -173,7 +174,7 @@ function joinTicketReport(text: string): Report {
   const outcome = decodeJoinTicket(text);
   if (outcome.kind === "refused") throw ticketError(outcome.reason);
   const { clusterId, addresses } = outcome.ticket;
-  return ticketReport({ kind: "join", clusterId, addresses, secret: "(not shown)" });
+  return ticketReport({ kind: "join", clusterId, addresses: addresses.map(withoutToken), secret: "(not shown)" });
 }
 
 function clientTicketReport(text: string): Report {
@@ -181,7 +182,15 @@ function clientTicketReport(text: string): Report {
   if (outcome.kind === "refused") throw ticketError(outcome.reason);
   const { id, clusterId, addresses, access, keyPrefixes, expiresAtMs } = outcome.ticket;
   const expires = expiresAtMs === undefined ? null : new Date(expiresAtMs).toISOString();
-  return ticketReport({ kind: "client", id, clusterId, access, keyPrefixes, expires, addresses });
+  return ticketReport({
+    kind: "client",
+    id,
+    clusterId,
+    access,
+    keyPrefixes,
+    expires,
+    addresses: addresses.map(withoutToken),
+  });
 }
 
 function ticketReport(fields: Readonly<Record<string, string | null | readonly string[]>>): Report {

@@ -12,6 +12,7 @@ import {
 import type { ClusterDocument, DocumentList, DocumentListRequest, ShareOptions } from "@aspenjs/client";
 import { limits as documentLimits, type SharedDocument } from "@aspenjs/docs-crdt";
 import { visibleChanges, visibleValue } from "@aspenjs/docs-crdt/internal";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import { commandWord } from "../../../terminal/command-word.ts";
 import { limits } from "../../../limits.ts";
 import { withCopy, withTicketRemedy } from "./copy-file.ts";
@@ -138,7 +139,9 @@ export class DocumentCopy implements ClusterDocument {
     const ending = new AbortController();
     const ended = AbortSignal.any([signal, ending.signal]);
     const isListening = (options.listen ?? []).length > 0;
-    if (isListening) onState({ kind: "listening", text: `listening at ${link.addresses.join(" and ")}` });
+    if (isListening) {
+      onState({ kind: "listening", text: `listening at ${link.addresses.map(withoutToken).join(" and ")}` });
+    }
     const loops = [
       this.#dial(link, ended, isListening, withoutRepetitions(onState, ended)),
       ...(isListening ? [this.#serve(link, ended, withoutRepetitions(onState, ended))] : []),
