@@ -14,6 +14,7 @@ interface DocumentFlags {
   readonly documents: readonly number[];
   readonly written?: number;
   readonly seconds: number;
+  readonly keep?: boolean;
 }
 
 type Figures = Record<string, number>;
@@ -37,22 +38,23 @@ export function addDocumentsCommand(program: Command, wholeNumber: (text: string
     )
     .option("--written <n>", "how many get a value, and so a file; default: all", wholeNumber)
     .option("--seconds <n>", "duration of the rest", wholeNumber, 60)
-    .action(async ({ documents, written = Infinity, seconds }: DocumentFlags) => {
+    .option("--keep", "keeps the data directories")
+    .action(async ({ documents, written = Infinity, seconds, keep = false }: DocumentFlags) => {
       const cluster = await ProcessCluster.form(3);
       const columns: Figures[] = [];
+      if (keep) console.error(`the data is in ${cluster.directory}`);
       try {
         for (const count of [IN_USE, ...documents]) {
-          const grown = await grow(cluster, columns.at(-1)?.["documents"] ?? 0, count, written);
           columns.push({
-            ...grown,
-            ...(await rest(cluster, seconds)),
-            ...(await catchUp(cluster)),
-            ...(await readAll(cluster, count)),
+            ...shown(await grow(cluster, columns.at(-1)?.["documents"] ?? 0, count, written)),
+            ...shown(await rest(cluster, seconds)),
+            ...shown(await catchUp(cluster)),
+            ...shown(await readAll(cluster, count)),
           });
-          console.error(JSON.stringify(columns.at(-1)));
         }
       } finally {
-        await cluster.close();
+        await cluster.disconnectAll();
+        await (keep ? Promise.all(Array.from(cluster.nodes.values(), (node) => node.stop())) : cluster.close());
       }
       for (const title of Object.keys(columns[0] ?? {})) {
         const cells = columns.map(
@@ -62,6 +64,12 @@ export function addDocumentsCommand(program: Command, wholeNumber: (text: string
         if (title === "documents") console.log(`| --- |${" ---: |".repeat(columns.length)}`);
       }
     });
+}
+
+/** A run takes an hour, and a later step may fail. */
+function shown(figures: Figures): Figures {
+  console.error(JSON.stringify(figures));
+  return figures;
 }
 
 async function grow(cluster: ProcessCluster, from: number, count: number, writtenMax: number): Promise<Figures> {
