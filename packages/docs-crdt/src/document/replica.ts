@@ -94,7 +94,8 @@ export class Replica {
     this.#settings = new Table(store, "m");
     const stored = this.#settings.get(MEMBERSHIP);
     const known = stored && decodeMembership(stored);
-    this.membership = membershipFor(known, ticket, keys) ?? newMembership(random);
+    const isStored = stored !== undefined && keys !== undefined && equalBytes(stored, keys);
+    this.membership = (isStored ? known : membershipFor(known, ticket, keys)) ?? newMembership(random);
     const peers = this.#settings.get(PEERS) ?? encodePeers([]);
     this.peers = ticket === undefined ? (decodePeers(peers) ?? []) : decodeDocumentTicket(ticket).peers;
     this.prefixes = coveringPrefixes(this.membership.grants.map(({ prefix }) => prefix));

@@ -29,7 +29,7 @@ export class SqliteStore implements SortedStore {
   readonly #table: CheckedTable;
   readonly #log: FileHandle;
   readonly #unlock: () => void;
-  #isChanged = false;
+  #flushedCount: number;
   #flushing: Promise<void> = Promise.resolve();
   #fault: Error | undefined;
   #damage: AspenError | undefined;
@@ -38,6 +38,7 @@ export class SqliteStore implements SortedStore {
   private constructor(database: Database, table: CheckedTable, log: FileHandle, unlock: () => void) {
     this.#database = database;
     this.#table = table;
+    this.#flushedCount = table.commitCount;
     this.#log = log;
     this.#unlock = unlock;
   }
@@ -105,7 +106,6 @@ export class SqliteStore implements SortedStore {
   }
 
   transaction<Result>(run: () => Result): Result {
-    this.#isChanged = true;
     return this.#onDisk(() => this.#table.transaction(run));
   }
 
@@ -120,9 +120,9 @@ export class SqliteStore implements SortedStore {
     // The sync under way may have begun before the newest commit.
     await this.#flushing;
     if (this.#fault !== undefined) throw this.#fault;
-    if (!this.#isChanged) return this.#flushing;
-    this.#isChanged = false;
     const { commitCount } = this.#table;
+    if (commitCount === this.#flushedCount) return this.#flushing;
+    this.#flushedCount = commitCount;
     this.#flushing = this.#log
       .datasync()
       .then(() => this.#table.noteSynced(commitCount))

@@ -37,7 +37,6 @@ export interface CopyQueueDeps {
 interface Place {
   readonly copy: PeerCopy;
   running: Promise<ReconciliationReport> | undefined;
-  isWaiting: boolean;
   problem: unknown;
   failureCount: number;
   cancelRetry: CancelTimer | undefined;
@@ -46,7 +45,10 @@ interface Place {
 /** The copies of connected peers, which take turns in becoming equal to those of this node. */
 export class CopyQueue {
   readonly #deps: CopyQueueDeps;
-  readonly #places = new Map<string, Place>();
+  /** By the id of the document, so that a write costs the same however many are open. */
+  readonly #places = new Map<string, Map<PeerId, Place>>();
+  readonly #waiting = new Set<Place>();
+  readonly #running = new Set<Place>();
 
   constructor(deps: CopyQueueDeps) {
     this.#deps = deps;
@@ -71,7 +73,7 @@ export class CopyQueue {
 
   /** Compares the two as soon as it is their turn. */
   request({ peerId, document }: PeerCopy): void {
-    this.#placeOf(peerId, document).isWaiting = true;
+    this.#waiting.add(this.#placeOf(peerId, document));
     this.#startWaiting();
   }
 
@@ -88,25 +90,30 @@ export class CopyQueue {
     const place = this.#placeOf(copy.peerId, copy.document);
     place.running ??= this.#compare(place).finally(() => {
       place.running = undefined;
+      this.#running.delete(place);
       this.#startWaiting();
     });
     return await place.running;
   }
 
   forget(isGone: (copy: PeerCopy) => boolean): void {
-    for (const [name, { copy, cancelRetry }] of this.#places) {
-      if (!isGone(copy)) continue;
-      cancelRetry?.();
-      this.#places.delete(name);
+    for (const [id, places] of this.#places) {
+      for (const place of places.values()) {
+        if (!isGone(place.copy)) continue;
+        place.cancelRetry?.();
+        this.#waiting.delete(place);
+        this.#running.delete(place);
+        places.delete(place.copy.peerId);
+      }
+      if (places.size === 0) this.#places.delete(id);
     }
   }
 
   #startWaiting(): void {
-    const places = [...this.#places.values()];
-    const running = places.filter((place) => place.running !== undefined);
-    for (const place of places) {
+    const running = [...this.#running];
+    for (const place of this.#waiting) {
       if (running.length >= limits.sessionsMax) return;
-      if (!place.isWaiting || place.running !== undefined) continue;
+      if (place.running !== undefined) continue;
       if (running.filter(({ copy }) => copy.peerId === place.copy.peerId).length >= limits.sessionsPerPeerMax) continue;
       running.push(place);
       // The place remembers the failure, and tries again.
@@ -117,7 +124,8 @@ export class CopyQueue {
   async #compare(place: Place): Promise<ReconciliationReport> {
     const { copy } = place;
     const { document, peerId } = copy;
-    place.isWaiting = false;
+    this.#waiting.delete(place);
+    this.#running.add(place);
     place.cancelRetry?.();
     try {
       const isFirst = copy.equalAtMs === undefined;
@@ -139,7 +147,7 @@ export class CopyQueue {
   }
 
   #retryLater(place: Place): void {
-    if (this.#places.get(nameOf(place.copy)) !== place) return;
+    if (this.#places.get(place.copy.document.id)?.get(place.copy.peerId) !== place) return;
     const delayMs = Math.min(limits.retryMsMin * 2 ** place.failureCount, limits.roundMs);
     place.failureCount += 1;
     this.#setRetry(place, delayMs + this.#deps.random.below(delayMs), () => this.request(place.copy));
@@ -152,27 +160,23 @@ export class CopyQueue {
   }
 
   #placesOf(document: SharedDocument): readonly Place[] {
-    return [...this.#places.values()].filter(({ copy }) => copy.document === document);
+    return [...(this.#places.get(document.id)?.values() ?? [])].filter(({ copy }) => copy.document === document);
   }
 
   #placeOf(peerId: PeerId, document: SharedDocument): Place {
-    const name = nameOf({ peerId, document });
-    const known = this.#places.get(name);
+    const places = this.#places.get(document.id) ?? new Map<PeerId, Place>();
+    const known = places.get(peerId);
     if (known?.copy.document === document) return known;
+    if (known !== undefined) this.#waiting.delete(known);
     const copy = new PeerCopy(this.#deps, peerId, document);
     const place: Place = {
       copy,
       running: undefined,
-      isWaiting: false,
       problem: undefined,
       failureCount: 0,
       cancelRetry: undefined,
     };
-    this.#places.set(name, place);
+    this.#places.set(document.id, places.set(peerId, place));
     return place;
   }
-}
-
-function nameOf({ document, peerId }: Pick<PeerCopy, "document" | "peerId">): string {
-  return `${document.id} ${peerId}`;
 }

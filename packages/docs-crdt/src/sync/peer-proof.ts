@@ -13,9 +13,17 @@ export interface PeerProof {
   readonly signature: Uint8Array;
 }
 
+const PROOFS_MAX = 256;
+/** Every message to a peer has the same proof. */
+const proofs = new WeakMap<Replica["membership"], Map<string, Uint8Array>>();
+
 export function provePeer({ membership }: Replica, from: PeerId, to: PeerId): PeerProof {
   const { document, author, grants } = membership;
-  return { author: author.id, grants, signature: author.sign(signedRow(document, from, to)) };
+  const known = proofs.get(membership) ?? new Map<string, Uint8Array>();
+  const signature = known.get(`${from} ${to}`) ?? author.sign(signedRow(document, from, to));
+  if (known.size >= PROOFS_MAX) known.clear();
+  proofs.set(membership, known.set(`${from} ${to}`, signature));
+  return { author: author.id, grants, signature };
 }
 
 /**

@@ -45,6 +45,7 @@ export class CheckedTable {
   readonly #synced: SyncedCount;
   readonly #damaged: (problem: string) => AspenError;
   #commitCount: number;
+  #isChanged = false;
 
   /** Creates the table. Call it in a transaction. */
   static create(database: SqlDatabase): void {
@@ -132,6 +133,7 @@ export class CheckedTable {
   /** Only in a transaction. */
   put(key: Uint8Array, value: Uint8Array): void {
     const { replace, insert } = this.#statements;
+    this.#isChanged = true;
     const sum = valueChecksum(key, value);
     if (replace.run(sum, value, key).changes === 1) return;
     const previous = this.#previous(key);
@@ -147,20 +149,25 @@ export class CheckedTable {
     const next = this.#keyAfter(key);
     const cells = this.#statements.linkOf.get(key) as Cells | undefined;
     if (cells === undefined) return this.#assertLinked(previous, next);
+    this.#isChanged = true;
     this.#assertLinked(previous, key);
     this.#assertLinked({ key, link: cells.link }, next);
     this.#link(previous.key, next);
     return this.#assertChanged(this.#statements.remove.run(key));
   }
 
+  /** One that changes no row writes nothing, so a file that is only read needs no checkpoint. */
   transaction<Result>(run: () => Result): Result {
-    const isNested = this.#database.inTransaction;
+    const { transact, replace } = this.#statements;
+    if (this.#database.inTransaction) return transact(run) as Result;
+    this.#isChanged = false;
     const count = countBytes(this.#commitCount + 1);
-    const result = this.#database.transaction(() => {
-      this.#assertChanged(this.#statements.replace.run(valueChecksum(EDGE, count), count, EDGE));
-      return run();
-    })();
-    if (!isNested) this.#commitCount += 1;
+    const result = transact(() => {
+      const outcome = run();
+      if (this.#isChanged) this.#assertChanged(replace.run(valueChecksum(EDGE, count), count, EDGE));
+      return outcome;
+    }) as Result;
+    if (this.#isChanged) this.#commitCount += 1;
     return result;
   }
 
@@ -215,6 +222,7 @@ export class CheckedTable {
 function prepareStatements(database: SqlDatabase) {
   const range = "SELECT key, link, sum, value FROM checked_rows WHERE key >= ? AND key < ? ORDER BY key";
   return {
+    transact: database.transaction((run) => run()),
     value: database.prepare("SELECT sum, value FROM checked_rows WHERE key = ?"),
     linkOf: database.prepare("SELECT link FROM checked_rows WHERE key = ?"),
     previous: database.prepare("SELECT key, link FROM checked_rows WHERE key < ? ORDER BY key DESC LIMIT 1"),

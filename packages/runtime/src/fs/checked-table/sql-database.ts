@@ -5,7 +5,7 @@ export interface SqlDatabase {
   readonly inTransaction: boolean;
   exec(sql: string): unknown;
   prepare(sql: string): SqlStatement;
-  transaction<Result>(run: () => Result): () => Result;
+  transaction(run: (work: () => unknown) => unknown): (work: () => unknown) => unknown;
 }
 
 export interface SqlStatement {
