@@ -1,6 +1,9 @@
 import type { DocumentStatus } from "@aspenjs/api";
 import { text, withCodec, type AspenClient } from "@aspenjs/client";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { YjsProvider } from "@aspenjs/docs-crdt/yjs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { Doc } from "yjs";
 import { MemoryCluster } from "./memory-cluster.ts";
 
 /** Two clusters on one network: the second one has a clock of its own, so both pass their time. */
@@ -109,6 +112,22 @@ describe("keys from a document", () => {
     expect([await get("a"), await get("b")]).toEqual(["2", "2"]);
     await client.documents.change("second", { isEnabled: true });
     await cluster.eventually(async () => expect([await get("a"), await get("b")]).toEqual([undefined, "later"]));
+  });
+
+  test("the keys that a snapshot of a text replaces are deleted", async () => {
+    await client.documents.create("in", { prefixes: ["page/"] });
+    const [copy, doc] = [createMemoryDocument(), new Doc()];
+    const provider = new YjsProvider(copy, "page", doc);
+    doc.getText().insert(0, "trees");
+    for (const step of ["flush", "compact"] as const) {
+      await provider[step]();
+      const keys = copy.list().map(({ key }) => key);
+      for (const key of keys) await client.documents.open("in").put(key, (await copy.read(key)) ?? "");
+      await cluster.eventually(async () => {
+        const { entries } = await client.store.scan({ range: { kind: "prefix", prefix: "page/" } });
+        expect(entries.map(({ key }) => key)).toEqual(keys);
+      });
+    }
   });
 
   test("DK2: two documents in a circle do not keep each other's keys alive", async () => {

@@ -1,6 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, onTestFinished, test } from "vitest";
 import { Doc } from "yjs";
 import { synchronize } from "../src/index.ts";
@@ -27,4 +28,25 @@ test("DS5: a file is repaired although its peer has compacted the damaged entry"
   const { fingerprint } = repaired;
   await repaired.close();
   expect(fingerprint).toBe(peer.fingerprint);
+});
+
+test("DM8: deleted text is in neither the open file, its log, nor a backup", async () => {
+  const directory = await mkdtemp(join(tmpdir(), "aspen-compacted-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const [path, random, doc] = [join(directory, "notes.sqlite"), new SeededRandom(1), new Doc()];
+  const notes = await openDocument({ path, random });
+  onTestFinished(() => notes.close());
+  const provider = new YjsProvider(notes, "page", doc);
+  for (let round = 0; round < 20; round += 1) {
+    for (let edit = 0; edit < 20; edit += 1) {
+      doc.getText().insert(0, "secret".repeat(1 + random.below(60)));
+      // Rows in between make SQLite move those of the text to other pages.
+      const others = [1, 2, 3].map(() => notes.put(`${random.below(100)}`, "x".repeat(random.below(500))));
+      await Promise.all([provider.flush(), ...others]);
+    }
+    doc.getText().delete(0, doc.getText().length);
+    await provider.compact();
+    await notes.copyTo(`${path}.${round}`);
+    for (const end of ["", "-wal", `.${round}`]) expect((await readFile(path + end)).includes("secret")).toBe(false);
+  }
 });

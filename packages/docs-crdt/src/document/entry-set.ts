@@ -289,7 +289,10 @@ export class EntrySet {
       this.#removeRows(id, head, authorOfId(id));
       replaced.push({ id, hash: head.hash });
     }
-    if (replaced.length > 0) this.snapshots.lastReplaced = replaced;
+    if (replaced.length > 0) {
+      this.snapshots.lastReplaced = replaced;
+      this.#store.eraseDeleted?.();
+    }
     this.snapshots.forget({ isLoss: false });
   }
 

@@ -31,6 +31,8 @@ export interface SortedStore {
   transaction<Result>(run: () => Result): Result;
   /** Resolves when everything that was written before the call is durable. */
   flush(): Promise<void>;
+  /** The next `flush` removes the bytes of deleted rows from the files. @internal */
+  eraseDeleted?(): void;
   /** Writes all rows, as of one moment, to a new file that such a store can open. Only stores with a file have it. */
   copyTo?(path: string): Promise<void>;
   close(): Promise<void>;

@@ -23,6 +23,9 @@ import { damagedError, openAlreadyError, storageError } from "./document-error.t
 import { openTable } from "./file-format.ts";
 import BetterSqlite3, { type Database } from "better-sqlite3";
 
+/** Rewriting a file holds up the event loop. */
+const REWRITTEN_BYTES_MAX = 8 * 1_048_576;
+
 /** Keeps the rows of a document in an SQLite file. A commit is durable after the next `flush`. */
 export class SqliteStore implements SortedStore {
   readonly #database: Database;
@@ -34,6 +37,7 @@ export class SqliteStore implements SortedStore {
   #fault: Error | undefined;
   #damage: AspenError | undefined;
   #usedBytes = 0;
+  #isErasing = false;
 
   private constructor(database: Database, table: CheckedTable, log: FileHandle, unlock: () => void) {
     this.#database = database;
@@ -109,6 +113,11 @@ export class SqliteStore implements SortedStore {
     return this.#onDisk(() => this.#table.transaction(run));
   }
 
+  /** @internal */
+  eraseDeleted(): void {
+    this.#isErasing = true;
+  }
+
   /** Reads every row. @throws AspenError `corrupt` */
   async verify(): Promise<void> {
     const pages = this.#table.pages(LAST);
@@ -126,6 +135,7 @@ export class SqliteStore implements SortedStore {
     this.#flushing = this.#log
       .datasync()
       .then(() => this.#table.noteSynced(commitCount))
+      .then(() => this.#erase())
       .catch((error: unknown) => {
         this.#fault = storageError(error);
         throw this.#fault;
@@ -160,6 +170,20 @@ export class SqliteStore implements SortedStore {
       this.#onDisk(() => this.#table.close());
     } finally {
       this.#unlock();
+    }
+  }
+
+  /** SQLite zeroes a deleted row, but neither its frames in the log nor the places from which it has moved that row. */
+  #erase(): void {
+    if (!this.#isErasing || !this.#database.open || this.#damage !== undefined) return;
+    try {
+      // A temporary file would hold the keys of the document.
+      if (this.usedBytes <= REWRITTEN_BYTES_MAX) this.#database.exec("PRAGMA temp_store = MEMORY; VACUUM");
+      this.#database.pragma("wal_checkpoint(TRUNCATE)");
+      this.#isErasing = false;
+    } catch (error) {
+      // The commits are durable, and the next flush tries again.
+      if (!AspenError.isCode(this.#noteFailure(error), "disk_full")) throw error;
     }
   }
 
