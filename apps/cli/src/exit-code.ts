@@ -3,7 +3,7 @@ import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "@aspenjs/operator/internal";
 import { CommanderError } from "commander";
 
-/** Scripts rely on these numbers. The README has the same table. */
+/** Scripts rely on these numbers. docs/reference/command-line.md has the same table. */
 export const EXIT_CODES = {
   ok: 0,
   failed: 1,

@@ -13,7 +13,7 @@ const EXIT_CODE_HELP = `
 Exit codes: 0 success, 1 failure, 2 usage error, 3 not found or condition false, 4 unavailable or timeout`;
 
 /** In the order of the help. Each is loaded only when the command line names it, or needs all. */
-const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
+export const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   up: async () => (await import("./commands/up/up.ts")).upCommand(),
   tui: async () => (await import("./commands/tui/tui.ts")).tuiCommand(),
   kv: async () => (await import("./commands/kv/kv.ts")).kvCommand(),

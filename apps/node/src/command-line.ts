@@ -41,10 +41,12 @@ interface OtherOptions {
   readonly printConfigSchema?: true;
 }
 
-/** @throws CommanderError for unknown options, and after `--help` */
-export function readCommandLine(argv: readonly string[]): CommandLine {
+/** The program with all its commands. Parsing reports the one that is named. */
+export function defineProgram(
+  choose: (command: NodeCommand) => void,
+  chooseSupervisor: (supervisor: Supervisor) => void,
+): Command {
   const program = createProgram();
-  let command: NodeCommand = { kind: "run" };
   program.action(() => {});
   // Its options are those of the program, which commander also accepts after the command.
   program
@@ -54,7 +56,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     .usage("--data-dir <path> [--upgrade]")
     .addHelpText("after", fittedHelp(COMPACT_NOTES))
     .action(({ upgrade = false }: { readonly upgrade?: boolean }) => {
-      command = { kind: "compact", isUpgrading: upgrade };
+      choose({ kind: "compact", isUpgrading: upgrade });
     });
   program
     .command("restore")
@@ -63,7 +65,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     .usage("<file> --data-dir <path>")
     .addHelpText("after", fittedHelp(RESTORE_NOTES))
     .action((file: string) => {
-      command = { kind: "restore", file };
+      choose({ kind: "restore", file });
     });
   program
     .command("recover")
@@ -75,7 +77,7 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     .usage("--new-cluster --data-dir <path> [--yes]")
     .addHelpText("after", fittedHelp(RECOVER_NOTES))
     .action(({ yes = false }: { readonly yes?: boolean }) => {
-      command = { kind: "recover", isConfirmed: yes };
+      choose({ kind: "recover", isConfirmed: yes });
     });
   program
     .command("undo-recovery")
@@ -83,13 +85,21 @@ export function readCommandLine(argv: readonly string[]): CommandLine {
     .usage("--data-dir <path>")
     .addHelpText("after", fittedHelp(UNDO_RECOVERY_NOTES))
     .action(() => {
-      command = { kind: "undoRecovery" };
+      choose({ kind: "undoRecovery" });
     });
-  addRelayCommand(program, (relay) => void (command = relay));
+  addRelayCommand(program, choose);
+  addServiceCommand(program, chooseSupervisor);
+  return program;
+}
+
+/** @throws CommanderError for unknown options, and after `--help` */
+export function readCommandLine(argv: readonly string[]): CommandLine {
+  let command: NodeCommand = { kind: "run" };
   let chosen: Supervisor | undefined;
-  addServiceCommand(program, (supervisor) => {
-    chosen = supervisor;
-  });
+  const program = defineProgram(
+    (named) => void (command = named),
+    (supervisor) => void (chosen = supervisor),
+  );
   program.parse(argv);
   const options = program.opts<Readonly<Record<string, unknown>>>();
   const { config, printConfig, printConfigSchema } = program.opts<OtherOptions>();

@@ -1,4 +1,4 @@
-/** Starts the program with each failure, and finds its message in the table of docs/recovery.md (`failures.test.ts`). */
+/** Starts the program with each failure, and finds its message in the table of docs/reference/errors.md. */
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { cp, mkdtemp, open, readFile, rm, writeFile } from "node:fs/promises";

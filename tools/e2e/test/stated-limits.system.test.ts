@@ -1,6 +1,5 @@
 /** The command line does not load the packages that define these limits, so its texts repeat the numbers. */
 import { execFile } from "node:child_process";
-import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { protocolLimits } from "@aspenjs/protocol";
@@ -19,10 +18,8 @@ test.each([
       `${count(historyRevisionsMax)} revisions or ${historyBytesMax / 2 ** 20} MiB`,
   },
   { words: ["doc", "create"], statement: `at most ${count(protocolLimits.documentsMax)} documents` },
-])("the help of $words and the manual state the real limits", async ({ words, statement }) => {
+])("the help of $words states the real limits", async ({ words, statement }) => {
   const main = fileURLToPath(new URL("src/main.ts", CLI));
   const help = await promisify(execFile)(process.execPath, ["--conditions=@aspenjs/source", main, ...words, "--help"]);
-  for (const text of [help.stdout, await readFile(new URL("README.md", CLI), "utf8")]) {
-    expect(text.replaceAll(/\s+/g, " ")).toContain(statement);
-  }
+  expect(help.stdout.replaceAll(/\s+/g, " ")).toContain(statement);
 });

@@ -1,4 +1,4 @@
-/** Failures that operators meet, and what to do. docs/recovery.md has them as a table. */
+/** Failures that operators meet, and what to do. docs/reference/errors.md has them as a table. */
 export interface KnownFailure {
   /** The text that the node prints or logs; `…` stands for what differs. */
   readonly message: string;
