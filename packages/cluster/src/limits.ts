@@ -96,7 +96,7 @@ const bounds = {
   lastSeenPeriodMs: 60_000,
   /** What a node that stops spends on telling the leader. */
   farewellMs: 500,
-  /** While a keep-alive is under way, those that arrive within this time share one log entry. */
+  /** While many batches of keep-alives are under way, those that arrive within this time share one log entry. */
   keepAliveBatchMs: 10,
   /** The same at all times on a node with many clients, but at most a hundredth of the lease's remaining time. */
   crowdedKeepAliveBatchMs: 100,

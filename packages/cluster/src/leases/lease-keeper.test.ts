@@ -64,6 +64,23 @@ describe("keep-alives", () => {
     await kept;
   });
 
+  test("do not wait for an earlier one, unless the log is far behind", async () => {
+    await grant(1, 1_000);
+    const commit = Promise.withResolvers<void>();
+    consensus.held = commit.promise;
+    const kept = [];
+    for (let turn = 0; turn < 40; turn += 1) {
+      kept.push(keeper.keepAlive(1));
+      await clock.advance(0);
+    }
+    commit.resolve();
+    await clock.advance(0);
+    expect(kinds()).toHaveLength(16);
+    await clock.advance(10);
+    expect(kinds()).toHaveLength(17);
+    await Promise.all(kept);
+  });
+
   test("on a node with many clients wait for others, for a hundredth of the shortest remaining time", async () => {
     const { state, logClock } = consensus;
     keeper = new LeaseKeeper({ state, logClock, clock, isCrowded: () => true, logger: SILENT_LOGGER });
@@ -231,10 +248,11 @@ describe("the leader", () => {
 
   test.each(["before", "during"])("KL7: keeps a lease whose keep-alive came %s a long pause", async (arrival) => {
     let heldTimers: (() => void)[] | undefined;
+    const heldTurns: (() => void)[] = [];
     const pausable = {
       nowMs: () => clock.nowMs(),
       wallMs: () => clock.wallMs(),
-      defer: (callback) => clock.defer(callback),
+      defer: (callback) => (heldTimers === undefined ? clock.defer(callback) : heldTurns.push(callback)),
       setTimer: (delayMs, callback) =>
         clock.setTimer(delayMs, () => (heldTimers === undefined ? callback() : heldTimers.push(callback))),
     };
@@ -252,6 +270,7 @@ describe("the leader", () => {
     const dueTimers = heldTimers;
     heldTimers = undefined;
     for (const callback of dueTimers) callback();
+    for (const callback of heldTurns) clock.defer(callback);
     const kept = Promise.allSettled([early ?? keeper.keepAlive(1)]);
     await clock.advance(100);
     expect(await kept).toMatchObject([{ value: { leaseId: 1 } }]);

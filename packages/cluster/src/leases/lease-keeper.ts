@@ -46,6 +46,9 @@ import {
  */
 const RECORD_TIME: LogAction = { kind: "delete", key: `${SYSTEM_KEY_PREFIX}log-time` };
 
+/** More are under way only if the log is slow, and then a short wait saves entries. */
+const RENEWING_BATCHES_MAX = 16;
+
 export interface LeaseKeeperDeps {
   readonly state: ConsensusGateway;
   readonly logClock: LogClock;
@@ -69,6 +72,7 @@ export class LeaseKeeper {
   #term: LeaderTerm | undefined;
   /** Log times before which leases must not end in this term, because a keep-alive was answered (KL2). */
   #keptUntilMs = new Map<LeaseId, number>();
+  #keptCountMax = 0;
   #start: TermStart | undefined;
   #returns = NO_RETURNS;
   /** Keep-alives of the next batch. */
@@ -76,6 +80,7 @@ export class LeaseKeeper {
   readonly #batchTimer: DeadlineTimer;
   /** Batches of keep-alives that have no answer yet. */
   #renewingCount = 0;
+  #isBatchDeferred = false;
   #isStopped = false;
 
   constructor(deps: LeaseKeeperDeps) {
@@ -114,7 +119,7 @@ export class LeaseKeeper {
     if (waiters === undefined) this.#waiting.set(leaseId, [{ resolve, reject }]);
     else waiters.push({ resolve, reject });
     if (this.#waiting.size >= protocolLimits.leaseBatchMax) this.#renewBatch();
-    else this.#batchTimer.ensure(this.#deps.clock.nowMs() + this.#batchMsOf(leaseId));
+    else this.#planBatch(this.#batchMsOf(leaseId));
     return promise;
   }
 
@@ -159,7 +164,19 @@ export class LeaseKeeper {
     const lease = isCrowded?.() === true ? state.machine.lease(leaseId) : undefined;
     // A share of the remaining time, so that the lease does not end while its keep-alive waits.
     const crowdedMs = Math.min(limits.crowdedKeepAliveBatchMs, lease ? this.statusOf(lease).remainingMs / 100 : 0);
-    return Math.max(crowdedMs, this.#renewingCount === 0 ? 0 : limits.keepAliveBatchMs);
+    return Math.max(crowdedMs, this.#renewingCount < RENEWING_BATCHES_MAX ? 0 : limits.keepAliveBatchMs);
+  }
+
+  /** Without a delay, the keep-alives of one turn of the event loop share an entry. A timer would add a millisecond. */
+  #planBatch(delayMs: number): void {
+    const { clock } = this.#deps;
+    if (delayMs > 0) return this.#batchTimer.ensure(clock.nowMs() + delayMs);
+    if (this.#isBatchDeferred) return;
+    this.#isBatchDeferred = true;
+    clock.defer(() => {
+      this.#isBatchDeferred = false;
+      this.#renewBatch();
+    });
   }
 
   #takeBatch(): ReadonlyMap<LeaseId, readonly Waiter[]> {
@@ -202,8 +219,17 @@ export class LeaseKeeper {
         if (lease === undefined) reject(writeRefusalError("leaseNotFound"));
         else resolve(this.statusOf(lease));
       }
-      if (lease !== undefined) this.#keptUntilMs.set(leaseId, this.#nowMs() + lease.ttlMs);
+      if (lease !== undefined) this.#keep(lease);
     }
+  }
+
+  /** (KL2) There may be a million sessions, so only late answers are remembered, and old ones are dropped in rare passes. */
+  #keep({ leaseId, ttlMs, deadlineMs }: StoredLease): void {
+    const [kept, nowMs] = [this.#keptUntilMs, this.#nowMs()];
+    if (nowMs + ttlMs <= deadlineMs + limits.leaseGraceMs) return void kept.delete(leaseId);
+    if (kept.set(leaseId, nowMs + ttlMs).size <= this.#keptCountMax) return;
+    for (const [keptId, untilMs] of kept) if (untilMs <= nowMs) kept.delete(keptId);
+    this.#keptCountMax = 2 * kept.size;
   }
 
   #pollLater(term: LeaderTerm, start: TermStart, delayMs: number = limits.leasePollMs): void {
@@ -234,7 +260,6 @@ export class LeaseKeeper {
     const { state, logger } = this.#deps;
     const { machine } = state;
     const nowMs = this.#nowMs();
-    for (const [leaseId, untilMs] of this.#keptUntilMs) if (untilMs <= nowMs) this.#keptUntilMs.delete(leaseId);
     const due = [...this.#endsOfDue(nowMs, start)]
       .filter(([, endMs]) => endMs <= nowMs)
       .slice(0, limits.expiryBatchMax);
