@@ -15,7 +15,7 @@ import { assertWritable } from "./data-access.ts";
 import { errorMessage } from "./failures/error-message.ts";
 import { createLevelLogger } from "./log/logger.ts";
 import type { LogOutput } from "./log/log-output.ts";
-import { createStandardError } from "./log/standard-error.ts";
+import { takeOverStderr } from "./log/standard-error.ts";
 import { nodeOptionsOf, type NodeOptions } from "./node-options.ts";
 import { configurationSchema } from "./print-config/config-schema.ts";
 import { configurationRecord, formatConfiguration } from "./print-config/config-text.ts";
@@ -31,7 +31,7 @@ const EXIT_USAGE = 2;
 
 /** Runs the command line of this process, and sets its exit code. */
 export async function runProgram(): Promise<void> {
-  const errors = createStandardError();
+  const errors = takeOverStderr();
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     // The reader of a pipe has closed it, as in `aspen-node --print-config | head`: not an error.
     if (error.code === "EPIPE") process.exit();

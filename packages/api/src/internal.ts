@@ -50,7 +50,7 @@ export {
 } from "./views/environment/environment.ts";
 export { deleteInSteps } from "./views/short-forms/delete-prefix.ts";
 export { TextCalls } from "./views/text-store.ts";
-export { isProgressRequest, wantsPromptProgress } from "./watches/prompt-progress.ts";
+export { isProgressRequest, wantsImmediateProgress } from "./watches/immediate-progress.ts";
 export { assertWatchFilter, assertWatchRequest, isWatched } from "./watches/watch-validation.ts";
 export {
   addsData,

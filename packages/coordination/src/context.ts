@@ -14,7 +14,7 @@ import {
 import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
 import { assertOptions } from "./arguments.ts";
 import { escapeName, PREFIX_DEFAULT } from "./names.ts";
-import { Session } from "./session.ts";
+import { SharedLease } from "./shared-lease.ts";
 
 const TTL_MS_DEFAULT = 10_000;
 const LABEL_LENGTH_MAX = 200;
@@ -44,7 +44,7 @@ export class Context {
   readonly retryClock: Clock;
   readonly random: Random;
   readonly prefix: string;
-  readonly session: Session;
+  readonly sharedLease: SharedLease;
   readonly #label: string | undefined;
   readonly #environment: ClientEnvironment;
   readonly #closer = new AbortController();
@@ -67,7 +67,8 @@ export class Context {
     this.#label = options.label;
     this.#environment = parent ? parent.#environment : new ContextEnvironment(this, () => this.#closeWithClient());
     this.store = setEnvironment(viewOf(store, this.clock, options.clock === undefined), this.#environment);
-    this.session = parent?.session ?? new Session(this.store, options.ttlMs ?? TTL_MS_DEFAULT, () => this.closing);
+    this.sharedLease =
+      parent?.sharedLease ?? new SharedLease(this.store, options.ttlMs ?? TTL_MS_DEFAULT, () => this.closing);
   }
 
   /** Aborts with `shutting_down` when `close` begins. */

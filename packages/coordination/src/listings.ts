@@ -3,7 +3,7 @@ import type { CallOptions, KeyValueEntry, KeyValueStore } from "@aspenjs/api";
 import { claimantsOf, type Claimants } from "./holds/claimants.ts";
 import { WHOLE } from "./holds/line.ts";
 import { semaphoreOf } from "./holds/semaphore.ts";
-import { entriesUnder } from "./holds/tickets.ts";
+import { entriesUnder } from "./holds/claims.ts";
 import { escapeName, PREFIX_DEFAULT, unescapeName } from "./names.ts";
 import { jsonOrNothing } from "./transactions/codecs.ts";
 

@@ -40,7 +40,7 @@ export function backOff({ retryClock, random }: Timing, failureCount: number, si
 }
 
 /** Repeats the attempt during an outage, until the signal aborts. The attempt must be safe to repeat. */
-export async function persist<Value>(
+export async function retryInOutage<Value>(
   timing: Timing,
   signal: AbortSignal,
   attempt: () => Promise<Value>,
@@ -57,8 +57,8 @@ export async function persist<Value>(
   }
 }
 
-/** As `persist`, and also while the cluster is full, which it reports once. */
-export async function persistUntilStored<Value>(
+/** As `retryInOutage`, and also while the cluster is full, which it reports once. */
+export async function retryUntilStored<Value>(
   timing: Timing,
   signal: AbortSignal,
   report: (error: unknown) => void,
@@ -66,7 +66,7 @@ export async function persistUntilStored<Value>(
 ): Promise<Value> {
   for (let isFirst = true; ; isFirst = false) {
     try {
-      return await persist(timing, signal, attempt);
+      return await retryInOutage(timing, signal, attempt);
     } catch (error) {
       if (!isFull(error)) throw error;
       if (isFirst) report(error);
@@ -76,14 +76,14 @@ export async function persistUntilStored<Value>(
 }
 
 /** Only a page can fail to load code. It reports that once, and keeps trying. */
-export function persistLoading<Code>(
+export function retryLoading<Code>(
   timing: Timing,
   signal: AbortSignal,
   report: (error: unknown) => void,
   load: (signal: AbortSignal) => Promise<Code>,
 ): Promise<Code> {
   let failureCount = 0;
-  return persist(timing, signal, () =>
+  return retryInOutage(timing, signal, () =>
     load(signal).catch((error: unknown) => {
       if (failureCount++ === 0 && !signal.aborted) report(error);
       throw error;

@@ -31,7 +31,7 @@ test("a lock passes between the calls of one client with one write", async () =>
   await world.expectClean();
 });
 
-test("a release does not pass the lock to a ticket that was deleted", async () => {
+test("a release does not pass the lock to a claim that was deleted", async () => {
   const { world, holder, third, fourth, keys } = await lineOfOneClient();
   await world.store.write({ kind: "delete", key: keys[1] ?? "" });
   await holder.release();
@@ -41,7 +41,7 @@ test("a release does not pass the lock to a ticket that was deleted", async () =
   await world.expectClean();
 });
 
-test("the next call gets the lock if the holder's ticket is deleted and it never releases", async () => {
+test("the next call gets the lock if the holder's claim is deleted and it never releases", async () => {
   const { world, third, fourth, keys } = await lineOfOneClient();
   await world.store.write({ kind: "delete", key: keys[0] ?? "" });
   await world.advance(100);

@@ -189,7 +189,7 @@ test("waiters of one client whose answers arrive in the wrong order do not block
   await world.expectClean();
 });
 
-test.each(["before", "after"] as const)("a call whose write fails %s it took effect leaves no ticket", async (when) => {
+test.each(["before", "after"] as const)("a call whose write fails %s it took effect leaves no claim", async (when) => {
   const world = new World();
   const client = world.client();
   const other = await client.co.lock("a", { mode: "shared" });
@@ -214,7 +214,7 @@ test("a burst of calls leaves room for the other calls of its client", async () 
   await world.expectClean();
 });
 
-test("calls that fail together share the search for their tickets", async () => {
+test("calls that fail together share the search for their claims", async () => {
   const world = new World();
   const client = world.client();
   await client.co.withLock("warm", () => undefined);

@@ -21,7 +21,7 @@ export const limits = {
   idCharactersMax: 32 * MIB,
   /** Results of the last batch of each node, for a node that learns of its own batch from a snapshot. */
   sessionCharactersMax: 8 * MIB,
-  /** A JSON state is checked after each command until it has once been longer. This is replicated behaviour too. */
+  /** A JSON state is checked after each command until it has once been longer. All nodes must use the same bound. */
   checkedCharactersMax: 8_192,
   /** The log is compacted after this many entries or bytes, but not before they outweigh the last snapshot. */
   compactionEntries: 10_000,

@@ -3,7 +3,7 @@ import type { Machine } from "../src/index.ts";
 import { limits } from "../src/limits.ts";
 import { IdTable } from "../src/machine/id-table.ts";
 import { stateToJson, valueToJson } from "../src/machine/json.ts";
-import { EMPTY_SNAPSHOT } from "../src/machine/replica-state.ts";
+import { EMPTY_SNAPSHOT } from "../src/machine/machine-state.ts";
 import { decodeSnapshot, encodeSnapshot } from "../src/wire/snapshot.ts";
 import { COUNTER, MemoryGroup } from "./memory-group.ts";
 

@@ -14,7 +14,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-acknowledges-without-its-guard",
     why: "a worker that has lost its lease commits the effect of a job that another worker has taken",
-    file: `${SOURCES}/worker/shift.ts`,
+    file: `${SOURCES}/worker/worker-loop.ts`,
     find: "...this.#own.guard,",
     replace:
       '...(batch.length > 0 && batch.every(({ attempt }) => attempt.outcome?.kind === "committed") ? [] : this.#own.guard),',
@@ -22,7 +22,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-gives-up-with-its-lease",
     why: "a worker drops a job whose lease has ended, although no other worker has taken it",
-    file: `${SOURCES}/worker/stock.ts`,
+    file: `${SOURCES}/worker/worker-jobs.ts`,
     find: "entry.version > version + 1",
     replace: "true",
   },
@@ -36,7 +36,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-frees-a-slot-early",
     why: "a handler that outlasts its attempt does not count towards the concurrency",
-    file: `${SOURCES}/worker/shift.ts`,
+    file: `${SOURCES}/worker/worker-loop.ts`,
     find: "if (!attempt.isRunning) this.#slots.delete(attempt);",
     replace: "if (true) this.#slots.delete(attempt);",
   },
@@ -50,7 +50,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-step-returns-unstored",
     why: "a step resolves before its result is stored",
-    file: `${SOURCES}/worker/shift.ts`,
+    file: `${SOURCES}/worker/worker-loop.ts`,
     find: "return write.promise;",
     replace: 'return steps[0]?.kind === "set" ? Promise.race([write.promise, undefined]) : write.promise;',
   },
@@ -127,7 +127,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-claims-while-paused",
     why: "workers take jobs of a paused queue",
-    file: `${SOURCES}/worker/shift.ts`,
+    file: `${SOURCES}/worker/worker-loop.ts`,
     find: "[isAbsent(keys.paused)]",
     replace: "[]",
   },

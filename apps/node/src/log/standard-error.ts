@@ -13,7 +13,7 @@ const EXIT_CRASHED = 1;
  * Everything that this program writes to standard error, also its crash and the warnings of Node.js. However the program
  * exits, a slow reader gets a moment to take the last lines.
  */
-export function createStandardError(): LogOutput {
+export function takeOverStderr(): LogOutput {
   const output = new LogOutput({ writeBytes: nonBlockingWriter(), lostLinesText });
   process.on("exit", () => flushBeforeExit(output));
   process.on("uncaughtException", (error) => {

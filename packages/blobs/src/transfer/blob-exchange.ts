@@ -11,7 +11,7 @@ import { GroupRanges } from "../tree/group-ranges.ts";
 import { BlobServer } from "./blob-server.ts";
 import type { FetchedBlob } from "./fetch-report.ts";
 import type { BlobExchangeDeps, FetchOptions } from "./exchange-options.ts";
-import { FetchSession, type FetchTarget } from "./fetch-session.ts";
+import { Download, type FetchTarget } from "./download.ts";
 import { FetchQueue } from "./fetch-queue.ts";
 import { decodeQuestion, decodeStatuses, encodeQuestion, encodeStatuses } from "./peer-questions.ts";
 import { BLOBS_PROTOCOL } from "./wire.ts";
@@ -63,18 +63,18 @@ export class BlobExchange {
     const ownHold = this.#deps.store.hold();
     try {
       ownHold.protect(reference);
-      const session = new FetchSession(this.#deps, options);
+      const download = new Download(this.#deps, options);
       return await this.#queue.run(priority, signal, async () => {
         try {
-          await this.#fetchOne(session, { hash: reference.hash, ranges: options.ranges });
-          if (format === "sequence") await this.#fetchChildren(session, reference.hash, ownHold);
+          await this.#fetchOne(download, { hash: reference.hash, ranges: options.ranges });
+          if (format === "sequence") await this.#fetchChildren(download, reference.hash, ownHold);
           // Another call may have recorded content that it has not synced yet (WS1).
           await this.#deps.store.catalog.flush();
           if (tag !== undefined) await this.#deps.store.tags.set(tag, reference);
           hold?.protect(reference);
-          return { ...reference, ...session.report(this.#byteLengthOf(reference.hash)) };
+          return { ...reference, ...download.report(this.#byteLengthOf(reference.hash)) };
         } finally {
-          session.close();
+          download.close();
         }
       });
     } finally {
@@ -92,11 +92,11 @@ export class BlobExchange {
     options: Pick<FetchOptions, "providers" | "signal">,
     random: Pick<Random, "below">,
   ): Promise<void> {
-    const session = new FetchSession(this.#deps, options);
+    const download = new Download(this.#deps, options);
     try {
-      await session.challenge(parseBlobHash(hash), sampleOfGroups(groupCountOf(byteLength), random));
+      await download.challenge(parseBlobHash(hash), sampleOfGroups(groupCountOf(byteLength), random));
     } finally {
-      session.close();
+      download.close();
     }
   }
 
@@ -146,7 +146,7 @@ export class BlobExchange {
     return NO_BYTES;
   }
 
-  async #fetchChildren(session: FetchSession, hash: BlobHash, hold: BlobHold): Promise<void> {
+  async #fetchChildren(download: Download, hash: BlobHash, hold: BlobHold): Promise<void> {
     const { store, clock } = this.#deps;
     const children = [...new Set(decodeSequence(await store.read(hash)))];
     for (const child of children) hold.protect({ hash: child, format: "raw" });
@@ -157,7 +157,7 @@ export class BlobExchange {
         const position = next;
         next += 1;
         if (count % CHECKED_CHILDREN === 0) await new Promise<void>((resolve) => clock.defer(resolve));
-        await this.#fetchOne(session, { hash: children[position] ?? "", position, pending });
+        await this.#fetchOne(download, { hash: children[position] ?? "", position, pending });
       }
     };
     try {
@@ -169,13 +169,13 @@ export class BlobExchange {
   }
 
   /** Two fetches of one blob take turns: the second one finds it complete. */
-  async #fetchOne(session: FetchSession, target: FetchTarget): Promise<void> {
+  async #fetchOne(download: Download, target: FetchTarget): Promise<void> {
     const { hash } = target;
     for (let running = this.#running.get(hash); running !== undefined; running = this.#running.get(hash)) {
       await running.catch(() => {});
     }
     if (this.#deps.store.status(hash).kind === "complete") return;
-    const running = session.fetch(target);
+    const running = download.fetch(target);
     this.#running.set(hash, running);
     try {
       await running;

@@ -71,7 +71,7 @@ export class BlobHasher {
     return { hash, byteLength, outboard };
   }
 
-  /** Whole groups, except at the end of the content. */
+  /** The bytes must be whole groups, unless they are the end of the content. */
   #takeGroups(bytes: Uint8Array): void {
     const firstGroup = this.#spans.length * SPAN_GROUPS + this.#valueCount;
     const values = this.#blake3.groupValues(bytes, firstGroup);

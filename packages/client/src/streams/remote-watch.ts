@@ -17,7 +17,7 @@ import {
   type WatchBatch,
   type WatchRequest,
 } from "@aspenjs/api";
-import { wantsPromptProgress } from "@aspenjs/api/internal";
+import { wantsImmediateProgress } from "@aspenjs/api/internal";
 import { keyChangeBytes } from "@aspenjs/protocol/internal";
 import { keepUnproxied } from "@aspenjs/runtime/internal";
 import { changesWithValueBlobs } from "../blobs/large-values.ts";
@@ -70,7 +70,7 @@ export class RemoteWatch implements Watch {
       clock,
       deadlineMs,
       signal,
-      progressEveryMs: wantsPromptProgress(request) ? undefined : request.progressEveryMs,
+      progressEveryMs: wantsImmediateProgress(request) ? undefined : request.progressEveryMs,
       progress: () => ({ revision: (this.#nextRevision ?? 1) - 1, changes: [] }),
       bytesOf,
       onDrained: () => this.#onDrained(),
@@ -124,7 +124,7 @@ export class RemoteWatch implements Watch {
     this.seenRevision = Math.max(this.seenRevision, revision);
     if (!this.#isOpen || revision < (this.#nextRevision ?? 0)) return;
     this.#nextRevision = revision + 1;
-    if (wantsPromptProgress(this.request)) this.#queue.push({ revision, changes: [] });
+    if (wantsImmediateProgress(this.request)) this.#queue.push({ revision, changes: [] });
   }
 
   /** The watch is no longer open on the stream, or the stream has ended. */

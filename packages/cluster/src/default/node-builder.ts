@@ -373,7 +373,8 @@ async function openSqliteState(
   { dataDirectory, logger }: StateMachineContext,
 ): Promise<KeyValueStateMachine> {
   const directory = dataPaths(dataDirectory).state;
-  const format = version === 1 ? 3 : 5;
+  // Release 0.1.0 must still be able to read the state in a directory of its format.
+  const format = version === 1 ? 3 : 6;
   const cache = cacheBytesMax === undefined ? {} : { cacheBytesMax };
   const outcome = await openSqliteStateMachine({
     ...{ directory, logger, log, format, ...cache },

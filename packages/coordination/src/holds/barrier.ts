@@ -2,11 +2,11 @@ import { limits, type TransactionCommand } from "@aspenjs/api";
 import { assertInteger, assertOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
-import { persist } from "../retry.ts";
+import { retryInOutage } from "../retry.ts";
 import { AnySignal, onAbort, type WaitOptions } from "../signals.ts";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
 import { lossOfKey, lossOfLease } from "./hold.ts";
-import { removeKeys, withTicket, type Drawn } from "./tickets.ts";
+import { removeKeys, withClaim, type Joined } from "./claims.ts";
 
 /** One `move` lets all parties pass, and its result has room for this many of the longest keys. */
 const PARTIES_MAX = Math.floor(limits.resultBytesMax / limits.keyBytesMax);
@@ -28,7 +28,7 @@ export interface Barrier {
 }
 
 /**
- * The write of the last party moves all tickets from `waiting/` to `passed/`, where each party finds and deletes its
+ * The write of the last party moves all claims from `waiting/` to `passed/`, where each party finds and deletes its
  * own. So a party that has missed the event still learns that it has passed.
  */
 export function barrier(context: Context, name: string, options: BarrierOptions): Barrier {
@@ -47,13 +47,13 @@ export function barrier(context: Context, name: string, options: BarrierOptions)
     success: [{ kind: "move", from, to, limit: parties, keysOnly: true }],
     failure: [],
   };
-  const command = (ticket: { readonly value: Uint8Array; readonly leaseId: number }): TransactionCommand => ({
+  const command = (claim: { readonly value: Uint8Array; readonly leaseId: number }): TransactionCommand => ({
     kind: "transaction",
     compares: onlyVariant(variants, parties),
-    success: [{ kind: "append", prefix: from, ...ticket }, passIfComplete],
+    success: [{ kind: "append", prefix: from, ...claim }, passIfComplete],
     failure: findVariant(variants, parties),
   });
-  const pass = async ({ lease, result, key }: Drawn, stop: AnySignal): Promise<number> => {
+  const pass = async ({ lease, result, key }: Joined, stop: AnySignal): Promise<number> => {
     if (key === undefined) {
       throw variantConflict(`the number of parties at the barrier "${name}"`, variants, parties, result.results);
     }
@@ -71,12 +71,12 @@ export function barrier(context: Context, name: string, options: BarrierOptions)
       assertOptions(how, ["signal"]);
       const stop = new AnySignal(how?.signal, context.closing);
       const request = { demand: {}, prefix, command, keysOf, signal: stop.signal };
-      return withTicket(context, request, (drawn) => pass(drawn, stop)).finally(() => stop.detach());
+      return withClaim(context, request, (joined) => pass(joined, stop)).finally(() => stop.detach());
     },
   };
 }
 
-/** @returns the revision at which the ticket was moved, or `undefined` if it was deleted */
+/** @returns the revision at which the claim was moved, or `undefined` if it was deleted */
 function untilPassed(
   context: Context,
   keys: readonly string[],
@@ -85,7 +85,7 @@ function untilPassed(
 ): Promise<number | undefined> {
   const [key = ""] = keys;
   let afterRevision = arrivedAt;
-  return persist(context, signal, async () => {
+  return retryInOutage(context, signal, async () => {
     for (;;) {
       await untilChanged(context, { first: key, last: key, afterRevision, signal });
       const { entries, revision } = await context.store.getMulti({ keys }, { signal });

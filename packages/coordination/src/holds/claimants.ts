@@ -1,6 +1,6 @@
 import type { KeyValueEntry } from "@aspenjs/api";
 import { weightOf } from "./line.ts";
-import { ticketOf } from "./tickets.ts";
+import { claimOf } from "./claims.ts";
 
 /** One call that holds or waits. */
 export interface Claimant {
@@ -31,7 +31,7 @@ export interface Claimants {
 }
 
 export function claimantOf(entry: KeyValueEntry): Claimant {
-  const { isShared, permits, value, label, host, pid, joinedAtMs } = ticketOf(entry);
+  const { isShared, permits, value, label, host, pid, joinedAtMs } = claimOf(entry);
   return {
     token: entry.createRevision,
     label: typeof label === "string" ? label : "",
@@ -45,10 +45,10 @@ export function claimantOf(entry: KeyValueEntry): Claimant {
   };
 }
 
-/** @param line all tickets, in order */
+/** @param line all claims, in order */
 export function claimantsOf(line: readonly KeyValueEntry[], limit: number): Claimants {
   let room = limit;
-  const firstWaiter = line.findIndex((entry) => (room -= weightOf(ticketOf(entry))) < 0);
+  const firstWaiter = line.findIndex((entry) => (room -= weightOf(claimOf(entry))) < 0);
   const all = line.map(claimantOf);
   const holders = all.splice(0, firstWaiter < 0 ? all.length : firstWaiter);
   return { holders, waiters: all };

@@ -5,14 +5,14 @@ import { abandonedError, assert } from "@aspenjs/runtime/internal";
 import { assertFunction, assertOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
-import { backOff, isOutage, persist } from "../retry.ts";
+import { backOff, isOutage, retryInOutage } from "../retry.ts";
 import { AnySignal, onAbort, throwIfAborted, type WaitOptions } from "../signals.ts";
 import { claimantOf } from "./claimants.ts";
 import { isCausedBy, runHolding, type Hold, type KeyHold } from "./hold.ts";
 import { enterLine, LINE_END } from "./line.ts";
-import { whole } from "./tickets.ts";
+import { whole } from "./claims.ts";
 
-/** Candidates read each other's tickets. */
+/** Candidates read each other's claims. */
 const VALUE_BYTES_MAX = 8 * 1_024;
 const CODEC = json<unknown>();
 
@@ -205,7 +205,7 @@ async function* leadersOf<Value>(
   try {
     for (let known: string | undefined; ;) {
       const before = known;
-      const entry = await persist(context, signal, () => untilOtherThan(before));
+      const entry = await retryInOutage(context, signal, () => untilOtherThan(before));
       known = entry?.key ?? prefix;
       yield leaderOf(entry);
     }

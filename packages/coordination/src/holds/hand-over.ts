@@ -1,5 +1,5 @@
 /**
- * Passes a lock to the next ticket if that waits in the same context. The release itself then reads the front of the
+ * Passes a lock to the next claim if that waits in the same context. The release itself then reads the front of the
  * line, which saves the waiter a read and a watch.
  */
 import type { Revision } from "@aspenjs/api";
@@ -8,10 +8,10 @@ import { assert } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
 import { unlessAborted } from "../signals.ts";
 import { transaction } from "../transactions/write-batcher.ts";
-import { expectRelease, writeTickets } from "./ticket-writes.ts";
-import { removeWith } from "./tickets.ts";
+import { expectRelease, writeClaims } from "./claim-writes.ts";
+import { removeWith } from "./claims.ts";
 
-/** After this time a waiter reads and watches by itself, so that it notices tickets that others delete. */
+/** After this time a waiter reads and watches by itself, so that it notices claims that others delete. */
 const WAIT_MS_MAX = 10;
 
 export class HandOver {
@@ -27,7 +27,7 @@ export class HandOver {
     this.#nextKey = nextKey;
   }
 
-  /** For the waiter. @returns a revision at which its ticket was the first, if the release has shown one (COL2) */
+  /** For the waiter. @returns a revision at which its claim was the first, if the release has shown one (COL2) */
   async untilFirst(signal: AbortSignal): Promise<Revision | undefined> {
     const cancel = this.#context.retryClock.setTimer(WAIT_MS_MAX, () => {
       if (this.#state === "waiting") this.#ended.resolve(undefined);
@@ -50,7 +50,7 @@ export class HandOver {
       { kind: "scan", range, limit: 1, keysOnly: true },
     ]);
     const attempt = async (): Promise<number> => {
-      const { results, revision } = await writeTickets(this.#context, { line: this.#prefix, command });
+      const { results, revision } = await writeClaims(this.#context, { line: this.#prefix, command });
       const [deletion, front] = results;
       assert(deletion?.kind === "delete" && front?.kind === "scan", "a step has a result of its kind");
       if (front.entries[0]?.key === this.#nextKey) {

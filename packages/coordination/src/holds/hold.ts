@@ -5,10 +5,10 @@ import { abandonedError, keepUnproxied } from "@aspenjs/runtime/internal";
 import { refusalOfOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
-import { persist } from "../retry.ts";
+import { retryInOutage } from "../retry.ts";
 import { AnySignal, onAbort } from "../signals.ts";
 import type { HandOver } from "./hand-over.ts";
-import { removeKeys } from "./tickets.ts";
+import { removeKeys } from "./claims.ts";
 
 /** A hold that is released sooner needs no watch. A later watch still reports everything since the grant. */
 const WATCH_DELAY_MS = 10;
@@ -37,7 +37,7 @@ export interface Grant {
   readonly token: Revision;
   readonly lease: Lease;
   /**
-   * A revision at which the ticket existed. `undefined` for a key that is no ticket: others may create it again, and the
+   * A revision at which the claim existed. `undefined` for a key that is no claim: others may create it again, and the
    * hold's owner reports its deletion by `lose`.
    */
   readonly seenAt: Revision | undefined;
@@ -67,7 +67,7 @@ export class KeyHold implements Hold {
     this.guard = Object.freeze({ key, target: "createRevision", operator: "=", number: token });
     this.#context = context;
     this.#grant = grant;
-    this.#unretain = context.session.retain(lease);
+    this.#unretain = context.sharedLease.retain(lease);
     if (seenAt !== undefined) {
       this.#cancelWatchTimer = context.retryClock.setTimer(WATCH_DELAY_MS, () => this.#watch());
     }
@@ -155,7 +155,7 @@ export class KeyHold implements Hold {
   #untilDeleted(signal: AbortSignal): Promise<void> {
     const { key, token, seenAt = token } = this.#grant;
     let afterRevision = seenAt;
-    return persist(this.#context, signal, async () => {
+    return retryInOutage(this.#context, signal, async () => {
       const isDone = (changes: readonly { readonly kind: string }[]): boolean => changes[0]?.kind === "delete";
       const request = { first: key, last: key, signal, isDone };
       while ((await untilChanged(this.#context, { ...request, afterRevision })) === undefined) {

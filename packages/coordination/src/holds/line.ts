@@ -1,10 +1,10 @@
 /**
- * The waiting line of locks, semaphores and elections: tickets under one prefix, in the order of their arrival.
+ * The waiting line of locks, semaphores and elections: claims under one prefix, in the order of their arrival.
  *
- * COL1  A ticket holds when its weight and the weights of all tickets ahead fit into the limit. Tickets ahead only
+ * COL1  A claim holds when its weight and the weights of all claims ahead fit into the limit. Claims ahead only
  *      disappear, so holds are granted in order, and an old view of the line can delay a grant but never cause a wrong one.
- * COL2  A grant rests on one revision at which the ticket itself existed, and on a lease that is alive.
- * COL3  A waiter watches only the nearest tickets that suffice to block it, and itself.
+ * COL2  A grant rests on one revision at which the claim itself existed, and on a lease that is alive.
+ * COL3  A waiter watches only the nearest claims that suffice to block it, and itself.
  * COL4  Of the waiters of one context in one line, only the first reads and watches. It need not while a `HandOver` lasts.
  */
 import {
@@ -24,13 +24,13 @@ import type { Lease } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { keyOf, untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
-import { persist } from "../retry.ts";
+import { retryInOutage } from "../retry.ts";
 import { AnySignal, onAbort, throwIfAborted, unlessAborted } from "../signals.ts";
 import { HandOver } from "./hand-over.ts";
 import { KeyHold, lossOfKey, lossOfLease } from "./hold.ts";
-import { removeKeys, ticketOf, whole, withTicket, type Demand, type Drawn } from "./tickets.ts";
+import { removeKeys, claimOf, whole, withClaim, type Demand, type Joined } from "./claims.ts";
 
-/** The limit of a lock or an election, and the weight of an exclusive ticket. A shared one weighs 1. */
+/** The limit of a lock or an election, and the weight of an exclusive claim. A shared one weighs 1. */
 export const WHOLE = 2 ** 40;
 const FIRST_PAGE_MAX = 64;
 /** After all stamps. */
@@ -60,11 +60,11 @@ export type Outcome =
   | { readonly kind: "busy" }
   | { readonly kind: "refused"; readonly results: readonly OperationResult[] };
 
-/** The tickets nearest ahead of a waiter at one revision, nearest first. */
+/** The claims nearest ahead of a waiter at one revision, nearest first. */
 interface View {
   readonly revision: Revision;
   readonly ahead: readonly { readonly key: string; readonly weight: number }[];
-  /** No ticket is further ahead. */
+  /** No claim is further ahead. */
   readonly isComplete: boolean;
   readonly limit: number;
 }
@@ -72,7 +72,7 @@ interface View {
 /** The waiters of each context, by line and in the order of their keys. */
 const WAITERS = new WeakMap<Context, Map<string, Waiter[]>>();
 
-/** Joins the line, and resolves when the ticket holds or may not wait. */
+/** Joins the line, and resolves when the claim holds or may not wait. */
 export async function enterLine(context: Context, request: LineRequest): Promise<Outcome> {
   const { prefix, demand, compares = [], failure = [] } = request;
   const stop = new AnySignal(request.signal, context.closing);
@@ -86,29 +86,29 @@ export async function enterLine(context: Context, request: LineRequest): Promise
     keysOnly: isExclusive(request),
   } as const;
   try {
-    return await withTicket(
+    return await withClaim(
       context,
       {
         demand,
         prefix,
         signal: stop.signal,
         waitsForHolder: request.mayWait && isExclusive(request),
-        command: (ticket) => ({
+        command: (claim) => ({
           kind: "transaction",
           compares,
-          success: [{ kind: "append", prefix, ...ticket }, look],
+          success: [{ kind: "append", prefix, ...claim }, look],
           failure,
         }),
       },
-      (drawn) => waitInLine(context, request, drawn, stop),
+      (joined) => waitInLine(context, request, joined, stop),
     );
   } finally {
     stop.detach();
   }
 }
 
-async function waitInLine(context: Context, request: LineRequest, drawn: Drawn, stop: AnySignal): Promise<Outcome> {
-  const { lease, result, key } = drawn;
+async function waitInLine(context: Context, request: LineRequest, joined: Joined, stop: AnySignal): Promise<Outcome> {
+  const { lease, result, key } = joined;
   const [, page] = result.results;
   if (key === undefined || page?.kind !== "scan") return { kind: "refused", results: result.results };
   const { what } = request;
@@ -135,12 +135,12 @@ function assertStillWanted(what: string, lease: Lease, signal: AbortSignal): voi
   if (!lease.isAlive) throw lossOfLease(what, lease);
 }
 
-/** Any ticket ahead blocks it, so their values do not matter. */
+/** Any claim ahead blocks it, so their values do not matter. */
 function isExclusive({ demand }: LineRequest): boolean {
   return weightOf(demand) === WHOLE;
 }
 
-/** The ticket itself, and as many ahead as usually decide. */
+/** The claim itself, and as many ahead as usually decide. */
 function firstPageSize({ demand, limit }: LineRequest): number {
   return 1 + Math.min(FIRST_PAGE_MAX, (limit?.initial ?? WHOLE) - weightOf(demand) + 1);
 }
@@ -156,11 +156,11 @@ class Waiter {
   readonly #weight: number;
   /** Called when the waiter has become the first of its context. */
   #wake: (() => void) | undefined;
-  /** A revision at which a waiter ahead has seen that this ticket holds. */
+  /** A revision at which a waiter ahead has seen that this claim holds. */
   #heldAt: Revision | undefined;
-  /** The nearest ticket ahead at the arrival. */
+  /** The nearest claim ahead at the arrival. */
   #keyAhead: string | undefined;
-  /** From the holder of that ticket. */
+  /** From the holder of that claim. */
   #awaited: HandOver | undefined;
   /** A read of an earlier revision would tell nothing new. */
   #knownRevision: Revision;
@@ -175,7 +175,7 @@ class Waiter {
     this.#knownRevision = own.token;
   }
 
-  /** @returns a revision at which the ticket held, or `undefined` if it may not wait */
+  /** @returns a revision at which the claim held, or `undefined` if it may not wait */
   async untilHeld(atArrival: View): Promise<Revision | undefined> {
     const { prefix, mayWait } = this.#request;
     if (!mayWait) {
@@ -187,7 +187,7 @@ class Waiter {
     const own = lines.get(prefix) ?? [];
     WAITERS.set(this.#context, lines.set(prefix, own));
     this.#keyAhead = atArrival.ahead[0]?.key;
-    // Answers may arrive in another order than the tickets were created.
+    // Answers may arrive in another order than the claims were created.
     own.splice(own.findLastIndex((other) => other.#key < this.#key) + 1, 0, this);
     try {
       const isFirst = own[0] === this;
@@ -207,7 +207,7 @@ class Waiter {
     }
   }
 
-  /** @param page from the ticket itself backwards @throws AspenError if the ticket is gone */
+  /** @param page from the claim itself backwards @throws AspenError if the claim is gone */
   viewOf({ entries, isTruncated }: ScanPage, revision: Revision, limit: number): View {
     const { what } = this.#request;
     if (entries[0]?.key !== this.#key) throw lossOfKey(what);
@@ -215,7 +215,7 @@ class Waiter {
       const message = `the limit of ${what} was lowered to ${limit}, below the ${this.#weight} permits of this call`;
       throw new AspenError("conflict", message, { details: { limit } });
     }
-    const ahead = entries.slice(1).map((entry) => ({ key: entry.key, weight: weightOf(ticketOf(entry)) }));
+    const ahead = entries.slice(1).map((entry) => ({ key: entry.key, weight: weightOf(claimOf(entry)) }));
     return { revision, ahead, isComplete: !isTruncated, limit };
   }
 
@@ -236,7 +236,7 @@ class Waiter {
 
   #untilRoom(first: View | undefined): Promise<View> {
     let known = first;
-    return persist(this.#context, this.#signal, async () => {
+    return retryInOutage(this.#context, this.#signal, async () => {
       for (;;) {
         const view = known ?? (await this.#look());
         known = undefined;
@@ -255,7 +255,7 @@ class Waiter {
     return view.isComplete || this.#blockerCount(view) !== undefined;
   }
 
-  /** How many of the nearest tickets suffice to block this one. */
+  /** How many of the nearest claims suffice to block this one. */
   #blockerCount({ ahead, limit }: View): number | undefined {
     let room = limit - this.#weight;
     const position = ahead.findIndex(({ weight }) => (room -= weight) < 0);
@@ -327,10 +327,10 @@ class Waiter {
     if (last === undefined) return;
     const range = { kind: "range", start: `${this.#key}\u0000`, end: `${last.#key}\u0000` } as const;
     const read = (): Promise<ScanResult> => this.#scan({ range, limit: Math.min(room, limits.scanLimitMax) });
-    const { entries, revision } = await persist(this.#context, this.#signal, read);
+    const { entries, revision } = await retryInOutage(this.#context, this.#signal, read);
     const byKey = new Map(followers.map((follower) => [follower.#key, follower]));
     for (const entry of entries) {
-      room -= weightOf(ticketOf(entry));
+      room -= weightOf(claimOf(entry));
       const follower = byKey.get(entry.key);
       if (room >= 0 && follower !== undefined) follower.#heldAt = revision;
     }

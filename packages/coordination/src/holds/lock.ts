@@ -6,7 +6,7 @@ import type { WaitOptions } from "../signals.ts";
 import { claimantsOf, type Claimants } from "./claimants.ts";
 import { runHolding, type Hold, type KeyHold } from "./hold.ts";
 import { enterLine, WHOLE } from "./line.ts";
-import { entriesUnder } from "./tickets.ts";
+import { entriesUnder } from "./claims.ts";
 
 /** How to take a lock. The signal ends the wait only; it does not release a lock that is held. */
 export interface LockOptions extends WaitOptions {

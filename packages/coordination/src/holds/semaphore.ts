@@ -10,7 +10,7 @@ import { findVariant, numberConflict, onlyVariant, variantConflict } from "../va
 import { claimantsOf, type Claimants } from "./claimants.ts";
 import type { Hold } from "./hold.ts";
 import { enterLine, WHOLE } from "./line.ts";
-import { entriesUnder, whole } from "./tickets.ts";
+import { entriesUnder, whole } from "./claims.ts";
 
 const LIMIT_MAX = WHOLE - 1;
 const LIMITS_KEPT_MAX = 100;

@@ -11,9 +11,9 @@ import { abandonedError, keepUnproxied } from "@aspenjs/runtime/internal";
 import { assertFunction, assertInteger, assertOptions, refusalOfOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { isCausedBy, KeyHold, lossOfKey, type Hold } from "../holds/hold.ts";
-import { whole } from "../holds/tickets.ts";
+import { whole } from "../holds/claims.ts";
 import { report, type BackgroundOptions } from "../report.ts";
-import { backOff, isOutage, persist } from "../retry.ts";
+import { backOff, isOutage, retryInOutage } from "../retry.ts";
 import { AnySignal, onAbort, throwIfAborted, unlessAborted } from "../signals.ts";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
 import { Presence } from "./presence.ts";
@@ -230,7 +230,7 @@ class Member implements PartitionMember {
     const wanted = toClaim.filter((partition) => !this.#owned.has(partition)).slice(0, CLAIMS_PER_WRITE_MAX);
     if (wanted.length === 0) return;
     const { signal } = stop;
-    const revision = await this.#setup.context.session.withLease({ signal }, (lease) => this.#claim(lease, wanted));
+    const revision = await this.#setup.context.sharedLease.withLease({ signal }, (lease) => this.#claim(lease, wanted));
     await mirror.waitFor(revision, { signal });
     this.#dropLost();
     this.#isChanged = true;
@@ -265,7 +265,7 @@ class Member implements PartitionMember {
       });
       return { revision, tokens };
     };
-    const { tokens, revision } = await persist(context, lease.signal, attempt);
+    const { tokens, revision } = await retryInOutage(context, lease.signal, attempt);
     for (const [position, partition] of wanted.entries()) {
       const token = tokens[position];
       if (token !== undefined) this.#start(partition, { claim, lease, token });

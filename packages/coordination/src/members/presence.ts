@@ -3,7 +3,7 @@ import type { Lease } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
-import { removeKeys, REMOVAL_WAIT_MS } from "../holds/tickets.ts";
+import { removeKeys, REMOVAL_WAIT_MS } from "../holds/claims.ts";
 import { backOff, isOutage, mayHaveApplied } from "../retry.ts";
 import { AnySignal, onAbort, settledWithin, throwIfAborted, unlessAborted } from "../signals.ts";
 
@@ -18,7 +18,7 @@ export interface PresenceRequest {
   };
 }
 
-/** A key that is bound to the session's lease, and is written again with its latest value whenever it has gone. */
+/** A key that is bound to the shared lease, and is written again with its latest value whenever it has gone. */
 export class Presence {
   readonly #context: Context;
   readonly #request: PresenceRequest;
@@ -79,7 +79,7 @@ export class Presence {
       const before = this.#value;
       this.#value = update ?? before;
       try {
-        return await this.#context.session.withLease({ signal: this.#stop.signal }, (lease) => this.#set(lease));
+        return await this.#context.sharedLease.withLease({ signal: this.#stop.signal }, (lease) => this.#set(lease));
       } catch (error) {
         if (!isOutage(error) && !mayHaveApplied(error)) this.#value = before;
         else this.#watching?.abort();

@@ -6,4 +6,4 @@ export { buryIfLost } from "./jobs/lost-jobs.ts";
 export { countJobs } from "./queue-counts.ts";
 export { releaseScheduler, useScheduler } from "./schedules/scheduler.ts";
 export { addSchedule, listSchedules, removeSchedule } from "./schedules/schedules.ts";
-export { Shift } from "./worker/shift.ts";
+export { WorkerLoop } from "./worker/worker-loop.ts";

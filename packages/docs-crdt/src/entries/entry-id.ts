@@ -21,8 +21,8 @@ const ESCAPED_ZERO = "\0\u00ff";
 
 export function entryId({ author, key, content }: Pick<EntryBody, "author" | "key" | "content">): Uint8Array {
   if (content.kind === "revoke") return joinBytes([mark(REVOCATION), textToBytes(key)]);
-  const place = content.kind === "deletePrefix" ? PREFIX_DELETION : VALUE;
-  return joinBytes([startOf(key), mark(place), keyBytes(author)]);
+  const kind = content.kind === "deletePrefix" ? PREFIX_DELETION : VALUE;
+  return joinBytes([startOf(key), mark(kind), keyBytes(author)]);
 }
 
 /** With what the ids of a key, and of all keys that start with it, begin. */
@@ -31,8 +31,8 @@ function startOf(key: string): Uint8Array {
   return key.includes("\0") ? latin1ToBytes(bytesToLatin1(bytes).replaceAll("\0", ESCAPED_ZERO)) : bytes;
 }
 
-function mark(place: number): Uint8Array {
-  return Uint8Array.of(0, place);
+function mark(kind: number): Uint8Array {
+  return Uint8Array.of(0, kind);
 }
 
 export function isValueId(id: Uint8Array): boolean {
@@ -58,7 +58,7 @@ export const REVOCATION_IDS: IdRange = { from: mark(REVOCATION), before: mark(PR
 
 /** The values of one key, by all authors. */
 export function keyRange(key: string): IdRange {
-  return placeRange(key, VALUE);
+  return rangeOfKind(key, VALUE);
 }
 
 /** Everything below a prefix. Without revocations. */
@@ -69,12 +69,12 @@ export function prefixRange(prefix: string): IdRange {
 
 /** The deletions of exactly this prefix. */
 export function deletionRange(prefix: string): IdRange {
-  return placeRange(prefix, PREFIX_DELETION);
+  return rangeOfKind(prefix, PREFIX_DELETION);
 }
 
-function placeRange(key: string, place: number): IdRange {
+function rangeOfKind(key: string, kind: number): IdRange {
   return {
-    from: joinBytes([startOf(key), mark(place)]),
-    before: joinBytes([startOf(key), mark(place + 1)]),
+    from: joinBytes([startOf(key), mark(kind)]),
+    before: joinBytes([startOf(key), mark(kind + 1)]),
   };
 }

@@ -45,7 +45,7 @@ export async function reconcile(
   { hasNewsFirst = true, borrow = (work) => work(), isEqual }: ReconcileOptions = {},
 ): Promise<ReconciliationReport> {
   const totals = { roundTrips: 0, sentEntries: 0, receivedEntries: 0 };
-  const session = { other, prefixes, exchange, borrow, totals };
+  const comparison = { other, prefixes, exchange, borrow, totals };
   let redatedEntries = 0;
   const conclude = async (differences: Differences, position: number): Promise<readonly string[] | "again"> => {
     const { replica } = other;
@@ -58,9 +58,9 @@ export async function reconcile(
     return "again";
   };
   for (;;) {
-    const { position, isConfirmed } = await compareOrSend(session, hasNewsFirst);
+    const { position, isConfirmed } = await compareOrSend(comparison, hasNewsFirst);
     const differences = new Differences(position);
-    if (!isConfirmed && isEqual?.() !== true) await compare(session, false, differences);
+    if (!isConfirmed && isEqual?.() !== true) await compare(comparison, false, differences);
     const reasons = await borrow(() => conclude(differences, position));
     if (reasons === "again") continue;
     const heldBack = [...reasons, ...other.replica.own.heldBack];
@@ -68,7 +68,7 @@ export async function reconcile(
   }
 }
 
-interface Session {
+interface Comparison {
   readonly other: OtherCopy;
   readonly prefixes: readonly string[];
   readonly exchange: Exchange;
@@ -78,12 +78,12 @@ interface Session {
 }
 
 /** A browser may evict a full storage, so its own changes must get out although those of others do not fit (DI5). */
-async function compareOrSend(session: Session, hasNewsFirst: boolean): ReturnType<typeof compare> {
+async function compareOrSend(comparison: Comparison, hasNewsFirst: boolean): ReturnType<typeof compare> {
   try {
-    return await compare(session, hasNewsFirst);
+    return await compare(comparison, hasNewsFirst);
   } catch (error) {
-    const isFull = session.other.replica.isShared && AspenError.isCode(error, "disk_full");
-    if (isFull) await compare({ ...session, isSendOnly: true }, false);
+    const isFull = comparison.other.replica.isShared && AspenError.isCode(error, "disk_full");
+    if (isFull) await compare({ ...comparison, isSendOnly: true }, false);
     throw error;
   }
 }
@@ -93,7 +93,7 @@ async function compareOrSend(session: Session, hasNewsFirst: boolean): ReturnTyp
  * @returns the position at the start, and whether the last messages have shown equal fingerprints of everything
  */
 async function compare(
-  { other, prefixes, exchange, borrow, totals, isSendOnly }: Session,
+  { other, prefixes, exchange, borrow, totals, isSendOnly }: Comparison,
   hasNewsFirst: boolean,
   differences?: Differences,
 ): Promise<{ readonly position: number; readonly isConfirmed: boolean }> {

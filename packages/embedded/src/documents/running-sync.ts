@@ -16,7 +16,7 @@ import { News, waitFor } from "@aspenjs/docs-crdt/internal";
 import { limits } from "../limits.ts";
 import { Alarm } from "./alarm.ts";
 import { connectToAny } from "./connect-to-any.ts";
-import { PeerSession, type SessionEnd } from "./peer-session.ts";
+import { PeerSync, type PeerSyncEnd } from "./peer-sync.ts";
 import {
   asAspenError,
   closedError,
@@ -59,7 +59,7 @@ export class RunningSync implements SyncHandle {
   readonly #changes = new News();
   readonly #retry: Alarm;
   #snapshot: SyncState = Object.freeze({ kind: "connecting" });
-  #session: PeerSession | undefined;
+  #peerSync: PeerSync | undefined;
   /** How the last round of attempts has ended. It stays during the next ones, so that the state does not flicker. */
   #trouble: Trouble | undefined;
   /** The last state, once the synchronization has ended. */
@@ -85,7 +85,7 @@ export class RunningSync implements SyncHandle {
     const { document, transport, clock, random, logger } = deps;
     this.#deps = deps;
     this.#ticket = { author: document.author, prefixes: document.replica.prefixes };
-    const mayAsk = (peerId: PeerId): boolean => peerId === this.#session?.peerId;
+    const mayAsk = (peerId: PeerId): boolean => peerId === this.#peerSync?.peerId;
     this.#sync = new DocumentSync({ transport, clock, random, logger, mayAsk });
     const mayRead = (peerId: PeerId, hash: string): boolean => this.#sync.mayRead(peerId, hash);
     this.#values = new ValueChannel({ document, transport, clock, mayRead });
@@ -116,7 +116,7 @@ export class RunningSync implements SyncHandle {
     const stopWaking = onWake(() => {
       document.replica.renewal?.wake();
       this.#retry.ring();
-      this.#session?.doubt();
+      this.#peerSync?.doubt();
     });
     transport.onPeerEvent((event) => this.#onPeerEvent(event));
     try {
@@ -225,26 +225,26 @@ export class RunningSync implements SyncHandle {
     if (membership.author.id === this.#ticket.author) return;
     const hasSameKeys = prefixes.join("\0") === this.#ticket.prefixes.join("\0");
     this.#ticket = { author: membership.author.id, prefixes };
-    if (this.#session === undefined) this.#retry.ring();
-    else if (hasSameKeys) this.#session.doubt();
-    else void transport.disconnect(this.#session.peerId);
+    if (this.#peerSync === undefined) this.#retry.ring();
+    else if (hasSameKeys) this.#peerSync.doubt();
+    else void transport.disconnect(this.#peerSync.peerId);
   }
 
-  async #stayWith(peerId: PeerId): Promise<SessionEnd & { readonly hasMet: boolean }> {
+  async #stayWith(peerId: PeerId): Promise<PeerSyncEnd & { readonly hasMet: boolean }> {
     const onChange = (): void => this.#update();
-    const session = new PeerSession({ ...this.#deps, sync: this.#sync, values: this.#values, onChange }, peerId);
-    this.#session = session;
+    const peerSync = new PeerSync({ ...this.#deps, sync: this.#sync, values: this.#values, onChange }, peerId);
+    this.#peerSync = peerSync;
     this.#dropOthers();
     this.#update();
-    const end = await session.run();
-    this.#session = undefined;
-    if (session.hasMet) {
+    const end = await peerSync.run();
+    this.#peerSync = undefined;
+    if (peerSync.hasMet) {
       this.#trouble = undefined;
       this.#hasRetried = false;
       this.#failedRounds = this.#doubtedRound = 0;
     }
     this.#update();
-    return { ...end, hasMet: session.hasMet };
+    return { ...end, hasMet: peerSync.hasMet };
   }
 
   /** Content may reach the store without any peer. */
@@ -259,14 +259,14 @@ export class RunningSync implements SyncHandle {
 
   #onPeerEvent({ kind }: PeerEvent): void {
     if (kind === "connected") this.#dropOthers();
-    this.#session?.review();
+    this.#peerSync?.review();
     this.#update();
   }
 
   /** Dials that lost the race still connect. */
   #dropOthers(): void {
     const { transport } = this.#deps;
-    const used = this.#session?.peerId;
+    const used = this.#peerSync?.peerId;
     if (used === undefined) return;
     for (const peerId of transport.connectedPeers) if (peerId !== used) void transport.disconnect(peerId);
   }
@@ -275,7 +275,7 @@ export class RunningSync implements SyncHandle {
     while (this.#end === undefined && !news.isOver) {
       await news.next;
       this.#followTicket();
-      this.#session?.review();
+      this.#peerSync?.review();
       this.#update();
     }
   }
@@ -289,7 +289,7 @@ export class RunningSync implements SyncHandle {
     this.#retry.ring();
     // This ends the dials and the requests that `#run` waits for. It waits for the same stop.
     this.#deps.transport.stop().catch(() => {});
-    this.#session?.review();
+    this.#peerSync?.review();
     this.#update();
   }
 
@@ -310,8 +310,8 @@ export class RunningSync implements SyncHandle {
       this.#finish(end);
       return end;
     }
-    if (this.#session?.hasMet === true) return this.#session.state;
-    if (this.#session !== undefined && this.#trouble?.kind !== "failed") return { kind: "syncing" };
+    if (this.#peerSync?.hasMet === true) return this.#peerSync.state;
+    if (this.#peerSync !== undefined && this.#trouble?.kind !== "failed") return { kind: "syncing" };
     return this.#trouble ?? { kind: "connecting" };
   }
 }

@@ -9,7 +9,7 @@ import {
   type WatchBatch,
   type WatchRequest,
 } from "@aspenjs/api";
-import { isWatched, wantsPromptProgress } from "@aspenjs/api/internal";
+import { isWatched, wantsImmediateProgress } from "@aspenjs/api/internal";
 import { abandonedError, keepUnproxied } from "@aspenjs/runtime/internal";
 import { changedKey, type ChangeRecorder } from "../commands/key-changes.ts";
 import { copyOf } from "../keys/memory-table.ts";
@@ -127,7 +127,7 @@ export class MemoryWatch implements Watch {
       if (batch.changes.length > 0) return this.#handOut(batch);
       revision = this.#history.at(this.#nextRevision);
     }
-    if (this.#nextRevision === startRevision || !wantsPromptProgress(this.#request)) return;
+    if (this.#nextRevision === startRevision || !wantsImmediateProgress(this.#request)) return;
     this.#handOut({ revision: this.#nextRevision - 1, changes: [] });
   }
 
@@ -147,7 +147,7 @@ export class MemoryWatch implements Watch {
 
   #armProgress(): void {
     const { progressEveryMs } = this.#request;
-    if (progressEveryMs === undefined || this.#clock === undefined || wantsPromptProgress(this.#request)) return;
+    if (progressEveryMs === undefined || this.#clock === undefined || wantsImmediateProgress(this.#request)) return;
     this.#cancelProgress = this.#clock.setTimer(progressEveryMs, () => {
       if (this.#reader !== undefined) this.#handOut({ revision: this.#nextRevision - 1, changes: [] });
     });

@@ -69,8 +69,8 @@ function readOnlyDisk(
     readRow: (index) => {
       const done = index - purged.index;
       if (done % PROGRESS_ENTRIES === 0) onProgress(done, last.index - purged.index);
-      const place = log.rows.at(index);
-      return place === undefined ? { kind: "missing" } : files.read(place);
+      const location = log.rows.at(index);
+      return location === undefined ? { kind: "missing" } : files.read(location);
     },
     isEmpty: () => log.rows.isEmpty,
     adopt: () => {},

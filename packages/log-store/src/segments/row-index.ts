@@ -3,7 +3,7 @@ import { assert } from "@aspenjs/runtime/internal";
 
 const CAPACITY_MIN = 1_024;
 
-export interface RowPlace {
+export interface RowLocation {
   /** In the stream of bytes that the segments form. */
   readonly position: number;
   readonly byteLength: number;
@@ -18,7 +18,7 @@ export interface RowPlace {
 export class RowIndex {
   #positions = new Float64Array(CAPACITY_MIN);
   #lengths = new Uint32Array(CAPACITY_MIN);
-  /** Place of the first row in the arrays. */
+  /** Offset of the first row in the arrays. */
   #head = 0;
   #count = 0;
   #firstIndex: LogIndex = 1;
@@ -32,11 +32,11 @@ export class RowIndex {
     return this.#count === 0 ? undefined : this.#positions[this.#head];
   }
 
-  at(index: LogIndex): RowPlace | undefined {
-    const place = index - this.#firstIndex;
-    if (place < 0 || place >= this.#count) return undefined;
-    const position = this.#positions[this.#head + place] ?? 0;
-    return { position, byteLength: this.#lengths[this.#head + place] ?? 0 };
+  at(index: LogIndex): RowLocation | undefined {
+    const offset = index - this.#firstIndex;
+    if (offset < 0 || offset >= this.#count) return undefined;
+    const position = this.#positions[this.#head + offset] ?? 0;
+    return { position, byteLength: this.#lengths[this.#head + offset] ?? 0 };
   }
 
   /** Replaces the row and all after it. Rows before a gap are forgotten: they cannot be live together with this one. */
@@ -47,9 +47,9 @@ export class RowIndex {
     }
     this.#count = index - this.#firstIndex;
     if (this.#head + this.#count === this.#positions.length) this.#makeRoom();
-    const place = this.#head + this.#count;
-    this.#positions[place] = position;
-    this.#lengths[place] = byteLength;
+    const offset = this.#head + this.#count;
+    this.#positions[offset] = position;
+    this.#lengths[offset] = byteLength;
     this.#count += 1;
   }
 

@@ -18,7 +18,7 @@ import type { StoredRow } from "../rows/stored-row.ts";
 import { corruptFault } from "../store/storage-faults.ts";
 import { DurableEnd } from "./durable-end.ts";
 import { placeStandIn } from "./lmdb-stand-in.ts";
-import { RowIndex, type RowPlace } from "./row-index.ts";
+import { RowIndex, type RowLocation } from "./row-index.ts";
 import { segmentFault } from "./segment-fault.ts";
 import type { SegmentFile } from "./segment-file.ts";
 import { DURABLE_END_OFFSET, encodeDurableEnd, FRAME_HEAD_BYTES, ROW_HEAD_BYTES, writeSeal } from "./segment-format.ts";
@@ -44,7 +44,7 @@ export class SegmentDisk implements RowDisk {
   readonly #writer: SegmentWriter;
   readonly #files: SegmentRows;
   readonly #rows: RowIndex;
-  #header: RowPlace | undefined;
+  #header: RowLocation | undefined;
   #removal: Promise<void> = Promise.resolve();
   readonly #durableEnd = new DurableEnd((error) => this.#warn("the end of the log was not recorded", error));
   /** Whether the synced record of the end covers all frames. */
@@ -65,8 +65,8 @@ export class SegmentDisk implements RowDisk {
   }
 
   readRow(index: LogIndex): RowRead {
-    const place = this.#rows.at(index);
-    return place === undefined ? { kind: "missing" } : this.#files.read(place);
+    const location = this.#rows.at(index);
+    return location === undefined ? { kind: "missing" } : this.#files.read(location);
   }
 
   isEmpty(): boolean {

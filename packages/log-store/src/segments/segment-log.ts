@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DecodeError } from "@aspenjs/codec";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { decodeHeader } from "../rows/log-header.ts";
-import { RowIndex, type RowPlace } from "./row-index.ts";
+import { RowIndex, type RowLocation } from "./row-index.ts";
 import { FRAME_HEAD_BYTES, type Frame } from "./segment-format.ts";
 import { scanSegment, type ScannedSegment } from "./segment-scan.ts";
 
@@ -38,7 +38,7 @@ export interface SegmentLog {
   readonly segments: readonly ReadSegment[];
   /** Segments before a gap: their removal was interrupted. */
   readonly obsolete: readonly FoundSegment[];
-  readonly header: RowPlace;
+  readonly header: RowLocation;
   readonly rows: RowIndex;
   /** Where the next frame begins. */
   readonly endPosition: number;
@@ -81,7 +81,7 @@ class LogReading {
   #rows = new RowIndex();
   #salt = 0;
   #endPosition = 0;
-  #header: { readonly place: RowPlace; readonly bytes: Buffer } | undefined;
+  #header: { readonly location: RowLocation; readonly bytes: Buffer } | undefined;
   #tail: SegmentTail | undefined;
 
   constructor(hasher: ChainHasher) {
@@ -110,7 +110,7 @@ class LogReading {
     const { headerBytes } = lastFrame;
     const headerAt = lastFrame.offset + FRAME_HEAD_BYTES;
     this.#header = {
-      place: { position: segment.position + headerAt, byteLength: headerBytes },
+      location: { position: segment.position + headerAt, byteLength: headerBytes },
       bytes: Buffer.from(bytes.subarray(headerAt, headerAt + headerBytes)),
     };
     if (nextPosition === undefined) this.#tail = tailOf(bytes, lastFrame, scanned);
@@ -130,7 +130,7 @@ class LogReading {
       salt: this.#salt,
       segments: this.#segments,
       obsolete: this.#obsolete,
-      header: this.#header.place,
+      header: this.#header.location,
       rows: this.#rows,
       endPosition: this.#endPosition,
       tail: this.#tail,

@@ -1,7 +1,7 @@
 /** Reads rows and the header from the segments of a log. */
 import { assert } from "@aspenjs/runtime/internal";
 import type { RowRead } from "../rows/row-disk.ts";
-import type { RowPlace } from "./row-index.ts";
+import type { RowLocation } from "./row-index.ts";
 import { SegmentCutError, segmentFault } from "./segment-fault.ts";
 import type { SegmentFile } from "./segment-file.ts";
 
@@ -27,7 +27,7 @@ export class SegmentRows {
     this.#window = undefined;
   }
 
-  read({ position, byteLength }: RowPlace): RowRead {
+  read({ position, byteLength }: RowLocation): RowRead {
     const isSequential = position >= this.#lastEnd && position - this.#lastEnd < WINDOW_BYTES;
     this.#lastEnd = position + byteLength;
     try {

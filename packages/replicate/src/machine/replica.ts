@@ -19,7 +19,7 @@ import { concatBytes } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { decodeSnapshot, encodeSnapshot, metaOf, type Snapshot } from "../wire/snapshot.ts";
 import { OutcomeCheck } from "./outcome-check.ts";
-import { EMPTY_SNAPSHOT, ReplicaState, type AppliedBatch } from "./replica-state.ts";
+import { EMPTY_SNAPSHOT, MachineState, type AppliedBatch } from "./machine-state.ts";
 import { reasonOf, type AnyMachine } from "./user-state.ts";
 import { assertVersion } from "./version.ts";
 
@@ -51,7 +51,7 @@ export class Replica implements StateMachine<undefined> {
   /** Apart from `#writing`: a snapshot that waits for its confirmation must not hold up one that is installed. */
   #taking: Promise<unknown> = Promise.resolve();
   #hasDiffered = false;
-  state: ReplicaState;
+  state: MachineState;
   check: OutcomeCheck;
   fault: StorageFault | undefined;
   /** Whether the last attempt to save the state has failed. */
@@ -208,7 +208,7 @@ export class Replica implements StateMachine<undefined> {
   }
 
   async #install(meta: SnapshotMeta, bytes: Uint8Array): Promise<SnapshotInstallOutcome> {
-    let state: ReplicaState;
+    let state: MachineState;
     try {
       state = loadState(this.#deps.machine, readSnapshot(bytes));
     } catch (error) {
@@ -257,13 +257,13 @@ function readSnapshot(bytes: Uint8Array): Snapshot {
   return mustDecode(decodeSnapshot, bytes, "corrupt", (reason) => `the snapshot is damaged: ${reason}`);
 }
 
-function loadState(machine: AnyMachine, snapshot: Snapshot): ReplicaState {
+function loadState(machine: AnyMachine, snapshot: Snapshot): MachineState {
   assertVersion(
     machine,
     snapshot.sessions.map(([, session]) => session),
   );
   try {
-    return new ReplicaState(machine, snapshot);
+    return new MachineState(machine, snapshot);
   } catch (cause) {
     throw new AspenError("invalid_request", `the saved state cannot be loaded (${reasonOf(cause)}). ${SAME_MACHINE}`, {
       cause,

@@ -1,7 +1,7 @@
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { createHash } from "node:crypto";
-import { EMPTY_SNAPSHOT } from "../../src/machine/replica-state.ts";
+import { EMPTY_SNAPSHOT } from "../../src/machine/machine-state.ts";
 import { decodeSnapshot, encodeSnapshot, type Snapshot } from "../../src/wire/snapshot.ts";
 
 const SAMPLES: readonly Snapshot[] = [

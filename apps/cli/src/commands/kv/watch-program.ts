@@ -35,20 +35,20 @@ export function splitWatchWords(words: readonly string[], userWords: readonly st
   return { key: keys[0], program: program === undefined ? undefined : [program, ...programArguments] };
 }
 
-export interface ChangeProgramOptions {
+export interface ProgramRunnerOptions {
   readonly words: readonly [string, ...string[]];
   readonly stopsOnFailure: boolean;
 }
 
 /** Runs a program for each change, one after the other, in the order of the changes. */
-export class ChangeProgram {
+export class ProgramRunner {
   readonly #invocation: Invocation;
   readonly #client: ClusterClient;
-  readonly #options: ChangeProgramOptions;
+  readonly #options: ProgramRunnerOptions;
   #running: Promise<unknown> = Promise.resolve();
   #hasFailed = false;
 
-  constructor(invocation: Invocation, client: ClusterClient, options: ChangeProgramOptions) {
+  constructor(invocation: Invocation, client: ClusterClient, options: ProgramRunnerOptions) {
     this.#invocation = invocation;
     this.#client = client;
     this.#options = options;

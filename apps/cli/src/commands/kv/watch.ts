@@ -19,7 +19,7 @@ import type { ClusterClient } from "../../terminal/host.ts";
 import { runUntilInterrupted } from "../../terminal/interruption.ts";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import { keyRangeOf, keysOrPrefix } from "./kv-arguments.ts";
-import { ChangeProgram, splitWatchWords, type ChangeProgramOptions } from "./watch-program.ts";
+import { ProgramRunner, splitWatchWords, type ProgramRunnerOptions } from "./watch-program.ts";
 
 interface WatchOptions {
   readonly prefix?: string | true;
@@ -131,13 +131,13 @@ async function runForChanges(
   invocation: Invocation,
   client: ClusterClient,
   request: WatchRequest,
-  { count, stopOnFailure = false, words }: WatchOptions & Pick<ChangeProgramOptions, "words">,
+  { count, stopOnFailure = false, words }: WatchOptions & Pick<ProgramRunnerOptions, "words">,
 ): Promise<ExitCode> {
-  const program = new ChangeProgram(invocation, client, { words, stopsOnFailure: stopOnFailure });
-  const handle: WatchHandling["handle"] = (batch, signal) => program.run(batch, signal);
+  const runner = new ProgramRunner(invocation, client, { words, stopsOnFailure: stopOnFailure });
+  const handle: WatchHandling["handle"] = (batch, signal) => runner.run(batch, signal);
   await watch(invocation, client.store, request, { countMax: count, handle });
-  await program.ended();
-  return program.hasFailed ? EXIT_CODES.failed : EXIT_CODES.ok;
+  await runner.ended();
+  return runner.hasFailed ? EXIT_CODES.failed : EXIT_CODES.ok;
 }
 
 type WatchedRange = Omit<WatchOptions, "prefix"> & { readonly prefix: string | undefined };

@@ -4,7 +4,7 @@ import type { CallOptions } from "../../call-options.ts";
 import type { KeyRange } from "../../entries/key-range.ts";
 import type { KeyValueEntry, Revision } from "../../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
-import { watchWithProgress } from "../../watches/prompt-progress.ts";
+import { watchWithProgress } from "../../watches/immediate-progress.ts";
 import type { Codec } from "../codecs/codec.ts";
 import { askForProgress } from "../one-revision/ask-for-progress.ts";
 import { readRange } from "../one-revision/read-range.ts";

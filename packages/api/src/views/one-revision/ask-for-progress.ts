@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import type { KeyRange } from "../../entries/key-range.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
-import { progressRequest } from "../../watches/prompt-progress.ts";
+import { progressRequest } from "../../watches/immediate-progress.ts";
 
 /** By then the node has sent its regular notice. */
 const DEADLINE_MS = 1_000;

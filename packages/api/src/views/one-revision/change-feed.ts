@@ -3,7 +3,7 @@ import type { CallOptions } from "../../call-options.ts";
 import type { KeyRange } from "../../entries/key-range.ts";
 import type { Revision } from "../../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
-import { watchWithProgress } from "../../watches/prompt-progress.ts";
+import { watchWithProgress } from "../../watches/immediate-progress.ts";
 import type { KeyChange, Watch, WatchBatch } from "../../watches/watch.ts";
 import { environmentOf } from "../environment/environment.ts";
 import { waitFor } from "../environment/waiting.ts";

@@ -1,10 +1,10 @@
 import { AspenError, type LogIndex, type PeerId, type Transport } from "@aspenjs/api";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { limits } from "../../limits.ts";
-import { LogSession, type LogSessionDeps } from "./log-session.ts";
+import { LogSender, type LogSenderDeps } from "./log-sender.ts";
 
 export interface LogServiceDeps extends Omit<
-  LogSessionDeps,
+  LogSenderDeps,
   "stream" | "authorize" | "knowsLargeValues" | "isEarlierClient"
 > {
   readonly transport: Pick<Transport, "handle">;
@@ -22,13 +22,13 @@ export function serveLog({ transport, ...deps }: LogServiceDeps): void {
       const authorize = (keyPrefixes: readonly string[]) => deps.authorize(stream.peerId, keyPrefixes);
       const knowsLargeValues = () => deps.knowsLargeValues(stream.peerId);
       const isEarlierClient = () => deps.isEarlierClient?.(stream.peerId) === true;
-      const session = new LogSession({ ...deps, stream, authorize, knowsLargeValues, isEarlierClient });
+      const sender = new LogSender({ ...deps, stream, authorize, knowsLargeValues, isEarlierClient });
       if (subscriberCount >= limits.logSubscribersMax) {
         throw new AspenError("resource_exhausted", `a node serves at most ${limits.logSubscribersMax} log subscribers`);
       }
       subscriberCount += 1;
       try {
-        await session.run();
+        await sender.run();
       } finally {
         subscriberCount -= 1;
       }

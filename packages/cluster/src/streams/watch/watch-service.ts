@@ -4,10 +4,10 @@ import { Ticker } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
 import { CatchUpTurns } from "./catch-up-turns.ts";
 import { WriteTurns } from "./write-turns.ts";
-import { WatchSession, type WatchSessionDeps } from "./watch-session.ts";
+import { WatchSender, type WatchSenderDeps } from "./watch-sender.ts";
 
 export interface WatchServiceDeps extends Omit<
-  WatchSessionDeps,
+  WatchSenderDeps,
   "stream" | "turns" | "catchUps" | "ticker" | "isOneOfMany"
 > {
   readonly transport: Pick<Transport, "handle">;
@@ -29,7 +29,7 @@ export function serveWatches(deps: WatchServiceDeps): void {
     onStream: async (stream) => {
       deps.authorize(stream.peerId);
       streamCount += 1;
-      await new WatchSession({ ...shared, stream }).run().finally(() => (streamCount -= 1));
+      await new WatchSender({ ...shared, stream }).run().finally(() => (streamCount -= 1));
     },
   });
 }

@@ -3,7 +3,7 @@ import { compareKeys, limits, type KeyValueEntry } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOneOf, assertOptions } from "../../arguments.ts";
-import { entriesUnder } from "../../holds/tickets.ts";
+import { entriesUnder } from "../../holds/claims.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { jsonOrNothing } from "../../transactions/codecs.ts";
 import { follow } from "../follow.ts";

@@ -10,7 +10,7 @@ import type { KeyValueEntry, TransactionCommand, TransactionOperation } from "@a
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import type { Context } from "../../context.ts";
-import { persist, persistLoading, persistUntilStored } from "../../retry.ts";
+import { retryInOutage, retryLoading, retryUntilStored } from "../../retry.ts";
 import { AnySignal, onAbort, pause } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { wholeEntry } from "../../whole-entry.ts";
@@ -113,7 +113,7 @@ class Scheduler {
   async #note(listed: KeyValueEntry): Promise<void> {
     const { key } = listed;
     // Not only when the schedule is due: by then, an update of the site may have removed the script.
-    const library = (this.#library ??= await persistLoading(
+    const library = (this.#library ??= await retryLoading(
       this.#parts.context,
       this.#stopping.signal,
       this.#report,
@@ -141,7 +141,7 @@ class Scheduler {
       let nextMs = Infinity;
       const isAsking = this.#known.size > 0 && store.clusterTime !== undefined;
       const clusterMs = isAsking
-        ? await persist(context, signal, async () => store.clusterTime?.({ signal }))
+        ? await retryInOutage(context, signal, async () => store.clusterTime?.({ signal }))
         : undefined;
       const [startMs, localStartMs] = [clusterMs ?? clock.wallMs(), clock.nowMs()];
       const nowMs = (): number => Math.floor(startMs + (clock.nowMs() - localStartMs));
@@ -184,7 +184,7 @@ class Scheduler {
   async #write(command: TransactionCommand): Promise<void> {
     const { context } = this.#parts;
     const { signal } = this.#stopping;
-    await persistUntilStored(context, signal, this.#report, () => context.store.write(command, { signal }));
+    await retryUntilStored(context, signal, this.#report, () => context.store.write(command, { signal }));
   }
 
   #stepsOf(key: string, { header, payload, library }: Known, nowMs: number): TransactionOperation[] {

@@ -9,7 +9,7 @@ import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
 import { stampOf } from "@aspenjs/api/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
-import { backOff, isFull, persist } from "../../retry.ts";
+import { backOff, isFull, retryInOutage } from "../../retry.ts";
 import type { Draft } from "../../transactions/draft.ts";
 import { hasStaleReads } from "../../transactions/transact.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
@@ -18,7 +18,7 @@ import { retentionOf } from "../jobs/retention.ts";
 import { generatedId, moveOne, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import { jobOf, type StoredJob } from "../stored-job.ts";
-import type { Crew } from "./crew.ts";
+import type { WorkerPool } from "./worker-pool.ts";
 import { HandlerRun } from "./handler-run.ts";
 import { JobData } from "./job-data.ts";
 import { readLargeJob } from "./large-job.ts";
@@ -35,7 +35,7 @@ const CLAIMED_VERSION = 2;
 
 export interface AttemptHost<Job> {
   readonly parts: WorkerParts<Job>;
-  readonly crew: Crew;
+  readonly pool: WorkerPool;
   /** Where the worker's keys of jobs start. */
   readonly prefix: string;
   /** The ids whose handlers run, which may be longer than their attempts. */
@@ -211,7 +211,7 @@ export class Attempt<Job> {
       return this.#end(this.#failed(timeoutOf("its worker crashed or lost its lease during the last attempt")));
     }
     const settled = new Promise<void>((resolve) => (this.#onSettled = resolve));
-    await this.#host.crew.untilTrial(settled, this.#host.parts.ttlMs, this.#isLast);
+    await this.#host.pool.untilTrial(settled, this.#host.parts.ttlMs, this.#isLast);
     const { steps, job } = returned(this.#queue, this.#claim, this.number);
     try {
       await this.write([...steps, moveOne(this.place, this.key)]);
@@ -224,9 +224,9 @@ export class Attempt<Job> {
 
   #runInTurn(): void {
     const host = this.#host;
-    host.crew.inTurn(() => {
+    host.pool.inTurn(() => {
       if (this.outcome !== undefined) return;
-      const wait = host.untilSure() ?? (this.#isSuspect ? undefined : host.crew.quiet);
+      const wait = host.untilSure() ?? (this.#isSuspect ? undefined : host.pool.quiet);
       if (wait !== undefined) void wait.then(() => this.#runInTurn());
       // QA2
       else if (host.runningIds.has(this.id)) {
@@ -237,7 +237,7 @@ export class Attempt<Job> {
 
   /** `reasonOf` cuts stacks at this name. */
   async #runJobHandler(): Promise<void> {
-    const { parts, crew, runningIds } = this.#host;
+    const { parts, pool, runningIds } = this.#host;
     const { queue, handler } = parts;
     const { id, number: attempt } = this;
     const { at, addedAt: addedAtMs = at, group, scheduledAt: scheduledAtMs } = this.job.header;
@@ -249,7 +249,7 @@ export class Attempt<Job> {
     );
     this.isRunning = true;
     runningIds.add(id);
-    crew.noteHandler(1);
+    pool.noteHandler(1);
     let result: unknown;
     let thrown: { readonly error: unknown } | undefined;
     try {
@@ -263,7 +263,7 @@ export class Attempt<Job> {
     if (run.steps !== undefined) await Promise.allSettled(run.steps.values());
     this.isRunning = false;
     runningIds.delete(id);
-    crew.noteHandler(-1);
+    pool.noteHandler(-1);
     this.#host.onHandlerEnded(this);
     if (this.outcome !== undefined) return;
     const { draft, decision } = run;
@@ -325,7 +325,7 @@ export class Attempt<Job> {
 
   async #readLarge(): Promise<void> {
     const queue = this.#queue;
-    const large = await persist(queue.context, this.signal, () => readLargeJob(queue, this.#entry, this.signal));
+    const large = await retryInOutage(queue.context, this.signal, () => readLargeJob(queue, this.#entry, this.signal));
     const forget = { kind: "delete", key: queue.keys.returns(this.key) } as const;
     if (large.kind === "lost") {
       this.job = { header: { ...large.header, at: 0 }, payload: NO_BYTES };

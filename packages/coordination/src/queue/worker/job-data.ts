@@ -1,7 +1,7 @@
 import type { TransactionOperation } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
-import { entriesUnder } from "../../holds/tickets.ts";
-import { persist, persistUntilStored } from "../../retry.ts";
+import { entriesUnder } from "../../holds/claims.ts";
+import { retryInOutage, retryUntilStored } from "../../retry.ts";
 import { throwIfAborted } from "../../signals.ts";
 import { lastUnder } from "../jobs/find.ts";
 import { messageOf } from "../problems.ts";
@@ -58,7 +58,7 @@ export class JobData {
       this.#runningCount += 1;
       try {
         const value = await run();
-        await persistUntilStored(queue.context, signal, report, () => this.#host.write([{ kind: "set", key, value }]));
+        await retryUntilStored(queue.context, signal, report, () => this.#host.write([{ kind: "set", key, value }]));
         stored.set(key, value);
       } finally {
         this.#runningCount -= 1;
@@ -95,11 +95,11 @@ export class JobData {
   async #read(): Promise<Map<string, Uint8Array>> {
     const { context } = this.#parts.queue;
     const { signal } = this.#host;
-    const entries = await persist(context, signal, () =>
+    const entries = await retryInOutage(context, signal, () =>
       entriesUnder(context.store, `${this.#prefix}steps/`, { signal }),
     );
     // The steps may have been deleted with the job. Then the write makes the worker notice that, and rejects.
-    const own = await persist(context, signal, () => lastUnder(this.#parts.queue, this.#host.key, { signal }));
+    const own = await retryInOutage(context, signal, () => lastUnder(this.#parts.queue, this.#host.key, { signal }));
     if (own === undefined) await this.#host.write([{ kind: "scan", range: prefixRange(this.#prefix), limit: 0 }]);
     return new Map(entries.map(({ key, value }) => [key, value]));
   }

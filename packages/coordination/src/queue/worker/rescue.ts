@@ -13,7 +13,7 @@ import { transaction } from "../../transactions/write-batcher.ts";
 import { follow } from "../follow.ts";
 import { firstEntries } from "../queue-counts.ts";
 import { isAbsent, prefixRange, type QueueKeys } from "../queue-keys.ts";
-import { crewOf } from "./crew.ts";
+import { poolOf } from "./worker-pool.ts";
 import type { WorkerKeys } from "./worker-keys.ts";
 
 interface Subject {
@@ -60,9 +60,9 @@ async function rescue(
   revision: number,
   signal: AbortSignal,
 ): Promise<void> {
-  crewOf(context).workers.get(worker)?.noteChange(revision);
+  poolOf(context).workers.get(worker)?.noteChange(revision);
   // A worker of this client was held up together with this one, and is about to register again.
-  for (let count = 0; crewOf(context).workers.get(worker)?.isStale === true; count += 1) {
+  for (let count = 0; poolOf(context).workers.get(worker)?.isStale === true; count += 1) {
     throwIfAborted(signal);
     await backOff(context, count, signal);
   }

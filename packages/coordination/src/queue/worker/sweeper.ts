@@ -2,7 +2,7 @@ import { compareKeys, type TransactionCommand } from "@aspenjs/api";
 import { stampOf } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
 import type { CancelTimer } from "@aspenjs/runtime";
-import { persistUntilStored } from "../../retry.ts";
+import { retryUntilStored } from "../../retry.ts";
 import { onAbort, pause, type WaitOptions } from "../../signals.ts";
 import type { KeepOptions, Retention } from "../job-options.ts";
 import { writeAll } from "../jobs/bulk.ts";
@@ -64,7 +64,7 @@ export class Sweeper {
           this.#due.delete("dead"),
         ];
         await pause(context.retryClock, DELAY_MS, stopping);
-        await persistUntilStored(context, signal, this.#report, async () => {
+        await retryUntilStored(context, signal, this.#report, async () => {
           const { completed: { count } = {}, dead } = this.#keep;
           if (hasCompleted && count !== undefined) {
             await trimKept(this.#queue, { state: "completed", count, revision }, { signal });

@@ -2,7 +2,7 @@ import type { AddStep } from "@aspenjs/api";
 import type { CancelTimer } from "@aspenjs/runtime";
 import type { Context } from "../../context.ts";
 import type { Buckets } from "../../numbers/rate-limit.ts";
-import { isFull, isOutage, persist } from "../../retry.ts";
+import { isFull, isOutage, retryInOutage } from "../../retry.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 
 const PERMITS_MAX = 256;
@@ -34,7 +34,7 @@ export class Throttle {
       ...this.#step(timeUsOf(1)),
       max,
     }));
-    const { results } = await persist(this.#context, signal, () =>
+    const { results } = await retryInOutage(this.#context, signal, () =>
       this.#context.store.write(transaction(steps), { signal }),
     );
     const added = results.filter((result) => result.kind === "add");

@@ -1,12 +1,12 @@
 import type { Compare, TransactionOperation } from "@aspenjs/api";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import type { Context } from "../../context.ts";
-import { isFull, isOutage, persist } from "../../retry.ts";
+import { isFull, isOutage, retryInOutage } from "../../retry.ts";
 import { unlessAborted } from "../../signals.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { exists, isUnchanged, moveOne, prefixRange, type QueueKeys } from "../queue-keys.ts";
 import { JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
-import { crewOf } from "./crew.ts";
+import { poolOf } from "./worker-pool.ts";
 import { WorkerLease } from "./worker-lease.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
@@ -35,7 +35,7 @@ export class WorkerKeys {
 
   constructor(parts: Parts, onChange: (error?: unknown) => void) {
     const { context, keys } = parts.queue;
-    const { leases, workers } = crewOf(context);
+    const { leases, workers } = poolOf(context);
     this.id = context.uniqueId();
     this.key = keys.workers + this.id;
     this.#parts = parts;
@@ -103,7 +103,7 @@ export class WorkerKeys {
   /** If the signal aborts first, the keys end with the lease. */
   async deregister(signal: AbortSignal): Promise<void> {
     const context = this.#context;
-    const { leases, workers } = crewOf(context);
+    const { leases, workers } = poolOf(context);
     this.#cancelTotals?.();
     workers.delete(this.id);
     this.#lease.users.delete(this.#onChange);
@@ -116,7 +116,7 @@ export class WorkerKeys {
       if (this.#lease.users.size === 0) {
         leases.delete(this.#parts.ttlMs);
         await this.#lease.close(signal);
-      } else await persist(context, signal, () => context.store.write(command, { signal }));
+      } else await retryInOutage(context, signal, () => context.store.write(command, { signal }));
     } catch (error) {
       // The other workers move to a new lease, so that this one's keys do not stay for as long as they run.
       if (this.#leaseId !== 0) this.#lease.noteEnded(this.#leaseId);

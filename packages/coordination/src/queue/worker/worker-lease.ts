@@ -2,7 +2,7 @@ import type { LeaseId } from "@aspenjs/api";
 import { elapsedMs, now, type Moment } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Context } from "../../context.ts";
-import { isFull, isOutage, persist } from "../../retry.ts";
+import { isFull, isOutage, retryInOutage } from "../../retry.ts";
 import { AnySignal, pause, unlessAborted } from "../../signals.ts";
 
 const RENEWALS_PER_TTL = 6;
@@ -54,7 +54,9 @@ export class WorkerLease {
     await unlessAborted(Promise.allSettled([this.#granting]), signal);
     const { id: leaseId } = this;
     if (leaseId === undefined) return;
-    await persist(this.#context, signal, () => this.#context.store.write({ kind: "leaseRevoke", leaseId }, { signal }));
+    await retryInOutage(this.#context, signal, () =>
+      this.#context.store.write({ kind: "leaseRevoke", leaseId }, { signal }),
+    );
   }
 
   async #grant(): Promise<LeaseId> {

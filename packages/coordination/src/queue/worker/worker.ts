@@ -5,7 +5,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { keepUnproxied } from "@aspenjs/runtime/internal";
 import { assertFunction, assertInteger, assertOptions, wholeMs } from "../../arguments.ts";
 import { bucketsOf } from "../../numbers/rate-limit.ts";
-import { persistLoading } from "../../retry.ts";
+import { retryLoading } from "../../retry.ts";
 import { AnySignal, onAbort, settledWithin } from "../../signals.ts";
 import { asError, warnOf } from "../problems.ts";
 import type { QueueParts } from "../queue-parts.ts";
@@ -34,7 +34,7 @@ export function startWorker<Job>(
   assertInteger("the concurrency", concurrency, 1, CONCURRENCY_MAX);
   const timeoutMs =
     options.timeoutMs === undefined ? undefined : wholeMs("timeoutMs", options.timeoutMs, 1, TIMEOUT_MS_MAX);
-  const ttlMs = wholeMs("ttlMs", options.ttlMs ?? queue.context.session.ttlMs, limits.leaseTtlMsMin);
+  const ttlMs = wholeMs("ttlMs", options.ttlMs ?? queue.context.sharedLease.ttlMs, limits.leaseTtlMsMin);
   assertOptions(rateLimit, ["limit", "perMs", "burst"]);
   const rate =
     rateLimit &&
@@ -125,7 +125,7 @@ class QueueWorker<Job> implements Worker {
     const stopping = this.#stopping.signal;
     const signals = { stopping, abandoning: this.#abandoning.signal, ending: this.#ending.signal };
     try {
-      const { Shift, useScheduler, releaseScheduler } = await persistLoading(
+      const { WorkerLoop, useScheduler, releaseScheduler } = await retryLoading(
         queue.context,
         stopping,
         report,
@@ -133,7 +133,7 @@ class QueueWorker<Job> implements Worker {
       );
       useScheduler(queue, this, report);
       try {
-        await new Shift(this.#parts, signals).run();
+        await new WorkerLoop(this.#parts, signals).run();
       } finally {
         await releaseScheduler(queue, this);
       }

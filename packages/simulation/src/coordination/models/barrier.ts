@@ -23,10 +23,10 @@ export function barrierModel({ ledger, expect, count }: ModelTools): Model {
     prefixes: [PASSED],
     situations: ["passed", "parties of several processes"],
     onCommit(changes) {
-      const tickets = changes.flatMap(({ after }) => after ?? []);
-      if (tickets.length === 0) return;
-      expect(tickets.length === PARTIES, `${tickets.length} of ${PARTIES} parties pass`);
-      const labels = tickets.map((entry) => (JSON.parse(textOf(entry)) as { label: string }).label);
+      const claims = changes.flatMap(({ after }) => after ?? []);
+      if (claims.length === 0) return;
+      expect(claims.length === PARTIES, `${claims.length} of ${PARTIES} parties pass`);
+      const labels = claims.map((entry) => (JSON.parse(textOf(entry)) as { label: string }).label);
       if (new Set(labels).size > 1) count("parties of several processes");
       rounds.set(ledger.revision, labels);
     },

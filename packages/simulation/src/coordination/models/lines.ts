@@ -1,4 +1,4 @@
-/** Locks, semaphores and elections. Their model is a line: a ticket may hold once all earlier tickets leave room for it. */
+/** Locks, semaphores and elections. Their model is a line: a claim may hold once all earlier claims leave room for it. */
 import { AspenError, type KeyValueEntry } from "@aspenjs/api";
 import type { Hold } from "@aspenjs/coordination";
 import { textOf, type Change } from "../ledger.ts";
@@ -21,7 +21,7 @@ const SITUATIONS = [
 ];
 const CONCURRENT_SITUATIONS = [...SITUATIONS, "waits behind its own process", "held twice in one process"];
 
-interface Ticket {
+interface Claim {
   readonly weight: number;
   /** The name of its program. */
   readonly label: string;
@@ -30,13 +30,13 @@ interface Ticket {
 
 class Line {
   readonly prefixes: readonly string[];
-  /** The tokens of all tickets that have had room at some revision. */
+  /** The tokens of all claims that have had room at some revision. */
   readonly entitled = new Set<number>();
   readonly #tools: ModelTools;
   readonly #fence: string;
   readonly #limit: number;
   /** By token, in the order of arrival. */
-  readonly #tickets = new Map<number, Ticket>();
+  readonly #claims = new Map<number, Claim>();
   readonly #granted = new Set<number>();
   /** The tokens whose guarded writes are committed. */
   readonly #written = new Set<number>();
@@ -56,7 +56,7 @@ class Line {
       else if (before === undefined) this.#noteArrival(after);
     }
     let room = this.#limit;
-    for (const [token, { weight }] of this.#tickets) if ((room -= weight) >= 0) this.entitled.add(token);
+    for (const [token, { weight }] of this.#claims) if ((room -= weight) >= 0) this.entitled.add(token);
     if (!this.entitled.has(this.#tools.ledger.revision)) this.#countWaiter();
   };
 
@@ -65,7 +65,7 @@ class Line {
     const { expect, count, riskFault, linger } = this.#tools;
     const { token } = hold;
     count("granted", token);
-    expect(this.entitled.has(token), `${program.name} holds with token ${token}, but earlier tickets leave no room`);
+    expect(this.entitled.has(token), `${program.name} holds with token ${token}, but earlier claims leave no room`);
     expect(!this.#granted.has(token), `token ${token} is granted twice`);
     if (this.#holders().includes(program.name)) count("held twice in one process", token);
     this.#granted.add(token);
@@ -74,7 +74,7 @@ class Line {
     riskFault(program, ["pause", "pause", "pause", "cut"]);
     if (program.random.below(3) > 0) await linger(program);
     await program.idle(WORK_MS_MAX);
-    if (hold.isHeld) expect(this.#tickets.has(token), `token ${token} is reported as held, but its ticket is gone`);
+    if (hold.isHeld) expect(this.#claims.has(token), `token ${token} is reported as held, but its claim is gone`);
     await this.#write(program, hold);
   }
 
@@ -94,8 +94,8 @@ class Line {
       await program.co.transact((tx) => tx.put(this.#fence, String(token)), { guard });
     } catch (error) {
       if (!AspenError.isCode(error, "conflict")) throw error;
-      const isRight = !this.#tickets.has(token) && !this.#written.has(token);
-      expect(isRight, `the guard of token ${token} is refused, but its ticket exists or its write is committed`);
+      const isRight = !this.#claims.has(token) && !this.#written.has(token);
+      expect(isRight, `the guard of token ${token} is refused, but its claim exists or its write is committed`);
       count("guarded write refused", token);
       if (Math.max(...this.#written) > token) count("guarded write refused after that of a later holder", token);
       throw error;
@@ -104,7 +104,7 @@ class Line {
   }
 
   #noteWrite(token: number): void {
-    const holds = this.#tickets.has(token) && this.entitled.has(token);
+    const holds = this.#claims.has(token) && this.entitled.has(token);
     this.#tools.expect(holds, `a write with the guard of token ${token} is committed, which does not hold`);
     this.#tools.count("guarded write committed", token);
     this.#written.add(token);
@@ -112,30 +112,30 @@ class Line {
 
   #noteArrival(entry: KeyValueEntry): void {
     const { createRevision: token, leaseId } = entry;
-    const { isShared, permits, label } = JSON.parse(textOf(entry)) as { isShared?: true; permits?: number } & Ticket;
-    this.#tools.expect(!this.#tickets.has(token), `two tickets have the token ${token}`);
-    this.#tickets.set(token, { weight: isShared === true ? 1 : (permits ?? EXCLUSIVE), label, leaseId });
+    const { isShared, permits, label } = JSON.parse(textOf(entry)) as { isShared?: true; permits?: number } & Claim;
+    this.#tools.expect(!this.#claims.has(token), `two claims have the token ${token}`);
+    this.#claims.set(token, { weight: isShared === true ? 1 : (permits ?? EXCLUSIVE), label, leaseId });
   }
 
   #noteRemoval(token: number): void {
     const { ledger, count } = this.#tools;
-    const hasLease = ledger.leaseIds.includes(this.#tickets.get(token)?.leaseId ?? 0);
+    const hasLease = ledger.leaseIds.includes(this.#claims.get(token)?.leaseId ?? 0);
     if (!hasLease && !this.entitled.has(token)) count("lost while it waits", token);
-    this.#tickets.delete(token);
+    this.#claims.delete(token);
   }
 
-  /** Counts whom the ticket of this revision waits for. */
+  /** Counts whom the claim of this revision waits for. */
   #countWaiter(): void {
     const { ledger, count } = this.#tools;
-    const ticket = this.#tickets.get(ledger.revision);
-    if (ticket === undefined) return;
-    const isOwn = [...this.#tickets.values()].at(-2)?.label === ticket.label;
+    const claim = this.#claims.get(ledger.revision);
+    if (claim === undefined) return;
+    const isOwn = [...this.#claims.values()].at(-2)?.label === claim.label;
     count(isOwn ? "waits behind its own process" : "waits behind another process", ledger.revision);
   }
 
-  /** The programs that were granted a ticket which still exists. */
+  /** The programs that were granted a claim which still exists. */
   #holders(): string[] {
-    return [...this.#tickets].flatMap(([token, { label }]) => (this.#granted.has(token) ? label : []));
+    return [...this.#claims].flatMap(([token, { label }]) => (this.#granted.has(token) ? label : []));
   }
 }
 
@@ -153,8 +153,8 @@ export function lockModel(tools: ModelTools): Model {
     prefixes: lines.flatMap(({ line }) => line.prefixes),
     situations: [...CONCURRENT_SITUATIONS, "calls share a transaction"],
     onCommit(changes) {
-      const isDraw = changes.some(({ key, after }) => key.startsWith("lock/") && after !== undefined);
-      if (isDraw && changes.length > 1) tools.count("calls share a transaction");
+      const isJoin = changes.some(({ key, after }) => key.startsWith("lock/") && after !== undefined);
+      if (isJoin && changes.length > 1) tools.count("calls share a transaction");
       for (const { line } of lines) line.onCommit(changes);
     },
     round,

@@ -25,7 +25,7 @@ export interface FetchTarget {
 }
 
 /** One call of `fetch`: its providers with their links, its progress, and its end by a signal. */
-export class FetchSession {
+export class Download {
   readonly #deps: BlobExchangeDeps;
   readonly #options: FetchOptions;
   readonly #providers: Provider[];

@@ -1,9 +1,9 @@
 /**
- * Sends the writes that create and remove tickets. Concurrent calls share a transaction, which costs the cluster far
+ * Sends the writes that create and remove claims. Concurrent calls share a transaction, which costs the cluster far
  * less than one for each.
  *
- * COT1  A transaction creates at most one ticket in a line, because a ticket's revision is its token.
- * COT2  Tickets are first sent in the order of their calls. Removals come before them, and never wait for other writes.
+ * COT1  A transaction creates at most one claim in a line, because a claim's revision is its token.
+ * COT2  Claims are first sent in the order of their calls. Removals come before them, and never wait for other writes.
  * COT3  A call fails for its own steps only: after a refusal, the calls of a transaction are sent one by one.
  */
 import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/api";
@@ -23,20 +23,20 @@ const CALLS_PER_WRITE_MAX = 64;
 /** Less than a write takes, so other clients can hardly get ahead meanwhile. */
 const RELEASE_WAIT_MS_MAX = 2;
 
-export interface TicketWrite {
+export interface ClaimWrite {
   readonly line: string;
   readonly command: TransactionCommand;
-  /** Only for a command that creates a ticket. Runs at its turn; if it throws, the call fails and sends nothing. */
+  /** Only for a command that creates a claim. Runs at its turn; if it throws, the call fails and sends nothing. */
   readonly assertWanted?: (() => void) | undefined;
-  /** The new ticket cannot hold, and its call cannot end, before the current holder has released. */
+  /** The new claim cannot hold, and its call cannot end, before the current holder has released. */
   readonly waitsForHolder?: boolean | undefined;
 }
 
-type Call = TicketWrite & PromiseWithResolvers<TransactionResult>;
+type Call = ClaimWrite & PromiseWithResolvers<TransactionResult>;
 
-const WRITERS = new WeakMap<KeyValueStore, TicketWriter>();
+const WRITERS = new WeakMap<KeyValueStore, ClaimWriter>();
 
-export function writeTickets(context: Context, write: TicketWrite): Promise<TransactionResult> {
+export function writeClaims(context: Context, write: ClaimWrite): Promise<TransactionResult> {
   const { promise, resolve, reject } = Promise.withResolvers<TransactionResult>();
   const { line, command, assertWanted, waitsForHolder } = write;
   writerOf(context).add({ line, command, assertWanted, waitsForHolder, promise, resolve, reject }, context.retryClock);
@@ -44,25 +44,25 @@ export function writeTickets(context: Context, write: TicketWrite): Promise<Tran
 }
 
 /**
- * Tells that the lock has passed to another call of this client. The next ticket in the line then waits a moment to share
- * a write with the release, which would otherwise wait in the cluster until the ticket's write is complete.
+ * Tells that the lock has passed to another call of this client. The next claim in the line then waits a moment to share
+ * a write with the release, which would otherwise wait in the cluster until the claim's write is complete.
  */
 export function expectRelease(context: Context, line: string): void {
   writerOf(context).releaseLine = line;
 }
 
-function writerOf({ origin }: Context): TicketWriter {
-  const writer = WRITERS.get(origin) ?? new TicketWriter(origin);
+function writerOf({ origin }: Context): ClaimWriter {
+  const writer = WRITERS.get(origin) ?? new ClaimWriter(origin);
   WRITERS.set(origin, writer);
   return writer;
 }
 
-class TicketWriter {
+class ClaimWriter {
   releaseLine: string | undefined;
   readonly #store: KeyValueStore;
   readonly #removals = new Set<Call>();
-  readonly #draws = new Set<Call>();
-  readonly #refusedDraws = new Set<Call>();
+  readonly #joins = new Set<Call>();
+  readonly #refusedJoins = new Set<Call>();
   #writeCount = 0;
   #lastLine: string | undefined;
   #isScheduled = false;
@@ -73,9 +73,9 @@ class TicketWriter {
   }
 
   add(call: Call, clock: Clock): void {
-    (call.assertWanted === undefined ? this.#removals : this.#draws).add(call);
+    (call.assertWanted === undefined ? this.#removals : this.#joins).add(call);
     const mayWait =
-      call.waitsForHolder === true && call.line === this.releaseLine && this.#removals.size + this.#draws.size === 1;
+      call.waitsForHolder === true && call.line === this.releaseLine && this.#removals.size + this.#joins.size === 1;
     if (call.line === this.releaseLine) this.releaseLine = undefined;
     // Only while several lines are in use is it worth waiting for the other calls of this turn of the event loop.
     const isAlone = this.#writeCount === 0 || call.line === this.#lastLine;
@@ -108,12 +108,12 @@ class TicketWriter {
       calls.push(call);
     }
     if (this.#writeCount >= WRITES_AT_A_TIME_MAX) return calls;
-    const [refused] = this.#refusedDraws;
-    if (refused !== undefined) return calls.length === 0 && this.#refusedDraws.delete(refused) ? [refused] : calls;
+    const [refused] = this.#refusedJoins;
+    if (refused !== undefined) return calls.length === 0 && this.#refusedJoins.delete(refused) ? [refused] : calls;
     const lines = new Set<string>();
-    for (const call of this.#draws) {
+    for (const call of this.#joins) {
       if (calls.length === CALLS_PER_WRITE_MAX || lines.has(call.line)) break;
-      this.#draws.delete(call);
+      this.#joins.delete(call);
       try {
         call.assertWanted?.();
         lines.add(call.line);
@@ -134,7 +134,7 @@ class TicketWriter {
       if (calls.length > 1 && !isOutage(error) && !mayHaveApplied(error)) {
         for (const call of calls) {
           if (call.assertWanted === undefined) void this.#send([call]);
-          else this.#refusedDraws.add(call);
+          else this.#refusedJoins.add(call);
         }
       } else for (const call of calls) call.reject(error);
     }

@@ -16,7 +16,7 @@ import { WriteTurns } from "./write-turns.ts";
 import { Ticker } from "@aspenjs/runtime/internal";
 import { CatchUpTurns } from "./catch-up-turns.ts";
 import { WatchHub, type ChangeSource } from "./watch-hub.ts";
-import { WatchSession } from "./watch-session.ts";
+import { WatchSender } from "./watch-sender.ts";
 
 const QUEUE_BYTES_MAX = 10_000;
 const VALUE_BYTES = 1_000;
@@ -85,14 +85,14 @@ function revisionsOf({ received }: SlowReader): readonly Revision[] {
   return received.flatMap((message) => (message.kind === "changes" ? [message.revision] : []));
 }
 
-function sessionOf(
+function senderOf(
   stream: SlowReader,
   source: Puts,
   hub: WatchHub,
   clock = createSystemClock(),
   knowsLargeValues = true,
-): WatchSession {
-  return new WatchSession({
+): WatchSender {
+  return new WatchSender({
     stream,
     hub,
     clock,
@@ -114,7 +114,7 @@ async function readSlowly(prune: (source: Puts) => void, isOver: (reader: SlowRe
   const source = new Puts();
   const hub = new WatchHub(source);
   const stream = new SlowReader();
-  const running = sessionOf(stream, source, hub).run();
+  const running = senderOf(stream, source, hub).run();
   await expect.poll(() => hub.offered).toBe(0);
   for (let write = 0; write < WRITES; write += 1) {
     source.append();
@@ -160,7 +160,7 @@ test("a watch of an empty range gets a progress notice without delay, but after 
   stream.laterRequests.push(joinFrames([encodeWatchAsk(request)]));
   stream.read();
   const clock = createVirtualClock();
-  const running = sessionOf(stream, source, new WatchHub(source), clock).run();
+  const running = senderOf(stream, source, new WatchHub(source), clock).run();
   await clock.advance(0);
   expect(revisionsOf(stream)).toHaveLength(WRITES);
   expect(stream.received.at(-1)).toEqual({ kind: "progress", revision: WRITES });
@@ -181,7 +181,7 @@ test("when an old client's watch ends at a large value, its other watches still 
   );
   stream.read();
   const clock = createVirtualClock();
-  const running = sessionOf(stream, source, new WatchHub(source), clock, false).run();
+  const running = senderOf(stream, source, new WatchHub(source), clock, false).run();
   await clock.advance(0);
   expect(stream.received).toContainEqual(expect.objectContaining({ kind: "ended", watchId: 1 }));
   expect(revisionsOf(stream)).toEqual([2]);

@@ -20,7 +20,7 @@ import { writeFrames } from "../write-frames.ts";
 import type { LogFeed } from "./log-feed.ts";
 import { forEarlierClient, LogFilter } from "./log-filter.ts";
 
-export interface LogSessionDeps {
+export interface LogSenderDeps {
   readonly stream: TransportStream;
   readonly feed: LogFeed;
   readonly clock: Clock;
@@ -41,8 +41,8 @@ export interface LogSessionDeps {
   readonly isEarlierClient?: () => boolean;
 }
 
-export class LogSession {
-  readonly #deps: LogSessionDeps;
+export class LogSender {
+  readonly #deps: LogSenderDeps;
   readonly #request: LogAsk;
   readonly #leaderWatchdog: LeaderWatchdog;
   #filter: LogFilter;
@@ -52,7 +52,7 @@ export class LogSession {
   #hasLeft = false;
 
   /** @throws AspenError `invalid_request`, and what `authorize` throws */
-  constructor(deps: LogSessionDeps) {
+  constructor(deps: LogSenderDeps) {
     this.#deps = deps;
     this.#request = decodeOrRefuse(deps.stream.header);
     this.#filter = new LogFilter(deps.authorize(this.#request.keyPrefixes));

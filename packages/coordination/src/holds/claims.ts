@@ -1,4 +1,4 @@
-/** A ticket is the key that stands for one call in a waiting line or at a barrier. It is bound to the caller's lease. */
+/** A claim is the key that stands for one call in a waiting line or at a barrier. It is bound to the caller's lease. */
 import type {
   CallOptions,
   Compare,
@@ -12,12 +12,12 @@ import { json, scanAll, type JsonValue, type Lease } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { folderOf } from "../changes.ts";
 import type { Context } from "../context.ts";
-import { isOutage, mayHaveApplied, persist } from "../retry.ts";
+import { isOutage, mayHaveApplied, retryInOutage } from "../retry.ts";
 import { settledWithin, throwIfAborted, unlessAborted } from "../signals.ts";
 import { transaction } from "../transactions/write-batcher.ts";
-import { writeTickets, type TicketWrite } from "./ticket-writes.ts";
+import { writeClaims, type ClaimWrite } from "./claim-writes.ts";
 
-/** How long a call that has failed waits for the removal of its ticket. The removal goes on after that. */
+/** How long a call that has failed waits for the removal of its claim. The removal goes on after that. */
 export const REMOVAL_WAIT_MS = 250;
 
 const CODEC = json();
@@ -31,7 +31,7 @@ export interface Demand {
   readonly value?: unknown;
 }
 
-export interface Ticket extends Demand {
+export interface Claim extends Demand {
   readonly id?: string;
   readonly label?: string;
   readonly host?: string;
@@ -39,12 +39,12 @@ export interface Ticket extends Demand {
   readonly joinedAtMs?: number;
 }
 
-/** A value that is no ticket, such as one that a person has written, counts as an exclusive one. */
-export function ticketOf({ value }: KeyValueEntry): Ticket {
+/** A value that is no claim, such as one that a person has written, counts as an exclusive one. */
+export function claimOf({ value }: KeyValueEntry): Claim {
   if (value.byteLength === 0) return {};
   try {
-    const ticket: unknown = JSON.parse(TEXT.decode(value));
-    return typeof ticket === "object" && ticket !== null ? ticket : {};
+    const claim: unknown = JSON.parse(TEXT.decode(value));
+    return typeof claim === "object" && claim !== null ? claim : {};
   } catch {
     return {};
   }
@@ -69,37 +69,37 @@ export async function entriesUnder(
   return whole(store, entries, options);
 }
 
-export interface TicketRequest extends Pick<TicketWrite, "waitsForHolder"> {
+export interface ClaimRequest extends Pick<ClaimWrite, "waitsForHolder"> {
   readonly demand: Demand;
-  /** All keys that the ticket can have start with this. */
+  /** All keys that the claim can have start with this. */
   readonly prefix: string;
-  /** A transaction whose `success` begins by appending the ticket. */
-  readonly command: (ticket: { readonly value: Uint8Array; readonly leaseId: number }) => TransactionCommand;
-  /** The keys that a ticket may have been moved to, with its own. */
+  /** A transaction whose `success` begins by appending the claim. */
+  readonly command: (claim: { readonly value: Uint8Array; readonly leaseId: number }) => TransactionCommand;
+  /** The keys that a claim may have been moved to, with its own. */
   readonly keysOf?: (key: string) => readonly string[];
   readonly signal: AbortSignal;
 }
 
-export interface Drawn {
+export interface Joined {
   readonly lease: Lease;
   readonly result: TransactionResult;
   /** `undefined` if the compares did not hold. */
   readonly key: string | undefined;
 }
 
-/** Creates a ticket and passes it to `use`. If anything fails or the signal aborts, the ticket is removed. */
-export async function withTicket<Value>(
+/** Creates a claim and passes it to `use`. If anything fails or the signal aborts, the claim is removed. */
+export async function withClaim<Value>(
   context: Context,
-  request: TicketRequest,
-  use: (drawn: Drawn) => Promise<Value> | Value,
+  request: ClaimRequest,
+  use: (joined: Joined) => Promise<Value> | Value,
 ): Promise<Value> {
   const { signal, waitsForHolder, keysOf = (key) => [key] } = request;
   const id = context.uniqueId();
-  const ticket = { ...request.demand, id, ...context.owner, joinedAtMs: Math.floor(context.clock.wallMs()) };
-  const value = CODEC.encode(ticket as JsonValue);
+  const claim = { ...request.demand, id, ...context.owner, joinedAtMs: Math.floor(context.clock.wallMs()) };
+  const value = CODEC.encode(claim as JsonValue);
   let removal: Promise<void> | undefined;
   // The write is not aborted with the call: only its answer tells which key to remove.
-  const draw = async (lease: Lease): Promise<Drawn> => {
+  const join = async (lease: Lease): Promise<Joined> => {
     let isSent = false;
     const assertWanted = (): void => {
       throwIfAborted(lease.signal);
@@ -108,25 +108,25 @@ export async function withTicket<Value>(
     };
     try {
       const command = request.command({ value, leaseId: lease.id });
-      const written = writeTickets(context, { line: request.prefix, command, assertWanted, waitsForHolder });
+      const written = writeClaims(context, { line: request.prefix, command, assertWanted, waitsForHolder });
       const result = await unlessAborted(written, lease.signal);
       const [appended] = result.results;
       return { lease, result, key: appended?.kind === "append" ? appended.key : undefined };
     } catch (error) {
       if (isSent && mayHaveApplied(error)) {
-        removal = findTicket(context, lease, request.prefix, id).then((key) => remove(lease, key));
+        removal = findClaim(context, lease, request.prefix, id).then((key) => remove(lease, key));
       }
       throw error;
     }
   };
-  const drawing = context.session.withLease({ signal }, draw);
+  const joining = context.sharedLease.withLease({ signal }, join);
   const remove = async (lease: Lease, key: string | undefined): Promise<void> => {
     if (key !== undefined) await removeKeys(context, lease, keysOf(key));
   };
   try {
-    return await use(await unlessAborted(drawing, signal));
+    return await use(await unlessAborted(joining, signal));
   } catch (error) {
-    const removed = drawing.then(
+    const removed = joining.then(
       ({ lease, key }) => remove(lease, key),
       () => removal,
     );
@@ -152,7 +152,7 @@ export function removeKeys(
     const steps = keys.map((key) => ({ kind: "delete", key }) as const);
     // A key that can be created again is deleted at once, so that no later write of it gets ahead.
     const { results } = await (guard === undefined
-      ? writeTickets(context, { line: folderOf(keys[0] ?? ""), command: transaction(steps) })
+      ? writeClaims(context, { line: folderOf(keys[0] ?? ""), command: transaction(steps) })
       : context.store.write(transaction(steps, [guard])));
     return results.filter((result) => result.kind === "delete" && result.deletedCount > 0).length;
   });
@@ -171,28 +171,28 @@ export async function removeWith(
     if (!lease.isAlive || AspenError.isCode(error, "shutting_down")) return undefined;
     if (!isOutage(error)) throw error;
     // If the keys cannot be deleted at all, they must not block others for as long as this process lives.
-    persist(context, lease.signal, attempt).catch(() => lease[Symbol.asyncDispose]());
+    retryInOutage(context, lease.signal, attempt).catch(() => lease[Symbol.asyncDispose]());
     return undefined;
   }
 }
 
 interface Search {
   hasStarted: boolean;
-  readonly found: ReturnType<typeof findTickets>;
+  readonly found: ReturnType<typeof findClaims>;
 }
 
 /** The latest search of each lease and prefix. An outage fails many calls, and those that fail during a search share the next. */
 const SEARCHES = new WeakMap<Context, Map<string, Search>>();
 
-/** Finds out whether a write of unknown outcome has created the ticket. */
-async function findTicket(context: Context, lease: Lease, prefix: string, id: string): Promise<string | undefined> {
+/** Finds out whether a write of unknown outcome has created the claim. */
+async function findClaim(context: Context, lease: Lease, prefix: string, id: string): Promise<string | undefined> {
   const searches = SEARCHES.get(context) ?? new Map<string, Search>();
   const name = `${lease.id}/${prefix}`;
   const latest = searches.get(name);
   if (latest?.hasStarted === false) return (await latest.found).get(id);
   const found = Promise.allSettled(latest === undefined ? [] : [latest.found]).then(() => {
     search.hasStarted = true;
-    return persist(context, lease.signal, () => findTickets(context.store, lease, prefix));
+    return retryInOutage(context, lease.signal, () => findClaims(context.store, lease, prefix));
   });
   const search: Search = { hasStarted: false, found };
   SEARCHES.set(context, searches.set(name, search));
@@ -203,8 +203,8 @@ async function findTicket(context: Context, lease: Lease, prefix: string, id: st
   }
 }
 
-/** The keys of the lease's tickets, by id. */
-async function findTickets(
+/** The keys of the lease's claims, by id. */
+async function findClaims(
   store: KeyValueStore,
   lease: Lease,
   prefix: string,
@@ -212,5 +212,5 @@ async function findTickets(
   // A read could overtake the write. After a later write of the same client, it has been applied or never will be.
   await store.write({ kind: "transaction", compares: [], success: [{ kind: "get", key: prefix }], failure: [] });
   const own = (await entriesUnder(store, prefix)).filter(({ leaseId }) => leaseId === lease.id);
-  return new Map(own.map((entry) => [ticketOf(entry).id, entry.key]));
+  return new Map(own.map((entry) => [claimOf(entry).id, entry.key]));
 }

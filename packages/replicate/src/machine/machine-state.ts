@@ -22,7 +22,7 @@ export type AppliedBatch = Session;
  * Everything that is a function of the log: the user's state, and what keeps a command from being applied twice. A node
  * has one session and one batch under way, so the number of its last batch is all that a retry is compared with.
  */
-export class ReplicaState {
+export class MachineState {
   readonly #machine: AnyMachine;
   readonly #sessions: Map<number, Session>;
   readonly #ids: IdTable;

@@ -34,7 +34,7 @@ import type { CatchUpTurns } from "./catch-up-turns.ts";
 import type { WatchHub, Watcher } from "./watch-hub.ts";
 import type { WriteTurns } from "./write-turns.ts";
 
-export interface WatchSessionDeps {
+export interface WatchSenderDeps {
   readonly stream: TransportStream;
   readonly hub: WatchHub;
   readonly clock: Clock;
@@ -51,7 +51,7 @@ export interface WatchSessionDeps {
   readonly hasLeader: () => boolean;
   /** No changes are queued beyond it. The last revision may exceed it. */
   readonly queueBytesMax: number;
-  /** Shared by all sessions of the node. */
+  /** Shared by all senders of the node. */
   readonly openWatches: Places;
   readonly turns: WriteTurns;
   readonly catchUps: CatchUpTurns;
@@ -66,8 +66,8 @@ type WatchState =
   | { readonly kind: "opening"; readonly ticketId: string }
   | { readonly kind: "open"; readonly ticketId: string; readonly watcher: Watcher };
 
-export class WatchSession {
-  readonly #deps: WatchSessionDeps;
+export class WatchSender {
+  readonly #deps: WatchSenderDeps;
   readonly #leaderWatchdog: LeaderWatchdog;
   readonly #watches = new Map<number, WatchState>();
   /** The watchers that have to read the history. */
@@ -80,7 +80,7 @@ export class WatchSession {
   #wasProgressSkipped = false;
   #isEnded = false;
 
-  constructor(deps: WatchSessionDeps) {
+  constructor(deps: WatchSenderDeps) {
     this.#deps = deps;
     this.#leaderWatchdog = new LeaderWatchdog(deps.clock, deps.hasLeader);
   }

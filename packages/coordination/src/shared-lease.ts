@@ -10,7 +10,7 @@ interface Users {
 }
 
 /** The one lease that all keys of a `Coordination` are bound to. The environment of the store revokes it. */
-export class Session {
+export class SharedLease {
   readonly ttlMs: number;
   readonly #store: KeyValueStore;
   readonly #closing: () => AbortSignal;

@@ -5,17 +5,17 @@ import type { WorkerLease } from "./worker-lease.ts";
 /** In leases: how long a suspect in its last attempt keeps the other suspects waiting. */
 const LAST_TRIAL_TTLS = 60;
 const TIMER_MS_MAX = 2 ** 31 - 1;
-/** By session, which the namespaces of a client share. */
-const CREWS = new WeakMap<Context["session"], Crew>();
+/** By the lease, which the namespaces of a client share. */
+const POOLS = new WeakMap<Context["sharedLease"], WorkerPool>();
 
-export function crewOf(context: Context): Crew {
-  const crew = CREWS.get(context.session) ?? new Crew(context);
-  CREWS.set(context.session, crew);
-  return crew;
+export function poolOf(context: Context): WorkerPool {
+  const pool = POOLS.get(context.sharedLease) ?? new WorkerPool(context);
+  POOLS.set(context.sharedLease, pool);
+  return pool;
 }
 
 /** The workers of one client. They share an event loop and crash together, so their handlers start in one line. */
-export class Crew {
+export class WorkerPool {
   readonly workers: Map<string, { readonly isStale: boolean; noteChange(revision: number): void }> = new Map();
   /** By their time to live. */
   readonly leases: Map<number, WorkerLease> = new Map();

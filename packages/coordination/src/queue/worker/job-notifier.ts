@@ -13,24 +13,24 @@ const ESTIMATE_MARGIN_MS = 1_000;
 const TIMER_MS_MAX = 86_400_000;
 
 /** Knows whether a claim may find a job, from the last claim, a watch and one timer. */
-export class Doorbell {
+export class JobNotifier {
   readonly #context: Context;
   readonly #prefix: string;
-  readonly #onRing: () => void;
+  readonly #onNotify: () => void;
   readonly #onError: (error: unknown) => void;
   #hasWork = true;
   /** The revision of the last claim that has left no due job. */
   #emptyRevision = 0;
-  #ringRevision = 0;
+  #notifiedRevision = 0;
   #logTime = { logMs: 0, localMs: -Infinity };
   #timer: { readonly dueMs: number; readonly revision: number; readonly cancel: CancelTimer } | undefined;
   #watching: AnySignal | undefined;
   #unneededCount = 0;
 
-  constructor(context: Context, prefix: string, onRing: () => void, onError: (error: unknown) => void) {
+  constructor(context: Context, prefix: string, onNotify: () => void, onError: (error: unknown) => void) {
     this.#context = context;
     this.#prefix = prefix;
-    this.#onRing = onRing;
+    this.#onNotify = onNotify;
     this.#onError = onError;
   }
 
@@ -38,28 +38,28 @@ export class Doorbell {
     return this.#hasWork;
   }
 
-  /** The claim that is sent now answers all rings so far. */
+  /** The claim that is sent now answers all notifications so far. */
   noteClaimSent(): void {
-    this.#ringRevision = 0;
+    this.#notifiedRevision = 0;
   }
 
   noteClaim({ isTruncated, logTimeMs, nextDueMs }: MoveResult, revision: number): void {
     this.#logTime = { logMs: logTimeMs, localMs: this.#context.clock.nowMs() };
-    this.#hasWork = isTruncated || this.#ringRevision > revision;
+    this.#hasWork = isTruncated || this.#notifiedRevision > revision;
     if (isTruncated) return;
     this.#emptyRevision = revision;
     this.#unneededCount = 0;
     // The watch may have reported a delayed job that came after this claim.
     if (this.#timer !== undefined && this.#timer.revision <= revision) this.#cancelTimer();
-    if (nextDueMs !== undefined) this.#ringAt(nextDueMs, revision);
+    if (nextDueMs !== undefined) this.#notifyAt(nextDueMs, revision);
     this.#watching ??= this.#watch(revision);
   }
 
   /** Makes the worker claim again, even if a claim is under way, unless that has seen the revision. */
-  ring(revision = Infinity): void {
-    this.#ringRevision = Math.max(this.#ringRevision, revision);
+  notify(revision = Infinity): void {
+    this.#notifiedRevision = Math.max(this.#notifiedRevision, revision);
     this.#hasWork = true;
-    this.#onRing();
+    this.#onNotify();
   }
 
   close(): void {
@@ -80,7 +80,7 @@ export class Doorbell {
         if (watching.signal.aborted) return;
         // Changes were missed. The next claim sees them, and starts a new watch.
         this.#stopWatching();
-        this.ring();
+        this.notify();
       },
       (error: unknown) => watching.signal.aborted || this.#onError(error),
     );
@@ -95,14 +95,14 @@ export class Doorbell {
       if (this.#hasWork) this.#unneededCount += 1;
       if (change.kind !== "put") continue;
       const dueMs = stampOf(change.entry.key)?.dueMs ?? 0;
-      if (dueMs > laterMs) this.#ringAt(dueMs, revision);
-      else this.ring(revision);
+      if (dueMs > laterMs) this.#notifyAt(dueMs, revision);
+      else this.notify(revision);
     }
     if (!this.#hasWork || this.#unneededCount <= UNNEEDED_CHANGES_MAX) return;
     this.#stopWatching();
   }
 
-  #ringAt(dueMs: number, revision: number): void {
+  #notifyAt(dueMs: number, revision: number): void {
     const before = this.#timer;
     const newest = Math.max(before?.revision ?? 0, revision);
     if (before !== undefined && before.dueMs <= dueMs) {
@@ -114,7 +114,7 @@ export class Doorbell {
     const delayMs = dueMs - this.#logTime.logMs - (clock.nowMs() - this.#logTime.localMs);
     const cancel = clock.setTimer(Math.min(TIMER_MS_MAX, Math.max(1, delayMs)), () => {
       this.#timer = undefined;
-      this.ring();
+      this.notify();
     });
     this.#timer = { dueMs, revision: newest, cancel };
   }

@@ -8,22 +8,22 @@ import { asAspenError, heldBackError } from "./sync-errors.ts";
 import type { SyncState } from "./sync-handle.ts";
 import { ValueTransfers, type ValueTransfersDeps } from "./value-transfers.ts";
 
-interface PeerSessionDeps extends ValueTransfersDeps {
+interface PeerSyncDeps extends ValueTransfersDeps {
   readonly transport: Transport;
   readonly sync: DocumentSync;
 }
 
 /** `refused`: the peer answers, and does not synchronize. */
-export interface SessionEnd {
+export interface PeerSyncEnd {
   readonly kind: "lost" | "refused";
   readonly error: AspenError;
 }
 
-export class PeerSession {
+export class PeerSync {
   readonly peerId: PeerId;
   /** Whether a comparison has come to its end. */
   hasMet = false;
-  readonly #deps: PeerSessionDeps;
+  readonly #deps: PeerSyncDeps;
   readonly #alarm: Alarm;
   readonly #values: ValueTransfers;
   #isDoubted = true;
@@ -32,7 +32,7 @@ export class PeerSession {
   /** The last position of the copy when it was last seen to be synced and idle. */
   #idlePosition: number | undefined;
 
-  constructor(deps: PeerSessionDeps, peerId: PeerId) {
+  constructor(deps: PeerSyncDeps, peerId: PeerId) {
     this.#deps = deps;
     this.peerId = peerId;
     this.#alarm = new Alarm(deps.clock);
@@ -63,7 +63,7 @@ export class PeerSession {
     this.#deps.onChange();
   }
 
-  async run(): Promise<SessionEnd> {
+  async run(): Promise<PeerSyncEnd> {
     const { clock, onChange } = this.#deps;
     const ending = new AbortController();
     let transfers: Promise<void> | undefined;

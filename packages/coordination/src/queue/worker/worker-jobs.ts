@@ -1,6 +1,6 @@
 import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
-import { entriesUnder } from "../../holds/tickets.ts";
+import { entriesUnder } from "../../holds/claims.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { foundAt, lastUnder } from "../jobs/find.ts";
@@ -10,7 +10,7 @@ import type { AnyQueue } from "../queue-parts.ts";
 import type { Attempt } from "./attempt.ts";
 import type { WorkerKeys } from "./worker-keys.ts";
 
-interface Stock {
+interface WorkerJobs {
   /** The jobs that the worker has, by key. */
   readonly active: ReadonlyMap<string, KeyValueEntry>;
   /** The stamps of jobs that were woken while they ran, with the revisions of that. */
@@ -19,12 +19,12 @@ interface Stock {
 }
 
 /** Reads what a worker has (QS2). It takes back those of its jobs that were returned to the line and not claimed since. */
-export async function takeStock<Job>(
+export async function readWorkerJobs<Job>(
   queue: AnyQueue,
   own: WorkerKeys,
   attempts: readonly Attempt<Job>[],
   signal: AbortSignal,
-): Promise<Stock> {
+): Promise<WorkerJobs> {
   const { context, keys } = queue;
   const options = { signal };
   for (;;) {

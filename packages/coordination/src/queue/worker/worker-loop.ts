@@ -11,7 +11,7 @@
 import type { KeyValueEntry, TransactionOperation, TransactionResult } from "@aspenjs/api";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import type { Context } from "../../context.ts";
-import { backOff, isFull, persist, persistUntilStored, waitForSpace } from "../../retry.ts";
+import { backOff, isFull, retryInOutage, retryUntilStored, waitForSpace } from "../../retry.ts";
 import { AnySignal, onAbort, throwIfAborted } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { follow } from "../follow.ts";
@@ -21,10 +21,10 @@ import { asError } from "../problems.ts";
 import { readLogTime } from "../queue-counts.ts";
 import { isAbsent, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import { Attempt, attemptOver, type AttemptHost } from "./attempt.ts";
-import { crewOf, type Crew } from "./crew.ts";
-import { Doorbell } from "./doorbell.ts";
+import { poolOf, type WorkerPool } from "./worker-pool.ts";
+import { JobNotifier } from "./job-notifier.ts";
 import { rescueJobs } from "./rescue.ts";
-import { takeStock } from "./stock.ts";
+import { readWorkerJobs } from "./worker-jobs.ts";
 import { Sweeper } from "./sweeper.ts";
 import { Throttle } from "./throttle.ts";
 import { WorkerKeys } from "./worker-keys.ts";
@@ -39,7 +39,7 @@ const GATHER_MS = 25;
 /** Jobs that wait in the worker for their retry, because the cluster is full. */
 const PARKED_MAX = 10_000;
 
-export interface ShiftSignals {
+export interface WorkerLoopSignals {
   /** Take no more jobs, and end when those that run have ended. */
   readonly stopping: AbortSignal;
   /** Return the jobs that run. */
@@ -55,19 +55,19 @@ interface Item<Job> {
   sentInTurn?: number;
 }
 
-export class Shift<Job> implements AttemptHost<Job> {
+export class WorkerLoop<Job> implements AttemptHost<Job> {
   readonly parts: WorkerParts<Job>;
-  readonly crew: Crew;
+  readonly pool: WorkerPool;
   readonly prefix: string;
   readonly runningIds: Set<string> = new Set();
   readonly #context: Context;
-  readonly #signals: ShiftSignals;
+  readonly #signals: WorkerLoopSignals;
   /** Ends all calls. */
   readonly #ending: AnySignal;
   /** Ends the work in the background. */
   readonly #leaving = new AnySignal();
   readonly #own: WorkerKeys;
-  readonly #doorbell: Doorbell;
+  readonly #notifier: JobNotifier;
   readonly #sweeper: Sweeper;
   readonly #throttle: Throttle | undefined;
   /** By key, until their outcomes are recorded. */
@@ -91,17 +91,17 @@ export class Shift<Job> implements AttemptHost<Job> {
   #wake: (() => void) | undefined;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(parts: WorkerParts<Job>, signals: ShiftSignals) {
+  constructor(parts: WorkerParts<Job>, signals: WorkerLoopSignals) {
     const { context, keys } = parts.queue;
     const wake = (): void => this.#wake?.();
     this.parts = parts;
-    this.crew = crewOf(context);
+    this.pool = poolOf(context);
     this.#context = context;
     this.#signals = signals;
     this.#ending = new AnySignal(signals.ending);
     this.#own = new WorkerKeys(parts, (error) => (error === undefined ? wake() : this.fail(error)));
     this.prefix = `${keys.active}${this.#own.id}/`;
-    this.#doorbell = new Doorbell(context, keys.waiting, wake, this.fail);
+    this.#notifier = new JobNotifier(context, keys.waiting, wake, this.fail);
     this.#sweeper = new Sweeper(parts.queue, parts.report);
     this.#throttle = parts.rate && new Throttle(context, parts.rate, wake);
   }
@@ -128,7 +128,7 @@ export class Shift<Job> implements AttemptHost<Job> {
       throw error;
     } finally {
       this.#leaving.abort();
-      this.#doorbell.close();
+      this.#notifier.close();
       this.#throttle?.close();
       for (const attempt of this.#attempts.values()) this.#release(attempt);
       this.#dropItems();
@@ -184,7 +184,7 @@ export class Shift<Job> implements AttemptHost<Job> {
     for (;;) {
       const untilMs = retryClock.nowMs() + GATHER_MS;
       do await new Promise<void>((resolve) => retryClock.defer(resolve));
-      while (this.crew.isStarting && retryClock.nowMs() < untilMs);
+      while (this.pool.isStarting && retryClock.nowMs() < untilMs);
       throwIfAborted(signal);
       if (this.#failure !== undefined) throw this.#failure.error;
       if (this.#signals.stopping.aborted && this.#attempts.size === 0 && !this.#isBehind) return;
@@ -205,7 +205,7 @@ export class Shift<Job> implements AttemptHost<Job> {
   /** A transaction that frees slots always claims: it may have put jobs in line itself. */
   #claimLimit(freedCount: number): number {
     if (this.#signals.stopping.aborted || this.#isPaused || this.#throttle?.isOpen === false) return 0;
-    if (!this.#doorbell.hasWork && (freedCount === 0 || this.#throttle !== undefined)) return 0;
+    if (!this.#notifier.hasWork && (freedCount === 0 || this.#throttle !== undefined)) return 0;
     return Math.max(0, Math.min(CLAIM_MAX, this.parts.concurrency - this.#slots.size - this.#due.length + freedCount));
   }
 
@@ -229,12 +229,12 @@ export class Shift<Job> implements AttemptHost<Job> {
         [...steps.flat(), this.#own.turnStep, ...(limit > 0 ? [claim] : [])],
         [...this.#own.guard, ...(limit > 0 ? [isAbsent(keys.paused)] : [])],
       );
-      if (limit > 0) this.#doorbell.noteClaimSent();
+      if (limit > 0) this.#notifier.noteClaimSent();
       for (const item of batch) item.sentInTurn = this.#own.turn;
-      result = await persist(context, signal, () => context.store.write(command, { signal }));
+      result = await retryInOutage(context, signal, () => context.store.write(command, { signal }));
     } catch (error) {
       throwIfAborted(signal);
-      this.#doorbell.ring();
+      this.#notifier.notify();
       if (batch.length + Math.sign(limit) > 1) this.#singleCount = batch.length;
       else await this.#noteRefusal(batch[0] && this.#items.shift(), error);
       return;
@@ -246,7 +246,7 @@ export class Shift<Job> implements AttemptHost<Job> {
     this.#noteLogTime(last.logTimeMs, sentMs);
     this.#noteResults(steps, result);
     if (limit === 0) return;
-    this.#doorbell.noteClaim(last, result.revision);
+    this.#notifier.noteClaim(last, result.revision);
     this.#start(last.entries, last.logTimeMs);
     if (this.#throttle === undefined) return;
     // A job of a group is claimed once more, after it has been sorted in.
@@ -334,7 +334,7 @@ export class Shift<Job> implements AttemptHost<Job> {
   async #catchUp(signal: AbortSignal): Promise<void> {
     const { queue } = this.parts;
     const patiently = <Value>(call: () => Promise<Value>) =>
-      persistUntilStored(this.#context, signal, this.#reportFull, call);
+      retryUntilStored(this.#context, signal, this.#reportFull, call);
     const { turn, revision } = this.#own;
     this.#isBehind = true;
     const wasTaken = await patiently(() => this.#own.refresh(signal));
@@ -343,7 +343,7 @@ export class Shift<Job> implements AttemptHost<Job> {
     );
     const recorded = new Set(sent.map(({ attempt }) => attempt));
     const wanted = [...this.#attempts.values()].filter((attempt) => !recorded.has(attempt));
-    const { active, woken, isPaused } = await patiently(() => takeStock(queue, this.#own, wanted, signal));
+    const { active, woken, isPaused } = await patiently(() => readWorkerJobs(queue, this.#own, wanted, signal));
     if (active.size > 0 && this.#logOffsetMs === -Infinity) {
       this.#noteLogTime(await patiently(() => readLogTime(queue, { signal })), 0);
     }
@@ -361,7 +361,7 @@ export class Shift<Job> implements AttemptHost<Job> {
     this.#dropItems();
     this.#isBehind = false;
     if (isPaused && !this.#isPaused) this.#waitForResume().catch(this.fail);
-    this.#doorbell.ring();
+    this.#notifier.notify();
     this.#start(
       [...active.values()].filter(({ key }) => !this.#attempts.has(key)),
       undefined,
@@ -380,7 +380,7 @@ export class Shift<Job> implements AttemptHost<Job> {
       },
     });
     this.#isPaused = false;
-    this.#doorbell.ring();
+    this.#notifier.notify();
   }
 
   #start(entries: readonly KeyValueEntry[], logTimeMs: number | undefined): void {

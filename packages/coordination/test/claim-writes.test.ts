@@ -64,7 +64,7 @@ test("a lock that the store refuses fails alone (COT3)", async () => {
   await world.expectClean();
 });
 
-test.each(["before", "after"] as const)("a shared write that fails %s it applies leaves no ticket", async (when) => {
+test.each(["before", "after"] as const)("a shared write that fails %s it applies leaves no claim", async (when) => {
   const { world, client } = await clientWithLease();
   client.failNext(when, ({ command }) => command?.kind === "transaction" && command.success.length === 8);
   const calls = namesOf(5).map((name) => track(client.co.lock(name)));
