@@ -12,7 +12,7 @@ import { EndpointSelector } from "./connections/endpoint-selector.ts";
 import { NodeConnections } from "./connections/node-connections.ts";
 import { limits } from "./limits.ts";
 import { WitnessedReads } from "./reads/witnessed-reads.ts";
-import { RemoteClient } from "./remote-client.ts";
+import { createRemoteClient } from "./remote-client.ts";
 import { RemoteLog } from "./streams/remote-log.ts";
 import { WatchMultiplexer } from "./streams/watch-multiplexer.ts";
 import { WriteSession } from "./writes/write-session.ts";
@@ -83,7 +83,7 @@ export function createClient(options: ConnectClientOptions): AspenClient {
 
 interface UnconnectedClient {
   readonly driver: CallDriver;
-  readonly client: RemoteClient;
+  readonly client: AspenClient;
 }
 
 /** Stops an owned transport if the ticket or another option is invalid. */
@@ -129,7 +129,7 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
   const watches = new WatchMultiplexer({ ...shared, readPosition });
   const log = new RemoteLog({ ...shared, readPosition });
   options.testing?.observe(() => ({ calls: driver.callCount, streams: watches.watchCount + log.subscriptionCount }));
-  const client = new RemoteClient({
+  const client = createRemoteClient({
     clusterId,
     driver,
     reads: new WitnessedReads({ ...shared, driver, isEnabled: endpoint === undefined && nearest === undefined }),

@@ -71,10 +71,12 @@ export interface RemoteClientParts {
   readonly ownsTransport: boolean;
 }
 
-/** The constructor below assigns the primitives and `namespace`, so that a new one needs no code here. */
-const CallsAndPrimitives = TextCalls as abstract new () => TextCalls & ReturnType<typeof clientPrimitives>;
+export function createRemoteClient(parts: RemoteClientParts): AspenClient {
+  const client = new RemoteClient(parts);
+  return Object.assign(client, clientPrimitives(client.store));
+}
 
-export class RemoteClient extends CallsAndPrimitives implements AspenClient {
+class RemoteClient extends TextCalls {
   static {
     limitArguments(
       this.prototype,
@@ -119,7 +121,6 @@ export class RemoteClient extends CallsAndPrimitives implements AspenClient {
     this.sql = checkedSql(new RemoteSqlStore(parts.driver));
     this.log = checkedLog(parts.log);
     this.cluster = checkedCluster(new RemoteClusterController(parts.driver));
-    Object.assign(this, clientPrimitives(this.store));
   }
 
   async issueTicket(options: IssueTicketOptions & CallOptions): Promise<string> {

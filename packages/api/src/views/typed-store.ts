@@ -9,17 +9,20 @@
  * AV4  A watch ends at a revision with an unreadable value. The error's details name the revision.
  * AV5  Large values are read whole, up to `largeValuesBytesMax` in a call or a revision.
  */
-import { isFields } from "../arguments/shapes.ts";
+import { AspenError, type ErrorDetails } from "@aspenjs/runtime";
+import { STORE_SIGNATURES } from "../arguments/store-signatures.ts";
 import { assertNoSurplus, limitArguments } from "../arguments/surplus.ts";
 import type { CallOptions } from "../call-options.ts";
 import type { Revision } from "../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
-import type { GetMultiRequest, GetRequest } from "../reads/read.ts";
+import type { GetMultiRequest, GetRequest, ScanRequest } from "../reads/read.ts";
 import type { WatchRequest } from "../watches/watch.ts";
 import type { RefusedFields } from "../writes/refused-fields.ts";
-import type { DeleteCommand, SetMultiResult } from "../writes/write-command.ts";
+import type { CompareResult, DeleteCommand, Expected, SetMultiResult } from "../writes/write-command.ts";
+import { scanOptionsFor } from "./codecs/borrowed-values.ts";
 import type { Codec } from "./codecs/codec.ts";
-import { ShortCalls } from "./short-forms/short-calls.ts";
+import { scanAll, type ScanAllRequest } from "./scan-pages.ts";
+import { isRequest, ShortCalls } from "./short-forms/short-calls.ts";
 import type {
   Change,
   ChangeWatch,
@@ -30,13 +33,13 @@ import type {
   ShortForms,
   WatchOptions,
 } from "./short-forms/short-forms.ts";
-import { TypedCalls } from "./typed-calls.ts";
 import type {
   TypedCompareAndDeleteRequest,
   TypedCompareAndSwapRequest,
   TypedCompareResult,
   TypedDeleteResult,
   TypedEntry,
+  TypedExpected,
   TypedGetMultiResult,
   TypedGetResult,
   TypedPair,
@@ -49,6 +52,7 @@ import type {
 } from "./typed-requests.ts";
 import { ValueCoder } from "./value-coder.ts";
 import { VIEW_SIGNATURES } from "./view-signatures.ts";
+import { viewOfWatch } from "./watch-view.ts";
 
 /**
  * Keys whose values have one type. Most calls have a short form, which takes a key and returns a value, and a form with a
@@ -119,7 +123,9 @@ export function withCodec<Value>(store: KeyValueStore, codec: Codec<Value>): Typ
   return new CodecStore(store, codec);
 }
 
-/** A call whose first argument is an object takes a request. Both forms check their arguments, hence the `never`s. */
+type RequestForm<Request> = [request: Request, options?: CallOptions | undefined];
+type EitherForm<Short extends (...given: never[]) => unknown, Request> = Parameters<Short> | RequestForm<Request>;
+
 class CodecStore<Value> extends ShortCalls<Value> implements TypedStore<Value> {
   static {
     limitArguments(
@@ -142,67 +148,159 @@ class CodecStore<Value> extends ShortCalls<Value> implements TypedStore<Value> {
   readonly store: KeyValueStore;
   readonly codec: Codec<Value>;
   readonly #coder: ValueCoder<Value>;
-  readonly #requests: TypedCalls<Value>;
 
   constructor(store: KeyValueStore, codec: Codec<Value>) {
     super();
     this.store = store;
     this.codec = codec;
     this.#coder = new ValueCoder(store, codec);
-    this.#requests = new TypedCalls(this.#coder);
   }
 
   protected coder(): ValueCoder<Value> {
     return this.#coder;
   }
 
-  override get(first: unknown, options?: object): Promise<never> {
-    return (
-      isFields(first) ? this.#requests.get(first as never, options) : super.get(first as never, options)
-    ) as never;
+  override get(key: string, options?: GetOptions): Promise<Value | undefined>;
+  override get(request: GetRequest, options?: CallOptions): Promise<TypedGetResult<Value>>;
+  override get(first: string | GetRequest, options?: CallOptions): Promise<unknown> {
+    return isRequest(first) ? this.#get(first, options) : super.get(first, options);
   }
 
-  override put(first: unknown, second?: unknown, options?: object): Promise<never> {
-    if (isFields(first)) return this.#requests.put(first as never, second as never, options) as never;
-    return super.put(first as never, second as never, options) as never;
+  override scan(prefix?: string, options?: ScanOptions): IterablePromise<TypedEntry<Value>[], TypedEntry<Value>>;
+  override scan(request: TypedScanRequest, options?: CallOptions): Promise<TypedScanResult<Value>>;
+  override scan(first?: string | TypedScanRequest, options?: CallOptions): Promise<unknown> {
+    return isRequest(first) ? this.#scan(first, options) : super.scan(first, options);
   }
 
-  override delete(first: unknown, options?: object): Promise<never> {
-    if (isFields(first)) return this.#requests.delete(first as never, options) as never;
-    return super.delete(first as never, options) as never;
+  override watch(prefix?: string, options?: WatchOptions): IterablePromise<ChangeWatch<Value>, Change<Value>>;
+  override watch(request: WatchRequest, options?: CallOptions): Promise<TypedWatch<Value>>;
+  override watch(first?: string | WatchRequest, options?: CallOptions): Promise<unknown> {
+    return isRequest(first) ? this.#watch(first, options) : super.watch(first, options);
   }
 
-  override compareAndSwap(first: unknown, second?: unknown, value?: Value, options?: object): Promise<never> {
-    if (isFields(first)) return this.#requests.compareAndSwap(first as never, second as never, value) as never;
-    return super.compareAndSwap(first as never, second as never, value as never, options) as never;
+  override delete(key: string, options?: CallOptions): Promise<boolean>;
+  override delete(request: Omit<DeleteCommand, "kind">, options?: CallOptions): Promise<TypedDeleteResult<Value>>;
+  override delete(first: string | Omit<DeleteCommand, "kind">, options?: CallOptions): Promise<unknown> {
+    return isRequest(first) ? this.#delete(first, options) : super.delete(first, options);
   }
 
-  override scan(first?: unknown, options?: object): IterablePromise<never, never> {
-    if (isFields(first)) return this.#requests.scan(first as never, options) as never;
-    return super.scan(first as never, options) as never;
+  override put(key: string, value: Value, options?: PutOptions): Promise<{ readonly revision: Revision }>;
+  override put(request: TypedPutRequest<Value>, options?: CallOptions): Promise<TypedPutResult<Value>>;
+  override put(...given: EitherForm<ShortForms<Value>["put"], TypedPutRequest<Value>>): Promise<unknown> {
+    return startsWithRequest(given) ? this.#put(...given) : super.put(...given);
   }
 
-  override watch(first?: unknown, options?: object): IterablePromise<never, never> {
-    if (isFields(first)) return this.#requests.watch(first as never, options) as never;
-    return super.watch(first as never, options) as never;
+  override compareAndSwap(...given: Parameters<ShortForms<Value>["compareAndSwap"]>): Promise<boolean>;
+  override compareAndSwap(...given: RequestForm<TypedCompareAndSwapRequest<Value>>): Promise<TypedCompareResult<Value>>;
+  override compareAndSwap(
+    ...given: EitherForm<ShortForms<Value>["compareAndSwap"], TypedCompareAndSwapRequest<Value>>
+  ): Promise<unknown> {
+    return startsWithRequest(given) ? this.#compareAndSwap(...given) : super.compareAndSwap(...given);
   }
 
-  getMulti(request: GetMultiRequest, options?: CallOptions): Promise<TypedGetMultiResult<Value>> {
-    return this.#requests.getMulti(request, options);
+  async #get(request: GetRequest, options?: CallOptions): Promise<TypedGetResult<Value>> {
+    STORE_SIGNATURES.get(request, options);
+    const result = await this.store.get(request, options);
+    const [entry] = await this.#coder.entries([result.entry], options);
+    return { ...result, entry };
   }
 
-  scanAll(request: TypedScanAllRequest, options?: CallOptions): AsyncGenerator<TypedEntry<Value>, void, void> {
-    return this.#requests.scanAll(request, options);
+  async getMulti(request: GetMultiRequest, options?: CallOptions): Promise<TypedGetMultiResult<Value>> {
+    STORE_SIGNATURES.getMulti(request, options);
+    const result = await this.store.getMulti(request, options);
+    return { ...result, entries: await this.#coder.entries(result.entries, options) };
   }
 
-  putMulti(pairs: readonly TypedPair<Value>[], options?: CallOptions): Promise<SetMultiResult> {
-    return this.#requests.putMulti(pairs, options);
+  async #scan(request: TypedScanRequest, options?: CallOptions): Promise<TypedScanResult<Value>> {
+    STORE_SIGNATURES.scan(request, options);
+    assertHasValues(request);
+    const result = await this.store.scan(request, scanOptionsFor(this.codec, options));
+    return { ...result, entries: await this.#coder.entries(result.entries, options) };
   }
 
-  compareAndDelete(
+  async *scanAll(request: TypedScanAllRequest, options?: CallOptions): AsyncGenerator<TypedEntry<Value>, void, void> {
+    VIEW_SIGNATURES.scanAll(request, options);
+    assertHasValues(request);
+    for await (const entry of scanAll(this.store, request, scanOptionsFor(this.codec, options))) {
+      yield* await this.#coder.entries([entry], options);
+    }
+  }
+
+  async #put(
+    request: TypedPutRequest<Value>,
+    options?: CallOptions,
+    surplus?: unknown,
+  ): Promise<TypedPutResult<Value>> {
+    VIEW_SIGNATURES.put(request, options, surplus);
+    const command = { ...request, kind: "set", value: this.#coder.encode(request.key, request.value) } as const;
+    const { previous, ...result } = await this.store.write(command, options);
+    if (previous === undefined) return result;
+    const [typed] = await this.#coder.entries([previous], options, applied(result));
+    return { ...result, previous: typed };
+  }
+
+  async putMulti(pairs: readonly TypedPair<Value>[], options?: CallOptions): Promise<SetMultiResult> {
+    VIEW_SIGNATURES.putMulti(pairs, options);
+    const encoded = pairs.map(({ key, value }) => ({ key, value: this.#coder.encode(key, value) }));
+    return this.store.write({ kind: "setMulti", pairs: encoded }, options);
+  }
+
+  async #delete(request: Omit<DeleteCommand, "kind">, options?: CallOptions): Promise<TypedDeleteResult<Value>> {
+    VIEW_SIGNATURES.delete(request, options);
+    const { previous, ...result } = await this.store.write({ ...request, kind: "delete" }, options);
+    if (previous === undefined) return result;
+    return { ...result, previous: await this.#coder.entries(previous, options, applied(result)) };
+  }
+
+  async #compareAndSwap(
+    request: TypedCompareAndSwapRequest<Value>,
+    options?: CallOptions,
+    surplus?: unknown,
+  ): Promise<TypedCompareResult<Value>> {
+    VIEW_SIGNATURES.compareAndSwap(request, options, surplus);
+    const { key } = request;
+    const expected = this.#expected(key, request.expected);
+    const value = this.#coder.encode(key, request.value);
+    const command = { ...request, kind: "compareAndSwap", key, value, expected } as const;
+    return this.#compared(await this.store.write(command, options), options);
+  }
+
+  async compareAndDelete(
     request: TypedCompareAndDeleteRequest<Value>,
     options?: CallOptions,
   ): Promise<TypedCompareResult<Value>> {
-    return this.#requests.compareAndDelete(request, options);
+    VIEW_SIGNATURES.compareAndDelete(request, options);
+    const { key, expected } = request;
+    const command = { kind: "compareAndDelete", key, expected: this.#expected(key, expected) } as const;
+    return this.#compared(await this.store.write(command, options), options);
   }
+
+  async #watch(request: WatchRequest, options?: CallOptions): Promise<TypedWatch<Value>> {
+    STORE_SIGNATURES.watch(request, options);
+    return viewOfWatch(await this.store.watch(request, options), (batch) => this.#coder.batch(batch));
+  }
+
+  async #compared(result: CompareResult, options: CallOptions | undefined): Promise<TypedCompareResult<Value>> {
+    if (result.outcome === "ok") return result;
+    const [actual] = await this.#coder.entries([result.actual], options, { outcome: "not_applied" });
+    return { ...result, actual };
+  }
+
+  #expected(key: string, expected: TypedExpected<Value>): Expected {
+    return expected.kind === "value" ? { kind: "value", value: this.#coder.encode(key, expected.value) } : expected;
+  }
+}
+
+function applied({ revision }: { readonly revision: Revision }): ErrorDetails {
+  return { outcome: "applied", revision };
+}
+
+/** For callers without type checks: the codec would take an omitted value for an empty one. */
+function assertHasValues(request: ScanRequest | ScanAllRequest): void {
+  if (request.keysOnly !== true) return;
+  throw new AspenError("invalid_request", "a typed scan needs values; scan the untyped store for keys alone");
+}
+
+function startsWithRequest(given: unknown[]): given is RequestForm<object> {
+  return isRequest(given[0]);
 }

@@ -1,4 +1,3 @@
-import { isFields } from "../../arguments/shapes.ts";
 import { STORE_SIGNATURES } from "../../arguments/store-signatures.ts";
 import { assertNoSurplus, limitArguments, STORE_ARGUMENTS } from "../../arguments/surplus.ts";
 import { blobReaderOf, type ReadBlob } from "../../blobs/whole-values.ts";
@@ -21,6 +20,7 @@ import type { Watch, WatchRequest } from "../../watches/watch.ts";
 import { mapCommand, mapResult } from "../../writes/any-command.ts";
 import type { WriteCommand, WriteResultOf } from "../../writes/write-command.ts";
 import { environmentOf, setEnvironment } from "../environment/environment.ts";
+import { isRequest } from "../short-forms/short-calls.ts";
 import type {
   Change,
   ChangeWatch,
@@ -107,17 +107,22 @@ class KeyNamespace extends TextCalls implements Namespace {
     return this;
   }
 
-  // A call whose first argument is an object takes a request. Both forms check their arguments, hence the `never`s.
-  override get(first: unknown, options?: object): Promise<never> {
-    return (isFields(first) ? this.#get(first as never, options) : super.get(first as never, options)) as never;
+  override get(key: string, options?: GetOptions): Promise<string | undefined>;
+  override get(request: GetRequest, options?: CallOptions): Promise<GetResult>;
+  override get(first: string | GetRequest, options?: CallOptions): Promise<unknown> {
+    return isRequest(first) ? this.#get(first, options) : super.get(first, options);
   }
 
-  override scan(first?: unknown, options?: object): IterablePromise<never, never> {
-    return (isFields(first) ? this.#scan(first as never, options) : super.scan(first as never, options)) as never;
+  override scan(prefix?: string, options?: ScanOptions): IterablePromise<TypedEntry<string>[], TypedEntry<string>>;
+  override scan(request: ScanRequest, options?: CallOptions): Promise<ScanResult>;
+  override scan(first?: string | ScanRequest, options?: CallOptions): Promise<unknown> {
+    return isRequest(first) ? this.#scan(first, options) : super.scan(first, options);
   }
 
-  override watch(first?: unknown, options?: object): IterablePromise<never, never> {
-    return (isFields(first) ? this.#watch(first as never, options) : super.watch(first as never, options)) as never;
+  override watch(prefix?: string, options?: WatchOptions): IterablePromise<ChangeWatch<string>, Change<string>>;
+  override watch(request: WatchRequest, options?: CallOptions): Promise<Watch>;
+  override watch(first?: string | WatchRequest, options?: CallOptions): Promise<unknown> {
+    return isRequest(first) ? this.#watch(first, options) : super.watch(first, options);
   }
 
   namespace(name: string): Namespace {

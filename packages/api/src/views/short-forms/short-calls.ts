@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
+import { isFields } from "../../arguments/shapes.ts";
 import { limitArguments } from "../../arguments/surplus.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueEntry, Revision } from "../../entries/key-value-entry.ts";
@@ -208,4 +209,9 @@ async function encodesAs<Value>(
     if (AspenError.isCode(error, "unsupported")) return false;
     throw error;
   }
+}
+
+/** Chooses between the two forms of a call. Each form checks its own arguments. */
+export function isRequest(first: unknown): first is object {
+  return isFields(first);
 }
