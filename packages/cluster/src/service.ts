@@ -1,4 +1,5 @@
 import { AspenError, type Clock } from "@aspenjs/api";
+import { waitFor } from "@aspenjs/runtime/internal";
 import { limits } from "./limits.ts";
 
 export type StopReason =
@@ -36,16 +37,10 @@ export async function stopServices(services: readonly Service[], reason: StopRea
   const failures: { readonly name: string; readonly error: unknown }[] = [];
   for (const { name, stop } of services.toReversed()) {
     if (stop === undefined) continue;
-    const late = Promise.withResolvers<never>();
-    const cancelTimer = clock.setTimer(limits.serviceStopMs, () => {
-      late.reject(new AspenError("timeout", `not stopped within ${limits.serviceStopMs} ms`));
-    });
     try {
-      await Promise.race([stop(reason), late.promise]);
+      await waitFor(Promise.resolve(stop(reason)), clock, { deadlineMs: limits.serviceStopMs }, "not stopped");
     } catch (error) {
       failures.push({ name, error });
-    } finally {
-      cancelTimer();
     }
   }
   const [first] = failures;

@@ -11,8 +11,9 @@ import {
   type WatchFilter,
 } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
+import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "./context.ts";
-import { AnySignal, throwIfAborted, unlessAborted } from "./signals.ts";
+import { AnySignal } from "./signals.ts";
 
 /** Queues get more, because their wide watch carries every job. */
 const NARROW_WATCHES_MAX = { queues: 384, others: 32 };

@@ -1,19 +1,12 @@
+import { isOutage, pauseMs } from "@aspenjs/api/internal";
 import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
-import { pause, throwIfAborted } from "./signals.ts";
+import { sleep, throwIfAborted } from "@aspenjs/runtime/internal";
 
-const BACK_OFF_MS_MIN = 25;
-const BACK_OFF_MS_MAX = 1_000;
+const SPACE_WAIT_MS = 1_000;
 
 interface Timing {
   readonly retryClock: Clock;
   readonly random: Random;
-}
-
-/** Whether the error comes from an outage, so that a call that is safe to repeat may succeed later. */
-export function isOutage(error: unknown): boolean {
-  // A client tries other nodes when one shuts down, so that code means that the client itself is closed.
-  if (!(error instanceof AspenError) || error.code === "shutting_down") return false;
-  return error.retryable || error.code === "timeout";
 }
 
 /** Whether the cluster has refused a write because it is full. It accepts the write again once data is deleted. */
@@ -23,7 +16,7 @@ export function isFull(error: unknown): boolean {
 
 /** Waits before a write that a full cluster has refused is sent again, or until the signal aborts. */
 export function waitForSpace({ retryClock }: Timing, signal: AbortSignal): Promise<void> {
-  return pause(retryClock, BACK_OFF_MS_MAX, signal);
+  return sleep(retryClock, SPACE_WAIT_MS, signal);
 }
 
 /** Whether a write that failed with this error may have taken effect nevertheless. */
@@ -35,8 +28,7 @@ export function mayHaveApplied(error: unknown): boolean {
 
 /** Waits longer with every failure in a row, or until the signal aborts. */
 export function backOff({ retryClock, random }: Timing, failureCount: number, signal: AbortSignal): Promise<void> {
-  const baseMs = Math.min(BACK_OFF_MS_MAX, BACK_OFF_MS_MIN * 2 ** failureCount) / 2;
-  return pause(retryClock, baseMs + random.below(Math.ceil(baseMs)), signal);
+  return sleep(retryClock, pauseMs(random, failureCount + 1) / 2, signal);
 }
 
 /** Repeats the attempt during an outage, until the signal aborts. The attempt must be safe to repeat. */

@@ -2,7 +2,8 @@ import type { KeyValueStore, LeaseId } from "@aspenjs/api";
 import { environmentOf, setEnvironment } from "@aspenjs/api/internal";
 import { openLease, type Lease } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { AnySignal, pause, throwIfAborted, unlessAborted, type WaitOptions } from "./signals.ts";
+import { sleep, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { AnySignal, type WaitOptions } from "./signals.ts";
 
 interface Users {
   count: number;
@@ -80,7 +81,7 @@ export class SharedLease {
     if (users === undefined) return;
     const waiting = new AnySignal(this.#closing());
     users.onNone = () => waiting.abort();
-    await pause(environmentOf(this.#store).clock, this.ttlMs / 3, waiting.signal);
+    await sleep(environmentOf(this.#store).clock, this.ttlMs / 3, waiting.signal);
     waiting.detach();
     this.#users.delete(leaseId);
   }

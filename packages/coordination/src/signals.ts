@@ -1,34 +1,10 @@
 import { AspenError, type Clock } from "@aspenjs/runtime";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { abandonedError, onAbort, waitAtMost } from "@aspenjs/runtime/internal";
 
 /** The option of every call that waits. */
 export interface WaitOptions {
   /** Ends the call. It then rejects with `timeout`, whose `cause` is the signal's reason. */
   readonly signal?: AbortSignal;
-}
-
-/** One listener for each signal: adding one takes time in proportion to their number, and Node.js warns of many. */
-const CALLBACKS = new WeakMap<AbortSignal, { readonly all: Set<() => void>; readonly listener: () => void }>();
-
-/** Calls back when the signal aborts, or now if it has. @returns a function that removes the callback */
-export function onAbort(signal: AbortSignal | undefined, callback: () => void): () => void {
-  if (signal?.aborted === true) callback();
-  if (signal === undefined || signal.aborted) return () => undefined;
-  let callbacks = CALLBACKS.get(signal);
-  if (callbacks === undefined) {
-    const all = new Set<() => void>();
-    callbacks = { all, listener: () => all.forEach((each) => each()) };
-    CALLBACKS.set(signal, callbacks);
-    signal.addEventListener("abort", callbacks.listener, { once: true });
-  }
-  const { all, listener } = callbacks;
-  const registered = (): void => callback();
-  all.add(registered);
-  return () => {
-    if (!all.delete(registered) || all.size > 0) return;
-    CALLBACKS.delete(signal);
-    signal.removeEventListener("abort", listener);
-  };
 }
 
 /** Shared, because a new error costs a stack trace. No caller sees it. */
@@ -60,42 +36,7 @@ export class AnySignal {
   }
 }
 
-/** @throws AspenError if the signal has aborted */
-export function throwIfAborted(signal: AbortSignal | undefined): void {
-  if (signal?.aborted === true) throw abandonedError(signal);
-}
-
-/** Settles as the promise does, or rejects when the signal aborts first. The work behind the promise goes on. */
-export function unlessAborted<Value>(promise: Promise<Value>, signal: AbortSignal | undefined): Promise<Value> {
-  if (signal === undefined) return promise;
-  return new Promise((resolve, reject) => {
-    const remove = onAbort(signal, () => reject(abandonedError(signal)));
-    promise.finally(remove).then(resolve, reject);
-  });
-}
-
-/** Resolves after this time, or as soon as the signal aborts. */
-export function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const cancel = clock.setTimer(delayMs, () => {
-      remove();
-      resolve();
-    });
-    const remove = onAbort(signal, () => {
-      cancel();
-      resolve();
-    });
-  });
-}
-
 /** Resolves when the promise has settled in either way, or after this time. */
-export function settledWithin(clock: Clock, timeoutMs: number, promise: Promise<unknown>): Promise<void> {
-  return new Promise((resolve) => {
-    const cancel = clock.setTimer(timeoutMs, resolve);
-    const end = (): void => {
-      cancel();
-      resolve();
-    };
-    promise.then(end, end);
-  });
+export async function settledWithin(clock: Clock, timeoutMs: number, promise: Promise<unknown>): Promise<void> {
+  await waitAtMost(clock, timeoutMs, Promise.allSettled([promise]));
 }

@@ -1,5 +1,5 @@
 import { AspenError, type CancelTimer, type Clock, type RequestOptions } from "@aspenjs/api";
-import { sleep } from "@aspenjs/runtime/internal";
+import { onAbort, sleep, TIMER_MS_MAX } from "@aspenjs/runtime/internal";
 import type { CheckedOptions } from "./open-options.ts";
 
 export interface OpeningOptions extends Pick<CheckedOptions, "deadlineMs" | "signal" | "onWaiting" | "logger"> {
@@ -13,8 +13,6 @@ export interface OpeningOptions extends Pick<CheckedOptions, "deadlineMs" | "sig
 const WARNING_MS = 10_000;
 const READ_DEADLINE_MS = 2_000;
 const READ_RETRY_MS = 100;
-/** Timers of Node.js cannot wait longer, which is more than 24 days. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** The wait of `open`. It knows what it waits for, and ends at the deadline, at the signal, or when the node fails. */
 export class Opening {
@@ -40,7 +38,9 @@ export class Opening {
   /** @throws why the wait has ended, if it has */
   assertWanted(): void {
     this.#ending.signal.throwIfAborted();
-  } /** @throws why the wait has ended, if that comes first */
+  }
+
+  /** @throws why the wait has ended, if that comes first */
   wait<Value>(work: () => Promise<Value>): Promise<Value> {
     this.assertWanted();
     const { signal } = this.#ending;
@@ -48,7 +48,9 @@ export class Opening {
       signal.addEventListener("abort", () => reject(signal.reason), { once: true });
       work().then(resolve, reject);
     });
-  } /** Makes the call until it is answered. */
+  }
+
+  /** Makes the call until it is answered. */
   async repeat<Value>(call: (options: RequestOptions) => Promise<Value>): Promise<Value> {
     const { signal } = this.#ending;
     for (;;) {
@@ -83,9 +85,7 @@ export class Opening {
       const cause: unknown = signal.reason;
       this.#ending.abort(cause instanceof AspenError ? cause : this.#timeout("open was aborted", cause));
     };
-    if (signal.aborted) end();
-    signal.addEventListener("abort", end, { once: true });
-    this.#cleanUps.push(() => signal.removeEventListener("abort", end));
+    this.#cleanUps.push(onAbort(signal, end));
   }
 
   #timeout(what: string, cause?: unknown): AspenError {

@@ -2,6 +2,7 @@
 import { types } from "node:util";
 import { AspenError, type CallOptions } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
+import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
 import { limits } from "./limits.ts";
 import { valueToJson } from "./machine/json.ts";
 import { reasonOf, saveChecked, type AnyMachine } from "./machine/user-state.ts";
@@ -10,7 +11,6 @@ import type { Submission } from "./wire/entry.ts";
 
 const MACHINE_EXAMPLE =
   'replicate({ initial: 0, apply: (count, by) => ({ state: count + by }) }, { directory: "data" })';
-const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export function invalid(message: string, cause?: unknown): AspenError {
   return new AspenError("invalid_request", message, { cause });

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { AspenError, type CallOptions, type Logger, type LogStore, type StorageFault } from "@aspenjs/api";
 import { createRaftNode, type RaftFailure, type RaftNode, type RaftNodeOptions } from "@aspenjs/raft";
-import { sleep } from "@aspenjs/runtime/internal";
+import { onAbort, sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import { readArguments, submissionOf } from "./arguments.ts";
-import { Notifier, onAbort, runCall, withOutcome, type CallDeps } from "./calls/call.ts";
+import { runCall, withOutcome, type CallDeps } from "./calls/call.ts";
 import { Confirmer } from "./calls/confirmer.ts";
 import { Proposer } from "./calls/proposer.ts";
 import { Submitter } from "./calls/submitter.ts";
@@ -67,7 +67,7 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
   readonly #session: string;
   readonly #stopping = new AbortController();
   readonly #calls: CallDeps;
-  readonly #changed = new Notifier();
+  readonly #changeListeners = new Set<() => void>();
   #parts: Parts | undefined;
   #closed: Promise<void> | undefined;
   #failure: AspenError | undefined;
@@ -149,8 +149,10 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
     while (!stopped.aborted && options.signal?.aborted !== true) {
       if (last?.version === this.#version) {
         const { promise, resolve } = Promise.withResolvers<void>();
-        const removers = [this.#changed.add(resolve), onAbort(stopped, resolve), onAbort(options.signal, resolve)];
+        this.#changeListeners.add(resolve);
+        const removers = [onAbort(stopped, resolve), onAbort(options.signal, resolve)];
         await promise;
+        this.#changeListeners.delete(resolve);
         for (const remove of removers) remove();
         continue;
       }
@@ -191,7 +193,7 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
           // Saves the leader's own commands a round of heartbeats.
           if (proposer.isLeading) confirm().catch(onFailed);
           this.#version += 1;
-          this.#changed.notify();
+          for (const listener of this.#changeListeners) listener();
         },
       },
       deps.snapshot,
@@ -266,20 +268,14 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
     void this.close().then(report, report);
   }
 
-  /** Once Raft has stopped, the last commands cannot be confirmed any more. */
-  async #saveWhileRunning({ replica }: Parts): Promise<void> {
-    const saved = new AbortController();
-    await Promise.race([replica.takeSnapshot(), sleep(this.#deps.clock, limits.closingMs, saved.signal)]);
-    saved.abort();
-  }
-
   async #close(): Promise<void> {
     this.#stopping.abort(this.#failure ?? new AspenError("shutting_down", "this node is closed", { retryable: false }));
     // Raft reports a failure from within its own turn.
     await Promise.resolve();
     try {
       if (this.#failure === undefined && this.#parts?.group.isStarting === false) {
-        await this.#saveWhileRunning(this.#parts);
+        // Once Raft has stopped, the last commands cannot be confirmed any more.
+        await waitAtMost(this.#deps.clock, limits.closingMs, this.#parts.replica.takeSnapshot());
       }
       this.#parts?.confirmer.stop();
       await this.#parts?.raft.stop();

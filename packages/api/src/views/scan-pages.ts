@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
-import { abandonedError, assert } from "@aspenjs/runtime/internal";
+import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import type { CallOptions } from "../call-options.ts";
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
@@ -36,15 +36,15 @@ export async function* scanPages(
   const { pageEntries: limit = limits.scanLimitDefault, atOneRevision = false, ...scan } = request;
   assertScanLimit(limit);
   if (limit === 0) throw new AspenError("invalid_request", "a page of a scan has at least one entry");
-  assertWanted(options);
+  throwIfAborted(options?.signal);
   for await (const page of (atOneRevision ? pagesAtOneRevision : currentPages)(
     store,
     { ...scan, limit },
     options ?? {},
   )) {
-    assertWanted(options);
+    throwIfAborted(options?.signal);
     yield page;
-    if (page.continuation !== undefined) assertWanted(options);
+    if (page.continuation !== undefined) throwIfAborted(options?.signal);
   }
 }
 
@@ -70,12 +70,8 @@ export async function* scanAll(
 ): AsyncGenerator<KeyValueEntry, void, void> {
   for await (const page of scanPages(store, request, options)) {
     for (const entry of page.entries) {
-      assertWanted(options);
+      throwIfAborted(options?.signal);
       yield entry;
     }
   }
-}
-
-function assertWanted(options: CallOptions | null): void {
-  if (options?.signal?.aborted === true) throw abandonedError(options.signal);
 }

@@ -3,7 +3,7 @@ import { constants, createReadStream } from "node:fs";
 import { readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { abandonedError, assert } from "@aspenjs/runtime/internal";
+import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import {
   ifPresent,
   isMissingFile,
@@ -145,7 +145,7 @@ export async function hashFile(blake3: Blake3, path: string, signal?: AbortSigna
   const hasher = new BlobHasher(blake3);
   try {
     for await (const piece of createReadStream(path)) {
-      if (signal?.aborted === true) throw abandonedError(signal);
+      throwIfAborted(signal);
       hasher.update(piece as Buffer);
     }
   } catch (error) {

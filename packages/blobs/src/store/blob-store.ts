@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { abandonedError, keepUnproxied } from "@aspenjs/runtime/internal";
+import { keepUnproxied, throwIfAborted } from "@aspenjs/runtime/internal";
 import { Blake3, GROUP_BYTES, PIECE_BYTES } from "../blake3/blake3.ts";
 import { decodeSequence } from "../collections/hash-sequence.ts";
 import { hashText, parseBlobHash, type BlobFormat, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
@@ -127,7 +127,7 @@ export class BlobStore {
     try {
       let addedBytes = 0;
       for await (const piece of piecesOf(source)) {
-        if (signal?.aborted === true) throw abandonedError(signal);
+        throwIfAborted(signal);
         await staged.append(piece);
         addedBytes += piece.byteLength;
         onProgress?.(addedBytes);

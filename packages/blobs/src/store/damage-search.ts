@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { GROUP_BYTES, type Blake3 } from "../blake3/blake3.ts";
 import { hashBytes, type BlobHash } from "../hash/blob-hash.ts";
 import { resolveRange, type RequestedRange } from "../hash/byte-ranges.ts";
@@ -31,7 +31,7 @@ export async function findDamage(
   const bytes = resolveRange(range, content.byteLength);
   const end = Math.min(groupCountOf(content.byteLength), Math.ceil(Math.max(1, bytes.end) / GROUP_BYTES));
   for (let start = Math.floor(bytes.start / GROUP_BYTES); start < end; start += STEP_GROUPS) {
-    if (signal?.aborted === true) throw abandonedError(signal);
+    throwIfAborted(signal);
     const step = { start, end: Math.min(end, start + STEP_GROUPS) };
     damaged.addAll(await damageIn(blake3, hash, content, step));
     await onVerified?.((step.end - step.start) * GROUP_BYTES);

@@ -5,7 +5,7 @@
  * providers share its missing groups.
  */
 import { AspenError, type Clock } from "@aspenjs/api";
-import { sleep } from "@aspenjs/runtime/internal";
+import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import { GROUP_BYTES } from "../blake3/blake3.ts";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import { resolveRange, type RequestedRange } from "../hash/byte-ranges.ts";
@@ -15,8 +15,8 @@ import type { IncomingBlob } from "../store/incoming-blob.ts";
 import { groupCountOf } from "../tree/geometry.ts";
 import { GroupRanges } from "../tree/group-ranges.ts";
 import type { VerifiedFrame } from "../tree/slice-verifier.ts";
-import type { Provider } from "./provider.ts";
 import type { ProviderLink } from "./provider-link.ts";
+import type { Provider } from "./provider.ts";
 import { WindowPlan, type Window } from "./window-plan.ts";
 
 /** Another provider joins after this time if the first one has not delivered the blob. */
@@ -95,12 +95,7 @@ export class BlobFetch {
 
   /** Small blobs come from one provider. */
   async #join(provider: Provider, position: number): Promise<void> {
-    if (position > 0) {
-      const { promise, resolve } = Promise.withResolvers<void>();
-      const cancelTimer = this.#init.clock.setTimer(position * JOIN_DELAY_MS, resolve);
-      await Promise.race([this.#needsMore.promise, promise]);
-      cancelTimer();
-    }
+    if (position > 0) await waitAtMost(this.#init.clock, position * JOIN_DELAY_MS, this.#needsMore.promise);
     await this.#useUntilDone(provider);
     this.#needsMore.resolve();
     this.#dropCandidate();

@@ -1,16 +1,16 @@
 import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
-import { abandonedError, sleep } from "@aspenjs/runtime/internal";
+import { abandonedError, sleep, throwIfAborted } from "@aspenjs/runtime/internal";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { RequestedRange } from "../hash/byte-ranges.ts";
 import { limits } from "../limits.ts";
 import type { PendingAdditions } from "../store/pending-additions.ts";
 import { GroupRanges } from "../tree/group-ranges.ts";
-import type { BlobExchangeDeps, FetchOptions } from "./exchange-options.ts";
 import { BlobFetch } from "./blob-fetch.ts";
+import type { BlobExchangeDeps, FetchOptions } from "./exchange-options.ts";
 import type { FetchedBlob } from "./fetch-report.ts";
 import { encodeQuestion } from "./peer-questions.ts";
-import { Provider } from "./provider.ts";
 import { ProviderLink } from "./provider-link.ts";
+import { Provider } from "./provider.ts";
 import { BLOBS_PROTOCOL } from "./wire.ts";
 
 const NO_BYTES = new Uint8Array(0);
@@ -93,7 +93,7 @@ export class Download {
   async #fetchFrom(providers: readonly Provider[], { hash, ranges, pending }: FetchTarget): Promise<void> {
     const { store, clock } = this.#deps;
     const { signal, onProgress } = this.#options;
-    if (signal?.aborted === true) throw abandonedError(signal);
+    throwIfAborted(signal);
     const progress = (addedBytes: number, presentBytes: number): void => {
       this.#byteLength += addedBytes;
       this.#presentBytes += presentBytes;

@@ -13,7 +13,7 @@ import {
 import { assertDocumentName, assertUserKey, utf8ByteLength } from "@aspenjs/api/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import type { DocumentPosition } from "@aspenjs/protocol/internal";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { throwIfAborted } from "@aspenjs/runtime/internal";
 import type { CallDriver } from "../calls/call-driver.ts";
 import { limits } from "../limits.ts";
 import type {
@@ -176,7 +176,7 @@ class RemoteDocument implements ClusterDocument {
     const call = { deadlineMs, ...options };
     let after: DocumentPosition | undefined;
     for (;;) {
-      if (signal?.aborted === true) throw abandonedError(signal);
+      throwIfAborted(signal);
       const request = { kind: "followDocument", name: this.name, after, waitMs } as const;
       const { changes, position } = await this.#driver.call(request, call);
       yield* changes;

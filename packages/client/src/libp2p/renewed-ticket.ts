@@ -4,7 +4,7 @@
  */
 import { AspenError, SILENT_LOGGER, type CallOptions, type Clock, type Logger } from "@aspenjs/api";
 import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { abandonedError, waitAtMost } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import type { ClientTransport } from "../client-transport.ts";
 import { limits } from "../limits.ts";
@@ -80,10 +80,7 @@ export class RenewedTicket {
     }
     if (this.#renewal !== undefined && !this.#isExpired) {
       // A slow source must not delay a failover. The short wait is for a device whose clock is behind.
-      const patience = Promise.withResolvers<void>();
-      const cancelTimer = this.#clock.setTimer(limits.ticketPatienceMs, patience.resolve);
-      await Promise.race([this.#renewal, patience.promise]);
-      cancelTimer();
+      await waitAtMost(this.#clock, limits.ticketPatienceMs, this.#renewal);
     }
     if (this.#isExpired) await this.#renewal;
     if (this.#isExpired && this.#failure !== undefined) throw this.#failure;
@@ -107,15 +104,12 @@ export class RenewedTicket {
   }
 
   async #fetch(deadlineMs: number, signal: AbortSignal | undefined): Promise<void> {
-    const ended = Promise.withResolvers<never>();
-    const onAbort = (): void => signal && ended.reject(abandonedError(signal, { outcome: "not_applied" }));
-    if (signal?.aborted === true) onAbort();
-    signal?.addEventListener("abort", onAbort, { once: true });
-    const cancelTimer = this.#clock.setTimer(deadlineMs, () =>
-      ended.reject(new AspenError("timeout", `the function has not returned a ticket within ${deadlineMs} ms`)),
-    );
     try {
-      const text = await Promise.race([ended.promise, (async () => this.#source())()]);
+      const text = await waitAtMost(this.#clock, deadlineMs, (async () => this.#source())(), signal);
+      if (signal?.aborted === true) throw abandonedError(signal, { outcome: "not_applied" });
+      if (text === undefined) {
+        throw new AspenError("timeout", `the function has not returned a ticket within ${deadlineMs} ms`);
+      }
       const decoded = decodeClientTicket(text);
       if (decoded.kind === "refused") throw ticketError(decoded.reason);
       this.#text = text;
@@ -124,8 +118,6 @@ export class RenewedTicket {
       this.#expiresAtMs = expiresAtMs - Math.min(CLOCK_MARGIN_MS_MAX, lifetimeMs * CLOCK_MARGIN_SHARE);
     } finally {
       this.#askedAtMs = this.#clock.wallMs();
-      cancelTimer();
-      signal?.removeEventListener("abort", onAbort);
     }
   }
 }

@@ -6,7 +6,7 @@ import {
   type ReplicatedLog,
 } from "@aspenjs/api";
 import { assertLogSubscription } from "@aspenjs/api/internal";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import type { FollowingOptions } from "./reconnecting-stream.ts";
 import { RemoteLogSubscription } from "./remote-log-subscription.ts";
@@ -33,7 +33,7 @@ export class RemoteLog implements ReplicatedLog {
     if (this.#isClosed) throw new AspenError("shutting_down", "the client is closed");
     const { signal } = options ?? {};
     const deadlineMs = deadlineOf(options, this.#options.deadlineMsDefault);
-    if (signal?.aborted === true) throw abandonedError(signal);
+    throwIfAborted(signal);
     const subscription = new RemoteLogSubscription({
       request,
       clock: this.#options.clock,

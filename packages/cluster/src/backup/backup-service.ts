@@ -1,7 +1,7 @@
 import { AspenError, type Clock, type Logger, type Transport, type TransportStream } from "@aspenjs/api";
 import { PROTOCOL_IDS, type BackupOmissions } from "@aspenjs/protocol";
 import { BACKUP_STREAM, BACKUP_WORKING, encodeBackupBytes, encodeBackupOmissions } from "@aspenjs/protocol/internal";
-import { freeBytes } from "@aspenjs/runtime/internal";
+import { freeBytes, waitAtMost } from "@aspenjs/runtime/internal";
 import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
 import { backupBytes, type BackupSourceDeps } from "./backup-source.ts";
@@ -74,9 +74,7 @@ async function send(
 ): Promise<void> {
   try {
     for (let next = source.next(); ;) {
-      const pause = Promise.withResolvers<undefined>();
-      const cancelTimer = clock.setTimer(limits.streamProgressMs, () => pause.resolve(undefined));
-      const result = await Promise.race([next, pause.promise]).finally(cancelTimer);
+      const result = await waitAtMost(clock, limits.streamProgressMs, next);
       // The ticket may have expired or been revoked.
       access.authorizeStream(BACKUP_STREAM, stream.peerId, undefined, NOT_ALL_KEYS);
       if (result === undefined) {

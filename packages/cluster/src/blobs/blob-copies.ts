@@ -21,7 +21,7 @@ import {
   type ValueBlob,
 } from "@aspenjs/api";
 import type { BlobExchange, BlobStore, FetchProgress } from "@aspenjs/blobs";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { throwIfAborted, unlessAborted, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
@@ -264,19 +264,10 @@ class CopyCount {
   /** Once there are as many as needed, a member that takes far longer than the others is left behind. */
   async wait(asking: Promise<unknown>, signal: AbortSignal | undefined): Promise<void> {
     const { clock, wanted, needed } = this.#options;
-    const aborted = Promise.withResolvers<never>();
-    const onAbort = (): void => aborted.reject(signal && abandonedError(signal));
-    signal?.addEventListener("abort", onAbort);
-    try {
-      await Promise.race([asking, this.#reached.promise, aborted.promise]);
-      if (this.count >= needed && this.count < wanted) {
-        const late = Promise.withResolvers<void>();
-        const patienceMs = limits.blobPatienceMs + 2 * (clock.nowMs() - this.#startMs);
-        const cancelTimer = clock.setTimer(patienceMs, late.resolve);
-        await Promise.race([asking, late.promise, aborted.promise]).finally(cancelTimer);
-      }
-    } finally {
-      signal?.removeEventListener("abort", onAbort);
+    await unlessAborted(Promise.race([asking, this.#reached.promise]), signal);
+    if (this.count >= needed && this.count < wanted) {
+      await waitAtMost(clock, limits.blobPatienceMs + 2 * (clock.nowMs() - this.#startMs), asking, signal);
+      throwIfAborted(signal);
     }
     if (this.count >= needed) return;
     if (this.#failure !== undefined && isLackOfSpace(this.#failure)) throw this.#failure;

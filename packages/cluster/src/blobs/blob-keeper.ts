@@ -16,7 +16,7 @@ import {
   type ValueBlob,
 } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { throwIfAborted } from "@aspenjs/runtime/internal";
 import type { BackgroundFaults } from "../background-faults.ts";
 import { limits } from "../limits.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
@@ -115,7 +115,7 @@ export class BlobKeeper {
     const { blobs } = references;
     let left = blobs.length;
     await fetchEach(blobs, clock, async (blob) => {
-      if (signal.aborted) throw abandonedError(signal);
+      throwIfAborted(signal);
       left -= 1;
       const isNamed = (): boolean => references.keysOf(blob.hash).length > 0;
       if ((await copies.isHere(blob)) || !copies.isHome(blob.hash, voters) || !isNamed()) return;

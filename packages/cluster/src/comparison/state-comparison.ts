@@ -18,6 +18,7 @@ import {
   type StateDetails,
 } from "@aspenjs/api";
 import type { RaftNode } from "@aspenjs/raft";
+import { sleep } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
@@ -152,7 +153,7 @@ export class StateComparison {
     const { nodeId, directory, peers, clock, comparisonPoint } = this.#deps;
     const startMs = clock.nowMs();
     const wait = async (): Promise<boolean> => {
-      await new Promise<void>((resolve) => void clock.setTimer(comparisonTiming.pollMs, resolve));
+      await sleep(clock, comparisonTiming.pollMs);
       const isOver = this.checksumOf(comparisonId).kind === "absent" || this.#stopping.signal.aborted;
       return !isOver && clock.nowMs() - startMs < comparisonTiming.roundMsMax;
     };

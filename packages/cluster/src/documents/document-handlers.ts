@@ -2,7 +2,6 @@
 import {
   AspenError,
   limits as apiLimits,
-  type Clock,
   type DocumentStatus,
   type DocumentSynchronization,
   type DocumentValue,
@@ -19,6 +18,7 @@ import {
   type FollowDocumentRequest,
   type ScanDocumentRequest,
 } from "@aspenjs/protocol/internal";
+import { waitAtMost } from "@aspenjs/runtime/internal";
 import type { Handlers, RequestContext } from "../clients/request-handlers.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
 import { addDocument, changeDocument, shareDocument, type DocumentAccessDeps } from "./document-access.ts";
@@ -135,7 +135,7 @@ async function follow(
   const { next } = replica.news;
   const news = visibleChanges(document, start, NEWS_BOUNDS);
   if (news.position > start) return { changes: news.changes, position: { peerId, position: news.position } };
-  await waitAtMost(next, waitMs, clock, signal);
+  await waitAtMost(clock, waitMs, next, signal);
   // The node is stopping, or the document was removed. The client's next request finds out which.
   if (replica.news.isOver) return { changes: [], position: { peerId, position: start } };
   const later = visibleChanges(document, start, NEWS_BOUNDS);
@@ -203,18 +203,4 @@ function scan(document: SharedDocument, { prefix, after, limit }: ScanDocumentRe
     values.push(value);
   }
   return { values, isTruncated: entries.length === limit };
-}
-
-/** Resolves when something has happened, the time is over, or the client no longer waits. */
-async function waitAtMost(next: Promise<void>, waitMs: number, clock: Clock, signal: AbortSignal): Promise<void> {
-  const over = Promise.withResolvers<void>();
-  const cancel = clock.setTimer(waitMs, over.resolve);
-  const end = (): void => over.resolve();
-  signal.addEventListener("abort", end, { once: true });
-  try {
-    await Promise.race([next, over.promise]);
-  } finally {
-    cancel();
-    signal.removeEventListener("abort", end);
-  }
 }

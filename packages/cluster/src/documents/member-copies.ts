@@ -7,7 +7,7 @@
  */
 import { AspenError, type Clock, type NodeRecord, type Transport } from "@aspenjs/api";
 import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
-import { sleep } from "@aspenjs/runtime/internal";
+import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { fetchEach } from "../blobs/fetch-each.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
@@ -55,9 +55,7 @@ export class MemberCopies {
         }
       }
     };
-    await Promise.race([...others.map(handTo), sleep(clock, limits.documentHandOnMs, end.signal)]).finally(() =>
-      end.abort(),
-    );
+    await waitAtMost(clock, limits.documentHandOnMs, Promise.race(others.map(handTo))).finally(() => end.abort());
   }
 
   /** Afterwards both have the entries that either had at the call. @throws AspenError */

@@ -14,7 +14,7 @@ import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
 import { documentNotFound, readablePrefixes, type PeerProof } from "@aspenjs/docs-crdt/internal";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
-import { sleep } from "@aspenjs/runtime/internal";
+import { waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { BackgroundFaults } from "../background-faults.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
@@ -169,10 +169,7 @@ export class NodeDocuments {
   /** Ends what revoked client tickets have left behind in documents (KTK2, KTK3). @throws AspenError */
   async applyRevocations(): Promise<void> {
     this.#reviewTickets();
-    const end = new AbortController();
-    await Promise.race([this.#revocations.apply(), sleep(this.#deps.clock, limits.documentWorkMs, end.signal)]).finally(
-      () => end.abort(),
-    );
+    await waitAtMost(this.#deps.clock, limits.documentWorkMs, this.#revocations.apply());
   }
 
   /**

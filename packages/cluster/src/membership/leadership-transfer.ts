@@ -1,5 +1,6 @@
 import type { Clock, CommandResult, Logger, NodeId, Transport } from "@aspenjs/api";
 import type { RaftNode } from "@aspenjs/raft";
+import { waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import { isQuorum } from "../secrets/rotation-steps.ts";
@@ -23,7 +24,6 @@ export async function transferLeadershipBeforeStop(deps: LeadershipTransferDeps)
   const { voters, outgoingVoters } = deps.directory.membership;
   if (raft.view.role !== "leader" || new Set([...voters, ...outgoingVoters]).size < 2) return;
   const end = Promise.withResolvers<void>();
-  const cancelTimer = clock.setTimer(limits.handOverMs, end.resolve);
   const endWithoutQuorum = (): void => {
     if (!canElectAnother(deps)) end.resolve();
   };
@@ -33,8 +33,7 @@ export async function transferLeadershipBeforeStop(deps: LeadershipTransferDeps)
     (leader) => logger.log("info", "leadership transferred", { leader }),
     (error: unknown) => logger.log("info", "leadership not transferred", { reason: String(error) }),
   );
-  await Promise.race([transfer, end.promise]);
-  cancelTimer();
+  await waitAtMost(clock, limits.handOverMs, Promise.race([transfer, end.promise]));
   unsubscribe();
 }
 

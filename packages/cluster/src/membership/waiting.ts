@@ -1,4 +1,5 @@
 import { AspenError, type CallOptions, type Clock } from "@aspenjs/api";
+import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 /** Checks the condition every `pollMs` until it returns a value. @throws AspenError `timeout` */
@@ -13,7 +14,7 @@ export async function waitUntil<Value>(
     const value = condition();
     if (value !== undefined) return value;
     if (clock.nowMs() >= endMs) throw new AspenError("timeout", `not within ${deadlineMs} ms: ${what}`);
-    await new Promise<void>((resolve) => clock.setTimer(limits.pollMs, resolve));
+    await sleep(clock, limits.pollMs);
   }
 }
 
@@ -29,19 +30,13 @@ export async function withinDeadline<Value>(
 ): Promise<Value> {
   const { deadlineMs = limits.callMsDefault, signal } = options;
   if (signal?.aborted === true) throw abortedError(`${what}: the caller gave up before the call began`, signal);
-  const { promise, resolve, reject } = Promise.withResolvers<Value>();
-  const cancelTimer = clock.setTimer(deadlineMs, () => {
-    reject(new AspenError("timeout", `${what} has not ended within ${deadlineMs} ms; it may still take effect`));
-  });
-  const onAbort = (): void => reject(abortedError(`${what}: the caller gave up; it may still take effect`, signal));
-  signal?.addEventListener("abort", onAbort, { once: true });
-  try {
-    work().then(resolve, reject);
-    return await promise;
-  } finally {
-    cancelTimer();
-    signal?.removeEventListener("abort", onAbort);
+  const wrapped = work().then((value) => ({ value }));
+  const done = await waitAtMost(clock, deadlineMs, wrapped, signal);
+  if (done !== undefined) return done.value;
+  if (options.signal?.aborted === true) {
+    throw abortedError(`${what}: the caller gave up; it may still take effect`, signal);
   }
+  throw new AspenError("timeout", `${what} has not ended within ${deadlineMs} ms; it may still take effect`);
 }
 
 function abortedError(message: string, signal: AbortSignal | undefined): AspenError {

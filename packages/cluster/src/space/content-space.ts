@@ -1,6 +1,7 @@
 import { AspenError, type Clock, type NodeId, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
 import { GROUP_BYTES } from "@aspenjs/blobs/internal";
+import { sleep } from "@aspenjs/runtime/internal";
 import type { OwnReading } from "./own-space.ts";
 import { costOfFile, marginOf, sumOf, type Cost } from "./space-budget.ts";
 import type { SpaceLedger } from "./space-ledger.ts";
@@ -172,7 +173,7 @@ export class ContentSpace {
       // Otherwise a client would send the content again and again.
       const { code, message, details } = refusal;
       if (retries === RETRIES_MAX) throw new AspenError(code, message, { details, retryable: false });
-      await new Promise<void>((resolve) => this.#deps.clock.setTimer(RETRY_MS, resolve));
+      await sleep(this.#deps.clock, RETRY_MS);
       await this.#deps.refresh();
     }
   }

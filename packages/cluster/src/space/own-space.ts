@@ -1,5 +1,6 @@
 import { AspenError, type Clock, type KeyValueStateMachine, type Logger } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
+import { sleep } from "@aspenjs/runtime/internal";
 import {
   budgetOf,
   isDiskLow,
@@ -135,7 +136,7 @@ export class OwnSpace {
       if (!(error instanceof AspenError)) throw error;
       return logger.log("debug", "reclaiming space will be retried", { reason: error.message });
     }
-    await new Promise<void>((resolve) => clock.setTimer(PURGE_MS, resolve));
+    await sleep(clock, PURGE_MS);
     this.#reclaimed = { index, mark, isLogPurged };
     await this.#measuring;
     await this.#measure();

@@ -1,5 +1,6 @@
 import { AspenError, type Clock, type TransportStream } from "@aspenjs/api";
 import { joinFrames } from "@aspenjs/protocol/internal";
+import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 export interface FrameOutput {
@@ -26,7 +27,7 @@ async function writeChunk(chunk: Uint8Array, { stream, clock, isEnded }: FrameOu
     } catch (error) {
       const isFull = error instanceof AspenError && error.code === "resource_exhausted";
       if (!isFull || isEnded()) throw error;
-      await new Promise<void>((resolve) => void clock.setTimer(limits.streamRetryMs, resolve));
+      await sleep(clock, limits.streamRetryMs);
     }
   }
 }

@@ -1,12 +1,13 @@
 import { limits, type TransactionCommand } from "@aspenjs/api";
+import { onAbort } from "@aspenjs/runtime/internal";
 import { assertInteger, assertOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
 import { retryInOutage } from "../retry.ts";
-import { AnySignal, onAbort, type WaitOptions } from "../signals.ts";
+import { AnySignal, type WaitOptions } from "../signals.ts";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
-import { lossOfKey, lossOfLease } from "./hold.ts";
 import { removeKeys, withClaim, type Joined } from "./claims.ts";
+import { lossOfKey, lossOfLease } from "./hold.ts";
 
 /** One `move` lets all parties pass, and its result has room for this many of the longest keys. */
 const PARTIES_MAX = Math.floor(limits.resultBytesMax / limits.keyBytesMax);

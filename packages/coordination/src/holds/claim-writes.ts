@@ -7,10 +7,11 @@
  * COT3  A call fails for its own steps only: after a refusal, the calls of a transaction are sent one by one.
  */
 import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/api";
+import { isOutage } from "@aspenjs/api/internal";
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
-import { isOutage, mayHaveApplied } from "../retry.ts";
+import { mayHaveApplied } from "../retry.ts";
 import { transaction } from "../transactions/write-batcher.ts";
 
 /**

@@ -7,13 +7,14 @@ import type {
   TransactionCommand,
   TransactionResult,
 } from "@aspenjs/api";
-import { blobReaderOf, withWholeValues } from "@aspenjs/api/internal";
+import { blobReaderOf, isOutage, withWholeValues } from "@aspenjs/api/internal";
 import { json, scanAll, type JsonValue, type Lease } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
+import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { folderOf } from "../changes.ts";
 import type { Context } from "../context.ts";
-import { isOutage, mayHaveApplied, retryInOutage } from "../retry.ts";
-import { settledWithin, throwIfAborted, unlessAborted } from "../signals.ts";
+import { mayHaveApplied, retryInOutage } from "../retry.ts";
+import { settledWithin } from "../signals.ts";
 import { transaction } from "../transactions/write-batcher.ts";
 import { writeClaims, type ClaimWrite } from "./claim-writes.ts";
 

@@ -1,16 +1,17 @@
 import type { KeyValueEntry, Revision } from "@aspenjs/api";
+import { isOutage } from "@aspenjs/api/internal";
 import { json } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { abandonedError, assert } from "@aspenjs/runtime/internal";
+import { abandonedError, assert, onAbort, throwIfAborted } from "@aspenjs/runtime/internal";
 import { assertFunction, assertOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
-import { backOff, isOutage, retryInOutage } from "../retry.ts";
-import { AnySignal, onAbort, throwIfAborted, type WaitOptions } from "../signals.ts";
+import { backOff, retryInOutage } from "../retry.ts";
+import { AnySignal, type WaitOptions } from "../signals.ts";
 import { claimantOf } from "./claimants.ts";
+import { whole } from "./claims.ts";
 import { isCausedBy, runHolding, type Hold, type KeyHold } from "./hold.ts";
 import { enterLine, LINE_END } from "./line.ts";
-import { whole } from "./claims.ts";
 
 /** Candidates read each other's claims. */
 const VALUE_BYTES_MAX = 8 * 1_024;

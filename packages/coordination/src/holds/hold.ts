@@ -1,14 +1,14 @@
 import type { Compare, Revision } from "@aspenjs/api";
 import type { Lease } from "@aspenjs/api/views";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
-import { abandonedError, keepUnproxied } from "@aspenjs/runtime/internal";
+import { abandonedError, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
 import { refusalOfOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
 import { retryInOutage } from "../retry.ts";
-import { AnySignal, onAbort } from "../signals.ts";
-import type { HandOver } from "./hand-over.ts";
+import { AnySignal } from "../signals.ts";
 import { removeKeys } from "./claims.ts";
+import type { HandOver } from "./hand-over.ts";
 
 /** A hold that is released sooner needs no watch. A later watch still reports everything since the grant. */
 const WATCH_DELAY_MS = 10;

@@ -22,13 +22,14 @@ import {
 } from "@aspenjs/api";
 import type { Lease } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
+import { onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { keyOf, untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
 import { retryInOutage } from "../retry.ts";
-import { AnySignal, onAbort, throwIfAborted, unlessAborted } from "../signals.ts";
+import { AnySignal } from "../signals.ts";
+import { claimOf, removeKeys, whole, withClaim, type Demand, type Joined } from "./claims.ts";
 import { HandOver } from "./hand-over.ts";
 import { KeyHold, lossOfKey, lossOfLease } from "./hold.ts";
-import { removeKeys, claimOf, whole, withClaim, type Demand, type Joined } from "./claims.ts";
 
 /** The limit of a lock or an election, and the weight of an exclusive claim. A shared one weighs 1. */
 export const WHOLE = 2 ** 40;

@@ -1,16 +1,16 @@
 import type { KeyValueEntry, OperationResult, TransactionCommand } from "@aspenjs/api";
 import { json } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import { assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
-import { throwIfAborted, type WaitOptions } from "../signals.ts";
+import type { WaitOptions } from "../signals.ts";
 import { jsonOrNothing } from "../transactions/codecs.ts";
 import { findVariant, numberConflict, onlyVariant, variantConflict } from "../variants.ts";
 import { claimantsOf, type Claimants } from "./claimants.ts";
+import { entriesUnder, whole } from "./claims.ts";
 import type { Hold } from "./hold.ts";
 import { enterLine, WHOLE } from "./line.ts";
-import { entriesUnder, whole } from "./claims.ts";
 
 const LIMIT_MAX = WHOLE - 1;
 const LIMITS_KEPT_MAX = 100;

@@ -5,16 +5,17 @@
  * COP2  A member deletes the key of a partition only after the handler has ended.
  */
 import type { KeyValueEntry, OperationResult, TransactionCommand, TransactionResult } from "@aspenjs/api";
+import { isOutage } from "@aspenjs/api/internal";
 import { json, openMirror, type Lease, type Mirror } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { abandonedError, keepUnproxied } from "@aspenjs/runtime/internal";
+import { abandonedError, keepUnproxied, onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { assertFunction, assertInteger, assertOptions, refusalOfOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
-import { isCausedBy, KeyHold, lossOfKey, type Hold } from "../holds/hold.ts";
 import { whole } from "../holds/claims.ts";
+import { isCausedBy, KeyHold, lossOfKey, type Hold } from "../holds/hold.ts";
 import { report, type BackgroundOptions } from "../report.ts";
-import { backOff, isOutage, retryInOutage } from "../retry.ts";
-import { AnySignal, onAbort, throwIfAborted, unlessAborted } from "../signals.ts";
+import { backOff, retryInOutage } from "../retry.ts";
+import { AnySignal } from "../signals.ts";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
 import { Presence } from "./presence.ts";
 import { shareOf } from "./shares.ts";

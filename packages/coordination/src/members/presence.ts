@@ -1,11 +1,13 @@
 import type { Revision, TransactionCommand, TransactionResult } from "@aspenjs/api";
+import { isOutage } from "@aspenjs/api/internal";
 import type { Lease } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
+import { onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
-import { removeKeys, REMOVAL_WAIT_MS } from "../holds/claims.ts";
-import { backOff, isOutage, mayHaveApplied } from "../retry.ts";
-import { AnySignal, onAbort, settledWithin, throwIfAborted, unlessAborted } from "../signals.ts";
+import { REMOVAL_WAIT_MS, removeKeys } from "../holds/claims.ts";
+import { backOff, mayHaveApplied } from "../retry.ts";
+import { AnySignal, settledWithin } from "../signals.ts";
 
 export interface PresenceRequest {
   readonly key: string;

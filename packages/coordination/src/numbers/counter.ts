@@ -2,10 +2,10 @@ import type { AddResult, AddStep, TransactionOperation } from "@aspenjs/api";
 import { computedLifetime, integerOf } from "@aspenjs/api/internal";
 import { bytes, withCodec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { assert, textToBytes } from "@aspenjs/runtime/internal";
+import { assert, textToBytes, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
-import { throwIfAborted, unlessAborted, type WaitOptions } from "../signals.ts";
+import type { WaitOptions } from "../signals.ts";
 import { transaction, writeBatched } from "../transactions/write-batcher.ts";
 
 const { MAX_SAFE_INTEGER, MIN_SAFE_INTEGER } = Number;

@@ -1,8 +1,10 @@
 import type { KeyChange, Revision } from "@aspenjs/api";
+import { isOutage } from "@aspenjs/api/internal";
+import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
-import { backOff, isOutage } from "../retry.ts";
-import { AnySignal, throwIfAborted, unlessAborted } from "../signals.ts";
+import { backOff } from "../retry.ts";
+import { AnySignal } from "../signals.ts";
 
 export interface Follower {
   /**

@@ -3,8 +3,8 @@
  * those that arrive meanwhile share the next ones. A failed write takes all later messages with it, so a burst has no holes.
  */
 import { AspenError } from "@aspenjs/runtime";
+import { throwIfAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
-import { throwIfAborted } from "../signals.ts";
 import { encodeMessageBatch, LENGTH_BYTES } from "./message-batch.ts";
 
 /** Small enough not to delay the writes of others. A larger message travels alone. */

@@ -7,10 +7,11 @@
  */
 import type { Compare, TransactionOperation } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
+import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { assertFunction, assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { backOff } from "../retry.ts";
-import { AnySignal, throwIfAborted, unlessAborted } from "../signals.ts";
+import { AnySignal } from "../signals.ts";
 import { Draft } from "./draft.ts";
 import { viewOf } from "./transaction-view.ts";
 import type { Transaction, TransactOptions } from "./transaction.ts";

@@ -12,12 +12,11 @@ import {
   type TransactionCommand,
   type TransactionOperation,
 } from "@aspenjs/api";
-import { transactionByteLength, transactionShape } from "@aspenjs/api/internal";
+import { isOutage, transactionByteLength, transactionShape } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { abandonedError, onAbort, throwIfAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
-import { isOutage, mayHaveApplied } from "../retry.ts";
-import { onAbort, throwIfAborted } from "../signals.ts";
+import { mayHaveApplied } from "../retry.ts";
 
 /** Far below the limit of a command, so that a full transaction does not delay the other clients. */
 const BATCH_BYTES_MAX = 1_048_576;

@@ -1,6 +1,7 @@
 /** Reads the addresses of a peer that has the network key, and serves the DHT of another cluster id (SPEC.md, DT6). */
-import { generateKeyPair, privateKeyToProtobuf } from "@libp2p/crypto/keys";
 import type { Clock } from "@aspenjs/api";
+import { sleep } from "@aspenjs/runtime/internal";
+import { generateKeyPair, privateKeyToProtobuf } from "@libp2p/crypto/keys";
 import { decodeAnnouncement, type Announcement } from "../announcements/announcement.ts";
 import { DhtNode, type OtherDhtPeer } from "./dht-node.ts";
 
@@ -22,7 +23,7 @@ export async function readOtherDht(
       signal.throwIfAborted();
       const bytes = await visitor.announcementOf(peerId, signal);
       if (bytes !== undefined) return decodeAnnouncement(Uint8Array.from(bytes));
-      await new Promise<void>((resolve) => void clock.setTimer(RETRY_MS, resolve));
+      await sleep(clock, RETRY_MS);
     }
   } finally {
     await visitor.stop();

@@ -1,5 +1,3 @@
-import { abandonedError } from "@aspenjs/runtime/internal";
-
 /** A signal for the next change, for any number of waiters. */
 export class News {
   #next = Promise.withResolvers<void>();
@@ -23,19 +21,4 @@ export class News {
     this.#isOver = true;
     this.announce();
   }
-}
-
-/** @throws AspenError if the signal is aborted first */
-export async function waitFor(next: Promise<void>, signal: AbortSignal | undefined): Promise<void> {
-  if (signal === undefined) return await next;
-  if (signal.aborted) throw abandonedError(signal);
-  const aborted = Promise.withResolvers<never>();
-  const abort = (): void => aborted.reject(abandonedError(signal));
-  signal.addEventListener("abort", abort, { once: true });
-  try {
-    await Promise.race([next, aborted.promise]);
-  } finally {
-    signal.removeEventListener("abort", abort);
-  }
-  return undefined;
 }

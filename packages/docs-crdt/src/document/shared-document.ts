@@ -1,7 +1,7 @@
 import { AspenError, type PeerAddress } from "@aspenjs/api";
 import { assertKnownOptions, limitArguments } from "@aspenjs/api/internal";
 import { SigningKey } from "@aspenjs/protocol";
-import { textByteLength } from "@aspenjs/runtime/internal";
+import { textByteLength, unlessAborted } from "@aspenjs/runtime/internal";
 import { US_PER_MS, type EntryRefusal } from "../entries/entry-check.ts";
 import { ALL_IDS } from "../entries/entry-id.ts";
 import { signEntry, type Entry, type EntryContent, type SignedEntry } from "../entries/entry.ts";
@@ -16,7 +16,6 @@ import { decodeDocumentTicket, encodeDocumentTicket } from "../tickets/document-
 import { assertOptions, assertText, assertTicketOptions, assertWrites } from "./arguments.ts";
 import { datedCount, expiryText, waitingHereText } from "./held-back.ts";
 import { encodeMembership } from "./membership.ts";
-import { waitFor } from "./news.ts";
 import { PendingWrites } from "./pending-writes.ts";
 import { preloadValue } from "./preloading.ts";
 import { listEntries, listValues, readValue, type EntryQuery, type ValueQuery } from "./queries.ts";
@@ -225,7 +224,7 @@ export class SharedDocument {
       const next = Promise.race([news.next, arrivals.next]);
       const head = set.deciding(key);
       if (head === undefined || !set.blobs.isMissing(head.position)) return;
-      await waitFor(next, options.signal);
+      await unlessAborted(next, options.signal);
     }
   }
 
@@ -281,7 +280,7 @@ export class SharedDocument {
         if (news.isOver) return;
         if (this.replica.isTentative) break;
       }
-      await waitFor(next, signal);
+      await unlessAborted(next, signal);
     }
   }
 

@@ -10,8 +10,8 @@ import {
   type Random,
   type Transport,
 } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
-import { News, waitFor } from "../document/news.ts";
+import { assert, unlessAborted } from "@aspenjs/runtime/internal";
+import { News } from "../document/news.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
@@ -178,7 +178,7 @@ export class DocumentSync {
       const { next } = this.#meetings;
       if (this.#isClosed) throw new AspenError("shutting_down", "the documents are not synchronized any more");
       if (this.statusOf(document).some(({ equalAtMs }) => equalAtMs !== undefined)) return;
-      await waitFor(next, signal);
+      await unlessAborted(next, signal);
     }
   }
 

@@ -1,5 +1,6 @@
 /** Replaces the ticket of an open copy with those of a function. It has no timer: writes and `syncDocument` call it. */
 import { AspenError, type Clock } from "@aspenjs/api";
+import { waitFor } from "@aspenjs/runtime/internal";
 import { expiryText } from "../document/held-back.ts";
 import type { Membership } from "../document/membership.ts";
 import { decodeDocumentTicket } from "./document-ticket.ts";
@@ -20,11 +21,8 @@ const PAUSE_MS_MAX = 16_000;
 
 /** Rejects with the error of the source. */
 export async function fetchTicket(source: TicketSource, clock: RenewalClock): Promise<string> {
-  const late = Promise.withResolvers<never>();
-  const cancelTimer = clock.setTimer(FETCH_MS, () =>
-    late.reject(new AspenError("timeout", `the function has not returned a ticket within ${FETCH_MS} ms`)),
-  );
-  const text: unknown = await Promise.race([late.promise, (async () => source())()]).finally(cancelTimer);
+  const asked = (async () => source())();
+  const text: unknown = await waitFor(asked, clock, { deadlineMs: FETCH_MS }, "the function has not returned a ticket");
   if (typeof text !== "string") {
     const example = 'ticket: async () => (await fetch("/ticket")).text()';
     throw new AspenError("invalid_request", `the function must return the text of a ticket, as in { ${example} }`);

@@ -12,7 +12,8 @@ import {
 } from "@aspenjs/api";
 import { assertKnownOptions, limitArguments, Notifier } from "@aspenjs/api/internal";
 import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
-import { News, waitFor } from "@aspenjs/docs-crdt/internal";
+import { News } from "@aspenjs/docs-crdt/internal";
+import { unlessAborted } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { Alarm } from "./alarm.ts";
 import { connectToAny } from "./connect-to-any.ts";
@@ -96,7 +97,7 @@ export class RunningSync implements SyncHandle {
 
   async whenSynced(options: { readonly signal?: AbortSignal | undefined } = {}): Promise<void> {
     assertKnownOptions(options, ["signal"], "sync.whenSynced({ signal })");
-    for (this.#update(); this.#snapshot.kind !== "synced"; await waitFor(this.#changes.next, options.signal)) {
+    for (this.#update(); this.#snapshot.kind !== "synced"; await unlessAborted(this.#changes.next, options.signal)) {
       if (this.#end !== undefined) throw this.#end.error;
       if (this.#snapshot.kind === "failed") throw this.#snapshot.error;
     }

@@ -32,8 +32,7 @@ import {
   withPromoted,
   withVoters,
 } from "@aspenjs/api/internal";
-import { assert, keepUnproxied } from "@aspenjs/runtime/internal";
-import { assertStillWanted } from "./call-gate.ts";
+import { assert, keepUnproxied, throwIfAborted } from "@aspenjs/runtime/internal";
 
 /** The id of an in-memory cluster, and how far its nodes lag. */
 export interface MemoryClusterOptions {
@@ -78,7 +77,7 @@ class MemoryClusterController implements ClusterController {
   }
 
   async init(members: readonly NodeRecord[], options?: CallOptions): Promise<ClusterState> {
-    assertStillWanted(options);
+    throwIfAborted(options?.signal);
     if (this.#agreement !== undefined) throw new AspenError("already_initialized", "the cluster has members already");
     for (const member of members) assertNodeRecord(member);
     if (members.length > limits.peersMax) {
@@ -182,7 +181,7 @@ class MemoryClusterController implements ClusterController {
   }
 
   #required(options: CallOptions | undefined): Agreement {
-    assertStillWanted(options);
+    throwIfAborted(options?.signal);
     if (this.#agreement === undefined) throw new AspenError("not_initialized", "init was never called");
     return this.#agreement;
   }

@@ -41,11 +41,12 @@ import {
   setEnvironment,
   STORE_ARGUMENTS,
   STORE_SIGNATURES,
-  withDurations,
   tellEnvironment,
+  withDurations,
   WRITE_LEVEL_MAX,
   writeRefusalError,
 } from "@aspenjs/api/internal";
+import { throwIfAborted } from "@aspenjs/runtime/internal";
 import type { ChangeContext } from "../commands/key-changes.ts";
 import { writeLevelEntry } from "../commands/raise-write-level.ts";
 import { applyWrite } from "../commands/write-interpreter.ts";
@@ -54,7 +55,6 @@ import { scanTable } from "../keys/scan-page.ts";
 import { AllLeases } from "../leases/all-leases.ts";
 import { applyLeaseAction } from "../leases/lease-actions.ts";
 import { LeaseTable } from "../leases/lease-table.ts";
-import { assertStillWanted } from "./call-gate.ts";
 import { ExpiryTimer } from "./expiry-timer.ts";
 import { MemoryHistory, MemoryWatch } from "./memory-watch.ts";
 
@@ -102,7 +102,7 @@ class MemoryKeyValueStore implements KeyValueStore {
   async write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
     STORE_SIGNATURES.write(command, options);
     tellEnvironment(this, command, options);
-    assertStillWanted(options);
+    throwIfAborted(options?.signal);
     assertWriteCommand(command);
     this.#catchUp();
     const timed = hasDates(command) ? withDurations(command, environmentOf(this).clock.wallMs()) : command;
@@ -114,7 +114,7 @@ class MemoryKeyValueStore implements KeyValueStore {
 
   async get(request: GetRequest, options?: CallOptions): Promise<GetResult> {
     STORE_SIGNATURES.get(request, options);
-    assertStillWanted(options);
+    throwIfAborted(options?.signal);
     assertReadOptions(request);
     assertUserKey(request.key);
     this.#catchUp();
@@ -123,7 +123,7 @@ class MemoryKeyValueStore implements KeyValueStore {
 
   async getMulti(request: GetMultiRequest, options?: CallOptions): Promise<GetMultiResult> {
     STORE_SIGNATURES.getMulti(request, options);
-    assertStillWanted(options);
+    throwIfAborted(options?.signal);
     assertReadOptions(request);
     assertReadKeys(request.keys);
     this.#catchUp();
@@ -134,7 +134,7 @@ class MemoryKeyValueStore implements KeyValueStore {
 
   async scan(request: ScanRequest, options?: CallOptions): Promise<ScanResult> {
     STORE_SIGNATURES.scan(request, options);
-    assertStillWanted(options);
+    throwIfAborted(options?.signal);
     const query = scanQuery(request);
     this.#catchUp();
     const page = scanTable(this.#table, query);
@@ -146,7 +146,7 @@ class MemoryKeyValueStore implements KeyValueStore {
 
   async keepLeaseAlive(leaseId: LeaseId, options?: CallOptions): Promise<LeaseStatus> {
     STORE_SIGNATURES.keepLeaseAlive(leaseId, options);
-    assertStillWanted(options);
+    throwIfAborted(options?.signal);
     assertLeaseId(leaseId);
     this.#catchUp();
     applyLeaseAction({ kind: "renewLeases", leaseIds: [leaseId] }, this.#nextEntry());
@@ -157,7 +157,7 @@ class MemoryKeyValueStore implements KeyValueStore {
 
   async getLease(request: GetLeaseRequest, options?: CallOptions): Promise<GetLeaseResult> {
     STORE_SIGNATURES.getLease(request, options);
-    assertStillWanted(options);
+    throwIfAborted(options?.signal);
     const { leaseId, keysLimit = 0 } = request;
     assertReadOptions(request);
     assertLeaseId(leaseId);
@@ -174,7 +174,7 @@ class MemoryKeyValueStore implements KeyValueStore {
 
   async listLeases(request: ListLeasesRequest = {}, options?: CallOptions): Promise<ListLeasesResult> {
     STORE_SIGNATURES.listLeases(request, options);
-    assertStillWanted(options);
+    throwIfAborted(options?.signal);
     const { after = 0, limit = limits.scanLimitDefault } = request;
     assertReadOptions(request);
     assertLeasePosition(after);
@@ -186,7 +186,7 @@ class MemoryKeyValueStore implements KeyValueStore {
 
   async watch(request: WatchRequest, options?: CallOptions): Promise<Watch> {
     STORE_SIGNATURES.watch(request, options);
-    assertStillWanted(options);
+    throwIfAborted(options?.signal);
     assertWatchRequest(request);
     this.#catchUp();
     return new MemoryWatch(this.#history, this.#expiry, request, this.#clock, options?.signal);

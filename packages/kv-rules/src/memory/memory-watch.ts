@@ -10,7 +10,7 @@ import {
   type WatchRequest,
 } from "@aspenjs/api";
 import { isWatched, wantsImmediateProgress } from "@aspenjs/api/internal";
-import { abandonedError, keepUnproxied } from "@aspenjs/runtime/internal";
+import { abandonedError, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
 import { changedKey, type ChangeRecorder } from "../commands/key-changes.ts";
 import { copyOf } from "../keys/memory-table.ts";
 import type { ExpiryTimer } from "./expiry-timer.ts";
@@ -81,10 +81,7 @@ export class MemoryWatch implements Watch {
     this.fromRevision = request.fromRevision ?? history.revision + 1;
     this.#nextRevision = this.fromRevision;
     this.#stopListening = history.listen(() => this.#serveReader());
-    if (!signal) return;
-    const onAbort = (): void => this.#finish(abandonedError(signal));
-    signal.addEventListener("abort", onAbort, { once: true });
-    this.#ignoreSignal = () => signal.removeEventListener("abort", onAbort);
+    if (signal) this.#ignoreSignal = onAbort(signal, () => this.#finish(abandonedError(signal)));
   }
 
   async close(): Promise<void> {

@@ -1,34 +1,5 @@
 import { AspenError, type CallOptions, type Clock } from "@aspenjs/api";
-import { addAbortListener } from "node:events";
-
-/** Tells many calls that something has happened, without a listener for each on an `AbortSignal`. */
-export class Notifier {
-  readonly #listeners = new Set<() => void>();
-
-  add(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
-  }
-
-  notify(): void {
-    for (const listener of [...this.#listeners]) listener();
-  }
-}
-
-/** One listener for each signal, however many calls share it: Node.js warns about the eleventh. */
-const notifiers = new WeakMap<AbortSignal, Notifier>();
-
-/** @returns a function that removes the listener */
-export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
-  if (signal === undefined) return () => {};
-  let notifier = notifiers.get(signal);
-  if (notifier === undefined) {
-    const created = (notifier = new Notifier());
-    notifiers.set(signal, created);
-    addAbortListener(signal, () => created.notify());
-  }
-  return notifier.add(listener);
-}
+import { onAbort } from "@aspenjs/runtime/internal";
 
 export interface CallDeps {
   readonly clock: Clock;

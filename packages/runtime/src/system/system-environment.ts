@@ -3,8 +3,7 @@ import { defer, nowMs, setTimer } from "#platform/time";
 import type { Clock } from "../ports/clock.ts";
 import type { Random } from "../ports/random.ts";
 import { SYSTEM_RANDOMS } from "../process.ts";
-
-const TIMER_MS_MAX = 2 ** 31 - 1;
+import { TIMER_MS_MAX } from "../timers/waiting.ts";
 
 /**
  * The time of this machine. `defer` runs after all the input of the current turn of the event loop. In a browser,

@@ -1,7 +1,7 @@
 // The only file of the views that uses the platform. It keeps to the globals that browsers have too.
 import type { Clock, Random } from "@aspenjs/runtime";
+import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
 
-const TIMER_MS_MAX = 2 ** 31 - 1;
 const RANDOM_BYTES_PER_CALL = 65_536;
 
 export const PLATFORM_CLOCK: Clock = {

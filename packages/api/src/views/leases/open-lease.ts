@@ -1,12 +1,11 @@
 import { AspenError } from "@aspenjs/runtime";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { wrongCall } from "../../arguments/signature.ts";
 import { assertNoSurplus } from "../../arguments/surplus.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { assertLeaseTtl } from "../../leases/lease-validation.ts";
 import { askingWrite, environmentOf } from "../environment/environment.ts";
 import { assertKnownOptions } from "../environment/known-options.ts";
-import { waitFor } from "../environment/waiting.ts";
 import type { Lease, LeaseOptions } from "./lease.ts";
 import { elapsedMs, now, RenewedLease } from "./renewed-lease.ts";
 
@@ -30,17 +29,15 @@ export async function openLease(store: KeyValueStore, options: LeaseOptions = {}
   const { clock } = environmentOf(store);
   const start = clock.nowMs();
   for (let grants = 1; ; grants += 1) {
-    if (signal?.aborted === true) throw abandonedError(signal);
+    throwIfAborted(signal);
     const calledAt = now(clock);
     const leftMs = deadlineMs === undefined ? undefined : Math.max(1, deadlineMs - (clock.nowMs() - start));
     // The grant is not aborted with the call: only its answer tells which lease to revoke.
     const granting = grant(store, ttlMs, leftMs);
-    const lease = await waitFor(granting, clock, signal ? { signal } : {}, "no lease was granted").catch(
-      (error: unknown) => {
-        discard(granting);
-        throw error;
-      },
-    );
+    const lease = await unlessAborted(granting, signal).catch((error: unknown) => {
+      discard(granting);
+      throw error;
+    });
     // A grant that has waited for a connection or an election has used up too much of its time.
     const isFresh = elapsedMs(clock, calledAt) < ttlMs / 3;
     if (lease.isAlive && (isFresh || grants === GRANTS_MAX)) return lease;

@@ -5,7 +5,7 @@
  * AVL3  The signal aborts before the revocation is sent.
  */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
-import { sleep } from "@aspenjs/runtime/internal";
+import { sleep, waitFor } from "@aspenjs/runtime/internal";
 import { limitArguments } from "../../arguments/surplus.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
@@ -13,7 +13,6 @@ import type { LeaseId } from "../../leases/lease.ts";
 import { environmentOf, type StoreEnvironment } from "../environment/environment.ts";
 import { assertKnownOptions } from "../environment/known-options.ts";
 import { isOutage, pauseMs } from "../environment/retries.ts";
-import { waitFor } from "../environment/waiting.ts";
 import type { Lease } from "./lease.ts";
 
 /** After a renewal fails, half of the time to live is left to find a new leader. */

@@ -4,7 +4,7 @@
  * AVM2  A mirror that has stopped changes no more.
  */
 import { AspenError } from "@aspenjs/runtime";
-import { abandonedError, sleep } from "@aspenjs/runtime/internal";
+import { abandonedError, sleep, throwIfAborted, waitFor } from "@aspenjs/runtime/internal";
 import { assertNoSurplus, limitArguments } from "../../arguments/surplus.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { Revision } from "../../entries/key-value-entry.ts";
@@ -14,7 +14,6 @@ import { environmentOf, type StoreEnvironment } from "../environment/environment
 import { assertKnownOptions } from "../environment/known-options.ts";
 import { warn } from "../environment/platform.ts";
 import { isOutage, pauseMs } from "../environment/retries.ts";
-import { waitFor } from "../environment/waiting.ts";
 import { isHistoryGone } from "../one-revision/change-feed.ts";
 import { frozenMap, GuardedMap } from "../subscriptions/frozen-map.ts";
 import { Notifier } from "../subscriptions/notifier.ts";
@@ -45,7 +44,7 @@ export async function openMirror<Value>(
     throw new AspenError("invalid_request", `${problem}. Call it like this: ${EXAMPLE}`);
   }
   assertKnownOptions(options, ["onError", "deadlineMs", "signal"], EXAMPLE);
-  if (options.signal?.aborted === true) throw abandonedError(options.signal);
+  throwIfAborted(options.signal);
   return LiveMap.open(store, codec, prefix, options);
 }
 

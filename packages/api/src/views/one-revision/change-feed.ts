@@ -1,4 +1,5 @@
 import { AspenError, type Clock } from "@aspenjs/runtime";
+import { waitFor } from "@aspenjs/runtime/internal";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyRange } from "../../entries/key-range.ts";
 import type { Revision } from "../../entries/key-value-entry.ts";
@@ -6,7 +7,6 @@ import type { KeyValueStore } from "../../key-value-store.ts";
 import { watchWithProgress } from "../../watches/immediate-progress.ts";
 import type { KeyChange, Watch, WatchBatch } from "../../watches/watch.ts";
 import { environmentOf } from "../environment/environment.ts";
-import { waitFor } from "../environment/waiting.ts";
 import { askForProgress } from "./ask-for-progress.ts";
 
 const DEADLINE_MS_DEFAULT = 10_000;

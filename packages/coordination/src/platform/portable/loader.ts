@@ -1,5 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
-import { AnySignal, unlessAborted } from "../../signals.ts";
+import { unlessAborted } from "@aspenjs/runtime/internal";
+import { AnySignal } from "../../signals.ts";
 
 /** @throws AspenError `unavailable`, or the reason of a signal that aborts during the download */
 export type Loader<Code> = (...signals: readonly (AbortSignal | undefined)[]) => Promise<Code>;

@@ -6,11 +6,10 @@
  *      requires that key to be absent. So the worker records nothing until it has seen the change (QS2).
  */
 import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
-import { stampOf } from "@aspenjs/api/internal";
+import { isOutage, stampOf } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assertOneOf, assertOptions } from "../../arguments.ts";
 import type { Context } from "../../context.ts";
-import { isOutage } from "../../retry.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { jsonOrNothing } from "../../transactions/codecs.ts";
 import { transaction, writeBatched } from "../../transactions/write-batcher.ts";

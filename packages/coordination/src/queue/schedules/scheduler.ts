@@ -9,9 +9,10 @@ import { loadCron } from "#platform/cron";
 import type { KeyValueEntry, TransactionCommand, TransactionOperation } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
+import { onAbort, sleep } from "@aspenjs/runtime/internal";
 import type { Context } from "../../context.ts";
 import { retryInOutage, retryLoading, retryUntilStored } from "../../retry.ts";
-import { AnySignal, onAbort, pause } from "../../signals.ts";
+import { AnySignal } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { wholeEntry } from "../../whole-entry.ts";
 import { follow } from "../follow.ts";
@@ -136,8 +137,8 @@ class Scheduler {
     const { clock, store } = context;
     const { signal } = this.#stopping;
     while (this.isRunning) {
-      const sleep = new AnySignal(this.#stopping.signal);
-      this.#sleep = sleep;
+      const sleeping = new AnySignal(this.#stopping.signal);
+      this.#sleep = sleeping;
       let nextMs = Infinity;
       const isAsking = this.#known.size > 0 && store.clusterTime !== undefined;
       const clusterMs = isAsking
@@ -155,9 +156,9 @@ class Scheduler {
         }
       }
       await Promise.all(writes);
-      if (nextMs === Infinity) await new Promise<void>((resolve) => void onAbort(sleep.signal, resolve));
-      else await pause(clock, Math.min(TIMER_MS_MAX, Math.max(0, nextMs - nowMs())), sleep.signal);
-      sleep.detach();
+      if (nextMs === Infinity) await new Promise<void>((resolve) => void onAbort(sleeping.signal, resolve));
+      else await sleep(clock, Math.min(TIMER_MS_MAX, Math.max(0, nextMs - nowMs())), sleeping.signal);
+      sleeping.detach();
     }
   }
 

@@ -1,8 +1,8 @@
 import type { TransactionOperation } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
+import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { entriesUnder } from "../../holds/claims.ts";
 import { retryInOutage, retryUntilStored } from "../../retry.ts";
-import { throwIfAborted } from "../../signals.ts";
 import { lastUnder } from "../jobs/find.ts";
 import { messageOf } from "../problems.ts";
 import { NO_BYTES, prefixRange } from "../queue-keys.ts";

@@ -5,16 +5,16 @@
  * QR1  Jobs leave a worker only when its key is gone, and it can change nothing until it has looked at what is left (QS2).
  */
 import { limits } from "@aspenjs/api";
+import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { keyOf } from "../../changes.ts";
 import type { Context } from "../../context.ts";
 import { backOff } from "../../retry.ts";
-import { throwIfAborted } from "../../signals.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { follow } from "../follow.ts";
 import { firstEntries } from "../queue-counts.ts";
 import { isAbsent, prefixRange, type QueueKeys } from "../queue-keys.ts";
-import { poolOf } from "./worker-pool.ts";
 import type { WorkerKeys } from "./worker-keys.ts";
+import { poolOf } from "./worker-pool.ts";
 
 interface Subject {
   readonly context: Context;

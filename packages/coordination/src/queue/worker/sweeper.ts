@@ -2,8 +2,9 @@ import { compareKeys, type TransactionCommand } from "@aspenjs/api";
 import { stampOf } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
 import type { CancelTimer } from "@aspenjs/runtime";
+import { onAbort, sleep } from "@aspenjs/runtime/internal";
 import { retryUntilStored } from "../../retry.ts";
-import { onAbort, pause, type WaitOptions } from "../../signals.ts";
+import type { WaitOptions } from "../../signals.ts";
 import type { KeepOptions, Retention } from "../job-options.ts";
 import { writeAll } from "../jobs/bulk.ts";
 import { deadRemoval } from "../jobs/dead-letters.ts";
@@ -63,7 +64,7 @@ export class Sweeper {
           this.#due.delete("completed"),
           this.#due.delete("dead"),
         ];
-        await pause(context.retryClock, DELAY_MS, stopping);
+        await sleep(context.retryClock, DELAY_MS, stopping);
         await retryUntilStored(context, signal, this.#report, async () => {
           const { completed: { count } = {}, dead } = this.#keep;
           if (hasCompleted && count !== undefined) {

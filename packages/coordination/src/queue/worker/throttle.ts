@@ -1,8 +1,9 @@
 import type { AddStep } from "@aspenjs/api";
+import { isOutage } from "@aspenjs/api/internal";
 import type { CancelTimer } from "@aspenjs/runtime";
 import type { Context } from "../../context.ts";
 import type { Buckets } from "../../numbers/rate-limit.ts";
-import { isFull, isOutage, retryInOutage } from "../../retry.ts";
+import { isFull, retryInOutage } from "../../retry.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 
 const PERMITS_MAX = 256;

@@ -1,14 +1,15 @@
 import type { Compare, TransactionOperation } from "@aspenjs/api";
+import { isOutage } from "@aspenjs/api/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
+import { unlessAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "../../context.ts";
-import { isFull, isOutage, retryInOutage } from "../../retry.ts";
-import { unlessAborted } from "../../signals.ts";
+import { isFull, retryInOutage } from "../../retry.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { exists, isUnchanged, moveOne, prefixRange, type QueueKeys } from "../queue-keys.ts";
 import { JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
-import { poolOf } from "./worker-pool.ts";
 import { WorkerLease } from "./worker-lease.ts";
 import type { WorkerParts } from "./worker-parts.ts";
+import { poolOf } from "./worker-pool.ts";
 
 const TOTALS_DELAY_MS = 1_000;
 /** Tells others that this worker notices changes of its key (QO1). Release 0.3.0 writes no level. */

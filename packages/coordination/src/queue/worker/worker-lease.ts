@@ -1,9 +1,10 @@
 import type { LeaseId } from "@aspenjs/api";
-import { elapsedMs, now, type Moment } from "@aspenjs/api/internal";
+import { elapsedMs, isOutage, now, type Moment } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { sleep, unlessAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "../../context.ts";
-import { isFull, isOutage, retryInOutage } from "../../retry.ts";
-import { AnySignal, pause, unlessAborted } from "../../signals.ts";
+import { isFull, retryInOutage } from "../../retry.ts";
+import { AnySignal } from "../../signals.ts";
 
 const RENEWALS_PER_TTL = 6;
 const RENEWAL_INTERVAL_MS_MAX = 10_000;
@@ -77,9 +78,9 @@ export class WorkerLease {
     const intervalMs = Math.min(this.#ttlMs / RENEWALS_PER_TTL, RENEWAL_INTERVAL_MS_MAX);
     const options = { deadlineMs: Math.ceil(2 * intervalMs), signal };
     for (let waitMs = intervalMs; this.id === id;) {
-      const sleep = (this.#sleep = new AnySignal(signal));
-      await pause(clock, waitMs, sleep.signal);
-      sleep.detach();
+      const sleeping = (this.#sleep = new AnySignal(signal));
+      await sleep(clock, waitMs, sleeping.signal);
+      sleeping.detach();
       if (signal.aborted) return;
       try {
         await this.#confirm(() => store.keepLeaseAlive(id, options));

@@ -10,9 +10,10 @@
  */
 import type { KeyValueEntry, TransactionOperation, TransactionResult } from "@aspenjs/api";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
+import { onAbort, throwIfAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "../../context.ts";
 import { backOff, isFull, retryInOutage, retryUntilStored, waitForSpace } from "../../retry.ts";
-import { AnySignal, onAbort, throwIfAborted } from "../../signals.ts";
+import { AnySignal } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { follow } from "../follow.ts";
 import type { JobState } from "../job-info.ts";
@@ -21,14 +22,14 @@ import { asError } from "../problems.ts";
 import { readLogTime } from "../queue-counts.ts";
 import { isAbsent, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import { Attempt, attemptOver, type AttemptHost } from "./attempt.ts";
-import { poolOf, type WorkerPool } from "./worker-pool.ts";
 import { JobNotifier } from "./job-notifier.ts";
 import { rescueJobs } from "./rescue.ts";
-import { readWorkerJobs } from "./worker-jobs.ts";
 import { Sweeper } from "./sweeper.ts";
 import { Throttle } from "./throttle.ts";
+import { readWorkerJobs } from "./worker-jobs.ts";
 import { WorkerKeys } from "./worker-keys.ts";
 import type { WorkerParts } from "./worker-parts.ts";
+import { poolOf, type WorkerPool } from "./worker-pool.ts";
 
 /** The compares and steps of a transaction besides those of the attempts. */
 const OWN_ITEMS = 5;

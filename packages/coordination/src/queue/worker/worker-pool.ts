@@ -1,10 +1,10 @@
+import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
 import type { Context } from "../../context.ts";
 import { settledWithin } from "../../signals.ts";
 import type { WorkerLease } from "./worker-lease.ts";
 
 /** In leases: how long a suspect in its last attempt keeps the other suspects waiting. */
 const LAST_TRIAL_TTLS = 60;
-const TIMER_MS_MAX = 2 ** 31 - 1;
 /** By the lease, which the namespaces of a client share. */
 const POOLS = new WeakMap<Context["sharedLease"], WorkerPool>();
 

@@ -7,6 +7,7 @@ import {
   type SnapshotMeta,
   type Transport,
 } from "@aspenjs/api";
+import { sleep } from "@aspenjs/runtime/internal";
 import { decodeRepairRequest, encodeRepairRequest } from "../../wire/snapshot-codec.ts";
 import { limits } from "../limits.ts";
 import type { Applier } from "../log/applier.ts";
@@ -63,7 +64,7 @@ export class StateRepair {
   async isWanted(from: NodeId, meta: SnapshotMeta): Promise<boolean> {
     for (let waitedMs = 0; waitedMs < limits.snapshotOpenMs; waitedMs += limits.repairPollMs) {
       if (from !== this.#source || meta.lastIncluded.index <= this.#deps.applier.through) break;
-      await new Promise<void>((resolve) => void this.#deps.clock.setTimer(limits.repairPollMs, resolve));
+      await sleep(this.#deps.clock, limits.repairPollMs);
     }
     return this.canInstall(from, meta);
   }
