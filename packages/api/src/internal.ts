@@ -80,7 +80,8 @@ export {
   writeLevelOf,
 } from "./writes/write-level.ts";
 export { writeRefusalError } from "./writes/write-refusal.ts";
-export { assertKnownOptions } from "./views/environment/known-options.ts";
+export { assertKnownOptions, COMMON_OPTIONS } from "./arguments/known-options.ts";
+export { CALL_FIELDS, wrongCall } from "./arguments/signature.ts";
 export { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM, warn } from "./views/environment/platform.ts";
 export { frozenMap } from "./views/subscriptions/frozen-map.ts";
 export { Notifier } from "./views/subscriptions/notifier.ts";

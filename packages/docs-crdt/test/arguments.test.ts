@@ -37,7 +37,7 @@ test.each<() => unknown>([
   () => new YjsProvider(notes, "text", new Doc(), { initialContent: wrong("Welcome") }),
   () => new YjsProvider(notes, "text", new Doc(), { initialContent: (doc) => void doc.getMap().set("id", doc.guid) }),
 ])("wrong call %# shows the right one, and changes nothing", async (call) => {
-  const refusal = { code: "invalid_request", message: expect.stringContaining("Call it like this") };
+  const refusal = { code: "invalid_request", message: expect.stringContaining("Example") };
   await expect(Promise.resolve().then(call)).rejects.toMatchObject(refusal);
   expect(notes.list()).toEqual([]);
 });

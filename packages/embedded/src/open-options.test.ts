@@ -6,8 +6,8 @@ const HEX = "0f".repeat(32);
 const MEMBER = { directory: "data", listen: 7600, peers: ["a:7600"], secret: HEX };
 
 test.each([
-  [undefined, "takes an object"],
-  ["data", "takes an object"],
+  [undefined, "must be an object"],
+  ["data", "must be an object"],
   [{ dir: "data" }, "options.dir is not supported"],
   [{}, "options.directory must be a path"],
   [{ ...MEMBER, peers: "a:1,b:1" }, "options.peers must be an array"],

@@ -1,8 +1,26 @@
-import { AspenError, type Logger } from "@aspenjs/api";
-import { addressOfUrl, irohAddressOf, irohRelaysOf, isIrohAddress, isWebSocketAddress } from "@aspenjs/api/internal";
+import type { AspenError, Logger } from "@aspenjs/api";
+import {
+  addressOfUrl,
+  argumentChecks,
+  assertKnownOptions,
+  CALL_FIELDS,
+  irohAddressOf,
+  irohRelaysOf,
+  isIrohAddress,
+  isWebSocketAddress,
+  wrongCall,
+} from "@aspenjs/api/internal";
 import type { NodeConfig } from "@aspenjs/cluster";
 import { decodeJoinTicket, protocolLimits, ticketError, type ClusterSecret, type JoinTicket } from "@aspenjs/protocol";
-import { parseListenAddress, parseNodeAddress, SECRET_ADVICE, secretOf } from "@aspenjs/protocol/internal";
+import {
+  nodeOptionShapes,
+  parseListenAddress,
+  parseNodeAddress,
+  readOption,
+  SECRET_ADVICE,
+  secretOf,
+  withIp6,
+} from "@aspenjs/protocol/internal";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 import { asLogger, isHostLogger, type LevelLogger } from "./host-logger.ts";
 
@@ -80,54 +98,41 @@ const EXAMPLE =
   'open({ directory: "data" }), or open({ directory: "data", listen: ":7600", peers: ["a:7600", "b:7600", "c:7600"], secret })';
 const PEERS_MAX = 64;
 
-type Rule = readonly [wanted: string, test: (value: unknown) => boolean];
+const { is } = argumentChecks;
+const texts = is.where("a string or an array of them", (value) =>
+  [value].flat().every((each) => typeof each === "string"),
+);
 
-const isText = (value: unknown): value is string => typeof value === "string";
-const isPortOrText = (value: unknown): boolean => typeof value === "number" || isText(value);
-const isTextList = (value: unknown): boolean => Array.isArray(value) && Array.from(value).every(isText);
-const isObject = (value: unknown): value is object =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
-const FUNCTION: Rule = ["a function", (value) => typeof value === "function"];
-const duration = (maxMs: number): Rule => [
-  `a number of milliseconds above 0${maxMs === Infinity ? "" : ` and at most ${maxMs}`}`,
-  (value) => typeof value === "number" && value > 0 && value <= maxMs,
-];
-
-const RULES: Readonly<Record<keyof OpenOptions, Rule>> = {
-  directory: ["a path", (value) => isText(value) && value !== "" && !value.includes("\0")],
-  shared: ["true or false", (value) => typeof value === "boolean"],
-  listen: ["a port or an address", (value) => (Array.isArray(value) ? Array.from(value) : [value]).every(isPortOrText)],
-  peers: [
-    `an array of at most ${PEERS_MAX} addresses`,
-    (value) => isTextList(value) && (value as []).length <= PEERS_MAX,
-  ],
-  voters: [
+const SHAPES = {
+  ...nodeOptionShapes(PEERS_MAX),
+  shared: is.boolean,
+  voters: is.satisfying(
     `an integer from 1 to ${PEERS_MAX}`,
     (value) => Number.isInteger(value) && Number(value) >= 1 && Number(value) <= PEERS_MAX,
-  ],
-  secret: ["a string or a Uint8Array", (value) => isText(value) || value instanceof Uint8Array],
-  announce: ["an address or an array of them", (value) => isText(value) || isTextList(value)],
-  allowedOrigins: ['an array such as ["https://app.example.org"]', isTextList],
-  iroh: ["a URL or an array of them", (value) => isText(value) || isTextList(value)],
-  joinTicket: ["a string", isText],
-  deadlineMs: duration(Infinity),
-  callDeadlineMs: duration(protocolLimits.deadlineMsMax),
-  signal: ["an AbortSignal", (value) => isObject(value) && "aborted" in value && "addEventListener" in value],
-  onWaiting: FUNCTION,
-  onError: FUNCTION,
-  logger: [
+  ),
+  announce: texts,
+  allowedOrigins: is.listOf(is.string),
+  iroh: texts,
+  joinTicket: is.string,
+  callDeadlineMs: is.satisfying(
+    `a number of milliseconds above 0 and at most ${protocolLimits.deadlineMsMax}`,
+    (value) => typeof value === "number" && value > 0 && value <= protocolLimits.deadlineMsMax,
+  ),
+  signal: CALL_FIELDS.signal,
+  logger: is.satisfying(
     "an object with the methods log and child, console, or a logger of pino",
-    (value) => isObject(value) && isHostLogger(value),
-  ],
-  config: ["an object", isObject],
+    (value) => is.isFields(value) && isHostLogger(value),
+  ),
+  config: is.object({}),
 };
 
 /** For callers without a compiler too. No message holds the secret. @throws AspenError `invalid_request` */
 export function checkOptions(
   options: Omit<OpenOptions, "logger"> & { readonly logger?: Logger | LevelLogger | undefined },
 ): CheckedOptions {
-  assertTypes(options);
-  const ticket = within("joinTicket", () => joinTicketOf(options.joinTicket));
+  assertKnownOptions(options, SHAPES, EXAMPLE);
+  if ({ ...options }.directory === undefined) throw wrongOpenCall("options.directory must be a path");
+  const ticket = readOption("joinTicket", EXAMPLE, () => joinTicketOf(options.joinTicket));
   const relays =
     options.iroh === undefined
       ? irohRelaysOf(ticket?.addresses ?? [])
@@ -137,15 +142,15 @@ export function checkOptions(
   const announce = addressesOf("announce", options.announce, (text) =>
     addressOfUrl(text) === text ? parseNodeAddress(text) : text,
   );
-  within("allowedOrigins", () => parseAllowedOrigins(options.allowedOrigins ?? []));
+  readOption("allowedOrigins", EXAMPLE, () => parseAllowedOrigins(options.allowedOrigins ?? []));
   if (listen.length === 0 && (peers.length > 0 || !announce.map(addressOfUrl).every(isWebSocketAddress))) {
-    throw wrongCall(`options.listen is missing: ${peers.length > 0 ? "peers" : "announce"} needs it`);
+    throw wrongOpenCall(`options.listen is missing: ${peers.length > 0 ? "peers" : "announce"} needs it`);
   }
   if (peers.length > 0 && options.secret === undefined && ticket === undefined) {
-    throw wrongCall(`options.secret is missing: peers needs it. ${SECRET_ADVICE}`);
+    throw wrongOpenCall(`options.secret is missing: peers needs it. ${SECRET_ADVICE}`);
   }
   const { secret } = options;
-  const checked = secret === undefined ? ticket?.secret : within("secret", () => secretOf(secret));
+  const checked = secret === undefined ? ticket?.secret : readOption("secret", EXAMPLE, () => secretOf(secret));
   const logger = options.logger && asLogger(options.logger);
   return { ...options, logger, listen: withIp6(listen, peers, options.listen), peers, announce, secret: checked };
 }
@@ -162,39 +167,12 @@ function peersOf(ticket: JoinTicket | undefined): string[] {
   return [...nodes.values()].flatMap((addresses) => addresses.find(isIrohAddress) ?? addresses.slice(0, 1));
 }
 
-export function wrongCall(problem: string): AspenError {
-  return new AspenError("invalid_request", `${problem}. Example: ${EXAMPLE}`);
-}
-
-function assertTypes(options: unknown): void {
-  if (!isObject(options)) throw wrongCall("open takes an object with options");
-  const given = new Map<string, unknown>(Object.entries(options));
-  // First, because a misspelled option explains a missing one.
-  const unknown = [...given.keys()].find((name) => !Object.hasOwn(RULES, name));
-  if (unknown !== undefined) {
-    throw wrongCall(`options.${unknown} is not supported: the fields are ${Object.keys(RULES).join(", ")}`);
-  }
-  for (const [name, [wanted, test]] of Object.entries(RULES)) {
-    const value = given.get(name);
-    if (value === undefined ? name === "directory" : !test(value)) throw wrongCall(`options.${name} must be ${wanted}`);
-  }
-}
-
 function addressesOf(name: string, given: OpenOptions["listen"], parse: (text: string) => string): string[] {
-  return within(name, () => [...new Set([given ?? []].flat().map((address) => parse(String(address).trim())))]);
+  return readOption(name, EXAMPLE, () => [
+    ...new Set([given ?? []].flat().map((address) => parse(String(address).trim()))),
+  ]);
 }
 
-/** A port without a host must be reachable at the addresses in `peers`. Not every machine has IPv6, so only if needed. */
-function withIp6(listen: readonly string[], peers: readonly string[], given: OpenOptions["listen"]): readonly string[] {
-  if (!peers.some((address) => address.startsWith("/ip6/"))) return listen;
-  const ports = [given ?? []].flat().flatMap((address) => /^:?(\d+)$/.exec(String(address))?.[1] ?? []);
-  return [...new Set([...listen, ...ports.map((port) => `/ip6/::/tcp/${Number(port)}`)])];
-}
-
-function within<Value>(name: string, read: () => Value): Value {
-  try {
-    return read();
-  } catch (error) {
-    throw error instanceof AspenError ? wrongCall(`options.${name}: ${error.message}`) : error;
-  }
+export function wrongOpenCall(problem: string): AspenError {
+  return wrongCall(problem, EXAMPLE);
 }

@@ -38,7 +38,7 @@ test("wrong arguments are refused with an example", async () => {
     { logger: console },
   ];
   for (const parameters of [[], [Promise.resolve(notes)], ...options.map((each) => [notes, each])]) {
-    await expect(call(...parameters)).rejects.toThrow(/Call it like this: await syncDocument/);
+    await expect(call(...parameters)).rejects.toThrow(/Example: await syncDocument/);
   }
   await notes.close();
   await expect(syncDocument(notes)).rejects.toMatchObject({ code: "shutting_down" });

@@ -8,6 +8,7 @@ export {
   type AdmissionRequest,
   type AdmittedNode,
 } from "./admission/admission-message.ts";
+export { AdmissionChallenges } from "./admission/admission-challenges.ts";
 export { admissionProof, isAdmissionProof } from "./admission/admission-proof.ts";
 export {
   decodeBackupEntries,
@@ -161,6 +162,7 @@ export { decodeLeaseOwner, encodeLeaseOwner, leaseOwnerKey } from "./tickets/lea
 export { decodeRevocations, encodeRevocations, REVOCATIONS_KEY, type Revocation } from "./tickets/revocation-list.ts";
 export { decodeSessionKey, encodeSessionKey, SESSION_KEY_KEY } from "./tickets/session-key.ts";
 export { isOfOtherCluster } from "./tickets/ticket-text.ts";
+export { nodeOptionShapes, readOption, withIp6 } from "./text/node-options.ts";
 export { parseNodeAddress, parseListenAddress, shortAddress } from "./text/address.ts";
 export {
   DATA_DIRECTORY_DEFAULT,

@@ -1,7 +1,7 @@
 /** Checks what programs in plain JavaScript pass. */
 import { types } from "node:util";
 import { AspenError, type CallOptions } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
+import { assertKnownOptions, utf8ByteLength, wrongCall } from "@aspenjs/api/internal";
 import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
 import { limits } from "./limits.ts";
 import { valueToJson } from "./machine/json.ts";
@@ -46,7 +46,7 @@ export function saveInitial(machine: AnyMachine): Uint8Array {
 }
 
 export function submissionOf(value: unknown, options: SubmitOptions): Submission {
-  assertOptions("submit", options, ["id", "signal", "deadlineMs"]);
+  assertOptions(options, ["id", "signal", "deadlineMs"], 'submit(command, { id: "order-17" })');
   const { id } = options;
   if (
     id !== undefined &&
@@ -71,25 +71,15 @@ export function readArguments(
     throw invalid(`${call} takes a function that selects a part of the state, as in ${call}((state) => state.name)`);
   }
   const options = (select === undefined ? (first ?? second) : second) ?? {};
-  assertOptions(call, options, names);
+  assertOptions(options, names, `${call}((state) => state.name)`);
   return { select, options };
 }
 
-export function assertOptions(
-  call: string,
-  options: unknown,
-  names: readonly string[],
-): asserts options is CallOptions {
-  const takes = `${call} takes ${names.length === 0 ? "no options" : `the options { ${names.join(", ")} }`}`;
-  if (typeof options !== "object" || options === null || options instanceof AbortSignal) throw invalid(takes);
-  const unknown = Object.keys(options).find((name) => !names.includes(name));
-  if (unknown !== undefined) throw invalid(`${takes}, and not "${unknown}"`);
-  const { signal, deadlineMs } = options as CallOptions;
-  if (signal !== undefined && !(signal instanceof AbortSignal)) throw invalid("signal must be an AbortSignal");
-  const isTime =
-    typeof deadlineMs === "number" && deadlineMs > 0 && (deadlineMs <= TIMER_MS_MAX || deadlineMs === Infinity);
-  if (deadlineMs !== undefined && !isTime) {
-    throw invalid("deadlineMs is a duration above 0, such as 5_000, or Infinity");
+export function assertOptions(...[options, known, example]: Parameters<typeof assertKnownOptions>): void {
+  assertKnownOptions(options, known, example);
+  const { deadlineMs = Infinity } = options as CallOptions;
+  if (deadlineMs > TIMER_MS_MAX && deadlineMs !== Infinity) {
+    throw wrongCall(`options.deadlineMs must be at most ${TIMER_MS_MAX}, or Infinity`, example);
   }
 }
 

@@ -61,7 +61,7 @@ test.each([
   [{ ...COUNTER, initial: new Map(), save: JSON.stringify, load: JSON.parse }, {}, "differs from the state"],
   [{ ...COUNTER, save: String }, {}, "both save and load"],
   [{ ...COUNTER, apply: async () => {} }, {}, "must be synchronous"],
-  [COUNTER, { dir: "data" }, 'not "dir"'],
+  [COUNTER, { dir: "data" }, "options.dir is not supported here: the fields are"],
   [COUNTER, { listen: "127.0.0.1:1", secret }, "need peers"],
   [COUNTER, { listen: "127.0.0.1:1", peers: ["127.0.0.1:1"] }, "need a secret"],
   [COUNTER, { listen: "127.0.0.1:1", peers: ["localhost"], secret }, "is not an address"],

@@ -22,6 +22,10 @@ export function unsupported(holder: string, name: string, reason: string): strin
   return `${holder}.${name.slice(0, NAME_LENGTH_MAX)} is not supported here: ${reason}`;
 }
 
+export function onlyFields(names: readonly string[]): string {
+  return `the fields are ${names.join(", ") || "none"}`;
+}
+
 function typeText(value: unknown): string {
   if (value === null) return "null";
   if (Array.isArray(value)) return "an array";
@@ -33,6 +37,11 @@ function typeText(value: unknown): string {
 /** The values that pass the test. */
 export function where(wanted: string, test: (value: unknown) => boolean): Shape {
   return (value) => (test(value) ? undefined : mismatch(wanted, value));
+}
+
+/** As `where`, for a test that a value of the right type can fail. */
+export function satisfying(wanted: string, test: (value: unknown) => boolean): Shape {
+  return (value) => (test(value) ? undefined : ` must be ${wanted}`);
 }
 
 export const anything: Shape = () => undefined;
@@ -97,7 +106,7 @@ export function object(fields: Readonly<Record<string, Shape>>, extra?: ExtraFie
 
 /** An object with no other fields. Only for arguments that no release has accepted with more. */
 export function exactObject(fields: Readonly<Record<string, Shape>>): Shape {
-  const reason = `the fields are ${Object.keys(fields).join(", ")}`;
+  const reason = onlyFields(Object.keys(fields));
   return object(fields, () => reason);
 }
 

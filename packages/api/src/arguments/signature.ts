@@ -40,7 +40,8 @@ export const CALL_FIELDS = { deadlineMs: is.optional(is.number), signal: is.opti
 export const RELEASED_CALL_FIELDS = { deadlineMs: is.nullable(is.number), signal: is.nullable(signal) };
 
 /** A signal has no fields of its own to refuse, so in the place of options it would be ignored. */
-const notASignal: is.Shape = (value) => (signal(value) === undefined ? " must be { signal }, not a signal" : undefined);
+export const notASignal: is.Shape = (value) =>
+  signal(value) === undefined ? " must be { signal }, not a signal" : undefined;
 
 /** The last argument of a call, which may be left out. */
 export function options(shape: is.Shape): is.Shape {

@@ -1,6 +1,6 @@
 /** The arguments of `connect`, which are the same on Node.js and in a page. */
 import { AspenError, type Logger } from "@aspenjs/api";
-import { assertNoSurplus } from "@aspenjs/api/internal";
+import { argumentChecks, assertKnownOptions, assertNoSurplus, wrongCall } from "@aspenjs/api/internal";
 import { parseNodeAddress, plainTicket } from "@aspenjs/protocol/internal";
 import type { TicketSource } from "./renewed-ticket.ts";
 
@@ -27,8 +27,10 @@ export type ConnectParameters = [
   (ConnectOptions | undefined)?,
 ];
 
-const FIELDS = ["ticket", "endpoint", "nearest", "deadlineMs", "signal", "logger"];
-const EXAMPLE = 'Example: connect(), connect(ticket) or connect({ ticket, endpoint: "localhost:7600" })';
+const { anything: any } = argumentChecks.is;
+/** The values are checked where they are used, for both forms of the call. */
+const FIELDS = { ticket: any, endpoint: any, nearest: any, deadlineMs: any, signal: any, logger: any };
+const EXAMPLE = 'connect(), connect(ticket) or connect({ ticket, endpoint: "localhost:7600" })';
 
 /** The options of either form of the call, with their addresses as multiaddrs. */
 export function readOptions(parameters: readonly unknown[]): OptionsWithTicket {
@@ -44,12 +46,15 @@ export function givenTicket(given: unknown, remedy: string): string | TicketSour
 }
 
 function ticketText(given: unknown = "", remedy: string): string {
-  if (typeof given !== "string") throw wrongCall("the ticket must be a string, or a function that returns one");
+  if (typeof given !== "string") {
+    throw wrongCall("the ticket must be a string, or a function that returns one", EXAMPLE);
+  }
   const ticket = plainTicket(given);
   if (ticket === "") throw new AspenError("invalid_request", `there is no ticket; ${remedy}`);
   if (/:\d+$|[/\\]/.test(ticket)) {
     throw wrongCall(
       'connect takes the text of a ticket, not an address or a path; read a file with readFile(path, "utf8")',
+      EXAMPLE,
     );
   }
   return ticket;
@@ -59,14 +64,11 @@ function optionsOf(parameters: readonly unknown[]): OptionsWithTicket {
   if (parameters.length === 0) return {};
   const [first, second] = parameters;
   if (first === undefined || typeof first === "string" || typeof first === "function") {
-    if (second !== undefined && !isOptions(second)) throw wrongCall("options must be an object");
+    if (second !== undefined && !isOptions(second)) throw wrongCall("options must be an object", EXAMPLE);
     return { ...second, ticket: first as OptionsWithTicket["ticket"] };
   }
-  if (!isOptions(first) || second !== undefined) throw wrongCall("give a ticket and options, or only options");
-  const unknown = Object.keys(first).find((name) => !FIELDS.includes(name));
-  if (unknown !== undefined) {
-    throw wrongCall(`options.${unknown} is not supported: the fields are ${FIELDS.join(", ")}`);
-  }
+  if (!isOptions(first) || second !== undefined) throw wrongCall("give a ticket and options, or only options", EXAMPLE);
+  assertKnownOptions(first, FIELDS, EXAMPLE);
   return first;
 }
 
@@ -77,10 +79,6 @@ function isOptions(value: unknown): value is ConnectOptions {
 function addressOf(name: "endpoint" | "nearest", options: ConnectOptions): ConnectOptions {
   const text: unknown = options[name];
   if (text === undefined) return {};
-  if (typeof text !== "string") throw wrongCall(`options.${name} must be a string`);
+  if (typeof text !== "string") throw wrongCall(`options.${name} must be a string`, EXAMPLE);
   return { [name]: parseNodeAddress(text) };
-}
-
-function wrongCall(problem: string): AspenError {
-  return new AspenError("invalid_request", `${problem}. ${EXAMPLE}`);
 }

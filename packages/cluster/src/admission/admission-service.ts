@@ -3,6 +3,7 @@ import { mustDecode } from "@aspenjs/codec/internal";
 import type { IdentityStore, NodeIdentity } from "@aspenjs/data-directory";
 import { clusterIdOf, PROTOCOL_IDS, protocolLimits } from "@aspenjs/protocol";
 import {
+  AdmissionChallenges,
   admissionProof,
   decodeAdmissionAnswer,
   decodeAdmissionRequest,
@@ -41,11 +42,6 @@ export interface ClusterIdLearning {
 const NO_COMMON_SECRET =
   "the peer uses another cluster secret; if the secret was replaced, start the node that missed it with the current one";
 
-interface Challenge {
-  readonly dialerNonce: Uint8Array;
-  readonly responderNonce: Uint8Array;
-}
-
 /**
  * Admits peers that prove the cluster secret, over `/aspen/admission/1`. Either side of a connection may start the
  * exchange, in which both prove the secret and say which node they are. A peer stays admitted until the connection ends
@@ -58,8 +54,7 @@ interface Challenge {
  */
 export class AdmissionService {
   readonly #deps: AdmissionDeps;
-  /** The last challenge sent to each peer. Only one, so that unauthenticated peers cannot fill the table. */
-  readonly #challenges = new Map<PeerId, Challenge>();
+  readonly #challenges = new AdmissionChallenges();
   readonly #exchanges = new Map<PeerId, Promise<AdmittedNode>>();
   readonly #mutuallyAdmitted = new Set<PeerId>();
   /** The name of the secret that each admitted peer has proved. */
@@ -163,21 +158,15 @@ export class AdmissionService {
   }
 
   async #answer({ peerId, body }: IncomingRequest): Promise<Uint8Array> {
-    const { keyring, logger, transport } = this.#deps;
+    const { keyring, logger } = this.#deps;
     const request = mustDecode(decodeAdmissionRequest, body, "invalid_request", "not an admission message");
     if (request.kind === "challenge") return this.#answerChallenge(peerId, request.nonce);
     if (request.kind === "decline") {
       logger.log("warn", "a peer with another cluster secret was refused", { peerId });
       throw new AspenError("unauthorized", "the secrets differ");
     }
-    const challenge = this.#challenges.get(peerId);
-    // A challenge is good for one proof, right or wrong.
-    this.#challenges.delete(peerId);
-    if (challenge === undefined) throw new AspenError("unauthorized", "ask for a challenge first");
-    const transcript = { dialerPeerId: peerId, responderPeerId: transport.localPeerId, ...challenge };
-    const proven = keyring.accepted.find(({ admissionKey }) =>
-      isAdmissionProof(request.proof, admissionKey, "dialer", transcript),
-    );
+    if (!this.#challenges.has(peerId)) throw new AspenError("unauthorized", "ask for a challenge first");
+    const proven = this.#challenges.verify(peerId, request.proof, keyring.accepted);
     if (proven === undefined) {
       logger.log("warn", "a peer without the cluster secret was refused", { peerId });
       throw new AspenError("unauthorized", "wrong cluster secret");
@@ -191,11 +180,8 @@ export class AdmissionService {
     const { keyring, transport, random } = this.#deps;
     keyring.refresh();
     if (keyring.accepted.length === 0) throw new AspenError("unauthorized", "this node has no valid cluster secret");
-    const challenge: Challenge = { dialerNonce, responderNonce: random.bytes(protocolLimits.nonceBytes) };
-    this.#challenges.set(peerId, challenge);
-    const transcript = { dialerPeerId: peerId, responderPeerId: transport.localPeerId, ...challenge };
-    const proofs = keyring.accepted.map(({ admissionKey }) => admissionProof(admissionKey, "responder", transcript));
-    return encodeAdmissionAnswer({ kind: "challenge", nonce: challenge.responderNonce, proofs });
+    const asked = { dialerPeerId: peerId, responderPeerId: transport.localPeerId, dialerNonce };
+    return encodeAdmissionAnswer(this.#challenges.answer(asked, keyring.accepted, random));
   }
 
   get #canLearn(): boolean {

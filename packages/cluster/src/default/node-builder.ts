@@ -12,7 +12,6 @@ import {
   type Transport,
 } from "@aspenjs/api";
 import { openBlobStore } from "@aspenjs/blobs/fs";
-import manifest from "@aspenjs/cluster/package.json" with { type: "json" };
 import { dataPaths, type LogStoreKind } from "@aspenjs/data-directory";
 import { faultError } from "@aspenjs/data-directory/internal";
 import {
@@ -26,24 +25,25 @@ import {
 } from "@aspenjs/data-directory/internal/fs";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
-import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
-import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
-import { createLibp2pTransport, relaysAmong, type Libp2pTransportOptions } from "@aspenjs/transport/libp2p";
 import { isShortage } from "@aspenjs/runtime/internal/fs";
+import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
+import { withIpAddress } from "@aspenjs/transport/internal/system";
+import { createLibp2pTransport, relaysAmong, type Libp2pTransportOptions } from "@aspenjs/transport/libp2p";
 import { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import { cacheBytesOf, clientProblem, memoryProblem, NODE_CONFIG_DEFAULTS, type NodeConfig } from "../node-config.ts";
 import type { AspenNode } from "../node/aspen-node.ts";
 import { createAspenNode } from "../node/create-aspen-node.ts";
 import { DRIFT_BOUNDS_DEFAULT, type DriftBounds } from "../observation/clock-estimate.ts";
-import type { TraceStep } from "../replication/trace-step.ts";
 import type { ObservationParts } from "../observation/node-observer.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
-import { withIpAddress } from "./listen-host.ts";
-import { measureDataDirectory } from "./disk-usage.ts";
-import { clientsWithin, readFilesMax } from "./file-limit.ts";
-import { DocumentDirectory } from "./documents/document-directory.ts";
+import type { TraceStep } from "../replication/trace-step.ts";
 import { openDiscovery, type DiscoveryContext, type DiscoveryOptions } from "./discovery.ts";
+import { measureDataDirectory } from "./disk-usage.ts";
+import { DocumentDirectory } from "./documents/document-directory.ts";
+import { clientsWithin, readFilesMax } from "./file-limit.ts";
+import manifest from "@aspenjs/cluster/package.json" with { type: "json" };
 
 /** Where a node keeps its data, which cluster it belongs to, and how it reaches other nodes. */
 export interface DefaultNodeOptions {

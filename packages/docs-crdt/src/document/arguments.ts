@@ -1,6 +1,6 @@
 /** Checks for callers without types. Each refusal shows the right call. */
-import { AspenError, type PeerAddress } from "@aspenjs/api";
-import { assertKnownOptions } from "@aspenjs/api/internal";
+import type { PeerAddress } from "@aspenjs/api";
+import { assertKnownOptions, wrongCall } from "@aspenjs/api/internal";
 import { assertKey, type EntryKind } from "../entries/entry.ts";
 
 const WRITE = 'document.write([{ kind: "put", key: "title", value: "Trees" }])';
@@ -10,10 +10,6 @@ const WRITE_EXAMPLES = new Map([
   ["delete", 'document.delete("title")'],
   ["deletePrefix", 'document.deletePrefix("todos/")'],
 ]);
-
-export function wrongCall(problem: string, example: string): AspenError {
-  return new AspenError("invalid_request", `${problem}. Call it like this: ${example}`);
-}
 
 export function assertDocument(document: unknown, example: string): void {
   if ((document as { replica?: unknown } | undefined)?.replica !== undefined) return;

@@ -1,8 +1,16 @@
 /** Keys of a document in the shape that user interfaces subscribe to. */
 import { AspenError } from "@aspenjs/api";
-import { assertKnownOptions, assertNoSurplus, frozenMap, Notifier, PLATFORM_CLOCK, warn } from "@aspenjs/api/internal";
+import {
+  assertKnownOptions,
+  assertNoSurplus,
+  frozenMap,
+  Notifier,
+  PLATFORM_CLOCK,
+  warn,
+  wrongCall,
+} from "@aspenjs/api/internal";
 import { text, type Codec, type MapSnapshot, type Subscribable } from "@aspenjs/api/views";
-import { assertDocument, assertText, wrongCall } from "../document/arguments.ts";
+import { assertDocument, assertText } from "../document/arguments.ts";
 import type { News } from "../document/news.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { ViewedValues, type ViewedKeys } from "./viewed-values.ts";

@@ -1,8 +1,8 @@
 import type { AspenError } from "@aspenjs/api";
+import { wrongCall } from "@aspenjs/api/internal";
 import { equalBytes } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { Doc, encodeStateAsUpdate } from "yjs";
-import { wrongCall } from "../document/arguments.ts";
 import { sessionOf } from "../snapshots/spans.ts";
 
 /**

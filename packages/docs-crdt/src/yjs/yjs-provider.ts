@@ -3,10 +3,10 @@
  * another one has written. Keeps the invariants DM1 to DM6 of SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
-import { BACKGROUND_CLOCK, warn } from "@aspenjs/api/internal";
+import { BACKGROUND_CLOCK, warn, wrongCall } from "@aspenjs/api/internal";
 import { keepUnproxied } from "@aspenjs/runtime/internal";
 import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, getState, transact, type Transaction } from "yjs";
-import { assertDocument, assertOptions, assertText, wrongCall } from "../document/arguments.ts";
+import { assertDocument, assertOptions, assertText } from "../document/arguments.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { assertKey, type Entry } from "../entries/entry.ts";
 import { isMarked } from "../pages/copy-marks.ts";

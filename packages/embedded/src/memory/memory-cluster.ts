@@ -1,6 +1,6 @@
 /** A cluster of one real node and its real clients, on a network in memory. */
 import { AspenError, type Clock, type PeerGate } from "@aspenjs/api";
-import { assertKnownOptions } from "@aspenjs/api/internal";
+import { assertKnownOptions, wrongCall } from "@aspenjs/api/internal";
 import { connectClient } from "@aspenjs/client";
 import type { AspenNode } from "@aspenjs/cluster";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
@@ -203,12 +203,9 @@ export class MemoryCluster {
 function assertOptions(options: OpenMemoryOptions): void {
   const example = 'openMemory({ wallStartMs: Date.parse("2030-01-01T00:00Z") })';
   assertKnownOptions(options, ["wallStartMs", "realTime"], example);
-  const refuse = (problem: string): never => {
-    throw new AspenError("invalid_request", `${problem}. Call it like this: ${example}`);
-  };
   const { wallStartMs = 0, realTime = false } = options;
   if (!Number.isFinite(wallStartMs) || wallStartMs < 0 || wallStartMs > DATE_MS_MAX) {
-    refuse("wallStartMs must be a number of milliseconds since 1970");
+    throw wrongCall("wallStartMs must be a number of milliseconds since 1970", example);
   }
-  if (typeof realTime !== "boolean") refuse("realTime must be true or false");
+  if (typeof realTime !== "boolean") throw wrongCall("realTime must be true or false", example);
 }

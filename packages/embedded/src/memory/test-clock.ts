@@ -1,4 +1,4 @@
-import { AspenError } from "@aspenjs/api";
+import { wrongCall } from "@aspenjs/api/internal";
 import { sleep, TimerQueue } from "@aspenjs/runtime/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { TICK_MS, type BackgroundTime } from "./background-time.ts";
@@ -91,5 +91,5 @@ const ADVANCE_MS_MAX = 1_000 * 366 * 86_400_000;
 function assertDuration(durationMs: unknown): void {
   if (typeof durationMs === "number" && durationMs >= 0 && durationMs <= ADVANCE_MS_MAX) return;
   const problem = "the clock advances by a number of milliseconds, from 0 to a thousand years";
-  throw new AspenError("invalid_request", `${problem}. Call it like this: await aspen.clock.advance(1_000)`);
+  throw wrongCall(problem, "await aspen.clock.advance(1_000)");
 }

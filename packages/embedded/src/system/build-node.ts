@@ -13,7 +13,7 @@ import { TICKET_FILE_NAME } from "@aspenjs/protocol/internal";
 import { makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
-import { wrongCall } from "../open-options.ts";
+import { wrongOpenCall } from "../open-options.ts";
 import { GUEST_MEMORY_BYTES } from "./node-memory.ts";
 import type { ThreadStart } from "./thread-messages.ts";
 
@@ -54,7 +54,7 @@ export async function assertAloneOrListening(
   const { nodes } = (await node.controller.currentState()).membership;
   if (nodes.every(({ nodeId }) => nodeId === node.identity.nodeId)) return;
   const remedy = 'give listen, peers and secret, or make it a cluster of its own with "aspen-node recover"';
-  throw wrongCall(`${directory} belongs to a cluster of ${nodes.length} nodes: ${remedy}`);
+  throw wrongOpenCall(`${directory} belongs to a cluster of ${nodes.length} nodes: ${remedy}`);
 }
 
 function configOf(given: Partial<NodeConfig>): NodeConfig {
@@ -62,10 +62,10 @@ function configOf(given: Partial<NodeConfig>): NodeConfig {
   for (const [name, value] of entries) {
     if (!Object.hasOwn(NODE_CONFIG_DEFAULTS, name)) {
       const names = Object.keys(NODE_CONFIG_DEFAULTS).join(", ");
-      throw wrongCall(`options.config.${name} is not supported: the fields are ${names}`);
+      throw wrongOpenCall(`options.config.${name} is not supported here: the fields are ${names}`);
     }
     const type = typeof (NODE_CONFIG_DEFAULTS[name as keyof NodeConfig] ?? 0);
-    if (typeof value !== type || Number.isNaN(value)) throw wrongCall(`options.config.${name} must be a ${type}`);
+    if (typeof value !== type || Number.isNaN(value)) throw wrongOpenCall(`options.config.${name} must be a ${type}`);
   }
   return resolveNodeConfig(1, { memoryBytesMax: GUEST_MEMORY_BYTES, ...Object.fromEntries(entries) });
 }

@@ -4,7 +4,7 @@ import { createClient, type AspenClient } from "@aspenjs/client";
 import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { connectLocal } from "@aspenjs/transport/internal/system";
-import { wrongCall, type CheckedOptions } from "../open-options.ts";
+import { wrongOpenCall, type CheckedOptions } from "../open-options.ts";
 import { Opening } from "../opening.ts";
 import { NodeAccess } from "./node-access.ts";
 import type { NodeEvents } from "./own-node.ts";
@@ -68,7 +68,7 @@ function threadStartOf(options: CheckedOptions): ThreadStart {
   const config = { ...options.config, voters };
   for (const [name, value] of Object.entries(config)) {
     // The thread checks the rest.
-    if (Object(value) === value) throw wrongCall(`options.config.${name} must be a number or a boolean`);
+    if (Object(value) === value) throw wrongOpenCall(`options.config.${name} must be a number or a boolean`);
   }
   return {
     // The program may change its working directory while the node runs.

@@ -11,6 +11,7 @@ import {
 import { mustDecode } from "@aspenjs/codec/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
+  AdmissionChallenges,
   admissionProof,
   decodeAdmissionAnswer,
   decodeAdmissionRequest,
@@ -54,7 +55,7 @@ export interface AdmissionDeps {
 /** The exchange of `protocol` in which two peers prove the secret, bound to their identities and to fresh nonces. */
 export class Admission {
   readonly #deps: AdmissionDeps;
-  readonly #challenges = new Map<PeerId, { dialerNonce: Uint8Array; responderNonce: Uint8Array }>();
+  readonly #challenges = new AdmissionChallenges();
   readonly #strangers = new Map<PeerId, CancelTimer>();
 
   constructor(deps: AdmissionDeps) {
@@ -116,21 +117,13 @@ export class Admission {
   #answer(peerId: PeerId, body: Uint8Array): AdmissionAnswer {
     const { transport, gate, admissionKey, random } = this.#deps;
     const request = mustDecode(decodeAdmissionRequest, body, "invalid_request", "not an admission message");
-    const peerIds = { dialerPeerId: peerId, responderPeerId: transport.localPeerId };
     if (request.kind === "challenge") {
-      const nonces = { dialerNonce: request.nonce, responderNonce: random.bytes(protocolLimits.nonceBytes) };
-      this.#challenges.set(peerId, nonces);
-      const proofs = [admissionProof(admissionKey, "responder", { ...peerIds, ...nonces })];
-      return { kind: "challenge", nonce: nonces.responderNonce, proofs };
+      const asked = { dialerPeerId: peerId, responderPeerId: transport.localPeerId, dialerNonce: request.nonce };
+      return this.#challenges.answer(asked, [{ admissionKey }], random);
     }
-    const nonces = this.#challenges.get(peerId);
-    // A challenge is good for one proof, right or wrong.
-    this.#challenges.delete(peerId);
-    const isProven =
-      request.kind === "prove" &&
-      nonces !== undefined &&
-      isAdmissionProof(request.proof, admissionKey, "dialer", { ...peerIds, ...nonces });
-    if (!isProven) throw new AspenError("invalid_request", "the proof does not answer the last challenge");
+    if (request.kind !== "prove" || this.#challenges.verify(peerId, request.proof, [{ admissionKey }]) === undefined) {
+      throw new AspenError("invalid_request", "the proof does not answer the last challenge");
+    }
     gate.admitted.add(peerId);
     return { kind: "prove", node: this.#self };
   }

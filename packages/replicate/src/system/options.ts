@@ -1,25 +1,34 @@
 import { lookup } from "node:dns/promises";
+import type { Logger } from "@aspenjs/api";
+import { argumentChecks } from "@aspenjs/api/internal";
 import type { ClusterSecret } from "@aspenjs/protocol";
-import { parseListenAddress, parseNodeAddress, SECRET_ADVICE, secretOf } from "@aspenjs/protocol/internal";
+import {
+  nodeOptionShapes,
+  parseListenAddress,
+  parseNodeAddress,
+  readOption,
+  SECRET_ADVICE,
+  secretOf,
+  withIp6,
+} from "@aspenjs/protocol/internal";
+import { withIpAddress } from "@aspenjs/transport/internal/system";
 import { assertOptions, invalid } from "../arguments.ts";
 import { sharedNameError, type PeerEntry } from "../group/group.ts";
 import { limits } from "../limits.ts";
 import { reasonOf } from "../machine/user-state.ts";
 import type { ReplicateOptions } from "../replicated.ts";
 
-const OPTION_NAMES = [
-  "directory",
-  "listen",
-  "peers",
-  "secret",
-  "onWaiting",
-  "onError",
-  "acceptChangedOutcomes",
-  "logger",
-  "signal",
-  "deadlineMs",
-];
-const EXAMPLE = '{ directory: "data", listen: ":7600", peers: ["a:7600", "b:7600", "c:7600"], secret }';
+const { is } = argumentChecks;
+const SHAPES = {
+  ...nodeOptionShapes(limits.peersMax),
+  acceptChangedOutcomes: is.nullable(is.boolean),
+  logger: is.satisfying(
+    "an object with the methods log and child",
+    (value) => typeof (value as Logger | null)?.log === "function",
+  ),
+};
+const EXAMPLE =
+  'replicate(machine, { directory: "data", listen: ":7600", peers: ["a:7600", "b:7600", "c:7600"], secret })';
 
 export interface Network {
   readonly listen: readonly string[];
@@ -29,23 +38,9 @@ export interface Network {
 
 /** Checks all options before anything is opened. @throws AspenError `invalid_request` */
 export async function networkOf(options: ReplicateOptions): Promise<Network> {
-  assertOptions("replicate", options, OPTION_NAMES);
-  const { directory, listen, peers = [], secret, logger } = options;
-  if (typeof directory !== "string" || directory === "") {
-    throw invalid('replicate needs a directory, as in { directory: "data" }');
-  }
-  if (logger !== undefined && typeof logger?.log !== "function") {
-    throw invalid("logger needs the methods log and child");
-  }
-  for (const name of ["onWaiting", "onError"] as const) {
-    if (options[name] !== undefined && typeof options[name] !== "function") throw invalid(`${name} must be a function`);
-  }
-  if (typeof (options.acceptChangedOutcomes ?? false) !== "boolean") {
-    throw invalid("acceptChangedOutcomes is true or false");
-  }
-  if (!isTexts(peers) || peers.length > limits.peersMax) {
-    throw invalid(`peers is an array of at most ${limits.peersMax} addresses, as in ${EXAMPLE}`);
-  }
+  assertOptions(options, SHAPES, EXAMPLE);
+  const { directory, listen, peers = [], secret } = options;
+  if (!directory) throw invalid('replicate needs a directory, as in { directory: "data" }');
   if (peers.length === 0) {
     // A variable that is missing on one machine must not make that copy a group of its own.
     if (listen === undefined && secret === undefined) return { listen: [], peers: [], secret };
@@ -53,20 +48,20 @@ export async function networkOf(options: ReplicateOptions): Promise<Network> {
   }
   const given = [listen ?? []].flat().map((address) => String(address).trim());
   if (given.length === 0) throw invalid(`peers need listen, as in ${EXAMPLE}`);
-  if (typeof secret !== "string" && !(secret instanceof Uint8Array)) {
-    throw invalid(`peers need a secret. ${SECRET_ADVICE}`);
-  }
-  const names = new Map(peers.map((name) => [within("peers", () => parseNodeAddress(name.trim())), name.trim()]));
+  if (secret === undefined) throw invalid(`peers need a secret. ${SECRET_ADVICE}`);
+  const names = new Map(
+    peers.map((name) => [readOption("peers", EXAMPLE, () => parseNodeAddress(name.trim())), name.trim()]),
+  );
   if (names.size === 1) await assertOneMachine([...names.keys()].join());
-  // Not every machine has IPv6, so a port alone includes it only if a peer needs it.
-  const hasIp6 = [...names.keys()].some((address) => address.startsWith("/ip6/"));
-  const addresses = given
-    .flatMap((address) => (hasIp6 && /^:?\d+$/.test(address) ? [address, address.replace(/^:?/, "[::]:")] : address))
-    .map((address) => within("listen", () => parseListenAddress(address)));
+  const addresses = readOption("listen", EXAMPLE, () =>
+    withIp6(given.map(parseListenAddress), [...names.keys()], given),
+  );
   return {
     peers: [...names].map(([address, name]) => ({ name, address })),
-    secret: within("secret", () => secretOf(secret)),
-    listen: await Promise.all(addresses.map(withIpAddress)),
+    secret: readOption("secret", EXAMPLE, () => secretOf(secret)),
+    listen: await Promise.all(addresses.map(withIpAddress)).catch((cause: unknown) => {
+      throw invalid(`options.listen: ${reasonOf(cause)}`, cause);
+    }),
   };
 }
 
@@ -77,25 +72,4 @@ async function assertOneMachine(address: string): Promise<void> {
   if (found.some((one) => found.some((other) => other.family === one.family && other.address !== one.address))) {
     throw sharedNameError(host);
   }
-}
-
-async function withIpAddress(address: string): Promise<string> {
-  const [, host, rest = ""] = /^\/dns\/([^/]+)(\/.*)$/.exec(address) ?? [];
-  if (host === undefined) return address;
-  const found = await lookup(host, { order: "ipv4first" }).catch((cause: unknown) => {
-    throw invalid(`options.listen: ${host} does not resolve; give the port alone to listen on all interfaces`, cause);
-  });
-  return `/ip${found.family}/${found.address}${rest}`;
-}
-
-function within<Value>(name: string, read: () => Value): Value {
-  try {
-    return read();
-  } catch (cause) {
-    throw invalid(`options.${name}: ${reasonOf(cause)}`, cause);
-  }
-}
-
-function isTexts(value: unknown): boolean {
-  return Array.isArray(value) && value.every((item) => typeof item === "string");
 }

@@ -3,3 +3,4 @@ export { portStream, readLine, writeLine } from "./local-streams.ts";
 export { dialDirectory, listenForDirectory } from "./directory-socket.ts";
 export { connectLocal, serveLocal } from "./local-transport.ts";
 export { importIroh } from "../links/with-iroh.ts";
+export { withIpAddress } from "./listen-host.ts";

@@ -1,11 +1,11 @@
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { assertKnownOptions } from "../../arguments/known-options.ts";
 import { wrongCall } from "../../arguments/signature.ts";
 import { assertNoSurplus } from "../../arguments/surplus.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { assertLeaseTtl } from "../../leases/lease-validation.ts";
 import { askingWrite, environmentOf } from "../environment/environment.ts";
-import { assertKnownOptions } from "../environment/known-options.ts";
 import type { Lease, LeaseOptions } from "./lease.ts";
 import { elapsedMs, now, RenewedLease } from "./renewed-lease.ts";
 

@@ -6,12 +6,12 @@
  */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { sleep, waitFor } from "@aspenjs/runtime/internal";
+import { assertKnownOptions } from "../../arguments/known-options.ts";
 import { limitArguments } from "../../arguments/surplus.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import type { LeaseId } from "../../leases/lease.ts";
 import { environmentOf, type StoreEnvironment } from "../environment/environment.ts";
-import { assertKnownOptions } from "../environment/known-options.ts";
 import { isOutage, pauseMs } from "../environment/retries.ts";
 import type { Lease } from "./lease.ts";
 

@@ -5,13 +5,14 @@
  */
 import { AspenError } from "@aspenjs/runtime";
 import { abandonedError, sleep, throwIfAborted, waitFor } from "@aspenjs/runtime/internal";
+import { assertKnownOptions } from "../../arguments/known-options.ts";
+import { wrongCall } from "../../arguments/signature.ts";
 import { assertNoSurplus, limitArguments } from "../../arguments/surplus.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { Revision } from "../../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import type { Codec } from "../codecs/codec.ts";
 import { environmentOf, type StoreEnvironment } from "../environment/environment.ts";
-import { assertKnownOptions } from "../environment/known-options.ts";
 import { warn } from "../environment/platform.ts";
 import { isOutage, pauseMs } from "../environment/retries.ts";
 import { isHistoryGone } from "../one-revision/change-feed.ts";
@@ -41,7 +42,7 @@ export async function openMirror<Value>(
   if (typeof prefix !== "string" || typeof (codec as Partial<Codec<Value>> | undefined)?.decode !== "function") {
     const problem =
       typeof prefix === "string" ? "a mirror needs a codec" : 'the prefix must be a string, or "" for all keys';
-    throw new AspenError("invalid_request", `${problem}. Call it like this: ${EXAMPLE}`);
+    throw wrongCall(problem, EXAMPLE);
   }
   assertKnownOptions(options, ["onError", "deadlineMs", "signal"], EXAMPLE);
   throwIfAborted(options.signal);
@@ -147,7 +148,7 @@ class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
   async waitFor(revision: Revision, options: CallOptions = {}): Promise<void> {
     const example = "mirror.waitFor((await store.put(key, value)).revision)";
     if (!Number.isSafeInteger(revision) || revision < 0) {
-      throw new AspenError("invalid_request", `a revision is an integer of at least 0. Call it like this: ${example}`);
+      throw wrongCall("a revision is an integer of at least 0", example);
     }
     assertKnownOptions(options, ["deadlineMs", "signal"], example);
     if (revision <= this.#revision) return;

@@ -1,4 +1,5 @@
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
+import { wrongCall } from "../../arguments/signature.ts";
 import { warn } from "../environment/platform.ts";
 import type { Subscribable } from "./subscribable.ts";
 
@@ -80,9 +81,7 @@ export class Notifier {
   }
 
   #subscribe(view: Followed, listener: () => void): () => void {
-    if (typeof listener !== "function") {
-      throw new AspenError("invalid_request", "the listener is not a function. Call it like this: subscribe(() => …)");
-    }
+    if (typeof listener !== "function") throw wrongCall("the listener is not a function", "subscribe(() => …)");
     if (view.listeners.size === 0) {
       const snapshot = view.read();
       // React renders first and subscribes later. It does not always look for a change in between.

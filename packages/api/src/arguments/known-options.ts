@@ -1,0 +1,33 @@
+import * as is from "./shapes.ts";
+import { notASignal, wrongCall } from "./signature.ts";
+
+export type OptionShapes = Readonly<Record<string, is.Shape>>;
+
+/** The options that mean the same in every call. */
+export const COMMON_OPTIONS: OptionShapes = {
+  signal: is.where("an AbortSignal", (value) => value instanceof AbortSignal),
+  onError: is.callback,
+  deadlineMs: is.satisfying("a number of milliseconds above 0", (value) => typeof value === "number" && value > 0),
+};
+
+/**
+ * For callers without type checks, whose misspelled option would be ignored. An option that is `undefined` passes.
+ * @param known the shape of each option, or only their names if the caller checks all but the common ones itself
+ * @throws AspenError `invalid_request`
+ */
+export function assertKnownOptions(options: unknown, known: readonly string[] | OptionShapes, example: string): void {
+  const isObject = typeof options === "object" && options !== null;
+  const problem = isObject ? (notASignal(options) ?? fieldProblem(options, known)) : is.mismatch("an object", options);
+  if (problem !== undefined) throw wrongCall(`options${problem}`, example);
+}
+
+function fieldProblem(options: object, known: readonly string[] | OptionShapes): string | undefined {
+  const [names, shapes] = is.isFields(known) ? [Object.keys(known), known] : [known, COMMON_OPTIONS];
+  for (const [name, value] of Object.entries(options)) {
+    if (value === undefined) continue;
+    if (!names.includes(name)) return is.unsupported("", name, is.onlyFields(names));
+    const problem = shapes[name]?.(value);
+    if (problem !== undefined) return `.${name}${problem}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,39 @@
+import type { PeerId, Random } from "@aspenjs/api";
+import { protocolLimits } from "../limits.ts";
+import type { AdmissionAnswer } from "./admission-message.ts";
+import { admissionProof, isAdmissionProof, type AdmissionTranscript } from "./admission-proof.ts";
+
+type Keyed = { readonly admissionKey: Parameters<typeof admissionProof>[0] };
+
+/** The responder's side of the exchange. It keeps one challenge for each peer, so that strangers cannot fill the table. */
+export class AdmissionChallenges {
+  readonly #sent = new Map<PeerId, AdmissionTranscript>();
+
+  answer(
+    asked: Omit<AdmissionTranscript, "responderNonce">,
+    secrets: readonly Keyed[],
+    random: Random,
+  ): AdmissionAnswer {
+    const transcript = { ...asked, responderNonce: random.bytes(protocolLimits.nonceBytes) };
+    this.#sent.set(asked.dialerPeerId, transcript);
+    const proofs = secrets.map(({ admissionKey }) => admissionProof(admissionKey, "responder", transcript));
+    return { kind: "challenge", nonce: transcript.responderNonce, proofs };
+  }
+
+  has(peerId: PeerId): boolean {
+    return this.#sent.has(peerId);
+  }
+
+  /** The secret that the peer has proved. A challenge is good for one proof, right or wrong. */
+  verify<Secret extends Keyed>(peerId: PeerId, proof: Uint8Array, secrets: readonly Secret[]): Secret | undefined {
+    const transcript = this.#sent.get(peerId);
+    this.delete(peerId);
+    return (
+      transcript && secrets.find(({ admissionKey }) => isAdmissionProof(proof, admissionKey, "dialer", transcript))
+    );
+  }
+
+  delete(peerId: PeerId): void {
+    this.#sent.delete(peerId);
+  }
+}

@@ -1,0 +1,38 @@
+/** The options that `open` and `replicate` share. */
+import { AspenError } from "@aspenjs/api";
+import { argumentChecks, COMMON_OPTIONS, wrongCall } from "@aspenjs/api/internal";
+
+export function nodeOptionShapes(peersMax: number) {
+  const { is } = argumentChecks;
+  const isPortOrText = (value: unknown): boolean => typeof value === "number" || typeof value === "string";
+  return {
+    directory: is.satisfying("a path", (value) => typeof value === "string" && value !== "" && !value.includes("\0")),
+    listen: is.satisfying("a port or an address", (value) => [value].flat().every(isPortOrText)),
+    peers: is.allOf(
+      is.satisfying(
+        `an array of at most ${peersMax} addresses`,
+        (value) => Array.isArray(value) && value.length <= peersMax,
+      ),
+      is.listOf(is.string),
+    ),
+    secret: is.where("a string or a Uint8Array", (value) => typeof value === "string" || value instanceof Uint8Array),
+    onWaiting: is.callback,
+    ...COMMON_OPTIONS,
+  };
+}
+
+/** Names the option in a refusal of `read`. */
+export function readOption<Value>(name: string, example: string, read: () => Value): Value {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof AspenError ? wrongCall(`options.${name}: ${error.message}`, example) : error;
+  }
+}
+
+/** A port without a host must be reachable at the addresses in `peers`. Not every machine has IPv6, so only if needed. */
+export function withIp6(listen: readonly string[], peers: readonly string[], given: unknown): readonly string[] {
+  if (!peers.some((address) => address.startsWith("/ip6/"))) return listen;
+  const ports = [given].flat().flatMap((address) => /^:?(\d+)$/.exec(String(address).trim())?.[1] ?? []);
+  return [...new Set([...listen, ...ports.map((port) => `/ip6/::/tcp/${Number(port)}`)])];
+}
