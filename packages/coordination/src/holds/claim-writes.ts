@@ -7,12 +7,9 @@
  * COT3  A call fails for its own steps only: after a refusal, the calls of a transaction are sent one by one.
  */
 import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/api";
-import { isOutage } from "@aspenjs/api/internal";
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
-import { mayHaveApplied } from "../retry.ts";
-import { transaction } from "../transactions/write-batcher.ts";
+import { sendTogether, type BatchedCall } from "../transactions/write-batcher.ts";
 
 /**
  * Enough to fill the batches of a node. A larger burst would take all of a client's 1,000 calls, so that the renewals of
@@ -33,14 +30,14 @@ export interface ClaimWrite {
   readonly waitsForHolder?: boolean | undefined;
 }
 
-type Call = ClaimWrite & PromiseWithResolvers<TransactionResult>;
+type Call = ClaimWrite & BatchedCall;
 
 const WRITERS = new WeakMap<KeyValueStore, ClaimWriter>();
 
 export function writeClaims(context: Context, write: ClaimWrite): Promise<TransactionResult> {
   const { promise, resolve, reject } = Promise.withResolvers<TransactionResult>();
   const { line, command, assertWanted, waitsForHolder } = write;
-  writerOf(context).add({ line, command, assertWanted, waitsForHolder, promise, resolve, reject }, context.retryClock);
+  writerOf(context).add({ line, command, assertWanted, waitsForHolder, resolve, reject }, context.retryClock);
   return promise;
 }
 
@@ -128,38 +125,14 @@ class ClaimWriter {
 
   async #send(calls: readonly Call[]): Promise<void> {
     this.#writeCount += 1;
-    try {
-      await sendTogether(this.#store, calls);
-    } catch (error) {
+    if ((await sendTogether(this.#store, calls)) === "refused") {
       // COT3
-      if (calls.length > 1 && !isOutage(error) && !mayHaveApplied(error)) {
-        for (const call of calls) {
-          if (call.assertWanted === undefined) void this.#send([call]);
-          else this.#refusedJoins.add(call);
-        }
-      } else for (const call of calls) call.reject(error);
+      for (const call of calls) {
+        if (call.assertWanted === undefined) void this.#send([call]);
+        else this.#refusedJoins.add(call);
+      }
     }
     this.#writeCount -= 1;
     this.#sendWaiting();
-  }
-}
-
-async function sendTogether(store: KeyValueStore, calls: readonly Call[]): Promise<void> {
-  const [first] = calls;
-  if (first !== undefined && calls.length === 1) return first.resolve(await store.write(first.command));
-  const steps = calls.flatMap(({ command }) => (command.compares.length === 0 ? command.success : command));
-  const { results, revision } = await store.write(transaction(steps));
-  let position = 0;
-  for (const { command, resolve } of calls) {
-    const own =
-      command.compares.length === 0
-        ? {
-            kind: "transaction" as const,
-            succeeded: true,
-            results: results.slice(position, (position += command.success.length)),
-          }
-        : results[position++];
-    assert(own?.kind === "transaction", "a step has a result of its kind");
-    resolve({ kind: "transaction", succeeded: own.succeeded, results: own.results, revision });
   }
 }

@@ -11,20 +11,24 @@ import {
   type OperationResult,
   type TransactionCommand,
   type TransactionOperation,
+  type TransactionResult,
 } from "@aspenjs/api";
 import { isOutage, transactionByteLength, transactionShape } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { abandonedError, onAbort, throwIfAborted } from "@aspenjs/runtime/internal";
+import { abandonedError, assert, onAbort, throwIfAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
 import { mayHaveApplied } from "../retry.ts";
 
 /** Far below the limit of a command, so that a full transaction does not delay the other clients. */
 const BATCH_BYTES_MAX = 1_048_576;
 
-interface Call {
-  readonly steps: readonly TransactionOperation[];
-  readonly resolve: (results: readonly OperationResult[]) => void;
+export interface BatchedCall {
+  readonly command: TransactionCommand;
+  readonly resolve: (result: TransactionResult) => void;
   readonly reject: (error: unknown) => void;
+}
+
+interface Call extends BatchedCall {
   state: "waiting" | "sent" | "aborted";
 }
 
@@ -69,7 +73,7 @@ export async function writeBatched(
   throwIfAborted(context.closing);
   const batcher = BATCHERS.get(context) ?? new WriteBatcher(context);
   BATCHERS.set(context, batcher);
-  return batcher.write(steps, signal);
+  return (await batcher.write(transaction(steps), signal)).results;
 }
 
 class WriteBatcher {
@@ -81,9 +85,9 @@ class WriteBatcher {
     this.#context = context;
   }
 
-  write(steps: readonly TransactionOperation[], signal: AbortSignal | undefined): Promise<readonly OperationResult[]> {
-    const { promise, resolve, reject } = Promise.withResolvers<readonly OperationResult[]>();
-    const call: Call = { steps, resolve, reject, state: "waiting" };
+  write(command: TransactionCommand, signal: AbortSignal | undefined): Promise<TransactionResult> {
+    const { promise, resolve, reject } = Promise.withResolvers<TransactionResult>();
+    const call: Call = { command, resolve, reject, state: "waiting" };
     this.#waiting.push(call);
     if (!this.#isSending) {
       this.#isSending = true;
@@ -105,12 +109,8 @@ class WriteBatcher {
       const calls = this.#waiting;
       this.#waiting = [];
       while (calls.length > 0) {
-        const outage = await this.#send(
-          calls.splice(
-            0,
-            countFitting(calls, ({ steps }) => steps),
-          ),
-        );
+        const count = countFitting(calls, ({ command }) => command.success);
+        const outage = await this.#send(calls.splice(0, count));
         if (outage === undefined) continue;
         // Each further transaction would wait for a deadline of its own.
         const error = new AspenError(outage.code, outage.message, {
@@ -127,24 +127,43 @@ class WriteBatcher {
   async #send(batch: readonly Call[]): Promise<AspenError | undefined> {
     const calls = batch.filter(({ state }) => state !== "aborted");
     if (calls.length === 0) return undefined;
-    try {
-      await sendTogether(this.#context.store, calls);
-      return undefined;
-    } catch (error) {
-      if (calls.length > 1 && !isOutage(error) && !mayHaveApplied(error)) {
-        let outage: AspenError | undefined;
-        for (const call of calls) outage = await this.#send([call]);
-        return outage;
-      }
-      for (const call of calls) call.reject(error);
-      return error instanceof AspenError && isOutage(error) ? error : undefined;
-    }
+    for (const call of calls) call.state = "sent";
+    const outcome = await sendTogether(this.#context.store, calls);
+    if (outcome !== "refused") return outcome;
+    let outage: AspenError | undefined;
+    for (const call of calls) outage = await this.#send([call]);
+    return outage;
   }
 }
 
-async function sendTogether(store: KeyValueStore, calls: readonly Call[]): Promise<void> {
-  for (const call of calls) call.state = "sent";
-  const { results } = await store.write(transaction(calls.flatMap(({ steps }) => steps)));
-  let start = 0;
-  for (const { steps, resolve } of calls) resolve(results.slice(start, (start += steps.length)));
+/**
+ * Sends the commands as one transaction, and settles each call with its part of the result.
+ * @returns the error of an outage; or `refused` if no call is settled, and each must be sent alone (QB2, COT3)
+ */
+export async function sendTogether(
+  store: KeyValueStore,
+  calls: readonly BatchedCall[],
+): Promise<AspenError | "refused" | undefined> {
+  try {
+    const [first] = calls;
+    if (first !== undefined && calls.length === 1) {
+      first.resolve(await store.write(first.command));
+      return undefined;
+    }
+    const steps = calls.flatMap(({ command }) => (command.compares.length === 0 ? command.success : command));
+    const whole = await store.write(transaction(steps));
+    let position = 0;
+    for (const { command, resolve } of calls) {
+      const isNested = command.compares.length > 0;
+      const own = isNested ? whole.results[position++] : whole;
+      assert(own?.kind === "transaction", "a step has a result of its kind");
+      const results = isNested ? own.results : own.results.slice(position, (position += command.success.length));
+      resolve({ kind: "transaction", succeeded: own.succeeded, results, revision: whole.revision });
+    }
+    return undefined;
+  } catch (error) {
+    if (calls.length > 1 && !isOutage(error) && !mayHaveApplied(error)) return "refused";
+    for (const call of calls) call.reject(error);
+    return error instanceof AspenError && isOutage(error) ? error : undefined;
+  }
 }
