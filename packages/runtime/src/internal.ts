@@ -26,6 +26,7 @@ export type { FaultPointHook } from "./ports/fault-point.ts";
 export type { NodeInstance } from "./ports/node-instance.ts";
 export { BatchScheduler } from "./timers/batch-scheduler.ts";
 export { afterInputIfLate, DeadlineTimer } from "./timers/deadline-timer.ts";
+export { SerialQueue } from "./timers/serial-queue.ts";
 export { onAbort, throwIfAborted, unlessAborted } from "./timers/signals.ts";
 export { sleep, TIMER_MS_MAX, waitAtMost, waitFor } from "./timers/waiting.ts";
 export { Ticker } from "./timers/ticker.ts";

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { keepUnproxied, throwIfAborted } from "@aspenjs/runtime/internal";
+import { keepUnproxied, SerialQueue, throwIfAborted } from "@aspenjs/runtime/internal";
 import { Blake3, GROUP_BYTES, PIECE_BYTES } from "../blake3/blake3.ts";
 import { decodeSequence } from "../collections/hash-sequence.ts";
 import { hashText, parseBlobHash, type BlobFormat, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
@@ -110,7 +110,7 @@ export class BlobStore {
   readonly #receptions = new Map<BlobHash, Reception>();
   readonly #inlineAdditions = new GroupCommit<Addition>((additions) => this.#commit(additions));
   #collection: GarbageCollection | undefined;
-  #collecting: Promise<unknown> = Promise.resolve();
+  readonly #collecting = new SerialQueue();
 
   constructor(parts: BlobStoreParts) {
     this.#parts = parts;
@@ -335,7 +335,7 @@ export class BlobStore {
   }
 
   async close(): Promise<void> {
-    await this.#collecting;
+    await this.#collecting.settled;
     await this.#inlineAdditions.settled;
     await Promise.all([...this.#receptions.values()].map(async ({ opening }) => (await opening).close()));
     // The catalog may still use the threads of the files.
@@ -414,7 +414,7 @@ export class BlobStore {
   }
 
   #sweep(options: SweepOptions): Promise<GarbageReport> {
-    const run = this.#collecting.then(async () => {
+    return this.#collecting.run(async () => {
       this.#collection = new GarbageCollection({
         catalog: this.catalog,
         holds: this.#protections,
@@ -430,8 +430,6 @@ export class BlobStore {
         this.#collection = undefined;
       }
     });
-    this.#collecting = run.catch(() => {});
-    return run;
   }
 
   /** The blobs that a sequence names; none if it is not complete. @throws AspenError `corrupt` */

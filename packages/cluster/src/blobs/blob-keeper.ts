@@ -19,6 +19,7 @@ import type { BlobStore } from "@aspenjs/blobs";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import type { BackgroundFaults } from "../background-faults.ts";
 import { limits } from "../limits.ts";
+import { RepeatingTask } from "../repeating-task.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { BlobCopies } from "./blob-copies.ts";
 import type { BlobsUnderWay } from "./blobs-under-way.ts";
@@ -68,9 +69,8 @@ export class BlobKeeper {
   #collectAtMs: number;
   #reviewAtMs = 0;
   #homesKey = "";
-  #cancelTimer: () => void = () => {};
   readonly #stopping = new AbortController();
-  #working: Promise<void> = Promise.resolve();
+  readonly #rounds = new RepeatingTask();
 
   constructor(deps: BlobKeeperDeps) {
     this.#deps = deps;
@@ -78,13 +78,12 @@ export class BlobKeeper {
   }
 
   start(): void {
-    this.#plan();
+    this.#rounds.start(this.#deps.clock, limits.blobKeepMs, () => this.#work());
   }
 
   async stop(): Promise<void> {
     this.#stopping.abort(new AspenError("shutting_down", "the node stops"));
-    this.#cancelTimer();
-    await this.#working;
+    await this.#rounds.stop();
   }
 
   /** Since the node started. */
@@ -139,13 +138,6 @@ export class BlobKeeper {
 
   get #collectPeriodMs(): number {
     return Math.min(limits.blobCollectMs, Math.max(limits.blobKeepMs, this.#deps.graceMs));
-  }
-
-  #plan(): void {
-    if (this.#stopping.signal.aborted) return;
-    this.#cancelTimer = this.#deps.clock.setTimer(limits.blobKeepMs, () => {
-      this.#working = this.#work().finally(() => this.#plan());
-    });
   }
 
   /** A step that fails does not keep the others from running (KX2). */

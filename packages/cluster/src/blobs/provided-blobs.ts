@@ -10,6 +10,7 @@ import { blobCid, type BlobStore } from "@aspenjs/blobs";
 import type { ContentProviders } from "@aspenjs/discovery";
 import type { BackgroundFaults } from "../background-faults.ts";
 import { limits } from "../limits.ts";
+import { RepeatingTask } from "../repeating-task.ts";
 
 export interface ProvidedBlobsDeps {
   readonly store: Pick<BlobStore, "list" | "status">;
@@ -23,27 +24,19 @@ export class ProvidedBlobs {
   readonly #provided = new Set<string>();
   /** The last hash that the search for new blobs has seen. */
   #after = "";
-  #isStopped = false;
-  #cancelTimer: () => void = () => {};
-  #working: Promise<unknown> = Promise.resolve();
+  readonly #rounds = new RepeatingTask();
 
   constructor(deps: ProvidedBlobsDeps) {
     this.#deps = deps;
   }
 
   start(): void {
-    this.#cancelTimer = this.#deps.clock.setTimer(limits.provisionPeriodMs, () => {
-      const round = this.#deps.faults.run("the announcement of large values", () => this.#round());
-      this.#working = round.finally(() => {
-        if (!this.#isStopped) this.start();
-      });
-    });
+    const round = () => this.#deps.faults.run("the announcement of large values", () => this.#round());
+    this.#rounds.start(this.#deps.clock, limits.provisionPeriodMs, round);
   }
 
   async stop(): Promise<void> {
-    this.#isStopped = true;
-    this.#cancelTimer();
-    await this.#working;
+    await this.#rounds.stop();
   }
 
   find(hash: string): AsyncIterable<PeerAddress> {
@@ -63,7 +56,7 @@ export class ProvidedBlobs {
     // A full round continues behind its last blob, and the search begins again after the last one of all.
     this.#after = (added.length === room ? added : page).at(-1)?.hash ?? "";
     for (const { hash } of added) {
-      if (this.#isStopped) return;
+      if (this.#rounds.isStopped) return;
       if (await content.provide(cidOf(hash))) this.#provided.add(hash);
     }
   }

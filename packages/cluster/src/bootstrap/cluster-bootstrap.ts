@@ -1,6 +1,5 @@
 import {
   AspenError,
-  type CancelTimer,
   type Clock,
   type ClusterController,
   type Logger,
@@ -10,6 +9,7 @@ import {
 import type { NodeDescription } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
+import { RepeatingTask } from "../repeating-task.ts";
 import { planBootstrap, type BootstrapPlan } from "./bootstrap-plan.ts";
 
 export interface ClusterBootstrapDeps {
@@ -30,8 +30,8 @@ export interface ClusterBootstrapDeps {
  */
 export class ClusterBootstrap {
   readonly #deps: ClusterBootstrapDeps;
-  #state: "idle" | "running" | "stopped" = "idle";
-  #cancelTimer: CancelTimer = () => {};
+  readonly #rounds = new RepeatingTask();
+  #hasStarted = false;
   /** The current plan as text, and since when it has been the same. */
   #plan = { text: "", sinceMs: 0 };
 
@@ -41,27 +41,18 @@ export class ClusterBootstrap {
 
   /** Only the first call has an effect. @param foundingNodeCount `undefined`: joins a cluster, and founds none */
   start(foundingNodeCount: number | undefined): void {
-    if (this.#state !== "idle") return;
-    this.#state = "running";
-    this.#tryLater(foundingNodeCount);
+    if (this.#hasStarted) return;
+    this.#hasStarted = true;
+    this.#rounds.start(this.#deps.clock, limits.bootstrapPeriodMs, () => this.#try(foundingNodeCount));
   }
 
   stop(): void {
-    this.#state = "stopped";
-    this.#cancelTimer();
-  }
-
-  #tryLater(foundingNodeCount: number | undefined): void {
-    this.#cancelTimer = this.#deps.clock.setTimer(limits.bootstrapPeriodMs, () => {
-      void this.#try(foundingNodeCount).finally(() => {
-        if (this.#state === "running" && !this.#deps.isInitialized()) this.#tryLater(foundingNodeCount);
-      });
-    });
+    void this.#rounds.stop();
   }
 
   async #try(foundingNodeCount: number | undefined): Promise<void> {
     const { isInitialized, discoveredPeers, self, logger } = this.#deps;
-    if (isInitialized()) return;
+    if (isInitialized()) return this.stop();
     const descriptions = await Promise.all(discoveredPeers().map((peer) => this.#describe(peer)));
     const others = descriptions.filter((description) => typeof description === "object");
     const refusals = descriptions.filter((description) => typeof description === "string");

@@ -4,6 +4,7 @@ import { encodeRow } from "@aspenjs/codec";
 import { membershipToRow } from "@aspenjs/codec/internal";
 import type { IdentityStore } from "@aspenjs/data-directory";
 import { FOUNDING_LEARNED } from "@aspenjs/data-directory/internal";
+import { SerialQueue } from "@aspenjs/runtime/internal";
 import type { ListAgreement } from "../formation/list-agreement.ts";
 
 /**
@@ -16,7 +17,7 @@ export class FoundingAgreement {
   readonly #store: IdentityStore;
   readonly #otherCluster: () => string | undefined;
   /** The last answer. The next one waits until it is on the disk. */
-  #answer: Promise<unknown> = Promise.resolve();
+  readonly #answers = new SerialQueue();
 
   /** @param otherCluster describes a cluster with the same secret that this node has seen */
   constructor(store: IdentityStore, otherCluster: () => string | undefined = () => undefined) {
@@ -26,9 +27,7 @@ export class FoundingAgreement {
 
   /** Durable when it resolves. @returns why this node does not agree, if so */
   agree(membership: Membership): Promise<string | undefined> {
-    const answer = this.#answer.then(() => this.#agree(membership));
-    this.#answer = answer.catch(() => {});
-    return answer;
+    return this.#answers.run(() => this.#agree(membership));
   }
 
   /** A founder calls it in the turn in which it writes the first entry. @throws AspenError `unavailable` */

@@ -1,7 +1,6 @@
 /** Everything that a node does for documents: its copies, their exchange with peers, and the requests of clients. */
 import {
   AspenError,
-  type CancelTimer,
   type Clock,
   type Logger,
   type NodeRecord,
@@ -14,7 +13,7 @@ import { DocumentSync, type SharedDocument } from "@aspenjs/docs-crdt";
 import { documentNotFound, readablePrefixes, type PeerProof } from "@aspenjs/docs-crdt/internal";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
-import { waitAtMost } from "@aspenjs/runtime/internal";
+import { SerialQueue, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { BackgroundFaults } from "../background-faults.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
@@ -22,6 +21,7 @@ import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
+import { RepeatingTask } from "../repeating-task.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { settled } from "../service.ts";
 import { documentRoom, exchangeWithinRoom } from "../space/document-space.ts";
@@ -91,10 +91,9 @@ export class NodeDocuments {
   readonly #running = new Set<string>();
   /** Unread copies for which all blobs have been protected. */
   readonly #covered = new Set<string>();
-  #reviewing: Promise<void> = Promise.resolve();
-  #cancelTimer: CancelTimer = () => {};
+  readonly #reviews = new SerialQueue();
+  readonly #rounds = new RepeatingTask();
   #bytes: DocumentBytes | undefined;
-  #isStopped = false;
 
   constructor(deps: NodeDocumentsDeps) {
     this.#deps = deps;
@@ -128,7 +127,7 @@ export class NodeDocuments {
     }));
     const keeper = (this.keeper = new CopyKeeper({ ...deps, catalog, copies, repairs, peers }));
     this.differences = new MemberDifferences({ ...deps, catalog, copies, keeper, members, knowsDocuments });
-    const isLeading = () => !this.#isStopped && deps.isLeading();
+    const isLeading = () => !this.#rounds.isStopped && deps.isLeading();
     this.#revocations = new DocumentRevocations({
       ...deps,
       isLeading,
@@ -196,16 +195,16 @@ export class NodeDocuments {
       this.#reviewTickets();
       if (this.catalog.isUsed) await this.keeper.checkFiles();
     });
-    this.#plan();
+    const check = () => this.#deps.faults.run(CHECK, () => this.#reviewAll());
+    this.#rounds.start(this.#deps.polls ?? this.#deps.clock, limits.documentReviewMs, check);
   }
 
   async stop(): Promise<void> {
-    this.#isStopped = true;
-    this.#cancelTimer();
+    void this.#rounds.stop();
     this.peers.close();
     this.differences.close();
     this.sync.close();
-    await settled([this.copies.stop(), this.#repairs.stop(), this.#reviewing]);
+    await settled([this.copies.stop(), this.#repairs.stop(), this.#reviews.settled]);
   }
 
   /** @throws AspenError `not_found`, also after this node has asked the cluster */
@@ -272,7 +271,7 @@ export class NodeDocuments {
   async protectContent(): Promise<void> {
     const { copies, catalog } = this;
     await this.review();
-    if (this.#isStopped) throw new AspenError("shutting_down", "the node stops");
+    if (this.#rounds.isStopped) throw new AspenError("shutting_down", "the node stops");
     if (!catalog.isUsed || this.#values === undefined) return;
     await this.keeper.readAll();
     const index = await copies.currentIndex();
@@ -296,13 +295,11 @@ export class NodeDocuments {
 
   /** Makes the copies of this node those of the catalog. */
   review(): Promise<void> {
-    const next = this.#reviewing.then(async () => {
-      if (this.#isStopped) return;
+    return this.#reviews.run(async () => {
+      if (this.#rounds.isStopped) return;
       this.catalog.refresh();
       if (this.catalog.isUsed) await this.keeper.review();
     });
-    this.#reviewing = next.catch(() => {});
-    return next;
   }
 
   #createSync(): DocumentSync {
@@ -366,16 +363,9 @@ export class NodeDocuments {
     for (const { document } of this.open) this.tickets.review(document);
   }
 
-  #plan(): void {
-    if (this.#isStopped) return;
-    this.#cancelTimer = (this.#deps.polls ?? this.#deps.clock).setTimer(limits.documentReviewMs, () => {
-      void this.#deps.faults.run(CHECK, () => this.#reviewAll()).finally(() => this.#plan());
-    });
-  }
-
   async #reviewAll(): Promise<void> {
     await this.review();
-    if (this.#isStopped) return;
+    if (this.#rounds.isStopped) return;
     this.#reviewTickets();
     this.peers.review(
       this.sync,

@@ -1,12 +1,6 @@
-import {
-  AspenError,
-  type CancelTimer,
-  type Clock,
-  type ClusterController,
-  type Logger,
-  type NodeId,
-} from "@aspenjs/api";
+import { AspenError, type Clock, type ClusterController, type Logger, type NodeId } from "@aspenjs/api";
 import { limits } from "../limits.ts";
+import { RepeatingTask } from "../repeating-task.ts";
 
 export interface LearnerPromoterDeps {
   readonly controller: Pick<ClusterController, "promoteLearner">;
@@ -22,23 +16,18 @@ export interface LearnerPromoterDeps {
  */
 export class LearnerPromoter {
   readonly #deps: LearnerPromoterDeps;
-  #cancel: CancelTimer | undefined;
+  readonly #rounds = new RepeatingTask();
 
   constructor(deps: LearnerPromoterDeps) {
     this.#deps = deps;
   }
 
   start(): void {
-    this.#cancel = this.#deps.clock.setTimer(limits.promotionPollMs, () => {
-      void this.#promoteNext().finally(() => {
-        if (this.#cancel !== undefined) this.start();
-      });
-    });
+    this.#rounds.start(this.#deps.clock, limits.promotionPollMs, () => this.#promoteNext());
   }
 
   stop(): void {
-    this.#cancel?.();
-    this.#cancel = undefined;
+    void this.#rounds.stop();
   }
 
   async #promoteNext(): Promise<void> {

@@ -19,7 +19,6 @@ import {
   AspenError,
   findNodeRecord,
   isMember,
-  type CancelTimer,
   type Clock,
   type Logger,
   type NodeId,
@@ -45,6 +44,7 @@ import {
 } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
+import { RepeatingTask } from "../repeating-task.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import {
@@ -90,8 +90,7 @@ export class RegistryKeeper {
   #isRemoved = false;
   /** Consecutive updates without a known leader. */
   #leaderlessUpdates = 0;
-  #cancelTimer: CancelTimer | undefined;
-  #isStopped = false;
+  readonly #rounds = new RepeatingTask();
 
   constructor(deps: RegistryKeeperDeps) {
     this.#deps = deps;
@@ -111,12 +110,11 @@ export class RegistryKeeper {
     const { software } = this.#deps;
     if (software === undefined) return;
     this.#refreshIfReadable();
-    this.#updateLater(software);
+    this.#rounds.start(this.#deps.polls ?? this.#deps.clock, limits.registryPeriodMs, () => this.#update(software));
   }
 
   stop(): void {
-    this.#isStopped = true;
-    this.#cancelTimer?.();
+    void this.#rounds.stop();
   }
 
   /** Whether a leader has said that this node is no longer a member (KR4). */
@@ -184,14 +182,6 @@ export class RegistryKeeper {
     if (software === undefined) return;
     this.stop();
     await this.#report({ ...this.#ownReport(software), isStopping: true }, limits.farewellMs);
-  }
-
-  #updateLater(software: NodeSoftware): void {
-    this.#cancelTimer = (this.#deps.polls ?? this.#deps.clock).setTimer(limits.registryPeriodMs, () => {
-      void this.#update(software).finally(() => {
-        if (!this.#isStopped) this.#updateLater(software);
-      });
-    });
   }
 
   async #update(software: NodeSoftware): Promise<void> {

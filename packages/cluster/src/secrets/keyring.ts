@@ -12,6 +12,7 @@ import { AspenError } from "@aspenjs/api";
 import type { HeldSecrets, SecretStore } from "@aspenjs/data-directory";
 import type { ClusterSecret, SecretRotation } from "@aspenjs/protocol";
 import { decodeSecretRotation, encodeSecretRotation, SECRET_ROTATION_KEY } from "@aspenjs/protocol/internal";
+import { SerialQueue } from "@aspenjs/runtime/internal";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import { withRetired } from "./rotation-steps.ts";
@@ -35,7 +36,7 @@ export class Keyring {
   #held: readonly KeyringSecret[];
   #accepted: readonly KeyringSecret[];
   /** The last write to the disk; the next one waits for it. */
-  #writing: Promise<unknown> = Promise.resolve();
+  readonly #writes = new SerialQueue();
   #onRotationChanged: () => void = () => {};
 
   constructor({ store, state }: KeyringDeps) {
@@ -119,7 +120,7 @@ export class Keyring {
    * @returns whether this node holds all that members are to hold
    */
   hold(offered: readonly ClusterSecret[]): Promise<boolean> {
-    return this.#write(async () => {
+    return this.#writes.run(async () => {
       this.refresh();
       const wanted = this.#wantedNames();
       const added = offered
@@ -132,7 +133,7 @@ export class Keyring {
 
   /** Removes retired secrets from the disk (KS2). @returns whether there were any */
   dropRetired(): Promise<boolean> {
-    return this.#write(async () => {
+    return this.#writes.run(async () => {
       this.refresh();
       const remaining = this.#remaining();
       if (remaining.length === this.#held.length) return false;
@@ -143,7 +144,7 @@ export class Keyring {
 
   /** Resolves when all writes to the disk have ended. */
   async close(): Promise<void> {
-    await this.#writing;
+    await this.#writes.settled;
   }
 
   /** Both secrets of an open rotation; none when it is settled. */
@@ -176,12 +177,6 @@ export class Keyring {
     await this.#store.keep(held);
     this.#held = secrets;
     this.#accepted = this.#validSecrets();
-  }
-
-  #write<Value>(change: () => Promise<Value>): Promise<Value> {
-    const written = this.#writing.then(change);
-    this.#writing = written.catch(() => {});
-    return written;
   }
 }
 

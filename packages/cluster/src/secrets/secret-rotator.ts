@@ -26,6 +26,7 @@ import {
 } from "@aspenjs/api";
 import { ClusterSecret, type OpenRotation, type SecretRotationStatus } from "@aspenjs/protocol";
 import type { RotateSecretRequest } from "@aspenjs/protocol/internal";
+import { SerialQueue } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { Keyring } from "./keyring.ts";
@@ -51,7 +52,7 @@ export class SecretRotator {
   #cancel: CancelTimer | undefined;
   #isStopped = false;
   /** The last offer. The next one waits until its secret is on the disk, and then finds that it is not needed. */
-  #offering: Promise<unknown> = Promise.resolve();
+  readonly #offers = new SerialQueue();
 
   constructor(deps: SecretRotatorDeps) {
     this.#deps = deps;
@@ -92,9 +93,7 @@ export class SecretRotator {
   }
 
   #begin(replaced: string): Promise<void> {
-    const begun = this.#offering.then(() => this.#offer(replaced));
-    this.#offering = begun.catch(() => {});
-    return begun;
+    return this.#offers.run(() => this.#offer(replaced));
   }
 
   /**

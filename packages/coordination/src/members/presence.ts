@@ -2,7 +2,7 @@ import type { Revision, TransactionCommand, TransactionResult } from "@aspenjs/a
 import { isOutage } from "@aspenjs/api/internal";
 import type { Lease } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { onAbort, SerialQueue, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
 import { REMOVAL_WAIT_MS, removeKeys } from "../holds/claims.ts";
@@ -29,7 +29,7 @@ export class Presence {
   /** The lease of the last write that was sent. */
   #lease: Lease | undefined;
   /** Writes take turns, so that an earlier value cannot overwrite a later one. */
-  #lastWrite: Promise<unknown> = Promise.resolve();
+  readonly #writes = new SerialQueue();
   /** Aborting it has the key written again. */
   #watching: AnySignal | undefined;
   #closed: Promise<void> | undefined;
@@ -63,7 +63,7 @@ export class Presence {
 
   close(): Promise<void> {
     if (this.#closed !== undefined) return this.#closed;
-    this.#closed = this.#lastWrite.then(() => this.#remove());
+    this.#closed = this.#writes.settled.then(() => this.#remove());
     this.#stop.abort(new AspenError("shutting_down", "the registration is closed", { retryable: false }));
     return this.#closed;
   }
@@ -77,7 +77,7 @@ export class Presence {
   }
 
   #write(update?: Uint8Array): Promise<Revision> {
-    const written = this.#lastWrite.then(async () => {
+    return this.#writes.run(async () => {
       const before = this.#value;
       this.#value = update ?? before;
       try {
@@ -88,8 +88,6 @@ export class Presence {
         throw error;
       }
     });
-    this.#lastWrite = written.catch(() => undefined);
-    return written;
   }
 
   async #set(lease: Lease): Promise<Revision> {

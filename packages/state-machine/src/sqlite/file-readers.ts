@@ -1,12 +1,12 @@
 import { dirname, join } from "node:path";
 import { AspenError, type SnapshotReader, type SqlReading, type SqlReadResult, type StorageFault } from "@aspenjs/api";
+import { SerialQueue } from "@aspenjs/runtime/internal";
 import { stateMachineLimits } from "../limits.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
 import type { Flusher } from "./flushing/flusher.ts";
 import type { LiveState } from "./flushing/live-state.ts";
 import type { Maintenance, MaintenanceOutcome, MaintenanceResults } from "./maintenance/maintenance.ts";
 import { FILE_NOT_VERIFIED, type SqlProcessPool } from "./queries/sql-process-pool.ts";
-import { SerialQueue } from "./serial-queue.ts";
 import { ExportReader } from "./snapshots/export-reader.ts";
 import { SNAPSHOTS_FOLDER } from "./state-directory.ts";
 

@@ -28,7 +28,7 @@ import {
   type TakeSnapshotOutcome,
 } from "@aspenjs/api";
 import { scanTable, type KeyBounds } from "@aspenjs/kv-rules";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, SerialQueue } from "@aspenjs/runtime/internal";
 import { decodeEntries, type DecodedEntry } from "../decoded-entry.ts";
 import { scanSystem } from "../scan-system.ts";
 import { snapshotOrderProblem } from "../snapshots/snapshot-meta.ts";
@@ -52,7 +52,6 @@ import {
 import { InlineMaintenance } from "./maintenance/inline-maintenance.ts";
 import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance/maintenance.ts";
 import { PatientMaintenance, reopenPatiently } from "./maintenance/patient-maintenance.ts";
-import { SerialQueue } from "./serial-queue.ts";
 import { SnapshotFileSink } from "./snapshots/snapshot-file-sink.ts";
 import { SnapshotFileSource } from "./snapshots/snapshot-file-source.ts";
 import { logFieldsOf } from "./snapshots/snapshot-meta-file.ts";

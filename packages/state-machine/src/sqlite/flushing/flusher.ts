@@ -1,7 +1,7 @@
 import type { StorageFault } from "@aspenjs/api";
+import { SerialQueue } from "@aspenjs/runtime/internal";
 import type { BoundStatement } from "../database/statements.ts";
 import type { WritingResults, WritingTask } from "../maintenance/writing-work.ts";
-import { SerialQueue } from "../serial-queue.ts";
 import { decideFlush, type FlushLimits, type Waited } from "./flush-plan.ts";
 import type { Frozen, LiveState } from "./live-state.ts";
 

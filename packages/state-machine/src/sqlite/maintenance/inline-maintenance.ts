@@ -1,5 +1,5 @@
+import { SerialQueue } from "@aspenjs/runtime/internal";
 import { MaintenanceWork, type Maintenance, type MaintenanceOutcome, type MaintenanceTask } from "./maintenance.ts";
-import { SerialQueue } from "../serial-queue.ts";
 
 /** Runs the maintenance on the calling thread: small tasks, and all in simulations, which control the order of all work. */
 export class InlineMaintenance implements Maintenance {

@@ -7,9 +7,9 @@ import {
   type StorageFault,
   type StorageOutcome,
 } from "@aspenjs/api";
-import { EarlySyncs } from "@aspenjs/runtime/internal/output";
+import { SerialQueue } from "@aspenjs/runtime/internal";
 import { outlastShortage } from "@aspenjs/runtime/internal/fs";
-import { SerialQueue } from "../serial-queue.ts";
+import { EarlySyncs } from "@aspenjs/runtime/internal/output";
 
 /** The machine that receives the snapshot. */
 export interface SnapshotInstaller {

@@ -6,6 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type Clock, type PeerId, type Transport } from "@aspenjs/api";
 import { BlobExchange, type BlobStatus, type BlobStore } from "@aspenjs/blobs";
 import { formatCount } from "@aspenjs/operator/internal";
+import { SerialQueue } from "@aspenjs/runtime/internal";
 import { limits } from "../../../limits.ts";
 import { openTransferStore } from "./copy-file.ts";
 import type { CopyLender } from "./copy-lender.ts";
@@ -44,7 +45,7 @@ export class ValueTransfer {
   readonly #wanted: Set<string>;
   readonly #exchange: BlobExchange;
   readonly #closing = new AbortController();
-  #fetching: Promise<unknown> = Promise.resolve();
+  readonly #fetches = new SerialQueue();
 
   private constructor({ lender, transport, clock, mayRead }: TransferDeps, arriving: BlobStore, wanted: Set<string>) {
     this.#lender = lender;
@@ -70,7 +71,7 @@ export class ValueTransfer {
 
   async close(): Promise<void> {
     this.#closing.abort();
-    await this.#fetching;
+    await this.#fetches.settled;
     await this.#arriving.close();
   }
 
@@ -124,10 +125,7 @@ export class ValueTransfer {
 
   /** @returns the values that no peer has sent */
   fetch(peerIds: readonly PeerId[], values: readonly Value[]): Promise<readonly Value[]> {
-    const fetching = this.#fetching.then(() => this.#fetchAll(peerIds, values));
-    // The caller gets the failure.
-    this.#fetching = fetching.catch(() => {});
-    return fetching;
+    return this.#fetches.run(() => this.#fetchAll(peerIds, values));
   }
 
   async #fetchAll(peerIds: readonly PeerId[], values: readonly Value[]): Promise<readonly Value[]> {
