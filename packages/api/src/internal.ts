@@ -92,3 +92,4 @@ export { elapsedMs, now, type Moment } from "./views/leases/renewed-lease.ts";
 export { BORROWS_VALUES } from "./views/codecs/borrowed-values.ts";
 export { LIFETIME_SETTERS } from "./views/short-forms/lifetimes.ts";
 export { isOutage, pauseMs } from "./views/environment/retries.ts";
+export { changedKey } from "./watches/watch.ts";

@@ -1,6 +1,6 @@
 import { AspenError, type TransportStream } from "@aspenjs/api";
 import {
-  decodeWatchAsk,
+  decodeWatchStreamRequest,
   encodeLogStreamEvent,
   encodeWatchStreamEvent,
   FrameAssembly,
@@ -89,7 +89,7 @@ function serveWatchesIf(cluster: ScriptedCluster, hasRoom: (streamNumber: number
     const assembly = new FrameAssembly(1_024);
     try {
       for await (const chunk of stream) {
-        for (const { kind, watchId } of assembly.push(chunk).map(decodeWatchAsk)) {
+        for (const { kind, watchId } of assembly.push(chunk).map(decodeWatchStreamRequest)) {
           if (kind === "close") continue;
           const event = hasRoom(streamNumber, watchId)
             ? ({ kind: "opened", watchId, fromRevision: 1 } as const)

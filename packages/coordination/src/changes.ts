@@ -10,6 +10,7 @@ import {
   type WatchBatch,
   type WatchFilter,
 } from "@aspenjs/api";
+import { changedKey } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "./context.ts";
@@ -45,10 +46,6 @@ export async function untilChanged(context: Context, request: ChangeRequest): Pr
   } finally {
     feed.remove(reader);
   }
-}
-
-export function keyOf(change: KeyChange): string {
-  return change.kind === "put" ? change.entry.key : change.key;
 }
 
 interface Reader extends PromiseWithResolvers<Revision | undefined> {
@@ -102,7 +99,7 @@ class Feed {
     if (afterRevision < this.#knownAfter) return reader.resolve(undefined);
     const start = this.#recent.findLastIndex(({ revision }) => revision <= afterRevision) + 1;
     for (const { revision, changes } of this.#recent.slice(start)) {
-      const own = changes.filter((change) => isWanted(reader, keyOf(change)));
+      const own = changes.filter((change) => isWanted(reader, changedKey(change)));
       if (own.length > 0 && this.#deliver(reader, revision, own)) return;
     }
   }
@@ -126,7 +123,7 @@ class Feed {
   #dispatch({ revision, changes }: WatchBatch): void {
     const wanted = new Map<Reader, KeyChange[]>();
     for (const change of changes) {
-      const key = keyOf(change);
+      const key = changedKey(change);
       for (const index of indexesOf(key)) {
         for (const reader of this.#readers.get(index) ?? []) {
           if (revision <= reader.request.afterRevision || !isWanted(reader, key)) continue;

@@ -124,7 +124,7 @@ const SHAPES = {
     (value) => is.isFields(value) && isHostLogger(value),
   ),
   config: is.object({}),
-};
+} satisfies Record<keyof OpenOptions, unknown>;
 
 /** For callers without a compiler too. No message holds the secret. @throws AspenError `invalid_request` */
 export function checkOptions(

@@ -1,5 +1,4 @@
 // For the other packages of Aspen. Any release may change or remove these names.
-export { changedKey } from "./commands/key-changes.ts";
 export { SortedKeys } from "./keys/sorted-keys.ts";
 export { ExpiryAudit } from "./leases/expiry-audit.ts";
 export { blockIn, EXPIRY_LAYOUT, expiryEntries, leasesIn } from "./leases/expiry-block.ts";

@@ -128,33 +128,25 @@ export {
 export { FrameAssembly, joinFrames } from "./streams/frames.ts";
 export {
   decodeLogStreamEvent,
-  decodeLogStreamEvent as decodeLogTell,
   decodeLogStreamRequest,
-  decodeLogStreamRequest as decodeLogAsk,
   encodeLogStreamEvent,
-  encodeLogStreamEvent as encodeLogTell,
   encodeLogStreamRequest,
   LOG_STREAM,
   type LogProgress,
   type LogStreamEvent,
-  type LogStreamEvent as LogTell,
-  type LogStreamRequest as LogAsk,
+  type LogStreamRequest,
 } from "./streams/log-stream.ts";
 export {
   decodeWatchStreamEvent,
-  decodeWatchStreamEvent as decodeWatchTell,
-  decodeWatchStreamRequest as decodeWatchAsk,
+  decodeWatchStreamRequest,
   encodeWatchStreamEvent,
-  encodeWatchStreamEvent as encodeWatchTell,
   encodeWatchStreamRequest,
-  encodeWatchStreamRequest as encodeWatchAsk,
   keyChangeBytes,
   WATCH_STREAM,
   type OpenWatch,
   type WatchEnded,
   type WatchStreamEvent,
-  type WatchStreamEvent as WatchTell,
-  type WatchStreamRequest as WatchAsk,
+  type WatchStreamRequest,
 } from "./streams/watch-stream.ts";
 export { allows } from "./tickets/client-ticket.ts";
 export { decodeDocumentIssuers, documentIssuersKey, encodeDocumentIssuers } from "./tickets/document-issuers.ts";

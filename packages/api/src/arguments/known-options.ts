@@ -1,10 +1,10 @@
 import * as is from "./shapes.ts";
 import { notASignal, wrongCall } from "./signature.ts";
 
-export type OptionShapes = Readonly<Record<string, is.Shape>>;
+type OptionShapes = Readonly<Record<string, is.Shape>>;
 
 /** The options that mean the same in every call. */
-export const COMMON_OPTIONS: OptionShapes = {
+export const COMMON_OPTIONS = {
   signal: is.where("an AbortSignal", (value) => value instanceof AbortSignal),
   onError: is.callback,
   deadlineMs: is.satisfying("a number of milliseconds above 0", (value) => typeof value === "number" && value > 0),
@@ -22,7 +22,8 @@ export function assertKnownOptions(options: unknown, known: readonly string[] | 
 }
 
 function fieldProblem(options: object, known: readonly string[] | OptionShapes): string | undefined {
-  const [names, shapes] = is.isFields(known) ? [Object.keys(known), known] : [known, COMMON_OPTIONS];
+  const names = is.isFields(known) ? Object.keys(known) : known;
+  const shapes: OptionShapes = is.isFields(known) ? known : COMMON_OPTIONS;
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined) continue;
     if (!names.includes(name)) return is.unsupported("", name, is.onlyFields(names));

@@ -51,3 +51,7 @@ export interface Watch extends AsyncIterable<WatchBatch, undefined>, AsyncDispos
   /** Drops batches that were not read yet. May be called again. */
   close(): Promise<void>;
 }
+
+export function changedKey(change: KeyChange): string {
+  return change.kind === "put" ? change.entry.key : change.key;
+}

@@ -1,6 +1,6 @@
 /** Requests of `/aspen/blobs/1` with a short answer. */
-import { AspenError } from "@aspenjs/api";
-import { decodeRow, DecodeError, encodeRow, type RowReader, type Row } from "@aspenjs/codec";
+import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec/internal";
 import { HASH_BYTES } from "../blake3/blake3.ts";
 import { BLOB_FORMATS, hashBytes, hashText, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
@@ -65,12 +65,8 @@ function readHash(row: RowReader): BlobHash {
 }
 
 function decoded<Value>(bytes: Uint8Array, read: (row: RowReader) => Value): Value {
-  try {
-    return readWhole(decodeRow(bytes, limits.requestBytesMax), read);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    throw new AspenError("invalid_request", `a malformed message about blobs: ${error.message}`);
-  }
+  const decode = (): Value => readWhole(decodeRow(bytes, limits.requestBytesMax), read);
+  return mustDecode(decode, bytes, "invalid_request", (reason) => `a malformed message about blobs: ${reason}`);
 }
 
 /** Reads all cells of a row: others at its end belong to another version. */

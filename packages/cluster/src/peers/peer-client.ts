@@ -11,7 +11,7 @@ import {
   type ValueBlob,
 } from "@aspenjs/api";
 import { isIrohAddress, relayNodeOf } from "@aspenjs/api/internal";
-import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec/internal";
 import { PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
 import {
   decodeClusterMessageAnswer,
@@ -206,12 +206,8 @@ export class PeerClient {
   ): Promise<ClusterMessageAnswerOf<Message>> {
     const body = encodeClusterMessage(message);
     const answer = await this.#deps.transport.request(peerId, PROTOCOL_IDS.cluster, body, { deadlineMs });
-    try {
-      return decodeClusterMessageAnswer<Message["kind"]>(message.kind, answer);
-    } catch (error) {
-      if (!(error instanceof DecodeError)) throw error;
-      const reason = `the answer of peer ${peerId} cannot be read; it may run a newer release`;
-      throw new AspenError("unavailable", reason, { cause: error });
-    }
+    const reason = `the answer of peer ${peerId} cannot be read; it may run a newer release`;
+    const decode = (bytes: Uint8Array) => decodeClusterMessageAnswer<Message["kind"]>(message.kind, bytes);
+    return mustDecode(decode, answer, "unavailable", reason);
   }
 }

@@ -1,6 +1,6 @@
 import type { Compare, KeyRange, LogAction, LogEntry, LogRecord, TransactionOperation } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { decodeLogTell, encodeLogCommand, encodeLogTell } from "@aspenjs/protocol/internal";
+import { decodeLogStreamEvent, encodeLogCommand, encodeLogStreamEvent } from "@aspenjs/protocol/internal";
 import { expect } from "vitest";
 import { LogFilter, recordOf } from "../../src/streams/log/log-filter.ts";
 
@@ -125,7 +125,7 @@ export function entryOf(action: LogAction): LogEntry {
 }
 
 export function bytesOf(record: LogRecord): Buffer {
-  return Buffer.from(encodeLogTell({ kind: "record", record }));
+  return Buffer.from(encodeLogStreamEvent({ kind: "record", record }));
 }
 
 /** KF1 for random actions: the encoded view contains the marks of all visible keys, and no others. */
@@ -148,7 +148,7 @@ function checkView(view: LogRecord | undefined, { keys, bounds }: Draw, keyPrefi
     return;
   }
   const bytes = bytesOf(view);
-  expect(decodeLogTell(bytes)).toEqual({ kind: "record", record: view });
+  expect(decodeLogStreamEvent(bytes)).toEqual({ kind: "record", record: view });
   for (const { mark } of visible) expect(bytes.includes(mark)).toBe(true);
   for (const { text, mark } of [...keys, ...bounds].filter((marked) => !isVisible(marked))) {
     expect(bytes.includes(mark), `${text} with the prefixes ${keyPrefixes.join()}`).toBe(false);

@@ -20,10 +20,11 @@ import {
   type ScanResult,
   type TransactionOperation,
 } from "@aspenjs/api";
+import { changedKey } from "@aspenjs/api/internal";
 import type { Lease } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
-import { keyOf, untilChanged } from "../changes.ts";
+import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
 import { retryInOutage } from "../retry.ts";
 import { AnySignal } from "../signals.ts";
@@ -296,7 +297,7 @@ class Waiter {
     let excess = count === undefined ? 1 : sum(blockers.values()) + this.#weight - view.limit;
     let isLost = false;
     const isDone = (changes: readonly KeyChange[]): boolean => {
-      for (const key of changes.filter(({ kind }) => kind === "delete").map(keyOf)) {
+      for (const key of changes.filter(({ kind }) => kind === "delete").map(changedKey)) {
         isLost ||= key === this.#key;
         excess -= blockers.get(key) ?? 0;
         blockers.delete(key);

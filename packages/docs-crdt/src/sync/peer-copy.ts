@@ -1,10 +1,10 @@
 /** The copy of a connected peer: what is known of it, and how the two become equal. */
 import { AspenError, type Clock, type PeerId, type Transport } from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
-import { keyOfId } from "../entries/entry-id.ts";
+import { mustDecode } from "@aspenjs/codec/internal";
 import { expiryText, lastExpiryMs, timeText } from "../document/held-back.ts";
 import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
+import { keyOfId } from "../entries/entry-id.ts";
 import { limits } from "../limits.ts";
 import type { SyncMessage } from "../reconciliation/message.ts";
 import { OtherCopy } from "../reconciliation/other-copy.ts";
@@ -171,10 +171,5 @@ export class PeerCopy {
 class OtherPrefixes extends Error {}
 
 function decodedAnswer(bytes: Uint8Array): ReturnType<typeof decodePeerMessage> {
-  try {
-    return decodePeerMessage(bytes);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    throw new AspenError("corrupt", `the answer of the peer is malformed: ${error.message}`);
-  }
+  return mustDecode(decodePeerMessage, bytes, "corrupt", (reason) => `the answer of the peer is malformed: ${reason}`);
 }

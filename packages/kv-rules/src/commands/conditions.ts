@@ -8,7 +8,7 @@ import {
   type NumberTarget,
   type RangeCompare,
 } from "@aspenjs/api";
-import { unreachable } from "@aspenjs/runtime/internal";
+import { compareBytes, unreachable } from "@aspenjs/runtime/internal";
 import { userKeyBounds } from "../keys/key-bounds.ts";
 import type { ChangeContext, KeyChanges } from "./key-changes.ts";
 
@@ -107,16 +107,6 @@ function isInOrder(operator: CompareOperator, difference: number): boolean {
 }
 
 /** @returns a negative number, zero or a positive number: the left value is smaller, equal or larger, by its bytes */
-function compareValues(
-  left: Uint8Array,
-  right: Uint8Array,
-  { compareBytes }: Pick<ChangeContext, "compareBytes">,
-): number {
-  if (compareBytes !== undefined) return compareBytes(left, right);
-  const length = Math.min(left.byteLength, right.byteLength);
-  for (let position = 0; position < length; position += 1) {
-    const difference = (left[position] ?? 0) - (right[position] ?? 0);
-    if (difference !== 0) return difference;
-  }
-  return left.byteLength - right.byteLength;
+function compareValues(left: Uint8Array, right: Uint8Array, context: Pick<ChangeContext, "compareBytes">): number {
+  return (context.compareBytes ?? compareBytes)(left, right);
 }

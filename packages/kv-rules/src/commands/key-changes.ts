@@ -242,7 +242,3 @@ export function netChanges(steps: readonly KeyStep[]): readonly KeyChange[] {
   }
   return changes;
 }
-
-export function changedKey(change: KeyChange): string {
-  return change.kind === "put" ? change.entry.key : change.key;
-}

@@ -9,9 +9,9 @@ import {
   type WatchBatch,
   type WatchRequest,
 } from "@aspenjs/api";
-import { isWatched, wantsImmediateProgress } from "@aspenjs/api/internal";
+import { changedKey, isWatched, wantsImmediateProgress } from "@aspenjs/api/internal";
 import { abandonedError, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
-import { changedKey, type ChangeRecorder } from "../commands/key-changes.ts";
+import type { ChangeRecorder } from "../commands/key-changes.ts";
 import { copyOf } from "../keys/memory-table.ts";
 import type { ExpiryTimer } from "./expiry-timer.ts";
 

@@ -4,12 +4,11 @@
  * can read them without decoding it.
  */
 import { compareKeys, limits, type KeyChange, type KeyValueEntry, type Revision } from "@aspenjs/api";
-import { utf8ByteLength } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
-import { changedKey } from "@aspenjs/kv-rules/internal";
+import { changedKey, utf8ByteLength } from "@aspenjs/api/internal";
 import { DecodeError, decodeRow, type RowReader } from "@aspenjs/codec";
 import { CellWriter, headLength } from "@aspenjs/codec/internal";
 import { readKeyValueEntry } from "@aspenjs/protocol/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { stateMachineLimits } from "../limits.ts";
 
 const PUT = 0;

@@ -80,7 +80,3 @@ export async function pieceHasher(): Promise<(piece: Uint8Array) => Uint8Array> 
   const hasher = pieceEngine;
   return (piece) => hasher.init().update(piece).digest("binary");
 }
-
-export function toHex(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("hex");
-}

@@ -1,8 +1,9 @@
 import type { KeyValueEntry } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
-import { Blake3, pieceHasher, toHex } from "./blake3.ts";
-import { canonicalRows } from "./canonical-state.ts";
+import { bytesToHex } from "@aspenjs/runtime/internal";
 import type { SavedState } from "../replica-state.ts";
+import { Blake3, pieceHasher } from "./blake3.ts";
+import { canonicalRows } from "./canonical-state.ts";
 
 /** Digests of rows, by the objects that the rows encode. Those objects must never change. */
 export type RowDigests = WeakMap<object, Uint8Array>;
@@ -26,5 +27,5 @@ export async function stateChecksum(
     }
     whole.update(digest);
   }
-  return toHex(whole.digest());
+  return bytesToHex(whole.digest());
 }

@@ -1,5 +1,5 @@
 import { compareKeys, type KeyChange } from "@aspenjs/api";
-import { changedKey } from "@aspenjs/kv-rules/internal";
+import { changedKey } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { decodeChanges, encodeChanges } from "../../src/history/change-row.ts";

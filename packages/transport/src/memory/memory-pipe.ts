@@ -48,10 +48,6 @@ export class MemoryPipe {
     this.#onWritable = onWritable;
   }
 
-  get underWayBytes(): number {
-    return this.#underWayBytes;
-  }
-
   receive(receiver: PipeReceiver): void {
     assert(this.#phase.kind !== "receiving", "a pipe has one receiver");
     if (this.#phase.kind === "open") this.#phase = { kind: "receiving", receiver };

@@ -2,7 +2,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { equalBytes } from "@aspenjs/runtime/internal";
 import { deepEqual, equal, ok, rejects } from "@aspenjs/runtime/internal/assertions";
 import { limits } from "../../limits.ts";
-import type { KeyChange, Watch, WatchBatch, WatchFilter } from "../../watches/watch.ts";
+import { changedKey, type KeyChange, type Watch, type WatchBatch, type WatchFilter } from "../../watches/watch.ts";
 import { bytes, setAll, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";
 import { refusal } from "../refusal.ts";
 
@@ -78,7 +78,7 @@ export const watchCases: readonly KeyValueStoreCase[] = [
       ok(watch !== undefined);
       const batches = await take(watch, names.length);
       deepEqual(
-        batches.flatMap(({ changes }) => changes.map((change) => keyOf(change).slice(prefix.length))),
+        batches.flatMap(({ changes }) => changes.map((change) => changedKey(change).slice(prefix.length))),
         names,
       );
       await watch.close();
@@ -156,7 +156,7 @@ export const watchCases: readonly KeyValueStoreCase[] = [
       ok(change?.kind === "put" && change.entry.version === position + 1);
       ok(equalBytes(change.entry.value, value), "the value is the one that was written");
     }
-    equal(keyOf(changes[values.length] ?? { kind: "delete", key: "" }), `${prefix}last`);
+    equal(changedKey(changes[values.length] ?? { kind: "delete", key: "" }), `${prefix}last`);
   }),
   test("closing a watch ends the iteration of its reader", async ({ subject, store, prefix }) => {
     const watch = await store.watch({ filter: { kind: "prefix", prefix } });
@@ -225,10 +225,6 @@ async function take(watch: Watch, count: number): Promise<WatchBatch[]> {
 }
 
 function described(change: KeyChange, prefix: string): string {
-  const name = keyOf(change).slice(prefix.length);
+  const name = changedKey(change).slice(prefix.length);
   return change.kind === "put" ? `${name} = ${textDecoder.decode(change.entry.value)}` : `${name} deleted`;
-}
-
-function keyOf(change: KeyChange): string {
-  return change.kind === "put" ? change.entry.key : change.key;
 }

@@ -5,7 +5,7 @@ import type { KeyRange } from "../../entries/key-range.ts";
 import type { Revision } from "../../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { watchWithProgress } from "../../watches/immediate-progress.ts";
-import type { KeyChange, Watch, WatchBatch } from "../../watches/watch.ts";
+import type { Watch, WatchBatch } from "../../watches/watch.ts";
 import { environmentOf } from "../environment/environment.ts";
 import { askForProgress } from "./ask-for-progress.ts";
 
@@ -84,10 +84,6 @@ export class ChangeFeed {
     }
     this.#wake?.();
   }
-}
-
-export function keyOfChange(change: KeyChange): string {
-  return change.kind === "put" ? change.entry.key : change.key;
 }
 
 /** Whether the error says that the history no longer has the changes that a watch needs. */

@@ -9,8 +9,7 @@ import { firstWhere } from "@aspenjs/runtime/internal";
 import type { KeyValueEntry, Revision } from "../../entries/key-value-entry.ts";
 import { compareKeys } from "../../entries/key.ts";
 import type { ScanResult } from "../../reads/read.ts";
-import type { KeyChange, WatchBatch } from "../../watches/watch.ts";
-import { keyOfChange } from "./change-feed.ts";
+import { changedKey, type KeyChange, type WatchBatch } from "../../watches/watch.ts";
 
 const EARLIER_BYTES_MAX = 256 * 1_048_576;
 /** About what the objects of an entry take besides its key and value. */
@@ -47,7 +46,7 @@ export class EarlierEntries {
 
   record({ changes }: WatchBatch): void {
     for (const change of changes) {
-      const key = keyOfChange(change);
+      const key = changedKey(change);
       if (this.#position !== undefined && this.#compare(key, this.#position) <= 0) continue;
       const index = firstWhere(this.#ahead, (other) => this.#compare(other.key, key) <= 0);
       if (this.#ahead[index]?.key === key) continue;

@@ -10,8 +10,8 @@ import type { KeyValueEntry, Revision } from "../../entries/key-value-entry.ts";
 import { compareKeys } from "../../entries/key.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { limits } from "../../limits.ts";
-import type { WatchBatch } from "../../watches/watch.ts";
-import { ChangeFeed, isHistoryGone, keyOfChange } from "./change-feed.ts";
+import { changedKey, type WatchBatch } from "../../watches/watch.ts";
+import { ChangeFeed, isHistoryGone } from "./change-feed.ts";
 import { readLaterPage } from "./later-page.ts";
 
 /** An attempt fails only if the feed falls behind the whole history, as during a long pause of this process. */
@@ -57,7 +57,7 @@ async function readOnce(store: KeyValueStore, request: RangeRequest, options: Ca
 
   const latest = new Map<string, KeyValueEntry | undefined>();
   const onBatch = ({ changes }: WatchBatch): void => {
-    for (const change of changes) latest.set(keyOfChange(change), change.kind === "put" ? change.entry : undefined);
+    for (const change of changes) latest.set(changedKey(change), change.kind === "put" ? change.entry : undefined);
   };
   const feed = new ChangeFeed(store, { range, after: first, withPrevious: false, onBatch }, options);
   try {

@@ -7,14 +7,8 @@
  *      none is left out.
  */
 import { hash } from "node:crypto";
-import {
-  SYSTEM_KEY_PREFIX,
-  type Clock,
-  type KeyChange,
-  type KeyTransfer,
-  type Logger,
-  type Revision,
-} from "@aspenjs/api";
+import { SYSTEM_KEY_PREFIX, type Clock, type KeyTransfer, type Logger, type Revision } from "@aspenjs/api";
+import { changedKey } from "@aspenjs/api/internal";
 import type { DocumentSync } from "@aspenjs/docs-crdt";
 import { isSnapshotKey } from "@aspenjs/docs-crdt/internal";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
@@ -221,7 +215,7 @@ export class KeyTransfers {
         this.compareAll();
       } else {
         for (const { revision, changes } of page.revisions) {
-          for (const change of changes) this.#noteKey(keyOf(change));
+          for (const change of changes) this.#noteKey(changedKey(change));
           this.#revision = revision;
         }
       }
@@ -272,8 +266,4 @@ export class KeyTransfers {
     await files.writeProgress(bytes);
     this.#storedText = text;
   }
-}
-
-function keyOf(change: KeyChange): string {
-  return change.kind === "put" ? change.entry.key : change.key;
 }

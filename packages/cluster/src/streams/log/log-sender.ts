@@ -11,7 +11,12 @@
  */
 import { AspenError, type Clock, type Logger, type LogIndex, type LogRecord, type TransportStream } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
-import { decodeLogAsk, encodeLogTell, type LogAsk, type LogTell } from "@aspenjs/protocol/internal";
+import {
+  decodeLogStreamRequest,
+  encodeLogStreamEvent,
+  type LogStreamRequest,
+  type LogStreamEvent,
+} from "@aspenjs/protocol/internal";
 import { largeValueError, writesBlob } from "../../blobs/old-clients.ts";
 import { limits } from "../../limits.ts";
 import { isForeignPosition } from "../foreign-position.ts";
@@ -43,7 +48,7 @@ export interface LogSenderDeps {
 
 export class LogSender {
   readonly #deps: LogSenderDeps;
-  readonly #request: LogAsk;
+  readonly #request: LogStreamRequest;
   readonly #leaderWatchdog: LeaderWatchdog;
   #filter: LogFilter;
   #nextIndex: LogIndex = 0;
@@ -120,7 +125,7 @@ export class LogSender {
   }
 
   /** The visible records and the position after them. Without visible records the position is sent now and then. */
-  #messagesOf(page: readonly LogRecord[]): readonly LogTell[] {
+  #messagesOf(page: readonly LogRecord[]): readonly LogStreamEvent[] {
     const last = page.at(-1);
     if (last !== undefined) this.#nextIndex = last.index + 1;
     let visible = page.flatMap((record) => this.#filter.view(record) ?? []);
@@ -130,7 +135,7 @@ export class LogSender {
     return isDue ? [...visible.map((record) => ({ kind: "record", record }) as const), this.#progress()] : [];
   }
 
-  #progress(): LogTell {
+  #progress(): LogStreamEvent {
     return { kind: "progress", throughIndex: this.#nextIndex - 1, committedIndex: this.#deps.committedIndex() };
   }
 
@@ -142,9 +147,9 @@ export class LogSender {
     await this.#send([...progress, { kind: "ended", code, message, firstIndex }]);
   }
 
-  async #send(messages: readonly LogTell[]): Promise<void> {
+  async #send(messages: readonly LogStreamEvent[]): Promise<void> {
     const { stream, clock } = this.#deps;
-    await writeFrames(messages.map(encodeLogTell), { stream, clock, isEnded: () => this.#hasLeft });
+    await writeFrames(messages.map(encodeLogStreamEvent), { stream, clock, isEnded: () => this.#hasLeft });
     this.#sentMs = clock.nowMs();
   }
 
@@ -165,6 +170,11 @@ export class LogSender {
   }
 }
 
-function decodeOrRefuse(header: Uint8Array): LogAsk {
-  return mustDecode(decodeLogAsk, header, "invalid_request", (why) => `not a request of this protocol: ${why}`);
+function decodeOrRefuse(header: Uint8Array): LogStreamRequest {
+  return mustDecode(
+    decodeLogStreamRequest,
+    header,
+    "invalid_request",
+    (why) => `not a request of this protocol: ${why}`,
+  );
 }

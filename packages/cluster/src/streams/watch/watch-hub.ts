@@ -18,6 +18,7 @@ import {
   type RevisionChanges,
   type WatchFilter,
 } from "@aspenjs/api";
+import { changedKey } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
 import { WatchIndex } from "./watch-index.ts";
@@ -185,7 +186,7 @@ function offerPage(watchers: readonly Watcher[], revisions: readonly RevisionCha
 function matchesOf(index: WatchIndex<Watcher>, changes: readonly KeyChange[]): ReadonlyMap<Watcher, KeyChange[]> {
   const matches = new Map<Watcher, KeyChange[]>();
   for (const change of changes) {
-    const key = keyOf(change);
+    const key = changedKey(change);
     if (key.startsWith(SYSTEM_KEY_PREFIX)) continue;
     index.forEachMatch(key, (watcher) => {
       const matching = matches.get(watcher);
@@ -194,8 +195,4 @@ function matchesOf(index: WatchIndex<Watcher>, changes: readonly KeyChange[]): R
     });
   }
   return matches;
-}
-
-function keyOf(change: KeyChange): string {
-  return change.kind === "put" ? change.entry.key : change.key;
 }

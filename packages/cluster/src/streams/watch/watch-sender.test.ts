@@ -7,7 +7,12 @@ import {
 } from "@aspenjs/api";
 import { encodeValueBlob } from "@aspenjs/api/internal";
 import { protocolLimits } from "@aspenjs/protocol";
-import { decodeWatchTell, encodeWatchAsk, FrameAssembly, joinFrames } from "@aspenjs/protocol/internal";
+import {
+  decodeWatchStreamEvent,
+  encodeWatchStreamRequest,
+  FrameAssembly,
+  joinFrames,
+} from "@aspenjs/protocol/internal";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { describe, expect, test } from "vitest";
@@ -52,13 +57,13 @@ class SlowReader implements TransportStream {
   readonly #assembly = new FrameAssembly(protocolLimits.watchTellBytesMax);
   readonly #left = Promise.withResolvers<void>();
   readonly #reading = Promise.withResolvers<void>();
-  readonly received: ReturnType<typeof decodeWatchTell>[] = [];
+  readonly received: ReturnType<typeof decodeWatchStreamEvent>[] = [];
   readonly laterRequests: Uint8Array[] = [];
   end = async (): Promise<void> => {};
 
   async write(chunk: Uint8Array): Promise<void> {
     await this.#reading.promise;
-    for (const frame of this.#assembly.push(chunk)) this.received.push(decodeWatchTell(frame));
+    for (const frame of this.#assembly.push(chunk)) this.received.push(decodeWatchStreamEvent(frame));
   }
 
   abort(error: Error): void {
@@ -67,7 +72,9 @@ class SlowReader implements TransportStream {
 
   async *[Symbol.asyncIterator](): AsyncIterator<Uint8Array> {
     const filter = { kind: "prefix", prefix: "" } as const;
-    yield joinFrames([encodeWatchAsk({ kind: "open", watchId: 1, filter, fromRevision: 1, withPrevious: false })]);
+    yield joinFrames([
+      encodeWatchStreamRequest({ kind: "open", watchId: 1, filter, fromRevision: 1, withPrevious: false }),
+    ]);
     yield* this.laterRequests;
     await this.#left.promise;
   }
@@ -157,7 +164,7 @@ test("a watch of an empty range gets a progress notice without delay, but after 
   const stream = new SlowReader();
   const filter = { kind: "range", start: "a", end: "a" } as const;
   const request = { kind: "open", watchId: 2, filter, fromRevision: undefined, withPrevious: false } as const;
-  stream.laterRequests.push(joinFrames([encodeWatchAsk(request)]));
+  stream.laterRequests.push(joinFrames([encodeWatchStreamRequest(request)]));
   stream.read();
   const clock = createVirtualClock();
   const running = senderOf(stream, source, new WatchHub(source), clock).run();
@@ -177,7 +184,7 @@ test("when an old client's watch ends at a large value, its other watches still 
   const stream = new SlowReader();
   const filter = { kind: "key", key: "key" } as const;
   stream.laterRequests.push(
-    joinFrames([encodeWatchAsk({ kind: "open", watchId: 2, filter, fromRevision: 1, withPrevious: false })]),
+    joinFrames([encodeWatchStreamRequest({ kind: "open", watchId: 2, filter, fromRevision: 1, withPrevious: false })]),
   );
   stream.read();
   const clock = createVirtualClock();

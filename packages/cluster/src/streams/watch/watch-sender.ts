@@ -16,13 +16,13 @@ import { assertWatchFilter, isProgressRequest } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { protocolLimits } from "@aspenjs/protocol";
 import {
-  decodeWatchAsk,
-  encodeWatchTell,
+  decodeWatchStreamRequest,
+  encodeWatchStreamEvent,
   FrameAssembly,
   keyChangeBytes,
   type OpenWatch,
-  type WatchAsk,
-  type WatchTell,
+  type WatchStreamRequest,
+  type WatchStreamEvent,
 } from "@aspenjs/protocol/internal";
 import type { Ticker } from "@aspenjs/runtime/internal";
 import { hasBlob, largeValueError } from "../../blobs/old-clients.ts";
@@ -92,7 +92,7 @@ export class WatchSender {
     const cancelTick = this.#deps.ticker.add(() => this.#tick());
     try {
       for await (const chunk of stream) {
-        for (const frame of assembly.push(chunk)) this.#receive(decodeWatchAsk(frame));
+        for (const frame of assembly.push(chunk)) this.#receive(decodeWatchStreamRequest(frame));
       }
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
@@ -110,7 +110,7 @@ export class WatchSender {
     for (const watchId of [...this.#watches.keys()]) this.#close(watchId);
   }
 
-  #receive(request: WatchAsk): void {
+  #receive(request: WatchStreamRequest): void {
     const { watchId } = request;
     if (request.kind === "close") {
       this.#close(watchId);
@@ -203,9 +203,9 @@ export class WatchSender {
     return true;
   }
 
-  #send(message: WatchTell): void {
+  #send(message: WatchStreamEvent): void {
     if (this.#isEnded) return;
-    const frame = encodeWatchTell(message);
+    const frame = encodeWatchStreamEvent(message);
     this.#queue.push(frame);
     this.#queuedBytes += frame.byteLength;
     this.#deps.turns.noteEncoded(frame.byteLength);

@@ -5,8 +5,8 @@
  * QR1  Jobs leave a worker only when its key is gone, and it can change nothing until it has looked at what is left (QS2).
  */
 import { limits } from "@aspenjs/api";
+import { changedKey } from "@aspenjs/api/internal";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
-import { keyOf } from "../../changes.ts";
 import type { Context } from "../../context.ts";
 import { backOff } from "../../retry.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
@@ -42,7 +42,7 @@ export function rescueJobs(subject: Subject, own: WorkerKeys, signal: AbortSigna
     },
     onChanges: async (changes, revision) => {
       for (const change of changes) {
-        if (keyOf(change) === own.key) own.noteChange(revision);
+        if (changedKey(change) === own.key) own.noteChange(revision);
         if (change.kind !== "delete") continue;
         const worker = change.key.slice(keys.workers.length);
         const range = prefixRange(`${keys.active}${worker}/`);
