@@ -40,7 +40,7 @@ async function measureOneValue(run: Run, cluster: AspenCluster): Promise<void> {
     appendFileSync(join(cwd, "source"), randomBytes(MIB));
     await yieldToSignals();
   }
-  const put: Figure = { title: `\`kv put --file\` of ${size}`, unit: "s", aim: { ratio: 0.5 } };
+  const put: Figure = { title: `\`kv put --file\` of ${size}`, unit: "s" };
   const copies = ["copy-1", "copy-2", "copy-3"];
   await settle(cluster);
   const copySeconds = await secondsOf(async () => {
@@ -56,7 +56,7 @@ async function measureOneValue(run: Run, cluster: AspenCluster): Promise<void> {
   const get = () => cluster.run("cli", ["kv", "get", "large", "-o", "raw"], { stdout: output });
   const getSeconds = await secondsOf(get).finally(() => closeSync(output));
   await runProgram(["cmp", "source", "output"], { cwd });
-  const figure: Figure = { title: `\`kv get\` of ${size}`, unit: "MiB/s", aim: { value: 250 } };
+  const figure: Figure = { title: `\`kv get\` of ${size}`, unit: "MiB/s" };
   run.record("large-value", "aspen", figure, { value: mebibytes / getSeconds });
 }
 
@@ -74,7 +74,6 @@ async function measureSmallFiles(run: Run, cluster: AspenCluster): Promise<void>
   const figureOf = (command: string): Figure => ({
     title: `\`blob ${command}\` of ${files.toLocaleString("en-US")} small files`,
     unit: "s",
-    ...(files === 100_000 ? { aim: { value: 60 } } : {}),
   });
   await settle(cluster);
   const addSeconds = await secondsOf(() => cluster.run("cli", ["blob", "add", "source", "--tag", "files"]));

@@ -15,8 +15,6 @@ type Step = "import" | "backup" | "restore" | "start after the restore" | "a new
 type Timed = (step: Step, task: () => Promise<unknown>) => Promise<void>;
 
 const LAST_KEY = "k/last";
-const STEPS_WITH_AIM: readonly Step[] = ["backup", "restore", "a new member has all"];
-const AIM = { ratio: 1 / 1.5 };
 const LOG_CHARACTERS_MAX = 2_000;
 const POLL_MS = 50;
 const WAIT_MS_MAX = 600_000;
@@ -26,7 +24,7 @@ export async function measureRecovery(run: Run): Promise<void> {
   for (const system of run.systems) {
     const timed: Timed = async (step, task) => {
       const title = `${run.sizes.keys.toLocaleString("en-US")} keys: ${step}`;
-      const figure: Figure = { title, unit: "s", ...(STEPS_WITH_AIM.includes(step) ? { aim: AIM } : {}) };
+      const figure: Figure = { title, unit: "s" };
       run.record("recovery", system, figure, { value: await secondsOf(task) });
     };
     await attempt(run, "recovery", system, () => {

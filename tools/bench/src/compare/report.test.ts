@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { renderChart } from "./chart.ts";
-import { median, meetsAim, ratiosOf, startRows, summarize } from "./results.ts";
+import { median, ratiosOf, startRows, summarize } from "./results.ts";
 import type { Results, Sample, Subject, Summary } from "./results.ts";
 import type { Figure, Row } from "./rows.ts";
 import { formatValue, renderResults, replaceBetweenMarks } from "./tables.ts";
 
-const RATE: Figure = { title: "puts", unit: "/s", aim: { ratio: 1.5 } };
-const TIME: Figure = { title: "backup <1>", unit: "s", aim: { ratio: 1 } };
+const RATE: Figure = { title: "puts", unit: "/s" };
+const TIME: Figure = { title: "backup <1>", unit: "s" };
 
 /** The values of each subject in the order of the runs. */
 function samplesOf(row: Row, figure: Figure, values: Partial<Record<Subject, readonly number[]>>): Sample[] {
@@ -32,17 +32,6 @@ describe("results", () => {
     expect(ratiosOf({ figure: RATE, samples: samples.slice(1) }, "etcd")).toEqual([0.5]);
   });
 
-  it.each<[Figure, Parameters<typeof samplesOf>[2], boolean | undefined]>([
-    [RATE, { aspen: [15], etcd: [10] }, true],
-    [RATE, { aspen: [14], etcd: [10], "etcd-tls": [1] }, false],
-    [RATE, { aspen: [14], "etcd-tls": [1] }, undefined],
-    [TIME, { aspen: [3], disk: [2] }, false],
-    [{ title: "get", unit: "MiB/s", aim: { value: 250 } }, { aspen: [249] }, false],
-    [{ title: "CPU", unit: "ms", aim: { value: 3 } }, { aspen: [2] }, true],
-  ])("judge the aim of %j with %j", (figure, values, expected) => {
-    expect(meetsAim(summaryOf(figure, values))).toBe(expected);
-  });
-
   it("keep only the rows that are not measured again", () => {
     const kept = samplesOf("recovery", TIME, { aspen: [1] });
     const earlier: Results = {
@@ -59,7 +48,7 @@ describe("results", () => {
 });
 
 describe("the tables", () => {
-  it("show medians, the range of the ratios, aims and problems, in the order of the rows", () => {
+  it("show medians, the range of the ratios and problems, in the order of the rows", () => {
     const puts = samplesOf("put", RATE, { aspen: [2_000, 3_000, 9_000], etcd: [1_000, 3_000, 3_000] });
     const samples = [
       ...samplesOf("large-value", { ...TIME, title: "large" }, { aspen: [20], disk: [11] }),
@@ -68,18 +57,18 @@ describe("the tables", () => {
     ];
     const problems = [{ row: "put", subject: "etcd-tls", run: 2, message: "3 errors" } as const];
     expect(renderResults({ setups: { put: "Here.", recovery: "Here." }, samples, problems })).toBe(`\
-| load       | Aspen   | etcd    | ratio            | etcd with TLS | ratio | aim            |
-| ---------- | ------- | ------- | ---------------- | ------------- | ----- | -------------- |
-| puts       | 3,000/s | 3,000/s | 2.00 (1.00–3.00) | –             | –     | ≥ 1.50, met    |
-| backup <1> | 8 s     | 4 s     | 0.50             | 16 s          | 2.00  | ≥ 1.00, missed |
+| load       | Aspen   | etcd    | ratio            | etcd with TLS | ratio |
+| ---------- | ------- | ------- | ---------------- | ------------- | ----- |
+| puts       | 3,000/s | 3,000/s | 2.00 (1.00–3.00) | –             | –     |
+| backup <1> | 8 s     | 4 s     | 0.50             | 16 s          | 2.00  |
 
 | Aspen / etcd / etcd with TLS | p99 latency in ms | server CPU in µs for each |
 | ---------------------------- | ----------------- | ------------------------- |
 | puts                         | 12.3 / 12.3 / –   | 300 / 300 / –             |
 
-| large values | Aspen | three synced copies | ratio | aim            |
-| ------------ | ----- | ------------------- | ----- | -------------- |
-| large        | 20 s  | 11 s                | 0.55  | ≥ 1.00, missed |
+| large values | Aspen | three synced copies | ratio |
+| ------------ | ----- | ------------------- | ----- |
+| large        | 20 s  | 11 s                | 0.55  |
 
 - **put, etcd with TLS, run 2:** 3 errors
 

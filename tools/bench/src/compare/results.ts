@@ -62,20 +62,7 @@ export function ratiosOf({ figure, samples }: Summary, peer: Subject): number[] 
   });
 }
 
-/** `undefined` without an aim, or without the figures to judge it. */
-export function meetsAim(summary: Summary): boolean | undefined {
-  const { aim } = summary.figure;
-  if (aim === undefined) return undefined;
-  if ("ratio" in aim) {
-    const ratio = median([...ratiosOf(summary, "etcd"), ...ratiosOf(summary, "disk")]);
-    return ratio === undefined ? undefined : ratio >= aim.ratio;
-  }
-  const value = medianOf(summary, "aspen");
-  if (value === undefined) return undefined;
-  return isMoreBetter(summary.figure) ? value >= aim.value : value <= aim.value;
-}
-
-export function isMoreBetter({ unit }: Figure): boolean {
+function isMoreBetter({ unit }: Figure): boolean {
   return unit.endsWith("/s");
 }
 

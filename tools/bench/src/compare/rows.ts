@@ -28,8 +28,6 @@ export interface Figure {
   readonly title: string;
   /** More is better for a rate, and less for all others. */
   readonly unit: "/s" | "MiB/s" | "s" | "ms" | "MiB";
-  /** A ratio to etcd without TLS, or to the disk; or a value of Aspen itself. */
-  readonly aim?: { readonly ratio: number } | { readonly value: number };
 }
 
 export interface Load {
@@ -49,46 +47,44 @@ export interface RequestRow {
   readonly figures: readonly (Figure & { readonly metric: "opsPerSecond" | "p50Ms" | "p99Ms" | "serverCpuMs" })[];
 }
 
-export const COLD = rate("cold", "puts by one caller, new cluster", ["put", 1, 1, 0], 0.8);
+export const COLD = rate("cold", "puts by one caller, new cluster", ["put", 1, 1, 0]);
 
 export const PACED: RequestRow = {
   row: "paced",
   load: { operation: "put", connections: 1, callers: 1, warmUp: 0, duration: 3, intervalMs: 50 },
   figures: [
-    { title: "20 puts a second, median latency", unit: "ms", metric: "p50Ms", aim: { ratio: 1 } },
-    { title: "20 puts a second, p99 latency", unit: "ms", metric: "p99Ms", aim: { ratio: 1 } },
+    { title: "20 puts a second, median latency", unit: "ms", metric: "p50Ms" },
+    { title: "20 puts a second, p99 latency", unit: "ms", metric: "p99Ms" },
   ],
 };
 
 /** They run in this order on one cluster. The loads of one connection follow the others, and meet compiled code. */
 export const LOADED: readonly RequestRow[] = [
-  rate("put-clients", "puts by 200 clients", ["put", 200, 200, 0.8], 1.7),
-  rate("get-clients", "gets by 200 clients", ["get", 200, 200, 0.6], 1.5),
-  rate("scan", "scans of 1,000 keys", ["scan", 1, 8, 0.4], 1.5),
-  rate("scan-text", "scans of 1,000 keys as text", ["scan-text", 1, 8, 0.4], 1.2),
+  rate("put-clients", "puts by 200 clients", ["put", 200, 200, 0.8]),
+  rate("get-clients", "gets by 200 clients", ["get", 200, 200, 0.6]),
+  rate("scan", "scans of 1,000 keys", ["scan", 1, 8, 0.4]),
+  rate("scan-text", "scans of 1,000 keys as text", ["scan-text", 1, 8, 0.4]),
   {
     row: "connect",
     load: { operation: "connect", connections: 0, callers: 4, warmUp: 0.2, duration: 1 },
-    figures: [{ title: "connect, get, close: server CPU", unit: "ms", metric: "serverCpuMs", aim: { value: 3 } }],
+    figures: [{ title: "connect, get, close: server CPU", unit: "ms", metric: "serverCpuMs" }],
   },
   rate("get", "gets by 256 callers of one client", ["get", 1, 256, 0.6]),
   rate("get-one", "gets by one caller", ["get", 1, 1, 0.4]),
   rate("put", "puts by 256 callers of one client", ["put", 1, 256, 1]),
   rate("put-one", "puts by one caller", ["put", 1, 1, 0.6]),
   // Last, because it leaves gigabytes behind.
-  rate("put-12kb", "puts of 12 KB", ["put-12kb", 1, 32, 0.4], 1.3),
+  rate("put-12kb", "puts of 12 KB", ["put-12kb", 1, 32, 0.4]),
 ];
 
 function rate(
   row: Row,
   title: string,
   [operation, connections, callers, warmUp]: [Load["operation"], connections: number, callers: number, warmUp: number],
-  ratio?: number,
 ): RequestRow {
-  const aim = ratio === undefined ? {} : { aim: { ratio } };
   return {
     row,
     load: { operation, connections, callers, warmUp, duration: 1 },
-    figures: [{ title, unit: "/s", metric: "opsPerSecond", ...aim }],
+    figures: [{ title, unit: "/s", metric: "opsPerSecond" }],
   };
 }

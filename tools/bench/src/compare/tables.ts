@@ -1,4 +1,4 @@
-import { isMoreBetter, median, medianOf, meetsAim, ratiosOf, summarize } from "./results.ts";
+import { median, medianOf, ratiosOf, summarize } from "./results.ts";
 import type { Results, Subject, Summary } from "./results.ts";
 import type { Figure } from "./rows.ts";
 
@@ -21,7 +21,7 @@ export function renderResults({ setups, samples, problems }: Results): string {
   const withEtcd = summaries.filter((summary) => !isLarge(summary));
   const blocks = [
     table(
-      ["load", "Aspen", "etcd", "ratio", "etcd with TLS", "ratio", "aim"],
+      ["load", "Aspen", "etcd", "ratio", "etcd with TLS", "ratio"],
       withEtcd.map((summary) => comparisonRow(summary, ["etcd", "etcd-tls"])),
     ),
     table(
@@ -29,7 +29,7 @@ export function renderResults({ setups, samples, problems }: Results): string {
       withEtcd.filter((summary) => summary.samples[0]?.p99Ms !== undefined).map(costRow),
     ),
     table(
-      ["large values", "Aspen", SUBJECT_NAMES.disk, "ratio", "aim"],
+      ["large values", "Aspen", SUBJECT_NAMES.disk, "ratio"],
       summaries.filter(isLarge).map((summary) => comparisonRow(summary, ["disk"])),
     ),
     problems
@@ -57,7 +57,7 @@ export function formatValue(value: number | undefined, unit?: Figure["unit"]): s
 function comparisonRow(summary: Summary, peers: readonly Subject[]): string[] {
   const { title, unit } = summary.figure;
   const cells = peers.flatMap((peer) => [formatValue(medianOf(summary, peer), unit), ratioCell(summary, peer)]);
-  return [title, formatValue(medianOf(summary, "aspen"), unit), ...cells, aimCell(summary)];
+  return [title, formatValue(medianOf(summary, "aspen"), unit), ...cells];
 }
 
 function costRow(summary: Summary): string[] {
@@ -71,15 +71,6 @@ function ratioCell(summary: Summary, peer: Subject): string {
   const ratios = ratiosOf(summary, peer);
   const middle = median(ratios)?.toFixed(2) ?? MISSING;
   return ratios.length < 2 ? middle : `${middle} (${Math.min(...ratios).toFixed(2)}–${Math.max(...ratios).toFixed(2)})`;
-}
-
-function aimCell(summary: Summary): string {
-  const { aim, unit } = summary.figure;
-  if (aim === undefined) return "";
-  const bound = isMoreBetter(summary.figure) ? "≥" : "≤";
-  const text = "ratio" in aim ? `≥ ${aim.ratio.toFixed(2)}` : `${bound} ${formatValue(aim.value, unit)}`;
-  const isMet = meetsAim(summary);
-  return isMet === undefined ? text : `${text}, ${isMet ? "met" : "missed"}`;
 }
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
