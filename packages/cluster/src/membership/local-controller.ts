@@ -253,7 +253,9 @@ export class LocalController implements ClusterController {
     });
     const before = this.#membershipAsLeader();
     const after = next(before);
-    assertRelaysStay(before, this.#deps.directory.withLatestAddresses(after));
+    // A recorded address may be out of date, so those that members have announced must also suffice alone.
+    const unaddressed = { ...after, nodes: after.nodes.map((node) => ({ ...node, addresses: [] })) };
+    for (const known of [after, unaddressed]) assertRelaysStay(before, this.#deps.directory.withLatestAddresses(known));
     const { voters, learners, nodes } = after;
     await this.#deps.raft.changeMembership({ voters, learners, nodes });
     this.#lastChangeMs = this.#deps.clock.nowMs();
