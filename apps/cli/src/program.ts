@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { findChangedArgument } from "@aspenjs/runtime/internal/fs";
 import { printableLines, UsageError } from "@aspenjs/operator/internal";
 import type { Command } from "commander";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import { errorMessage } from "./error-message.ts";
 import { exitCodeOf, type ExitCode } from "./exit-code.ts";
 import { Program } from "./invocation/aspen-command.ts";
@@ -106,7 +107,7 @@ function descriptionOf(command: Command): string {
 }
 
 function usageErrorText(text: string, command: Command, words: readonly string[]): string {
-  const message = text.replace(/^error: /, "aspen: invalid_request: ");
+  const message = withoutToken(text).replace(/^error: /, "aspen: invalid_request: ");
   const [, unknown = "", name = ""] = /unknown (command|option) '([^']*)'/.exec(message) ?? [];
   const group = pathOf(command).split(" ").slice(1).join(" ");
   const answer = unknown === "command" ? answerUnknownCommand(group, name, words) : answerUnknownOption(name);

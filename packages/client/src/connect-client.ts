@@ -1,5 +1,7 @@
 import { AspenError, SILENT_LOGGER, type Clock, type Logger, type Random } from "@aspenjs/api";
+import { irohRelaysOf } from "@aspenjs/api/internal";
 import { clientTicketBytes, decodeClientTicket, ticketError, ticketKindOf, type ClientTicket } from "@aspenjs/protocol";
+import { withoutToken } from "@aspenjs/runtime/internal";
 import type { AspenClient } from "./aspen-client.ts";
 import type { WriteFile } from "./backup/remote-backup.ts";
 import { ValueStreams } from "./blobs/value-streams.ts";
@@ -96,6 +98,12 @@ async function openClient(options: ConnectClientOptions): Promise<UnconnectedCli
   }
 }
 
+/** Reports show an address without the token of its relay, which the ticket has. */
+function withTokenOf(known: readonly string[], endpoint: string): string {
+  const relay = irohRelaysOf(known).find((each) => endpoint.startsWith(`${withoutToken(each)}/p2p/`));
+  return relay === undefined ? endpoint : endpoint.replace(withoutToken(relay), relay);
+}
+
 function assembleClient(options: ConnectClientOptions): UnconnectedClient {
   const { transport, clock, random, logger = SILENT_LOGGER } = options;
   const deadlineMsDefault = deadlineOf(options, limits.deadlineMsDefault);
@@ -103,7 +111,7 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
   const first = readTicket(typeof ticket === "string" ? ticket : ticket());
   const { clusterId } = first.ticket;
   const known = nearest === undefined ? first.ticket.addresses : [nearest, ...first.ticket.addresses];
-  const addresses = dialableAmong(endpoint === undefined ? known : [endpoint], transport);
+  const addresses = dialableAmong(endpoint === undefined ? known : [withTokenOf(known, endpoint)], transport);
   const canDial = (address: string): boolean => transport.refusalOf?.(address) === undefined;
   const endpoints = new EndpointSelector({ addresses, nearest, isPinned: endpoint !== undefined, random, canDial });
   const ticketBytes = () => (typeof ticket === "string" ? first.bytes : readTicket(ticket()).bytes);
