@@ -26,6 +26,7 @@ export {
 export { assertMembership, membershipProblem } from "./membership/membership.ts";
 export { isWebSocketAddress, selectAddresses, selectAddressesOfNodes } from "./membership/node-addresses.ts";
 export { addressOfUrl, webSocketPathOf } from "./membership/web-socket-urls.ts";
+export { dialInTurn } from "./membership/dial-in-turn.ts";
 export { irohAddressOf, irohRelaysOf, isIrohAddress, relayNodeOf } from "./membership/relay-addresses.ts";
 export { assertNodeRecord, compareNodeIds, isNodeId } from "./membership/node-record.ts";
 export { leasePagesOf } from "./ports/snapshot-leases.ts";

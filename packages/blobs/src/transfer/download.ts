@@ -1,5 +1,6 @@
 import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
 import { abandonedError, sleep, throwIfAborted } from "@aspenjs/runtime/internal";
+import { dialInTurn } from "@aspenjs/api/internal";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { RequestedRange } from "../hash/byte-ranges.ts";
 import { limits } from "../limits.ts";
@@ -164,12 +165,16 @@ export class Download {
   async #connect(peerId: PeerId, addresses: readonly string[]): Promise<void> {
     const { transport } = this.#deps;
     let failure: unknown = new AspenError("unavailable", "the provider is not connected, and has no addresses");
-    for (const address of addresses) {
-      if (transport.connectedPeers.includes(peerId)) return;
+    const connect = async (address: string): Promise<PeerId> => {
+      if (transport.connectedPeers.includes(peerId)) return peerId;
+      const found = await transport.connect(address, { deadlineMs: limits.openTimeoutMs, ...this.#signalOption() });
+      if (found === peerId) return found;
+      throw new AspenError("unavailable", `another peer answers at ${address}`);
+    };
+    for (const dial of dialInTurn(addresses, connect, peerId)) {
       try {
-        const found = await transport.connect(address, { deadlineMs: limits.openTimeoutMs, ...this.#signalOption() });
-        if (found === peerId) return;
-        failure = new AspenError("unavailable", `another peer answers at ${address}`);
+        await dial;
+        return;
       } catch (error) {
         failure = error;
       }

@@ -10,7 +10,7 @@ import {
   type Transport,
   type ValueBlob,
 } from "@aspenjs/api";
-import { isIrohAddress, relayNodeOf } from "@aspenjs/api/internal";
+import { dialInTurn, relayNodeOf } from "@aspenjs/api/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { PROTOCOL_IDS, type ClusterSecret } from "@aspenjs/protocol";
 import {
@@ -139,9 +139,9 @@ export class PeerClient {
     const { transport, admission } = this.#deps;
     let failure: unknown;
     let refusal: AspenError | undefined;
-    for (const address of addresses) {
+    for (const dial of dialInTurn(addresses, (address) => transport.connect(address, { deadlineMs: limits.dialMs }))) {
       try {
-        const peerId = await transport.connect(address, { deadlineMs: limits.dialMs });
+        const peerId = await dial;
         await admission.admit(peerId);
         await this.request(peerId, { kind: "joinAsLearner", node: self }, limits.callMsDefault);
         return;
@@ -178,21 +178,19 @@ export class PeerClient {
   }
 
   async #dial(name: string, { peerId, addresses }: PeerAddress): Promise<PeerId> {
-    const hasIroh = addresses.some(isIrohAddress);
     const connect = (address: string): Promise<PeerId> => {
       // Discovery leaves out the peer id, which a relay needs.
-      const lacksPeer = address.endsWith("/p2p-circuit") || (hasIroh && !address.includes("/p2p/"));
+      const lacksPeer = address.endsWith("/p2p-circuit");
       return this.#deps.transport.connect(lacksPeer ? `${address}/p2p/${peerId}` : address, {
         deadlineMs: limits.dialMs,
       });
     };
     let failure: unknown;
-    // Behind a router, the other addresses may lead nowhere, and each would take its timeout.
-    for (const address of hasIroh ? addresses.slice(0, 1) : addresses) {
+    for (const dial of dialInTurn(addresses, connect, peerId)) {
       try {
-        return await (hasIroh ? Promise.any(addresses.map(connect)) : connect(address));
+        return await dial;
       } catch (error) {
-        failure = error instanceof AggregateError ? error.errors.at(-1) : error;
+        failure = error;
       }
     }
     throw new AspenError("unavailable", `${name} cannot be reached at any of its addresses`, { cause: failure });

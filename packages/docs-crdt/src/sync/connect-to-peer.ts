@@ -1,4 +1,5 @@
 import { AspenError, type PeerAddress, type PeerId, type Transport } from "@aspenjs/api";
+import { dialInTurn } from "@aspenjs/api/internal";
 
 /**
  * Connects to the peer at the first of its addresses where it answers.
@@ -11,10 +12,10 @@ export async function connectToPeer(
 ): Promise<void> {
   if (transport.connectedPeers.includes(peerId)) return;
   let failure: unknown = new AspenError("unavailable", "the ticket names no address of the peer");
-  for (const address of addresses) {
+  const connect = (address: string) => transport.connect(withPeer(address, peerId), { deadlineMs });
+  for (const dial of dialInTurn(addresses, connect, peerId)) {
     try {
-      const answering = await transport.connect(withPeer(address, peerId), { deadlineMs });
-      if (answering === peerId) return;
+      if ((await dial) === peerId) return;
       failure = new AspenError("unavailable", "another peer answers at the address of the ticket");
     } catch (error) {
       failure = error;

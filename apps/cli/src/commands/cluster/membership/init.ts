@@ -3,6 +3,7 @@ import type { ClusterState, NodeRecord } from "@aspenjs/api";
 import { parseMember, UsageError } from "@aspenjs/operator/internal";
 import { DATA_DIRECTORY_DEFAULT, readNodeFile, recordOf, TICKET_FILE_NAME } from "@aspenjs/operator/internal/fs";
 import { createFile, makeDirectory, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { isIrohAddress } from "@aspenjs/api/internal";
 import { mintAdminTicket } from "../../../admin-ticket.ts";
 import { argParser, repeatableArgParser } from "../../../arguments/arg-parser.ts";
 import { parsePath } from "../../../arguments/path-argument.ts";
@@ -82,7 +83,7 @@ async function initialize(
     if (ticketOut !== undefined) throw new UsageError("--ticket-out requires --secret-file");
     return { state: await invocation.withClient(({ cluster }) => cluster.init(members)) };
   }
-  const endpoint = invocation.options.endpoint ?? members[0]?.addresses[0];
+  const endpoint = invocation.options.endpoint ?? members[0]?.addresses.find(isIrohAddress) ?? members[0]?.addresses[0];
   if (endpoint === undefined) throw new UsageError("the first member has no address: use --endpoint");
   const secret = await readSecretArgument(secretFile, workingDirectory);
   const addresses = [endpoint, ...members.flatMap((member) => member.addresses)];
