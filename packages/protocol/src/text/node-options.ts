@@ -2,7 +2,9 @@
 import { AspenError } from "@aspenjs/api";
 import { argumentChecks, COMMON_OPTIONS, wrongCall } from "@aspenjs/api/internal";
 
-export function nodeOptionShapes(peersMax: number) {
+type Name = "directory" | "listen" | "peers" | "secret" | "onWaiting" | keyof typeof COMMON_OPTIONS;
+
+export function nodeOptionShapes(peersMax: number): Record<Name, typeof argumentChecks.is.anything> {
   const { is } = argumentChecks;
   const isPortOrText = (value: unknown): boolean => typeof value === "number" || typeof value === "string";
   return {
