@@ -66,5 +66,5 @@ test("cache-manager shares what it has computed", async () => {
 test("arguments for Redis are refused", async () => {
   await using aspen = await openMemory();
   expect(() => new KeyvAspen({ client: aspen })).toThrow("the client itself");
-  expect(() => new KeyvAspen(aspen, { prefix: "a:" })).toThrow("only namespace");
+  expect(() => new KeyvAspen(aspen, { prefix: "a:" })).toThrow("the fields are namespace");
 });
