@@ -1,5 +1,6 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { argumentChecks } from "./arguments/argument-checks.ts";
+export * as is from "./arguments/shapes.ts";
 export { STORE_SIGNATURES } from "./arguments/store-signatures.ts";
 export { BLOB_SHARE_PREFIX, encodeValueBlob, VALUE_BLOB_START, withValueBlob } from "./blobs/blob-reference.ts";
 export { blobReaderOf, withWholeValues } from "./blobs/whole-values.ts";

@@ -1,5 +1,5 @@
 import { SILENT_LOGGER } from "@aspenjs/api";
-import { argumentChecks, assertKnownOptions, wrongCall } from "@aspenjs/api/internal";
+import { assertKnownOptions, is, wrongCall } from "@aspenjs/api/internal";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createClientTransport } from "@aspenjs/transport/client";
@@ -8,7 +8,6 @@ import { RunningSync } from "../documents/running-sync.ts";
 import type { SyncDocumentOptions, SyncHandle } from "../documents/sync-handle.ts";
 
 const EXAMPLE = "await syncDocument(await openDocument({ … }), { peers: [{ peerId, addresses }] })";
-const { is } = argumentChecks;
 const OPTIONS = {
   peers: is.listOf(is.object({ peerId: is.string, addresses: is.listOf(is.string) })),
   ticket: is.callback,
