@@ -13,7 +13,7 @@ import { ECHO, MIB, OPEN_GATE, PROMPT, addressOf, echo, eventually } from "../..
 
 const TCP = "/ip4/127.0.0.1/tcp/0";
 const QUIC = "/ip4/127.0.0.1/udp/0/quic-v1";
-/** Twice the time that the README names, for a busy machine. */
+/** Twice the time that the manual names, for a busy machine. */
 const QUIC_SILENCE_MS_MAX = 6_000;
 const clock = createSystemClock();
 const codeOf = (error: unknown) => (error instanceof AspenError ? error.code : error);

@@ -1,5 +1,5 @@
 /**
- * `@libp2p/mdns` as a source: finds programs of libp2p that use it, and is found by them. Its limits are in README.md.
+ * `@libp2p/mdns` as a source: finds programs of libp2p that use it, and is found by them. The manual has its limits.
  */
 import { start, stop, type Logger as Libp2pLogger, type PeerDiscovery as Libp2pSource } from "@libp2p/interface";
 import { mdns, type MulticastDNSComponents } from "@libp2p/mdns";

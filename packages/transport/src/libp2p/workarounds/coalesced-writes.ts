@@ -1,7 +1,7 @@
 /**
  * libp2p writes every piece of an encrypted frame (its length, its ciphertext) to the socket on its own, so one frame
  * and the muxer's answer cost four system calls. That halves the number of requests per second. This workaround corks
- * the socket, so that all writes of one callback leave in one system call. The README has measurements.
+ * the socket, so that all writes of one callback leave in one system call.
  */
 import type { Socket } from "node:net";
 import type { MultiaddrConnection } from "@libp2p/interface";

@@ -1,7 +1,7 @@
 /**
  * libp2p's Yamux answers every data frame with a window update, which is an encrypted message of its own. That costs
  * about as much CPU time as the data frame. The protocol does not require it, so this workaround sends one window
- * update for every `GRANT_BYTES`. The README has measurements. Streams of other muxers are left as they are.
+ * update for every `GRANT_BYTES`. Streams of other muxers are left as they are.
  */
 import { YamuxStream } from "@libp2p/yamux/stream";
 import type { Stream } from "@libp2p/interface";
