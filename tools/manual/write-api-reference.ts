@@ -12,7 +12,9 @@ import { FOR_BROWSERS, publicNames, readEntries } from "../api-report/surface.ts
 import { installedName } from "../workspace/installed-names.ts";
 import { readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
-const OUTPUT = join(ROOT_DIRECTORY, "docs/api");
+/** `docs:site` gives the folder that the reference has in the site. */
+const FOLDER_IN_SITE = process.argv[2];
+const OUTPUT = FOLDER_IN_SITE ?? join(ROOT_DIRECTORY, "docs/api");
 
 // A name is described in the first entry that exports it, so `aspen` comes first.
 const entries = (await readEntries(ROOT_DIRECTORY, readWorkspace()))
@@ -43,6 +45,7 @@ async function createApplication(): Promise<Application> {
   );
   const options = {
     ...{ name: "Aspen", entryPoints: files, tsconfig, readme: "none", disableSources: true, excludeInternal: true },
+    navigationLinks: FOLDER_IN_SITE === undefined ? {} : { Manual: "/" },
     // The step `types` has checked them, with a faster compiler.
     skipErrorChecking: true,
     // Types that a public signature names without exporting them get a page too.

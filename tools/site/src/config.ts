@@ -1,0 +1,64 @@
+/** The settings of VitePress. It works on a copy of the pages, so paths here are relative to that. */
+import type { DefaultTheme, UserConfig } from "vitepress";
+import { isPage, resolveLink, slugify } from "./links.ts";
+
+export const CONTENTS = "docs/README.md";
+export const isImage = (file: string): boolean => /\.(png|svg)$/.test(file);
+
+/** Source files are shown as plain text. */
+export function sitePath(file: string): string {
+  if (isPage(file)) return file.replace(/README\.md$/, "index.md");
+  return isImage(file) ? file : `${file.replaceAll(/(^|\/)\./g, "$1_")}.txt`;
+}
+
+/** @param contents the text of the table of contents, whose sections become the sidebar */
+export function siteConfig(files: readonly string[], contents: string): UserConfig<DefaultTheme.Config> {
+  const address = (page: string, link: string): string => {
+    const target = resolveLink(page, link, files);
+    return target === undefined ? link : `/${sitePath(target.file)}${target.hash}`;
+  };
+  const sidebar = contents
+    .split("\n## ")
+    .slice(1)
+    .map((section, position) => ({
+      text: section.slice(0, section.indexOf("\n")),
+      collapsed: position > 0,
+      items: [...section.matchAll(/^(?:\||-) \[`?(.+?)`?\]\((.+?)\)/gm)].map(([, text = "", link = ""]) => ({
+        text,
+        link: address(CONTENTS, link),
+      })),
+    }));
+  return {
+    title: "Aspen",
+    description: "A replicated key-value store that runs inside your Node.js service",
+    // The manual has wide tables. The empty icon saves browsers a request that would fail.
+    head: [
+      ["style", {}, ".VPDoc .content-container { max-width: none !important }"],
+      ["link", { rel: "icon", href: "data:," }],
+    ],
+    themeConfig: {
+      nav: [
+        { text: "Contents", link: "/docs/" },
+        { text: "API", link: "/api/index.html", target: "_self" },
+      ],
+      sidebar,
+      outline: [2, 3],
+      search: { provider: "local", options: { detailedView: true } },
+    },
+    markdown: {
+      linkify: false,
+      attrs: { disable: true },
+      anchor: { slugify },
+      config(markdown) {
+        markdown.core.ruler.push("repository-links", ({ tokens, env }) => {
+          const { relativePath } = env as { relativePath: string };
+          for (const token of tokens.flatMap(({ children }) => children ?? [])) {
+            const link = token.attrGet("href") ?? "#";
+            if (!link.startsWith("#")) token.attrSet("href", address(relativePath, link));
+            if (token.type === "code_inline") token.attrSet("v-pre", "");
+          }
+        });
+      },
+    },
+  };
+}
