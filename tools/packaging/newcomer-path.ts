@@ -1,7 +1,7 @@
 /**
- * Does what README.md tells a newcomer to do, in a project that has Aspen installed: starts the services, founds a
+ * Does what the manual tells a newcomer to do, in a project that has Aspen installed: starts the services, founds a
  * cluster, and runs the program, as JavaScript, as TypeScript, and compiled. The commands and the program are those of the
- * README.
+ * page on deploying.
  */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
@@ -22,12 +22,13 @@ export interface NewcomerProject {
   readonly packageName?: string;
 }
 
+const PAGE = "docs/operations/deploy.md";
 const START_MS_MAX = 180_000;
 const COMMAND_MS_MAX = 180_000;
 
 /** @throws Error with the output of the first command that fails */
 export async function walkNewcomerPath({ directory, nodeDirectory, packageName }: NewcomerProject): Promise<void> {
-  const { program, secret, services, use } = readmeSteps();
+  const { program, secret, services, use } = pageSteps();
   const folder = join(directory, `newcomer-${process.hrtime.bigint()}`);
   mkdirSync(folder);
   const bins = [nodeDirectory, join(directory, "node_modules/.bin"), process.env["PATH"]];
@@ -62,32 +63,32 @@ export async function walkNewcomerPath({ directory, nodeDirectory, packageName }
   }
 }
 
-interface ReadmeSteps {
+interface PageSteps {
   readonly program: string;
   /** Creates the secret of the cluster. */
   readonly secret: string;
   /** Commands that run until they are stopped. */
   readonly services: readonly string[];
-  /** Founds the cluster and runs the program. */
+  /** Makes a ticket and runs the program. */
   readonly use: string;
 }
 
-function readmeSteps(): ReadmeSteps {
-  const blocks = fencedBlocks(readFileSync(join(ROOT_DIRECTORY, "README.md"), "utf8"));
+function pageSteps(): PageSteps {
+  const blocks = fencedBlocks(readFileSync(join(ROOT_DIRECTORY, PAGE), "utf8"));
   const blockWith = (language: string, text: string): string => {
     const block = blocks.find((each) => each.language === language && each.code.includes(text));
-    if (block === undefined) throw new Error(`README.md has no ${language} block with ${text}`);
+    if (block === undefined) throw new Error(`${PAGE} has no ${language} block with ${text}`);
     return block.code.trim();
   };
   return {
     program: blockWith("js", "connect("),
     secret: blockWith("sh", "> cluster.secret"),
     services: blockWith("sh", "aspen-node --data-dir").split("\n"),
-    use: blockWith("sh", "aspen cluster init"),
+    use: blockWith("sh", "aspen cluster ticket"),
   };
 }
 
-/** The ports of the README may be in use on this machine. */
+/** The ports of the page may be in use on this machine. */
 async function onFreePorts(services: readonly string[]): Promise<readonly string[]> {
   const servers = await Promise.all(
     services.map(async () => {
@@ -98,7 +99,7 @@ async function onFreePorts(services: readonly string[]): Promise<readonly string
   );
   const ports = servers.map((server) => (server.address() as AddressInfo).port);
   await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return services.map((service, position) => service.replace(/(?<=127\.0\.0\.1:)\d+/, String(ports[position])));
+  return services.map((service) => service.replaceAll(/:760(\d)/g, (_, number) => `:${ports[Number(number) - 1]}`));
 }
 
 async function waitForFiles(paths: readonly string[]): Promise<void> {

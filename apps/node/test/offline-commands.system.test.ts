@@ -116,7 +116,7 @@ test.for([
 
 test("the documented undo gives the old cluster back, whole at every step", { timeout: STEPS_MS_MAX }, async () => {
   const { root, data, start } = await createService(1);
-  const manual = await readFile(new URL("../../../docs/recovery.md", import.meta.url), "utf8");
+  const manual = await readFile(new URL("../../../docs/operations/recover.md", import.meta.url), "utf8");
   const [, command = ""] = /## Undo a recovery\n[^]*?aspen-node (.*) --data-dir/.exec(manual) ?? [];
   expect(await start(...RECOVER, "--data-dir", "data").ended).toMatchObject({ exitCode: 0 });
   await withNode(data, (node) => node.store.write({ kind: "delete", key: "other" }));

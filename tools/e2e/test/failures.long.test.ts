@@ -1,4 +1,4 @@
-/** What nodes say when something fails while they run. docs/recovery.md explains each message. */
+/** What nodes say when something fails while they run. docs/reference/errors.md explains each message. */
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
@@ -8,7 +8,7 @@ import type { AspenClient } from "@aspenjs/client";
 import { afterEach, expect, test, vi } from "vitest";
 import { NodeProcess, ProcessCluster } from "../src/process-cluster.ts";
 
-const PAGE = readFileSync(fileURLToPath(new URL("../../../docs/recovery.md", import.meta.url)), "utf8");
+const PAGE = readFileSync(fileURLToPath(new URL("../../../docs/reference/errors.md", import.meta.url)), "utf8");
 const WAIT = { timeout: 60_000, interval: 50 };
 const WRITES_MAX = 5_000;
 const SKEWED_NODE = fileURLToPath(new URL("programs/skewed-node.ts", import.meta.url));

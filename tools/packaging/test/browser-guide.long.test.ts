@@ -63,7 +63,7 @@ async function startSite(project: string, port: number, upstreams: readonly numb
       server {
         listen 127.0.0.1:${port}; root ${root};
         location ~ ticket$ { proxy_pass http://aspen; }
-        ${/location[^}]+\}/.exec(blockWith("proxy_pass", "production.md"))?.[0]}
+        ${/location[^}]+\}/.exec(blockWith("proxy_pass", "operations/deploy.md"))?.[0]}
       }
     }`;
   writeFileSync(join(root, "nginx.conf"), config);
