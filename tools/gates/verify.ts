@@ -85,6 +85,7 @@ const steps: readonly Step[] = [
     commands: [["node", "tools/gates/check-anatomy.ts"]],
   },
   { name: "specs", purpose: "every invariant is kept and tested", commands: [["node", "tools/gates/check-specs.ts"]] },
+  { name: "links", purpose: "no page has a dead link", commands: [["node", "tools/site/src/main.ts", "--links-only"]] },
   {
     name: "tests",
     purpose: "the unit tests",
