@@ -88,6 +88,10 @@ async function warmUp(): Promise<void> {
   };
   await Promise.all(Array.from({ length: WARM_LANES }, (_, position) => lane(position)));
   for (const node of nodes()) {
+    // The first flush of the state starts a thread, and would otherwise count as growth if it came during a flood.
+    const direct = await cluster.connect({ endpoint: node.address, deadlineMs: 60_000 });
+    await direct.cluster.triggerSnapshot();
+    await cluster.disconnect(direct);
     await withStranger(async (stranger) => {
       const nodePeer = await stranger.meet(node.address);
       for (let round = 0; round < 3; round += 1) {
