@@ -25,7 +25,7 @@ const FILES = {
   "packages/shop/README.md": "",
   "packages/shop/src/shop.ts": SHOP,
   "packages/shop/src/index.ts": INDEX,
-  "packages/shop/src/internal.ts": 'export { till } from "./shop.ts";',
+  "packages/shop/src/internal.ts": 'export { till } from "./shop.ts"; export * as all from "./shop.ts";',
   "packages/shop/src/deprecated.ts": 'export { /** @deprecated Internal. */ till } from "./shop.ts";',
   "apps/market/src/main.ts": 'import { till } from "@aspenjs/shop/internal";',
 };

@@ -98,7 +98,10 @@ function exportReader(checker: ts.TypeChecker, output: string): (file: ts.Source
   const known = new Map<ts.Symbol, Declared>();
   const declaredBy = (alias: ts.Symbol): Declared | undefined => {
     const symbol = (alias.flags & ts.SymbolFlags.Alias) === 0 ? alias : checker.getAliasedSymbol(alias);
-    const statements = (symbol.declarations ?? []).flatMap(topLevelStatement);
+    const isNamespace = alias.declarations?.some(ts.isNamespaceExport) === true;
+    const statements = (symbol.declarations ?? []).flatMap((node) =>
+      isNamespace && ts.isSourceFile(node) ? node.statements : topLevelStatement(node),
+    );
     const file = statements[0]?.getSourceFile();
     if (file === undefined) return undefined;
     let references: Declared[] | undefined;
