@@ -38,6 +38,7 @@ export function siteConfig(files: readonly string[], contents: string): UserConf
     ],
     themeConfig: {
       nav: [
+        { text: "Install", link: "/docs/operations/install" },
         { text: "Contents", link: "/docs/" },
         { text: "API", link: "/api/index.html", target: "_self" },
       ],
@@ -45,6 +46,8 @@ export function siteConfig(files: readonly string[], contents: string): UserConf
       outline: [2, 3],
       search: { provider: "local", options: { detailedView: true } },
     },
+    // The index for searching is one large file, which loads on demand.
+    vite: { build: { chunkSizeWarningLimit: 2_000 } },
     markdown: {
       linkify: false,
       attrs: { disable: true },
