@@ -25,7 +25,8 @@ afterEach(async () => {
 
 /** The row of the table about this. */
 function rowAbout(text: string): { readonly parts: readonly string[]; readonly remedy: string } {
-  const row = PAGE.split("\n").find((line) => line.startsWith("| `") && line.includes(text)) ?? "";
+  const lines = PAGE.slice(PAGE.indexOf("## Messages of a node")).split("\n");
+  const row = lines.find((line) => line.startsWith("| `") && line.includes(text)) ?? "";
   const [, message = "", , remedy = ""] = row.split("|").map((cell) => cell.trim());
   return { parts: message.replaceAll("`", "").split("…").filter(Boolean), remedy };
 }
