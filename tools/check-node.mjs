@@ -3,7 +3,7 @@ if (Number.parseInt(process.versions.node, 10) < 24) {
   console.error(
     `A clone of Aspen runs on Node.js 24 or newer; this is ${process.version}.\n` +
       `pnpm installs that version for Linux (glibc), macOS and Windows, and uses it: npx -y pnpm@12.21.0 start\n` +
-      `An installation of Aspen also runs on Node.js 22.18: see README.md.`,
+      `An installation of Aspen also runs on Node.js 22.18: see docs/operations/install.md.`,
   );
   process.exit(1);
 }

@@ -7,7 +7,7 @@ import { expect } from "vitest";
 import { withBundledScripts } from "../../../tools/bundling/bundled-scripts.ts";
 import { scratchDirectory } from "./places.ts";
 
-/** The modules that README.md tells users to leave out of the bundle, and a package that has each. */
+/** The modules that the frameworks guide tells users to leave out of the bundle, and a package that has each. */
 const NATIVE = { "better-sqlite3": "state-machine", lmdb: "log-store", "@chainsafe/libp2p-quic": "transport" };
 
 /** Bundles `programs/bundled.ts` as a user does, and runs it where there is nothing but the native modules. */

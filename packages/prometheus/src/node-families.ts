@@ -1,5 +1,5 @@
 /**
- * Defines all metrics: their names, types and help texts, and how each value is computed. The README lists them.
+ * Defines all metrics: their names, types and help texts, and how each value is computed. The manual lists them.
  * Released names must not change, because dashboards and alerts use them.
  */
 import {

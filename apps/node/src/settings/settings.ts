@@ -1,6 +1,6 @@
 /**
  * The table of all settings. Flags, environment variables, keys of the configuration file, its JSON Schema, `--help`,
- * `--print-config` and the list in the README are derived from it.
+ * `--print-config` and docs/reference/settings.md are derived from it.
  */
 import { NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster";
 import { DRIFT_BOUNDS_DEFAULT } from "@aspenjs/cluster/internal";
