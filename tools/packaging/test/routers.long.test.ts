@@ -31,6 +31,20 @@ const client = await open({ directory: "aspen-data", [process.argv[2]]: process.
 process.once("SIGTERM", () => client.close());
 process.once("SIGINT", () => process.exit(7));
 console.log("open");`;
+const REOPENING = `import { open } from "aspen";
+let thread, onError, client;
+process.on("worker", (worker) => (thread = worker));
+const reopen = async () => {
+  client = await open({ directory: "aspen-data", iroh: process.argv[2], onError: (error) => onError(error) });
+};
+await reopen();
+await client.put("key", "kept");
+await client.close();
+await reopen();
+console.log(await new Promise((resolve) => ((onError = ({ code }) => resolve(code)), thread.terminate())));
+await reopen();
+process.once("SIGINT", () => Promise.reject(new Error("a bug")));
+console.log("open");`;
 
 interface NodeStatus {
   readonly peerId: string;
@@ -73,11 +87,14 @@ describe.skipIf(!hasRouters)("the installed package, behind routers", () => {
     );
     const targets = [...new Set(lists.flatMap((list) => list.split("\n")))];
     expect(targets).toContain("198.51.100.9.7700");
-    expect(targets.filter((target) => /\.(53|853|5353)$/.test(target))).toEqual([]);
+    expect(targets.filter((target) => /\.(53|853|5350|5351|5353)$/.test(target))).toEqual([]);
     // The binding has no switch for its search for the local router.
     expect(targets.filter((target) => !/^(198\.51\.100\.\d|192\.168\.\d\.2)\.\d+$/.test(target))).toEqual([
       "239.255.255.250.1900",
     ]);
+    // Each such packet begins with "M-SE", of M-SEARCH, and cannot pass a router.
+    const others = "dst 239.255.255.250 and not (udp and udp[8:4] = 0x4d2d5345 and ip[8] = 1)";
+    for (const host of hosts) expect(await net.run(host, `tcpdump -Z root -nqr capture '${others}'`)).toBe("");
   });
 
   test("a value of 50 MB arrives without an election, and a node returns after a new outside address or a crash", async () => {
@@ -86,7 +103,10 @@ describe.skipIf(!hasRouters)("the installed package, behind routers", () => {
     await linksBecome("direct");
     const terms = (await status()).map(({ term }) => term);
     await net.run(CLIENT, "head -c 50000000 /dev/urandom > value");
-    await timed("50 MB", () => net.run(CLIENT, `${ASPEN} kv put large --file value`));
+    const before = net.cpuSeconds(NODES);
+    const put = `TIMEFORMAT=%U+%S; { time ${ASPEN} kv put large --file value > /dev/null; } 2>&1`;
+    await timed("50 MB", async () => console.log(`CPU of the client: ${await net.run(CLIENT, put)} s`));
+    console.log(`CPU of the nodes: ${(net.cpuSeconds(NODES) - before).toFixed(1)} s`);
     await net.run(CLIENT, `${ASPEN} kv get large -o raw | cmp - value`);
     expect((await status()).map(({ term }) => term)).toEqual(terms);
 
@@ -129,14 +149,16 @@ describe.skipIf(!hasRouters)("the installed package, behind routers", () => {
     build();
     const { url } = await startRelay();
     await net.run(1, "aspen doc create ./a.aspendoc");
-    const listen = () => printed(net.start(1, `aspen doc sync a.aspendoc --iroh ${url}`), "/iroh");
+    const listen = () =>
+      printed(net.start(1, `aspen doc sync a.aspendoc --listen 0.0.0.0:7600 --iroh ${url}`), "/iroh");
     const listener = await listen();
     await net.run(2, `aspen doc join b.aspendoc ${await net.run(1, "aspen doc share a.aspendoc -o raw")}`);
     await listener.kill("SIGINT");
     await net.run(1, "aspen doc set a.aspendoc one 1");
     await net.run(2, "aspen doc set b.aspendoc two 2");
     await listen();
-    await net.run(2, "aspen doc sync b.aspendoc");
+    await timed("doc sync past TCP", () => net.run(2, "aspen doc sync b.aspendoc"));
+    expect(listener.output()).not.toContain("token");
     expect(await net.run(2, "aspen doc get b.aspendoc one -o raw")).toBe("1");
     await expect.poll(() => net.run(1, "aspen doc get a.aspendoc two -o raw"), PATIENT).toBe("2");
   });
@@ -153,6 +175,49 @@ describe.skipIf(!hasRouters)("the installed package, behind routers", () => {
     expect([await first.kill("SIGTERM"), await others[0]?.kill("SIGINT"), await others[1]?.kill("SIGINT")]).toEqual([
       0, 7, 7,
     ]);
+  });
+
+  test("a program outlives the thread of its node and the process of iroh, and leaves no process", async () => {
+    build();
+    const { url } = await startRelay();
+    writeFileSync(net.path(1, "reopening.mjs"), REOPENING);
+    const program = await printed(net.start(1, `node reopening.mjs ${url}`), "internal\nopen\n");
+    await copyFromFirst("ticket", CLIENT);
+    const read = () => net.run(CLIENT, `${ASPEN} kv get key -o raw`);
+    expect(await read()).toBe("kept");
+    const udpOwners = () => net.run(1, "ss -uanpH | grep -oP 'pid=\\K\\d+' | sort -u");
+    await expect.poll(udpOwners, PATIENT).toMatch(/^\d+$/);
+    await net.run(1, `kill -KILL ${await udpOwners()}`);
+    await expect.poll(read, PATIENT).toBe("kept");
+    expect(await program.kill("SIGINT")).toBe(1);
+    await expect.poll(udpOwners, PATIENT).toBe("");
+  });
+
+  test("a node joins past silent TCP addresses, and no log, report or error has the token", async () => {
+    build();
+    const { url, relay } = await startRelay();
+    const node = "aspen-node --log-level debug --listen :7600";
+    const first = net.start(1, `${node} --founding-nodes 1 --iroh ${url}`);
+    await copyFromFirst("ticket", CLIENT);
+    await copyFromFirst("join.ticket", 2);
+    const second = net.start(2, `${node} --join-ticket-file join.ticket`);
+    await timed("joining past TCP", () => printed(second, "joined"));
+    const shown = /[^"]+\/iroh\/[^"]+/.exec(JSON.stringify(await status()))?.[0];
+    await net.run(CLIENT, `${ASPEN} cluster metrics --endpoint ${shown}`);
+    const texts = [await net.run(3, `aspen-node --iroh ${url} --print-config`)];
+    const collect = async (command: string) => texts.push(await net.run(CLIENT, `${command} 2>&1 || true`));
+    for (const words of ["cluster status", "cluster members", "cluster nodes", "cluster metrics", "health --cluster"]) {
+      for (const format of ["json", "table"]) await collect(`${ASPEN} ${words} -o ${format}`);
+    }
+    expect(texts.join()).not.toContain("unknown command");
+    await collect(`aspen doc sync a.aspendoc --iroh ${url}/path`);
+    await collect(`aspen-node --irho=${url}`);
+    await second.kill();
+    await printed(first, "a dial failed");
+    await relay.kill();
+    await collect(`${STATUS} -o json`);
+    const lines = [...texts, first.output(), second.output()].join("\n").split("\n");
+    expect(lines.filter((line) => line.includes(new URL(url).username))).toEqual([]);
   });
 
   test("TCP is preferred where it reaches, and a second relay serves a client without UDP", async () => {

@@ -1,7 +1,7 @@
 /** A small internet of network namespaces, without a route to anything else. */
 import { execFile, execFileSync, spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 import { promisify } from "node:util";
 
@@ -79,6 +79,15 @@ export class Routers {
     const program = { output: () => output, kill };
     this.#programs.push(program);
     return program;
+  }
+
+  /** Of the processes that run on these hosts. */
+  cpuSeconds(hosts: readonly number[]): number {
+    const pids = hosts.flatMap(
+      (host) => String(execFileSync("ip", ["netns", "pids", this.#name(host)])).match(/\d+/g) ?? [],
+    );
+    const ticks = pids.flatMap((pid) => readFileSync(`/proc/${pid}/stat`, "utf8").split(" ").slice(13, 15));
+    return ticks.reduce((sum, count) => sum + Number(count), 0) / 100;
   }
 
   get lastOutputs(): string {
