@@ -136,14 +136,13 @@ const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/(test|bench)/)";
 const RIVAL_PAGE = "^tools/bench/src/browser/page\\.ts$";
 /** The protocol of iroh's relays runs over WebSockets. */
 const IROH_RELAY = "^packages/iroh/src/system/relay/";
-const CONFIG_FILES = "/tsup\\.config\\.ts$";
 /** Entries for programs, which need adapters. The tests of `connect` and `embedded` check what those load at once. */
 const MAIN_ENTRY = "^packages/(connect|embedded|iroh|replicate)/src/index\\.ts$";
 /** Released entries of api that re-export kv-rules. Nothing else in api may import that package, or these files. */
 const OLD_ENTRIES_OF_API = "^packages/api/src/(rules|memory)/(index|deprecated)\\.ts$";
 
 /** @param {string} folder */
-const sourcesOf = (folder) => ({ path: `^${folder}/`, pathNot: [TEST_FILES, CONFIG_FILES, OLD_ENTRIES_OF_API] });
+const sourcesOf = (folder) => ({ path: `^${folder}/`, pathNot: [TEST_FILES, OLD_ENTRIES_OF_API] });
 
 /**
  * @param {string} folder
@@ -174,7 +173,6 @@ const unlistedRule = {
       `^packages/(${Object.keys(layers).join("|")})/`,
       `^apps/(${Object.keys(appLayers).join("|")})/`,
       TEST_FILES,
-      CONFIG_FILES,
     ],
   },
   to: { path: "^(packages|apps)/", pathNot: "^$1/$2/" },
@@ -339,7 +337,7 @@ export default {
   options: {
     doNotFollow: { path: "node_modules" },
     // What benchmarks compare with is installed on its own.
-    exclude: { path: "^(packages|apps)/[^/]+/(dist|bench/rivals)/" },
+    exclude: { path: "^(packages|apps|tools)/[^/]+/(dist|bench/rivals)/" },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: "tsconfig.base.json" },
     builtInModules: { add: ["node:sqlite"] },

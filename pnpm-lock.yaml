@@ -18,7 +18,7 @@ overrides:
   '@keyv/test-suite>sqlite3': '-'
   '@keyv/test-suite>vitest': '-'
 
-pnpmfileChecksum: sha256-k/XzC99Neu2gCWOKwn6fZu9dxt5DFxhz8V+C+kdMwNw=
+pnpmfileChecksum: sha256-cG33lDB4vYvq1mv90A67GJNm20I1/T3/4lDriySxtps=
 
 importers:
 
@@ -427,9 +427,6 @@ importers:
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
-      better-sqlite3:
-        specifier: 13.2.0
-        version: 13.2.0
       multiformats:
         specifier: 14.0.5
         version: 14.0.5
@@ -443,6 +440,9 @@ importers:
       '@types/better-sqlite3':
         specifier: 9.6.0
         version: 9.6.0
+      better-sqlite3:
+        specifier: 13.2.0
+        version: 13.2.0
       blake3-jit:
         specifier: 1.1.0
         version: 1.1.0
@@ -518,6 +518,9 @@ importers:
       '@noble/ciphers':
         specifier: 2.4.0
         version: 2.4.0
+      better-sqlite3:
+        specifier: 13.2.0
+        version: 13.2.0
     devDependencies:
       '@aspenjs/log-store':
         specifier: workspace:^
@@ -601,6 +604,12 @@ importers:
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../transport
+      better-sqlite3:
+        specifier: 13.2.0
+        version: 13.2.0
+      lmdb:
+        specifier: 3.5.9
+        version: 3.5.9
 
   packages/discovery:
     dependencies:
@@ -774,6 +783,12 @@ importers:
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../transport
+      better-sqlite3:
+        specifier: 13.2.0
+        version: 13.2.0
+      lmdb:
+        specifier: 3.5.9
+        version: 3.5.9
 
   packages/iroh:
     dependencies:
@@ -832,6 +847,7 @@ importers:
       hash-wasm:
         specifier: 'catalog:'
         version: 4.13.0
+    devDependencies:
       lmdb:
         specifier: 3.5.9
         version: 3.5.9

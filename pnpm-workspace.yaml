@@ -14,6 +14,7 @@ overrides:
   "@keyv/test-suite>vitest": "-"
 nodeVersion: 24.21.0
 verifyDepsBeforeRun: install
+provenance: true
 pmOnFail: ignore
 allowBuilds:
   esbuild: false

@@ -8,9 +8,6 @@ import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 import { SCRIPTS } from "./program-bundle.ts";
 
-/** The file whose content the build replaces. */
-export const BUNDLED_SCRIPTS_SOURCE = "packages/embedded/src/system/bundled-scripts.ts";
-
 export const NODE_THREAD_SOURCE = "packages/embedded/src/system/node-thread.ts";
 
 /** The scripts that a script starts itself. */
@@ -19,22 +16,18 @@ const STARTED_BY: Readonly<Record<string, readonly string[]>> = {
   "sql-process": ["sql-watchdog"],
 };
 
-/** The JavaScript that takes the place of `BUNDLED_SCRIPTS_SOURCE`. */
-export async function bundledScriptsModule(): Promise<string> {
-  return `export const BUNDLED_SCRIPTS = ${await scriptsJson(["node-thread"])};\n`;
-}
-
 async function scriptsJson(names: readonly string[]): Promise<string> {
   return JSON.stringify(
     Object.fromEntries(await Promise.all(names.map(async (name) => [name, await scriptCode(name)]))),
   );
 }
-/** For a build from the sources. */
+
 export const withBundledScripts: Plugin = {
   name: "bundled-scripts",
   setup(context) {
     context.onLoad({ filter: /embedded.src.system.bundled-scripts\.ts$/ }, async () => ({
-      contents: await bundledScriptsModule(),
+      // A standalone build of Next.js would lack what only the texts import.
+      contents: `import "better-sqlite3";\nexport const BUNDLED_SCRIPTS = ${await scriptsJson(["node-thread"])};\n`,
     }));
   },
 };

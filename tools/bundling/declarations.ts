@@ -1,36 +1,77 @@
-/**
- * Writes the types of a package into its `dist`, run in its folder. The native compiler takes a fraction of the time of the
- * one in tsup. `pnpm verify` checks the types.
- */
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+/** The types of built packages. The native compiler takes a fraction of the time of the one in tsup. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { dirname, join, posix } from "node:path";
 import { requireCommand } from "../workspace/run-command.ts";
-import { allEntrySources, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
-import { copyDeclarations, ownEntrySources } from "./inlined-declarations.ts";
+import {
+  allEntrySources,
+  entrySources,
+  readWorkspace,
+  ROOT_DIRECTORY,
+  type WorkspacePackage,
+} from "../workspace/workspace.ts";
+import { installedWith, placeOf, withBuiltImports } from "./module-places.ts";
 
-const target = readWorkspace().find(({ directory }) => directory === process.cwd());
-if (target === undefined) throw new Error("run this in the folder of a package");
-const compiled = resolve("node_modules/.cache/declarations");
-const compilerOptions = {
-  noEmit: false,
-  noCheck: true,
-  declaration: true,
-  emitDeclarationOnly: true,
-  rootDir: ROOT_DIRECTORY,
-  outDir: compiled,
-  // The compiler writes nothing for a file that it has found through `node_modules`.
-  paths: Object.fromEntries(
-    [...ownEntrySources(target.manifest)].map(([specifier, source]) => [specifier, [join(ROOT_DIRECTORY, source)]]),
-  ),
-};
-const files = allEntrySources(target).map((source) => join(ROOT_DIRECTORY, source));
-const project = join(compiled, "tsconfig.json");
-rmSync(compiled, { recursive: true, force: true });
-mkdirSync(compiled, { recursive: true });
-writeFileSync(project, JSON.stringify({ extends: resolve("tsconfig.json"), compilerOptions, files, include: [] }));
-await requireCommand(process.execPath, [
-  join(ROOT_DIRECTORY, "node_modules/@typescript/native/bin/tsc"),
-  "-p",
-  project,
-]);
-copyDeclarations(target, compiled, resolve("dist"));
+const MODULES = join(ROOT_DIRECTORY, "node_modules");
+const SOURCES = new Map(readWorkspace().flatMap((each) => [...entrySources(each)]));
+/** The compiler writes nothing for a file that it has only found through `node_modules`. */
+const WITH_INLINED_TYPES = ["packages/api", "packages/connect"];
+/** `api` offers copies of the classes of `kv-rules`. */
+const HAS_COPIES = "packages/kv-rules";
+
+export async function writeDeclarations(targets: readonly WorkspacePackage[]): Promise<void> {
+  const typed = targets.filter((target) => allEntrySources(target).length > 0).map(({ folder }) => folder);
+  if (typed.length === 0) return;
+  const folders = typed.some((folder) => WITH_INLINED_TYPES.includes(folder)) ? [...typed, "packages/*"] : typed;
+  const compiled = mkdtempSync(join(MODULES, ".declarations-"));
+  const compilerOptions = {
+    ...{ noEmit: false, noCheck: true, declaration: true, emitDeclarationOnly: true },
+    ...{ rootDir: ROOT_DIRECTORY, outDir: compiled },
+  };
+  try {
+    const include = folders.map((folder) => `../../${folder}/src`);
+    const project = { extends: "../../tsconfig.base.json", compilerOptions, include, exclude: ["../../**/*.test.ts"] };
+    writeFileSync(join(compiled, "tsconfig.json"), JSON.stringify(project));
+    await requireCommand(process.execPath, [join(MODULES, "@typescript/native/bin/tsc"), "-p", compiled]);
+    for (const target of targets) copyReached(target, compiled);
+  } finally {
+    rmSync(compiled, { recursive: true });
+  }
+}
+
+function copyReached(target: WorkspacePackage, compiled: string): void {
+  const installed = installedWith(target);
+  const reached = new Set(allEntrySources(target));
+  for (const source of reached) {
+    const original = readFileSync(join(compiled, source.replace(/\.ts$/, ".d.ts")), "utf8");
+    const text = withBuiltImports(target, source, original, (specifier) => {
+      if (isBuiltin(specifier) || installed.some((name) => `${specifier}/`.startsWith(`${name}/`))) return undefined;
+      const imported = specifier.startsWith(".")
+        ? posix.join(posix.dirname(source), specifier.replace(/\.js$/, ".ts"))
+        : SOURCES.get(specifier);
+      if (imported === undefined) throw new Error(`the types of ${target.folder} need ${specifier}, in ${source}`);
+      reached.add(imported);
+      return imported;
+    });
+    const place = placeOf(target, source);
+    const file = join(target.directory, "dist", `${place}.d.ts`);
+    const isCopy = place.startsWith("inlined/") || target.folder === HAS_COPIES;
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, withDisposable(isCopy ? asCopy(text) : text));
+  }
+}
+
+function asCopy(text: string): string {
+  return (
+    text
+      // With this mark, the compiler would refuse an object of a class where the copy of that class is expected.
+      .replaceAll(/^ +#private;\r?\n/gm, "")
+      // An index brings files along that the package does not use. They must not make users install the types of Node.js.
+      .replaceAll(/^import .* from "node:/gm, "// @ts-ignore\n$&")
+  );
+}
+
+/** The default libraries of the compiler do not have it yet. */
+function withDisposable(text: string): string {
+  return /disposable|Symbol\.(async)?dispose/i.test(text) ? `/// <reference lib="esnext.disposable" />\n${text}` : text;
+}

@@ -1,5 +1,5 @@
 /**
- * The library as Node.js loads it from the installed `aspen`: one flat folder of chunks, in which all entry points share one
+ * The built libraries as Node.js loads them from the installed `aspen`: one flat folder of chunks, in which all entry points share one
  * copy of each module. Each chunk also exists as CommonJS, for loaders that cannot require an ES module, such as Jest's.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -16,12 +16,12 @@ import { SCRIPTS } from "./program-bundle.ts";
 
 /** Node.js keeps the text of a module in memory, and prints the line of an uncaught error. */
 const COMPACT = { minifyWhitespace: true, lineLimit: 160 } as const;
-const MAIN_SOURCE = join("packages", "embedded", "src", "index.ts");
+const MAIN_MODULE = join("packages", "embedded", "dist", "index.js");
 const INSTANCE_CHECK = new RegExp(`\\binstanceof (${Object.keys(anyRealm).join("|")})\\b(?![.$])`, "g");
 
 /**
  * @param entryPoints source files by the names of their bundles
- * @param scriptTexts the module of `bundledScriptsModule`, relative to `output`
+ * @param scriptTexts the built `bundled-scripts.ts`, relative to `output`
  */
 export async function bundleLibrary(
   entryPoints: Readonly<Record<string, string>>,
@@ -32,16 +32,17 @@ export async function bundleLibrary(
   const options = {
     ...BUNDLE_OPTIONS,
     ...COMPACT,
+    conditions: [],
     external: [...INSTALLED_PACKAGES, ...Object.keys(peerDependencies), "yjs"],
     outdir: output,
     format: "esm",
     splitting: true,
-    plugins: [requiredBuiltins, onlyBlake3],
+    plugins: [requiredBuiltins, onlyBlake3, withoutCopies],
   } satisfies BuildOptions;
   const [library, ...scripts] = await Promise.all([
     build({
       ...options,
-      entryPoints,
+      entryPoints: Object.entries(entryPoints).map(([out, source]) => ({ in: builtOf(source), out })),
       write: false,
       inject: [join(import.meta.dirname, "any-realm.ts")],
       // The simulation installs the fault points, of which the build has none.
@@ -50,7 +51,12 @@ export async function bundleLibrary(
     }),
     // A thread shares no module with its host, so it gets only the code that it uses.
     ...[[NODE_THREAD_SOURCE], SCRIPTS].map((sources, index) =>
-      build({ ...options, entryPoints: sources, entryNames: "[name]", chunkNames: `script${index}-[name]-[hash]` }),
+      build({
+        ...options,
+        entryPoints: sources.map(builtOf),
+        entryNames: "[name]",
+        chunkNames: `script${index}-[name]-[hash]`,
+      }),
     ),
   ]);
   const metafiles = [library, ...scripts].map(({ metafile }) => metafile);
@@ -60,6 +66,10 @@ export async function bundleLibrary(
   writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts(metafiles));
   await Promise.all(library.outputFiles.map(({ path, text }) => writeBothFormats(path, withClassNames(text))));
   writeFileSync(join(output, "bundled-scripts.js"), scriptList(scriptTexts));
+}
+
+function builtOf(source: string): string {
+  return source.replace(/\/src\/(.+)\.ts$/, "/dist/$1.js");
 }
 
 /** A standalone build of Next.js copies only the files that some module imports. */
@@ -99,19 +109,29 @@ const requiredBuiltins: Plugin = {
   },
 };
 
+/** Here the packages are at hand of which others contain a part. */
+const withoutCopies: Plugin = {
+  name: "without-copies",
+  setup(context) {
+    context.onResolve({ filter: /\.\/inlined\// }, ({ path, kind }) => {
+      const original = path.replace(/^.*\/inlined\//, "").replace(/^@aspenjs\/([^/]+)/, "./packages/$1/dist");
+      return context.resolve(original, { kind, resolveDir: ROOT_DIRECTORY });
+    });
+  },
+};
+
 const withoutScriptTexts: Plugin = {
   name: "without-script-texts",
   setup(context) {
-    context.onResolve({ filter: /\/bundled-scripts\.ts$/ }, () => ({ path: "./bundled-scripts.js", external: true }));
+    context.onResolve({ filter: /\/bundled-scripts\.js$/ }, () => ({ path: "./bundled-scripts.js", external: true }));
   },
 };
 
 const acrossRealms: Plugin = {
   name: "across-realms",
   setup(context) {
-    context.onLoad({ filter: /packages.[\w-]+.src..*\.ts$/ }, ({ path }) => ({
+    context.onLoad({ filter: /packages.[\w-]+.dist..*\.js$/ }, ({ path }) => ({
       contents: readFileSync(path, "utf8").replaceAll(INSTANCE_CHECK, "instanceof anyRealm.$1"),
-      loader: "ts",
     }));
   },
 };
@@ -133,13 +153,14 @@ const onlyBlake3: Plugin = {
 const clientInOneChunk: Plugin = {
   name: "client-in-one-chunk",
   setup(context) {
-    context.onResolve({ filter: /^@aspenjs\/|\.ts$/ }, async ({ path, kind, resolveDir }) => {
-      if ((kind !== "entry-point" && kind !== "dynamic-import") || path.endsWith("any-realm.ts")) return undefined;
+    context.onResolve({ filter: /^@aspenjs\/|\.js$/ }, async ({ path, kind, resolveDir }) => {
+      const isOwn = !relative(ROOT_DIRECTORY, resolveDir).includes("node_modules");
+      if ((kind !== "entry-point" && kind !== "dynamic-import") || !isOwn) return undefined;
       const found = await context.resolve(path, { kind: "import-statement", resolveDir });
       return { errors: found.errors, path: relative(ROOT_DIRECTORY, found.path), namespace: "entry" };
     });
     // Without a manifest that denies side effects, so that the import stays.
-    context.onResolve({ filter: /^aspen-main$/ }, () => ({ path: MAIN_SOURCE, namespace: "entry" }));
+    context.onResolve({ filter: /^aspen-main$/ }, () => ({ path: MAIN_MODULE, namespace: "entry" }));
     context.onLoad({ filter: /./, namespace: "entry" }, ({ path }) => ({
       contents: `import "aspen-main"; export * from ${JSON.stringify(`./${path}`)};`,
       resolveDir: ROOT_DIRECTORY,

@@ -14,7 +14,7 @@ import { licenseTexts } from "./license-texts.ts";
 export const PROGRAMS = ["cli", "node", "tui"] as const;
 export type Program = (typeof PROGRAMS)[number];
 
-/** Threads and processes that are started by path. Each is also an entry in the `tsup.config.ts` of its package. */
+/** Threads and processes that are started by path. */
 export const SCRIPTS = [
   "packages/blobs/src/fs/workers/store-worker.ts",
   "packages/data-directory/src/fs/examination/examination-process.ts",

@@ -1,8 +1,8 @@
 import type { Manifest } from "../workspace/workspace.ts";
 
 /** With these the package is built after `npm install git+https://…`, which installs all `devDependencies`. */
-const BUILD_TOOLS = ["@types/node", "@typescript/native", "esbuild"];
-/** Its own build contains its `devDependencies`. An installation from git only compiles it, and so must have them. */
+const BUILD_TOOLS = ["@types/node", "@typescript/native", "esbuild", "tsup", "typescript"];
+/** Its build contains its `devDependencies`, so an installation from git must have them. */
 const CONTAINS_LIBRARIES = "@aspenjs/runtime";
 
 /**

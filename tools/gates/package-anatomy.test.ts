@@ -19,15 +19,8 @@ const wellFormed: PackageView = {
       ".": { "@aspenjs/source": "./src/index.ts", types: "./dist/index.d.ts", default: "./dist/index.js" },
       "./package.json": "./package.json",
     },
-    publishConfig: {
-      access: "public",
-      exports: {
-        ".": { types: "./dist/index.d.ts", default: "./dist/index.js" },
-        "./package.json": "./package.json",
-      },
-    },
   },
-  files: ["README.md", "src/index.ts", "src/queue.ts", "tsconfig.json", "tsup.config.ts"],
+  files: ["README.md", "src/index.ts", "src/queue.ts", "tsconfig.json"],
   readme:
     "# Queue\n## Install\n```sh\nnpm install @aspenjs/queue\n```\n```ts\n1;\n```\n## Entry points\n## Dependencies",
   indexes: { "src/index.ts": 'export { Queue } from "./queue.ts";\n' },
@@ -53,10 +46,8 @@ test.each<[string, PackageView, string]>([
   ["no description", withManifest({ description: "" }), "description must say"],
   ["sources in the tarball only", withManifest({ files: ["src"] }), "files must list dist"],
   ["another directory", withManifest({ repository: { directory: "packages/log" } }), "repository.directory"],
-  ["private by default", withManifest({ publishConfig: {} }), "publishConfig.access"],
   ["no ./package.json", withManifest({ exports: {} }), "exports must offer ./package.json"],
-  ["a published map that differs", withManifest({ publishConfig: { access: "public" } }), "publishConfig.exports"],
-  ["an entry without source", { ...wellFormed, files: ["tsconfig.json", "tsup.config.ts"] }, "which is not there"],
+  ["an entry without source", { ...wellFormed, files: ["tsconfig.json"] }, "which is not there"],
   ["an entry for pages that never matches", withEntry({ ...SOURCE, browser: SOURCE }), "must have browser first"],
   [
     "an entry for pages without source",
@@ -82,6 +73,7 @@ test("names that merely contain a banned word are fine", () => {
 describe("isNamedExportsOnly", () => {
   test.each([
     ['/** Doc. */\nexport { a,\n b } from "./a.ts";\nexport type { C } from "./c.ts";\n', true],
+    ['export * as a from "./a.ts";', true],
     ['export * from "./a.ts";', false],
     ['import { a } from "./a.ts";', false],
     ["export interface A {}", false],

@@ -49,20 +49,16 @@ function manifestProblems({ folder, manifest }: PackageView, rules: CommonRules)
   demand((manifest.description ?? "").length >= 20, "description must say in a line what the package is for");
   demand(manifest.repository?.directory === folder, `repository.directory must be ${folder}`);
   demand(manifest.files?.includes("dist") === true, "files must list dist");
-  demand(manifest.publishConfig?.access === "public", "publishConfig.access must be public");
   return problems;
 }
 
-/** In the workspace every entry resolves to its source; what is published is the same map without that condition. */
+/** In the workspace every entry resolves to its source. */
 function exportsProblems({ manifest, files }: PackageView): string[] {
   const exports = manifest.exports ?? {};
   const problems: string[] = [];
   if (exports["./package.json"] === undefined) problems.push("package.json: exports must offer ./package.json");
   for (const [subpath, target] of Object.entries(exports)) {
     if (typeof target !== "string") problems.push(...conditionProblems(`exports["${subpath}"]`, target, files));
-  }
-  if (!isSame(withoutSource(exports), manifest.publishConfig?.exports ?? {})) {
-    problems.push(`package.json: publishConfig.exports must be exports without ${SOURCE_CONDITION}`);
   }
   return problems;
 }
@@ -84,17 +80,6 @@ function conditionProblems(name: string, target: ExportsMap, files: readonly str
   return files.includes(source.slice(2)) ? [] : [`package.json: ${name} names ${source}, which is not there`];
 }
 
-function withoutSource(map: ExportsMap): ExportsMap {
-  const kept = Object.entries(map).filter(([key]) => key !== SOURCE_CONDITION);
-  return Object.fromEntries(
-    kept.map(([key, target]) => [key, typeof target === "string" ? target : withoutSource(target)]),
-  );
-}
-
-function isSame(left: unknown, right: unknown): boolean {
-  return JSON.stringify(left) === JSON.stringify(right);
-}
-
 function readmeProblems({ folder, manifest, readme }: PackageView): string[] {
   if (readme === undefined) return ["README.md is missing"];
   const problems: string[] = [];
@@ -109,18 +94,14 @@ function readmeProblems({ folder, manifest, readme }: PackageView): string[] {
   return problems;
 }
 
-function fileProblems({ files, indexes, manifest }: PackageView): string[] {
+function fileProblems({ files, indexes }: PackageView): string[] {
   const vague = files
     .filter((path) => VAGUE_NAMES.test(path))
     .map((path) => `${path}: a file or folder is named after its noun`);
   const busy = Object.entries(indexes)
     .filter(([, text]) => !isNamedExportsOnly(text))
     .map(([path]) => `${path}: an index holds a doc block and named re-exports, nothing else`);
-  const isBuiltByTsup = manifest.scripts?.["build"] === undefined || manifest.scripts["build"] === "tsup";
-  const tooling = ["tsconfig.json", ...(isBuiltByTsup ? ["tsup.config.ts"] : [])].filter(
-    (path) => !files.includes(path),
-  );
-  return [...vague, ...busy, ...tooling.map((path) => `${path} is missing`)];
+  return [...vague, ...busy, ...(files.includes("tsconfig.json") ? [] : ["tsconfig.json is missing"])];
 }
 
 /**
@@ -132,7 +113,7 @@ export function isNamedExportsOnly(text: string): boolean {
   return (
     code
       .replaceAll(
-        /export (type )?\{[^}]*\} from "[^"]+";|export (type )?\* from "(\.\/(deprecated|common-names)\.ts|@aspenjs\/(client\/libp2p|coordination))";/g,
+        /export (type )?(\{[^}]*\}|\* as \w+) from "[^"]+";|export (type )?\* from "(\.\/(deprecated|common-names)\.ts|@aspenjs\/(client\/libp2p|coordination))";/g,
         "",
       )
       .trim() === ""

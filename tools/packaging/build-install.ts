@@ -3,39 +3,26 @@
  * `devDependencies`.
  *
  * `dist/exports` offers the entry points of the packages: `aspen/client` is `@aspenjs/client`, and `aspen` is
- * `@aspenjs/embedded`. They lead Node.js to the chunks in `dist/chunks`, which load fast. They lead compilers and bundlers to
- * the packages in `dist/node_modules`, which have a file for each module, so that a bundler can drop what is unused.
- * The programs are bundles, as in their published packages. The light client is a complete package, of which
- * `aspen-pack-connect` makes a tarball.
+ * `@aspenjs/embedded`. They lead compilers and bundlers to the built packages in `dist/node_modules`, which `aspen-pack`
+ * packs. They lead Node.js to `dist/chunks`, where the same modules are joined so that they load fast.
  */
-import { spawnSync } from "node:child_process";
-import {
-  copyFileSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { BUNDLED_SCRIPTS_SOURCE, bundledScriptsModule } from "../bundling/bundled-scripts.ts";
-import { copyDeclarations } from "../bundling/inlined-declarations.ts";
+import { build } from "esbuild";
+import { buildPackages } from "../bundling/build-packages.ts";
+import { BUNDLE_OPTIONS } from "../bundling/bundle-options.ts";
 import { bundleLibrary } from "../bundling/library-bundle.ts";
-import { bundleLightClient, LIGHT_CLIENT_FOLDER } from "../bundling/light-client.ts";
-import { bundleProgram, PROGRAMS, type Program } from "../bundling/program-bundle.ts";
+import { LIGHT_CLIENT_FOLDER } from "../bundling/light-client.ts";
 import {
   entryPoints,
   entrySources,
-  installedManifest,
   readWorkspace,
   ROOT_DIRECTORY,
   type WorkspacePackage,
 } from "../workspace/workspace.ts";
+import { copyPackages } from "./copy-packages.ts";
 
 const DIST = join(ROOT_DIRECTORY, "dist");
-const COMPILED = join(DIST, "compiled");
 const MODULES = join(ROOT_DIRECTORY, "node_modules");
 
 const packages = readWorkspace();
@@ -45,22 +32,13 @@ const chunkSources = new Map(
     .flatMap((source) => [...entrySources(source)]),
 );
 await withLinks(packages, async () => {
-  compile();
-  removeFaultPoints();
-  await Promise.all([...PROGRAMS.map((program) => replaceWithBundle(program)), buildLightClient(), buildChunks()]);
-  const scripts = join(COMPILED, BUNDLED_SCRIPTS_SOURCE.replace(/\.ts$/, ".js"));
-  // A standalone build of Next.js would lack what only the texts import.
-  writeFileSync(scripts, `import "better-sqlite3";\n${await bundledScriptsModule()}`);
+  await buildPackages(packages);
+  await Promise.all([buildChunks(), buildPackCommands()]);
 });
-for (const source of packages) {
-  const { folder, manifest } = source;
-  for (const entryPoint of entryPoints(manifest)) offer(entryPoint.slice("@aspenjs/".length), entryPoint);
-  if (folder === LIGHT_CLIENT_FOLDER) continue;
-  const directory = join(DIST, "node_modules", manifest.name ?? "");
-  write(join(directory, "package.json"), JSON.stringify(manifestOf(source), undefined, 2));
-  renameSync(join(COMPILED, folder, "src"), join(directory, "dist"));
+copyPackages(join(DIST, "node_modules"));
+for (const name of packages.flatMap(({ manifest }) => entryPoints(manifest))) {
+  offer(name.slice("@aspenjs/".length), name);
 }
-rmSync(COMPILED, { recursive: true });
 offer("index", "@aspenjs/embedded");
 
 /** The packages find each other by name while they are built, as in a checkout. */
@@ -75,33 +53,11 @@ async function withLinks(sources: readonly WorkspacePackage[], work: () => Promi
   }
 }
 
-function compile(): void {
-  const compiler = [join(MODULES, "@typescript/native/bin/tsc"), "-p", "tools/packaging/tsconfig.install.json"];
-  const { status } = spawnSync(process.execPath, compiler, { cwd: ROOT_DIRECTORY, stdio: "inherit" });
-  if (status !== 0) throw new Error(`the compiler ended with ${status ?? "a signal"}`);
-}
-
-/** The declarations of types stay. */
-async function replaceWithBundle(program: Program): Promise<void> {
-  const directory = join(COMPILED, "apps", program, "src");
-  mkdirSync(directory, { recursive: true });
-  for (const file of scriptsIn(directory)) rmSync(file);
-  await bundleProgram(program, directory);
-}
-
-async function buildLightClient(): Promise<void> {
-  const source = packages.find(({ folder }) => folder === LIGHT_CLIENT_FOLDER);
-  if (source === undefined) throw new Error(`${LIGHT_CLIENT_FOLDER} is missing`);
-  const { name = "", description, license, engines } = source.manifest;
-  const directory = join(DIST, "node_modules", name);
-  await bundleLightClient(join(directory, "dist"));
-  copyDeclarations(source, COMPILED, join(directory, "dist"));
-  const manifest = { ...manifestOf(source), description, license, engines };
-  write(join(directory, "package.json"), JSON.stringify(manifest, undefined, 2));
-  copyFileSync(join(source.directory, "README.md"), join(directory, "README.md"));
-  for (const file of ["LICENSE", "LICENSE.apache", "LICENSE.mit"]) {
-    copyFileSync(join(ROOT_DIRECTORY, file), join(directory, file));
-  }
+async function buildPackCommands(): Promise<void> {
+  const contents = `#!/usr/bin/env node
+    import { runPack } from "./pack.ts"; runPack(import.meta.dirname + "/node_modules", true);`;
+  const stdin = { contents, resolveDir: import.meta.dirname };
+  await build({ ...BUNDLE_OPTIONS, stdin, format: "esm", outfile: join(DIST, "pack.mjs") });
   copyFileSync(join(import.meta.dirname, "pack-connect.mjs"), join(DIST, "pack-connect.mjs"));
 }
 
@@ -116,28 +72,6 @@ function buildChunks(): Promise<void> {
 
 function chunkOf(entryPoint: string): string {
   return entryPoint.replace("@aspenjs", "aspen").replaceAll("/", ".");
-}
-
-/** With `"module": "commonjs"`, TypeScript 5 does not read `exports`. */
-function manifestOf({ manifest }: WorkspacePackage): object {
-  const types = Object.entries(manifest.publishConfig?.exports ?? {}).flatMap(([subpath, target]) =>
-    typeof target === "object" ? [[subpath.slice("./".length) || "index", [target["types"]]] as const] : [],
-  );
-  return { ...installedManifest(manifest), typesVersions: { "*": Object.fromEntries(types) } };
-}
-
-function scriptsIn(directory: string): string[] {
-  const paths = readdirSync(directory, { recursive: true, encoding: "utf8" });
-  return paths.filter((path) => path.endsWith(".js")).map((path) => join(directory, path));
-}
-
-/** They are for simulations: no build contains them. */
-function removeFaultPoints(): void {
-  for (const file of scriptsIn(COMPILED)) {
-    const code = readFileSync(file, "utf8");
-    const released = code.replaceAll("globalThis.aspenFaultPoint?.(", "undefined?.(");
-    if (released !== code) writeFileSync(file, released);
-  }
 }
 
 function offer(name: string, entryPoint: string): void {

@@ -20,7 +20,8 @@ import {
 import { basename, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { bundleProgram, PROGRAMS, type Program } from "../bundling/program-bundle.ts";
-import { installedManifest, listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { publishedManifest } from "../bundling/published-manifest.ts";
+import { listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
 const PRELOAD = pathToFileURL(join(ROOT_DIRECTORY, "tools/test-runner/start-bundled-program.mjs")).href;
 const FOLDER = join(ROOT_DIRECTORY, "node_modules/.cache/programs");
@@ -58,9 +59,9 @@ export async function buildPrograms(): Promise<string> {
 /** A program finds the other programs next to it, and besides them only its own dependencies. */
 async function install(program: Program, directory: string): Promise<void> {
   const source = join(ROOT_DIRECTORY, "apps", program);
-  const manifest = readManifest(source);
+  const manifest = publishedManifest(readManifest(source));
   await bundleProgram(program, join(directory, "dist"));
-  writeFileSync(join(directory, "package.json"), JSON.stringify(installedManifest(manifest)));
+  writeFileSync(join(directory, "package.json"), JSON.stringify(manifest));
   for (const name of Object.keys(manifest.dependencies ?? {})) {
     if (PROGRAMS.some((other) => name === `@aspenjs/${other}`)) continue;
     const link = join(directory, "node_modules", name);

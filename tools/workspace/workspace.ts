@@ -17,7 +17,7 @@ export interface Manifest {
   readonly repository?: { readonly directory?: string };
   readonly exports?: ExportsMap;
   readonly imports?: ExportsMap;
-  readonly publishConfig?: { readonly access?: string; readonly exports?: ExportsMap; readonly imports?: ExportsMap };
+  readonly typesVersions?: object;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
   /** What users install themselves for some entry points. */
@@ -103,10 +103,4 @@ export function allEntrySources(target: WorkspacePackage): string[] {
 
 function targetOf(target: string | ExportsMap | undefined, condition: string): string | ExportsMap | undefined {
   return typeof target === "object" ? target[condition] : undefined;
-}
-
-/** What Node.js and bundlers read of the manifest of a built package. */
-export function installedManifest({ name, version, type, sideEffects, bin, exports, publishConfig }: Manifest): object {
-  const { exports: published = exports, imports } = publishConfig ?? {};
-  return { name, version, type, sideEffects, bin, exports: published, imports };
 }

@@ -1,29 +1,18 @@
-import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { build } from "esbuild";
 import { expect, test } from "vitest";
-import { readWorkspace, ROOT_DIRECTORY } from "../../workspace/workspace.ts";
+import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "../bundle-options.ts";
 import { bundleProblems } from "../bundle-problems.ts";
 import { NODE_THREAD_SOURCE } from "../bundled-scripts.ts";
 import { SCRIPTS } from "../program-bundle.ts";
 
 test("the programs have every script that a package starts by its path", () => {
-  const scripts = readWorkspace().flatMap(({ folder, directory, manifest }) => {
-    const configuration = join(directory, "tsup.config.ts");
-    const text = existsSync(configuration) ? readFileSync(configuration, "utf8") : "";
-    const built = [...text.matchAll(/"(src\/[^"]+\.ts)"/g)].map(([, path = ""]) => path);
-    const exported = JSON.stringify(manifest.exports);
-    // A package imports these itself, such as the code for one platform.
-    const imported = JSON.stringify(manifest.imports ?? {});
-    const isImported = (path: string) => imported.includes(`"./${dirname(path)}/*.ts"`);
-    return built
-      .filter((path) => !exported.includes(`"./${path}"`) && !isImported(path))
-      .map((path) => `${folder}/${path}`);
-  });
-  // This entry is not started: it carries the scripts into the bundles of users.
-  const carrier = "packages/embedded/src/system/bundled-scripts.ts";
-  expect([...SCRIPTS, NODE_THREAD_SOURCE, carrier].toSorted()).toEqual(scripts.toSorted());
+  const sources = globSync("packages/*/src/**/!(*.test).ts", { cwd: ROOT_DIRECTORY });
+  const text = sources.map((source) => readFileSync(join(ROOT_DIRECTORY, source), "utf8")).join("");
+  const started = new Set(text.match(/(?<=\b(startThread|processScript)\(")[\w-]+|(?<=")\w+-worker(?=")/g));
+  expect(new Set([...SCRIPTS, NODE_THREAD_SOURCE].map((source) => basename(source, ".ts")))).toEqual(started);
 });
 
 async function problemsOfDriver(external: string[], dependencies: readonly string[]): Promise<string[]> {

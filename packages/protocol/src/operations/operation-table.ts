@@ -9,7 +9,16 @@ import { TICKET_OPERATIONS } from "../tickets/ticket-operations.ts";
 import { exchangeTable, type AnswersByKind, type RequestsByKind } from "./exchange.ts";
 import type { Operation } from "./operation.ts";
 
-const GROUPS = {
+// An inferred type would make the declaration import from `client`.
+const GROUPS: {
+  blobs: typeof BLOB_OPERATIONS;
+  cluster: typeof CLUSTER_OPERATIONS;
+  documents: typeof DOCUMENT_OPERATIONS;
+  nodes: typeof NODE_OPERATIONS;
+  reads: typeof READ_OPERATIONS;
+  tickets: typeof TICKET_OPERATIONS;
+  writes: typeof WRITE_OPERATIONS;
+} = {
   blobs: BLOB_OPERATIONS,
   cluster: CLUSTER_OPERATIONS,
   documents: DOCUMENT_OPERATIONS,

@@ -1,4 +1,3 @@
-import { firstWhere } from "@aspenjs/runtime/internal";
 import { isSameScalar, type Scalar } from "../scalar.ts";
 import { entryText, type MapEntry } from "./operations.ts";
 
@@ -46,5 +45,12 @@ export class MapState {
 
 /** The position of the key, or where it would be inserted. */
 function positionOf(slots: readonly Slot[], key: string): number {
-  return firstWhere(slots, (slot) => slot.key >= key);
+  let low = 0;
+  let high = slots.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((slots[middle]?.key ?? key) < key) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

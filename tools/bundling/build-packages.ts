@@ -1,0 +1,74 @@
+/**
+ * The one build of the packages, each into its own `dist`. Turbo runs it for each package. The installation from git has
+ * neither pnpm nor Turbo, and runs it for all at once.
+ */
+import { globSync, readFileSync, rmSync } from "node:fs";
+import { join, posix } from "node:path";
+import { build as esbuild, type Metafile, type Plugin } from "esbuild";
+import { build as tsup } from "tsup";
+import { allEntrySources, ROOT_DIRECTORY, type WorkspacePackage } from "../workspace/workspace.ts";
+import { BUNDLE_OPTIONS } from "./bundle-options.ts";
+import { NODE_THREAD_SOURCE, withBundledScripts } from "./bundled-scripts.ts";
+import { writeDeclarations } from "./declarations.ts";
+import { bundleLightClient, LIGHT_CLIENT_FOLDER } from "./light-client.ts";
+import { installedWith, placeOf, withBuiltImports } from "./module-places.ts";
+import { bundleProgram, PROGRAMS, SCRIPTS } from "./program-bundle.ts";
+
+export async function buildPackages(targets: readonly WorkspacePackage[]): Promise<void> {
+  for (const { directory } of targets) rmSync(join(directory, "dist"), { recursive: true, force: true });
+  await Promise.all([writeDeclarations(targets), ...targets.map(buildCode)]);
+}
+
+function buildCode(target: WorkspacePackage): Promise<void> {
+  const output = join(target.directory, "dist");
+  const program = PROGRAMS.find((name) => target.folder === `apps/${name}`);
+  if (program !== undefined) return bundleProgram(program, output);
+  return target.folder === LIGHT_CLIENT_FOLDER ? bundleLightClient(output) : buildLibrary(target, output);
+}
+
+/** A file for each module: a user's bundler drops unused files, and a script stays next to the module that starts it. */
+async function buildLibrary(target: WorkspacePackage, outDir: string): Promise<void> {
+  const modules = await reachedModules(target);
+  const sources = new Map(Object.keys(modules).map((source) => [join(ROOT_DIRECTORY, source), source]));
+  const builtImports: Plugin = {
+    name: "built-imports",
+    setup(context) {
+      context.onLoad({ filter: /./ }, ({ path }) => {
+        const source = sources.get(path) ?? path;
+        const find = (specifier: string): string | undefined =>
+          modules[source]?.imports.find(({ original }) => original === specifier)?.path;
+        // Fault points are for simulations.
+        const text = readFileSync(path, "utf8").replaceAll("globalThis.aspenFaultPoint?.(", "undefined?.(");
+        return { contents: withBuiltImports(target, source, text, find), loader: "default" };
+      });
+    },
+  };
+  await tsup({
+    entry: Object.fromEntries([...sources].map(([path, source]) => [placeOf(target, source), path])),
+    outDir,
+    config: false,
+    tsconfig: join(target.directory, "tsconfig.json"),
+    format: "esm",
+    bundle: false,
+    splitting: false,
+    silent: true,
+    esbuildPlugins: [withBundledScripts, builtImports],
+  });
+}
+
+/** What the entry points and scripts of a package import, apart from its dependencies. */
+async function reachedModules(target: WorkspacePackage): Promise<Metafile["inputs"]> {
+  const scripts = [...SCRIPTS, NODE_THREAD_SOURCE].filter((source) => source.startsWith(`${target.folder}/`));
+  // The user's runtime or bundler chooses among these, by `imports`.
+  const platforms = globSync(posix.join(target.folder, "src/platform/*/!(*.test).ts"), { cwd: ROOT_DIRECTORY });
+  const { metafile } = await esbuild({
+    ...BUNDLE_OPTIONS,
+    entryPoints: [...new Set([...allEntrySources(target), ...scripts, ...platforms])],
+    external: ["#platform/*", ...installedWith(target)],
+    format: "esm",
+    outdir: "unused",
+    write: false,
+    logLevel: "error",
+  });
+  return metafile.inputs;
+}

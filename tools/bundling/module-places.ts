@@ -1,0 +1,39 @@
+/**
+ * Where modules and their declarations are in the `dist` of a package. What it imports from its `devDependencies` goes to
+ * `inlined/NAME`, which keeps small installations small: `raft` needs three packages instead of eight.
+ */
+import { posix } from "node:path";
+import type { WorkspacePackage } from "../workspace/workspace.ts";
+import { publishedManifest } from "./published-manifest.ts";
+
+/** A doc comment matches as a whole, so that the imports of its examples stay as they are. */
+const COMMENT_OR_IMPORT = /^ *\/\*\*[\s\S]*?\*\/|(?<=\bfrom |\bimport |\bimport\(\s*)["'](?<specifier>[^"'\n]+)["']/gm;
+
+export function installedWith({ manifest }: WorkspacePackage): string[] {
+  return Object.keys({ ...publishedManifest(manifest).dependencies, ...manifest.peerDependencies });
+}
+
+/** @param source relative to the root @returns relative to `dist`, without an extension */
+export function placeOf({ folder }: WorkspacePackage, source: string): string {
+  return source
+    .replace(/\.[jt]s$/, "")
+    .replace(/^.*node_modules\//, "inlined/")
+    .replace(/^((?:packages|apps)\/([^/]+))\/src\//, (_, owner, name) =>
+      owner === folder ? "" : `inlined/@aspenjs/${name}/`,
+    );
+}
+
+/** @param find the source that a specifier names, or `undefined` if the import stays as it is */
+export function withBuiltImports(
+  target: WorkspacePackage,
+  source: string,
+  text: string,
+  find: (specifier: string) => string | undefined,
+): string {
+  return text.replaceAll(COMMENT_OR_IMPORT, (match, specifier: string | undefined) => {
+    const imported = specifier === undefined ? undefined : find(specifier);
+    if (imported === undefined) return match;
+    const path = posix.relative(posix.dirname(placeOf(target, source)), `${placeOf(target, imported)}.js`);
+    return `"${path.startsWith(".") ? "" : "./"}${path}"`;
+  });
+}

@@ -1,0 +1,99 @@
+/** `aspen-pack`. A package manager cannot install one folder of a repository, but it can install tarballs. */
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync } from "node:fs";
+import { dirname, join, relative, resolve, sep } from "node:path";
+import { parseArgs } from "node:util";
+import { readManifest, type Manifest } from "../workspace/workspace.ts";
+
+const SCOPE = "@aspenjs/";
+const INSTALLERS = { "pnpm-lock.yaml": "pnpm add", "yarn.lock": "yarn add", "package-lock.json": "npm install" };
+const USAGE = `Usage: aspen-pack NAME... [--out FOLDER]
+
+Writes the tarballs of these packages of Aspen, and of those that they need, into FOLDER (default: aspen-packages).
+Prints the command that installs them. Keep the folder with your project, whose package.json will refer to it.
+Packages that the project already has as tarballs are packed again, so that all are of the same build.`;
+
+/**
+ * @param modules has the built packages, as `copyPackages` leaves them
+ * @param isInProject whether the printed command will run in the current folder, and so may have relative paths
+ */
+export function runPack(modules: string, isInProject: boolean): void {
+  const scope = join(modules, SCOPE);
+  const packages = new Map(readdirSync(scope).map((name) => [SCOPE + name, readManifest(join(scope, name))]));
+  const help = `${USAGE}\n\nNames: ${readdirSync(scope).join(", ")}`;
+  let exitCode = 2;
+  try {
+    const { values, positionals } = parseArgs({
+      allowPositionals: true,
+      options: { out: { type: "string", default: "aspen-packages" }, help: { type: "boolean", short: "h" } },
+    });
+    if (values.help === true) return console.log(help);
+    const names = positionals.map((name) => SCOPE + name.replace(/^(@aspenjs|aspen)\//, ""));
+    const unknown = names.find((name) => !packages.has(name));
+    if (names.length === 0) throw new Error("name at least one package");
+    if (unknown !== undefined) throw new Error(`there is no package ${unknown}`);
+    exitCode = 1;
+    const out = resolve(values.out);
+    const project = isInProject ? process.cwd() : out;
+    const tarballs = writeTarballs(withNeeded([...names, ...installedTarballs(project)], packages), modules, out);
+    const paths = tarballs.map((path) => (isInProject ? `./${relative(project, path)}` : path).replaceAll(sep, "/"));
+    const drivers = new Set(names.flatMap((name) => driversOf(packages.get(name))));
+    console.error(`The tarballs are in ${out}. Install them in your project with:`);
+    console.log(
+      installerOf(project),
+      ...paths.map((path) => (/^[\w@./:-]+$/.test(path) ? path : `"${path}"`)),
+      ...drivers,
+    );
+  } catch (error) {
+    console.error(`aspen-pack: ${(error as Error).message}${exitCode === 2 ? `\n\n${help}` : ""}`);
+    process.exitCode = exitCode;
+  }
+}
+
+function withNeeded(names: readonly string[], packages: ReadonlyMap<string, Manifest>): Manifest[] {
+  const needed = new Set(names);
+  for (const name of needed) {
+    for (const peer of Object.keys(packages.get(name)?.peerDependencies ?? {})) needed.add(peer);
+  }
+  return [...needed].sort().flatMap((name) => packages.get(name) ?? []);
+}
+
+/** A native driver is a peer with an exact version, so that only those who use its package directly have to install it. */
+function driversOf({ peerDependencies = {} }: Manifest = {}): string[] {
+  const peers = Object.entries(peerDependencies).map(([name, version]) => `${name}@${version}`);
+  return peers.filter((peer) => !peer.startsWith(SCOPE) && /@[\d.]+$/.test(peer));
+}
+
+function writeTarballs(manifests: readonly Manifest[], modules: string, out: string): string[] {
+  mkdirSync(out, { recursive: true });
+  // npm is a batch file on Windows, so it needs a shell. The user's paths stay out of its line.
+  const { status, stderr } = spawnSync(
+    `npm pack --loglevel=error ${manifests.map(({ name }) => `./${name}`).join(" ")}`,
+    {
+      cwd: modules,
+      env: { ...process.env, npm_config_pack_destination: out },
+      shell: true,
+    },
+  );
+  if (status !== 0) throw new Error(`"npm pack" has failed; it needs npm, and must write to ${out}\n${String(stderr)}`);
+  return manifests.map(({ name = "", version }) => join(out, `${name.replace(SCOPE, "aspenjs-")}-${version}.tgz`));
+}
+
+function installedTarballs(directory: string): string[] {
+  const project = upwardsFrom(directory).find((folder) => existsSync(join(folder, "package.json")));
+  const { dependencies, devDependencies }: Manifest = project === undefined ? {} : readManifest(project);
+  return Object.entries({ ...dependencies, ...devDependencies }).flatMap(([name, from]) =>
+    from.endsWith(".tgz") ? name : [],
+  );
+}
+
+function installerOf(directory: string): string {
+  const found = upwardsFrom(directory).flatMap((folder) =>
+    Object.entries(INSTALLERS).filter(([lockfile]) => existsSync(join(folder, lockfile))),
+  );
+  return found[0]?.[1] ?? "npm install";
+}
+
+function upwardsFrom(directory: string): string[] {
+  return dirname(directory) === directory ? [directory] : [directory, ...upwardsFrom(dirname(directory))];
+}
