@@ -358,6 +358,7 @@ export class RaftNode<Result> {
     if (elapsedTicks > 0) {
       const graceTicks = Math.round((this.#deps.electionGraceMs?.() ?? 0) / this.#timing.tickMs);
       events.unshift({ kind: "tick", elapsedTicks, graceTicks });
+      this.#compactor.noteElapsed(elapsedTicks * this.#timing.tickMs, this.#applier.applied);
     }
     events.push(...this.#damage.takeEvents(this.#core));
     const proposals = this.#proposing.take(this.#applier.applied);

@@ -129,3 +129,24 @@ test("a state machine that postpones its flush is not flushed, and the log keeps
   expect(await apply(write(100))).toBeLessThanOrEqual(30);
   expect(flushes()).toBe(0);
 });
+
+test("a node compacts sooner once a burst of writes is over", async () => {
+  const { store, write } = await createLog();
+  const index = write(12_000, 1);
+  const purges: LogIndex[] = [];
+  const compactor = new Compactor({
+    logStore: store,
+    stateMachine: { latestSnapshot: undefined, flush: async () => ({ kind: "flushed", durable: { term: 1, index } }) },
+    compactionEntries: 40_000,
+    compactionBytes: Infinity,
+    retained: { entries: 1_000, bytes: Infinity },
+    confirmed: () => [],
+    onPurgeable: (through) => void purges.push(through),
+    onFault: (fault) => expect(fault).toBeUndefined(),
+  });
+  for (const expected of [[], [11_000]]) {
+    compactor.noteElapsed(10_000, index);
+    await new Promise(setImmediate);
+    expect(purges).toEqual(expected);
+  }
+});

@@ -3,8 +3,8 @@ import { bytesBehind, purgeableThrough, type Retention, type SizedLog } from "./
 
 export interface CompactorDeps {
   readonly logStore: SizedLog;
-  readonly stateMachine: Pick<StateMachine<unknown>, "flush" | "sync" | "latestSnapshot">;
-  /** A compaction removes at least this many entries or bytes. */
+  readonly stateMachine: Pick<StateMachine<unknown>, "flush" | "sync" | "latestSnapshot" | "damage">;
+  /** A compaction is due when it can remove this many entries or bytes. */
   readonly compactionEntries: number;
   readonly compactionBytes: number;
   readonly retained: Retention;
@@ -15,6 +15,9 @@ export interface CompactorDeps {
   readonly onFault: (fault: StorageFault) => void;
 }
 
+/** A node is quiet if it applies at most `appliedMax` entries in a period. It then compacts at a share of the usual count. */
+const QUIET = { periodMs: 10_000, appliedMax: 100, share: 1 / 4, entriesMin: 10_000 };
+
 /**
  * Decides when the log may shrink, and how far. It first makes the state machine's state durable, which writes no snapshot.
  * All that it needs to know is in the log, so restarts do not postpone a compaction.
@@ -24,6 +27,7 @@ export class Compactor {
   /** How far the state was applied at the last compaction, which may have left entries to a slow follower. */
   #attempted: LogIndex = 0;
   #isFlushing = false;
+  #period = { elapsedMs: 0, applied: 0 };
 
   constructor(deps: CompactorDeps) {
     this.#deps = deps;
@@ -32,6 +36,19 @@ export class Compactor {
   noteApplied(through: LogIndex): void {
     const isDue = this.#isDue(through) || globalThis.aspenFaultPoint?.("raft/compact-now") === true;
     if (isDue && !this.#isFlushing) void this.#compact(through, () => this.#makeDurable(through));
+  }
+
+  /** Each start verifies the whole log, so what a burst of writes has left should not stay until the next burst. */
+  noteElapsed(elapsedMs: number, applied: LogIndex): void {
+    this.#period.elapsedMs += elapsedMs;
+    if (this.#period.elapsedMs < QUIET.periodMs) return;
+    const { logStore, stateMachine, retained, compactionEntries } = this.#deps;
+    const isQuiet = applied - this.#period.applied <= QUIET.appliedMax;
+    this.#period = { elapsedMs: 0, applied };
+    if (!isQuiet || this.#isFlushing || stateMachine.damage !== undefined) return;
+    const removable = applied - logStore.state.purged.index - retained.entries;
+    if (removable < Math.max(QUIET.entriesMin, QUIET.share * compactionEntries)) return;
+    void this.#compact(applied, () => this.#makeDurable(applied));
   }
 
   /** Makes everything durable that is applied. */
