@@ -5,4 +5,4 @@ export { visibleChanges, visibleValue } from "./document/visible-changes.ts";
 export { hasOwnerKey } from "./document/membership.ts";
 export { Table } from "./rows/table.ts";
 export { documentNotFound, readablePrefixes, type PeerProof } from "./sync/peer-proof.ts";
-export { isSnapshotKey } from "./snapshots/spans.ts";
+export { placeOf } from "./snapshots/spans.ts";

@@ -10,7 +10,7 @@ import { hash } from "node:crypto";
 import { SYSTEM_KEY_PREFIX, type Clock, type KeyTransfer, type Logger, type Revision } from "@aspenjs/api";
 import { changedKey } from "@aspenjs/api/internal";
 import type { DocumentSync } from "@aspenjs/docs-crdt";
-import { isSnapshotKey } from "@aspenjs/docs-crdt/internal";
+import { placeOf } from "@aspenjs/docs-crdt/internal";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import { asAspenError } from "../../background-faults.ts";
 import { limits } from "../../limits.ts";
@@ -231,15 +231,19 @@ export class KeyTransfers {
       const { set, durablePosition } = document.replica;
       let position = this.#positions.get(row.documentId) ?? 0;
       if (position >= durablePosition) continue;
+      const texts = new Set<string>();
       for (const { position: at, signed } of set.entriesAfter(position)) {
         if (at > durablePosition || pending.isFull) break;
         position = at;
         const { key, content } = signed.entry;
-        // A snapshot of a text removes other entries, as a revocation does.
-        if (content.kind === "revoke" || (isSnapshotKey(key) && comparison.concerns(key))) pending.addAll();
+        const place = placeOf(key);
+        if (content.kind === "revoke") pending.addAll();
         else if (content.kind === "deletePrefix") pending.addPrefix(key);
+        // A snapshot removes other entries of its text.
+        else if (place?.isSnapshot === true) texts.add(place.prefix);
         else if (comparison.concerns(key)) pending.add([key]);
       }
+      for (const prefix of texts) pending.addPrefix(prefix);
       this.#positions.set(row.documentId, pending.isFull ? position : durablePosition);
       if (pending.isFull) return false;
     }
