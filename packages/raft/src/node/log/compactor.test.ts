@@ -150,3 +150,8 @@ test("a node compacts sooner once a burst of writes is over", async () => {
     expect(purges).toEqual(expected);
   }
 });
+
+test("a snapshot may be installed during a compaction", async () => {
+  const { write, start } = await createLog();
+  expect(await start({ stored: () => 500 }).apply(write(50, 1))).toBe(20);
+});

@@ -74,7 +74,9 @@ export class Compactor {
     try {
       const outcome = await makeDurable();
       if (outcome.kind === "fault") return this.#deps.onFault(outcome.fault);
-      this.#deps.onPurgeable(this.#purgeableThrough(outcome.durable.index, bytesMax));
+      // A snapshot that was installed meanwhile ends beyond the log.
+      const durable = Math.min(outcome.durable.index, this.#deps.logStore.state.last.index);
+      this.#deps.onPurgeable(this.#purgeableThrough(durable, bytesMax));
     } catch (cause) {
       this.#deps.onFault({ code: "io_failed", message: "the state machine could not be made durable", cause });
     } finally {
