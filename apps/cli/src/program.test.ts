@@ -166,7 +166,7 @@ describe("usage", () => {
   test("without a ticket, the error lists all sources", async () => {
     const run = await new MemoryHost({ variables: {} }).run("kv", "get", "a");
     expect(run.exitCode).toBe(2);
-    expect(run.errors).toMatch(/no ticket found: use --ticket .* ASPEN_TICKET.*aspen up.*\.aspen\/ticket/);
+    expect(run.errors).toMatch(/no ticket found: use --ticket .* ASPEN_TICKET.*--data-dir.*aspen up.*\.aspen\/ticket/);
   });
 });
 

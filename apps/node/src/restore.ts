@@ -42,8 +42,8 @@ function resultLines({ head, nodeId, clusterId, revision, digest }: RestoredNode
     `revision: ${head.revision} in the backup, ${revision} from now on`,
     `cluster:  ${clusterId}, new; the backup is of ${head.clusterId}`,
     `node:     ${nodeId}`,
-    `start it with "aspen-node --data-dir ${directory}" and your other settings; others join with the secret, ` +
-      `or with a ticket of "aspen cluster ticket --join"`,
+    `start it with "aspen-node --data-dir ${directory}" and your other settings, or start your program; ` +
+      `others join with the secret, or with a ticket of "aspen cluster ticket --join"`,
   ];
 }
 

@@ -43,7 +43,8 @@ export async function findTicket(options: TicketOptions, environment: TicketEnvi
   );
   if (found !== undefined) return found;
   throw new UsageError(
-    `no ticket found: use --ticket or --ticket-file, set ASPEN_TICKET, or run "aspen up" in this directory to create ` +
+    `no ticket found: use --ticket or --ticket-file, set ASPEN_TICKET, give the --data-dir of a running program, ` +
+      `or run "aspen up" in this directory to create ` +
       join(DATA_DIRECTORY_DEFAULT, TICKET_FILE_NAME),
   );
 }

@@ -22,7 +22,8 @@ export function healthReport(health: Health): Report {
     json: { verdict: verdictOf(allFindings(health)), nodes: lines, findings: health.findings.map(findingJson) },
     table: ({ style }) => {
       const nodes = health.nodes.map((node) => section(nameOf(node), node.findings, style));
-      const cluster = health.findings.length === 0 ? [] : [section("cluster", health.findings, style)];
+      const cluster =
+        health.findings.length === 0 ? [] : [section("cluster", health.findings, style, allFindings(health))];
       return [...nodes, ...cluster].join("\n");
     },
     raw: () => `${verdictOf(allFindings(health))}\n`,
@@ -59,8 +60,8 @@ function nameOf({ nodeId, role }: NodeHealth): string {
   return role === undefined ? `node ${nodeId}` : `node ${nodeId}, ${role}`;
 }
 
-function section(name: string, findings: readonly HealthFinding[], style: Style): string {
-  const verdict = isHealthy(findings) ? style.good("healthy") : style.bad("unhealthy");
+function section(name: string, findings: readonly HealthFinding[], style: Style, judged = findings): string {
+  const verdict = isHealthy(judged) ? style.good("healthy") : style.bad("unhealthy");
   return [`${style.heading(name)}: ${verdict}`, ...findings.map((finding) => findingLines(finding, style))].join("\n");
 }
 

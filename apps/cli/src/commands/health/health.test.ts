@@ -168,6 +168,7 @@ describe("health --cluster", () => {
     const run = await (await hostWith({ 2: DOWN })).run("health", "--cluster", "-o", "json");
     expect(run.exitCode).toBe(1);
     expect(kindsIn(run)).toEqual([[], ["unreachable"], [], ["noSpareVoter"]]);
+    expect((await (await hostWith({ 2: DOWN })).run("health", "--cluster")).output).toContain("cluster: unhealthy");
   });
 
   test("reports a missing quorum", async () => {
