@@ -1,6 +1,7 @@
 /** `aspen-pack`. A package manager cannot install one folder of a repository, but it can install tarballs. */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync } from "node:fs";
+import { hash } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { parseArgs } from "node:util";
 import { readManifest, type Manifest } from "../workspace/workspace.ts";
@@ -35,15 +36,13 @@ export function runPack(modules: string, isInProject: boolean): void {
     exitCode = 1;
     const out = resolve(values.out);
     const project = isInProject ? process.cwd() : out;
-    const tarballs = writeTarballs(withNeeded([...names, ...installedTarballs(project)], packages), modules, out);
+    const installer = installerOf(project);
+    const written = writeTarballs(withNeeded([...names, ...installedTarballs(project)], packages), modules, out);
+    const tarballs = installer === "yarn add" ? written.map(nameByContent) : written;
     const paths = tarballs.map((path) => (isInProject ? `./${relative(project, path)}` : path).replaceAll(sep, "/"));
     const drivers = new Set(names.flatMap((name) => driversOf(packages.get(name))));
     console.error(`The tarballs are in ${out}. Install them in your project with:`);
-    console.log(
-      installerOf(project),
-      ...paths.map((path) => (/^[\w@./:-]+$/.test(path) ? path : `"${path}"`)),
-      ...drivers,
-    );
+    console.log(installer, ...paths.map((path) => (/^[\w@./:-]+$/.test(path) ? path : `"${path}"`)), ...drivers);
   } catch (error) {
     console.error(`aspen-pack: ${(error as Error).message}${exitCode === 2 ? `\n\n${help}` : ""}`);
     process.exitCode = exitCode;
@@ -77,6 +76,13 @@ function writeTarballs(manifests: readonly Manifest[], modules: string, out: str
   );
   if (status !== 0) throw new Error(`"npm pack" has failed; it needs npm, and must write to ${out}\n${String(stderr)}`);
   return manifests.map(({ name = "", version }) => join(out, `${name.replace(SCOPE, "aspenjs-")}-${version}.tgz`));
+}
+
+/** For a name that it has seen, Yarn 1 installs the old content from its cache. */
+function nameByContent(tarball: string): string {
+  const renamed = tarball.replace(/\.tgz$/, `-${hash("sha256", readFileSync(tarball)).slice(0, 8)}.tgz`);
+  renameSync(tarball, renamed);
+  return renamed;
 }
 
 function installedTarballs(directory: string): string[] {

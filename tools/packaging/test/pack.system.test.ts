@@ -9,8 +9,9 @@ const [a, b, c] = Object.keys(PEERS).map((name) => `./aspen-packages/aspenjs-${n
 
 test.each<[string[], Record<string, object>, number, string]>([
   [["c"], {}, 0, `npm install ${a} ${b} ${c}\n`],
-  [["@aspenjs/b"], { "yarn.lock": {} }, 0, `yarn add ${a} ${b} driver@2.0.0\n`],
+  [["@aspenjs/b"], { "pnpm-lock.yaml": {} }, 0, `pnpm add ${a} ${b} driver@2.0.0\n`],
   [["a"], { "package.json": { dependencies: { "@aspenjs/b": "file:old.tgz" } } }, 0, `npm install ${a} ${b}\n`],
+  [["a"], { "yarn.lock": {} }, 0, "yarn add ./aspen-packages/aspenjs-a-1.0.0-"],
   [["a", "--out", "taken"], { taken: {} }, 1, "aspen-pack: EEXIST"],
   [["a", "d"], {}, 2, "there is no package @aspenjs/d"],
   [[], {}, 2, "Names: a, b, c"],
@@ -29,5 +30,6 @@ test.each<[string[], Record<string, object>, number, string]>([
   writeFileSync(join(cwd, "pack.mjs"), `import { runPack } from "${module}"; runPack("built", true);`);
   const outcome = await runCommand(process.execPath, ["pack.mjs", ...words], { cwd });
   expect(outcome.output).toContain(printed);
-  expect([outcome.exitCode, existsSync(join(cwd, a ?? ""))]).toEqual([exitCode, exitCode === 0]);
+  const first = /\S+\.tgz/.exec(outcome.output)?.[0] ?? "aspen-packages";
+  expect([outcome.exitCode, existsSync(join(cwd, first))]).toEqual([exitCode, exitCode === 0]);
 });
