@@ -1,27 +1,11 @@
-import { availableParallelism } from "node:os";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 
 /**
- * A parallel garbage collection has to wait for the slowest of its threads. On one or two CPUs that
- * takes longer than doing all of it on the event loop.
+ * Commands stay for seconds, until the state file has them, so they become garbage in the old generation. V8 would
+ * collect it when the heap has doubled or more, and the buffers of this garbage take several times as much as its
+ * objects.
  */
-const FEW_PROCESSORS = 2;
-const ONE_THREAD_FLAGS = ["--no-parallel-scavenge", "--no-parallel-compaction", "--no-parallel-pointer-update"];
-
-const FLAGS = [
-  /**
-   * V8 allocates an object in the old generation when most earlier ones from the same line of code have lived long.
-   * Requests under way look like that, and then keep their memory until the next full collection, of which there are
-   * twice as many.
-   */
-  "--no-allocation-site-pretenuring",
-  /**
-   * Commands stay for seconds, until the state file has them, so they become garbage in the old generation. V8 would
-   * collect it when the heap has doubled or more, and the buffers of this garbage take several times as much as its
-   * objects.
-   */
-  "--heap-growing-percent=50",
-];
+const HEAP_FLAG = "--heap-growing-percent=50";
 
 /**
  * V8 waits for 500 to 3,000 calls of a function before it optimises it, because most functions of a web page run for a
@@ -43,8 +27,7 @@ const MEMORY_CHECK_MS = 2_000;
 /** How V8 compiles and collects garbage. It reads these flags while it runs. */
 export function setEngineFlags(): void {
   const hasMaglev = Boolean(Reflect.get(process.config.variables, "v8_enable_maglev"));
-  for (const flag of [...FLAGS, ...(hasMaglev ? MAGLEV_FLAGS : TURBOFAN_FLAGS)]) setFlagsFromString(flag);
-  if (availableParallelism() <= FEW_PROCESSORS) for (const flag of ONE_THREAD_FLAGS) setFlagsFromString(flag);
+  for (const flag of [HEAP_FLAG, ...(hasMaglev ? MAGLEV_FLAGS : TURBOFAN_FLAGS)]) setFlagsFromString(flag);
   if (process.versions.v8.startsWith("13.6.")) setFlagWithLargeMemory();
 }
 

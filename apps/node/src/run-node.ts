@@ -15,7 +15,6 @@ import { createSystemRandom } from "@aspenjs/runtime/system";
 import { peerIdOfAddress } from "@aspenjs/transport/libp2p";
 import { assertWritable } from "./data-access.ts";
 import { setEngineFlags } from "./engine-flags.ts";
-import { preferEventLoop } from "./engine-threads.ts";
 import type { NodeOptions } from "./node-options.ts";
 import { shrinkYoungGeneration } from "./process-memory.ts";
 import { keepReadyFile, resetReadyFile } from "./service/ready-file.ts";
@@ -36,7 +35,6 @@ const STARTED_MS = 5_000;
  */
 export async function runNode(options: NodeOptions, logger: Logger, stopSignal: AbortSignal): Promise<NodeExit> {
   setEngineFlags();
-  preferEventLoop();
   await assertWritable(options.dataDirectory);
   if (options.readyFile !== undefined) await resetReadyFile(options.readyFile);
   const ticket = await readJoinTicket(options.joinTicketFile);
