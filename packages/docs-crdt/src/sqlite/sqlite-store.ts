@@ -6,6 +6,7 @@ import { copyFile, open, rm, stat, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
+import { SerialQueue } from "@aspenjs/runtime/internal";
 import {
   CheckedTable,
   createEmptyFile,
@@ -25,6 +26,12 @@ import BetterSqlite3, { type Database } from "better-sqlite3";
 
 /** Rewriting a file holds up the event loop. */
 const REWRITTEN_BYTES_MAX = 8 * 1_048_576;
+
+/**
+ * SQLite syncs on the event loop when it creates or closes a file. Hundreds of those in one turn would make a node miss its
+ * heartbeats. Each task here ends with asynchronous I/O, so the event loop turns before the next one.
+ */
+const blockingTasks = /* @__PURE__ */ new SerialQueue();
 
 /** Keeps the rows of a document in an SQLite file. A commit is durable after the next `flush`. */
 export class SqliteStore implements SortedStore {
@@ -58,17 +65,20 @@ export class SqliteStore implements SortedStore {
       // Before SQLite, which would take the write-ahead log away from an owner that has lost its lock of the file.
       unlock = options.isDirectoryLocked === true ? () => {} : await takeClaim(`${path}-claim`);
       if (unlock === undefined) throw openAlreadyError();
-      createEmptyFile(path);
-      database = withFullSync(new BetterSqlite3(path, { timeout: 0 }));
-      // Holds the lock of the file, which earlier releases look for.
-      database.pragma("locking_mode = EXCLUSIVE");
-      database.pragma("journal_mode = WAL");
-      database.pragma("synchronous = NORMAL");
-      const table = openTable(database);
-      log = await open(`${path}-wal`, "r+");
-      await log.sync();
+      const opened = await blockingTasks.run(async () => {
+        createEmptyFile(path);
+        database = withFullSync(new BetterSqlite3(path, { timeout: 0 }));
+        // Holds the lock of the file, which earlier releases look for.
+        database.pragma("locking_mode = EXCLUSIVE");
+        database.pragma("journal_mode = WAL");
+        database.pragma("synchronous = NORMAL");
+        const table = openTable(database);
+        log = await open(`${path}-wal`, "r+");
+        return { database, table, log };
+      });
+      await opened.log.sync();
       await syncDirectory(dirname(path));
-      return new SqliteStore(database, table, log, unlock);
+      return new SqliteStore(opened.database, opened.table, opened.log, unlock);
     } catch (error) {
       database?.close();
       unlock?.();
@@ -164,9 +174,11 @@ export class SqliteStore implements SortedStore {
 
   async close(): Promise<void> {
     await this.#flushing.catch(() => {});
-    this.#database.close();
     try {
-      await this.#log.close();
+      await blockingTasks.run(() => {
+        this.#database.close();
+        return this.#log.close();
+      });
       this.#onDisk(() => this.#table.close());
     } finally {
       this.#unlock();
