@@ -21,7 +21,7 @@ export const limits = {
   stopTimeoutMs: 5_000,
   /** Enough to tell peers. A successor would take a process that stays for a clone. */
   orphanMs: 50,
-  /** Of one link, while the thread is stalled. */
+  /** How much one link may buffer while its thread is stalled. */
   unreadBytesMax: 32 * KIB * KIB,
   /** At the relay. */
   connectionsMax: 1_000,

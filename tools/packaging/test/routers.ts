@@ -81,7 +81,7 @@ export class Routers {
     return program;
   }
 
-  /** Of the processes that run on these hosts. */
+  /** The CPU time that the processes on these hosts have used. */
   cpuSeconds(hosts: readonly number[]): number {
     const pids = hosts.flatMap(
       (host) => String(execFileSync("ip", ["netns", "pids", this.#name(host)])).match(/\d+/g) ?? [],
