@@ -1,13 +1,10 @@
 import { bytesToHex, hexToBytes, joinBytes } from "@aspenjs/runtime/internal";
-import { ALL_IDS, type IdRange } from "../entries/entry-id.ts";
+import type { IdRange } from "../entries/entry-id.ts";
 import { HASH_BYTES } from "../entries/entry.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
 import { sharingOf, type ChangedRows } from "../ports/store-sharing.ts";
-import { LAST, NO_BYTES } from "../rows/byte-order.ts";
+import { LAST } from "../rows/byte-order.ts";
 import { numberAt, numberBytes, Table } from "../rows/table.ts";
-
-/** Ids begin with text, which sorts below this. */
-const BEHIND_HASHES = new Uint8Array(HASH_BYTES + 1).fill(0xff);
 
 /** The entries whose values lie in a blob store, and those of them whose content this copy lacks: DS3 of SPEC.md. */
 export class BlobReferences {
@@ -77,11 +74,11 @@ export class BlobReferences {
 
   *missingPositions(): Generator<number> {
     if (this.#missingCount === 0) return;
-    for (const { key } of this.#missing.rows(ALL_IDS)) yield numberAt(key, 0);
+    for (const { key } of this.#missing.rows()) yield numberAt(key, 0);
   }
 
   *ids(): Generator<Uint8Array> {
-    for (const { key } of this.#hashes.rows(ALL_IDS)) yield key;
+    for (const { key } of this.#hashes.rows()) yield key;
   }
 
   /** Each hash once, with those of entries that are set aside (DG5). */
@@ -89,7 +86,7 @@ export class BlobReferences {
     const kept = new Set(this.#keptHashes());
     yield* kept;
     let last = "";
-    for (const { key } of this.#ids.rows({ from: NO_BYTES, before: BEHIND_HASHES })) {
+    for (const { key } of this.#ids.rows()) {
       const hash = bytesToHex(key.subarray(0, HASH_BYTES));
       if (hash !== last && !kept.has(hash)) yield hash;
       last = hash;
@@ -103,7 +100,7 @@ export class BlobReferences {
 
   #countMissing(): number {
     let count = 0;
-    for (const _ of this.#missing.rows(ALL_IDS)) count += 1;
+    for (const _ of this.#missing.rows()) count += 1;
     return count;
   }
 }

@@ -1,7 +1,7 @@
 /** Compares the entries of a copy with the rows that are derived from them. Most damage makes the two disagree. */
 import { hexToBytes, joinBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { headBytes } from "../entries/entry-head.ts";
-import { entryId, isValueId, ALL_IDS } from "../entries/entry-id.ts";
+import { entryId, isValueId } from "../entries/entry-id.ts";
 import { SetHash } from "../fingerprints/set-hash.ts";
 import { isGrantGenuine } from "../grants/grant.ts";
 import { keyBytes } from "../keys/key-id.ts";
@@ -51,7 +51,7 @@ function entriesProblem(store: SortedStore): string | undefined {
 
 function fingerprintsProblem(store: SortedStore): string | undefined {
   const set = new EntrySet(store);
-  const blocks = [...new Table(store, "b").rows(ALL_IDS)];
+  const blocks = [...new Table(store, "b").rows()];
   let total = 0;
   for (const [order, { key, value }] of blocks.entries()) {
     const sum = SetHash.ofNothing();
@@ -69,6 +69,6 @@ function fingerprintsProblem(store: SortedStore): string | undefined {
 
 function countRows(store: SortedStore, table: string): number {
   let count = 0;
-  for (const _ of new Table(store, table).rows(ALL_IDS)) count += 1;
+  for (const _ of new Table(store, table).rows()) count += 1;
   return count;
 }

@@ -327,7 +327,7 @@ export class EntrySet {
   #readRules(): void {
     this.#deletions = new PrefixDeletions();
     this.#revocations.clear();
-    for (const { key: id } of this.#rules.rows(ALL_IDS)) this.#readRule(id);
+    for (const { key: id } of this.#rules.rows()) this.#readRule(id);
   }
 
   #readRule(id: Uint8Array): void {

@@ -2,7 +2,7 @@
 import { equalBytes, joinBytes } from "@aspenjs/runtime/internal";
 import { US_PER_MS } from "../entries/entry-check.ts";
 import type { EntryHead } from "../entries/entry-head.ts";
-import { ALL_IDS, entryId } from "../entries/entry-id.ts";
+import { entryId } from "../entries/entry-id.ts";
 import { signEntry, storedEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
 import { keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
@@ -50,7 +50,7 @@ export class OwnChanges {
   /** After changes that this object has not written. */
   reload(changed: ChangedRows): void {
     if (this.#authors.isAmong(changed)) {
-      for (const { key } of this.#authors.rows(ALL_IDS)) this.#known.add(keyText(key));
+      for (const { key } of this.#authors.rows()) this.#known.add(keyText(key));
     }
     if (!this.#aside.isAmong(changed)) return;
     this.#isDue = true;
@@ -99,7 +99,7 @@ export class OwnChanges {
     const { set, membership } = this.#copy;
     const { author, document } = membership;
     const grants = set.isRevoked(author.id) ? [] : membership.grants;
-    for (const { key: id, value } of this.#aside.rows(ALL_IDS)) {
+    for (const { key: id, value } of this.#aside.rows()) {
       const { entry } = storedEntry(value.subarray(1));
       const grant = grants.find(({ access, prefix, expiresAtMs = Number.POSITIVE_INFINITY }) => {
         return access === "write" && entry.key.startsWith(prefix) && entry.timeUs <= expiresAtMs * US_PER_MS;
@@ -113,13 +113,13 @@ export class OwnChanges {
 
   /** For a repair. No peer has these rows. */
   copyFrom(store: SortedStore): void {
-    for (const { key } of new Table(store, "o").rows(ALL_IDS)) this.#authors.put(key);
-    for (const { key, value } of new Table(store, "n").rows(ALL_IDS)) this.#aside.put(key, value);
+    for (const { key } of new Table(store, "o").rows()) this.#authors.put(key);
+    for (const { key, value } of new Table(store, "n").rows()) this.#aside.put(key, value);
     this.reload("all");
   }
 
   *blobHashes(): Generator<string> {
-    for (const { value } of this.#aside.rows(ALL_IDS)) {
+    for (const { value } of this.#aside.rows()) {
       const { content } = storedEntry(value.subarray(1)).entry;
       if (content.kind === "blob") yield content.hash;
     }
@@ -133,7 +133,7 @@ export class OwnChanges {
   }
 
   #describe(): void {
-    const { length } = Array.from(this.#aside.rows(ALL_IDS));
+    const { length } = Array.from(this.#aside.rows());
     const remedy = "open it with a ticket that may write those keys, or delete the copy to give them up";
     this.heldBack =
       length === 0 ? [] : [`this copy keeps ${changesText(length)} that its ticket does not allow: ${remedy}`];

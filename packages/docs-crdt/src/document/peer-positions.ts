@@ -1,6 +1,5 @@
 /** Up to which position others had all of this copy when both were last equal: DX6 of SPEC.md. */
 import { bytesToText, textToBytes } from "@aspenjs/runtime/internal";
-import { ALL_IDS } from "../entries/entry-id.ts";
 import { limits } from "../limits.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
 import { numberAt, numberBytes, Table } from "../rows/table.ts";
@@ -19,10 +18,7 @@ export class PeerPositions {
   /** Forgets the positions that are not saved. */
   reload(): void {
     this.#unsaved.clear();
-    const stored = Array.from(
-      this.#rows.rows(ALL_IDS),
-      ({ key, value }) => [bytesToText(key), numberAt(value, 0)] as const,
-    );
+    const stored = Array.from(this.#rows.rows(), ({ key, value }) => [bytesToText(key), numberAt(value, 0)] as const);
     this.#positions = new Map(stored.toSorted(([, left], [, right]) => left - right));
   }
 

@@ -1,6 +1,5 @@
 import { joinBytes } from "@aspenjs/runtime/internal";
 import { shortName } from "../entries/entry-head.ts";
-import { ALL_IDS } from "../entries/entry-id.ts";
 import { storedEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
@@ -27,7 +26,7 @@ export class WaitingEntries {
   reload(changed: ChangedRows): void {
     if (!this.#rows.isAmong(changed)) return;
     this.#names.clear();
-    for (const { key, value } of this.#rows.rows(ALL_IDS)) this.#note(key, storedEntry(value).entry);
+    for (const { key, value } of this.#rows.rows()) this.#note(key, storedEntry(value).entry);
   }
 
   get count(): number {
@@ -62,7 +61,7 @@ export class WaitingEntries {
   add({ entry, hash, bytes }: SignedEntry): boolean {
     if (this.has(shortName(hash))) return true;
     if (this.#names.size >= limits.waitingEntriesMax) {
-      const [last] = this.#rows.rows(ALL_IDS, true);
+      const [last] = this.#rows.rows(undefined, true);
       if (last === undefined || numberAt(last.key, 0) <= entry.timeUs) return false;
       this.#remove(last.key);
     }

@@ -6,7 +6,7 @@
 import { assert, bytesToHex, firstWhere, joinBytes } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { headOf } from "../entries/entry-head.ts";
-import { ALL_IDS, type IdRange } from "../entries/entry-id.ts";
+import type { IdRange } from "../entries/entry-id.ts";
 import { compareBytes, LAST, nameOfBytes, NO_BYTES, sharedLength } from "../rows/byte-order.ts";
 import { NUMBER_BYTES, numberAt, numberBytes, type Table } from "../rows/table.ts";
 import { SET_HASH_BYTES, SetHash } from "./set-hash.ts";
@@ -55,7 +55,7 @@ export class FingerprintIndex {
   constructor(heads: Table, stored: Table) {
     this.#heads = heads;
     this.#stored = stored;
-    for (const { key, value } of stored.rows(ALL_IDS)) this.#blocks.push(blockOf(key, value));
+    for (const { key, value } of stored.rows()) this.#blocks.push(blockOf(key, value));
     for (const { count, sum } of this.#blocks) {
       this.#total.count += count;
       this.#total.sum.add(sum);

@@ -29,18 +29,15 @@ export class Table {
     this.#store.delete(this.#tagged(key));
   }
 
-  /** Reads in pages. Rows that were read may be deleted in the meantime. */
-  *rows(range: IdRange, isDescending = false): Generator<SortedRow> {
-    let { from, before } = range;
+  /** Reads in pages, the whole table by default. Rows that were read may be deleted in the meantime. */
+  *rows(range?: IdRange, isDescending = false): Generator<SortedRow> {
+    let from = this.#tagged(range?.from ?? NO_BYTES);
+    // No key of the table is a safe bound: an author or a hash can begin with any byte.
+    let before = range === undefined ? this.#tag.map((byte) => byte + 1) : this.#tagged(range.before);
     while (compareBytes(from, before) < 0) {
-      const page = this.#store.range({
-        from: this.#tagged(from),
-        before: this.#tagged(before),
-        isDescending,
-        limit: PAGE_ROWS,
-      });
+      const page = this.#store.range({ from, before, isDescending, limit: PAGE_ROWS });
       for (const { key, value } of page) yield { key: key.subarray(1), value };
-      const last = page.at(-1)?.key.subarray(1);
+      const last = page.at(-1)?.key;
       if (last === undefined || page.length < PAGE_ROWS) return;
       if (isDescending) before = last;
       else from = joinBytes([last, Uint8Array.of(0)]);

@@ -14,7 +14,7 @@ import { CheckedTable, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { compareAge, headOf } from "../entries/entry-head.ts";
-import { ALL_IDS, entryId, isRevocationId, isValueId, keyOfId } from "../entries/entry-id.ts";
+import { entryId, isRevocationId, isValueId, keyOfId } from "../entries/entry-id.ts";
 import { storedEntry } from "../entries/entry.ts";
 import { numberAt, numberBytes, Table } from "../rows/table.ts";
 import { spanAt } from "../snapshots/spans.ts";
@@ -132,7 +132,7 @@ async function salvage(path: string, copy: SharedDocument): Promise<readonly Fou
 async function readHeads(entries: Table, stored: Table): Promise<{ heads: FoundHead[]; lastPosition: number }> {
   const collect = async (table: Table, read: (key: Uint8Array, value: Uint8Array) => FoundHead) => {
     const found: FoundHead[] = [];
-    for (const { key, value } of table.rows(ALL_IDS)) {
+    for (const { key, value } of table.rows()) {
       if (found.push(read(key, value)) % ENTRIES_PER_TURN === 0) await turn();
     }
     return found;

@@ -53,7 +53,7 @@ test("DI2, DI3, DI5: tabs that crash, freeze and fail lose no acknowledged chang
 });
 
 test("DI1: tabs keep what they hold in memory equal to the store", async () => {
-  for (let seed = 1; seed <= 3; seed += 1) await runDocumentHistory(seed);
+  for (const seed of [1, 2, 3, 1_014_601_108]) await runDocumentHistory(seed);
 });
 
 test("DI1: a tab is woken by the changes of another, and its own ones are newer", async () => {
