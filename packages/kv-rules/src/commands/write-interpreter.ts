@@ -11,9 +11,7 @@ import {
   type CompareAndSwapCommand,
   type CompareResult,
   type DeleteResult,
-  type KeyValueEntry,
   type OperationResult,
-  type SetCommand,
   type TransactionCommand,
   type TransactionOperation,
   type WriteCommand,
@@ -151,8 +149,6 @@ function runBranch(
 
 /** Applies a valid command to the table and the leases, and records its changes in the history. */
 export function applyWrite(command: WriteCommand, context: ChangeContext): WriteOutcome {
-  const plain = command.kind === "set" ? applyPlainSet(command, context) : undefined;
-  if (plain !== undefined) return plain;
   const rule = entryOf(COMMANDS, command.kind) as CommandRule<WriteCommand>;
   const changes = new KeyChanges(context, rule.isRefusedLate(command));
   const result = rule.run(command, changes, context);
@@ -162,32 +158,6 @@ export function applyWrite(command: WriteCommand, context: ChangeContext): Write
   }
   changes.keep();
   return { kind: "written", result };
-}
-
-/**
- * Most writes: they touch no lease and cannot be refused, so nothing has to be prepared for undoing them.
- * @returns `undefined` for other ones, and has changed nothing then
- */
-function applyPlainSet(command: SetCommand, context: ChangeContext): WriteOutcome | undefined {
-  const { key, value } = command;
-  const { table, history, logTimeMs } = context;
-  if (command.leaseId !== undefined || command.ttlMs !== undefined || command.returnPrevious === true) return undefined;
-  const previous = table.peek === undefined ? table.get(key) : table.peek(key);
-  if (previous?.leaseId !== undefined) return undefined;
-  const revision = context.revision + 1;
-  const entry: KeyValueEntry = {
-    key,
-    value,
-    createRevision: previous?.createRevision ?? revision,
-    modRevision: revision,
-    version: (previous?.version ?? 0) + 1,
-  };
-  // Before the change, which may end the previous value.
-  history.record(revision, logTimeMs, [
-    previous === undefined ? { kind: "put", entry } : { kind: "put", entry, previous },
-  ]);
-  table.put(entry);
-  return { kind: "written", result: { kind: "set", revision } };
 }
 
 function withRevision(outcome: DeleteOutcome, { revision }: KeyChanges): DeleteResult | Refused {

@@ -3,13 +3,12 @@
  * answer to another request is refused instead of misread. Errors are not answers: the transport carries an `AspenError`
  * with its code, `retryable` and details.
  */
-import type { CommandResult, ScanResult } from "@aspenjs/api";
+import type { ScanResult } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { readEnum } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import { operationOf, REQUEST_KINDS, type AnswerOfKind, type RequestKind } from "../operations/operation-table.ts";
-import { decodePlainSetAnswer, encodePlainSetAnswer } from "./plain-set-answer.ts";
 import { decodeScanAnswer, encodeScanAnswer } from "./scan-answer.ts";
 
 const VERSION = 1;
@@ -17,11 +16,6 @@ const SCAN_HEAD = [VERSION, operationOf("scan").tag];
 
 /** Encodes a node's answer. The bytes do not name the kind of request, so the decoder must know it. */
 export function encodeClientAnswer<Kind extends RequestKind>(kind: Kind, answer: AnswerOfKind<Kind>): Uint8Array {
-  const plain = kind === "write" ? encodePlainSetAnswer(answer as CommandResult) : undefined;
-  return plain ?? encodeAnyAnswer(kind, answer);
-}
-
-function encodeAnyAnswer<Kind extends RequestKind>(kind: Kind, answer: AnswerOfKind<Kind>): Uint8Array {
   const operation = operationOf(kind);
   const bytes =
     kind === "scan"
@@ -37,19 +31,8 @@ export function decodeClientAnswer<Kind extends RequestKind>(
   bytes: Uint8Array,
   sharesBytes = false,
 ): AnswerOfKind<Kind> {
-  return (decodeWithoutRow(kind, bytes, sharesBytes) as AnswerOfKind<Kind> | undefined) ?? decodeAnyAnswer(kind, bytes);
-}
-
-function decodeWithoutRow(
-  kind: RequestKind,
-  bytes: Uint8Array,
-  sharesBytes: boolean,
-): CommandResult | ScanResult | undefined {
-  if (kind === "write") return decodePlainSetAnswer(bytes);
-  return kind === "scan" ? decodeScanAnswer(SCAN_HEAD, bytes, sharesBytes) : undefined;
-}
-
-function decodeAnyAnswer<Kind extends RequestKind>(kind: Kind, bytes: Uint8Array): AnswerOfKind<Kind> {
+  const page = kind === "scan" ? decodeScanAnswer(SCAN_HEAD, bytes, sharesBytes) : undefined;
+  if (page !== undefined) return page as AnswerOfKind<Kind>;
   const row = decodeRow(bytes, protocolLimits.clientAnswerBytesMax, protocolLimits.clientAnswerCellsMax);
   row.integer("version", VERSION, VERSION);
   const answered = readEnum(row, "kind", REQUEST_KINDS);

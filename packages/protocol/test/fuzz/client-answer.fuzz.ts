@@ -54,7 +54,6 @@ export const target = defineTarget<Answered>({
   decodes: "answers to clients, by the kind of the request",
   covers: [
     "decodeClientAnswer",
-    "decodePlainSetAnswer",
     "decodeScanAnswer",
     "readClusterId",
     "readClusterState",
@@ -144,12 +143,6 @@ export const target = defineTarget<Answered>({
   }, DecodeError),
   encode: { form: "canonical", write: encode },
   canaries: [
-    {
-      name: "bytes after the answer to a plain set",
-      file: "packages/protocol/src/requests/plain-set-answer.ts",
-      find: 'typeof revision === "number" && cells.isDone',
-      replace: 'typeof revision === "number"',
-    },
     {
       name: "durations that milliseconds do not hold",
       file: "packages/protocol/src/fields/duration.ts",

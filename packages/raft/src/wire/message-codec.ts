@@ -10,7 +10,6 @@ import type {
   Message,
   MessageKind,
 } from "../core/message.ts";
-import { decodeCommandAppend, encodeCommandAppend } from "./command-entries.ts";
 
 /** A message holds one command of the largest size, or several up to the bytes that the sender is configured for. */
 export const messageLimits = {
@@ -104,16 +103,7 @@ export function encodeMessage(message: Message): Uint8Array {
 
 /** For messages with entries, which may be large and are not copied. The pieces must not change any more. */
 export function encodeMessagePieces(message: Message): readonly Uint8Array[] {
-  const bytes = encodeAppend(message);
-  return bytes === undefined ? encodeRowPieces(rowOf(message)) : [bytes];
-}
-
-function encodeAppend(message: Message): Uint8Array | undefined {
-  if (message.kind !== "appendRequest") return undefined;
-  const { term, sequence, previous, committed, entries } = message;
-  const kind = KIND_NUMBERS.appendRequest;
-  const integers = [kind, term, sequence, previous.term, previous.index, committed, roundCell(message)];
-  return encodeCommandAppend({ integers, entries });
+  return encodeRowPieces(rowOf(message));
 }
 
 function rowOf(message: Message): Row {
@@ -127,21 +117,6 @@ function rowOf(message: Message): Row {
  * @throws DecodeError
  */
 export function decodeMessage(bytes: Uint8Array, sharesBytes = false): Message {
-  return decodeAppend(bytes, sharesBytes) ?? decodeAnyMessage(bytes, sharesBytes);
-}
-
-function decodeAppend(bytes: Uint8Array, sharesBytes: boolean): AppendRequest | undefined {
-  if (bytes.byteLength > messageLimits.bytesMax) return undefined;
-  const cells = decodeCommandAppend(bytes, KIND_NUMBERS.appendRequest, messageLimits.entriesMax, sharesBytes);
-  if (cells === undefined) return undefined;
-  const { integers, entries } = cells;
-  const [, term = 0, sequence = 0, previousTerm = 0, previousIndex = 0, committed = 0, round = 0] = integers;
-  assertContiguous(entries, previousIndex, term);
-  const previous = { term: previousTerm, index: previousIndex };
-  return { kind: "appendRequest", term, sequence, previous, entries, committed, ...roundOf(round) };
-}
-
-function decodeAnyMessage(bytes: Uint8Array, sharesBytes: boolean): Message {
   const row = decodeRow(bytes, messageLimits.bytesMax, undefined, sharesBytes);
   const kind = row.integer("kind");
   const read = READERS.get(kind);
@@ -191,10 +166,7 @@ function roundCell({ round, isPromiseWanted }: Extract<Message, { readonly round
 }
 
 function readRound(row: RowReader): Pick<AppendRequest, "round" | "isPromiseWanted"> {
-  return roundOf(row.integer("round"));
-}
-
-function roundOf(cell: number): Pick<AppendRequest, "round" | "isPromiseWanted"> {
+  const cell = row.integer("round");
   return cell < PROMISE_WANTED ? { round: cell } : { round: cell - PROMISE_WANTED, isPromiseWanted: true };
 }
 

@@ -72,7 +72,7 @@ const SAMPLES: readonly Message[] = [
 export const target = defineTarget<Message>({
   name: "raft/message",
   decodes: "what nodes say to each other in consensus",
-  covers: ["decodeMessage", "decodeCommandAppend"],
+  covers: ["decodeMessage"],
   frameBytesMax: messageLimits.bytesMax,
   seeds: () => SAMPLES.map(encodeMessage),
   values: fc.oneof(
@@ -111,12 +111,6 @@ export const target = defineTarget<Message>({
       file: "packages/raft/src/wire/message-codec.ts",
       find: "if (read === undefined) throw new DecodeError",
       replace: "if (read === undefined) throw new RangeError",
-    },
-    {
-      name: "bytes behind short commands",
-      file: "packages/raft/src/wire/command-entries.ts",
-      find: "return cells.isDone ? { integers, entries } : undefined;",
-      replace: "return { integers, entries };",
     },
     {
       name: "work for every pair of entries",

@@ -43,7 +43,7 @@ export async function backendsAgree(seed: number, numRuns: number): Promise<void
 }
 
 /**
- * A plain `set` has a shorter path than other writes. A set that returns the previous entry takes the general one, and
+ * A plain `set` has a shorter decoder than other writes. A set that returns the previous entry takes the general one, and
  * must do the same. The commands are not those of sessions, which keep their results.
  */
 export async function plainSetsAreOrdinary(seed: number, numRuns: number): Promise<void> {
