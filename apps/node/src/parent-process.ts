@@ -1,5 +1,5 @@
 import { Socket } from "node:net";
-import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { isProcessAlive } from "@aspenjs/runtime/internal/fs";
 
 const POLL_MS = 500;
 
@@ -24,13 +24,7 @@ export function onParentExit(listener: (reason: string) => void): void {
 
 /** An orphan gets another parent, except on Windows. */
 function isStillParent(parent: number): boolean {
-  if (process.platform !== "win32") return process.ppid === parent;
-  try {
-    return process.kill(parent, 0);
-  } catch (error) {
-    // The process exists, but belongs to another user.
-    return systemErrorCode(error) === "EPERM";
-  }
+  return process.platform === "win32" ? isProcessAlive(parent) : process.ppid === parent;
 }
 
 function onStandardInputEnd(listener: () => void): void {

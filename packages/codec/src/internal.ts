@@ -17,4 +17,4 @@ export {
 } from "./log/membership-row.ts";
 export { encodeRowPieces, rowByteLength, writeRow } from "./rows/row.ts";
 export { SlabAllocator } from "./rows/slab-allocator.ts";
-export { mustDecode, tryDecode } from "./rows/try-decode.ts";
+export { mustDecode, tryDecode, tryDecodeRow } from "./rows/try-decode.ts";

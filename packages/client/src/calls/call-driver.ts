@@ -17,7 +17,7 @@ import {
   type Random,
 } from "@aspenjs/api";
 import { BORROWS_VALUES } from "@aspenjs/api/internal";
-import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec/internal";
 import {
   decodeClientAnswer,
   encodeClientCall,
@@ -437,10 +437,6 @@ export function readAnswer<Kind extends RequestKind>(
   bytes: Uint8Array,
   sharesBytes = false,
 ): AnswerOfKind<Kind> {
-  try {
-    return decodeClientAnswer(kind, bytes, sharesBytes);
-  } catch (cause) {
-    if (cause instanceof DecodeError) throw new AspenError("internal", "the node's answer cannot be read", { cause });
-    throw cause;
-  }
+  const decode = () => decodeClientAnswer(kind, bytes, sharesBytes);
+  return mustDecode(decode, bytes, "internal", "the node's answer cannot be read");
 }

@@ -17,6 +17,7 @@ import {
 } from "@aspenjs/api";
 import { relayNodeOf, WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec/internal";
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
 import { isOfOtherCluster, LARGE_VALUES, type HelloAnswer } from "@aspenjs/protocol/internal";
 import type { ErrorDetails } from "@aspenjs/runtime";
@@ -318,14 +319,8 @@ export function isNodeFull({ code, details }: AspenError): boolean {
 }
 
 function readHello(body: Uint8Array): HelloAnswer {
-  try {
-    return decodeClientAnswer("hello", body);
-  } catch (cause) {
-    if (!(cause instanceof DecodeError)) throw cause;
-    throw new AspenError("unsupported", "the node's answer to hello cannot be read; use the release of the cluster", {
-      cause,
-    });
-  }
+  const message = "the node's answer to hello cannot be read; use the release of the cluster";
+  return mustDecode((bytes) => decodeClientAnswer("hello", bytes), body, "unsupported", message);
 }
 
 function unreachable(message: string, details: ErrorDetails = {}): DialOutcome {

@@ -1,5 +1,5 @@
 import { AspenError, type Clock, type IncomingRequest, type Transport } from "@aspenjs/api";
-import { DecodeError } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec/internal";
 import {
   decodeClientCall,
   encodeClientAnswer,
@@ -51,11 +51,7 @@ export function serveRequests({ transport, access, handlers, refuse, activity, c
 }
 
 function decodeOrRefuse(body: Uint8Array): ClientCall {
-  try {
-    // The body belongs to this request, and a write copies its values into the command for the log.
-    return decodeClientCall(body, true);
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error;
-    throw new AspenError("invalid_request", `not a request of this protocol: ${error.message}`, { cause: error });
-  }
+  // The body belongs to this request, and a write copies its values into the command for the log.
+  const decode = () => decodeClientCall(body, true);
+  return mustDecode(decode, body, "invalid_request", (why) => `not a request of this protocol: ${why}`);
 }

@@ -24,7 +24,7 @@ import {
   type WriteCommand,
 } from "@aspenjs/api";
 import { mapCommand } from "@aspenjs/api/internal";
-import { DecodeError } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec/internal";
 import type { SessionReference } from "@aspenjs/protocol";
 import { decodeLeaseOwner, encodeLeaseOwner, leaseOwnerKey } from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
@@ -159,13 +159,8 @@ function keysOf(machine: KeyValueStateMachine, leaseId: LeaseId, limit: number):
 function ownerOf(machine: KeyValueStateMachine, leaseId: LeaseId): readonly string[] {
   const entry = machine.get(leaseOwnerKey(leaseId));
   if (entry === undefined) return [];
-  try {
-    return decodeLeaseOwner(entry.value);
-  } catch (error) {
-    // A later release has written it in another form.
-    if (error instanceof DecodeError) return [];
-    throw error;
-  }
+  // A later release may have written it in another form.
+  return tryDecode(decodeLeaseOwner, entry.value) ?? [];
 }
 
 /** The same one until a lease takes it, so that a repeated command stays the same. */

@@ -1,5 +1,7 @@
 import { AspenError, type ErrorCode } from "@aspenjs/api";
 import { DecodeError } from "../cbor/cell.ts";
+import type { RowReader } from "./row-reader.ts";
+import { decodeRow } from "./row.ts";
 
 /** `undefined` for bytes that the decoder refuses. */
 export function tryDecode<Value>(decode: (bytes: Uint8Array) => Value, bytes: Uint8Array): Value | undefined {
@@ -9,6 +11,20 @@ export function tryDecode<Value>(decode: (bytes: Uint8Array) => Value, bytes: Ui
     if (error instanceof DecodeError) return undefined;
     throw error;
   }
+}
+
+/** `undefined` for bytes that are not a row, that `read` refuses, or of which it leaves cells unread. */
+export function tryDecodeRow<Value>(
+  bytes: Uint8Array,
+  bytesMax: number,
+  read: (row: RowReader) => Value,
+): Value | undefined {
+  return tryDecode(() => {
+    const row = decodeRow(bytes, bytesMax);
+    const value = read(row);
+    row.end();
+    return value;
+  }, bytes);
 }
 
 /** @throws AspenError with this code and message for bytes that the decoder refuses */

@@ -1,5 +1,6 @@
 import { AspenError, type PeerAddress, type Random } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+import { tryDecodeRow } from "@aspenjs/codec/internal";
 import { SigningKey } from "@aspenjs/protocol";
 import { grantCell, issueGrant, readGrant, type Grant } from "../grants/grant.ts";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
@@ -67,14 +68,8 @@ export function encodePeers(peers: readonly PeerAddress[]): Uint8Array {
 
 /** `undefined` for damaged bytes: without peers, the document waits for others to connect. */
 export function decodePeers(bytes: Uint8Array): readonly PeerAddress[] | undefined {
-  try {
-    const row = decodeRow(bytes, ROW_BYTES_MAX);
+  return tryDecodeRow(bytes, ROW_BYTES_MAX, (row) => {
     row.integer("version", VERSION, VERSION);
-    const peers = readPeers(row);
-    row.end();
-    return peers;
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined;
-    throw error;
-  }
+    return readPeers(row);
+  });
 }

@@ -1,4 +1,4 @@
-import { DecodeError } from "@aspenjs/codec";
+import { tryDecode } from "@aspenjs/codec/internal";
 import { decodeEntry } from "../entries/entry.ts";
 import { listValues, readValue } from "./queries.ts";
 import type { Replica } from "./replica.ts";
@@ -30,11 +30,7 @@ export function acceptWithinRoom(
 
 /** Only the owner can sign a revocation, and it may be what stops the author who fills the disk. */
 function isRemoval(replica: Replica, bytes: Uint8Array): boolean {
-  try {
-    const { key, content } = decodeEntry(bytes).entry;
-    return content.kind === "revoke" || deletesValue(replica, content.kind, key);
-  } catch (error) {
-    if (error instanceof DecodeError) return false;
-    throw error;
-  }
+  const entry = tryDecode(decodeEntry, bytes)?.entry;
+  if (entry === undefined) return false;
+  return entry.content.kind === "revoke" || deletesValue(replica, entry.content.kind, entry.key);
 }

@@ -1,5 +1,6 @@
 import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/api";
-import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+import { encodeRow } from "@aspenjs/codec";
+import { tryDecodeRow } from "@aspenjs/codec/internal";
 import { protocolLimits } from "../limits.ts";
 
 /** The members that are known to understand references to blobs. Without this key, no entry holds one. */
@@ -14,16 +15,8 @@ export function encodeLargeValueMembers(peerIds: readonly string[]): Uint8Array 
 
 /** `undefined` for a value of another version. */
 export function decodeLargeValueMembers(bytes: Uint8Array): readonly string[] | undefined {
-  try {
-    const row = decodeRow(bytes, limits.valueBytesMax);
+  return tryDecodeRow(bytes, limits.valueBytesMax, (row) => {
     row.integer("version", VERSION, VERSION);
-    const peerIds = row.list("peerIds", limits.peersMax, (items) =>
-      items.text("peerId", protocolLimits.peerIdBytesMax),
-    );
-    row.end();
-    return peerIds;
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined;
-    throw error;
-  }
+    return row.list("peerIds", limits.peersMax, (items) => items.text("peerId", protocolLimits.peerIdBytesMax));
+  });
 }

@@ -29,3 +29,4 @@ export { processScript, provideScripts, startThread } from "./scripts.ts";
 export { isShortage, outlastShortage, shortageError, type ShortageWait } from "./shortage.ts";
 export { decodeTextFile, readTextFile } from "./text-file.ts";
 export { findChangedArgument, findChangedVariable, workingDirectoryProblem } from "./undecodable-names.ts";
+export { isProcessAlive } from "./process-alive.ts";

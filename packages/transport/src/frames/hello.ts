@@ -1,4 +1,5 @@
-import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+import { encodeRow } from "@aspenjs/codec";
+import { tryDecodeRow } from "@aspenjs/codec/internal";
 import { copyBytes } from "./body-assembly.ts";
 
 /** Body of the first frame of each side. */
@@ -16,15 +17,10 @@ export function encodeHello(hello: Hello): Uint8Array {
 
 /** `undefined` for malformed bytes. */
 export function decodeHello(body: Uint8Array): Hello | undefined {
-  try {
-    const row = decodeRow(body, HELLO_BYTES_MAX);
+  return tryDecodeRow(body, HELLO_BYTES_MAX, (row) => {
     const instance = copyBytes(row.fixedBytes("instance", INSTANCE_BYTES));
-    row.end();
     return { instance };
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined;
-    throw error;
-  }
+  });
 }
 
 export function isSameInstance(left: Hello, right: Hello): boolean {

@@ -1,5 +1,6 @@
 import { AspenError, ERROR_CODES, type ErrorCode, type ErrorDetails } from "@aspenjs/api";
-import { DecodeError, decodeRow, encodeRow, type Cell, type RowReader } from "@aspenjs/codec";
+import { DecodeError, encodeRow, type Cell, type RowReader } from "@aspenjs/codec";
+import { tryDecodeRow } from "@aspenjs/codec/internal";
 
 const MESSAGE_BYTES_MAX = 1_024;
 const DETAILS_MAX = 16;
@@ -29,18 +30,13 @@ export function encodeWireError(error: AspenError): Uint8Array {
 
 /** `undefined` for malformed bytes. A code that only a later release knows reads as `internal`. */
 export function decodeWireError(body: Uint8Array): AspenError | undefined {
-  try {
-    const row = decodeRow(body, ERROR_BYTES_MAX);
+  return tryDecodeRow(body, ERROR_BYTES_MAX, (row) => {
     const code = knownCode(row.text("code", CODE_BYTES_MAX));
     const retryable = row.boolean("retryable");
     const message = row.text("message", MESSAGE_BYTES_MAX);
     const details = readDetails(row.row("details"));
-    row.end();
     return new AspenError(code, message, { retryable, details });
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined;
-    throw error;
-  }
+  });
 }
 
 function knownCode(text: string): ErrorCode {

@@ -1,7 +1,8 @@
 /** How far a node has compared keys with documents. It continues there after a restart, if the history still reaches so far. */
 import { hash } from "node:crypto";
 import { limits, type Revision } from "@aspenjs/api";
-import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
+import { encodeRow } from "@aspenjs/codec";
+import { tryDecodeRow } from "@aspenjs/codec/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 
 export interface TransferProgress {
@@ -28,8 +29,7 @@ export function encodeTransferProgress({ settings, revision, positions }: Transf
 export function decodeTransferProgress(bytes: Uint8Array): TransferProgress | undefined {
   const body = bytes.subarray(CHECKSUM_BYTES);
   if (!hash("sha256", body, "buffer").equals(bytes.subarray(0, CHECKSUM_BYTES))) return undefined;
-  try {
-    const row = decodeRow(body, limits.valueBytesMax);
+  return tryDecodeRow(body, limits.valueBytesMax, (row) => {
     row.integer("version", VERSION, VERSION);
     const settings = row.text("settings", SETTINGS_BYTES_MAX);
     const revision = row.integer("revision");
@@ -39,10 +39,6 @@ export function decodeTransferProgress(bytes: Uint8Array): TransferProgress | un
       cells.end();
       return position;
     });
-    row.end();
     return { settings, revision, positions: new Map(positions) };
-  } catch (error) {
-    if (error instanceof DecodeError) return undefined;
-    throw error;
-  }
+  });
 }

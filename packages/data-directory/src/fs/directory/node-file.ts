@@ -1,7 +1,7 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { ifPresent, readTextFile, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, isProcessAlive, readTextFile, replaceFile } from "@aspenjs/runtime/internal/fs";
 import type { NodeIdentity } from "../../node-identity.ts";
 
 const NODE_FILE_NAME = "node.json";
@@ -27,13 +27,5 @@ export async function lastNodeProcess(directory: string): Promise<number | undef
     () => "",
   );
   const pid = Number(/"pid": ([1-9]\d{0,8})\b/.exec(text)?.[1]);
-  return pid > 0 && isRunning(pid) ? pid : undefined;
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return systemErrorCode(error) === "EPERM";
-  }
+  return pid > 0 && isProcessAlive(pid) ? pid : undefined;
 }

@@ -10,6 +10,7 @@ import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createFile } from "../durable-file.ts";
 import { ifPresent, readAtMost, systemErrorCode } from "../file-access.ts";
+import { isProcessAlive } from "../process-alive.ts";
 
 const LOCK_BYTES_MAX = 32;
 const RELEASED = "0\n";
@@ -59,21 +60,11 @@ async function removeAll(paths: readonly string[]): Promise<void> {
 
 /** After a restart of the machine, the process ID may belong to another program. Without `/proc`, it is trusted. */
 async function isRunning(pid: number, command: string): Promise<boolean> {
-  if (!isAlive(pid)) return false;
+  if (!isProcessAlive(pid)) return false;
   try {
     return (await readFile(`/proc/${pid}/cmdline`, "utf8")).split("\0").includes(command);
   } catch (error) {
     if (systemErrorCode(error) !== "") return true;
     throw error;
-  }
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    // The process exists, but belongs to another user.
-    return systemErrorCode(error) === "EPERM";
   }
 }
