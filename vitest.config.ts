@@ -33,7 +33,9 @@ function projectsOf(root: string): TestProjectInlineConfiguration[] {
     { name: "unit", include: shared, isolate: false, testTimeout: 60_000 },
     { name: "unit-isolated", include: isolated, ...processes },
     { name: "system", include: filesOfTier(root, "system"), ...processes },
-    { name: "long", include: [...divided, ...ofThisShard(whole)], ...slow },
+    { name: "long", include: [...ofThisShard(whole)], ...slow },
+    // These compute on both cores, and would make processes miss their deadlines.
+    { name: "long-divided", include: divided, ...slow, maxConcurrency: 2 },
     { name: "search", include: filesOfTier(root, "search"), ...slow },
     { name: "exhaustive", include: filesOfTier(root, "exhaustive"), testTimeout: 3_600_000 },
   ].map((test, groupOrder) => ({ extends: true, test: { ...test, sequence: { groupOrder } } }));

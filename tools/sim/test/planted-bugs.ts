@@ -1,5 +1,5 @@
 import { availableParallelism } from "node:os";
-import { expect, test } from "vitest";
+import { test } from "vitest";
 import { CANARIES, type SimulationCanary } from "../src/canaries.ts";
 import { searchCanaries } from "../src/canary-search.ts";
 
@@ -25,7 +25,9 @@ export const COMMON_BUGS = CANARIES.filter(({ name }) => !(name in RARE_SEEDS_MA
 export const RARE_BUGS = CANARIES.filter(({ name }) => name in RARE_SEEDS_MAX);
 
 export function testPlantedBugs(canaries: readonly SimulationCanary[]): void {
-  test.each(canaries)("the simulation finds the planted bug $name", async (canary) => {
+  // A rare bug has all cores to itself.
+  const concurrent = canaries !== RARE_BUGS;
+  test.for(canaries)("the simulation finds the planted bug $name", { concurrent }, async (canary, { expect }) => {
     const rareSeedsMax = RARE_SEEDS_MAX[canary.name];
     const workerCount = rareSeedsMax === undefined ? 1 : availableParallelism();
     const [search] = await searchCanaries([canary], { seedsMax: rareSeedsMax ?? SEEDS_MAX, workerCount });
