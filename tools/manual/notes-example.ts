@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePort } from "../workspace/trial-cluster.ts";
+import { freePort } from "../workspace/free-ports.ts";
 import { SOURCE_CONDITION } from "../workspace/workspace.ts";
 import { copyExamples, linkSources, type Command, type Installation } from "./installation.ts";
 

@@ -6,9 +6,9 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { createServer, type AddressInfo } from "node:net";
 import { delimiter, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { freePorts } from "../workspace/free-ports.ts";
 import { fencedBlocks } from "../workspace/readme-example.ts";
 import { requireCommand } from "../workspace/run-command.ts";
 import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
@@ -90,15 +90,7 @@ function pageSteps(): PageSteps {
 
 /** The ports of the page may be in use on this machine. */
 async function onFreePorts(services: readonly string[]): Promise<readonly string[]> {
-  const servers = await Promise.all(
-    services.map(async () => {
-      const server = createServer().listen(0, "127.0.0.1");
-      await once(server, "listening");
-      return server;
-    }),
-  );
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
+  const ports = await freePorts(services.length);
   return services.map((service) => service.replaceAll(/:760(\d)/g, (_, number) => `:${ports[Number(number) - 1]}`));
 }
 

@@ -7,7 +7,8 @@ import { createServer } from "node:net";
 
 const RANGE_COUNT = 8;
 const RANGE_PORTS = 2_500;
-const FIRST_PORT = 10_000 + (Number(process.env["VITEST_POOL_ID"] ?? 0) % RANGE_COUNT) * RANGE_PORTS;
+/** Browsers refuse port 10080. */
+const FIRST_PORT = 10_100 + (Number(process.env["VITEST_POOL_ID"] ?? 0) % RANGE_COUNT) * RANGE_PORTS;
 
 let offset = randomInt(RANGE_PORTS);
 
@@ -22,6 +23,12 @@ export async function freePort(): Promise<number> {
 
 export function freePorts(count: number): Promise<number[]> {
   return Promise.all(Array.from({ length: count }, freePort));
+}
+
+/** For `aspen up`, whose nodes take the following ports too. */
+export async function freeClusterPort(): Promise<number> {
+  const [first = 0] = await freePorts(8);
+  return first;
 }
 
 function isFree(port: number): Promise<boolean> {

@@ -2,8 +2,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
+import { freeClusterPort } from "./free-ports.ts";
 
 export interface TrialCluster {
   readonly ticket: string;
@@ -21,7 +21,7 @@ export async function startTrialCluster(
   directory: string,
   nodeCount: number,
 ): Promise<TrialCluster> {
-  const flags = ["--nodes", String(nodeCount), "--data", directory, "--port", String(await freePort())];
+  const flags = ["--nodes", String(nodeCount), "--data", directory, "--port", String(await freeClusterPort())];
   const child = spawn(process.execPath, [...nodeArguments, "up", ...flags], { stdio: ["ignore", "pipe", "pipe"] });
   const closed = once(child, "close");
   const stop = async (): Promise<void> => {
@@ -44,12 +44,4 @@ export async function startTrialCluster(
     clearTimeout(timer);
   }
   return { ticket: readFileSync(join(directory, "ticket"), "utf8").trim(), directory, stop };
-}
-
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
 }

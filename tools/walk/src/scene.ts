@@ -1,5 +1,6 @@
+import { freeClusterPort } from "../../workspace/free-ports.ts";
 import type { Example } from "./help-tree.ts";
-import { freePort, type Job, type Shell } from "./shell.ts";
+import type { Job, Shell } from "./shell.ts";
 
 /** What a reader of an example knows without being told. An example without a note runs as printed, and must succeed. */
 export interface Note {
@@ -53,7 +54,7 @@ export async function runExample(shell: Shell, example: Example, notes: readonly
   const line = lineOf(example, notes);
   const note = notes.reduce<Partial<Note>>((all, each) => ({ ...all, ...each }), {});
   for (const { before } of notes) await (typeof before === "string" ? shell.run(before) : before?.(shell));
-  shell.variables["PORT"] = String(await freePort());
+  if (line.includes("$PORT")) shell.variables["PORT"] = String(await freeClusterPort());
   const job = shell.start(note.keys === undefined ? line : `script -qec 'stty cols 120 rows 40; ${line}' /dev/null`);
   try {
     await attend(shell, job, note);

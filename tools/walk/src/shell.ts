@@ -1,7 +1,6 @@
 /** Runs lines with bash, each in a process group of its own, and ends all that it has started. */
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
-import { createServer, type AddressInfo } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
 
@@ -123,12 +122,4 @@ export class Shell {
   async close(): Promise<void> {
     await Promise.all(this.#jobs.map((job) => job.kill()));
   }
-}
-
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
 }

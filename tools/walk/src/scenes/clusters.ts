@@ -1,13 +1,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePort, type Job, type Shell } from "../shell.ts";
+import { freeClusterPort } from "../../../workspace/free-ports.ts";
+import type { Job, Shell } from "../shell.ts";
 
 export const READY = /^ready/m;
 export const NODE_STARTED = /"msg":"node started"/;
 export const NEW_SECRET = "(umask 077; od -An -N32 -tx1 /dev/urandom | tr -d ' \\n' > cluster.secret)";
 
 export async function up(shell: Shell, flags: string): Promise<Job> {
-  const job = shell.start(`aspen up ${flags} --port ${await freePort()}`);
+  const job = shell.start(`aspen up ${flags} --port ${await freeClusterPort()}`);
   await job.waitFor(READY);
   return job;
 }
