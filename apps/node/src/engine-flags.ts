@@ -1,4 +1,4 @@
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
+import { setFlagsFromString } from "node:v8";
 
 /**
  * Commands stay for seconds, until the state file has them, so they become garbage in the old generation. V8 would
@@ -15,26 +15,8 @@ const HEAP_FLAG = "--heap-growing-percent=50";
 const MAGLEV_FLAGS = ["--invocation-count-for-maglev=50", "--minimum-invocations-after-ic-update=30"];
 const TURBOFAN_FLAGS = ["--invocation-count-for-turbofan=800"];
 
-/**
- * The V8 of Node.js 24 runs a full collection after each 64 MiB of buffers, however large the cache of entries is: an eighth of
- * the CPU time of an import. With this flag, collections become rarer as memory grows. It is not set from the start,
- * because a small node would take 30 MiB more.
- */
-const LARGE_MEMORY_FLAG = "--external-memory-accounted-in-global-limit";
-const LARGE_MEMORY_BYTES = 256 * 1_048_576;
-const MEMORY_CHECK_MS = 2_000;
-
 /** How V8 compiles and collects garbage. It reads these flags while it runs. */
 export function setEngineFlags(): void {
   const hasMaglev = Boolean(Reflect.get(process.config.variables, "v8_enable_maglev"));
   for (const flag of [HEAP_FLAG, ...(hasMaglev ? MAGLEV_FLAGS : TURBOFAN_FLAGS)]) setFlagsFromString(flag);
-  if (process.versions.v8.startsWith("13.6.")) setFlagWithLargeMemory();
-}
-
-function setFlagWithLargeMemory(): void {
-  const timer = setInterval(() => {
-    if (getHeapStatistics().external_memory < LARGE_MEMORY_BYTES) return;
-    clearInterval(timer);
-    setFlagsFromString(LARGE_MEMORY_FLAG);
-  }, MEMORY_CHECK_MS).unref();
 }
