@@ -32,9 +32,9 @@ export const target = defineTarget<TransferProgress>({
   canaries: [
     {
       name: "cells after the positions",
-      file: "packages/cluster/src/documents/transfers/transfer-progress.ts",
-      find: "    row.end();\n    return",
-      replace: "    return",
+      file: "packages/codec/src/rows/try-decode.ts",
+      find: "    row.end();\n",
+      replace: "",
     },
   ],
 });

@@ -14,9 +14,9 @@ export const target = defineTarget<readonly PeerAddress[]>({
   canaries: [
     {
       name: "cells after the peers",
-      file: "packages/docs-crdt/src/document/membership.ts",
-      find: "    const peers = readPeers(row);\n    row.end();\n",
-      replace: "    const peers = readPeers(row);\n",
+      file: "packages/codec/src/rows/try-decode.ts",
+      find: "    row.end();\n",
+      replace: "",
     },
   ],
 });

@@ -15,7 +15,7 @@ export const target = defineTarget<readonly string[]>({
   canaries: [
     {
       name: "cells after the members",
-      file: "packages/protocol/src/blobs/large-value-members.ts",
+      file: "packages/codec/src/rows/try-decode.ts",
       find: "    row.end();\n",
       replace: "",
     },

@@ -17,13 +17,13 @@ export const target = defineTarget<Hello>({
   canaries: [
     {
       name: "cells after the instance",
-      file: "packages/transport/src/frames/hello.ts",
+      file: "packages/codec/src/rows/try-decode.ts",
       find: "    row.end();\n",
       replace: "",
     },
     {
       name: "the refusal escapes",
-      file: "packages/transport/src/frames/hello.ts",
+      file: "packages/codec/src/rows/try-decode.ts",
       find: "    if (error instanceof DecodeError) return undefined;\n",
       replace: "",
     },
