@@ -1,4 +1,5 @@
 import { resolve } from "node:path";
+import { assertFilesCanSync } from "@aspenjs/runtime/internal/fs";
 import type { AspenError } from "@aspenjs/api";
 import { createClient, type AspenClient } from "@aspenjs/client";
 import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
@@ -14,6 +15,7 @@ import { Upgrades } from "./upgrades.ts";
 export async function openNode(
   options: CheckedOptions,
 ): Promise<AspenClient & { readonly nodeId: number; readonly handleUpgrade: Upgrades["handle"] }> {
+  assertFilesCanSync();
   const { logger, callDeadlineMs } = options;
   const start = threadStartOf(options);
   const clock = createSystemClock();

@@ -10,6 +10,7 @@ import { closeSync, openSync } from "node:fs";
 import { link, mkdir, open, rename, rm, stat, type FileHandle, utimes } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { AspenError } from "../errors/aspen-error.ts";
 import { isPresent, systemErrorCode } from "./file-access.ts";
 import { withSuffix } from "./staged-name.ts";
 
@@ -26,8 +27,16 @@ let creationCount = 0;
 /** For each target, the first new directory while the names are not synced, such as for lack of a descriptor. */
 const unsynced = new Map<string, string>();
 
+/** Yarn replaces the file handles of Node.js with its own, which have no `fsync`. */
+export function assertFilesCanSync(): void {
+  if (process.versions["pnp"] === undefined) return;
+  const remedy = 'Run "yarn config set nodeLinker node-modules", and then "yarn install"';
+  throw new AspenError("unsupported", `files cannot be synced to disk under Yarn's Plug'n'Play. ${remedy}`);
+}
+
 async function withHandle<Result>(handle: FileHandle, use: (handle: FileHandle) => Promise<Result>): Promise<Result> {
   try {
+    assertFilesCanSync();
     return await use(handle);
   } finally {
     await handle.close();

@@ -3,6 +3,7 @@ export { assertChecksum, withChecksum } from "./checked-record.ts";
 export { CheckedTable } from "./checked-table/checked-table.ts";
 export {
   createEmptyFile,
+  assertFilesCanSync,
   createFile,
   giveName,
   makeDirectory,
