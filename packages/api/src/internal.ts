@@ -82,6 +82,7 @@ export {
   writeLevelOf,
 } from "./writes/write-level.ts";
 export { writeRefusalError } from "./writes/write-refusal.ts";
+export { invalid } from "./arguments/invalid.ts";
 export { assertKnownOptions, COMMON_OPTIONS } from "./arguments/known-options.ts";
 export { CALL_FIELDS, wrongCall } from "./arguments/signature.ts";
 export { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM, warn } from "./views/environment/platform.ts";

@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
+import { invalid } from "../arguments/invalid.ts";
 import { utf8ByteLength } from "../entries/key.ts";
 import { limits } from "../limits.ts";
 import type { SqlCell, SqlParameter } from "./sql-query.ts";
@@ -83,8 +84,4 @@ function parameterByteLength(parameter: SqlParameter): number {
 function assertAtMost(what: string, size: number, max: number, unit: string): void {
   if (size <= max) return;
   throw new AspenError("invalid_request", `${what} has at most ${max} ${unit}`, { details: { size, max } });
-}
-
-function invalid(message: string): AspenError {
-  return new AspenError("invalid_request", message);
 }

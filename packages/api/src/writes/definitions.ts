@@ -3,7 +3,7 @@
  * compile, and one that is unknown at run time is refused. The bytes of each are in a table of `@aspenjs/protocol`, and
  * its effect is in one of `@aspenjs/kv-rules`.
  */
-import { AspenError } from "@aspenjs/runtime";
+import { invalid } from "../arguments/invalid.ts";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { assertKeyRange } from "../entries/key-range.ts";
 import { assertUserKey } from "../entries/key.ts";
@@ -307,8 +307,4 @@ function assertExpected(expected: Expected): void {
   if (expected.kind === "modRevision" && !(Number.isSafeInteger(expected.modRevision) && expected.modRevision >= 1)) {
     throw invalid("a modRevision is an integer of at least 1");
   }
-}
-
-function invalid(message: string): AspenError {
-  return new AspenError("invalid_request", message);
 }

@@ -27,6 +27,7 @@ import {
   assertSqlDeadline,
   assertSqlQuery,
   assertUserKey,
+  invalid,
   isNodeId,
   utf8ByteLength,
 } from "@aspenjs/api/internal";
@@ -169,8 +170,4 @@ function assertText(what: string, text: string, bytesMax: number): void {
   throw new AspenError("invalid_request", `${what} has at most ${bytesMax} bytes`, {
     details: { size, max: bytesMax },
   });
-}
-
-function invalid(message: string): AspenError {
-  return new AspenError("invalid_request", message);
 }

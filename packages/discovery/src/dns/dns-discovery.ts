@@ -3,6 +3,7 @@
  * each other quickly: machines that start together appear in DNS, and begin to answer, one after the other.
  */
 import { Resolver } from "node:dns/promises";
+import { invalid } from "@aspenjs/api/internal";
 import {
   AspenError,
   type CancelTimer,
@@ -163,8 +164,4 @@ function setServers(resolver: Resolver, servers: readonly string[]): void {
   } catch (cause) {
     throw new AspenError("invalid_request", "a resolver is an IP address, with or without a port", { cause });
   }
-}
-
-function invalid(message: string): AspenError {
-  return new AspenError("invalid_request", message);
 }

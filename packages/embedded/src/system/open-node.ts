@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
-import { assertFilesCanSync } from "@aspenjs/runtime/internal/fs";
 import type { AspenError } from "@aspenjs/api";
 import { createClient, type AspenClient } from "@aspenjs/client";
+import { assertFilesCanSync } from "@aspenjs/runtime/internal/fs";
 import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { connectLocal } from "@aspenjs/transport/internal/system";

@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
+import { invalid } from "../../arguments/invalid.ts";
 import { utf8ByteLength } from "../../entries/key.ts";
 import { limits } from "../../limits.ts";
 import { VIEW_SIGNATURES } from "../view-signatures.ts";
@@ -32,8 +33,4 @@ export function assertRoomBehind(prefix: string): void {
   throw new AspenError("invalid_request", `a namespace of ${size} bytes leaves no room for a key`, {
     details: { size, max: limits.keyBytesMax - 1 },
   });
-}
-
-function invalid(message: string): AspenError {
-  return new AspenError("invalid_request", message);
 }
