@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { crashText, SimulationWorker } from "../src/worker-pool.ts";
 
 const SEEDS_MAX = 200;
-const FAULT_POINTS_KNOWN = 5;
+const FAULT_POINTS_KNOWN = 6;
 
 function missingFrom({ faults, faultPoints, operations, ...counts }: RunMetrics): string[] {
   const points = Object.keys(faultPoints);

@@ -181,6 +181,7 @@ async function sendChunks(
     if (outcome.kind === "fault") throw new AspenError("internal", outcome.fault.message, { cause: outcome.fault });
     if (outcome.bytes.byteLength === 0) throw new AspenError("internal", "the snapshot ended early");
     await stream.write(outcome.bytes);
+    if (globalThis.aspenFaultPoint?.("raft/snapshot-cut") === true) throw new AspenError("unavailable", "cut off");
     onProgress();
     offset += outcome.bytes.byteLength;
   }
