@@ -37,7 +37,13 @@ function projectsOf(root: string): TestProjectInlineConfiguration[] {
     // These compute on both cores, and would make processes miss their deadlines.
     { name: "long-divided", include: divided, ...slow, maxConcurrency: 2 },
     { name: "search", include: filesOfTier(root, "search"), ...slow },
-    { name: "exhaustive", include: filesOfTier(root, "exhaustive"), testTimeout: 3_600_000 },
+    {
+      name: "exhaustive",
+      include: filesOfTier(root, "exhaustive"),
+      testTimeout: 3_600_000,
+      maxConcurrency: 2,
+      maxWorkers: 1,
+    },
   ].map((test, groupOrder) => ({ extends: true, test: { ...test, sequence: { groupOrder } } }));
 }
 

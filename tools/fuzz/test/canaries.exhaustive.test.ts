@@ -1,8 +1,8 @@
-import { expect, test } from "vitest";
+import { test } from "vitest";
 import { huntCanaries } from "../src/canary-hunt.ts";
 import { targetPlaces } from "../src/discovery.ts";
 
-test.each(targetPlaces())("$name finds all of its planted bugs", async (place) => {
+test.concurrent.for(targetPlaces())("$name finds all of its planted bugs", async (place, { expect }) => {
   const hunts = await huntCanaries([place], { seconds: 60, seed: 1 });
   expect(hunts).not.toEqual([]);
   expect(hunts.filter(({ outcome }) => outcome.kind !== "found")).toEqual([]);

@@ -1,4 +1,5 @@
 import type { Canary } from "@aspenjs/canary";
+import type { RunChoices } from "@aspenjs/simulation";
 import { COORDINATION_CANARIES } from "./coordination-canaries.ts";
 import { DEPLOY_CANARIES } from "./deploy-canaries.ts";
 import { QUEUE_CANARIES } from "./queue-canaries.ts";
@@ -14,6 +15,8 @@ export interface SimulationCanary extends Canary {
   readonly stateKind?: StateKind;
   /** The kind of run that finds it. Default: the general one. */
   readonly suite?: SuiteName;
+  /** Narrows the general run, if only a few of its faults can show the bug. */
+  readonly choices?: RunChoices;
 }
 
 const CORE = "packages/raft/src/core";
@@ -394,6 +397,7 @@ export const CANARIES: readonly SimulationCanary[] = [
     file: `${CORE}/reads/leader-lease.ts`,
     find: "|| leader.transfer !== undefined || leader.isLeaseForfeited) return false;",
     replace: ") return false;",
+    choices: { everydayMs: 0, faults: ["unheard-handover", "transfer-leadership"] },
   },
   {
     name: "two-sessions-share-an-id",

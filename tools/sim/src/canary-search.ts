@@ -44,6 +44,7 @@ async function searchCanary(
     canary,
     stateKind: canary.stateKind,
     suite: canary.suite,
+    choices: canary.choices,
     onResult: (result) => {
       seedCount += 1;
       if (result.violation !== undefined) found = result;
