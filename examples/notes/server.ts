@@ -86,11 +86,11 @@ web.httpServer?.on("upgrade", (request: IncomingMessage, socket: Duplex, head: B
   // The development server has a WebSocket of its own.
   else if (!flags.dev) socket.destroy();
 });
-console.log(`Open ${origins[0]} in two windows. Ctrl-C stops the server.`);
 
 await new Promise((resolve) => {
   // Vite's own listener would end the process before the node has stopped.
   process.removeAllListeners("SIGTERM").once("SIGTERM", resolve).once("SIGINT", resolve);
+  console.log(`Open ${origins[0]} in two windows. Ctrl-C stops the server.`);
 });
 await web.close();
 await aspen.close();

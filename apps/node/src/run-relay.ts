@@ -58,8 +58,9 @@ export async function runRelay(command: RelayCommand, logger: Logger): Promise<v
   irohAddressOf(url);
   const local = { host: /^127[\d.]+$/.test(hostname) ? hostname : undefined, port: Number(port || 80) };
   const relay = await startRelay({ ...local, ...command, token, logger });
+  const stopped = Promise.race([once(process, "SIGINT"), once(process, "SIGTERM")]);
   process.stdout.write(`${url}\n`);
-  await Promise.race([once(process, "SIGINT"), once(process, "SIGTERM")]);
+  await stopped;
   await relay.close();
 }
 
