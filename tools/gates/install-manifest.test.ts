@@ -3,11 +3,10 @@ import { installProblems, readCatalog } from "./install-manifest.ts";
 
 const catalog = readCatalog('packages:\n  - apps/*\ncatalog:\n  hash: 1.2.3\n  "@scope/b": 4.5.6\nnodeVersion: 24\n');
 const packages = [
-  { name: "@aspenjs/cli", version: "1.1.0" },
   { dependencies: { "@aspenjs/api": "workspace:^", hash: "catalog:", log: "1.0.0" } },
   { name: "@aspenjs/runtime", devDependencies: { "@scope/b": "catalog:" } },
   { devDependencies: { lint: "1.0.0" } },
-];
+].map((manifest) => ({ version: "1.1.0", ...manifest }));
 
 test("the root has the dependencies of all packages, in their versions", () => {
   const dependencies = { "@scope/b": "4.5.6", hash: "1.2.3", log: "1.0.0" };
@@ -16,12 +15,12 @@ test("the root has the dependencies of all packages, in their versions", () => {
 
 test("every difference is named", () => {
   const root = {
-    version: "1.0.0",
+    version: "1.1.0",
     dependencies: { "@scope/b": "4.5.6", hash: "1.2.4", old: "1.0.0" },
     devDependencies: { lint: "1.0.0" },
   };
-  expect(installProblems(root, packages, catalog)).toEqual([
-    "version must be 1.1.0, as that of @aspenjs/cli",
+  expect(installProblems(root, [...packages, { name: "@aspenjs/raft", version: "1.1.1" }], catalog)).toEqual([
+    "version is 1.1.0, but that of @aspenjs/raft is 1.1.1",
     'dependencies must have "hash": "1.2.3", as the packages do',
     'dependencies must have "log": "1.0.0", as the packages do',
     'dependencies must not have "old", which no package needs',

@@ -7,7 +7,7 @@ const CONTAINS_LIBRARIES = "@aspenjs/runtime";
 
 /**
  * What keeps the root from being installed as a package, in words. npm knows nothing of the workspace: the root has to
- * repeat the dependencies of all packages, in the same versions, and the version of its programs.
+ * repeat the dependencies of all packages, in the same versions, and all have its version.
  */
 export function installProblems(
   root: Manifest,
@@ -27,9 +27,9 @@ export function installProblems(
   const missing = [...needed].filter(([name, version]) => dependencies[name] !== version);
   const surplus = Object.keys(dependencies).filter((name) => !needed.has(name));
   const tools = Object.keys(devDependencies).filter((name) => !BUILD_TOOLS.includes(name));
-  const version = packages.find(({ name }) => name === "@aspenjs/cli")?.version;
+  const otherVersions = packages.filter(({ version }) => version !== root.version);
   return [
-    ...(root.version === version ? [] : [`version must be ${version}, as that of @aspenjs/cli`]),
+    ...otherVersions.map(({ name, version }) => `version is ${root.version}, but that of ${name} is ${version}`),
     ...missing.map(([name, version]) => `dependencies must have "${name}": "${version}", as the packages do`),
     ...surplus.map((name) => `dependencies must not have "${name}", which no package needs`),
     ...tools.map((name) => `"${name}" belongs to checkout.devDependencies: the package is built without it`),
