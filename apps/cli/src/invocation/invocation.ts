@@ -1,8 +1,8 @@
 import { printableLines, UsageError } from "@aspenjs/operator/internal";
 import { findTicket, type FoundTicket, type TicketEnvironment } from "@aspenjs/operator/internal/fs";
 import { ticketEnvironment } from "../arguments/ticket-argument.ts";
-import { printReport, type Report } from "../output/report.ts";
-import type { Host, OutputStream, ClusterClient } from "../terminal/host.ts";
+import { printReport, type JsonValue, type Report } from "../output/report.ts";
+import type { ClusterClient, ConnectOptions, Host, OutputStream } from "../terminal/host.ts";
 import type { GlobalOptions } from "./global-options.ts";
 
 /** One run of a command: its global options, its connection to the cluster, and its output. */
@@ -53,17 +53,12 @@ export class Invocation {
     return this.withTicket(ticket, this.options.endpoint, work);
   }
 
-  async withTicket<Result>(
+  withTicket<Result>(
     ticket: string,
     endpoint: string | undefined,
     work: (client: ClusterClient) => Promise<Result>,
   ): Promise<Result> {
-    const client = await this.host.connect({ ticket, endpoint, deadlineMs: this.options.deadlineMs });
-    try {
-      return await work(client);
-    } finally {
-      await client.close();
-    }
+    return withConnection(this.host, { ticket, endpoint, deadlineMs: this.options.deadlineMs }, work);
   }
 
   /**
@@ -80,9 +75,28 @@ export class Invocation {
     if (this.#reportStream !== undefined) await printReport(this.#reportStream, this.options.output, report);
   }
 
+  /** Reports a change that has no result, so that `-o raw` prints nothing. */
+  printDone(json: JsonValue, text: string): Promise<void> {
+    return this.print({ json, table: () => text, raw: () => "" });
+  }
+
   /** Prints a line on standard error. */
   hint(line: string): void {
     void this.#hintStream.write(`${printableLines(line)}\n`);
+  }
+}
+
+/** Closes the client afterwards. */
+export async function withConnection<Result>(
+  host: Host,
+  options: ConnectOptions,
+  work: (client: ClusterClient) => Promise<Result>,
+): Promise<Result> {
+  const client = await host.connect(options);
+  try {
+    return await work(client);
+  } finally {
+    await client.close();
   }
 }
 

@@ -10,6 +10,7 @@ import {
   type Probe,
   type Unreachable,
 } from "@aspenjs/operator/internal";
+import { withConnection } from "../invocation/invocation.ts";
 import { limits } from "../limits.ts";
 import type { ConnectOptions, Host } from "../terminal/host.ts";
 import { probeEndpoint, probeMember } from "./node-probe.ts";
@@ -50,20 +51,12 @@ export async function probeCluster(host: Host, options: ConnectOptions): Promise
 async function readState(host: Host, options: ConnectOptions): Promise<ClusterState | Unreachable> {
   const { deadlineMs } = options;
   try {
-    const reading = currentState(host, { ...options, deadlineMs: callsMs(deadlineMs) });
+    const call = { deadlineMs: callsMs(deadlineMs) };
+    const reading = withConnection(host, { ...options, ...call }, ({ cluster }) => cluster.currentState(call));
     return (await within(host, deadlineMs, reading)) ?? timedOut(deadlineMs);
   } catch (error) {
     if (!(error instanceof AspenError)) throw error;
     return unreachableAfter(error);
-  }
-}
-
-async function currentState(host: Host, options: ConnectOptions): Promise<ClusterState> {
-  const client = await host.connect(options);
-  try {
-    return await client.cluster.currentState({ deadlineMs: options.deadlineMs });
-  } finally {
-    await client.close();
   }
 }
 

@@ -2,11 +2,13 @@ import { AspenError, type CallOptions, type DocumentStatus, type NodeId, type No
 import {
   attemptAddresses,
   unreachableAfter,
+  type Member,
   type Probe,
   type StuckDocument,
   type Unreachable,
 } from "@aspenjs/operator/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
+import { withConnection } from "../invocation/invocation.ts";
 import type { Host, ClusterClient } from "../terminal/host.ts";
 
 export interface ProbeOptions {
@@ -14,13 +16,8 @@ export interface ProbeOptions {
   readonly deadlineMs: number;
 }
 
-export interface ProbedMember {
-  readonly nodeId: NodeId;
-  readonly addresses: readonly string[];
-}
-
 /** Probes all addresses of a member, since some may not be reachable from here. The first answer wins. */
-export function probeMember(host: Host, { nodeId, addresses }: ProbedMember, options: ProbeOptions): Promise<Probe> {
+export function probeMember(host: Host, { nodeId, addresses }: Member, options: ProbeOptions): Promise<Probe> {
   if (addresses.length === 0) {
     // A lone node that does not listen answers through its directory.
     return probeEndpoint(host, undefined, options).then((probe) =>
@@ -49,8 +46,7 @@ export async function probeEndpoint(
   { ticket, deadlineMs }: ProbeOptions,
 ): Promise<Probe> {
   try {
-    const client = await host.connect({ ticket, endpoint, deadlineMs });
-    try {
+    return await withConnection(host, { ticket, endpoint, deadlineMs }, async (client) => {
       const metrics = await client.cluster.getMetrics({ deadlineMs });
       const observation = await observationOf(client, metrics.nodeId, { deadlineMs });
       const checked = await client.checkState({ deadlineMs, withDetails: true }).catch(ignoreRefusal);
@@ -71,9 +67,7 @@ export async function probeEndpoint(
         stuckDocuments,
         heldBackDocuments,
       };
-    } finally {
-      await client.close();
-    }
+    });
   } catch (error) {
     if (!(error instanceof AspenError)) throw error;
     return unreachableAfter(error);

@@ -19,7 +19,7 @@ export function blobRemoveCommand(): AspenCommand {
           if (!AspenError.isCode(error, "conflict")) throw error;
           throw new AspenError("conflict", `tags or keys name the blob; list them with: ${keysCommand(hash)}`);
         });
-      await invocation.print({ json: { hash, deleted: true }, table: () => `${hash} is removed`, raw: () => "" });
+      await invocation.printDone({ hash, deleted: true }, `${hash} is removed`);
     });
 }
 

@@ -30,10 +30,6 @@ export function blobUntagCommand(): AspenCommand {
     .run(async (invocation, name: string) => {
       const isDeleted = await invocation.withClient(({ blobs }) => blobs.tags.delete(name));
       if (!isDeleted) throw new AspenError("not_found", `no tag "${name}"`);
-      await invocation.print({
-        json: { name, deleted: true },
-        table: () => `${printable(name)} is deleted`,
-        raw: () => "",
-      });
+      await invocation.printDone({ name, deleted: true }, `${printable(name)} is deleted`);
     });
 }

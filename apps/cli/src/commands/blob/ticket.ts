@@ -1,7 +1,7 @@
 import { parseDuration } from "@aspenjs/operator/internal";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
-import { issuedReport } from "../cluster/secrets/ticket.ts";
+import { printTicket } from "../cluster/secrets/ticket.ts";
 import { resolveBlob } from "./blob-arguments.ts";
 
 export function blobTicketCommand(): AspenCommand {
@@ -19,8 +19,6 @@ export function blobTicketCommand(): AspenCommand {
         const hash = await resolveBlob(blobs, text);
         return blobs.ticket(hash, ttl === undefined ? {} : { ttlMs: ttl });
       });
-      // As in `aspen blob ticket films/1 > FILE`, where the shell creates a file that all users can read.
-      invocation.host.terminal.output.makePrivate?.();
-      return invocation.print(issuedReport(ticket));
+      return printTicket(invocation, ticket);
     });
 }

@@ -146,5 +146,5 @@ async function change(
 }
 
 function printDone(invocation: Invocation, name: string, done: string): Promise<void> {
-  return invocation.print({ json: { peerCluster: name }, table: () => `${printable(name)} ${done}`, raw: () => "" });
+  return invocation.printDone({ peerCluster: name }, `${printable(name)} ${done}`);
 }

@@ -3,20 +3,13 @@ import { tableView } from "../../output/report.ts";
 import type { Host } from "../../terminal/host.ts";
 import { Interruption, watchForInterruption } from "../../terminal/interruption.ts";
 import { PlainDisplay, TerminalDisplay, type Display } from "./display.ts";
-import type { ClusterDirectory } from "./local-cluster/cluster-directory.ts";
-import { LocalCluster, type StartedCluster } from "./local-cluster/local-cluster.ts";
+import { LocalCluster, type LocalClusterOptions, type StartedCluster } from "./local-cluster/local-cluster.ts";
 import { NodeMonitor } from "./node-monitor.ts";
 import { nodeTable, stateChangeText } from "./node-table.ts";
 import { commandWord } from "../../terminal/command-word.ts";
 import { shellAlias } from "./shell-alias.ts";
 
-export interface ForegroundOptions {
-  readonly host: Host;
-  readonly directory: ClusterDirectory;
-  readonly nodeCount: number | undefined;
-  readonly portBase: number | undefined;
-  readonly allowedOrigins: readonly string[] | undefined;
-}
+export type ForegroundOptions = Omit<LocalClusterOptions, "onNotice" | "onNodeChange">;
 
 /** In a narrower terminal the lines of the node table wrap, and cannot be redrawn in place. */
 const TABLE_COLUMNS_MIN = 72;

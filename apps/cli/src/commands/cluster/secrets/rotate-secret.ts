@@ -10,7 +10,7 @@ import { limits } from "../../../limits.ts";
 import type { Report } from "../../../output/report.ts";
 import { formatFields } from "../../../output/table.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
-import { issuedReport } from "./ticket.ts";
+import { printTicket } from "./ticket.ts";
 import type { ClusterClient } from "../../../terminal/host.ts";
 
 interface RotateSecretOptions {
@@ -110,8 +110,7 @@ async function rotateInOneRun(invocation: Invocation, clientsMs: number): Promis
   });
   if (begun === undefined) return EXIT_CODES.unavailable;
   const { secretName, ticket } = begun;
-  invocation.host.terminal.output.makePrivate?.();
-  await invocation.print(issuedReport(ticket));
+  await printTicket(invocation, ticket);
   invocation.hint(
     `Both secrets are valid for ${formatDuration(clientsMs)}. ` +
       'Replace the client, blob and join tickets within this time; issue new ones with "aspen cluster ticket".',

@@ -96,9 +96,7 @@ export function clusterTicketCommand(): AspenCommand {
       const ticket = await (options.secretFile === undefined
         ? issue(invocation, options)
         : signTicket(invocation, options.secretFile, options));
-      // As in `aspen cluster ticket > FILE`, where the shell creates a file that all users can read.
-      invocation.host.terminal.output.makePrivate?.();
-      return invocation.print(issuedReport(ticket));
+      return printTicket(invocation, ticket);
     });
 }
 
@@ -147,8 +145,10 @@ async function issue(invocation: Invocation, { join, access, prefix = [], ttl }:
   return invocation.withClient((client) => client.issueTicket(request));
 }
 
-export function issuedReport(ticket: string): Report {
-  return { json: { ticket }, table: () => ticket, raw: () => `${ticket}\n` };
+export function printTicket(invocation: Invocation, ticket: string): Promise<void> {
+  // As in `aspen cluster ticket > FILE`, where the shell creates a file that all users can read.
+  invocation.host.terminal.output.makePrivate?.();
+  return invocation.print({ json: { ticket }, table: () => ticket, raw: () => `${ticket}\n` });
 }
 
 /** The contents of a ticket, unverified: only a node can verify the signature. Never includes the secret. */

@@ -27,7 +27,7 @@ export function queuePauseCommand(verb: "pause" | "resume"): AspenCommand {
         const names = await listQueueNames(scope.store, scope.where);
         await queueOf(scope, name)[verb]();
         if (!names.includes(name)) invocation.hint('this queue has no jobs and no workers; see "aspen queue ls"');
-        await invocation.print({ json: { name, isPaused }, table: () => `${verb}d ${printable(name)}`, raw: () => "" });
+        await invocation.printDone({ name, isPaused }, `${verb}d ${printable(name)}`);
       }),
     );
 }

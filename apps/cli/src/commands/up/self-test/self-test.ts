@@ -12,6 +12,7 @@ import { join } from "node:path";
 import { AspenError, type KeyValuePair, type NodeId } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { encodeText, ratePerSecond } from "@aspenjs/operator/internal";
+import { withConnection } from "../../../invocation/invocation.ts";
 import type { Host, ClusterClient } from "../../../terminal/host.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
 import type { Line } from "../../../terminal/line-reader.ts";
@@ -71,15 +72,12 @@ class SelfTest {
     this.#log(`starting ${this.#cluster.nodes.length} nodes`);
     const { ticket, leader } = await this.#cluster.start();
     this.#log(`the cluster is created, node ${leader} is the leader`);
-    const client = await this.#connect(ticket, undefined);
-    try {
+    return withConnection(this.#host, { ticket, endpoint: undefined, deadlineMs: DEADLINE_MS }, async (client) => {
       const written = await this.#writeAndKill(client, pairs);
       const nodes: NodeComparison[] = [];
       for (const node of this.#cluster.nodes) nodes.push(await this.#compare(ticket, node, pairs, written.killedNode));
       return { ...written, nodes };
-    } finally {
-      await client.close();
-    }
+    });
   }
 
   async #writeAndKill(client: ClusterClient, pairs: readonly KeyValuePair[]): Promise<Omit<SelfTestResult, "nodes">> {
@@ -133,22 +131,15 @@ class SelfTest {
     killedNode: NodeId,
   ): Promise<NodeComparison> {
     const { nodeId } = node;
-    const file = await node.running();
-    const client = await this.#connect(ticket, file.addresses[0]);
-    try {
+    const [endpoint] = (await node.running()).addresses;
+    return withConnection(this.#host, { ticket, endpoint, deadlineMs: DEADLINE_MS }, async (client) => {
       const startedAtMs = performance.now();
       const found = await readAll(client.store);
       const readMs = performance.now() - startedAtMs;
       const { role } = await client.cluster.getMetrics();
       const differences = countDifferences(pairs, found);
       return { nodeId, role, wasKilled: nodeId === killedNode, keys: found.size, differences, readMs };
-    } finally {
-      await client.close();
-    }
-  }
-
-  #connect(ticket: string, endpoint: string | undefined): Promise<ClusterClient> {
-    return this.#host.connect({ ticket, endpoint, deadlineMs: DEADLINE_MS });
+    });
   }
 
   #log(text: string): void {
