@@ -1,4 +1,4 @@
-import { UsageError } from "@aspenjs/operator/internal";
+import { formatDuration, parseDuration, UsageError } from "@aspenjs/operator/internal";
 import { InvalidArgumentError } from "commander";
 
 /** Makes a parser for commander, which prefixes the message of a `UsageError` with the option or argument. */
@@ -31,6 +31,15 @@ export function parseCount(text: string, min: number, max: number): number {
 /** A parser for commander of an integer in this range. */
 export function countParser(min: number, max = Number.MAX_SAFE_INTEGER): (text: string) => number {
   return argParser((text) => parseCount(text, min, max));
+}
+
+/** A parser for commander of a duration. @param what names it in an error */
+export function durationParser(what: string, durationMsMax: number): (text: string) => number {
+  return argParser((text) => {
+    const durationMs = parseDuration(text);
+    if (durationMs <= durationMsMax) return durationMs;
+    throw new UsageError(`the ${what} must not exceed ${formatDuration(durationMsMax)}`);
+  });
 }
 
 /** An empty prefix is more likely an unset variable in a script than a request for every key. */

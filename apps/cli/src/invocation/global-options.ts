@@ -1,6 +1,6 @@
-import { formatDuration, parseDuration, parseEndpoint, UsageError } from "@aspenjs/operator/internal";
+import { formatDuration, parseEndpoint } from "@aspenjs/operator/internal";
 import { Option, type Command } from "commander";
-import { argParser } from "../arguments/arg-parser.ts";
+import { argParser, durationParser } from "../arguments/arg-parser.ts";
 import { parsePath } from "../arguments/path-argument.ts";
 import { TICKET_FORMS } from "../arguments/ticket-argument.ts";
 import { limits } from "../limits.ts";
@@ -37,7 +37,7 @@ export function addGlobalOptions(program: Command): void {
     .option("--endpoint <address>", "connect to this node only: host:port or a multiaddr", argParser(parseEndpoint))
     .addOption(
       new Option("--deadline <duration>", "deadline for each call to the cluster, such as 500ms or 10s")
-        .argParser(argParser(parseDeadline))
+        .argParser(durationParser("deadline", limits.deadlineMsMax))
         .default(limits.deadlineMsDefault, formatDuration(limits.deadlineMsDefault)),
     );
 }
@@ -45,10 +45,4 @@ export function addGlobalOptions(program: Command): void {
 export function globalOptionsOf(command: Command): GlobalOptions {
   const { output, ticket, ticketFile, dataDir, endpoint, deadline } = command.optsWithGlobals<ParsedOptions>();
   return { output, ticket, ticketFile, dataDir, endpoint, deadlineMs: deadline };
-}
-
-function parseDeadline(text: string): number {
-  const deadlineMs = parseDuration(text);
-  if (deadlineMs <= limits.deadlineMsMax) return deadlineMs;
-  throw new UsageError(`the deadline must not exceed ${formatDuration(limits.deadlineMsMax)}`);
 }

@@ -1,11 +1,11 @@
 import { AspenError } from "@aspenjs/api";
 import { printable, UsageError } from "@aspenjs/operator/internal";
-import { argParser, prefixParser } from "../../arguments/arg-parser.ts";
+import { prefixParser } from "../../arguments/arg-parser.ts";
 import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
-import { copyPath, DOCUMENT_ARGUMENT, openCopy, parseDocument, type DocumentArgument } from "./document-argument.ts";
+import { copyPath, DOCUMENT_ARGUMENT, openCopy, type DocumentArgument } from "./document-argument.ts";
 import { readTicketArgument } from "./ticket-argument.ts";
 
 export function docCreateCommand(): AspenCommand {
@@ -14,7 +14,7 @@ export function docCreateCommand(): AspenCommand {
     .description(
       "Creates a document in the cluster, or in a file. A cluster exports, imports or joins at most 1,000 documents.",
     )
-    .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
+    .argument(...DOCUMENT_ARGUMENT)
     .option(
       "--export <prefix...>",
       "keep the document equal to the keys of the cluster with these prefixes; needs an admin ticket",
@@ -47,7 +47,7 @@ export function docJoinCommand(): AspenCommand {
       "Makes a file, or the cluster, a copy of a document. It can be read and changed offline from then on. A copy that\n" +
         "exists keeps its content and gets the new ticket, which replaces one that has expired or was revoked.",
     )
-    .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
+    .argument(...DOCUMENT_ARGUMENT)
     .argument("<ticket>", `a ticket from "aspen doc share": ${TICKET_FORMS}`)
     .examples(
       ["aspen doc join notes.aspendoc TICKET", "on a laptop, which needs no access to the cluster"],

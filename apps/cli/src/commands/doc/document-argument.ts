@@ -3,6 +3,7 @@ import { resolve, sep } from "node:path";
 import { documentNameProblem } from "@aspenjs/api/internal";
 import type { ClusterDocument } from "@aspenjs/client";
 import { printable, UsageError } from "@aspenjs/operator/internal";
+import { argParser } from "../../arguments/arg-parser.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { DocumentCopy } from "./copies/document-copy.ts";
 
@@ -12,6 +13,7 @@ const COPY_EXTENSION = ".aspendoc";
 export const DOCUMENT_ARGUMENT = [
   "<document>",
   `the name of a document of the cluster, or a copy in a file: a path with a slash, or one that ends in ${COPY_EXTENSION}`,
+  argParser(parseDocument),
 ] as const;
 
 export type DocumentArgument =

@@ -1,7 +1,6 @@
 import { printable, UsageError } from "@aspenjs/operator/internal";
-import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
-import { DOCUMENT_ARGUMENT, parseDocument, type DocumentArgument } from "./document-argument.ts";
+import { DOCUMENT_ARGUMENT, type DocumentArgument } from "./document-argument.ts";
 
 export function docExportCommand(): AspenCommand {
   return new AspenCommand("export")
@@ -10,7 +9,7 @@ export function docExportCommand(): AspenCommand {
       "The leader keeps the document equal to the keys of the cluster with these prefixes. Keys that no prefix covers any more\n" +
         "stay in the document. Needs an admin ticket.",
     )
-    .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
+    .argument(...DOCUMENT_ARGUMENT)
     .argument("[prefix...]", "the prefixes")
     .option("--stop", "stop exporting keys")
     .examples("aspen doc export shared app/ config/", ["aspen doc export shared --stop", "the document stays"])
@@ -27,11 +26,7 @@ export function docExportCommand(): AspenCommand {
         const { name } = document;
         await invocation.withClient(({ documents }) => documents.change(name, { exportedPrefixes: prefixes }));
         const text = stop ? "exports no keys" : `has the keys below ${prefixes.map(printable).join(" ")}`;
-        await invocation.print({
-          json: { document: name, exportedPrefixes: prefixes },
-          table: () => `${printable(name)} ${text}`,
-          raw: () => "",
-        });
+        await invocation.printDone({ document: name, exportedPrefixes: prefixes }, `${printable(name)} ${text}`);
       },
     );
 }

@@ -1,12 +1,12 @@
 import type { DocumentStatus, DocumentValue } from "@aspenjs/api";
 import type { ClusterDocument } from "@aspenjs/client";
 import { formatCount, printable } from "@aspenjs/operator/internal";
-import { argParser, countParser } from "../../arguments/arg-parser.ts";
+import { countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { limits } from "../../limits.ts";
 import type { JsonValue, Report } from "../../output/report.ts";
 import { itemTable, right } from "../../output/table.ts";
-import { DOCUMENT_ARGUMENT, parseDocument, withDocument, type DocumentArgument } from "./document-argument.ts";
+import { DOCUMENT_ARGUMENT, withDocument, type DocumentArgument } from "./document-argument.ts";
 import { timeText, valueJson, valueText } from "./document-output.ts";
 
 interface ListOptions {
@@ -15,13 +15,13 @@ interface ListOptions {
 }
 
 export function docListCommand(): AspenCommand {
-  const [, description] = DOCUMENT_ARGUMENT;
+  const [, description, parser] = DOCUMENT_ARGUMENT;
   return new AspenCommand("ls")
     .summary("list the documents of the cluster, or the keys of a document")
     .description(
       "Lists the documents of the cluster. With a document, lists its keys and values in the order of the keys.",
     )
-    .argument("[document]", description, argParser(parseDocument))
+    .argument("[document]", description, parser)
     .option("--prefix <prefix>", "only documents or keys with this prefix")
     .option(
       "--limit <n>",

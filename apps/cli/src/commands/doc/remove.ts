@@ -1,7 +1,6 @@
 import { printable } from "@aspenjs/operator/internal";
-import { argParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
-import { copyPath, DOCUMENT_ARGUMENT, parseDocument, type DocumentArgument } from "./document-argument.ts";
+import { copyPath, DOCUMENT_ARGUMENT, type DocumentArgument } from "./document-argument.ts";
 
 export function docRemoveCommand(): AspenCommand {
   return new AspenCommand("rm")
@@ -10,16 +9,12 @@ export function docRemoveCommand(): AspenCommand {
       "Deletes a document from all nodes of the cluster, or a copy in a file. The copies of others stay. This cannot be\n" +
         "undone: if no other copy is left, the document is lost.",
     )
-    .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
+    .argument(...DOCUMENT_ARGUMENT)
     .examples("aspen doc rm notes", "aspen doc rm notes.aspendoc")
     .run(async (invocation, document: DocumentArgument) => {
       const name = document.kind === "cluster" ? document.name : document.path;
       if (document.kind === "cluster") await invocation.withClient(({ documents }) => documents.remove(name));
       else await (await import("./copies/copy-file.ts")).removeCopy(copyPath(invocation, document));
-      await invocation.print({
-        json: { document: name, removed: true },
-        table: () => `${printable(name)} is removed`,
-        raw: () => "",
-      });
+      await invocation.printDone({ document: name, removed: true }, `${printable(name)} is removed`);
     });
 }

@@ -1,11 +1,10 @@
 import { AspenError } from "@aspenjs/api";
 import { printable } from "@aspenjs/operator/internal";
-import { argParser } from "../../arguments/arg-parser.ts";
 import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
-import { copyPath, DOCUMENT_ARGUMENT, parseDocument, type DocumentArgument } from "./document-argument.ts";
+import { copyPath, DOCUMENT_ARGUMENT, type DocumentArgument } from "./document-argument.ts";
 import { readTicketArgument } from "./ticket-argument.ts";
 
 export function docRevokeCommand(): AspenCommand {
@@ -16,7 +15,7 @@ export function docRevokeCommand(): AspenCommand {
         "written stays. Other copies refuse the ticket once they are synchronized. For a document of the cluster this needs an\n" +
         "admin ticket.",
     )
-    .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
+    .argument(...DOCUMENT_ARGUMENT)
     .argument("<ticket>", `the ticket, or its ID, which is the author of its entries: ${TICKET_FORMS}`)
     .examples("aspen doc revoke notes TICKET", "aspen doc revoke notes @linn.ticket")
     .run(async (invocation, document: DocumentArgument, argument: string) => {

@@ -4,7 +4,7 @@ import { Option } from "commander";
 import { argParser, prefixParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
-import { DOCUMENT_ARGUMENT, parseDocument, withDocument, type DocumentArgument } from "./document-argument.ts";
+import { DOCUMENT_ARGUMENT, withDocument, type DocumentArgument } from "./document-argument.ts";
 
 interface ShareOptions {
   readonly access: DocumentAccess;
@@ -21,7 +21,7 @@ export function docShareCommand(): AspenCommand {
         "as a QR code, too. Keep it secret. For a document of the cluster this needs an admin ticket, and it cannot outlive\n" +
         'that one. "aspen doc revoke" ends it.',
     )
-    .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
+    .argument(...DOCUMENT_ARGUMENT)
     .addOption(new Option("--access <access>", "what the ticket allows").choices(DOCUMENT_ACCESSES).default("write"))
     .option("--prefix <prefix...>", "only keys with these prefixes", prefixParser("omit --prefix to share all of them"))
     .option("--ttl <duration>", "lifetime of the ticket, such as 24h (default: unlimited)", argParser(parseDuration))

@@ -1,16 +1,10 @@
 import { AspenError, type DocumentSynchronization } from "@aspenjs/api";
 import { irohArgument, listenArgument, parseEndpoint, printable, UsageError } from "@aspenjs/operator/internal";
-import { argParser, repeatableArgParser } from "../../arguments/arg-parser.ts";
+import { repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { runUntilInterrupted } from "../../terminal/interruption.ts";
-import {
-  DOCUMENT_ARGUMENT,
-  openCopy,
-  parseDocument,
-  withDocument,
-  type DocumentArgument,
-} from "./document-argument.ts";
+import { DOCUMENT_ARGUMENT, openCopy, withDocument, type DocumentArgument } from "./document-argument.ts";
 
 interface SyncOptions {
   readonly watch?: boolean;
@@ -27,7 +21,7 @@ export function docSyncCommand(): AspenCommand {
         "afterwards. The nodes of a cluster do this by themselves; for their documents, the command also compares all\n" +
         "exported and imported keys again.",
     )
-    .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
+    .argument(...DOCUMENT_ARGUMENT)
     .option("--watch", "keep a file copy synchronized until Ctrl-C; other commands can use it meanwhile")
     .option(
       "--listen <address>",

@@ -7,7 +7,7 @@ import { writeOutput } from "../../content/output.ts";
 import { PieceReader } from "../../content/piece-reader.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
-import { DOCUMENT_ARGUMENT, parseDocument, withDocument, type DocumentArgument } from "./document-argument.ts";
+import { DOCUMENT_ARGUMENT, withDocument, type DocumentArgument } from "./document-argument.ts";
 import { valueJson, valueText } from "./document-output.ts";
 
 export function docSetCommand(): AspenCommand {
@@ -17,7 +17,7 @@ export function docSetCommand(): AspenCommand {
       "Sets the value of a key of a document. Without a value, or with -, the value is read from standard input. A copy in a\n" +
         'file can be changed offline; "aspen doc sync" shares the changes.',
     )
-    .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
+    .argument(...DOCUMENT_ARGUMENT)
     .argument("<key>", "the key")
     .argument("[value]", "its value; - reads standard input, byte for byte")
     .option("--file <file>", "the content of this file is the value", argParser(parsePath))
@@ -38,11 +38,7 @@ export function docSetCommand(): AspenCommand {
         const isContent = text === undefined || text === "-";
         const value = isContent ? await readContent(invocation, file ?? "-") : encodeText(text);
         await withDocument(invocation, document, (opened) => opened.put(key, value));
-        await invocation.print({
-          json: { key, byteLength: value.byteLength },
-          table: () => `${printable(key)} is set`,
-          raw: () => "",
-        });
+        await invocation.printDone({ key, byteLength: value.byteLength }, `${printable(key)} is set`);
       },
     );
 }
@@ -62,7 +58,7 @@ export function docGetCommand(): AspenCommand {
   return new AspenCommand("get")
     .summary("get the value of a key")
     .description("Prints the value of a key of a document. Exits with 3 when the key has none.")
-    .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
+    .argument(...DOCUMENT_ARGUMENT)
     .argument("<key>", "the key")
     .option("--file <file>", "write the value to this file", argParser(parsePath))
     .examples(
@@ -90,7 +86,7 @@ export function docDeleteCommand(): AspenCommand {
   return new AspenCommand("del")
     .summary("delete keys")
     .description("Deletes keys of a document, also in all other copies once they are synchronized.")
-    .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
+    .argument(...DOCUMENT_ARGUMENT)
     .argument("[key...]", "up to 1,000 keys")
     .option("--prefix <prefix>", "delete every key with this prefix")
     .option("--all", "delete every key")
@@ -112,7 +108,7 @@ export function docDeleteCommand(): AspenCommand {
           : keys.map((key) => ({ kind: "delete", key }) as const);
         await withDocument(invocation, document, (opened) => opened.write(changes));
         const text = isRange ? `everything below "${printable(prefix ?? "")}" is deleted` : `${keys.length} deleted`;
-        await invocation.print({ json: { deleted: isRange ? null : keys.length }, table: () => text, raw: () => "" });
+        await invocation.printDone({ deleted: isRange ? null : keys.length }, text);
       },
     );
 }

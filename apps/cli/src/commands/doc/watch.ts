@@ -1,7 +1,7 @@
-import { argParser, countParser } from "../../arguments/arg-parser.ts";
+import { countParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { runUntilInterrupted } from "../../terminal/interruption.ts";
-import { DOCUMENT_ARGUMENT, parseDocument, withDocument, type DocumentArgument } from "./document-argument.ts";
+import { DOCUMENT_ARGUMENT, withDocument, type DocumentArgument } from "./document-argument.ts";
 import { changeJson, changeText } from "./document-output.ts";
 
 interface WatchOptions {
@@ -16,7 +16,7 @@ export function docWatchCommand(): AspenCommand {
       "Prints changes of all authors as they arrive, until Ctrl-C. A copy in a file is synchronized meanwhile, and other\n" +
         "commands can change it.",
     )
-    .argument(...DOCUMENT_ARGUMENT, argParser(parseDocument))
+    .argument(...DOCUMENT_ARGUMENT)
     .option("--prefix <prefix>", "only keys with this prefix")
     .option("--count <n>", "exit after this many changes", countParser(1))
     .examples(["aspen doc watch notes", "until Ctrl-C"], ["aspen doc watch notes -o jsonl", "for programs"])

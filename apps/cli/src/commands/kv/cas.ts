@@ -8,15 +8,7 @@ import { AspenCommand } from "../../invocation/aspen-command.ts";
 import { entryJson, entryTable } from "../../output/entry-output.ts";
 import type { Report } from "../../output/report.ts";
 import { readValue } from "./kv-arguments.ts";
-import {
-  bindingOf,
-  expiresAtOption,
-  keepLifetimeOption,
-  leaseOption,
-  LIFETIME_NOTES,
-  ttlOption,
-  type LifetimeOptions,
-} from "./lifetime-options.ts";
+import { addLifetimeOptions, bindingOf, type LifetimeOptions } from "./lifetime-options.ts";
 
 interface CasOptions extends LifetimeOptions {
   readonly value: string;
@@ -28,7 +20,7 @@ interface CasOptions extends LifetimeOptions {
 type Conflict = Extract<Checked<CompareResult>, { readonly outcome: "conflict" }>;
 
 export function kvCasCommand(): AspenCommand {
-  return new AspenCommand("cas")
+  const command = new AspenCommand("cas")
     .summary("compare and swap a key")
     .description("Sets the value of a key if the key is as expected. Exits with 3 when it is not.")
     .argument("<key>", "the key")
@@ -37,12 +29,8 @@ export function kvCasCommand(): AspenCommand {
       new Option("--expect-absent", "expect that the key does not exist").conflicts(["expect", "expectRevision"]),
     )
     .addOption(new Option("--expect <value>", "expect this value").conflicts("expectRevision"))
-    .option("--expect-revision <revision>", "expect that the key was last modified at this revision", countParser(1))
-    .addOption(leaseOption())
-    .addOption(ttlOption())
-    .addOption(expiresAtOption())
-    .addOption(keepLifetimeOption())
-    .notes(LIFETIME_NOTES)
+    .option("--expect-revision <revision>", "expect that the key was last modified at this revision", countParser(1));
+  return addLifetimeOptions(command)
     .examples(
       ["aspen kv cas leader --expect-absent --value node-1", "only the first caller succeeds"],
       ["aspen kv cas nightly-report --expect-absent --value node-1 --ttl 30s", "the key is free again after 30 s"],

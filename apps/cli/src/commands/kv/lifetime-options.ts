@@ -3,6 +3,7 @@ import { Option } from "commander";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parseDate } from "../../arguments/date-argument.ts";
 import { parseLeaseId, parseTimeToLive } from "../../arguments/lease-argument.ts";
+import type { AspenCommand } from "../../invocation/aspen-command.ts";
 
 export interface LifetimeOptions {
   readonly lease?: LeaseId;
@@ -11,33 +12,27 @@ export interface LifetimeOptions {
   readonly keepLifetime?: boolean;
 }
 
-export const LIFETIME_NOTES = `
+const NOTES = `
 Without --lease, --ttl, --expires-at and --keep-lifetime, the key loses its lease or time to live.
 `;
 
-export function leaseOption(): Option {
-  return new Option("--lease <id>", "bind the key to this lease, and delete it when the lease ends")
-    .argParser(argParser(parseLeaseId))
-    .conflicts("ttl");
-}
-
-export function ttlOption(): Option {
-  return new Option("--ttl <duration>", "delete the key after this time, such as 30s").argParser(
-    argParser(parseTimeToLive),
-  );
-}
-
-export function expiresAtOption(): Option {
-  return new Option("--expires-at <date>", "delete the key at this time, such as 2030-01-31T09:00Z")
-    .argParser(argParser(parseDate))
-    .conflicts(["lease", "ttl", "keepLifetime"]);
-}
-
-export function keepLifetimeOption(): Option {
-  return new Option("--keep-lifetime", "keep the key's lease, or the time that it has left").conflicts([
-    "lease",
-    "ttl",
-  ]);
+export function addLifetimeOptions(command: AspenCommand): AspenCommand {
+  return command
+    .addOption(
+      new Option("--lease <id>", "bind the key to this lease, and delete it when the lease ends")
+        .argParser(argParser(parseLeaseId))
+        .conflicts("ttl"),
+    )
+    .option("--ttl <duration>", "delete the key after this time, such as 30s", argParser(parseTimeToLive))
+    .addOption(
+      new Option("--expires-at <date>", "delete the key at this time, such as 2030-01-31T09:00Z")
+        .argParser(argParser(parseDate))
+        .conflicts(["lease", "ttl", "keepLifetime"]),
+    )
+    .addOption(
+      new Option("--keep-lifetime", "keep the key's lease, or the time that it has left").conflicts(["lease", "ttl"]),
+    )
+    .notes(NOTES);
 }
 
 export function bindingOf({ lease, ttl, expiresAt, keepLifetime }: LifetimeOptions): LeaseBinding {

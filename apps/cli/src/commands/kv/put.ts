@@ -16,15 +16,7 @@ import type { Report } from "../../output/report.ts";
 import { showBytes } from "../../output/transfer-progress.ts";
 import { commandWord } from "../../terminal/command-word.ts";
 import { watchForInterruption } from "../../terminal/interruption.ts";
-import {
-  bindingOf,
-  expiresAtOption,
-  keepLifetimeOption,
-  leaseOption,
-  LIFETIME_NOTES,
-  ttlOption,
-  type LifetimeOptions,
-} from "./lifetime-options.ts";
+import { addLifetimeOptions, bindingOf, type LifetimeOptions } from "./lifetime-options.ts";
 
 interface PutOptions extends LifetimeOptions {
   readonly file?: string;
@@ -38,7 +30,7 @@ interface PutTarget extends LeaseBinding {
 const PIECE_BYTES = 1_048_576;
 
 export function kvPutCommand(): AspenCommand {
-  return new AspenCommand("put")
+  const command = new AspenCommand("put")
     .alias("set")
     .summary("set the value of a key")
     .description(
@@ -48,12 +40,8 @@ export function kvPutCommand(): AspenCommand {
     .argument("<key>", "the key")
     .argument("[value]", "its value; - reads standard input, byte for byte")
     .option("--file <file>", "the content of this file is the value", argParser(parsePath))
-    .option("--prev", "print the previous entry")
-    .addOption(leaseOption())
-    .addOption(ttlOption())
-    .addOption(expiresAtOption())
-    .addOption(keepLifetimeOption())
-    .notes(LIFETIME_NOTES)
+    .option("--prev", "print the previous entry");
+  return addLifetimeOptions(command)
     .examples(
       "aspen kv put greeting hello",
       ["aspen kv put film --file film.mkv", "of any size"],

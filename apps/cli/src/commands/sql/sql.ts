@@ -1,14 +1,7 @@
 import { limits as apiLimits, type SqlStore } from "@aspenjs/api";
-import {
-  decodeText,
-  formatBytes,
-  formatCount,
-  formatDuration,
-  parseDuration,
-  UsageError,
-} from "@aspenjs/operator/internal";
+import { decodeText, formatBytes, formatCount, formatDuration, UsageError } from "@aspenjs/operator/internal";
 import { Option } from "commander";
-import { argParser } from "../../arguments/arg-parser.ts";
+import { durationParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { consistencyOption } from "../../invocation/read-options.ts";
@@ -40,7 +33,7 @@ export function sqlCommand(): AspenCommand {
     .addOption(consistencyOption())
     .addOption(
       new Option("--timeout <duration>", "stop a query after this time, at most 30s")
-        .argParser(argParser(parseTimeout))
+        .argParser(durationParser("timeout", apiLimits.sqlDeadlineMsMax))
         .default(apiLimits.sqlDeadlineMsDefault, formatDuration(apiLimits.sqlDeadlineMsDefault)),
     )
     .notes(HELP)
@@ -89,11 +82,4 @@ async function runPrompt(invocation: Invocation, store: SqlStore, options: Query
   } finally {
     prompt.close();
   }
-}
-
-/** @throws UsageError */
-function parseTimeout(text: string): number {
-  const timeoutMs = parseDuration(text);
-  if (timeoutMs <= apiLimits.sqlDeadlineMsMax) return timeoutMs;
-  throw new UsageError(`the timeout must not exceed ${formatDuration(apiLimits.sqlDeadlineMsMax)}`);
 }
