@@ -3,7 +3,8 @@ import { defineTarget } from "@aspenjs/fuzz";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
 import fc from "fast-check";
 import { limits } from "../../src/limits.ts";
-import { formatPart, formatRecord, parseRecord, type ValuePart } from "../../src/commands/kv/transfer/record-line.ts";
+import { formatPart, formatRecord, parseRecord } from "../../src/commands/kv/transfer/record-line.ts";
+import type { ValuePart } from "../../src/commands/kv/transfer/source/import-record.ts";
 
 export const target = defineTarget<KeyValuePair | ValuePart>({
   name: "cli/record-line",

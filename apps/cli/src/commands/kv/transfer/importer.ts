@@ -12,17 +12,21 @@ import type { CheckedStore } from "@aspenjs/operator/internal";
 import { limits } from "../../../limits.ts";
 import type { Line, OverlongLine } from "../../../terminal/line-reader.ts";
 import { LargeValueLines } from "./large-value-lines.ts";
-import type { ValuePart } from "./record-line.ts";
 import { lineRecords } from "./source/line-records.ts";
-import { NOTHING_LOST, tallied, type ImportRecord, type RecordPlace, type Tally } from "./source/import-record.ts";
+import {
+  NOTHING_LOST,
+  tallied,
+  type ImportRecord,
+  type RecordPlace,
+  type Tally,
+  type ValuePart,
+} from "./source/import-record.ts";
 
 export interface ImportProgress {
   /** Counts lines: more than keys if a key occurs several times. */
   readonly pairsWritten: number;
   /** Every line up to this number has been written. */
   readonly writtenThrough: number;
-  /** The offset in the source after that line. */
-  readonly bytesWrittenThrough: number;
 }
 
 type ImportEnd =
@@ -78,11 +82,10 @@ export class Importer {
   }
 
   get progress(): ImportProgress {
-    const { lastLine, nextLine, endOffset } = this.#lastWritten;
+    const { lastLine, nextLine } = this.#lastWritten;
     return {
       pairsWritten: this.#pairsWritten,
       writtenThrough: nextLine === lastLine ? Math.max(0, lastLine - 1) : lastLine,
-      bytesWrittenThrough: endOffset,
     };
   }
 

@@ -1,6 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import type { ValuePart } from "./record-line.ts";
-import type { ImportRecord, RecordPlace } from "./source/import-record.ts";
+import type { ImportRecord, RecordPlace, ValuePart } from "./source/import-record.ts";
 
 /** The content of a large value, from consecutive lines of an import. */
 export class LargeValueLines {

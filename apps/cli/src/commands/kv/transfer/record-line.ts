@@ -9,37 +9,16 @@
  * IJ5  A value above 1 MiB is several consecutive lines, `{"key": "…", "size": N, "offset": M, "valueBase64": "…"}`, of 64 KiB
  *      each but the last.
  */
-import { AspenError, limits, type KeyValuePair } from "@aspenjs/api";
-import { assertUserKey } from "@aspenjs/api/internal";
+import { limits, type KeyValuePair } from "@aspenjs/api";
 import { decodeBase64, decodeText, encodeText, safeJson, valueFields } from "@aspenjs/operator/internal";
+import { badOutcome, pairOutcome, type RecordOutcome, type ValuePart } from "./source/import-record.ts";
 
 export const NOT_UTF8 =
   "not valid UTF-8; if the file has another encoding, name it, for example: --encoding windows-1252";
 const EXAMPLE = '{"key":"greeting","value":"hello"}';
 
-/** A part of a large value. */
-export interface ValuePart extends KeyValuePair {
-  /** The size of the whole value. */
-  readonly byteLength: number;
-  readonly offset: number;
-}
-
 /** So small that the text of a part is cheap garbage. */
 export const PART_BYTES = 65_536;
-
-/** What a pair had in its store, and has no longer after the import. */
-export type Loss = "flags" | "lease";
-
-export type RecordOutcome =
-  | { readonly kind: "part"; readonly part: ValuePart }
-  | { readonly kind: "pair"; readonly pair: KeyValuePair; readonly ttlMs?: number; readonly loss?: Loss }
-  /** The user wants to omit it. */
-  | { readonly kind: "skipped" }
-  /** Its time to live had ended when it was exported. */
-  | { readonly kind: "expired" }
-  | { readonly kind: "empty" }
-  /** `isOfOneLine`: a whole line of JSON Lines is invalid, which says nothing about the lines before it. */
-  | { readonly kind: "bad"; readonly reason: string; readonly isOfOneLine?: boolean };
 
 /** Without the line feed. */
 export function formatRecord({ key, value }: KeyValuePair): string {
@@ -53,7 +32,7 @@ export function formatPart({ key, byteLength, offset, value }: ValuePart): strin
 
 export function parseRecord(line: Uint8Array): RecordOutcome {
   const text = decodeText(line);
-  if (text === undefined) return bad(`the line is ${NOT_UTF8}`);
+  if (text === undefined) return badOutcome(`the line is ${NOT_UTF8}`);
   if (text.trim() === "") return { kind: "empty" };
   let record: unknown;
   try {
@@ -61,11 +40,11 @@ export function parseRecord(line: Uint8Array): RecordOutcome {
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     const isCut = /^\s*\{/.test(text) && !text.includes("}");
-    return bad(`the line is not valid JSON, as in ${EXAMPLE}${isCut ? "; it is incomplete" : ""}`);
+    return badOutcome(`the line is not valid JSON, as in ${EXAMPLE}${isCut ? "; it is incomplete" : ""}`);
   }
   return typeof record === "object" && record !== null && !Array.isArray(record)
     ? readFields(new Map(Object.entries(record)), text)
-    : bad(`the line is not a JSON object, as in ${EXAMPLE}`);
+    : badOutcome(`the line is not a JSON object, as in ${EXAMPLE}`);
 }
 
 function readFields(fields: ReadonlyMap<string, unknown>, text: string): RecordOutcome {
@@ -74,37 +53,34 @@ function readFields(fields: ReadonlyMap<string, unknown>, text: string): RecordO
   const unknown = [...fields.keys()].find((name) => !names.includes(name));
   if (unknown !== undefined) {
     const hint = fields.has("key") ? "" : "; --from object imports the fields of an object as keys";
-    return bad(`unknown field "${unknown}"; a line has only "key" and "value" or "valueBase64"${hint}`);
+    return badOutcome(`unknown field "${unknown}"; a line has only "key" and "value" or "valueBase64"${hint}`);
   }
   const key = fields.get("key");
-  if (typeof key !== "string") return bad('"key" must be a string');
-  if (fields.has("value") === fields.has("valueBase64")) return bad('a line must have either "value" or "valueBase64"');
+  if (typeof key !== "string") return badOutcome('"key" must be a string');
+  if (fields.has("value") === fields.has("valueBase64")) {
+    return badOutcome('a line must have either "value" or "valueBase64"');
+  }
   const value = fields.has("value") ? readText(fields.get("value")) : readBase64(fields.get("valueBase64"));
-  if (typeof value === "string") return bad(value);
-  if (stringCount(text) > (isPart ? fields.size + 2 : 2 * fields.size)) return bad("a field occurs twice");
+  if (typeof value === "string") return badOutcome(value);
+  if (stringCount(text) > (isPart ? fields.size + 2 : 2 * fields.size)) return badOutcome("a field occurs twice");
   if (value.byteLength > limits.valueBytesMax) {
-    return bad(`the value has ${value.byteLength} bytes, more than the limit of ${limits.valueBytesMax}`);
+    return badOutcome(`the value has ${value.byteLength} bytes, more than the limit of ${limits.valueBytesMax}`);
   }
-  try {
-    assertUserKey(key);
-  } catch (error) {
-    if (error instanceof AspenError) return bad(error.message);
-    throw error;
-  }
-  return isPart ? readPart({ key, value }, fields) : { kind: "pair", pair: { key, value } };
+  const outcome = pairOutcome({ key, value });
+  return isPart && outcome.kind === "pair" ? readPart(outcome.pair, fields) : outcome;
 }
 
 function readPart(pair: KeyValuePair, fields: ReadonlyMap<string, unknown>): RecordOutcome {
   const byteLength = fields.get("size");
   const offset = fields.get("offset");
   if (typeof byteLength !== "number" || !Number.isSafeInteger(byteLength) || byteLength <= limits.valueBytesMax) {
-    return bad(`"size" must be an integer above ${limits.valueBytesMax}`);
+    return badOutcome(`"size" must be an integer above ${limits.valueBytesMax}`);
   }
   if (typeof offset !== "number" || offset < 0 || offset >= byteLength || offset % PART_BYTES !== 0) {
-    return bad(`"offset" must be a multiple of ${PART_BYTES} below "size"`);
+    return badOutcome(`"offset" must be a multiple of ${PART_BYTES} below "size"`);
   }
   if (pair.value.byteLength !== Math.min(PART_BYTES, byteLength - offset)) {
-    return bad(`the part has ${pair.value.byteLength} bytes, which do not fit its "size" and "offset"`);
+    return badOutcome(`the part has ${pair.value.byteLength} bytes, which do not fit its "size" and "offset"`);
   }
   return { kind: "part", part: { ...pair, byteLength, offset } };
 }
@@ -135,8 +111,4 @@ function readText(text: unknown): Uint8Array | string {
 function readBase64(text: unknown): Uint8Array | string {
   const bytes = typeof text === "string" ? decodeBase64(text) : undefined;
   return bytes ?? '"valueBase64" must be base64 with padding';
-}
-
-function bad(reason: string): RecordOutcome {
-  return { kind: "bad", reason };
 }

@@ -121,7 +121,7 @@ async function importSource(task: Import): Promise<ExitCode> {
 }
 
 function outcomeWithoutWrites(problem: Problem | undefined, name: string): ImportOutcome {
-  const progress = { pairsWritten: 0, writtenThrough: 0, bytesWrittenThrough: 0 };
+  const progress = { pairsWritten: 0, writtenThrough: 0 };
   if (problem === undefined) return { ...progress, kind: "interrupted" };
   const { code, line, reason } = problem;
   if (code === "invalid_request") return { ...progress, kind: "badLine", line, reason };

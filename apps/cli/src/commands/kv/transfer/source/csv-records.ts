@@ -1,7 +1,7 @@
 import { decodeText } from "@aspenjs/operator/internal";
-import { NOT_UTF8, type RecordOutcome } from "../record-line.ts";
+import { NOT_UTF8 } from "../record-line.ts";
 import { isNamed, LINE_ENDS, type CsvLayout } from "./csv-layout.ts";
-import { badOutcome, pairOutcome, type ImportRecord } from "./import-record.ts";
+import { badOutcome, pairOutcome, type ImportRecord, type RecordOutcome } from "./import-record.ts";
 
 const [LINE_FEED, RETURN] = [0x0a, 0x0d];
 const QUOTING = 'put the text in double quotes, and write each quote inside it twice: "a ""b"" c"';

@@ -1,7 +1,6 @@
 /** The output of `etcdctl get -w json`, and the same answer of etcd's HTTP interface. */
 import { decodeText, formatCount } from "@aspenjs/operator/internal";
-import type { RecordOutcome } from "../record-line.ts";
-import { badOutcome, pairOutcome } from "./import-record.ts";
+import { badOutcome, pairOutcome, type RecordOutcome } from "./import-record.ts";
 import { base64Field, fieldsOf, otherField } from "./json-fields.ts";
 import type { ObjectReader } from "./json-objects.ts";
 

@@ -1,7 +1,27 @@
 /** What an import reads: the pairs of a file of any format, with the lines that they come from. */
 import { AspenError, type KeyValuePair } from "@aspenjs/api";
 import { assertLeaseTtl, assertUserKey } from "@aspenjs/api/internal";
-import type { Loss, RecordOutcome } from "../record-line.ts";
+
+/** A part of a large value. */
+export interface ValuePart extends KeyValuePair {
+  /** The size of the whole value. */
+  readonly byteLength: number;
+  readonly offset: number;
+}
+
+/** What a pair had in its store, and has no longer after the import. */
+type Loss = "flags" | "lease";
+
+export type RecordOutcome =
+  | { readonly kind: "part"; readonly part: ValuePart }
+  | { readonly kind: "pair"; readonly pair: KeyValuePair; readonly ttlMs?: number; readonly loss?: Loss }
+  /** The user wants to omit it. */
+  | { readonly kind: "skipped" }
+  /** Its time to live had ended when it was exported. */
+  | { readonly kind: "expired" }
+  | { readonly kind: "empty" }
+  /** `isOfOneLine`: a whole line of JSON Lines is invalid, which says nothing about the lines before it. */
+  | { readonly kind: "bad"; readonly reason: string; readonly isOfOneLine?: boolean };
 
 export interface ImportRecord {
   /** Where it starts, from 1. */

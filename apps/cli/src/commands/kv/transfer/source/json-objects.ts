@@ -3,8 +3,7 @@
  * an array, or in an array inside an object.
  */
 import { Tokenizer, TokenizerError, TokenType, type ParsedTokenInfo } from "@streamparser/json";
-import type { RecordOutcome } from "../record-line.ts";
-import { badOutcome, type ImportRecord } from "./import-record.ts";
+import { badOutcome, type ImportRecord, type RecordOutcome } from "./import-record.ts";
 import { NOT_JSON } from "./json-fields.ts";
 
 /** The brackets around the records: none, those of a list, or those of the list `kvs` inside an object. */

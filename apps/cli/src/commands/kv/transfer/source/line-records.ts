@@ -1,6 +1,6 @@
 import type { Line, OverlongLine } from "../../../../terminal/line-reader.ts";
-import { parseRecord, type RecordOutcome } from "../record-line.ts";
-import { badOutcome, type ImportRecord } from "./import-record.ts";
+import { parseRecord } from "../record-line.ts";
+import { badOutcome, type ImportRecord, type RecordOutcome } from "./import-record.ts";
 
 /** Reads each line as one record, in the format of our own exports. */
 export async function* lineRecords(

@@ -1,7 +1,6 @@
 /** The objects that Consul and Redis export, as pairs. */
 import { encodeText } from "@aspenjs/operator/internal";
-import type { RecordOutcome } from "../record-line.ts";
-import { badOutcome, pairOutcome } from "./import-record.ts";
+import { badOutcome, pairOutcome, type RecordOutcome } from "./import-record.ts";
 import { base64Field, fieldsOf, otherField, type Fields } from "./json-fields.ts";
 import type { ObjectReader } from "./json-objects.ts";
 
