@@ -27,6 +27,7 @@ export { replaceNode } from "./membership/replace-node.ts";
 export { assertReplaceable, replacementStep, type Replacement } from "./membership/replacement.ts";
 export { fittedHelp } from "./text/help-text.ts";
 export { jobFacts, jobTimeText, processText } from "./text/job-text.ts";
+export { parseJson } from "./text/json-text.ts";
 export { printable, printableAscii, printableLines, printableTable, safeJson } from "./text/printable.ts";
 export { formatBytes, formatCount, formatDuration, ratePerSecond } from "./text/quantity.ts";
 export { shellWord } from "./text/shell-word.ts";

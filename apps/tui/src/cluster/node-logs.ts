@@ -1,6 +1,7 @@
 /** Reads the log files that `aspen up` keeps of its nodes. */
 import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { parseJson } from "@aspenjs/operator/internal";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { parseNodeFile, readSmallFile } from "@aspenjs/operator/internal/fs";
 import { limits } from "../limits.ts";
@@ -26,7 +27,6 @@ export interface LogReading {
   readonly offsets: LogOffsets;
 }
 
-const NODE_FILE_BYTES_MAX = 64 * 1_024;
 /** The numbers that pino uses for the log levels. */
 const LEVEL_NUMBERS: Readonly<Record<LogLevelName, number>> = { debug: 20, info: 30, warn: 40, error: 50 };
 
@@ -34,9 +34,7 @@ const LEVEL_NUMBERS: Readonly<Record<LogLevelName, number>> = { debug: 20, info:
 export async function clusterIdIn(directory: string): Promise<string | undefined> {
   for (const nodeId of await nodeIdsIn(directory)) {
     try {
-      const file = parseNodeFile(
-        await readSmallFile(join(directory, String(nodeId), "node.json"), NODE_FILE_BYTES_MAX),
-      );
+      const file = parseNodeFile(await readSmallFile(join(directory, String(nodeId), "node.json")));
       if (file !== undefined) return file.clusterId;
     } catch (error) {
       if (systemErrorCode(error) === "") throw error;
@@ -101,11 +99,6 @@ export function eventOf(nodeId: number, line: string): NodeEvent {
 }
 
 function parseRecord(line: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(line);
-    return typeof value === "object" && value !== null ? { ...value } : undefined;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  const value = parseJson(line);
+  return typeof value === "object" && value !== null ? { ...value } : undefined;
 }

@@ -1,5 +1,5 @@
 /** A value as text, as indented JSON, or as bytes. */
-import { decodeText, printableEntryValue, textWidth, type CheckedEntry } from "@aspenjs/operator/internal";
+import { decodeText, parseJson, printableEntryValue, textWidth, type CheckedEntry } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 import { shownText, type Appearance } from "./line.ts";
 
@@ -74,13 +74,7 @@ const INDENT = "  ";
  * no JSON object or array.
  */
 export function indentedJson(text: string): string | undefined {
-  if (!/^\s*[{[]/.test(text)) return undefined;
-  try {
-    JSON.parse(text);
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  if (!/^\s*[{[]/.test(text) || parseJson(text) === undefined) return undefined;
   let indented = "";
   let depth = 0;
   let before = "";

@@ -21,9 +21,10 @@ export function irohArgument(text: string): string {
   return asArgument(irohAddressOf, text);
 }
 
-function asArgument(parse: (text: string) => string, text: string): string {
+/** Turns the refusal of a check into a `UsageError`. */
+export function asArgument<Given, Result>(parse: (given: Given) => Result, given: Given): Result {
   try {
-    return parse(text);
+    return parse(given);
   } catch (error) {
     throw error instanceof AspenError ? new UsageError(error.message) : error;
   }

@@ -1,6 +1,7 @@
-import { AspenError, type NodeId, type NodeRecord } from "@aspenjs/api";
+import type { NodeId, NodeRecord } from "@aspenjs/api";
 import { assertNodeRecord, isNodeId } from "@aspenjs/api/internal";
 import { UsageError } from "../usage-error.ts";
+import { asArgument } from "./endpoint-address.ts";
 
 /** @throws UsageError */
 export function parseNodeId(text: string): NodeId {
@@ -26,11 +27,6 @@ export function parseMember(text: string): NodeRecord {
 
 /** @throws UsageError */
 export function validNodeRecord(record: NodeRecord): NodeRecord {
-  try {
-    assertNodeRecord(record);
-  } catch (error) {
-    if (error instanceof AspenError) throw new UsageError(error.message);
-    throw error;
-  }
+  asArgument(assertNodeRecord, record);
   return record;
 }

@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/api";
 import type { Leader } from "@aspenjs/coordination";
-import { printable, UsageError } from "@aspenjs/operator/internal";
+import { parseJson, printable, UsageError } from "@aspenjs/operator/internal";
 import { Option, type Command } from "commander";
 import type { ExitCode } from "../../exit-code.ts";
 import type { AspenCommand } from "../../invocation/aspen-command.ts";
@@ -9,7 +9,7 @@ import type { JsonValue, Report } from "../../output/report.ts";
 import { runUntilInterrupted } from "../../terminal/interruption.ts";
 import { splitAtCommand, type Words } from "./command-line.ts";
 import { HOLDING_NOTES, runHolding, timeoutOption, type Holding, type HoldingOptions } from "./holding.ts";
-import { jsonOf, shellText, toJsonText } from "./json-text.ts";
+import { shellText, toJsonText } from "./json-text.ts";
 import { printLines } from "./line-report.ts";
 import { labelOption, scopedCommand, ttlOption, withScope, type ScopeOptions } from "./scope.ts";
 
@@ -60,7 +60,7 @@ function campaign(
   words: Words | undefined,
   options: ElectOptions,
 ): Promise<ExitCode> {
-  const given = text === undefined ? undefined : jsonOf(toJsonText(text, options.text === true, "the value"));
+  const given = text === undefined ? undefined : parseJson(toJsonText(text, options.text === true, "the value"));
   return withScope(invocation, options, ({ coordination, label }) => {
     const election = coordination.election(name);
     const value = given === undefined ? label : given;

@@ -1,16 +1,5 @@
 /** Programs exchange jobs and the values of leaders as JSON. In a shell, a string has no quotes. */
-import { UsageError } from "@aspenjs/operator/internal";
-import type { JsonValue } from "../../output/report.ts";
-
-/** `undefined` if the text is not JSON. */
-export function jsonOf(text: string): JsonValue | undefined {
-  try {
-    return JSON.parse(text) as JsonValue;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
-}
+import { parseJson, UsageError } from "@aspenjs/operator/internal";
 
 /**
  * JSON stays as it is written, so that long numbers keep their digits. Other text becomes a string.
@@ -20,7 +9,7 @@ export function jsonOf(text: string): JsonValue | undefined {
 export function toJsonText(text: string, isText: boolean, what: string): string {
   if (isText) return JSON.stringify(text);
   // Most plain text fails this test, which is much faster than a syntax error.
-  if (/^\s*(?:[-\d"[{]|true|false|null)/.test(text) && jsonOf(text) !== undefined) return text.trim();
+  if (/^\s*(?:[-\d"[{]|true|false|null)/.test(text) && parseJson(text) !== undefined) return text.trim();
   if (!/^\s*["[{]/.test(text)) return JSON.stringify(text);
   throw new UsageError(`${what} starts like JSON, but is not valid JSON; correct it, or pass --text if it is a string`);
 }

@@ -1,10 +1,10 @@
-import { decodeText, encodeText, formatBytes, UsageError } from "@aspenjs/operator/internal";
+import { decodeText, encodeText, formatBytes, parseJson, UsageError } from "@aspenjs/operator/internal";
 import { openLocalFile } from "../../../content/local-source.ts";
 import { limits } from "../../../limits.ts";
 import type { Host } from "../../../terminal/host.ts";
 import { readLines } from "../../../terminal/line-reader.ts";
 import { textChunks } from "../../../terminal/text-chunks.ts";
-import { jsonOf, toJsonText } from "../json-text.ts";
+import { toJsonText } from "../json-text.ts";
 
 /**
  * One job for each line that is not blank, or one job if the whole source is one JSON value. All are read first, so that
@@ -26,10 +26,10 @@ export async function readJobs(host: Host, path: string, isText: boolean): Promi
       if (text.trim() !== "") lines.push({ number: line.number, text });
     }
   }
-  if (!isText && lines.length > 1 && jsonOf(lines[0]?.text ?? "") === undefined) {
+  if (!isText && lines.length > 1 && parseJson(lines[0]?.text ?? "") === undefined) {
     // JSON has line breaks only between its tokens, so the lines can be joined.
     const parts = lines.map(({ text }) => text.trim());
-    if (jsonOf(parts.join("\n")) !== undefined) return [encodeText(parts.join(""))];
+    if (parseJson(parts.join("\n")) !== undefined) return [encodeText(parts.join(""))];
   }
   return lines.map(({ number, text }) => encodeText(toJsonText(text, isText, `line ${number} of ${source}`)));
 }

@@ -6,6 +6,7 @@ import {
   formatCount,
   formatDuration,
   jobTimeText,
+  parseJson,
   printable,
   printableValue,
   UsageError,
@@ -16,7 +17,6 @@ import type { AspenCommand } from "../../../invocation/aspen-command.ts";
 import { limits } from "../../../limits.ts";
 import type { JsonValue, Report, TableView } from "../../../output/report.ts";
 import { itemTable, right } from "../../../output/table.ts";
-import { jsonOf } from "../json-text.ts";
 import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
 import { queueOf } from "./payload.ts";
 
@@ -189,7 +189,7 @@ function jobJson({ job, ...rest }: Pick<JobListing, "id" | "job">): { readonly i
 
 function jobFields(payload: Uint8Array | undefined): Readonly<Record<string, JsonValue>> {
   if (payload === undefined) return {};
-  const job = jsonOf(decodeText(payload) ?? "");
+  const job = parseJson(decodeText(payload) ?? "") as JsonValue | undefined;
   return job === undefined ? { jobBase64: Buffer.from(payload).toString("base64") } : { job };
 }
 

@@ -2,6 +2,7 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, type NodeId } from "@aspenjs/api";
 import { isNodeId } from "@aspenjs/api/internal";
+import { parseJson } from "@aspenjs/operator/internal";
 import { readSmallFile, TICKET_FILE_NAME } from "@aspenjs/operator/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { ifPresent, ignoreInGit, makeDirectory, replaceFile } from "@aspenjs/runtime/internal/fs";
@@ -140,15 +141,6 @@ function parsePlannedNode(value: unknown): PlannedNode | undefined {
   return typeof webSocketPort === "number" && Number.isInteger(webSocketPort)
     ? { nodeId, port, webSocketPort }
     : undefined;
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
 }
 
 function hasField<Name extends string>(value: unknown, name: Name): value is Record<Name, unknown> {
