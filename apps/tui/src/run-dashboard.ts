@@ -14,7 +14,7 @@ import type { Host } from "./cluster/resources.ts";
 import { Dashboard } from "./dashboard.ts";
 import { limits } from "./limits.ts";
 import { SCREENS } from "./screens/screens.ts";
-import { leadershipOf } from "./state/cluster-view.ts";
+import { leaderReading } from "./state/cluster-view.ts";
 import { initialModel } from "./state/dashboard-model.ts";
 import { appearanceOf } from "./terminal/appearance.ts";
 import { editContent } from "./terminal/editor.ts";
@@ -93,9 +93,8 @@ export async function runDashboard({ ticket, ticketFile, dataDir, isAscii = fals
 const LEADER_LATE_MS = limits.pollMs * 1.3;
 
 function hasRecentLeader({ model }: Dashboard): boolean {
-  const leadership = leadershipOf(model.cluster, model.nowMs);
-  const leader = model.cluster.nodes.find(({ member }) => member.nodeId === leadership?.leader);
-  return leader?.reading !== undefined && model.nowMs - leader.reading.atMs <= LEADER_LATE_MS;
+  const reading = leaderReading(model.cluster, model.nowMs);
+  return reading !== undefined && model.nowMs - reading.atMs <= LEADER_LATE_MS;
 }
 
 /** The directory of the ticket file if `aspen up` has made it, else the default one. */

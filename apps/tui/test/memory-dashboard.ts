@@ -105,7 +105,7 @@ export class MemoryDashboard {
   async poll(nodeIds: readonly number[] = NODE_IDS): Promise<void> {
     const state = await this.controller.currentState();
     const metrics = await this.controller.getMetrics();
-    this.dashboard.dispatch({ kind: "clusterChanged", update: (view, nowMs) => withState(view, state, nowMs) });
+    this.dashboard.dispatch({ kind: "clusterChanged", update: (view) => withState(view, state) });
     for (const nodeId of nodeIds) {
       const own = nodeId === metrics.nodeId ? metrics : { ...metrics, nodeId, role: "follower" as const, peers: [] };
       const answer = { kind: "answered", metrics: own, observation: undefined, damage: undefined } as const;

@@ -4,7 +4,6 @@ import { formatBytes, formatCount, UsageError } from "@aspenjs/operator/internal
 import { limits } from "../limits.ts";
 import type { Dialog } from "../state/dialog.ts";
 
-const deadlineMs = limits.callDeadlineMs;
 const UNNAMED = "A blob that no tag and no key names is removed after a few minutes.";
 
 /** The digits that the list shows. */
@@ -16,17 +15,17 @@ export function tagBlobDialog(hash: string): Dialog {
   return {
     title: "Tag a blob",
     fields: [{ name: "name", label: "Tag", hint: "such as films/1; an existing tag of this name is moved" }],
-    review: async ({ name = "" }, { cluster, signal }) => {
+    review: async ({ name = "" }, { cluster, options }) => {
       if (name === "") throw new UsageError("a tag needs a name");
-      const before = await cluster.client.blobs.tags.get(name, { deadlineMs, signal });
+      const before = await cluster.client.blobs.tags.get(name, options);
       const lines = [`${name} names blob ${shortHash(hash)}, which stays as long as it has a tag.`];
       if (before !== undefined && before.hash !== hash) {
         lines.push(`It no longer names ${shortHash(before.hash)}. ${UNNAMED}`);
       }
       return { lines };
     },
-    act: async ({ name = "" }, { cluster, signal }) => {
-      await cluster.client.blobs.tags.set(name, hash, { deadlineMs, signal });
+    act: async ({ name = "" }, { cluster, options }) => {
+      await cluster.client.blobs.tags.set(name, hash, options);
       return { kind: "done", text: `${name} names the blob` };
     },
   };
@@ -40,9 +39,9 @@ export function deleteTagDialog(name: string): Dialog {
       if (values["name"] === "") throw new UsageError("enter the name of the tag");
       return { lines: [`Deletes the tag ${values["name"]}. ${UNNAMED}`] };
     },
-    act: async (values, { cluster, signal }) => {
+    act: async (values, { cluster, options }) => {
       const deleted = values["name"] ?? "";
-      const isDeleted = await cluster.client.blobs.tags.delete(deleted, { deadlineMs, signal });
+      const isDeleted = await cluster.client.blobs.tags.delete(deleted, options);
       if (!isDeleted) throw new AspenError("not_found", `there is no tag ${deleted}`);
       return { kind: "done", text: `the tag ${deleted} is deleted` };
     },
@@ -52,14 +51,14 @@ export function deleteTagDialog(name: string): Dialog {
 export function deleteBlobDialog(hash: string): Dialog {
   return {
     title: "Delete a blob",
-    review: async (_values, { cluster, signal }) => {
-      const status = await cluster.client.blobs.status(hash, { deadlineMs, signal });
+    review: async (_values, { cluster, options }) => {
+      const status = await cluster.client.blobs.status(hash, options);
       if (status === undefined) throw new AspenError("not_found", "no member has this blob any more");
       if (status.keyCount > 0) throw new AspenError("conflict", "tags or keys name this blob; delete them first");
       return { lines: [`Deletes ${formatBytes(status.byteLength)} from all members. This cannot be undone.`] };
     },
-    act: async (_values, { cluster, signal }) => {
-      await cluster.client.blobs.delete(hash, { deadlineMs, signal });
+    act: async (_values, { cluster, options }) => {
+      await cluster.client.blobs.delete(hash, options);
       return { kind: "done", text: "the blob is deleted" };
     },
   };
@@ -68,8 +67,8 @@ export function deleteBlobDialog(hash: string): Dialog {
 export function collectBlobsDialog(): Dialog {
   return {
     title: "Collect garbage",
-    review: async (_values, { cluster, signal }) => {
-      const nodes = await cluster.client.blobs.collect({ isDryRun: true }, { deadlineMs, signal });
+    review: async (_values, { cluster, options }) => {
+      const nodes = await cluster.client.blobs.collect({ isDryRun: true }, options);
       const lines = nodes.map(
         ({ nodeId, removedBlobs, removedBytes }) =>
           `Node ${nodeId} removes ${formatCount(removedBlobs)} ${removedBlobs === 1 ? "blob" : "blobs"}, ${formatBytes(removedBytes)}.`,

@@ -200,7 +200,7 @@ async function readVoters(changed: NodeId, view: ClusterView, { cluster, host, s
     throw new UsageError(`node ${changed} is no longer a member`);
   }
   const nowMs = host.clock.nowMs();
-  const current = withState(view, state, nowMs);
+  const current = withState(view, state);
   return {
     voters: state.membership.voters,
     statuses: statusesOf(current, nowMs),

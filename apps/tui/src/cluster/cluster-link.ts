@@ -118,7 +118,7 @@ export class ClusterLink implements ClusterAccess {
       try {
         const options = { deadlineMs: limits.pollDeadlineMs, signal };
         const state = await client.cluster.currentState(options);
-        updateView((view, nowMs) => withState(view, state, nowMs));
+        updateView((view) => withState(view, state));
         this.#adjustPollers(membersOf(state));
         const registry = await client.listNodes(options);
         updateView((view) => ({ ...view, registry }));

@@ -4,7 +4,6 @@ import { formatBytes } from "@aspenjs/operator/internal";
 import { collectBlobsDialog, deleteBlobDialog, deleteTagDialog, tagBlobDialog } from "../actions/blobs.ts";
 import { readBlobPage, type BlobRow } from "../cluster/blob-page.ts";
 import { limits } from "../limits.ts";
-import type { Dialog } from "../state/dialog.ts";
 import { LIST_START, moveInList, MOVES, selectRow, type ListPosition } from "../state/list-position.ts";
 import {
   emptyList,
@@ -20,7 +19,17 @@ import {
 import { besideLines, SEPARATOR_WIDTH, toned, type Line, type Part, type Tone } from "../view/line.ts";
 import { shortBytes, shortCount } from "../view/short-text.ts";
 import { tableLines, type TableColumn } from "../view/table.ts";
-import { action, callEffect, DELETE_KEYS, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
+import {
+  action,
+  callEffect,
+  DELETE_KEYS,
+  listRowsOf,
+  rowActions,
+  type Effect,
+  type Screen,
+  type ScreenContext,
+  type Step,
+} from "./screen.ts";
 
 type Statuses = ReadonlyMap<string, StoredBlobStatus>;
 
@@ -41,6 +50,7 @@ const COLUMNS: readonly TableColumn[] = [
 const HASH_DIGITS_SHOWN = 12;
 const LIST_SHARE = 0.6;
 const COPY_TONES = { complete: "good", partial: "warning", absent: "faint" } as const satisfies Record<string, Tone>;
+const blobAction = rowActions<BlobsState, BlobRow>(selectedIn);
 
 export const blobsScreen: Screen<BlobsState> = {
   name: "blobs",
@@ -65,23 +75,10 @@ export const blobsScreen: Screen<BlobsState> = {
         return target === undefined ? { state } : { state, open: { screen: "blob content", target } };
       },
     },
-    action(
-      ["t"],
-      "give the blob a tag, which keeps it",
-      "tag",
-      forSelected(({ hash }) => tagBlobDialog(hash)),
-    ),
-    action(
-      ["u"],
-      "delete a tag of the blob",
-      "untag",
-      forSelected(({ tags }) => deleteTagDialog(tags[0] ?? "")),
-    ),
-    action(
-      DELETE_KEYS,
-      "delete the blob, if no tag and no key names it",
-      "delete",
-      forSelected(({ hash }) => deleteBlobDialog(hash)),
+    blobAction(["t"], "give the blob a tag, which keeps it", "tag", ({ hash }) => tagBlobDialog(hash)),
+    blobAction(["u"], "delete a tag of the blob", "untag", ({ tags }) => deleteTagDialog(tags[0] ?? "")),
+    blobAction(DELETE_KEYS, "delete the blob, if no tag and no key names it", "delete", ({ hash }) =>
+      deleteBlobDialog(hash),
     ),
     action(
       ["c"],
@@ -101,22 +98,11 @@ export const blobsScreen: Screen<BlobsState> = {
   lines: blobLines,
 };
 
-function forSelected(dialogOf: (blob: BlobRow) => Dialog) {
-  return (state: BlobsState) => {
-    const blob = selectedIn(state);
-    return blob && dialogOf(blob);
-  };
-}
-
 /** @returns `undefined` if the text is not a hash */
 function hashBefore(text: string): string | undefined {
   if (!/^[0-9a-f]{64}$/.test(text)) return undefined;
   const number = BigInt(`0x${text}`);
   return number === 0n ? "" : (number - 1n).toString(16).padStart(text.length, "0");
-}
-
-function listRowsOf({ rows }: ScreenContext): number {
-  return Math.max(1, rows - 1);
 }
 
 function settle(state: BlobsState, context: ScreenContext): Step<BlobsState> {

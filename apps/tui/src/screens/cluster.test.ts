@@ -69,7 +69,7 @@ test("what must be typed follows the current voters, not those that the screen s
   await memory.controller.addLearner(nodeRecord(4));
   await memory.poll([1, 2, 3, 4]);
   await memory.controller.promoteLearner(4);
-  expect(memory.dashboard.model.cluster.state?.membership.learners).toEqual([4]);
+  expect(memory.dashboard.model.cluster.nodes[3]?.member).toMatchObject({ nodeId: 4, kind: "learner" });
   await memory.press("w", "end", "x");
   expect(memory.text).toContain("Type 4 and press Enter");
   await memory.press("esc");

@@ -16,18 +16,16 @@ import { issueTicketDialog, revokeTicketDialog } from "../actions/tickets.ts";
 import {
   findingsOf,
   isFresh,
-  leadershipOf,
+  leaderReading,
   type ClusterView,
   type NodeFinding,
-  type NodeReading,
   type NodeView,
 } from "../state/cluster-view.ts";
-import type { Dialog } from "../state/dialog.ts";
 import { LIST_START, moveInList, selectRow, type ListPosition } from "../state/list-position.ts";
 import { toned, wrapText, type Line, type Part, type Tone } from "../view/line.ts";
 import { shortAddress, shortAge, shortBytes } from "../view/short-text.ts";
 import { tableLines, type TableColumn } from "../view/table.ts";
-import { action, DELETE_KEYS, type Screen, type ScreenContext } from "./screen.ts";
+import { action, DELETE_KEYS, rowActions, type Screen, type ScreenContext } from "./screen.ts";
 
 export interface ClusterScreenState {
   readonly list: ListPosition;
@@ -49,6 +47,7 @@ const COLUMNS: readonly TableColumn[] = [
 
 const ELECTIONS_SHOWN = 5;
 const CLOCK_STEP_MS = 10;
+const nodeAction = rowActions(selectedMember);
 
 export const clusterScreen: Screen<ClusterScreenState> = {
   name: "cluster",
@@ -68,19 +67,19 @@ export const clusterScreen: Screen<ClusterScreenState> = {
       keys: ["enter"],
       does: "show the log of the node",
       hint: "log",
-      run: (state, { cluster }) => {
-        const member = selectedMember(state, cluster);
+      run: (state, context) => {
+        const member = selectedMember(state, context);
         return member === undefined
           ? { state }
           : { state, open: { screen: "events", target: `node:${member.nodeId}` } };
       },
     },
-    action(["t"], "transfer leadership to the node", "lead", forSelected(transferDialog)),
+    nodeAction(["t"], "transfer leadership to the node", "lead", transferDialog),
     action(["a"], "add a learner", "add", addLearnerDialog),
-    action(["p"], "promote the learner to a voter", "promote", forSelected(promoteDialog)),
-    action(DELETE_KEYS, "remove the node from the cluster", "remove", forSelected(removeDialog)),
-    action(["r"], "replace the node with another one", "replace", forSelected(replaceDialog)),
-    action(["s"], "take a snapshot on the node", "snapshot", forSelected(snapshotDialog)),
+    nodeAction(["p"], "promote the learner to a voter", "promote", promoteDialog),
+    nodeAction(DELETE_KEYS, "remove the node from the cluster", "remove", removeDialog),
+    nodeAction(["r"], "replace the node with another one", "replace", replaceDialog),
+    nodeAction(["s"], "take a snapshot on the node", "snapshot", snapshotDialog),
     action(["T"], "issue a ticket", "ticket", issueTicketDialog),
     action(["V"], "revoke a ticket", undefined, revokeTicketDialog),
     action(["S"], "rotate the cluster secret", undefined, rotateSecretDialog),
@@ -103,15 +102,8 @@ function nodeRowsOf({ rows }: ScreenContext): number {
 }
 
 /** `undefined` while no member is known. */
-function selectedMember({ list }: ClusterScreenState, { nodes }: ClusterView): Member | undefined {
+function selectedMember({ list }: ClusterScreenState, { cluster: { nodes } }: ScreenContext): Member | undefined {
   return nodes[Math.min(list.selected, nodes.length - 1)]?.member;
-}
-
-function forSelected(dialogOf: (member: Member, cluster: ClusterView) => Dialog) {
-  return (state: ClusterScreenState, { cluster }: ScreenContext) => {
-    const member = selectedMember(state, cluster);
-    return member && dialogOf(member, cluster);
-  };
 }
 
 function unconnectedLines({ connection, ticketSource }: ClusterView, columns: number): readonly Line[] {
@@ -163,14 +155,9 @@ function rolePart(role: string): Part {
   return role === "candidate" || role === "preCandidate" ? toned("warning", "candidate") : role;
 }
 
-function leaderReading({ cluster, nowMs }: ScreenContext): NodeReading | undefined {
-  const leader = leadershipOf(cluster, nowMs)?.leader;
-  return cluster.nodes.find(({ member }) => member.nodeId === leader)?.reading;
-}
-
 /** The time since the leader last heard from the node; for the leader, from a quorum. */
-function heartbeatText(nodeId: number, context: ScreenContext): string {
-  const metrics = leaderReading(context)?.answer.metrics;
+function heartbeatText(nodeId: number, { cluster, nowMs }: ScreenContext): string {
+  const metrics = leaderReading(cluster, nowMs)?.answer.metrics;
   const ageMs =
     metrics?.nodeId === nodeId
       ? metrics.quorumAckAgeMs
@@ -179,8 +166,8 @@ function heartbeatText(nodeId: number, context: ScreenContext): string {
 }
 
 /** How far the node's wall clock is ahead of the leader's. */
-function clockText(nodeId: number, context: ScreenContext): Part {
-  const answer = leaderReading(context)?.answer;
+function clockText(nodeId: number, { cluster, nowMs }: ScreenContext): Part {
+  const answer = leaderReading(cluster, nowMs)?.answer;
   const clock = answer?.observation?.peers.find((peer) => peer.nodeId === nodeId)?.clock;
   if (clock === undefined) return "-";
   const tones: Readonly<Record<string, Tone | undefined>> = { drifting: "warning", alarming: "bad" };

@@ -9,12 +9,20 @@ import {
   toggleImportDialog,
 } from "../actions/documents.ts";
 import { limits } from "../limits.ts";
-import type { Dialog } from "../state/dialog.ts";
 import { LIST_START, moveInList, MOVES, selectRow, type ListPosition } from "../state/list-position.ts";
 import { besideLines, SEPARATOR_WIDTH, toned, type Line, type Part } from "../view/line.ts";
 import { shortCount } from "../view/short-text.ts";
 import { tableLines, type TableColumn } from "../view/table.ts";
-import { action, callEffect, DELETE_KEYS, type Effect, type Screen, type ScreenContext } from "./screen.ts";
+import {
+  action,
+  callEffect,
+  DELETE_KEYS,
+  listRowsOf,
+  rowActions,
+  type Effect,
+  type Screen,
+  type ScreenContext,
+} from "./screen.ts";
 
 export interface DocumentsState {
   /** `undefined` until they were read. */
@@ -32,6 +40,7 @@ const COLUMNS: readonly TableColumn[] = [
 ];
 const READ_DOCUMENTS = 1_000;
 const LIST_SHARE = 0.5;
+const documentAction = rowActions(selectedOf);
 
 export const documentsScreen: Screen<DocumentsState> = {
   name: "documents",
@@ -58,9 +67,9 @@ export const documentsScreen: Screen<DocumentsState> = {
       },
     },
     action(["n"], "create a document, or join one by its ticket", "new", createDocumentDialog),
-    action(["t"], "issue a ticket for the document", "share", forSelected(shareDocumentDialog)),
-    action(["e"], "stop or continue the import of keys from the document", "import", forSelected(toggleImportDialog)),
-    action(DELETE_KEYS, "remove the document from all nodes", "remove", forSelected(removeDocumentDialog)),
+    documentAction(["t"], "issue a ticket for the document", "share", shareDocumentDialog),
+    documentAction(["e"], "stop or continue the import of keys from the document", "import", toggleImportDialog),
+    documentAction(DELETE_KEYS, "remove the document from all nodes", "remove", removeDocumentDialog),
   ],
   opened: (state, _context, target) => ({ state, effects: [readEffect(state, target)] }),
   ticked: (state) => ({ state, effects: [readEffect(state)] }),
@@ -69,17 +78,6 @@ export const documentsScreen: Screen<DocumentsState> = {
 
 function selectedOf({ documents = [], position }: DocumentsState): DocumentStatus | undefined {
   return documents[position.selected];
-}
-
-function forSelected(dialogOf: (document: DocumentStatus) => Dialog) {
-  return (state: DocumentsState) => {
-    const document = selectedOf(state);
-    return document && dialogOf(document);
-  };
-}
-
-function listRowsOf({ rows }: ScreenContext): number {
-  return Math.max(1, rows - 1);
 }
 
 /** Reads only the documents near the selected one again. The list grows as the selection moves down. */

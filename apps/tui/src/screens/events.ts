@@ -12,7 +12,7 @@ import { limits } from "../limits.ts";
 import { LIST_START, moveInList, selectRow, type ListPosition } from "../state/list-position.ts";
 import { editField, EMPTY_FIELD, fieldLine, pasteText, type TextField } from "../state/text-field.ts";
 import { selectedLine, toned, wrapText, type Line, type Tone } from "../view/line.ts";
-import type { Effect, Screen, ScreenContext, Step } from "./screen.ts";
+import { listRowsOf, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
 
 export interface EventsState {
   /** Oldest first. `undefined` before the first reading. */
@@ -32,7 +32,6 @@ export interface EventsState {
   readonly isOpen: boolean;
 }
 
-const HEAD_ROWS = 1;
 const LEVEL_TONES: Readonly<Record<LogLevelName, Tone | undefined>> = {
   debug: "faint",
   info: undefined,
@@ -161,12 +160,8 @@ function shownEvents({ events = [], levelMin, nodeId, text, showsConnections }: 
   );
 }
 
-function rowsOf({ rows }: ScreenContext): number {
-  return Math.max(1, rows - HEAD_ROWS);
-}
-
 function move(state: EventsState, context: ScreenContext, press: string): Step<EventsState> {
-  const extent = { count: shownEvents(state).length, rows: rowsOf(context) };
+  const extent = { count: shownEvents(state).length, rows: listRowsOf(context) };
   const position = state.position ?? selectRow(LIST_START, extent.count - 1, extent);
   return { state: { ...state, position: moveInList(position, press, extent) ?? position } };
 }
@@ -190,7 +185,7 @@ function eventLines(state: EventsState, context: ScreenContext): readonly Line[]
   if (state.problem !== undefined) return wrapText(state.problem, columns).map((line): Line => [line]);
   if (state.events === undefined) return [[toned("faint", "reading")]];
   const events = shownEvents(state);
-  const rows = rowsOf(context);
+  const rows = listRowsOf(context);
   const { position } = state;
   const selected = position === undefined ? undefined : events[position.selected];
   if (state.isOpen && selected !== undefined) return detailLines(selected, columns);

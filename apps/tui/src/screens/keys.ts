@@ -13,7 +13,6 @@ import {
   goToKey,
   hasEarlierRows,
   KEYS_START,
-  listRowsOf,
   openFolder,
   reloadPage,
   searchEffect,
@@ -23,7 +22,16 @@ import {
   type KeysState,
 } from "./keys/keys-state.ts";
 import { keysLines, valueRowsOf } from "./keys/keys-view.ts";
-import { action, callEffect, DELETE_KEYS, type Notice, type Screen, type ScreenContext, type Step } from "./screen.ts";
+import {
+  action,
+  callEffect,
+  DELETE_KEYS,
+  listRowsOf,
+  type Notice,
+  type Screen,
+  type ScreenContext,
+  type Step,
+} from "./screen.ts";
 
 export const keysScreen: Screen<KeysState> = {
   name: "keys",

@@ -7,7 +7,7 @@ import { readLogPage, type LogPage } from "../cluster/log-page.ts";
 import { limits } from "../limits.ts";
 import { editField, EMPTY_FIELD, fieldLine, type TextField } from "../state/text-field.ts";
 import { selectedLine, toned, type Line } from "../view/line.ts";
-import { callEffect, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
+import { callEffect, listRowsOf, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
 
 export interface LogState {
   /** Consecutive entries, as far as the ticket allows to see them. */
@@ -18,8 +18,6 @@ export interface LogState {
   /** The index that is being entered. */
   readonly jump: TextField | undefined;
 }
-
-const HEAD_ROWS = 1;
 
 export const logScreen: Screen<LogState> = {
   name: "log",
@@ -50,10 +48,6 @@ export const logScreen: Screen<LogState> = {
   },
   lines: logLines,
 };
-
-function rowsOf({ rows }: ScreenContext): number {
-  return Math.max(1, rows - HEAD_ROWS);
-}
 
 /** Reads the newest entries again and again. */
 function followEffect(): Effect<LogState> {
@@ -101,7 +95,7 @@ function move(state: LogState, context: ScreenContext, press: string): Step<LogS
   const { records } = state;
   const last = records.at(-1)?.index;
   if (last === undefined || state.jump !== undefined) return { state };
-  const page = rowsOf(context) - 1;
+  const page = listRowsOf(context) - 1;
   const steps: Readonly<Record<string, number>> = { up: -1, k: -1, down: 1, j: 1, pageup: -page, pagedown: page };
   const target = press === "home" ? 1 : (state.selected ?? last) + (steps[press] ?? 0);
   const selected = Math.max(1, Math.min(state.committedIndex, target));
@@ -138,7 +132,7 @@ function keyOf(action: LogAction): string | undefined {
 
 function logLines(state: LogState, context: ScreenContext): readonly Line[] {
   const { records, committedIndex, selected, jump } = state;
-  const rows = rowsOf(context);
+  const rows = listRowsOf(context);
   const mode = selected === undefined ? toned("good", "following") : toned("warning", "stopped; Esc follows again");
   const head: Line =
     jump === undefined

@@ -17,8 +17,6 @@ export interface ScreenContext {
   readonly rows: number;
   readonly appearance: Appearance;
   readonly cluster: ClusterView;
-  /** The user has allowed writes. */
-  readonly mayWrite: boolean;
 }
 
 export interface Notice {
@@ -93,6 +91,11 @@ export interface Screen<State> {
 /** The keys that delete what is selected, on every screen. */
 export const DELETE_KEYS: readonly KeyPress[] = ["d", "ctrl-d", "x", "delete"];
 
+/** The room for the rows of a list, below its heading. */
+export function listRowsOf({ rows }: ScreenContext): number {
+  return Math.max(1, rows - 1);
+}
+
 /** An effect that makes one call and updates the state with the result. */
 export function callEffect<State, Result>(
   slot: string,
@@ -116,4 +119,13 @@ export function action<State>(
   dialogOf: (state: State, context: ScreenContext) => Dialog | undefined,
 ): KeyBinding<State> {
   return { keys, does, hint, isWrite: true, run: (state, context) => ({ state, dialog: dialogOf(state, context) }) };
+}
+
+/** As `action`, for the keys of a screen that act on its selected row. */
+export function rowActions<State, Row>(selectedOf: (state: State, context: ScreenContext) => Row | undefined) {
+  return (keys: readonly KeyPress[], does: string, hint: string, dialogOf: (row: Row, view: ClusterView) => Dialog) =>
+    action<State>(keys, does, hint, (state, context) => {
+      const row = selectedOf(state, context);
+      return row === undefined ? undefined : dialogOf(row, context.cluster);
+    });
 }

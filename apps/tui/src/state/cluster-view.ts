@@ -65,8 +65,6 @@ export interface ClusterView {
   readonly clusterId: string | undefined;
   /** Where the ticket comes from. */
   readonly ticketSource: string;
-  readonly state: ClusterState | undefined;
-  readonly stateAtMs: number | undefined;
   readonly nodes: readonly NodeView[];
   /** Members and former members. Empty if the release keeps no registry. */
   readonly registry: readonly RegisteredNode[];
@@ -78,19 +76,17 @@ export const CLUSTER_UNKNOWN: ClusterView = {
   connection: { kind: "connecting", problem: undefined },
   clusterId: undefined,
   ticketSource: "",
-  state: undefined,
-  stateAtMs: undefined,
   nodes: [],
   registry: [],
   samples: [],
 };
 
-export function withState(view: ClusterView, state: ClusterState, nowMs: number): ClusterView {
+export function withState(view: ClusterView, state: ClusterState): ClusterView {
   const nodes = membersOf(state).map((member) => {
     const known = view.nodes.find((node) => node.member.nodeId === member.nodeId);
     return { reading: known?.reading, failure: known?.failure, member };
   });
-  return { ...view, connection: { kind: "connected" }, clusterId: state.clusterId, state, stateAtMs: nowMs, nodes };
+  return { ...view, connection: { kind: "connected" }, clusterId: state.clusterId, nodes };
 }
 
 export interface NodeAnswer {
@@ -150,6 +146,11 @@ export function leadershipOf(view: ClusterView, nowMs: number): Leadership | und
     .toSorted((left, right) => right.term - left.term);
   const [latest] = leaders;
   return latest === undefined ? undefined : { leader: latest.nodeId, term: latest.term };
+}
+
+export function leaderReading(view: ClusterView, nowMs: number): NodeReading | undefined {
+  const leader = leadershipOf(view, nowMs)?.leader;
+  return view.nodes.find(({ member }) => member.nodeId === leader)?.reading;
 }
 
 /** Adds the current second to the charts. */

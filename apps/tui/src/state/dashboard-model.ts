@@ -111,9 +111,9 @@ export function tabRowsOf({ tabs, columns, rows }: DashboardModel, selected = ""
 }
 
 export function contextOf(model: DashboardModel): ScreenContext {
-  const { columns, nowMs, appearance, cluster, mayWrite } = model;
+  const { columns, nowMs, appearance, cluster } = model;
   const rows = Math.max(1, model.rows - FRAME_ROWS - tabRowsOf(model).length);
-  return { columns, rows, nowMs, appearance, cluster, mayWrite };
+  return { columns, rows, nowMs, appearance, cluster };
 }
 
 export function updateDashboard(model: DashboardModel, event: DashboardEvent, screens: Screens): Transition {

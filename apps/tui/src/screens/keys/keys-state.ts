@@ -17,7 +17,7 @@ import {
 } from "../../state/paged-list.ts";
 import type { TextField } from "../../state/text-field.ts";
 import type { ValueForm } from "../../view/value-lines.ts";
-import { callEffect, type Effect, type ScreenContext, type Step } from "../screen.ts";
+import { callEffect, listRowsOf, type Effect, type ScreenContext, type Step } from "../screen.ts";
 import { countFolders, type FolderCounts } from "./folder-counts.ts";
 
 /** A key with its value, as it was read. */
@@ -87,13 +87,6 @@ export const KEYS_START: KeysState = {
   isZoomed: false,
   follow: undefined,
 };
-
-/** Lines above the list. */
-const HEAD_ROWS = 1;
-
-export function listRowsOf({ rows }: ScreenContext): number {
-  return Math.max(1, rows - HEAD_ROWS);
-}
 
 /** The row that actions are about. */
 export function selectedRow({ search, list, position }: KeysState): KeyRow | undefined {

@@ -6,8 +6,8 @@ import { fieldLine } from "../../state/text-field.ts";
 import { besideLines, selectedLine, SEPARATOR_WIDTH, toned, type Line, type Part } from "../../view/line.ts";
 import { shortAge, shortBytes, shortCount } from "../../view/short-text.ts";
 import { valueLines } from "../../view/value-lines.ts";
-import type { ScreenContext } from "../screen.ts";
-import { listRowsOf, selectedRow, type FollowState, type KeysState, type ReadValue } from "./keys-state.ts";
+import { listRowsOf, type ScreenContext } from "../screen.ts";
+import { selectedRow, type FollowState, type KeysState, type ReadValue } from "./keys-state.ts";
 
 const LIST_SHARE = 0.45;
 

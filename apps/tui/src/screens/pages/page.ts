@@ -58,7 +58,7 @@ export interface Page {
 }
 
 /** A page with a value that is known already. */
-export function valuePage(title: string, value: string | Uint8Array, head: readonly Line[] = []): Page {
+export function valuePage(title: string, value: string | Uint8Array): Page {
   const bytes = typeof value === "string" ? new TextEncoder().encode(value) : value;
-  return { title, isFixed: true, read: () => Promise.resolve({ kind: "value", head, value: bytes }) };
+  return { title, isFixed: true, read: () => Promise.resolve({ kind: "value", value: bytes }) };
 }
