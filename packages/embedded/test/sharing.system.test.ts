@@ -59,6 +59,10 @@ test("git, file watchers and a volume with a group leave a directory alone, and 
   const modifiedMs = async () => (await stat(join(root, "data/node.json"))).mtimeMs;
   await (await openForTest(options)).close();
   const firstMs = await modifiedMs();
+  // A node with iroh writes the first file, and a crash can leave the second.
+  for (const name of ["join.ticket", "cluster.secret.new-1-1"]) {
+    await writeFile(join(options.directory, name), "", { mode: 0o600 });
+  }
   await run("chmod", ["-R", "g+rwX", options.directory]);
   await writeFile(join(root, "data/own.csv"), "");
   const owner = String(isRoot ? 12_345 : process.geteuid());
@@ -66,6 +70,7 @@ test("git, file watchers and a volume with a group leave a directory alone, and 
   const aspen = await openForTest(options);
   await aspen.put("large", "x".repeat(3_000_000));
   expect(await modifiedMs()).toBe(firstMs);
+  expect((await stat(join(root, "data/join.ticket"))).mode & 0o777).toBe(0o600);
   await run("git", ["init", "-q", root]);
   expect((await run("git", ["-C", root, "ls-files", "-o", "--exclude-standard"])).stdout).toBe("data/own.csv\n");
   await aspen.close();

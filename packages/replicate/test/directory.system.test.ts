@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -18,6 +19,13 @@ async function used(name: string): Promise<string> {
   await counter[Symbol.asyncDispose]();
   return directory;
 }
+
+test("git stages nothing of a directory", async () => {
+  await used("repository/data");
+  const options = { cwd: join(root, "repository"), encoding: "utf8" } as const;
+  execFileSync("git", ["init", "-q"], options);
+  expect(execFileSync("git", ["ls-files", "-o", "--exclude-standard"], options)).toBe("");
+});
 
 test("a node alone keeps its state, and its directory to itself", async () => {
   const directory = await used("alone");

@@ -5,6 +5,7 @@ import { openSegmentLogStore } from "@aspenjs/log-store/segments";
 import {
   assertChecksum,
   ifPresent,
+  ignoreInGit,
   makeDirectory,
   outlastShortage,
   replaceFile,
@@ -120,6 +121,8 @@ async function createRecord(directory: string): Promise<DirectoryRecord> {
       `${directory} has other files, such as ${names[0]}: give replicate a new or empty directory`,
     );
   }
+  // The record holds the private key of the node.
+  await ignoreInGit(directory, ["*"]);
   const { privateKey } = await generateIdentity();
   const record = { format: FORMAT, privateKey: Buffer.from(privateKey).toString("base64") };
   await writeRecord(directory, record);

@@ -2,10 +2,10 @@ import { chmod, lstat } from "node:fs/promises";
 import { join } from "node:path";
 import { ignoreInGit } from "@aspenjs/runtime/internal/fs";
 
-const SECRET_FILES = ["identity.json", "secrets.json", "cluster.secret", "ticket"];
+const SECRET_FILES = ["identity.json", "secrets.json", "cluster.secret", "ticket", "join.ticket"];
 /** Not `*`, because a program may keep its own files in the directory. */
 const IGNORED = [
-  ...[...SECRET_FILES, "node.json", "node.address", "peers.book"].flatMap((name) => [name, `${name}.new`]),
+  ...[...SECRET_FILES, "node.json", "node.address", "peers.book"].flatMap((name) => [name, `${name}.new*`]),
   ...["node.lock*", "log/", "state/", "blobs/", "documents/", "upgrade/", "*-recovery*/"],
 ];
 
