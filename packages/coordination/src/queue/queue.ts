@@ -141,8 +141,8 @@ export interface ScheduleOptions extends Omit<JobOptions, "id" | "once" | "delay
   /** A name of the IANA database, such as `Europe/Berlin`. Default: `UTC`. */
   readonly timeZone?: string;
   /**
-   * For occurrences that passed while no process was there to add their jobs: add `all` of them (the default), only the
-   * `last`, or `skip` those that are more than a minute old.
+   * For occurrences that passed while no process was there to add their jobs: add `all` of them, only the `last`, or
+   * `skip` those that are more than a minute old. Default: `last` with `everyMs` or `overlap: false`, and otherwise `all`.
    */
   readonly missed?: "all" | "last" | "skip";
   /** With `false`, an occurrence gets no job while the last one waits or runs. The jobs then have the id `schedule:ID`. */
