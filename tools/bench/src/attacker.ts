@@ -1,9 +1,16 @@
 /** A process that floods nodes on command, knowing only their addresses. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { HostilePeer } from "@aspenjs/e2e/hostile-peer";
 import { frame, KIND, varint } from "@aspenjs/e2e/session-frame";
 import { SocketSwarm, type SocketManner } from "@aspenjs/e2e/socket-swarm";
 import { Stranger } from "@aspenjs/e2e/stranger";
-import { ATTACK_KINDS, type AttackKind, type AttackOrder, type AttackReport } from "./attack.ts";
+import { inParallel, repeat } from "./callers.ts";
+import { answerOrders } from "./child-worker.ts";
+
+type Attack = (address: string) => Promise<void>;
+export type AttackOrder = "attack" | "rest";
+/** Since the process started. `turnedAway` counts attempts that ended before a session existed. */
+export type AttackReport = typeof counts;
 
 const MANNERS: readonly SocketManner[] = ["silent", "garbage", "dribbling"];
 const HALF_OPEN_PER_NODE = 334;
@@ -13,21 +20,17 @@ const ROUND_MS = 100;
 const CLIENT_PROTOCOL = "/aspen/client/1";
 
 const addresses = process.argv.slice(2);
-const counts = Object.fromEntries(ATTACK_KINDS.map((kind) => [kind, 0])) as Record<AttackKind, number>;
-const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
-let turnedAway = 0;
+const counts = { halfOpenConnections: 0, hugeFrames: 0, requestsWithoutTicket: 0, turnedAway: 0 };
 let isAttacking = false;
 let running: Promise<unknown> = Promise.resolve();
 
 /** One round of each kind. */
-const ATTACKS: Readonly<Record<AttackKind, (address: string) => Promise<void>>> = {
+const ATTACKS: Readonly<Record<string, Attack>> = {
   halfOpenConnections: async (address) => {
-    const swarm = new SocketSwarm(
-      address,
-      Array.from({ length: HALF_OPEN_PER_NODE }, (_, position) => MANNERS[position % MANNERS.length] ?? "silent"),
-    );
+    const manners = repeat(HALF_OPEN_PER_NODE, (position) => MANNERS[position % MANNERS.length] ?? "silent");
+    const swarm = new SocketSwarm(address, manners);
     counts.halfOpenConnections += HALF_OPEN_PER_NODE;
-    for (let waitedMs = 0; waitedMs < HALF_OPEN_MS && isAttacking; waitedMs += ROUND_MS) await pause(ROUND_MS);
+    for (let waitedMs = 0; waitedMs < HALF_OPEN_MS && isAttacking; waitedMs += ROUND_MS) await sleep(ROUND_MS);
     swarm.close();
   },
   hugeFrames: async (address) => {
@@ -48,9 +51,9 @@ const ATTACKS: Readonly<Record<AttackKind, (address: string) => Promise<void>>> 
       const node = await stranger.meet(address);
       for (let round = 0; round < 20 && isAttacking; round += 1) {
         const body = new Uint8Array(1_000);
-        const asked = Array.from({ length: REQUESTS_AT_ONCE }, () => stranger.ask(node, CLIENT_PROTOCOL, body));
-        counts.requestsWithoutTicket += (await Promise.all(asked)).length;
-        await pause(ROUND_MS);
+        const asked = inParallel(REQUESTS_AT_ONCE, () => stranger.ask(node, CLIENT_PROTOCOL, body));
+        counts.requestsWithoutTicket += (await asked).length;
+        await sleep(ROUND_MS);
       }
     } finally {
       await stranger.close();
@@ -58,21 +61,20 @@ const ATTACKS: Readonly<Record<AttackKind, (address: string) => Promise<void>>> 
   },
 };
 
-async function keepOn(kind: AttackKind, address: string): Promise<void> {
+async function keepOn(attack: Attack, address: string): Promise<void> {
   while (isAttacking) {
     // Any refusal is expected here.
-    await ATTACKS[kind](address).catch(() => (turnedAway += 1));
-    await pause(ROUND_MS);
+    await attack(address).catch(() => (counts.turnedAway += 1));
+    await sleep(ROUND_MS);
   }
 }
 
-process.on("message", (order: AttackOrder) => {
-  if (order === "attack") {
-    isAttacking = true;
-    running = Promise.all(ATTACK_KINDS.flatMap((kind) => addresses.map((address) => keepOn(kind, address))));
-    return;
+answerOrders(async (order: AttackOrder): Promise<AttackReport> => {
+  isAttacking = order === "attack";
+  if (isAttacking) {
+    running = Promise.all(Object.values(ATTACKS).flatMap((attack) => addresses.map((to) => keepOn(attack, to))));
+  } else {
+    await running;
   }
-  isAttacking = false;
-  void running.then(() => process.send?.({ counts, turnedAway } satisfies AttackReport));
+  return counts;
 });
-process.on("disconnect", () => process.exit());

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { cpuUsOf } from "./process-usage.ts";
-import { quantile } from "./quantile.ts";
+import { inParallel } from "./callers.ts";
+import { cpuUsOf, ownCpuUs } from "./process-usage.ts";
+import { latencyOf } from "./statistics.ts";
 
-export interface Loop {
+interface Loop {
   readonly callers: number;
   readonly warmUpMs: number;
   readonly durationMs: number;
@@ -50,16 +51,13 @@ export async function runClosedLoop(loop: Loop): Promise<LoopReport> {
   };
   const cpuAt = async (atMs: number) => {
     await sleep(Math.max(0, atMs - performance.now()));
-    const { user, system } = process.cpuUsage();
-    return { serverUs: cpuUsOf(loop.serverPids), clientUs: user + system };
+    return { clientUs: ownCpuUs(), serverUs: cpuUsOf(loop.serverPids) };
   };
-  const callers = Array.from({ length: loop.callers }, (_, caller) => runCaller(caller));
-  const [before, after] = await Promise.all([cpuAt(startMs), cpuAt(endMs), ...callers]);
-  const sorted = Float64Array.from(latencies).sort();
+  const callers = inParallel(loop.callers, runCaller);
+  const [before, after] = await Promise.all([cpuAt(startMs), cpuAt(endMs), callers]);
   return {
     opsPerSecond: (latencies.length * 1_000) / loop.durationMs,
-    p50Ms: quantile(sorted, 0.5),
-    p99Ms: quantile(sorted, 0.99),
+    ...latencyOf(latencies),
     serverCpuUsPerOp: (after.serverUs - before.serverUs) / latencies.length,
     clientCpuUsPerOp: (after.clientUs - before.clientUs) / latencies.length,
     errors,

@@ -1,29 +1,23 @@
-import { closeSync, fdatasyncSync, mkdtempSync, openSync, rmSync, writeSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
-
-export interface FloorFigure {
-  readonly what: string;
-  readonly perSecond: number;
-}
+import { TemporaryDirectory } from "./clean-up.ts";
+import { printTable } from "./table.ts";
 
 const MEASURE_MS = 2_000;
 const BLOCK_BYTES = 4_096;
 const ENTRY_BYTES = 300;
 
 /** The speed of the disk without a cluster: no write can be acknowledged before it is synced. */
-export async function measureFloor(): Promise<readonly FloorFigure[]> {
-  const directory = mkdtempSync(join(tmpdir(), "aspen-floor-"));
-  try {
-    return [
-      { what: "append 4 KiB + fdatasync", perSecond: measureSync(join(directory, "plain")) },
-      { what: "log store, synced batches of 1 entry", perSecond: await measureLog(join(directory, "one"), 1) },
-      { what: "log store, synced batches of 256 entries", perSecond: await measureLog(join(directory, "many"), 256) },
-    ];
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+export async function printFloor(): Promise<void> {
+  const { path, remove } = new TemporaryDirectory();
+  const rows = [
+    ["append 4 KiB + fdatasync", measureSync(join(path, "plain"))],
+    ["log store, synced batches of 1 entry", await measureLog(join(path, "one"), 1)],
+    ["log store, synced batches of 256 entries", await measureLog(join(path, "many"), 256)],
+  ];
+  remove();
+  printTable(["floor", "per second"], rows);
 }
 
 function measureSync(path: string): number {

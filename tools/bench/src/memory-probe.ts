@@ -2,6 +2,14 @@
  * Loaded into a node before its own program, only by benchmarks: on a signal it collects garbage and reports the memory
  * in use.
  */
+export interface MemorySample {
+  readonly samples: number;
+  /** Objects and buffers that are still in use. */
+  readonly heldBytes: number;
+  /** Memory of the process, with what V8 keeps for later. */
+  readonly residentBytes: number;
+}
+
 let samples = 0;
 
 process.on("SIGUSR2", () => {
@@ -11,8 +19,7 @@ process.on("SIGUSR2", () => {
     globalThis.gc?.();
     samples += 1;
     const { rss, heapUsed, external } = process.memoryUsage();
-    process.stderr.write(
-      `${JSON.stringify({ level: 30, msg: "memory", samples, rss, heldBytes: heapUsed + external })}\n`,
-    );
+    const sample: MemorySample = { samples, heldBytes: heapUsed + external, residentBytes: rss };
+    process.stderr.write(`${JSON.stringify({ level: 30, msg: "memory", ...sample })}\n`);
   });
 });

@@ -13,6 +13,31 @@ export function cpuUsOf(pids: readonly number[]): number {
   return ticks * CLOCK_TICK_US;
 }
 
+/** The same for this process, and finer. */
+export function ownCpuUs(): number {
+  const { user, system } = process.cpuUsage();
+  return user + system;
+}
+
 export function residentMibOf(pid: number): number {
   return Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]) / 1_024;
+}
+
+export interface Cost {
+  readonly seconds: number;
+  /** The CPU time of all processes together. */
+  readonly cpuUs: number;
+}
+
+export async function secondsOf(task: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  await task();
+  return (performance.now() - startMs) / 1_000;
+}
+
+/** How long the task takes, and what the processes use meanwhile. */
+export async function costOf(pids: readonly number[], task: () => Promise<unknown>): Promise<Cost> {
+  const beforeUs = cpuUsOf(pids);
+  const seconds = await secondsOf(task);
+  return { seconds, cpuUs: cpuUsOf(pids) - beforeUs };
 }

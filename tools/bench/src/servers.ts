@@ -1,26 +1,16 @@
 import { spawn, spawnSync, type ChildProcess, type SpawnOptions } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { createServer, type AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { cleanUpOnExit, TemporaryDirectory } from "./clean-up.ts";
 
 export const HOST = "127.0.0.1";
 const START_MS_MAX = 120_000;
 const RUN_MS_MAX = 1_800_000;
+const POLL_MS = 50;
+const LOG_CHARACTERS_MAX = 2_000;
 
 export function isInstalled(program: string): boolean {
   return spawnSync(program, ["--version"], { stdio: "ignore" }).error === undefined;
-}
-
-/** All are held at the same time, so that they differ. */
-export async function freePorts(count: number): Promise<number[]> {
-  const listeners = Array.from({ length: count }, () => createServer().listen(0, HOST));
-  await Promise.all(listeners.map((listener) => once(listener, "listening")));
-  const ports = listeners.map((listener) => (listener.address() as AddressInfo).port);
-  await Promise.all(listeners.map((listener) => once(listener.close(), "close")));
-  return ports;
 }
 
 /** Runs a program to its end, or until this process exits. @returns what it printed, unless that goes to `stdout` */
@@ -28,63 +18,75 @@ export async function runProgram(
   [program = "", ...words]: readonly string[],
   { stdout, ...options }: Pick<SpawnOptions, "cwd" | "env"> & { readonly stdout?: number } = {},
 ): Promise<string> {
-  const child = spawn(program, words, { ...options, stdio: ["ignore", stdout ?? "pipe", "pipe"], timeout: RUN_MS_MAX });
-  const kill = (): void => void child.kill("SIGKILL");
-  // Before the listeners that remove its files.
-  process.prependOnceListener("exit", kill);
+  // The option `timeout` would keep this process alive for that long if the program is missing.
+  const signal = AbortSignal.timeout(RUN_MS_MAX);
+  const child = spawn(program, words, { ...options, stdio: ["ignore", stdout ?? "pipe", "pipe"], signal });
+  const kill = cleanUpOnExit(() => child.kill("SIGKILL"));
   let output = "";
   let errors = "";
   child.stdout?.on("data", (chunk: Buffer) => (output += chunk.toString()));
-  child.stderr?.on("data", (chunk: Buffer) => (errors = (errors + chunk.toString()).slice(-2_000)));
-  await once(child, "close").finally(() => process.off("exit", kill));
+  child.stderr?.on("data", (chunk: Buffer) => (errors = (errors + chunk.toString()).slice(-LOG_CHARACTERS_MAX)));
+  await once(child, "close").finally(kill);
   if (child.exitCode === 0) return output;
   const ending = child.exitCode ?? child.signalCode;
-  throw new Error(`${[program, ...words].join(" ")} ended with ${ending}: ${errors || output.slice(-2_000)}`);
+  throw new Error(
+    `${[program, ...words].join(" ")} ended with ${ending}: ${errors || output.slice(-LOG_CHARACTERS_MAX)}`,
+  );
+}
+
+/** Repeats the probe, which may fail meanwhile, until it has a result. */
+export async function untilReady<Result>(
+  server: { readonly isRunning: boolean; readonly log: string },
+  probe: () => Promise<Result | false | undefined>,
+  waitMsMax = START_MS_MAX,
+): Promise<Result> {
+  let cause: unknown = "no result";
+  for (
+    const endMs = performance.now() + waitMsMax;
+    server.isRunning && performance.now() < endMs;
+    await sleep(POLL_MS)
+  ) {
+    try {
+      const result = await probe();
+      if (result !== undefined && result !== false) return result;
+    } catch (error) {
+      cause = error;
+    }
+  }
+  const state = server.isRunning ? `is not ready after ${waitMsMax / 1_000} s` : "has ended";
+  throw new Error(`a server ${state}: ${String(cause)}\n${server.log.slice(-LOG_CHARACTERS_MAX)}`, { cause });
 }
 
 /** The processes of another system, with their data in a temporary folder. */
 export class Servers {
   readonly #program: string;
-  /** The working directory of the processes. */
-  readonly directory = mkdtempSync(join(tmpdir(), "aspen-bench-"));
+  readonly #folder = new TemporaryDirectory();
   readonly #processes: ChildProcess[] = [];
-  #output = "";
+  /** The working directory of the processes. */
+  readonly directory = this.#folder.path;
+  /** The end of what they have printed. */
+  log = "";
 
-  /** @param commandLines the arguments of each process */
-  constructor(program: string, commandLines: readonly (readonly string[])[] = []) {
+  constructor(program: string) {
     this.#program = program;
-    process.once("exit", this.stop);
-    for (const commandLine of commandLines) this.start(commandLine);
+  }
+
+  /** Whether none has ended, apart from those that this process has killed. */
+  get isRunning(): boolean {
+    return this.#processes.every(({ killed, exitCode, signalCode }) => killed || (exitCode ?? signalCode) === null);
   }
 
   start(commandLine: readonly string[]): ChildProcess {
     const child = spawn(this.#program, commandLine, { cwd: this.directory, stdio: ["ignore", "pipe", "pipe"] });
     for (const stream of [child.stdout, child.stderr]) {
-      stream.on("data", (chunk: Buffer) => (this.#output = (this.#output + chunk.toString()).slice(-2_000)));
+      stream.on("data", (chunk: Buffer) => (this.log = (this.log + chunk.toString()).slice(-LOG_CHARACTERS_MAX)));
     }
     this.#processes.push(child);
     return child;
   }
 
-  /** Repeats the probe until it has a result. */
-  async untilReady<Result>(probe: (output: string) => Promise<Result | undefined>): Promise<Result> {
-    const endMs = performance.now() + START_MS_MAX;
-    let cause: unknown;
-    while (performance.now() < endMs && this.#processes.every(({ exitCode }) => exitCode === null)) {
-      try {
-        const result = await probe(this.#output);
-        if (result !== undefined) return result;
-      } catch (error) {
-        cause = error;
-      }
-      await sleep(50);
-    }
-    throw new Error(`${this.#program} did not start:\n${this.#output}`, { cause });
-  }
-
-  readonly stop = (): void => {
-    process.off("exit", this.stop);
+  readonly stop = cleanUpOnExit(() => {
     for (const child of this.#processes) child.kill("SIGKILL");
-    rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 });
-  };
+    this.#folder.remove();
+  });
 }

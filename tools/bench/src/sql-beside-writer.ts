@@ -1,31 +1,28 @@
 import type { SqlStore } from "@aspenjs/api";
-import { ProcessCluster } from "@aspenjs/e2e/process-cluster";
-import { measureBesideWriter, percentile, type BesideWriterOptions, type BesideWriterReport } from "./beside-writer.ts";
-
-export interface SqlBesideWriterReport extends BesideWriterReport {
-  readonly queries: number;
-  readonly queryP50Ms: number;
-}
+import { Command } from "commander";
+import { AspenCluster } from "./aspen-cluster.ts";
+import { measureBesideWriter, type BesideWriterOptions } from "./beside-writer.ts";
+import { wholeNumber } from "./flags.ts";
+import { quantile } from "./statistics.ts";
 
 const SQL = "SELECT count(*), max(mod_revision) FROM kv WHERE key LIKE 'a%'";
 
-/** Runs one query after another while the writer runs. */
-export async function measureSqlBesideWriter(options: BesideWriterOptions): Promise<SqlBesideWriterReport> {
-  const cluster = await ProcessCluster.form(3);
-  try {
-    const client = await cluster.connect({ deadlineMs: 30_000 });
+export const sqlCommand = new Command("sql")
+  .description("what a loop of SQL queries costs a writer, phase by phase in one run")
+  .option("--keys <n>", "keys that the query counts", wholeNumber, 20_000)
+  .option("--callers <n>", "concurrent writers", wholeNumber, 16)
+  .option("--rounds <n>", "pairs of phases, without and with queries", wholeNumber, 4)
+  .option("--seconds <n>", "duration of each phase", wholeNumber, 5)
+  .action(async (flags: BesideWriterOptions) => {
+    await using cluster = await AspenCluster.start();
+    const { store, sql } = await cluster.connect(30_000);
     const queryMs: number[] = [];
-    await queryUntil(client.sql, () => true, []);
-    const report = await measureBesideWriter(client.store, options, (isOver) =>
-      queryUntil(client.sql, isOver, queryMs),
-    );
-    return { ...report, queries: queryMs.length, queryP50Ms: percentile(queryMs, 0.5) };
-  } finally {
-    await cluster.close();
-  }
-}
+    await queryUntil(sql, () => true, []);
+    await measureBesideWriter(store, flags, { name: "queries", run: (isOver) => queryUntil(sql, isOver, queryMs) });
+    console.log(`${queryMs.length} queries, p50 ${quantile(queryMs, 0.5).toFixed(1)} ms`);
+  });
 
-/** Number of queries, at least one. */
+/** One query after another, and at least one. */
 async function queryUntil(sql: SqlStore, isOver: () => boolean, latenciesMs: number[]): Promise<void> {
   do {
     const startMs = performance.now();

@@ -1,83 +1,105 @@
-import { fork } from "node:child_process";
-import { once } from "node:events";
-import { fileURLToPath } from "node:url";
-import { ProcessCluster } from "@aspenjs/e2e/process-cluster";
-import type { AttackOrder, AttackReport } from "./attack.ts";
-import {
-  measureBesideWriter,
-  type BesideWriterOptions,
-  type BesideWriterReport,
-  type PhaseKind,
-} from "./beside-writer.ts";
-import { MEMORY_PROBE_FLAGS, memoryOf, type NodeMemory } from "./node-memory.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { NodeProcess } from "@aspenjs/e2e/process-cluster";
+import { Command } from "commander";
+import { AspenCluster } from "./aspen-cluster.ts";
+import type { AttackOrder, AttackReport } from "./attacker.ts";
+import { measureBesideWriter, type BesideWriterOptions, type PhaseKind } from "./beside-writer.ts";
+import { ChildWorker } from "./child-worker.ts";
+import { wholeNumber } from "./flags.ts";
+import type { MemorySample } from "./memory-probe.ts";
+import { untilReady } from "./servers.ts";
+import { mean, MIB } from "./statistics.ts";
+import { printTable } from "./table.ts";
 
-export interface PhaseMemory {
+interface PhaseMemory {
   readonly kind: PhaseKind;
   /** At the end of the phase, of each node. */
-  readonly nodes: readonly NodeMemory[];
+  readonly nodes: readonly MemorySample[];
 }
 
-export interface StrangersBesideWriterReport extends BesideWriterReport {
-  readonly attack: AttackReport;
-  readonly phases: readonly PhaseMemory[];
-}
-
-const ATTACKER = fileURLToPath(new URL("./attacker.ts", import.meta.url));
+const MEMORY_PROBE_FLAGS = ["--expose-gc", `--import=${new URL("./memory-probe.ts", import.meta.url).href}`];
 const POLL_MS = 50;
+/** Time for calls that are under way to end. */
+const SETTLE_MS = 1_000;
 /** Memory is level when the nodes have grown by no more than this over the last phases, on average. */
 const LEVEL_PHASES = 4;
-const LEVEL_MIB_MAX = 1;
+const LEVEL_BYTES_MAX = MIB;
+const PHASE_NAMES = {
+  before: "writes before",
+  quiet: "writes alone",
+  disturbed: "writes and floods",
+  afterwards: "writes afterwards",
+};
+
+export const unauthenticatedCommand = new Command("unauthenticated")
+  .alias("strangers")
+  .description("what floods from unauthenticated peers cost a writer, phase by phase in one run")
+  .option("--callers <n>", "concurrent writers", wholeNumber, 16)
+  .option("--rounds <n>", "pairs of phases, without and with attacks", wholeNumber, 4)
+  .option("--seconds <n>", "duration of each phase", wholeNumber, 10)
+  .action(measureFloods);
 
 /**
  * Unauthenticated peers flood the nodes from a process of their own, while the writer runs. They share the machine's
  * cores with the cluster. The memory of nodes grows under writes alone, up to a point: the flood begins when that is
  * reached, and the same writes continue without it afterwards.
  */
-export async function measureStrangersBesideWriter(options: BesideWriterOptions): Promise<StrangersBesideWriterReport> {
-  const cluster = await ProcessCluster.form(3, [], MEMORY_PROBE_FLAGS);
-  const nodes = [...cluster.nodes.values()];
-  const attacker = fork(
-    ATTACKER,
-    nodes.map((node) => node.address),
-    { execArgv: ["--conditions=@aspenjs/source"], stdio: ["ignore", "ignore", "inherit", "ipc"] },
+async function measureFloods(flags: Omit<BesideWriterOptions, "keys">): Promise<void> {
+  await using cluster = await AspenCluster.start(3, MEMORY_PROBE_FLAGS);
+  const addresses = cluster.nodes.map(({ address }) => address);
+  await using attacker = new ChildWorker<AttackOrder, AttackReport>(
+    new URL("./attacker.ts", import.meta.url),
+    addresses,
   );
   const phases: PhaseMemory[] = [];
   const observe = async (kind: PhaseKind): Promise<boolean> => {
-    phases.push({ kind, nodes: await Promise.all(nodes.map((node) => memoryOf(node))) });
-    return isLevel(phases.filter((phase) => phase.kind === kind));
+    phases.push({ kind, nodes: await Promise.all(cluster.nodes.map(memoryOf)) });
+    const last = lastPhases(phases, kind).map(({ nodes }) => mean(nodes.map(({ heldBytes }) => heldBytes)));
+    return last.length === LEVEL_PHASES && (last.at(-1) ?? 0) - Math.min(...last) < LEVEL_BYTES_MAX;
   };
-  try {
-    const client = await cluster.connect({ deadlineMs: 30_000 });
-    let attack: AttackReport | undefined;
-    const attackUntil = async (isOver: () => boolean): Promise<void> => {
-      attacker.send("attack" satisfies AttackOrder);
-      while (!isOver()) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-      const answer = once(attacker, "message");
-      attacker.send("rest" satisfies AttackOrder);
-      [attack] = (await answer) as [AttackReport];
-    };
-    const latencies = await measureBesideWriter(client.store, options, attackUntil, observe);
-    if (attack === undefined) throw new Error("nothing was measured");
-    return { ...latencies, attack, phases };
-  } finally {
-    attacker.kill();
-    await cluster.close();
-  }
+  const run = async (isOver: () => boolean): Promise<void> => {
+    await attacker.ask("attack");
+    while (!isOver()) await sleep(POLL_MS);
+    await attacker.ask("rest");
+  };
+  const { store } = await cluster.connect(30_000);
+  await measureBesideWriter(store, { ...flags, keys: 1_000 }, { name: "floods", run, observe });
+  const { halfOpenConnections, hugeFrames, requestsWithoutTicket, turnedAway } = await attacker.ask("rest");
+  console.log(`${halfOpenConnections} connections that never say who they are, ${hugeFrames} frames of 4 GiB`);
+  console.log(`${requestsWithoutTicket} requests without a ticket, ${turnedAway} attempts that did not get so far\n`);
+  printMemory(phases);
 }
 
-/** Growth of each node. Its memory swings with the writes; a leak raises the lowest value. */
-export function leftByStrangers(phases: readonly PhaseMemory[]): readonly number[] {
-  const lowest = (kind: PhaseKind, position: number): number => {
-    const last = phases.filter((phase) => phase.kind === kind).slice(-LEVEL_PHASES);
-    return Math.min(...last.map(({ nodes }) => nodes[position]?.heldMib ?? Infinity));
-  };
-  const nodes = phases[0]?.nodes ?? [];
-  return nodes.map((_node, position) => lowest("afterwards", position) - lowest("before", position));
-}
-
-function isLevel(phases: readonly PhaseMemory[]): boolean {
-  const last = phases.slice(-LEVEL_PHASES).map(({ nodes }) => {
-    return nodes.reduce((sum, { heldMib }) => sum + heldMib, 0) / nodes.length;
+/** Collects the node's garbage first. */
+async function memoryOf(node: NodeProcess): Promise<MemorySample> {
+  await sleep(SETTLE_MS);
+  const before = lastSample(node)?.samples ?? 0;
+  node.signal("SIGUSR2");
+  return untilReady(node, async () => {
+    const sample = lastSample(node);
+    return sample !== undefined && sample.samples > before && sample;
   });
-  return last.length === LEVEL_PHASES && (last.at(-1) ?? 0) - Math.min(...last) < LEVEL_MIB_MAX;
+}
+
+function lastSample(node: NodeProcess): MemorySample | undefined {
+  const text = node.logLines.findLast((line) => line.includes('"msg":"memory"'));
+  return text === undefined ? undefined : (JSON.parse(text) as MemorySample);
+}
+
+function lastPhases(phases: readonly PhaseMemory[], kind: PhaseKind): readonly PhaseMemory[] {
+  return phases.filter((phase) => phase.kind === kind).slice(-LEVEL_PHASES);
+}
+
+function printMemory(phases: readonly PhaseMemory[]): void {
+  const rows = phases.map(({ kind, nodes }) => [
+    PHASE_NAMES[kind],
+    nodes.map(({ heldBytes }) => (heldBytes / MIB).toFixed(1)).join(" / "),
+    nodes.map(({ residentBytes }) => Math.round(residentBytes / MIB)).join(" / "),
+  ]);
+  printTable(["at the end of", "MiB in use by each node", "MiB resident"], rows);
+  // The memory of a node swings with the writes; a leak raises the lowest value.
+  const lowestMib = (kind: PhaseKind, position: number): number =>
+    Math.min(...lastPhases(phases, kind).map(({ nodes }) => nodes[position]?.heldBytes ?? Infinity)) / MIB;
+  const left = phases[0]?.nodes.map((_, position) => lowestMib("afterwards", position) - lowestMib("before", position));
+  console.log(`left by the floods, MiB of each node: ${left?.map((mib) => mib.toFixed(1)).join(" / ")}`);
 }

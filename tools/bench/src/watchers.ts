@@ -1,101 +1,83 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KeyValueStore } from "@aspenjs/api";
-import { ProcessCluster } from "@aspenjs/e2e/process-cluster";
-import { quantile } from "./quantile.ts";
+import { Command } from "commander";
+import { AspenCluster } from "./aspen-cluster.ts";
+import { inParallel, repeat } from "./callers.ts";
+import { wholeNumber } from "./flags.ts";
+import { residentMibOf } from "./process-usage.ts";
+import { latencyOf, sum } from "./statistics.ts";
 
-export interface WatchersOptions {
-  readonly watchers: number;
-  readonly writesPerSecond: number;
-  /** Time at the same rate before measuring: processes are slow right after their start. */
-  readonly warmUpMs: number;
-  readonly durationMs: number;
-  readonly clients: number;
-  /** `deliveryMs` is the 99th percentile since the last report. */
-  readonly onSecond: (second: number, writes: number, deliveryMs: number) => void;
-}
-
-export interface WatchersReport {
+interface WatchersFlags {
   readonly watchers: number;
   readonly writes: number;
+  /** Processes are slow right after their start. */
+  readonly warmUp: number;
   readonly seconds: number;
-  /** Batches received, and batches expected. */
-  readonly told: number;
-  readonly expected: number;
-  /** Versions of its key that a watcher missed or received twice. */
-  readonly faults: number;
-  readonly warmUpMs: Delivery;
-  readonly deliveryMs: Delivery;
-  /** The resident memory of each node: before the first write, after the warm-up, then after each quarter. */
-  readonly residentMib: readonly (readonly number[])[];
-}
-
-export interface Delivery {
-  readonly p50: number;
-  readonly p99: number;
-  readonly max: number;
+  readonly clients: number;
 }
 
 interface Follower {
   /** The last version of its key that it received. */
   lastVersion: number;
+  /** Versions of its key that it missed or received twice. */
   faults: number;
-  told: number;
 }
 
 const QUARTERS = 4;
 const SETTLE_MS = 5_000;
 const TICK_MS = 10;
-const MIB = 1_048_576;
 
 const textDecoder = new TextDecoder();
 const textEncoder = new TextEncoder();
+
+export const watchersCommand = new Command("watchers")
+  .description("the delay from a write to its watcher, and the load that watchers put on nodes")
+  .option("--watchers <n>", "watchers, each with its own prefix", wholeNumber, 1_000)
+  .option("--writes <n>", "writes per second", wholeNumber, 3_000)
+  .option("--warm-up <n>", "seconds at the same pace before anything is measured", wholeNumber, 15)
+  .option("--seconds <n>", "duration of the measurement", wholeNumber, 60)
+  .option("--clients <n>", "connections that share the watchers and the writes", wholeNumber, 4)
+  .action(measureWatchers);
 
 /**
  * Watchers on separate prefixes, and a writer that sets one key after the other at a fixed rate, whether or not earlier
  * writes are answered. The version of a key counts its writes, so a watcher knows what it missed; the value holds the
  * time of the write, so the watcher knows the delay.
  */
-export async function measureWatchers(options: WatchersOptions): Promise<WatchersReport> {
-  const { watchers, clients, warmUpMs, durationMs } = options;
-  const cluster = await ProcessCluster.form(3);
-  try {
-    const stores = await Promise.all(
-      Array.from({ length: clients }, async () => (await cluster.connect({ deadlineMs: 60_000 })).store),
-    );
-    const latenciesMs: number[] = [];
-    const followers = await Promise.all(
-      Array.from({ length: watchers }, (_, number) => {
-        return follow(stores[number % clients] as KeyValueStore, number, latenciesMs);
-      }),
-    );
-    const resident = [await residentMib(cluster)];
-    let warmUpCount = 0;
-    const looks = Array.from({ length: QUARTERS + 1 }, async (_, quarter) => {
-      await sleep(warmUpMs + (durationMs * quarter) / QUARTERS);
-      if (quarter === 0) warmUpCount = latenciesMs.length;
-      resident[quarter + 1] = await residentMib(cluster);
-    });
-    const [counts] = await Promise.all([write(stores, options, latenciesMs), ...looks]);
-    await sleep(SETTLE_MS);
-    const missing = followers.filter(({ lastVersion }, number) => lastVersion !== counts[number]).length;
-    return {
-      watchers,
-      writes: latenciesMs.length - warmUpCount,
-      seconds: durationMs / 1_000,
-      told: followers.reduce((sum, { told }) => sum + told, 0),
-      expected: counts.reduce((sum, count) => sum + count, 0),
-      faults: missing + followers.reduce((sum, { faults }) => sum + faults, 0),
-      warmUpMs: deliveryOf(latenciesMs.slice(0, warmUpCount)),
-      deliveryMs: deliveryOf(latenciesMs.slice(warmUpCount)),
-      residentMib: resident,
-    };
-  } finally {
-    await cluster.close();
-  }
+async function measureWatchers(flags: WatchersFlags): Promise<void> {
+  const { watchers, clients, warmUp, seconds } = flags;
+  await using cluster = await AspenCluster.start();
+  const stores = await inParallel(clients, async () => (await cluster.connect(60_000)).store);
+  const latenciesMs: number[] = [];
+  const followers = await inParallel(watchers, (number) =>
+    follow(stores[number % clients] as KeyValueStore, number, latenciesMs),
+  );
+  const residentMib = (): string => cluster.pids.map((pid) => Math.round(residentMibOf(pid))).join("/");
+  const residentBefore = residentMib();
+  let warmUpCount = 0;
+  const looks = inParallel(QUARTERS + 1, async (quarter) => {
+    await sleep((warmUp + (seconds * quarter) / QUARTERS) * 1_000);
+    if (quarter === 0) warmUpCount = latenciesMs.length;
+    return residentMib();
+  });
+  const [counts, resident] = await Promise.all([write(stores, flags, latenciesMs), looks]);
+  await sleep(SETTLE_MS);
+
+  const missing = followers.filter(({ lastVersion }, number) => lastVersion !== counts[number]).length;
+  const faults = missing + sum(followers.map((follower) => follower.faults));
+  const told = latenciesMs.length;
+  const measured = told - warmUpCount;
+  const memory = [residentBefore, ...resident].join(", ");
+  console.log(`${watchers} watchers, ${measured} changes told in ${seconds} s (${Math.round(measured / seconds)}/s)`);
+  console.log(`told ${told} of ${sum(counts)} changes with those of the warm-up, ${faults} missed or doubled`);
+  console.log(`from the call to the watcher: ${describeDelays(latenciesMs.slice(warmUpCount))}`);
+  console.log(`while warming up: ${describeDelays(latenciesMs.slice(0, warmUpCount))}`);
+  console.log(`RSS in MiB of each node before the first write, after the warm-up, and after each quarter: ${memory}`);
+  if (faults > 0 || told !== sum(counts)) process.exitCode = 1;
 }
 
 async function follow(store: KeyValueStore, number: number, latenciesMs: number[]): Promise<Follower> {
-  const follower: Follower = { lastVersion: 0, faults: 0, told: 0 };
+  const follower: Follower = { lastVersion: 0, faults: 0 };
   const watch = await store.watch({ filter: { kind: "prefix", prefix: prefixOf(number) } });
   void (async () => {
     for await (const { changes } of watch) {
@@ -104,7 +86,6 @@ async function follow(store: KeyValueStore, number: number, latenciesMs: number[
         const { value, version } = change.entry;
         if (version !== follower.lastVersion + 1) follower.faults += 1;
         follower.lastVersion = version;
-        follower.told += 1;
         latenciesMs.push(performance.now() - Number(textDecoder.decode(value)));
       }
     }
@@ -118,13 +99,12 @@ async function follow(store: KeyValueStore, number: number, latenciesMs: number[
 /** @returns how often each key was set */
 async function write(
   stores: readonly KeyValueStore[],
-  options: WatchersOptions,
+  { watchers, writes: writesPerSecond, warmUp, seconds }: WatchersFlags,
   latenciesMs: readonly number[],
 ): Promise<readonly number[]> {
-  const { watchers, writesPerSecond, warmUpMs, durationMs, onSecond } = options;
-  const totalMs = warmUpMs + durationMs;
+  const totalMs = (warmUp + seconds) * 1_000;
   let latenciesReported = 0;
-  const counts = Array.from({ length: watchers }, () => 0);
+  const counts = repeat(watchers, () => 0);
   const pending = new Set<Promise<void>>();
   const startMs = performance.now();
   let sent = 0;
@@ -149,7 +129,8 @@ async function write(
     const second = Math.floor(elapsedMs / 1_000);
     if (second > reported) {
       reported = second;
-      onSecond(second, sent, deliveryOf(latenciesMs.slice(latenciesReported)).p99);
+      const { p99Ms } = latencyOf(latenciesMs.slice(latenciesReported));
+      console.error(`${second} s: ${sent} writes, told within ${p99Ms.toFixed(1)} ms (p99 of this second)`);
       latenciesReported = latenciesMs.length;
     }
     await sleep(TICK_MS);
@@ -163,12 +144,7 @@ function prefixOf(number: number): string {
   return `watched/${String(number).padStart(5, "0")}/`;
 }
 
-async function residentMib(cluster: ProcessCluster): Promise<readonly number[]> {
-  const nodes = [...cluster.nodes.values()];
-  return Promise.all(nodes.map(async (node) => Math.round((await node.residentBytes()) / MIB)));
-}
-
-function deliveryOf(latenciesMs: readonly number[]): Delivery {
-  const sorted = Float64Array.from(latenciesMs).sort();
-  return { p50: quantile(sorted, 0.5), p99: quantile(sorted, 0.99), max: quantile(sorted, 1) };
+function describeDelays(latenciesMs: readonly number[]): string {
+  const { p50Ms, p99Ms, maxMs } = latencyOf(latenciesMs);
+  return `p50 ${p50Ms} ms, p99 ${p99Ms} ms, max ${maxMs} ms`;
 }

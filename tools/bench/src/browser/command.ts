@@ -1,5 +1,7 @@
-import type { Command } from "commander";
-import { quantile } from "../quantile.ts";
+import { Command } from "commander";
+import { wholeNumber, wholeNumbers } from "../flags.ts";
+import { quantile } from "../statistics.ts";
+import { printTable } from "../table.ts";
 
 const ROWS = [
   ["open and read one key, ms", "openMs"],
@@ -8,26 +10,23 @@ const ROWS = [
   ["then the first write, ms", "writeMs"],
 ] as const;
 
-export function addBrowserCommand(program: Command, wholeNumber: (text: string) => number): void {
-  program
-    .command("browser")
-    .description("opens a stored document in Chromium, compared with Yjs and y-indexeddb; prints Markdown")
-    .option("--entries <list>", "entries of the copies", (text) => text.split(",").map(wholeNumber), [10_000, 100_000])
-    .option("--runs <n>", "visits, of which the median counts", wholeNumber, 5)
-    .action(async ({ entries, runs }: { readonly entries: readonly number[]; readonly runs: number }) => {
-      // The other commands should not carry Playwright in their memory.
-      const { measureVisits, SYSTEMS } = await import("./stored-copies.ts");
-      for (const count of entries) {
-        const visits = await measureVisits(count, runs);
-        const head = [`${count.toLocaleString("en")} entries`, ...Object.values(SYSTEMS)];
-        const rows = ROWS.map(([name, field]) => [
-          name,
-          ...Object.keys(SYSTEMS).map((each) => {
-            const figures = visits.filter(({ system }) => system === each).map((visit) => visit[field]);
-            return quantile(Float64Array.from(figures).toSorted(), 0.5).toFixed(field === "memoryMib" ? 1 : 0);
-          }),
-        ]);
-        console.log([head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |\n`).join(""));
-      }
-    });
-}
+export const browserCommand = new Command("browser")
+  .description("opens a stored document in Chromium, compared with Yjs and y-indexeddb; prints Markdown")
+  .option("--entries <list>", "entries of the copies", wholeNumbers, [10_000, 100_000])
+  .option("--runs <n>", "visits, of which the median counts", wholeNumber, 5)
+  .action(async ({ entries, runs }: { readonly entries: readonly number[]; readonly runs: number }) => {
+    // The other commands should not carry Playwright in their memory.
+    const { measureVisits, SYSTEMS } = await import("./stored-copies.ts");
+    for (const count of entries) {
+      const visits = await measureVisits(count, runs);
+      const head = [`${count.toLocaleString("en")} entries`, ...Object.values(SYSTEMS)];
+      const rows = ROWS.map(([name, field]) => [
+        name,
+        ...Object.keys(SYSTEMS).map((each) => {
+          const figures = visits.filter(({ system }) => system === each).map((visit) => visit[field]);
+          return quantile(figures, 0.5).toFixed(field === "memoryMib" ? 1 : 0);
+        }),
+      ]);
+      printTable(head, rows);
+    }
+  });

@@ -3,6 +3,7 @@ import { Profile, Site, type Tab } from "@aspenjs/browser-tests";
 import { SharedDocument } from "@aspenjs/docs-crdt";
 import { MemoryStore } from "@aspenjs/docs-crdt/memory";
 import { encodeBlock, type RowChange } from "../../../../packages/docs-crdt/src/indexeddb/log/block.ts";
+import { inBatches } from "../callers.ts";
 import { keyOf, valueOf } from "./entries.ts";
 import type * as Page from "./page.ts";
 
@@ -66,11 +67,10 @@ export async function measureVisits(count: number, runs: number): Promise<readon
 async function fill(tab: Tab<typeof Page>, count: number): Promise<void> {
   const store = new RecordingStore();
   const document = new SharedDocument(store, { wallMs: () => Date.now() });
-  for (let start = 0; start < count; start += COMMIT_ENTRIES) {
-    const numbers = Array.from({ length: Math.min(COMMIT_ENTRIES, count - start) }, (_, index) => start + index);
+  await inBatches({ count, size: COMMIT_ENTRIES }, async (numbers) => {
     await document.write(numbers.map((number) => ({ kind: "put", key: keyOf(number), value: valueOf(number) })));
     await tab.call("commitRows", encodeBlock(store.changes.splice(0), []));
-  }
+  });
   await tab.call("finishFilling", count);
 }
 

@@ -1,27 +1,26 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { availableParallelism, cpus, tmpdir } from "node:os";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { availableParallelism, cpus } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { Command, program } from "commander";
 import { bundleLightClient } from "../../../bundling/light-client.ts";
+import { TemporaryDirectory } from "../clean-up.ts";
 import { etcdTool, etcdVersion } from "../etcd/installation.ts";
+import { someOf, wholeNumber } from "../flags.ts";
 import { isInstalled } from "../servers.ts";
 import { renderChart } from "./chart.ts";
 import { measureLargeValues } from "./large-values.ts";
 import { measureRecovery } from "./recovery.ts";
 import { measureLoadedClusters, measureQuietClusters } from "./requests.ts";
 import { startRows, summarize, type Results } from "./results.ts";
-import type { PEERS, Row, SystemName } from "./rows.ts";
-import type { Run } from "./run.ts";
+import { PEERS, ROWS, type Row, type SystemName } from "./rows.ts";
+import type { Run, Sizes } from "./run.ts";
 import { formatValue, renderResults, replaceBetweenMarks, SUBJECT_NAMES } from "./tables.ts";
 
-export interface CompareFlags {
+interface CompareFlags extends Sizes {
   readonly rows: readonly Row[];
   readonly peers: readonly (typeof PEERS)[number][];
   readonly runs: number;
-  readonly seconds: number;
-  readonly keys: number;
-  readonly mebibytes: number;
-  readonly files: number;
   readonly results?: string;
   readonly measure: boolean;
   readonly write: boolean;
@@ -33,8 +32,24 @@ const CHART = "compare.svg";
 const PROBLEM_LENGTH_MAX = 300;
 const STAGES = [measureQuietClusters, measureLoadedClusters, measureRecovery, measureLargeValues];
 
+export const compareCommand = new Command("compare")
+  .description("requests, memory, recovery and large values, compared with etcd without and with TLS; prints Markdown")
+  .option("--rows <list>", `some of ${ROWS.join(", ")}`, someOf(ROWS), ROWS)
+  .option("--peers <list>", "etcd, etcd-tls or both", someOf(PEERS), PEERS)
+  .option("--runs <n>", "runs, of which the median counts", wholeNumber, 3)
+  .option("--seconds <n>", "duration of each load; warm-ups and the rest scale with it", wholeNumber, 5)
+  .option("--keys <n>", "keys of the row recovery", wholeNumber, 1_000_000)
+  .option("--mebibytes <n>", "size of the row large-value", wholeNumber, 1_024)
+  .option("--files <n>", "files of the row small-files", wholeNumber, 100_000)
+  .option("--results <file>", "keep the results in this JSON file, and show its other rows too")
+  .option("--no-measure", "only show the results of the file")
+  .option("--write", "put the tables into tools/bench/README.md, and the chart next to it", false)
+  .action((flags: CompareFlags) =>
+    compare(flags).catch((error: unknown) => program.error(error instanceof Error ? error.message : String(error))),
+  );
+
 /** Prints the tables. The exit code is 1 if they list a problem. */
-export async function compare(flags: CompareFlags): Promise<void> {
+async function compare(flags: CompareFlags): Promise<void> {
   const file = flags.results;
   const hasEarlier = file !== undefined && existsSync(file);
   if (!flags.measure && !hasEarlier) throw new Error("--no-measure needs --results with the file of an earlier run");
@@ -109,8 +124,7 @@ async function measure(flags: CompareFlags, results: Results): Promise<void> {
 
 /** `@aspenjs/connect` as it is shipped. @returns the URL of its module */
 async function buildClient(): Promise<string> {
-  const directory = mkdtempSync(join(tmpdir(), "aspen-bench-"));
-  process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
+  const directory = new TemporaryDirectory().path;
   writeFileSync(join(directory, "package.json"), JSON.stringify({ type: "module" }));
   await bundleLightClient(directory);
   return pathToFileURL(join(directory, "index.js")).href;

@@ -1,7 +1,9 @@
 /** The same operations on Aspen and on etcd. */
 import type { connect } from "@aspenjs/client/libp2p";
+import type { AspenCluster } from "../aspen-cluster.ts";
+import { inBatches } from "../callers.ts";
 import { EtcdClient } from "../etcd/client.ts";
-import { secureContextIn } from "../etcd/cluster.ts";
+import { secureContextIn, type EtcdCluster, type EtcdMember } from "../etcd/cluster.ts";
 
 /** How any process reaches a cluster. */
 export type Target =
@@ -28,6 +30,15 @@ export interface Connection {
 const PAIRS_MAX = 125;
 const WRITERS = 16;
 const DEADLINE_MS = 60_000;
+
+/** @param clientUrl the build of the client */
+export function aspenTarget({ processes }: AspenCluster, clientUrl: string): Target & { readonly kind: "aspen" } {
+  return { kind: "aspen", clientUrl, ticket: processes.ticket() };
+}
+
+export function etcdTarget({ certificateDirectory }: EtcdCluster, member: EtcdMember): Target {
+  return { kind: "etcd", port: member.clientPort, certificateDirectory };
+}
 
 export async function connectorOf(target: Target): Promise<() => Promise<Connection>> {
   if (target.kind === "etcd") {
@@ -68,15 +79,8 @@ export async function withConnection<Result>(
 
 /** Writes the pairs at all positions below the count. */
 export async function fill(target: Target, count: number, pairAt: (position: number) => Pair): Promise<void> {
-  let next = 0;
-  const write = async (connection: Connection): Promise<void> => {
-    while (next < count) {
-      const length = Math.min(PAIRS_MAX, count - next);
-      await connection.putAll(Array.from({ length }, () => pairAt(next++)));
-    }
-  };
   await withConnection(await connectorOf(target), (connection) =>
-    Promise.all(Array.from({ length: WRITERS }, () => write(connection))),
+    inBatches({ count, size: PAIRS_MAX, callers: WRITERS }, (positions) => connection.putAll(positions.map(pairAt))),
   );
 }
 

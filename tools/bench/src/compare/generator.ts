@@ -3,6 +3,7 @@
  * compiled for another, or its garbage.
  */
 import { randomBytes } from "node:crypto";
+import { answerOrders } from "../child-worker.ts";
 import { runClosedLoop, type LoopReport } from "../closed-loop.ts";
 import { keys, pick, values } from "../load.ts";
 import { connectorOf, withConnection, type Connection, type Target } from "./connections.ts";
@@ -15,8 +16,6 @@ export interface LoadOrder {
   /** What a warm-up or a duration of 1 means. */
   readonly unitMs: number;
 }
-
-export type LoadAnswer = { readonly report: LoopReport } | { readonly failure: string };
 
 const SCANNED_KEYS = 1_000;
 const prefixes = [...new Set(keys.map((key) => key.slice(0, -3)))];
@@ -64,14 +63,4 @@ async function runLoad({ target, serverPids, load, unitMs }: LoadOrder): Promise
   }
 }
 
-function answer(message: LoadAnswer): void {
-  process.send?.(message);
-}
-
-process.on("message", (order: LoadOrder) => {
-  runLoad(order).then(
-    (report) => answer({ report }),
-    (error: unknown) => answer({ failure: String(error) }),
-  );
-});
-process.once("disconnect", () => process.exit());
+answerOrders(runLoad);

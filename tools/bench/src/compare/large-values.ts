@@ -4,12 +4,13 @@ import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync } from "n
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as yieldToSignals } from "node:timers/promises";
+import { AspenCluster } from "../aspen-cluster.ts";
+import { secondsOf } from "../process-usage.ts";
 import { runProgram } from "../servers.ts";
-import { AspenCluster } from "./aspen-cluster.ts";
+import { MIB } from "../statistics.ts";
 import type { Figure } from "./rows.ts";
-import { attempt, secondsOf, untilResting, type Run } from "./run.ts";
+import { attempt, untilResting, type Run } from "./run.ts";
 
-const MIB = 1_048_576;
 const FILES_IN_FOLDER = 1_000;
 const SETTLE_MS_MAX = 60_000;
 
@@ -22,12 +23,8 @@ export async function measureLargeValues(run: Run): Promise<void> {
     if (!run.rows.includes(row)) continue;
     run.progress(`preparing ${row}`);
     await attempt(run, row, "aspen", async () => {
-      const cluster = await AspenCluster.start(3, run.clientUrl);
-      try {
-        await measure(run, cluster);
-      } finally {
-        await cluster.stop();
-      }
+      await using cluster = await AspenCluster.start();
+      await measure(run, cluster);
     });
   }
 }

@@ -1,11 +1,11 @@
 /** The rows on three nodes. The clusters of all systems run side by side, and get each load in turn. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LoopReport } from "../closed-loop.ts";
-import { keys, pick, values } from "../load.ts";
-import { cpuUsOf, residentMibOf } from "../process-usage.ts";
+import { keys, pairAt } from "../load.ts";
+import { costOf, residentMibOf } from "../process-usage.ts";
 import { fill } from "./connections.ts";
 import { COLD, LOADED, PACED, type RequestRow, type SystemName } from "./rows.ts";
-import { attempt, RESTING_CORE_SHARE, secondsOf, untilResting, type Run } from "./run.ts";
+import { attempt, RESTING_CORE_SHARE, untilResting, type Run } from "./run.ts";
 import { System } from "./system.ts";
 
 /** In multiples of `--seconds`. */
@@ -44,10 +44,7 @@ export async function measureLoadedClusters(run: Run): Promise<void> {
   if (rows.length === 0 && first === undefined) return;
   await withSystems(run, run.systems, first, async (systems) => {
     for (const { cluster } of rows.length > 0 ? systems : []) {
-      await fill(await cluster.target(), keys.length, (position) => ({
-        key: keys[position] ?? "",
-        value: pick(values),
-      }));
+      await fill(await cluster.target(), keys.length, pairAt);
     }
     for (const row of rows) for (const system of systems) await takeTurn(run, row, system, systems);
   });
@@ -87,13 +84,12 @@ function takeTurn(run: Run, { row, load, figures }: RequestRow, system: System, 
   return attempt(run, row, system.name, async () => {
     for (let turnsLeft = row === "cold" ? 0 : 2; ; turnsLeft -= 1) {
       if (row !== "cold") await settle(run, all);
-      const beforeUs = cpuUsOf(otherPids);
       const measured = system.measure(load, run.sizes.seconds * 1_000);
-      const seconds = await secondsOf(() => measured);
+      const others = await costOf(otherPids, () => measured);
       const report = await measured;
       if (report.errors > 0) run.problem(row, system.name, `${report.errors} errors, first ${report.firstError}`);
       if (report.opsPerSecond === 0) throw new Error("no operation succeeded in time");
-      const share = (cpuUsOf(otherPids) - beforeUs) / 1e6 / seconds;
+      const share = others.cpuUs / 1e6 / others.seconds;
       if (share > RESTING_CORE_SHARE) {
         const message = `the other clusters used ${Math.round(share * 100)} % of a core`;
         if (turnsLeft > 0) {

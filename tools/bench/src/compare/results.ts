@@ -66,6 +66,7 @@ function isMoreBetter({ unit }: Figure): boolean {
   return unit.endsWith("/s");
 }
 
+/** Unlike `quantile`, it takes the mean of the two in the middle, which matters with two runs. */
 export function median(values: readonly number[]): number | undefined {
   const sorted = values.toSorted((left, right) => left - right);
   const lower = sorted[Math.floor((sorted.length - 1) / 2)];

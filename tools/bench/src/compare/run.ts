@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { cpuUsOf } from "../process-usage.ts";
+import { costOf } from "../process-usage.ts";
 import type { Sample, Subject } from "./results.ts";
 import type { Figure, Row, SystemName } from "./rows.ts";
+
+export type Sizes = Readonly<Record<"seconds" | "keys" | "mebibytes" | "files", number>>;
 
 /** One of the runs: what it is to measure, and where its figures go. */
 export interface Run {
@@ -9,12 +11,7 @@ export interface Run {
   readonly rows: readonly Row[];
   /** In the order of their turns, which differs from run to run. */
   readonly systems: readonly SystemName[];
-  readonly sizes: {
-    readonly seconds: number;
-    readonly keys: number;
-    readonly mebibytes: number;
-    readonly files: number;
-  };
+  readonly sizes: Sizes;
   /** The build of Aspen's client. */
   readonly clientUrl: string;
   record(row: Row, subject: Subject, figure: Figure, measured: Pick<Sample, "value" | "p99Ms" | "serverCpuUs">): void;
@@ -35,17 +32,10 @@ export async function attempt(run: Run, row: Row, subject: Subject, step: () => 
   }
 }
 
-export async function secondsOf(task: () => Promise<unknown>): Promise<number> {
-  const startMs = performance.now();
-  await task();
-  return (performance.now() - startMs) / 1_000;
-}
-
 /** Waits, for a limited time, until the work that a load has left behind is done. */
 export async function untilResting(pids: readonly number[], waitMsMax: number): Promise<void> {
   for (const endMs = performance.now() + waitMsMax; performance.now() < endMs;) {
-    const beforeUs = cpuUsOf(pids);
-    await sleep(REST_PROBE_MS);
-    if (cpuUsOf(pids) - beforeUs < RESTING_CORE_SHARE * REST_PROBE_MS * 1_000) return;
+    const { cpuUs } = await costOf(pids, () => sleep(REST_PROBE_MS));
+    if (cpuUs < RESTING_CORE_SHARE * REST_PROBE_MS * 1_000) return;
   }
 }

@@ -1,3 +1,4 @@
+import { MISSING, renderTable } from "../table.ts";
 import { median, medianOf, ratiosOf, summarize } from "./results.ts";
 import type { Results, Subject, Summary } from "./results.ts";
 import type { Figure } from "./rows.ts";
@@ -10,7 +11,6 @@ export const SUBJECT_NAMES: Readonly<Record<Subject, string>> = {
 };
 
 const SYSTEMS = ["aspen", "etcd", "etcd-tls"] as const;
-const MISSING = "–";
 const START_MARK = "<!-- The command writes everything from here to the next comment. -->";
 const END_MARK = "<!-- End of what the command writes. -->";
 
@@ -20,15 +20,15 @@ export function renderResults({ setups, samples, problems }: Results): string {
   const isLarge = ({ samples: [first] }: Summary) => first?.row === "large-value" || first?.row === "small-files";
   const withEtcd = summaries.filter((summary) => !isLarge(summary));
   const blocks = [
-    table(
+    renderTable(
       ["load", "Aspen", "etcd", "ratio", "etcd with TLS", "ratio"],
       withEtcd.map((summary) => comparisonRow(summary, ["etcd", "etcd-tls"])),
     ),
-    table(
+    renderTable(
       ["Aspen / etcd / etcd with TLS", "p99 latency in ms", "server CPU in µs for each"],
       withEtcd.filter((summary) => summary.samples[0]?.p99Ms !== undefined).map(costRow),
     ),
-    table(
+    renderTable(
       ["large values", "Aspen", SUBJECT_NAMES.disk, "ratio"],
       summaries.filter(isLarge).map((summary) => comparisonRow(summary, ["disk"])),
     ),
@@ -71,12 +71,4 @@ function ratioCell(summary: Summary, peer: Subject): string {
   const ratios = ratiosOf(summary, peer);
   const middle = median(ratios)?.toFixed(2) ?? MISSING;
   return ratios.length < 2 ? middle : `${middle} (${Math.min(...ratios).toFixed(2)}–${Math.max(...ratios).toFixed(2)})`;
-}
-
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  if (rows.length === 0) return "";
-  const widths = head.map((title, column) => Math.max(title.length, ...rows.map((row) => row[column]?.length ?? 0)));
-  return [head, widths.map((width) => "-".repeat(width)), ...rows]
-    .map((row) => `| ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join(" | ")} |`)
-    .join("\n");
 }

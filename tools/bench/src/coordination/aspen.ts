@@ -1,22 +1,23 @@
 import type { AspenClient } from "@aspenjs/client";
-import { ProcessCluster } from "@aspenjs/e2e/process-cluster";
+import { AspenCluster } from "../aspen-cluster.ts";
+import { repeat } from "../callers.ts";
 import { randomPut } from "../load.ts";
-import { JOB, repeat, type JobQueue, type Locker, type System } from "./system.ts";
+import { JOB, type JobQueue, type Locker, type System } from "./system.ts";
 
 const REMOVED_AT_A_TIME = 5_000;
 
 export async function startAspen(): Promise<System> {
-  const cluster = await ProcessCluster.form(3);
-  const client = await cluster.connect({ deadlineMs: 60_000 });
+  const cluster = await AspenCluster.start();
+  const client = await cluster.connect(60_000);
   const counter = client.counter("bench");
   const others: Promise<AspenClient>[] = [];
   return {
     queue: async (name) => queueOf(client, name),
     locker: async () => lockerOf(client),
-    separateLocker: async (caller) => lockerOf(await (others[caller] ??= cluster.connect({ deadlineMs: 60_000 }))),
+    separateLocker: async (caller) => lockerOf(await (others[caller] ??= cluster.connect(60_000))),
     increment: () => counter.add(),
     put: () => randomPut(client.store),
-    close: () => cluster.close(),
+    close: () => cluster.stop(),
   };
 }
 

@@ -1,21 +1,23 @@
-import { startAspen } from "./aspen.ts";
+import { Command } from "commander";
+import { inParallel } from "../callers.ts";
 import { ETCD_PROGRAM } from "../etcd/installation.ts";
+import { someOf, wholeNumber } from "../flags.ts";
+import { secondsOf } from "../process-usage.ts";
+import { isInstalled } from "../servers.ts";
+import { formatCell, formatRatio, printTable } from "../table.ts";
+import { startAspen } from "./aspen.ts";
 import { startEtcd } from "./etcd.ts";
 import { BATCH_JOBS, call, fill, handOver, lockAndUnlock, work } from "./loads.ts";
-import { isInstalled } from "../servers.ts";
-import { repeat, type JobQueue, type System } from "./system.ts";
+import type { JobQueue, System } from "./system.ts";
 
-export const ROW_NAMES = ["process", "add", "add-many", "lock", "hand-over", "hand-over-apart", "counter"] as const;
-export type RowName = (typeof ROW_NAMES)[number];
+const ROW_NAMES = ["process", "add", "add-many", "lock", "hand-over", "hand-over-apart", "counter"] as const;
+type RowName = (typeof ROW_NAMES)[number];
 
-export interface ComparisonOptions {
+interface CoordinationFlags {
   readonly rows: readonly RowName[];
-  readonly durationMs: number;
-  /** How long each load runs on Aspen before it is measured. */
-  readonly warmUpMs: number;
-  /** Also measures the rows of queues with this many waiting jobs, and as many delayed ones. */
-  readonly backlog: number | undefined;
-  readonly onProgress: (line: string) => void;
+  readonly warmUp: number;
+  readonly seconds: number;
+  readonly backlog?: number;
 }
 
 interface Point {
@@ -27,7 +29,7 @@ interface Point {
 type Load = (system: System, point: Point) => Promise<number>;
 /** @param jobCount how many jobs wait in the queue, if the load needs any */
 type QueueLoad = (queue: JobQueue, point: Point, jobCount: number) => Promise<number>;
-type Server = keyof typeof SERVERS;
+type Server = "aspen" | keyof typeof SERVERS;
 
 interface Row {
   readonly title: string;
@@ -39,7 +41,6 @@ interface Row {
 }
 
 const SERVERS = {
-  aspen: { program: undefined, start: startAspen },
   // Loaded on demand, because the other benchmarks measure this process too.
   redis: { program: "redis-server", start: async () => (await import("./redis.ts")).startRedis() },
   etcd: { program: ETCD_PROGRAM, start: startEtcd },
@@ -59,7 +60,7 @@ const ROWS: Record<RowName, Row> = {
   add: queueRow("jobs added one by one", [16, 256], false, (queue, { callers, durationMs }) =>
     call(() => queue.add(), callers, durationMs),
   ),
-  "add-many": queueRow(`jobs added, ${format(BATCH_JOBS)} a call`, [4], false, (queue, { callers, durationMs }) =>
+  "add-many": queueRow(`jobs added, ${formatCell(BATCH_JOBS)} a call`, [4], false, (queue, { callers, durationMs }) =>
     call(() => queue.addMany(BATCH_JOBS), callers, durationMs, BATCH_JOBS),
   ),
   lock: { title: "lock and unlock", callers: [1, 256], load: lockLoad(lockAndUnlock), peers: [ETCD, REDLOCK] },
@@ -83,29 +84,36 @@ const ROWS: Record<RowName, Row> = {
   },
 };
 
-/** Measures each point on Aspen and right after it on its peers. Yields tables in Markdown. */
-export async function* compareCoordination(options: ComparisonOptions): AsyncGenerator<string> {
-  const rows = options.rows.map((name) => ROWS[name]);
+export const coordinationCommand = new Command("coordination")
+  .description("queues, locks and counters, compared with BullMQ, redlock and etcd; prints Markdown")
+  .option("--rows <list>", `some of ${ROW_NAMES.join(", ")}`, someOf(ROW_NAMES), ROW_NAMES)
+  .option("--warm-up <n>", "seconds of each load on Aspen before the first point", wholeNumber, 5)
+  .option("--seconds <n>", "duration of each point", wholeNumber, 4)
+  .option("--backlog <n>", "also measure queues with this many waiting jobs and as many delayed ones", wholeNumber)
+  .action(compareCoordination);
+
+/** Measures each point on Aspen and right after it on its peers. */
+async function compareCoordination({ warmUp, seconds, backlog, ...flags }: CoordinationFlags): Promise<void> {
+  const rows = flags.rows.map((name) => ROWS[name]);
   const systems = new Map<Server, System>();
   try {
     const aspen = await startAspen();
     systems.set("aspen", aspen);
     for (const server of new Set(rows.flatMap(({ peers }) => peers.map((peer) => peer.server)))) {
+      if (server === "aspen") continue;
       const { program, start } = SERVERS[server];
-      if (program === undefined) continue;
       if (isInstalled(program)) systems.set(server, await start());
-      else options.onProgress(`Left out: ${program} is not on the PATH (Debian: apt install ${server}-server)`);
+      else console.error(`Left out: ${program} is not on the PATH (Debian: apt install ${server}-server)`);
     }
     // Node.js compiles code while it runs. Of the peers, only the clients need that.
-    const warmUp = { ...options, durationMs: options.warmUpMs, onProgress: () => {} };
-    await measureRows(rows, systems, { ...warmUp, durationMs: PEER_WARM_UP_MS }, "first");
-    await measureRows(rows, new Map([["aspen", aspen]]), warmUp, "warm");
-    const results = await measureRows(rows, systems, options, "point");
+    await measureRows(rows, systems, PEER_WARM_UP_MS, "first");
+    await measureRows(rows, new Map([["aspen", aspen]]), warmUp * 1_000, "warm");
+    const results = await measureRows(rows, systems, seconds * 1_000, "point");
     const lines = results.flatMap(({ row, callers, rate, peers }) =>
-      peers.map((peer) => [row.title, callers, rate, peer.name, peer.rate, ratio(rate, peer.rate)]),
+      peers.map((peer) => [row.title, callers, rate, peer.name, peer.rate, formatRatio(rate, peer.rate)]),
     );
-    yield markdown(["per second", "callers", "Aspen", "peer", "its rate", "ratio"], lines);
-    if (options.backlog !== undefined) yield await measureBacklog(aspen, results, options.backlog, options);
+    printTable(["per second", "callers", "Aspen", "peer", "its rate", "ratio"], lines);
+    if (backlog !== undefined) await measureBacklog(aspen, results, backlog, seconds * 1_000);
   } finally {
     await Promise.all([...systems.values()].map((system) => system.close()));
   }
@@ -121,8 +129,8 @@ interface Result {
 async function measureRows(
   rows: readonly Row[],
   systems: ReadonlyMap<Server, System>,
-  { durationMs, onProgress }: ComparisonOptions,
-  namePrefix: string,
+  durationMs: number,
+  pass: "first" | "warm" | "point",
 ): Promise<Result[]> {
   const results: Result[] = [];
   for (const row of rows) {
@@ -130,8 +138,8 @@ async function measureRows(
       const measure = async (name: string, server: Server, load = row.load): Promise<number | undefined> => {
         const system = systems.get(server);
         if (system === undefined) return undefined;
-        const rate = await load(system, { name: `${namePrefix}${results.length}`, callers, durationMs });
-        onProgress(`${row.title}, ${callers} callers, ${name}: ${format(rate)}/s`);
+        const rate = await load(system, { name: `${pass}${results.length}`, callers, durationMs });
+        if (pass === "point") console.error(`${row.title}, ${callers} callers, ${name}: ${formatCell(rate)}/s`);
         return rate;
       };
       const rate = await measure("Aspen", "aspen");
@@ -147,25 +155,25 @@ async function measureBacklog(
   aspen: System,
   results: readonly Result[],
   jobCount: number,
-  { durationMs, onProgress }: ComparisonOptions,
-): Promise<string> {
+  durationMs: number,
+): Promise<void> {
   const queue = await partOf(aspen, "queue")("backlog");
   for (const delayMs of [DELAY_MS, undefined]) {
-    const startMs = performance.now();
-    await fill(queue, jobCount, delayMs);
-    const seconds = format((performance.now() - startMs) / 1_000);
-    onProgress(`${format(jobCount)} ${delayMs === undefined ? "waiting" : "delayed"} jobs added in ${seconds} s`);
+    const seconds = formatCell(await secondsOf(() => fill(queue, jobCount, delayMs)));
+    console.error(
+      `${formatCell(jobCount)} ${delayMs === undefined ? "waiting" : "delayed"} jobs added in ${seconds} s`,
+    );
   }
   const lines = [];
   for (const { row, callers, rate } of results) {
     if (row.queueLoad === undefined) continue;
     // Four points together must not empty the queue.
     const behind = await row.queueLoad(queue, { name: "backlog", callers, durationMs }, jobCount / 4);
-    onProgress(`${row.title}, ${callers} callers, with the backlog: ${format(behind)}/s`);
-    lines.push([row.title, callers, rate, behind, ratio(rate, behind)]);
+    console.error(`${row.title}, ${callers} callers, with the backlog: ${formatCell(behind)}/s`);
+    lines.push([row.title, callers, rate, behind, formatRatio(rate, behind)]);
   }
-  const title = `with ${format(jobCount)} waiting and ${format(jobCount)} delayed`;
-  return markdown(["per second", "callers", "without a backlog", title, "slowdown"], lines);
+  const title = `with ${formatCell(jobCount)} waiting and ${formatCell(jobCount)} delayed`;
+  printTable(["per second", "callers", "without a backlog", title, "slowdown"], lines);
 }
 
 function queueRow(title: string, callers: readonly number[], needsJobs: boolean, queueLoad: QueueLoad): Row {
@@ -182,7 +190,7 @@ function queueRow(title: string, callers: readonly number[], needsJobs: boolean,
 
 function lockLoad(run: typeof handOver, part: "locker" | "separateLocker" = "locker"): Load {
   return async (system, { name, callers, durationMs }) =>
-    run(await Promise.all(repeat(callers, partOf(system, part))), name, durationMs);
+    run(await inParallel(callers, partOf(system, part)), name, durationMs);
 }
 
 function plainLoad(part: "increment" | "put"): Load {
@@ -193,23 +201,4 @@ function partOf<Name extends keyof System>(system: System, name: Name): NonNulla
   const part = system[name];
   if (part === undefined) throw new Error(`a row needs ${name} of a system that has none`);
   return part;
-}
-
-function ratio(ours: number | undefined, theirs: number | undefined): string | undefined {
-  return ours === undefined || theirs === undefined ? undefined : (ours / theirs).toFixed(2);
-}
-
-function format(cell: string | number | undefined): string {
-  return typeof cell === "number" ? Math.round(cell).toLocaleString("en-US") : (cell ?? "–");
-}
-
-export function markdown(
-  head: readonly string[],
-  lines: readonly (readonly (string | number | undefined)[])[],
-): string {
-  const body = lines.map((line) => line.map(format));
-  const widths = head.map((title, column) => Math.max(title.length, ...body.map((line) => line[column]?.length ?? 0)));
-  return [head, widths.map((width) => "-".repeat(width)), ...body]
-    .map((line) => `| ${line.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join(" | ")} |`)
-    .join("\n");
 }

@@ -13,7 +13,7 @@ export async function startEtcd(): Promise<System> {
     locker: () => lockerOf(client, (lastLeaseId += 1)),
     close: async () => {
       client.close();
-      cluster.stop();
+      cluster.servers.stop();
     },
   };
 }

@@ -1,6 +1,7 @@
 /** Each load returns its operations per second. */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
-import { repeat, type JobQueue, type Locker } from "./system.ts";
+import { inBatches, repeat } from "../callers.ts";
+import type { JobQueue, Locker } from "./system.ts";
 
 export const BATCH_JOBS = 1_000;
 /** A load runs for this share of the duration before it is measured. */
@@ -52,16 +53,8 @@ export function call(
   );
 }
 
-export async function fill(queue: JobQueue, jobCount: number, delayMs?: number): Promise<void> {
-  let left = jobCount;
-  const producer = async (): Promise<void> => {
-    while (left > 0) {
-      const count = Math.min(left, BATCH_JOBS);
-      left -= count;
-      await queue.addMany(count, delayMs);
-    }
-  };
-  await Promise.all(repeat(4, producer));
+export function fill(queue: JobQueue, jobCount: number, delayMs?: number): Promise<void> {
+  return inBatches({ count: jobCount, size: BATCH_JOBS, callers: 4 }, ({ length }) => queue.addMany(length, delayMs));
 }
 
 /** @param jobCount how many jobs the queue has at least */

@@ -2,8 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Queue, Worker } from "bullmq";
 import { Redis } from "ioredis";
 import Redlock, { ExecutionError } from "redlock";
-import { freePorts, HOST, Servers } from "../servers.ts";
-import { JOB, repeat, type JobQueue, type Locker, type System } from "./system.ts";
+import { repeat } from "../callers.ts";
+import { startRedisServer } from "../redis-server.ts";
+import { HOST } from "../servers.ts";
+import { JOB, type JobQueue, type Locker, type System } from "./system.ts";
 
 const LOCK_TTL_MS = 60_000;
 /** On average. Redlock cannot wait, and its default of 200 ms would leave the lock free most of the time. */
@@ -16,10 +18,7 @@ interface Connection {
 
 /** BullMQ and redlock on one Redis that syncs every write. */
 export async function startRedis(): Promise<System> {
-  const [port = 0] = await freePorts(1);
-  const flags = `--bind ${HOST} --port ${port} --appendonly yes --appendfsync always`;
-  const servers = new Servers("redis-server", [flags.split(" ")]);
-  await servers.untilReady(async (output) => (output.includes("Ready to accept connections") ? true : undefined));
+  const { port, stop } = await startRedisServer();
   const connection = { host: HOST, port };
   const redis = new Redis(connection);
   const locker = lockerOf(new Redlock([redis], { retryCount: 0 }));
@@ -28,7 +27,7 @@ export async function startRedis(): Promise<System> {
     locker: async () => locker,
     close: async () => {
       redis.disconnect();
-      servers.stop();
+      stop();
     },
   };
 }

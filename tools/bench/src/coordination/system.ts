@@ -24,7 +24,3 @@ export type Locker = (name: string) => Promise<() => Promise<unknown>>;
 
 /** 256 bytes as JSON. */
 export const JOB = { text: "j".repeat(245) };
-
-export function repeat<Item>(count: number, make: (position: number) => Item): Item[] {
-  return Array.from({ length: count }, (_, position) => make(position));
-}

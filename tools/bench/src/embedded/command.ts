@@ -2,9 +2,13 @@ import { once } from "node:events";
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
 import { join, resolve } from "node:path";
-import type { Command } from "commander";
+import { Command, program } from "commander";
 import { installFromGit } from "../../../packaging/git-installation.ts";
-import { freePorts, HOST, isInstalled, Servers } from "../servers.ts";
+import { TemporaryDirectory } from "../clean-up.ts";
+import { wholeNumber, wholeNumbers } from "../flags.ts";
+import { requireRedis, startRedisServer } from "../redis-server.ts";
+import { Servers } from "../servers.ts";
+import { formatCell, printTable } from "../table.ts";
 import type { Figures, HostTask } from "./host.ts";
 
 interface EmbeddedFlags {
@@ -27,57 +31,40 @@ const ROWS = [
   ]),
 ] as const;
 
-export function addEmbeddedCommand(program: Command, wholeNumber: (text: string) => number): void {
-  program
-    .command("embedded")
-    .description("start, memory, requests and recovery of a node in a program, compared with Redis; prints Markdown")
-    .option("--installed <directory>", "a project in which aspen is installed; by default the sources are installed")
-    .option(
-      "--keys <list>",
-      "key counts for memory and recovery",
-      (text) => text.split(",").map(wholeNumber),
-      [1e5, 1e6],
-    )
-    .option("--seconds <n>", "duration of each point; the other phases scale with it", wholeNumber, 2)
-    .action(async ({ installed, keys, seconds }: EmbeddedFlags) => {
-      // Processes are stopped, and their files removed, on exit.
-      for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
-      if (!isInstalled("redis-server")) program.error("install redis-server, and put it on the PATH");
-      const project = installed ?? (await installFromGit(new Servers("npm").directory));
-      if (project === undefined || !existsSync(join(project, "node_modules/aspen"))) {
-        return program.error(`aspen is not installed in ${project ?? "the temporary project"}`);
-      }
-      const aspen = hostIn(project, seconds);
-      await compareRequests(aspen, hostIn(join(import.meta.dirname, "../.."), seconds));
-      console.log();
-      printHead([
-        "keys",
-        "most MiB under load",
-        "overwrites a second",
-        "longest pause, ms",
-        "ms to start after `kill -9`",
-      ]);
-      for (const count of keys) {
-        const task = { target: `data-${count}`, keys: count };
-        const { peak, overwrites, pause } = await aspen({ ...task, step: "growth" });
-        const { start } = await aspen({ ...task, step: "start" });
-        printRow([count, peak, overwrites, pause, start].map(cellOf));
-      }
-    });
-}
+export const embeddedCommand = new Command("embedded")
+  .description("start, memory, requests and recovery of a node in a program, compared with Redis; prints Markdown")
+  .option("--installed <directory>", "a project in which aspen is installed; by default the sources are installed")
+  .option("--keys <list>", "key counts for memory and recovery", wholeNumbers, [1e5, 1e6])
+  .option("--seconds <n>", "duration of each point; the other phases scale with it", wholeNumber, 2)
+  .action(async ({ installed, keys, seconds }: EmbeddedFlags) => {
+    requireRedis();
+    const project = installed ?? (await installFromGit(new TemporaryDirectory().path));
+    if (project === undefined || !existsSync(join(project, "node_modules/aspen"))) {
+      return program.error(`aspen is not installed in ${project ?? "the temporary project"}`);
+    }
+    const aspen = hostIn(project, seconds);
+    await compareRequests(aspen, hostIn(join(import.meta.dirname, "../.."), seconds));
+    const rows = [];
+    for (const count of keys) {
+      const task = { target: `data-${count}`, keys: count };
+      const { peak, overwrites, pause } = await aspen({ ...task, step: "growth" });
+      const { start } = await aspen({ ...task, step: "start" });
+      rows.push([count, peak, overwrites, pause, start].map(cellOf));
+    }
+    const head = ["keys", "most MiB under load", "overwrites a second", "longest pause, ms"];
+    printTable([...head, "ms to start after `kill -9`"], rows);
+  });
 
 async function compareRequests(aspen: RunHost, ioredis: RunHost): Promise<void> {
   const task = { step: "requests", keys: 10_000 } as const;
   const ours = await aspen({ ...task, target: "data" });
-  const [port = 0] = await freePorts(1);
-  const flags = `--bind ${HOST} --port ${port} --appendonly yes --appendfsync always`;
-  const redis = new Servers("redis-server", [[...flags.split(" "), "--save", ""]]);
-  await redis.untilReady(async (output) => (output.includes("Ready to accept connections") ? true : undefined));
-  const theirs = await ioredis({ ...task, target: port }).finally(redis.stop);
-  printHead(["one program", "Aspen", "ioredis", "Aspen ÷ ioredis"]);
-  for (const [title, name] of ROWS) {
-    printRow([title, ...[ours[name], theirs[name], Number(ours[name]) / Number(theirs[name])].map(cellOf)]);
-  }
+  const redis = await startRedisServer(["--save", ""]);
+  const theirs = await ioredis({ ...task, target: redis.port }).finally(redis.stop);
+  const rows = ROWS.map(([title, name]) => [
+    title,
+    ...[ours[name], theirs[name], Number(ours[name]) / Number(theirs[name])].map(cellOf),
+  ]);
+  printTable(["one program", "Aspen", "ioredis", "Aspen ÷ ioredis"], rows);
 }
 
 /** Runs `host.ts` with the packages of a project. */
@@ -98,14 +85,5 @@ function hostIn(project: string, seconds: number): RunHost {
 }
 
 function cellOf(figure = Number.NaN): string {
-  return figure < 10 ? figure.toFixed(2) : Math.round(figure).toLocaleString("en-US");
-}
-
-function printHead(titles: readonly string[]): void {
-  printRow(titles);
-  printRow(titles.map(() => "---"));
-}
-
-function printRow(cells: readonly string[]): void {
-  console.log(`| ${cells.join(" | ")} |`);
+  return figure < 10 ? figure.toFixed(2) : formatCell(figure);
 }

@@ -17,8 +17,6 @@ import type { Field } from "./protobuf.ts";
 
 export interface EtcdWatch {
   readonly prefix: string;
-  /** The first revision to report. Without it, the watch starts after the current one. */
-  readonly fromRevision?: number;
   readonly onEvent: (event: WatchEvent) => void;
   /** The watch has ended after it was created, for example with the connection. */
   readonly onEnd: (error: Error) => void;
@@ -89,7 +87,7 @@ export class EtcdClient {
     return renewed.promise;
   }
 
-  /** Resolves when the member has created the watch. */
+  /** Resolves when the member has created the watch, which starts after the current revision. */
   async watch(watch: EtcdWatch): Promise<void> {
     this.#sendWatch ??= this.#connection.openStream("/etcdserverpb.Watch/Watch", {
       onMessage: (message) => this.#onWatchResponse(message),
@@ -101,7 +99,7 @@ export class EtcdClient {
     const created = Promise.withResolvers<void>();
     const watchId = (this.#lastWatchId += 1);
     this.#watches.set(watchId, { ...watch, created });
-    this.#sendWatch([[1, [...prefixRange(watch.prefix), [3, watch.fromRevision ?? 0], [7, watchId]]]]);
+    this.#sendWatch([[1, [...prefixRange(watch.prefix), [7, watchId]]]]);
     return created.promise;
   }
 

@@ -6,7 +6,8 @@ import { get as httpsGet } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { createSecureContext, type SecureContext } from "node:tls";
-import { freePorts, HOST, runProgram, Servers } from "../servers.ts";
+import { freePorts } from "../../../workspace/free-ports.ts";
+import { HOST, runProgram, Servers, untilReady } from "../servers.ts";
 import { EtcdClient } from "./client.ts";
 import { ETCD_PROGRAM, etcdTool, etcdVersion, isEtcdAtLeast } from "./installation.ts";
 
@@ -15,14 +16,11 @@ export interface EtcdMember {
   readonly clientPort: number;
   readonly peerUrl: string;
   readonly process: ChildProcess;
-  /** The end of what the process wrote to standard error. */
-  readonly log: string;
 }
 
 const CERTIFICATE = "certificate.pem";
 const KEY = "key.pem";
 const BACKUP = "backup.db";
-const LOG_CHARACTERS_MAX = 4_000;
 const STATUS_MS_MAX = 2_000;
 /** The largest that etcd recommends. The default of 2 GiB would end a long load of large values. */
 const QUOTA_BYTES = 8 * 2 ** 30;
@@ -30,15 +28,15 @@ const QUOTA_BYTES = 8 * 2 ** 30;
 /** etcd on loopback. With TLS, clients and peers authenticate by a certificate, as they do with Aspen. */
 export class EtcdCluster {
   readonly members: EtcdMember[] = [];
-  readonly #servers = new Servers(ETCD_PROGRAM);
+  readonly servers = new Servers(ETCD_PROGRAM);
   #secureContext: SecureContext | undefined;
 
-  /** Resolves when there is a leader. The processes and their files are removed by `stop`, or on exit. */
+  /** Resolves when there is a leader. The processes and their files are removed on disposal, or on exit. */
   static async start({ hasTls = false, memberCount = 3 } = {}): Promise<EtcdCluster> {
     etcdVersion();
     const cluster = new EtcdCluster();
     try {
-      if (hasTls) cluster.#secureContext = createCertificate(cluster.#servers.directory);
+      if (hasTls) cluster.#secureContext = createCertificate(cluster.servers.directory);
       const ports = await freePorts(3 * memberCount);
       const peers = ports.slice(0, memberCount).map((port, index) => `node${index}=${cluster.#urlOf(port)}`);
       for (let index = 0; index < memberCount; index += 1) {
@@ -48,7 +46,7 @@ export class EtcdCluster {
       await cluster.leader();
       return cluster;
     } catch (error) {
-      cluster.stop();
+      cluster.servers.stop();
       throw error;
     }
   }
@@ -57,10 +55,10 @@ export class EtcdCluster {
     return new EtcdClient(member.clientPort, this.#secureContext);
   }
 
-  /** Waits for a leader among the members that were not killed. */
+  /** Waits until there is one. */
   leader(): Promise<EtcdMember> {
-    return this.#servers.untilReady(async () => {
-      for (const member of this.members.filter(({ process }) => !process.killed)) {
+    return untilReady(this.servers, async () => {
+      for (const member of this.members) {
         const client = this.connect(member);
         const timer = setTimeout(() => client.close(), STATUS_MS_MAX);
         try {
@@ -76,7 +74,7 @@ export class EtcdCluster {
 
   /** With it, another process can connect by `secureContextIn`. */
   get certificateDirectory(): string | undefined {
-    return this.#secureContext === undefined ? undefined : this.#servers.directory;
+    return this.#secureContext === undefined ? undefined : this.servers.directory;
   }
 
   async backUp(member: EtcdMember): Promise<void> {
@@ -84,7 +82,7 @@ export class EtcdCluster {
       this.#secureContext === undefined ? [] : [`--cacert=${CERTIFICATE}`, `--cert=${CERTIFICATE}`, `--key=${KEY}`];
     const endpoint = `--endpoints=${this.#urlOf(member.clientPort)}`;
     await runProgram([etcdTool("etcdctl"), endpoint, ...tls, "snapshot", "save", BACKUP], {
-      cwd: this.#servers.directory,
+      cwd: this.servers.directory,
     });
   }
 
@@ -102,7 +100,7 @@ export class EtcdCluster {
       `--initial-cluster=restored=${peerUrl}`,
       `--initial-advertise-peer-urls=${peerUrl}`,
     ];
-    await runProgram([etcdTool("etcdutl"), "snapshot", "restore", BACKUP, ...flags], { cwd: this.#servers.directory });
+    await runProgram([etcdTool("etcdutl"), "snapshot", "restore", BACKUP, ...flags], { cwd: this.servers.directory });
     return () => this.#startMember("restored", ports, []);
   }
 
@@ -112,21 +110,20 @@ export class EtcdCluster {
     const learner = { name: "learner", peerUrl: this.#urlOf(ports[0] ?? 0) };
     const leader = await this.leader();
     const client = this.connect(leader);
-    await this.#servers
-      .untilReady(() => client.call("/etcdserverpb.Cluster/MemberAdd", learner.peerUrl, 1))
-      .finally(() => client.close());
+    const announce = () => client.call("/etcdserverpb.Cluster/MemberAdd", learner.peerUrl, 1);
+    await untilReady(this.servers, announce).finally(() => client.close());
     // The learner asks for both when it starts, and exits unless it is a member and the cluster has decided on a version.
-    await this.#servers.untilReady(async () => {
+    await untilReady(this.servers, async () => {
       const [members, version] = [await this.#askPeer(leader, "/members"), await this.#askPeer(leader, "/version")];
-      return (members.includes(`"${learner.peerUrl}"`) && /"etcdcluster":"\d/.test(version)) || undefined;
+      return members.includes(`"${learner.peerUrl}"`) && /"etcdcluster":"\d/.test(version);
     });
     const peers = [...this.members, learner].map(({ name, peerUrl }) => `${name}=${peerUrl}`);
     const flags = [`--initial-cluster=${peers.join(",")}`, "--initial-cluster-state=existing"];
     return () => this.#startMember(learner.name, ports, flags);
   }
 
-  stop(): void {
-    this.#servers.stop();
+  [Symbol.dispose](): void {
+    this.servers.stop();
   }
 
   async #askPeer({ peerUrl }: EtcdMember, path: string): Promise<string> {
@@ -146,7 +143,7 @@ export class EtcdCluster {
       `trusted-ca-file=${CERTIFICATE}`,
       "client-cert-auth",
     ];
-    const process = this.#servers.start([
+    const process = this.servers.start([
       `--name=${name}`,
       `--listen-peer-urls=${peerUrl}`,
       `--initial-advertise-peer-urls=${peerUrl}`,
@@ -158,10 +155,7 @@ export class EtcdCluster {
       ...(this.#secureContext === undefined ? [] : tlsFlags.flatMap((flag) => [`--${flag}`, `--peer-${flag}`])),
       ...flags,
     ]);
-    const member = { name, clientPort, peerUrl, process, log: "" };
-    process.stderr?.on("data", (chunk: Buffer) => {
-      member.log = (member.log + chunk.toString()).slice(-LOG_CHARACTERS_MAX);
-    });
+    const member = { name, clientPort, peerUrl, process };
     this.members.push(member);
     return member;
   }

@@ -1,9 +1,11 @@
 import { on } from "node:events";
 import { connect } from "node:net";
-import type { Command } from "commander";
-import { markdown } from "../coordination/compare.ts";
-import { quantile } from "../quantile.ts";
+import { Command } from "commander";
+import { inParallel } from "../callers.ts";
+import { wholeNumber } from "../flags.ts";
 import { HOST } from "../servers.ts";
+import { quantile } from "../statistics.ts";
+import { printTable } from "../table.ts";
 
 /** So many that each gets less than one request a second, and none shares the renewal of its session. */
 const USERS = 20_000;
@@ -18,39 +20,35 @@ const POINTS = [
 const POINT_MS = 2_000;
 const ROUNDS = 3;
 
-export function addExpressCommand(program: Command, wholeNumber: (text: string) => number): void {
-  program
-    .command("express")
-    .description("requests a second of running variants of examples/express, with LIMIT=1000000; prints Markdown")
-    .argument("<ports...>", "where they listen on this machine")
-    .action(async (ports: readonly string[]) => {
-      const servers = ports.map((port) => ({ port: wholeNumber(port), cookies: [] as string[], next: 0 }));
-      for (const { port, cookies } of servers) {
-        let user = 0;
-        const note = (head: string): unknown => cookies.push(/set-cookie: ([^;]+)/i.exec(head)?.[1] ?? "");
-        await load(port, CALLERS, () => (user < USERS ? signIn(user++) : undefined), note);
-      }
-      const rows = [];
-      for (const { path, callers, users } of POINTS) {
-        const rates = servers.map((): number[] => []);
-        for (let round = 0; round < ROUNDS; round += 1) {
-          for (const [position, server] of servers.entries()) {
-            const endMs = performance.now() + POINT_MS;
-            const next = (): string | undefined => {
-              if (performance.now() >= endMs) return undefined;
-              const user = server.next++ % users;
-              if (path === "/sign-in") return signIn(user);
-              return `GET ${path} HTTP/1.1\r\nHost: a\r\nCookie: ${server.cookies[user]}\r\n\r\n`;
-            };
-            rates[position]?.push(await load(server.port, callers, next));
-          }
+export const expressCommand = new Command("express")
+  .description("requests a second of running variants of examples/express, with LIMIT=1000000; prints Markdown")
+  .argument("<ports...>", "where they listen on this machine")
+  .action(async (ports: readonly string[]) => {
+    const servers = ports.map((port) => ({ port: wholeNumber(port), cookies: [] as string[], next: 0 }));
+    for (const { port, cookies } of servers) {
+      let user = 0;
+      const note = (head: string): unknown => cookies.push(/set-cookie: ([^;]+)/i.exec(head)?.[1] ?? "");
+      await load(port, CALLERS, () => (user < USERS ? signIn(user++) : undefined), note);
+    }
+    const rows = [];
+    for (const { path, callers, users } of POINTS) {
+      const rates = servers.map((): number[] => []);
+      for (let round = 0; round < ROUNDS; round += 1) {
+        for (const [position, server] of servers.entries()) {
+          const endMs = performance.now() + POINT_MS;
+          const next = (): string | undefined => {
+            if (performance.now() >= endMs) return undefined;
+            const user = server.next++ % users;
+            if (path === "/sign-in") return signIn(user);
+            return `GET ${path} HTTP/1.1\r\nHost: a\r\nCookie: ${server.cookies[user]}\r\n\r\n`;
+          };
+          rates[position]?.push(await load(server.port, callers, next));
         }
-        const medians = rates.map((each) => Math.round(quantile(Float64Array.from(each).sort(), 0.5)));
-        rows.push([path, callers, users, ...medians]);
       }
-      console.log(markdown(["request", "callers", "users", ...ports], rows));
-    });
-}
+      rows.push([path, callers, users, ...rates.map((each) => quantile(each, 0.5))]);
+    }
+    printTable(["request", "callers", "users", ...ports], rows);
+  });
 
 function signIn(user: number): string {
   const body = `user=${user}@example.com`;
@@ -84,7 +82,7 @@ async function load(
     }
     socket.end();
   };
-  await Promise.all(Array.from({ length: callers }, call));
+  await inParallel(callers, call);
   return (1_000 * count) / (performance.now() - startMs);
 }
 

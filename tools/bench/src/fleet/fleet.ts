@@ -1,17 +1,20 @@
 /** Thousands of clients on three nodes: their cost at rest, one write to all of them, and the death of the leader. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { ProcessCluster } from "@aspenjs/e2e/process-cluster";
+import { AspenCluster } from "../aspen-cluster.ts";
 import { EtcdCluster } from "../etcd/cluster.ts";
-import { cpuUsOf, residentMibOf } from "../process-usage.ts";
-import { quantile } from "../quantile.ts";
+import { costOf, residentMibOf } from "../process-usage.ts";
+import { quantile } from "../statistics.ts";
 import { MEMBER_PREFIX, SHARED_PREFIX, type Target } from "./members.ts";
 import type { Report } from "./worker.ts";
-import { Workers, type FleetShape } from "./workers.ts";
+import { Workers } from "./workers.ts";
 
-export interface FleetOptions extends FleetShape {
-  readonly restSeconds: number;
+export interface FleetFlags {
+  readonly clients: number;
+  readonly ttl: number;
+  readonly concurrency: number;
+  readonly seconds: number;
   readonly writes: number;
-  readonly onProgress: (text: string) => void;
+  readonly only?: "aspen" | "etcd";
 }
 
 export interface Usage {
@@ -51,90 +54,72 @@ const SETTLE_STEP_MS = 3_000;
 const SETTLE_STEPS_MAX = 20;
 
 const nowMs = (): number => Number(process.hrtime.bigint()) / 1e6;
-const median = (values: readonly number[]): number => quantile(Float64Array.from(values).sort(), 0.5);
+const median = (values: readonly number[]): number => quantile(values, 0.5);
 
-export async function measureAspen(options: FleetOptions): Promise<FleetReport> {
-  const cluster = await ProcessCluster.form(3);
-  const workers = new Workers(options);
-  try {
-    const client = await cluster.connect({ deadlineMs: 60_000 });
-    const leader = await cluster.leader(client);
-    const followers = [...cluster.nodes.values()].filter((node) => node !== leader);
-    const termOf = async (): Promise<number> => (await client.cluster.getMetrics()).term;
-    const termBefore = await termOf();
-    const system: System = {
-      target: { system: "aspen", ticket: cluster.ticket() },
-      pids: [leader, ...followers].map(({ pid }) => pid),
-      write: (value) => client.put(SHARED_KEY, value),
-      // Clients connect to the followers in advance, at random times.
-      settle: () => untilStable(async () => (await Promise.all(followers.map((node) => node.socketCount()))).join()),
-    };
-    const report = await measureFleet(system, workers, options);
-    const killedMs = nowMs();
-    await leader.kill();
-    await Promise.all([workers.order({ kind: "register" }), system.write("failover")]);
-    await awaitChange(workers, "failover", options);
-    const recoveryMs = nowMs() - killedMs;
-    options.onProgress(`all work again after ${Math.round(recoveryMs)} ms`);
-    await sleep(options.ttlSeconds * 1_000);
-    let missingKeys = options.clients;
-    for await (const _entry of client.scanAll({ range: { kind: "prefix", prefix: MEMBER_PREFIX } })) missingKeys -= 1;
-    const failover = { recoveryMs, elections: (await termOf()) - termBefore, missingKeys };
-    return { ...report, faults: (await workers.order({ kind: "report" })).faults, failover };
-  } finally {
-    await workers.stop();
-    await cluster.close();
-  }
+export async function measureAspen(flags: FleetFlags): Promise<FleetReport> {
+  await using cluster = await AspenCluster.start();
+  await using workers = new Workers(flags.clients);
+  const client = await cluster.connect(60_000);
+  const leader = await cluster.processes.leader(client);
+  const followers = cluster.nodes.filter((node) => node !== leader);
+  const termOf = async (): Promise<number> => (await client.cluster.getMetrics()).term;
+  const termBefore = await termOf();
+  const system: System = {
+    target: { system: "aspen", ticket: cluster.processes.ticket() },
+    pids: [leader, ...followers].map(({ pid }) => pid),
+    write: (value) => client.put(SHARED_KEY, value),
+    // Clients connect to the followers in advance, at random times.
+    settle: () => untilStable(async () => (await Promise.all(followers.map((node) => node.socketCount()))).join()),
+  };
+  const report = await measureFleet(system, workers, flags);
+  const killedMs = nowMs();
+  await leader.kill();
+  await Promise.all([workers.order({ kind: "register" }), system.write("failover")]);
+  await workers.awaitChange("failover");
+  const recoveryMs = nowMs() - killedMs;
+  console.error(`all work again after ${Math.round(recoveryMs)} ms`);
+  await sleep(flags.ttl * 1_000);
+  let missingKeys = flags.clients;
+  for await (const _entry of client.scanAll({ range: { kind: "prefix", prefix: MEMBER_PREFIX } })) missingKeys -= 1;
+  const failover = { recoveryMs, elections: (await termOf()) - termBefore, missingKeys };
+  return { ...report, faults: (await workers.order({ kind: "report" })).faults, failover };
 }
 
 /** Without TLS, and with all clients at the leader, where those of Aspen are. */
-export async function measureEtcd(options: FleetOptions): Promise<FleetReport> {
-  const cluster = await EtcdCluster.start();
+export async function measureEtcd(flags: FleetFlags): Promise<FleetReport> {
+  using cluster = await EtcdCluster.start();
   const leader = await cluster.leader();
   const client = cluster.connect(leader);
-  const workers = new Workers(options);
-  try {
-    const system: System = {
-      target: { system: "etcd", port: leader.clientPort },
-      pids: [leader, ...cluster.members.filter((member) => member !== leader)].map(({ process }) => process.pid ?? 0),
-      write: (value) => client.put({ key: SHARED_KEY, value: Buffer.from(value) }),
-      settle: () => sleep(SETTLE_STEP_MS),
-    };
-    return await measureFleet(system, workers, options);
-  } finally {
-    await workers.stop();
-    client.close();
-    cluster.stop();
-  }
+  await using workers = new Workers(flags.clients);
+  const system: System = {
+    target: { system: "etcd", port: leader.clientPort },
+    pids: [leader, ...cluster.members.filter((member) => member !== leader)].map(({ process }) => process.pid ?? 0),
+    write: (value) => client.put({ key: SHARED_KEY, value: Buffer.from(value) }),
+    settle: () => sleep(SETTLE_STEP_MS),
+  };
+  return await measureFleet(system, workers, flags).finally(() => client.close());
 }
 
-async function measureFleet(system: System, workers: Workers, options: FleetOptions): Promise<FleetReport> {
-  const { onProgress } = options;
+async function measureFleet(system: System, workers: Workers, flags: FleetFlags): Promise<FleetReport> {
   const startMs = nowMs();
-  await workers.join(system.target);
+  await workers.join(system.target, flags.ttl, flags.concurrency);
   const joinMs = nowMs() - startMs;
-  onProgress(`${system.target.system}: all clients have joined after ${Math.round(joinMs)} ms`);
+  console.error(`${system.target.system}: all clients have joined after ${Math.round(joinMs)} ms`);
   await system.settle();
-  const atRest = await Promise.all(system.pids.map((pid) => usageOf(pid, options.restSeconds * 1_000)));
-  onProgress(`at rest: ${JSON.stringify(atRest)}`);
+  const atRest = await Promise.all(system.pids.map((pid) => usageOf(pid, flags.seconds * 1_000)));
+  console.error(`at rest: ${JSON.stringify(atRest)}`);
   const delays: (readonly number[])[] = [];
-  for (let write = 0; write < options.writes; write += 1) {
+  for (let write = 0; write < flags.writes; write += 1) {
     const calledMs = nowMs();
     await system.write(String(write));
-    const delaysMs = (await awaitChange(workers, String(write), options)).map((arrivalMs) => arrivalMs - calledMs);
+    const delaysMs = (await workers.awaitChange(String(write))).map((arrivalMs) => arrivalMs - calledMs);
     delays.push(delaysMs);
     await sleep(WRITE_PAUSE_MS);
   }
   const lastDelaysMs = delays.map((delaysMs) => Math.round(Math.max(...delaysMs)));
   const { faults } = await workers.order({ kind: "report" });
-  onProgress(`ms to the last watcher: ${lastDelaysMs.join(", ")}; faults so far: ${faults.length}`);
+  console.error(`ms to the last watcher: ${lastDelaysMs.join(", ")}; faults so far: ${faults.length}`);
   return { joinMs, atRest, medianDelayMs: median(delays.map(median)), lastDelayMs: median(lastDelaysMs), faults };
-}
-
-async function awaitChange(workers: Workers, value: string, { clients }: FleetShape): Promise<readonly number[]> {
-  const { arrivalsMs } = await workers.order({ kind: "awaitChange", value });
-  if (arrivalsMs.length === clients) return arrivalsMs;
-  throw new Error(`a change has arrived ${arrivalsMs.length} times at ${clients} clients`);
 }
 
 async function untilStable(read: () => Promise<string>): Promise<void> {
@@ -148,8 +133,6 @@ async function untilStable(read: () => Promise<string>): Promise<void> {
 }
 
 async function usageOf(pid: number, durationMs: number): Promise<Usage> {
-  const beforeUs = cpuUsOf([pid]);
-  await sleep(durationMs);
-  const cpuMs = (cpuUsOf([pid]) - beforeUs) / 1_000;
+  const cpuMs = (await costOf([pid], () => sleep(durationMs))).cpuUs / 1_000;
   return { residentMib: Math.round(residentMibOf(pid)), cpuPercent: Math.round((100 * cpuMs) / durationMs) };
 }

@@ -1,4 +1,6 @@
-/** A process with a part of the fleet. It carries out the orders of `workers.ts`, and ends with its parent. */
+/** A process with a part of the fleet. It carries out the orders of `workers.ts`. */
+import { inParallel } from "../callers.ts";
+import { answerOrders } from "../child-worker.ts";
 import { join, type Register, type Target } from "./members.ts";
 
 export type Order =
@@ -52,7 +54,7 @@ async function carryOut(order: Order): Promise<readonly number[]> {
         members.push(register);
       }
     };
-    await Promise.all(Array.from({ length: concurrency }, joinSome));
+    await inParallel(concurrency, joinSome);
   }
   if (order.kind === "register") {
     await Promise.all(members.map((register) => register().catch((error: unknown) => onFault("write", error))));
@@ -65,8 +67,4 @@ async function carryOut(order: Order): Promise<readonly number[]> {
   return arrivalsMs;
 }
 
-process.on("disconnect", () => process.exit());
-process.on("message", (order: Order) => {
-  // An error ends the process, and with it the benchmark.
-  void carryOut(order).then((arrivalsMs) => process.send?.({ arrivalsMs, faults } satisfies Report));
-});
+answerOrders(async (order: Order): Promise<Report> => ({ arrivalsMs: await carryOut(order), faults }));

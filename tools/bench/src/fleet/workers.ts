@@ -1,62 +1,49 @@
-import { fork, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
+import { repeat } from "../callers.ts";
+import { ChildWorker } from "../child-worker.ts";
 import type { Target } from "./members.ts";
 import type { Order, Report } from "./worker.ts";
 
 /** A client of Aspen may connect to all three nodes, and many systems allow a process 10,240 file descriptors. */
 const CLIENTS_PER_WORKER = 2_500;
 
-export interface FleetShape {
-  readonly clients: number;
-  readonly ttlSeconds: number;
-  /** Clients that connect at the same time. */
-  readonly concurrency: number;
-}
-
-/** The processes that hold the clients. They take one order at a time. */
+/** The processes that hold the clients. */
 export class Workers {
-  readonly #shape: FleetShape;
-  readonly #children: readonly ChildProcess[];
+  readonly #clients: number;
+  readonly #children: readonly ChildWorker<Order, Report>[];
 
-  constructor(shape: FleetShape) {
-    this.#shape = shape;
-    const length = Math.ceil(shape.clients / CLIENTS_PER_WORKER);
-    this.#children = Array.from({ length }, () => fork(new URL("./worker.ts", import.meta.url)));
+  constructor(clients: number) {
+    this.#clients = clients;
+    const script = new URL("./worker.ts", import.meta.url);
+    this.#children = repeat(Math.ceil(clients / CLIENTS_PER_WORKER), () => new ChildWorker(script));
   }
 
-  async join(target: Target): Promise<void> {
-    const { clients, ttlSeconds } = this.#shape;
+  /** @param concurrency clients that connect at the same time */
+  async join(target: Target, ttlSeconds: number, concurrency: number): Promise<void> {
     const { length } = this.#children;
-    const concurrency = Math.ceil(this.#shape.concurrency / length);
-    const all = Array.from({ length: clients }, (_, number) => number);
+    const all = repeat(this.#clients, (number) => number);
     const joined = this.#children.map((child, position) => {
       const numbers = all.filter((number) => number % length === position);
-      return send(child, { kind: "join", target, numbers, ttlSeconds, concurrency });
+      return child.ask({ kind: "join", target, numbers, ttlSeconds, concurrency: Math.ceil(concurrency / length) });
     });
     await Promise.all(joined);
   }
 
   async order(order: Order): Promise<Report> {
-    const reports = await Promise.all(this.#children.map((child) => send(child, order)));
+    const reports = await Promise.all(this.#children.map((child) => child.ask(order)));
     return {
       arrivalsMs: reports.flatMap(({ arrivalsMs }) => arrivalsMs),
       faults: reports.flatMap(({ faults }) => faults),
     };
   }
 
-  async stop(): Promise<void> {
-    const running = this.#children.filter((child) => child.kill("SIGKILL"));
-    await Promise.all(running.map((child) => once(child, "exit")));
+  /** @returns when each client got the change */
+  async awaitChange(value: string): Promise<readonly number[]> {
+    const { arrivalsMs } = await this.order({ kind: "awaitChange", value });
+    if (arrivalsMs.length === this.#clients) return arrivalsMs;
+    throw new Error(`a change has arrived ${arrivalsMs.length} times at ${this.#clients} clients`);
   }
-}
 
-function send(child: ChildProcess, order: Order): Promise<Report> {
-  return new Promise((resolve, reject) => {
-    const onExit = (): void => reject(new Error("a process with clients has ended"));
-    child.once("exit", onExit).once("message", (report: Report) => {
-      child.off("exit", onExit);
-      resolve(report);
-    });
-    child.send(order);
-  });
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#children.map((child) => child.stop()));
+  }
 }

@@ -2,16 +2,19 @@
  * What a cluster does with few and with many keys: how fast it imports them in random order, puts and gets them, counts
  * them by SQL, and how long a node takes to start with them, after an orderly stop and after `kill -9`.
  */
-import type { Point } from "../point.ts";
-import { FEW_KEYS, SizedCluster, type Cost } from "./sized-cluster.ts";
+import { Command } from "commander";
+import { wholeNumber, wholeNumbers } from "../flags.ts";
+import type { Mode } from "../load.ts";
+import type { Cost } from "../process-usage.ts";
+import { sum } from "../statistics.ts";
+import { formatRatio, printTable } from "../table.ts";
+import { FEW_KEYS, SizedCluster } from "./sized-cluster.ts";
 
-export interface GrowthOptions {
-  readonly keys: number;
+interface GrowthFlags {
+  readonly keys: readonly number[];
   readonly callers: number;
-  /** The duration of the put phase, and also of the get phase. */
-  readonly phaseMs: number;
-  /** A second cluster with few keys gets each load too, in the same minutes. */
-  readonly isPaired: boolean;
+  readonly seconds: number;
+  readonly paired: boolean;
 }
 
 interface Rate {
@@ -25,7 +28,7 @@ interface PhaseReport extends Rate {
   readonly paired: Rate | undefined;
 }
 
-export interface GrowthReport {
+interface GrowthReport {
   readonly keys: number;
   /** Until all nodes have applied the keys. Few keys are then in the log and in memory, and many mostly in SQLite too. */
   readonly import: PhaseReport;
@@ -45,25 +48,51 @@ const IMPORT_REPETITIONS = 25;
 /** Too short for the cluster that waits to flush its changes as an idle one does. */
 const TURN_MS = 2_500;
 
-export async function measureGrowth(options: GrowthOptions): Promise<GrowthReport> {
-  const { keys, isPaired } = options;
+export const growthCommand = new Command("growth")
+  .description("import, puts, gets, a count and the start of a node, with few and with many keys")
+  .option("--keys <list>", "key counts, one cluster for each", wholeNumbers, [10_000, 100_000, 1_000_000, 5_000_000])
+  .option("--callers <n>", "concurrent callers", wholeNumber, 256)
+  .option("--seconds <n>", "duration of the puts, and of the gets", wholeNumber, 10)
+  .option("--paired", "compare each cluster with one of 10,000 keys that runs in the same minutes", false)
+  .action(async (flags: GrowthFlags) => {
+    const reports: GrowthReport[] = [];
+    for (const keys of flags.keys) {
+      reports.push(await measureGrowth(keys, flags));
+      console.error(`${keys} keys: done`);
+    }
+    printGrowth(reports);
+    printSlowdowns(reports);
+  });
+
+async function measureGrowth(keys: number, { callers, seconds, paired: isPaired }: GrowthFlags): Promise<GrowthReport> {
   const repeated = keys <= FEW_KEYS ? await repeatImport(keys) : undefined;
   // Not by turns: a long import would store its keys during the turns of the other cluster.
   const before = isPaired ? await repeatImport(FEW_KEYS) : [];
-  const { imported, ...loads } = await SizedCluster.run(async (cluster) => {
-    await warmUpImport(cluster);
-    const run = await runImport(cluster, keys);
-    const after = isPaired ? await repeatImport(FEW_KEYS) : [];
-    return { imported: { run, after }, ...(await measureLoads(options, cluster)) };
-  });
-  const own = importRates(keys, repeated ?? [imported.run]);
-  const paired = isPaired ? importRates(FEW_KEYS, [...before, ...imported.after]) : undefined;
+  await using cluster = await SizedCluster.start();
+  await warmUpImport(cluster);
+  const run = await runImport(cluster, keys);
+  const after = isPaired ? await repeatImport(FEW_KEYS) : [];
+  const own = importRates(keys, repeated ?? [run]);
+  const paired = isPaired ? importRates(FEW_KEYS, [...before, ...after]) : undefined;
+
+  await using small = isPaired ? await SizedCluster.start() : undefined;
+  if (small !== undefined) {
+    await warmUpImport(small);
+    await runImport(small, FEW_KEYS);
+  }
+  const phase = async (mode: Mode): Promise<PhaseReport> => {
+    await runLoad({ mode, callers, durationMs: WARM_UP_MS }, cluster, small);
+    return runLoad({ mode, callers, durationMs: seconds * 1_000 }, cluster, small);
+  };
   return {
     keys,
     import: { ...own.applied, paired: paired?.applied },
     storedImport: { ...own.stored, paired: paired?.stored },
-    countSeconds: imported.run.counting.seconds,
-    ...loads,
+    countSeconds: run.counting.seconds,
+    get: await phase("get"),
+    put: await phase("put"),
+    replaySeconds: await cluster.restartSeconds("kill"),
+    startSeconds: await cluster.restartSeconds("stop"),
   };
 }
 
@@ -85,18 +114,17 @@ async function warmUpImport(cluster: SizedCluster): Promise<void> {
 }
 
 /** One import of few keys is too short to be measured. */
-function repeatImport(keys: number): Promise<readonly ImportRun[]> {
-  return SizedCluster.run(async (cluster) => {
-    const runs: ImportRun[] = [];
-    const startMs = performance.now() + WARM_UP_MS;
-    while (runs.length < IMPORT_REPETITIONS) {
-      const run = await runImport(cluster, keys);
-      if (performance.now() > startMs) runs.push(run);
-      await cluster.deleteAll();
-      await cluster.count();
-    }
-    return runs;
-  });
+async function repeatImport(keys: number): Promise<readonly ImportRun[]> {
+  await using cluster = await SizedCluster.start();
+  const runs: ImportRun[] = [];
+  const startMs = performance.now() + WARM_UP_MS;
+  while (runs.length < IMPORT_REPETITIONS) {
+    const run = await runImport(cluster, keys);
+    if (performance.now() > startMs) runs.push(run);
+    await cluster.deleteAll();
+    await cluster.count();
+  }
+  return runs;
 }
 
 function importRates(keys: number, runs: readonly ImportRun[]): { applied: Rate; stored: Rate } {
@@ -106,32 +134,8 @@ function importRates(keys: number, runs: readonly ImportRun[]): { applied: Rate;
   return { applied: rateOf(count, applying), stored: rateOf(count, [...applying, ...counting]) };
 }
 
-type LoadsReport = Pick<GrowthReport, "get" | "put" | "replaySeconds" | "startSeconds">;
-
-function measureLoads({ callers, phaseMs, isPaired }: GrowthOptions, cluster: SizedCluster): Promise<LoadsReport> {
-  const measure = async (small?: SizedCluster): Promise<LoadsReport> => {
-    await small?.import(FEW_KEYS);
-    await small?.count();
-    const phase = async (mode: Point["mode"]): Promise<PhaseReport> => {
-      await runLoad({ mode, callers, durationMs: WARM_UP_MS }, cluster, small);
-      return runLoad({ mode, callers, durationMs: phaseMs }, cluster, small);
-    };
-    return {
-      get: await phase("get"),
-      put: await phase("put"),
-      replaySeconds: await cluster.restartSeconds("kill"),
-      startSeconds: await cluster.restartSeconds("stop"),
-    };
-  };
-  if (!isPaired) return measure();
-  return SizedCluster.run(async (small) => {
-    await warmUpImport(small);
-    return measure(small);
-  });
-}
-
 interface Load {
-  readonly mode: Point["mode"];
+  readonly mode: Mode;
   readonly callers: number;
   /** For each cluster. */
   readonly durationMs: number;
@@ -144,27 +148,54 @@ async function runLoad(
   small?: SizedCluster,
 ): Promise<PhaseReport> {
   const turns = small === undefined ? 1 : Math.ceil(durationMs / TURN_MS);
-  const meterOf = async (measured: SizedCluster) => {
-    const cpuBeforeUs = await measured.cpuUs();
+  const meterOf = (measured: SizedCluster) => {
+    const cpuBeforeUs = measured.cpuUs();
     let count = 0;
     return {
       runTurn: async (): Promise<void> => {
         count += await measured.load(mode, callers, durationMs / turns);
       },
-      rate: async (): Promise<Rate> => {
-        return rateOf(count, [{ seconds: durationMs / 1_000, cpuUs: (await measured.cpuUs()) - cpuBeforeUs }]);
-      },
+      rate: (): Rate => rateOf(count, [{ seconds: durationMs / 1_000, cpuUs: measured.cpuUs() - cpuBeforeUs }]),
     };
   };
-  const [own, paired] = [await meterOf(cluster), small && (await meterOf(small))];
+  const [own, paired] = [meterOf(cluster), small && meterOf(small)];
   for (let turn = 0; turn < turns; turn += 1) {
     await paired?.runTurn();
     await own.runTurn();
   }
-  return { ...(await own.rate()), paired: await paired?.rate() };
+  return { ...own.rate(), paired: paired?.rate() };
 }
 
 function rateOf(count: number, costs: readonly Cost[]): Rate {
-  const sumOf = (field: keyof Cost): number => costs.reduce((sum, cost) => sum + cost[field], 0);
+  const sumOf = (field: keyof Cost): number => sum(costs.map((cost) => cost[field]));
   return { perSecond: count / sumOf("seconds"), cpuUs: sumOf("cpuUs") / count };
+}
+
+function printGrowth(reports: readonly GrowthReport[]): void {
+  const rates = ["imported/s", "of the first", "server µs/import", "put/s", "get/s"];
+  const rows = reports.map((report) => [
+    report.keys,
+    report.import.perSecond,
+    `${Math.round((100 * report.import.perSecond) / (reports[0] ?? report).import.perSecond)}%`,
+    report.import.cpuUs,
+    report.put.perSecond,
+    report.get.perSecond,
+    report.countSeconds.toFixed(2),
+    report.startSeconds.toFixed(1),
+    report.replaySeconds.toFixed(1),
+  ]);
+  printTable(["keys", ...rates, "count s", "start s", "start after kill -9 s"], rows);
+}
+
+/** Compares each cluster with its paired one, or else with the first. */
+function printSlowdowns(reports: readonly GrowthReport[]): void {
+  const rows = reports.flatMap((report) =>
+    (["import", "storedImport", "put", "get"] as const).map((phase) => {
+      const { perSecond, cpuUs, paired: few = (reports[0] ?? report)[phase] } = report[phase];
+      const title = phase === "storedImport" ? "import into SQLite" : phase;
+      const rates = [perSecond, few.perSecond, formatRatio(few.perSecond, perSecond)];
+      return [report.keys, title, ...rates, cpuUs.toFixed(1), few.cpuUs.toFixed(1)];
+    }),
+  );
+  printTable(["keys", "load", "ops/s", "with few keys", "times slower", "server µs/op", "with few keys"], rows);
 }

@@ -2,13 +2,19 @@ import { globSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import type { AspenClient } from "@aspenjs/client";
-import type { Command } from "commander";
+import { Command, program } from "commander";
 import { installFromGit } from "../../../packaging/git-installation.ts";
+import { freePorts } from "../../../workspace/free-ports.ts";
+import { repeat } from "../callers.ts";
+import { TemporaryDirectory } from "../clean-up.ts";
 import { queueOf } from "../coordination/aspen.ts";
-import { markdown } from "../coordination/compare.ts";
 import { fill, work } from "../coordination/loads.ts";
-import { JOB, repeat, type JobQueue } from "../coordination/system.ts";
-import { freePorts, HOST, isInstalled, Servers } from "../servers.ts";
+import { JOB, type JobQueue } from "../coordination/system.ts";
+import { wholeNumber } from "../flags.ts";
+import { requireRedis } from "../redis-server.ts";
+import { HOST } from "../servers.ts";
+import { MIB, quantile, sum } from "../statistics.ts";
+import { formatRatio, printTable } from "../table.ts";
 
 interface JobsFlags {
   readonly installed?: readonly string[];
@@ -25,41 +31,26 @@ const POINTS = [
 const POINT_MS = 1_500;
 const ROUNDS = 3;
 const KEPT_JOBS = 10_000;
-const MIB = 1_048_576;
 
-export function addJobsCommand(program: Command, wholeNumber: (text: string) => number): void {
-  program
-    .command("jobs")
-    .description("jobs processed on embedded nodes, compared with BullMQ; prints Markdown")
-    .option(
-      "--installed <directories...>",
-      "projects in which aspen is installed; by default the sources are installed",
-    )
-    .option("--nodes <n>", "how many nodes the program opens", wholeNumber, 1)
-    .option("--retained <n>", "instead, show memory and disk over this many jobs with retention", wholeNumber)
-    .action(async ({ installed, nodes, retained }: JobsFlags) => {
-      // Processes are stopped, and their files removed, on exit.
-      for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
-      if (retained === undefined && !isInstalled("redis-server")) {
-        program.error("install redis-server, and put it on the PATH");
-      }
-      const { directory } = new Servers("npm");
-      const projects = installed ?? [
-        (await installFromGit(directory)) ?? program.error("aspen could not be installed"),
-      ];
-      const data = (position: number): string => join(directory, `data-${position}`);
-      const clusters: AspenClient[][] = [];
-      for (const [position, project] of projects.entries()) {
-        clusters.push(await openNodes(project, data(position), nodes));
-      }
-      const clients = clusters.flatMap((cluster) => cluster.slice(0, 1));
-      if (retained === undefined) console.log(await compare(clients));
-      else {
-        for (const [position, aspen] of clients.entries()) console.log(await retain(aspen, data(position), retained));
-      }
-      await Promise.all(clusters.flat().map((aspen) => aspen.close()));
-    });
-}
+export const jobsCommand = new Command("jobs")
+  .description("jobs processed on embedded nodes, compared with BullMQ; prints Markdown")
+  .option("--installed <directories...>", "projects in which aspen is installed; by default the sources are installed")
+  .option("--nodes <n>", "how many nodes the program opens", wholeNumber, 1)
+  .option("--retained <n>", "instead, show memory and disk over this many jobs with retention", wholeNumber)
+  .action(async ({ installed, nodes, retained }: JobsFlags) => {
+    if (retained === undefined) requireRedis();
+    const directory = new TemporaryDirectory().path;
+    const projects = installed ?? [(await installFromGit(directory)) ?? program.error("aspen could not be installed")];
+    const data = (position: number): string => join(directory, `data-${position}`);
+    const clusters: AspenClient[][] = [];
+    for (const [position, project] of projects.entries()) {
+      clusters.push(await openNodes(project, data(position), nodes));
+    }
+    const clients = clusters.flatMap((cluster) => cluster.slice(0, 1));
+    if (retained === undefined) await compare(clients);
+    else for (const [position, aspen] of clients.entries()) await retain(aspen, data(position), retained);
+    await Promise.all(clusters.flat().map((aspen) => aspen.close()));
+  });
 
 /** @returns their clients, that of the leader first */
 async function openNodes(project: string, root: string, count: number): Promise<AspenClient[]> {
@@ -77,7 +68,7 @@ async function openNodes(project: string, root: string, count: number): Promise<
 }
 
 /** The systems take turns, and each gets the median of its rounds. */
-async function compare(clients: readonly AspenClient[]): Promise<string> {
+async function compare(clients: readonly AspenClient[]): Promise<void> {
   const redis = await (await import("../coordination/redis.ts")).startRedis();
   const lines = [];
   for (const [concurrency, jobCount] of POINTS.toReversed()) {
@@ -90,15 +81,15 @@ async function compare(clients: readonly AspenClient[]): Promise<string> {
         await queue.close();
       }
     }
-    const [theirs = 0, ...ours] = rates.map((all) => all.sort((left, right) => left - right)[ROUNDS >> 1] ?? 0);
-    lines.unshift([concurrency, theirs, ...ours.flatMap((rate) => [rate, (rate / theirs).toFixed(2)])]);
+    const [theirs = 0, ...ours] = rates.map((all) => quantile(all, 0.5));
+    lines.unshift([concurrency, theirs, ...ours.flatMap((rate) => [rate, formatRatio(rate, theirs)])]);
   }
   await redis.close();
-  return markdown(["concurrency", "BullMQ", ...clients.flatMap(() => ["Aspen", "ratio"])], lines);
+  printTable(["concurrency", "BullMQ", ...clients.flatMap(() => ["Aspen", "ratio"])], lines);
 }
 
 /** Every tenth job stores a step, and every hundredth dies. */
-async function retain(aspen: AspenClient, directory: string, jobCount: number): Promise<string> {
+async function retain(aspen: AspenClient, directory: string, jobCount: number): Promise<void> {
   const queue = aspen.queue<typeof JOB & { number: number }>("kept", {
     keep: { completed: { count: KEPT_JOBS, ageMs: 3_600_000 }, dead: { count: 100 } },
   });
@@ -114,17 +105,14 @@ async function retain(aspen: AspenClient, directory: string, jobCount: number): 
     await queue.addMany(repeat(KEPT_JOBS, (number) => ({ ...JOB, number })));
     await queue.untilEmpty();
     if (count < ((lines.length + 1) * jobCount) / 10) continue;
-    const bytes = globSync(join(directory, "**")).reduce(
-      (sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0),
-      0,
-    );
+    const sizes = globSync(join(directory, "**")).map((path) => statSync(path, { throwIfNoEntry: false })?.size ?? 0);
     lines.push([
       count,
       (performance.now() - startMs) / 1_000,
       await aspen.count("coordination/"),
       process.memoryUsage.rss() / MIB,
-      bytes / MIB,
+      sum(sizes) / MIB,
     ]);
   }
-  return markdown(["jobs", "seconds", "keys", "MiB of memory", "MiB on disk"], lines);
+  printTable(["jobs", "seconds", "keys", "MiB of memory", "MiB on disk"], lines);
 }

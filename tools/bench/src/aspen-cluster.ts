@@ -1,0 +1,74 @@
+import { fileURLToPath } from "node:url";
+import type { AspenClient } from "@aspenjs/client";
+import { ProcessCluster, type NodeProcess } from "@aspenjs/e2e/process-cluster";
+import { inParallel } from "./callers.ts";
+import { cleanUpOnExit, removeDirectory } from "./clean-up.ts";
+import { runProgram } from "./servers.ts";
+
+/** Nodes with default settings, which are removed with their files by `stop`, or when this process exits. */
+export class AspenCluster {
+  readonly processes: ProcessCluster;
+  /** Leaves the data directories behind. */
+  isKept = false;
+  readonly #cleanUp = cleanUpOnExit(() => {
+    if (this.isKept) return;
+    for (const node of this.nodes) if (node.isRunning) node.signal("SIGKILL");
+    removeDirectory(this.processes.directory);
+  });
+
+  private constructor(processes: ProcessCluster) {
+    this.processes = processes;
+  }
+
+  /** Resolves when there is a leader, unless there are no nodes. */
+  static async start(nodeCount = 3, engineFlags: readonly string[] = []): Promise<AspenCluster> {
+    const cluster = new AspenCluster(await ProcessCluster.create());
+    if (nodeCount === 0) return cluster;
+    const { processes } = cluster;
+    try {
+      const nodes = await inParallel(nodeCount, (index) => processes.startNode(index + 1, [], engineFlags));
+      const client = await cluster.connect(60_000, processes.node(1));
+      await client.cluster.init(nodes.map(({ record }) => record));
+      await processes.leader(client);
+      await processes.disconnect(client);
+      return cluster;
+    } catch (error) {
+      await cluster.stop();
+      throw error;
+    }
+  }
+
+  get nodes(): NodeProcess[] {
+    return [...this.processes.nodes.values()];
+  }
+
+  get pids(): number[] {
+    return this.nodes.map(({ pid }) => pid);
+  }
+
+  /** @param node the only one that the client talks to */
+  connect(deadlineMs: number, node?: NodeProcess): Promise<AspenClient> {
+    return this.processes.connect({ deadlineMs, ...(node && { endpoint: node.address }) });
+  }
+
+  /** Runs `aspen` or `aspen-node` in the directory of the cluster. The build takes the place of the named source. */
+  run(program: "cli" | "node", words: readonly string[], output: { readonly stdout?: number } = {}): Promise<string> {
+    const main = fileURLToPath(new URL(`../../../apps/${program}/src/main.ts`, import.meta.url));
+    const env = program === "cli" ? { ...process.env, ASPEN_TICKET: this.processes.ticket() } : process.env;
+    return runProgram([process.execPath, main, ...words], { cwd: this.processes.directory, env, ...output });
+  }
+
+  async stop(): Promise<void> {
+    if (this.isKept) {
+      await this.processes.disconnectAll();
+      await Promise.all(this.nodes.map((node) => node.stop()));
+    } else {
+      await this.processes.close();
+    }
+    this.#cleanUp();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+}

@@ -1,0 +1,16 @@
+import { program } from "commander";
+import { freePort } from "../../workspace/free-ports.ts";
+import { HOST, isInstalled, Servers, untilReady } from "./servers.ts";
+
+export function requireRedis(): void {
+  if (!isInstalled("redis-server")) program.error("install redis-server, and put it on the PATH");
+}
+
+/** One Redis that syncs every write. */
+export async function startRedisServer(moreFlags: readonly string[] = []): Promise<{ port: number; stop: () => void }> {
+  const port = await freePort();
+  const servers = new Servers("redis-server");
+  servers.start([...`--bind ${HOST} --port ${port} --appendonly yes --appendfsync always`.split(" "), ...moreFlags]);
+  await untilReady(servers, async () => servers.log.includes("Ready to accept connections"));
+  return { port, stop: servers.stop };
+}
