@@ -1,5 +1,8 @@
-/** Usage: copy-node ROLE MODULE DIRECTORY FILE ADDRESS. One side of a copy, which reports to `copy.bench.ts`. */
+/** Usage: copy-node MODULE DIRECTORY FILE [ADDRESS]. One side of a copy, which takes orders from `copy.bench.ts`. */
 import { monitorEventLoopDelay } from "node:perf_hooks";
+import { answerOrders } from "../../../tools/bench/src/child-worker.ts";
+import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
+import { MIB, quantile } from "../../../tools/bench/src/statistics.ts";
 
 interface CopySystem {
   /** Adds the file and waits for the other side. Returns what that side needs to know. */
@@ -8,7 +11,7 @@ interface CopySystem {
   fetch(directory: string, address: string, target: string): Promise<() => Promise<readonly number[] | undefined>>;
 }
 
-/** What one side used between `watch` and `figures`. */
+/** What one side used since it began to watch. */
 export interface SideFigures {
   readonly cpuSeconds: number;
   readonly grownMiB: number;
@@ -17,13 +20,9 @@ export interface SideFigures {
   readonly busyP99Ms: number;
 }
 
-const MIB = 1_048_576;
-const TICK_MS = 2;
+export type SideOrder = "serve" | "watch" | "report" | "fetch";
 
-function percentile99(numbers: readonly number[]): number {
-  const ordered = numbers.toSorted((left, right) => left - right);
-  return ordered[Math.floor(ordered.length * 0.99)] ?? 0;
-}
+const TICK_MS = 2;
 
 function threadMs(): number {
   const { user, system } = process.threadCpuUsage();
@@ -44,40 +43,35 @@ function watch(): () => SideFigures {
     busyMs.push(nowMs - lastMs);
     lastMs = nowMs;
   }, TICK_MS);
-  const start = process.cpuUsage();
+  const startUs = ownCpuUs();
   return () => {
     clearInterval(sampler);
     clearInterval(ticker);
-    const { user, system } = process.cpuUsage(start);
     return {
-      cpuSeconds: (user + system) / 1e6,
+      cpuSeconds: (ownCpuUs() - startUs) / 1e6,
       grownMiB: peakMiB - idleMiB,
       // The histogram has the time from one tick to the next.
       delayP99Ms: delay.percentile(99) / 1e6 - TICK_MS,
-      busyP99Ms: percentile99(busyMs),
+      busyP99Ms: quantile(busyMs, 0.99),
     };
   };
 }
 
-process.on("disconnect", () => process.exit());
-const say = (message: object): void => void process.send?.(message);
-const [role = "", module = "", directory = "", file = "", address = ""] = process.argv.slice(2);
+const [module = "", directory = "", file = "", address = ""] = process.argv.slice(2);
 const { serve, fetch } = (await import(module)) as CopySystem;
+let figures: (() => SideFigures) | undefined;
 
-if (role === "serve") {
-  const startMs = performance.now();
-  const served = await serve(directory, file);
-  say({ address: served, addSeconds: (performance.now() - startMs) / 1_000 });
-  let figures: (() => SideFigures) | undefined;
-  process.on("message", () => {
-    if (figures === undefined) figures = watch();
-    else say(figures());
-  });
-} else {
+answerOrders(async (order: SideOrder): Promise<object | undefined> => {
+  if (order === "watch") return void (figures = watch());
+  if (order === "report") return figures?.();
+  if (order === "serve") {
+    const startMs = performance.now();
+    return { address: await serve(directory, file), addSeconds: (performance.now() - startMs) / 1_000 };
+  }
   const copy = await fetch(directory, address, file);
-  const figures = watch();
+  figures = watch();
   const startMs = performance.now();
   const roundTripsMs = (await copy()) ?? [];
   const seconds = (performance.now() - startMs) / 1_000;
-  say({ ...figures(), seconds, ...(roundTripsMs.length > 0 ? { heartbeatP99Ms: percentile99(roundTripsMs) } : {}) });
-}
+  return { ...figures(), seconds, ...(roundTripsMs.length > 0 && { heartbeatP99Ms: quantile(roundTripsMs, 0.99) }) };
+});

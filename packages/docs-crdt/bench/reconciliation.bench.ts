@@ -9,10 +9,13 @@
  * Each figure is the median of up to five reconciliations. CPU time is that of both copies together. Copies of this
  * package lie in files, those of the others in memory. A system that takes more than 6 GiB or ten minutes gets a dash.
  */
-import { fork } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { answerOrders, ChildWorker } from "../../../tools/bench/src/child-worker.ts";
+import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
+import { MIB, quantile } from "../../../tools/bench/src/statistics.ts";
+import { MISSING, printTable, type Cell } from "../../../tools/bench/src/table.ts";
 
 interface Copy {
   put(key: string, value: string): unknown;
@@ -39,7 +42,10 @@ interface Figures extends Comparison {
   readonly memoryMib: number;
 }
 
-type Outcome = readonly Figures[] | string;
+interface Order {
+  readonly system: string;
+  readonly entryCount: number;
+}
 
 const DIFFERENCES = 10;
 const ROUNDS_MAX = 5;
@@ -49,24 +55,20 @@ const TIMEOUT_MS = 600_000;
 const MEMORY_MIB_MAX = 6_144;
 const MEMORY_CHECK_MS = 500;
 const KIB = 1_024;
-const MIB = KIB * KIB;
 const SIZES = [1_000, 10_000, 100_000, 1_000_000];
 const SYSTEMS = ["aspen", "yjs", "automerge"];
-const COLUMNS = [22, 9, 12, 10, 11, 8, 8];
+const HEAD = ["system", "entries", "differ in 10", "sent", "round trips", "equal", "memory"];
 
 async function processorMs<Result>(run: () => Promise<Result> | Result): Promise<readonly [number, Result]> {
-  const start = process.cpuUsage();
+  const startUs = ownCpuUs();
   const result = await run();
-  const { user, system } = process.cpuUsage(start);
-  return [(user + system) / 1_000, result];
+  return [(ownCpuUs() - startUs) / 1_000, result];
 }
 
-function medianOf(numbers: readonly number[]): number {
-  return numbers.toSorted((left, right) => left - right)[numbers.length >>> 1] ?? 0;
-}
-
-async function measure(module: string, name: string, entryCount: number): Promise<readonly Figures[]> {
-  const { createCopies, reconcile, reconcileFirst } = (await import(module)) as System;
+async function measure({ system: name, entryCount }: Order): Promise<readonly Figures[]> {
+  const rivals = process.env["RIVALS"] ?? fileURLToPath(new URL("./rivals", import.meta.url));
+  const module = name === "aspen" ? new URL("./aspen.ts", import.meta.url) : pathToFileURL(join(rivals, `${name}.mjs`));
+  const { createCopies, reconcile, reconcileFirst } = (await import(module.href)) as System;
   const keys = Array.from({ length: entryCount }, (_, number) => `notes/${String(number).padStart(8, "0")}`);
   const copies = await createCopies(keys);
   const figures = [await measureRounds(name, keys, copies, reconcile)];
@@ -99,31 +101,30 @@ async function measureRounds(
   }
   const { roundTrips, byteLength } = comparison;
   const memoryMib = process.memoryUsage.rss() / MIB;
-  return { name, roundTrips, byteLength, changedMs: medianOf(changed), equalMs: medianOf(equal), memoryMib };
+  return { name, roundTrips, byteLength, changedMs: quantile(changed, 0.5), equalMs: quantile(equal, 0.5), memoryMib };
 }
 
-/** The figures, or why there are none. */
-function figuresOf(system: string, entryCount: number): Promise<Outcome> {
-  const rivals = process.env["RIVALS"] ?? fileURLToPath(new URL("./rivals", import.meta.url));
-  const module =
-    system === "aspen" ? new URL("./aspen.ts", import.meta.url) : pathToFileURL(join(rivals, `${system}.mjs`));
-  const child = fork(fileURLToPath(import.meta.url), ["--measure", module.href, system, String(entryCount)]);
-  return new Promise((resolve) => {
-    const end = (outcome: Outcome): void => {
-      clearTimeout(timeout);
-      clearInterval(check);
-      child.kill("SIGKILL");
-      resolve(outcome);
-    };
-    const timeout = setTimeout(() => end(`takes more than ${TIMEOUT_MS / 60_000} minutes`), TIMEOUT_MS);
-    const check = setInterval(() => {
-      void memoryMibOf(child.pid).then((memoryMib) => {
-        if (memoryMib > MEMORY_MIB_MAX) end(`takes more than ${MEMORY_MIB_MAX / KIB} GiB`);
-      });
-    }, MEMORY_CHECK_MS);
-    child.once("message", (figures) => end(figures as readonly Figures[]));
-    child.once("exit", (code, signal) => end(`ends with ${code ?? signal}`));
-  });
+async function rowsOf(system: string, entryCount: number): Promise<Cell[][]> {
+  const child = new ChildWorker<Order, readonly Figures[]>(new URL(import.meta.url), ["--measure"]);
+  const check = setInterval(() => {
+    void memoryMibOf(child.process.pid).then(async (memoryMib) => {
+      if (memoryMib > MEMORY_MIB_MAX) await child.stop(`takes more than ${MEMORY_MIB_MAX / KIB} GiB`);
+    });
+  }, MEMORY_CHECK_MS);
+  try {
+    const figures = await child.ask({ system, entryCount }, TIMEOUT_MS);
+    return figures.map(({ name, changedMs, byteLength, roundTrips, equalMs, memoryMib }) => {
+      const [changed, equal] = [`${changedMs.toFixed(1)} ms`, `${equalMs.toFixed(1)} ms`];
+      const [sent, memory] = [`${(byteLength / KIB).toFixed(1)} KiB`, `${memoryMib.toFixed(0)} MiB`];
+      return [name, entryCount, changed, sent, roundTrips, equal, memory];
+    });
+  } catch (error) {
+    console.error(`${system} with ${entryCount} entries: ${String(error)}`);
+    return [[system, entryCount, ...HEAD.slice(2).map(() => MISSING)]];
+  } finally {
+    clearInterval(check);
+    await child.stop();
+  }
 }
 
 /** 0 where the system does not report it. */
@@ -132,40 +133,15 @@ async function memoryMibOf(processId: number | undefined): Promise<number> {
   return Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? 0) / KIB;
 }
 
-function printRow(cells: readonly string[]): void {
-  const padded = cells.map((cell, index) =>
-    index === 0 ? cell.padEnd(COLUMNS[0] ?? 0) : cell.padStart(COLUMNS[index] ?? 0),
-  );
-  console.log(`| ${padded.join(" | ")} |`);
-}
-
-async function printTable(systems: readonly string[], sizes: readonly number[]): Promise<void> {
-  printRow(["system", "entries", "differ in 10", "sent", "round trips", "equal", "memory"]);
-  printRow(COLUMNS.map((width, index) => (index === 0 ? "-".repeat(width) : `${"-".repeat(width - 1)}:`)));
-  for (const entryCount of sizes) {
-    for (const system of systems) {
-      const outcome = await figuresOf(system, entryCount);
-      const entries = entryCount.toLocaleString("en");
-      if (typeof outcome === "string") {
-        printRow([system, entries, "–", "–", "–", "–", "–"]);
-        console.error(`${system} with ${entries} entries ${outcome}`);
-        continue;
-      }
-      for (const { name, changedMs, byteLength, roundTrips, equalMs, memoryMib } of outcome) {
-        const [changed, equal] = [`${changedMs.toFixed(1)} ms`, `${equalMs.toFixed(1)} ms`];
-        const [sent, memory] = [`${(byteLength / KIB).toFixed(1)} KiB`, `${memoryMib.toFixed(0)} MiB`];
-        printRow([name, entries, changed, sent, String(roundTrips), equal, memory]);
-      }
-    }
-  }
-}
-
-const [mode, module = "", name = "", entryCount] = process.argv.slice(2);
-if (mode === "--measure") {
-  process.send?.(await measure(module, name, Number(entryCount)));
+const chosen = process.argv.slice(2);
+if (chosen[0] === "--measure") {
+  answerOrders(measure);
 } else {
-  const chosen = process.argv.slice(2);
   const systems = SYSTEMS.filter((system) => chosen.includes(system));
   const sizes = chosen.map(Number).filter((size) => size > 0);
-  await printTable(systems.length > 0 ? systems : SYSTEMS, sizes.length > 0 ? sizes : SIZES);
+  for (const entryCount of sizes.length > 0 ? sizes : SIZES) {
+    const rows = [];
+    for (const system of systems.length > 0 ? systems : SYSTEMS) rows.push(...(await rowsOf(system, entryCount)));
+    printTable(HEAD, rows);
+  }
 }

@@ -7,6 +7,10 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { LogEntry, LogStore } from "@aspenjs/api";
+import { inParallel } from "../../../tools/bench/src/callers.ts";
+import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
+import { latencyOf } from "../../../tools/bench/src/statistics.ts";
+import { printTable, type Cell } from "../../../tools/bench/src/table.ts";
 import { openLmdbLogStore } from "../src/lmdb/index.ts";
 import { openSegmentLogStore } from "../src/segments/index.ts";
 
@@ -26,11 +30,10 @@ const ROWS: readonly Row[] = [
   { batchSize: 1, batchesInFlight: 64 },
 ];
 
-async function measure(store: LogStore, row: Row, durationMs: number): Promise<string> {
+async function measure(store: LogStore, row: Row, durationMs: number): Promise<Cell[]> {
   const latenciesMs: number[] = [];
-  const startCpu = process.cpuUsage();
+  const startUs = ownCpuUs();
   const startMs = performance.now();
-  let entryCount = 0;
   const runOne = async (): Promise<void> => {
     while (performance.now() - startMs < durationMs) {
       const first = store.state.last.index + 1;
@@ -41,25 +44,16 @@ async function measure(store: LogStore, row: Row, durationMs: number): Promise<s
       const outcome = await store.append({ entries });
       if (outcome.kind === "fault") throw new Error(outcome.fault.message);
       latenciesMs.push(performance.now() - calledMs);
-      entryCount += entries.length;
       const { last, purged } = store.state;
       if (last.index - purged.index > PURGE_EVERY_ENTRIES) void store.purge({ term: 1, index: last.index - 10_000 });
     }
   };
-  await Promise.all(Array.from({ length: row.batchesInFlight }, runOne));
-  const elapsedMs = performance.now() - startMs;
-  const cpu = process.cpuUsage(startCpu);
-  const cpuMicros = (cpu.user + cpu.system) / latenciesMs.length;
-  latenciesMs.sort((left, right) => left - right);
-  const at = (fraction: number): string => (latenciesMs[Math.floor(latenciesMs.length * fraction)] ?? 0).toFixed(2);
-  return [
-    `${String(row.batchSize).padStart(5)} x ${String(row.batchesInFlight).padStart(2)}`,
-    `${Math.round((entryCount * 1_000) / elapsedMs).toLocaleString("en")} entries/s`.padStart(20),
-    `${Math.round((latenciesMs.length * 1_000) / elapsedMs).toLocaleString("en")} batches/s`.padStart(18),
-    `p50 ${at(0.5)} ms  p99 ${at(0.99)} ms`,
-    `${cpuMicros.toFixed(0)} us CPU per batch`.padStart(24),
-    `${(cpuMicros / row.batchSize).toFixed(1)} per entry`,
-  ].join("  ");
+  await inParallel(row.batchesInFlight, runOne);
+  const batchesPerSecond = (latenciesMs.length * 1_000) / (performance.now() - startMs);
+  const cpuUs = (ownCpuUs() - startUs) / latenciesMs.length;
+  const { p50Ms, p99Ms } = latencyOf(latenciesMs);
+  const rates = [batchesPerSecond * row.batchSize, batchesPerSecond];
+  return [...rates, p50Ms.toFixed(2), p99Ms.toFixed(2), cpuUs, (cpuUs / row.batchSize).toFixed(1)];
 }
 
 const STORES = { lmdb: openLmdbLogStore, segments: openSegmentLogStore } as const;
@@ -77,10 +71,13 @@ const root = await mkdtemp(join(process.argv[3] ?? tmpdir(), "aspen-log-bench-")
 try {
   const stores = { lmdb: await openStore(root, "lmdb"), segments: await openStore(root, "segments") };
   for (const kind of KINDS) await measure(stores[kind], { batchSize: 16, batchesInFlight: 1 }, 500);
-  console.log("batch x in flight, entries of 300 bytes");
+  const rows = [];
   for (const row of ROWS) {
-    for (const kind of KINDS) console.log(kind.padEnd(8), await measure(stores[kind], row, durationMs));
+    const shape = `${row.batchSize} x ${row.batchesInFlight}`;
+    for (const kind of KINDS) rows.push([kind, shape, ...(await measure(stores[kind], row, durationMs))]);
   }
+  const figures = ["entries/s", "batches/s", "p50 ms", "p99 ms", "CPU µs/batch", "CPU µs/entry"];
+  printTable(["entries of 300 bytes", "batch x in flight", ...figures], rows);
   for (const kind of KINDS) {
     await stores[kind].close();
     const startMs = performance.now();

@@ -3,13 +3,13 @@
  *
  *     node --conditions=@aspenjs/source packages/state-machine/bench/apply.bench.ts
  */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { KeyValueStateMachine, LogAction, LogEntry } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SessionReference } from "@aspenjs/protocol";
 import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol/internal";
+import { TemporaryDirectory } from "../../../tools/bench/src/clean-up.ts";
+import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
 import { createMemoryStateMachine } from "../src/memory/index.ts";
 import { openSqliteStateMachine } from "../src/sqlite/index.ts";
 
@@ -68,12 +68,11 @@ async function apply(machine: KeyValueStateMachine, entries: readonly LogEntry[]
 /** Also reports CPU time, with checkpoints and garbage collection: on a busy machine it varies less. */
 class Stopwatch {
   readonly #startedMs = performance.now();
-  readonly #startedCpu = process.cpuUsage();
+  readonly #startedUs = ownCpuUs();
 
   report(what: string, count: number): void {
     const wall = ((performance.now() - this.#startedMs) * 1_000) / count;
-    const { user, system } = process.cpuUsage(this.#startedCpu);
-    const cpu = (user + system) / count;
+    const cpu = (ownCpuUs() - this.#startedUs) / count;
     const perSecond = String(Math.round(1_000_000 / wall));
     console.log(
       `${what.padEnd(44)} ${wall.toFixed(1).padStart(8)} µs ${perSecond.padStart(8)}/s  cpu ${cpu.toFixed(1).padStart(8)} µs`,
@@ -148,10 +147,10 @@ function measureCodec(): void {
 }
 
 measureCodec();
-const directory = await mkdtemp(join(tmpdir(), "aspen-bench-"));
+const { path: directory, remove } = new TemporaryDirectory();
 const opened = await openSqliteStateMachine({ directory: join(directory, "state") });
 if (opened.kind === "fault") throw new Error(opened.fault.message);
 await measure(opened.machine, "SQLite");
 await opened.machine.close();
-await rm(directory, { recursive: true });
+remove();
 await measure(createMemoryStateMachine(), "memory");

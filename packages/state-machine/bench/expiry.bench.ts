@@ -3,12 +3,11 @@
  *
  *     node --expose-gc --conditions=@aspenjs/source packages/state-machine/bench/expiry.bench.ts [KEYS]
  */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { KeyValueStateMachine, LeaseBinding, LogAction, LogEntry } from "@aspenjs/api";
 import { encodeLogCommand } from "@aspenjs/protocol/internal";
+import { TemporaryDirectory } from "../../../tools/bench/src/clean-up.ts";
+import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
 import { openSqliteStateMachine } from "../src/sqlite/index.ts";
 
 const KEYS = Number(process.argv[2] ?? 1_000_000);
@@ -29,22 +28,21 @@ async function apply(machine: KeyValueStateMachine, actions: readonly LogAction[
 }
 
 async function measure(name: string, machine: KeyValueStateMachine, work: () => Promise<void>): Promise<void> {
-  const [startMs, startCpu] = [performance.now(), process.cpuUsage()];
+  const [startMs, startUs] = [performance.now(), ownCpuUs()];
   await work();
   await machine.flush();
   const seconds = (performance.now() - startMs) / 1_000;
-  const { user, system } = process.cpuUsage(startCpu);
+  const cpuUs = ((ownCpuUs() - startUs) / KEYS).toFixed(1);
   globalThis.gc?.();
   const heapMiB = process.memoryUsage().heapUsed / 2 ** 20;
   const fileMiB = (machine.space?.usedBytes ?? 0) / 2 ** 20;
-  const cpuUs = ((user + system) / KEYS).toFixed(1);
   console.log(
     `${name}: ${seconds.toFixed(1)} s, ${cpuUs} µs of CPU a key, heap ${heapMiB.toFixed(0)} MiB, file ${fileMiB.toFixed(0)} MiB`,
   );
 }
 
 async function run(name: string, binding: LeaseBinding): Promise<void> {
-  const directory = await mkdtemp(join(tmpdir(), "aspen-bench-"));
+  const { path: directory, remove } = new TemporaryDirectory();
   const opened = await openSqliteStateMachine({ directory });
   if (opened.kind === "fault") throw new Error(opened.fault.message);
   const { machine } = opened;
@@ -64,7 +62,7 @@ async function run(name: string, binding: LeaseBinding): Promise<void> {
     });
   }
   await machine.close();
-  await rm(directory, { recursive: true });
+  remove();
 }
 
 await run("plain sets", {});

@@ -3,13 +3,12 @@
  * namespace for the server, with `ip` and `tc`, and so needs root:
  *   node --conditions=@aspenjs/source packages/transport/bench/slow-link.bench.ts
  */
-import { execFileSync, spawn, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { fileURLToPath } from "node:url";
-import type { Endpoint } from "../src/endpoint.ts";
-import { createLibp2pTransport } from "../src/libp2p/create-libp2p-transport.ts";
+import { execFileSync } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { inParallel } from "../../../tools/bench/src/callers.ts";
+import { quantile } from "../../../tools/bench/src/statistics.ts";
+import { CHUNK, dial, latenciesOf, startServer, type EchoClient } from "./echo-peers.ts";
 
-const PROTOCOL = "/bench/slow/1";
 const STREAMS = 4;
 const WARM_UP_MS = 2_000;
 const MEASURED_MS = 5_000;
@@ -17,10 +16,7 @@ const PAUSE_MS = 5;
 const [CLIENT_HOST, SERVER_HOST] = ["10.77.0.2", "10.77.0.1"];
 const NAMESPACE = `aspen-bench-${process.pid}`;
 const LEG = `asb${process.pid}`;
-const gate = { mayConnect: () => true, mayUse: () => true };
-const deadline = { deadlineMs: 60_000 };
 
-const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const run = (program: string, ...words: readonly string[]) => execFileSync(program, words, { stdio: "inherit" });
 const inside = (...words: readonly string[]) => run("ip", "netns", "exec", NAMESPACE, ...words);
 
@@ -40,68 +36,33 @@ function makeLink(): void {
   inside("ip", "link", "set", "eth0", "up");
 }
 
-async function serve(): Promise<void> {
-  const server = await createLibp2pTransport({ listen: [`/ip4/${SERVER_HOST}/tcp/7600`], gate });
-  server.handle(PROTOCOL, {
-    onRequest: (request) => Promise.resolve(request.body),
-    onStream: async (stream) => {
-      for await (const chunk of stream) if (chunk.byteLength === 0) return;
-    },
-  });
-  await server.start();
-  process.stdin.on("end", () => process.exit()).resume();
-  console.log(server.addresses[0]);
-}
-
-async function startServer(): Promise<readonly [ChildProcess, string]> {
-  const program = [process.execPath, ...process.execArgv, fileURLToPath(import.meta.url), "serve"];
-  const child = spawn("ip", ["netns", "exec", NAMESPACE, ...program], { stdio: ["pipe", "pipe", "inherit"] });
-  const [line] = await once(child.stdout, "data");
-  return [child, String(line).trim()];
-}
-
-async function measure(client: Endpoint, address: string, mbit: number): Promise<void> {
-  const server = await client.connect(address, deadline);
+async function measure(client: EchoClient, mbit: number): Promise<void> {
   let writtenBytes = 0;
   let isRunning = true;
-  const streams = Array.from({ length: STREAMS }, async () => {
-    const stream = await client.openStream(server, PROTOCOL, new Uint8Array(0), deadline);
-    for (const chunk = new Uint8Array(65_536); isRunning; writtenBytes += chunk.byteLength) await stream.write(chunk);
+  const streams = inParallel(STREAMS, async () => {
+    const stream = await client.openStream();
+    for (; isRunning; writtenBytes += CHUNK.byteLength) await stream.write(CHUNK);
     await stream.end();
   });
-  await pause(WARM_UP_MS);
+  await sleep(WARM_UP_MS);
   const [startMs, startBytes] = [performance.now(), writtenBytes];
-  const latencies: number[] = [];
-  while (performance.now() - startMs < MEASURED_MS) {
-    const sentMs = performance.now();
-    await client.request(server, PROTOCOL, new Uint8Array(300), deadline);
-    latencies.push(performance.now() - sentMs);
-    await pause(PAUSE_MS);
-  }
+  const latenciesMs = await latenciesOf(client, MEASURED_MS, PAUSE_MS);
   const mibPerSecond = (writtenBytes - startBytes) / 1_048.576 / (performance.now() - startMs);
   isRunning = false;
-  await Promise.all(streams);
-  const sorted = latencies.toSorted((left, right) => left - right);
-  const at = (share: number) => (sorted[Math.floor(sorted.length * share)] ?? 0).toFixed(0);
+  await streams;
+  const at = (share: number) => quantile(latenciesMs, share).toFixed(0);
   console.log(`${mbit} Mbit/s: p50 ${at(0.5)} ms, p99 ${at(0.99)} ms, alongside ${mibPerSecond.toFixed(1)} MiB/s`);
 }
 
-async function runAll(): Promise<void> {
-  makeLink();
-  try {
-    const [child, address] = await startServer();
-    const client = await createLibp2pTransport({ listen: [], gate });
-    await client.start();
-    for (const mbit of [40, 1_000]) {
-      limitRate(mbit);
-      await measure(client, address, mbit);
-    }
-    await client.stop();
-    child.stdin?.end();
-    await once(child, "exit");
-  } finally {
-    run("ip", "netns", "delete", NAMESPACE);
+makeLink();
+try {
+  const execArgv = ["netns", "exec", NAMESPACE, process.execPath, ...process.execArgv];
+  await using server = startServer({ execPath: "ip", execArgv });
+  await using client = await dial(server, `/ip4/${SERVER_HOST}/tcp/7600`);
+  for (const mbit of [40, 1_000]) {
+    limitRate(mbit);
+    await measure(client, mbit);
   }
+} finally {
+  run("ip", "netns", "delete", NAMESPACE);
 }
-
-await (process.argv[2] === "serve" ? serve() : runAll());

@@ -1,0 +1,63 @@
+/** The two ends of these benchmarks. The server is this file in a process of its own: it echoes, and drains streams. */
+import type { ForkOptions } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { answerOrders, ChildWorker } from "../../../tools/bench/src/child-worker.ts";
+import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
+import { createLibp2pTransport } from "../src/libp2p/create-libp2p-transport.ts";
+
+/** The answer is the address of a new listener, or the CPU time of the server in microseconds. */
+export type EchoServer = ChildWorker<{ readonly listen: string } | "cpu", string>;
+export type EchoClient = Awaited<ReturnType<typeof dial>>;
+
+export const CHUNK = new Uint8Array(65_536);
+const BODY = new Uint8Array(300);
+const PROTOCOL = "/bench/echo/1";
+const gate = { mayConnect: () => true, mayUse: () => true };
+const deadline = { deadlineMs: 60_000 };
+
+export function startServer(options?: ForkOptions): EchoServer {
+  return new ChildWorker(new URL(import.meta.url), [], options);
+}
+
+/** Connects to a new listener of the server. */
+export async function dial(server: EchoServer, listen = "/ip4/127.0.0.1/tcp/0") {
+  const address = await server.ask({ listen });
+  const client = await createLibp2pTransport({ listen: [], gate });
+  await client.start();
+  const peer = await client.connect(address, deadline);
+  return {
+    request: () => client.request(peer, PROTOCOL, BODY, deadline),
+    openStream: () => client.openStream(peer, PROTOCOL, new Uint8Array(0), deadline),
+    [Symbol.asyncDispose]: () => client.stop(),
+  };
+}
+
+/** Of one request after the other. */
+export async function latenciesOf(client: EchoClient, durationMs: number, pauseMs?: number): Promise<number[]> {
+  const latenciesMs: number[] = [];
+  for (const endMs = performance.now() + durationMs; performance.now() < endMs;) {
+    const startMs = performance.now();
+    await client.request();
+    latenciesMs.push(performance.now() - startMs);
+    if (pauseMs !== undefined) await sleep(pauseMs);
+  }
+  return latenciesMs;
+}
+
+async function serve(listen: string): Promise<string> {
+  const server = await createLibp2pTransport({ listen: [listen], gate });
+  server.handle(PROTOCOL, {
+    onRequest: (request) => Promise.resolve(request.body),
+    onStream: async (stream) => {
+      for await (const chunk of stream) if (chunk.byteLength === 0) throw new Error("an empty chunk");
+    },
+  });
+  await server.start();
+  return server.addresses[0] ?? "";
+}
+
+if (import.meta.main) {
+  answerOrders(async (order: Parameters<EchoServer["ask"]>[0]) =>
+    order === "cpu" ? String(ownCpuUs()) : serve(order.listen),
+  );
+}
