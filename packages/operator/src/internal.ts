@@ -31,6 +31,7 @@ export { parseJson } from "./text/json-text.ts";
 export { printable, printableAscii, printableLines, printableTable, safeJson } from "./text/printable.ts";
 export { formatBytes, formatCount, formatDuration, ratePerSecond } from "./text/quantity.ts";
 export { shellWord } from "./text/shell-word.ts";
+export { sqlCellJson, sqlRecords } from "./text/sql-json.ts";
 export { cutToWidth, padToWidth, terminalCell, textWidth, wrapWords } from "./text/text-width.ts";
 export {
   decodeBase64,

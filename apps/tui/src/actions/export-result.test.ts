@@ -22,6 +22,11 @@ test("JSON is one array, and other names are refused", () => {
   expect(() => fileText(table, "a.txt")).toThrow(UsageError);
 });
 
+test("JSON keeps columns with the same name, and infinite numbers", () => {
+  const result = { columns: ["key", "key", "ratio"], rows: [["a", "b", -Infinity]] };
+  expect(JSON.parse(fileText(result, "a.json"))).toEqual([{ key: "a", "key:1": "b", ratio: "-Infinity" }]);
+});
+
 test.each([
   ["=1+1", "'=1+1"],
   [" +1", "' +1"],

@@ -1,6 +1,6 @@
 /** Writes the result of a query to a file. */
 import type { SqlCell, SqlTable } from "@aspenjs/api";
-import { formatCount, UsageError } from "@aspenjs/operator/internal";
+import { formatCount, sqlRecords, UsageError } from "@aspenjs/operator/internal";
 import type { Dialog } from "../state/dialog.ts";
 
 const FORMULA_NOTE = ["Text that a spreadsheet would run as a formula gets a ' before it.", "JSON keeps it as it is."];
@@ -23,8 +23,7 @@ export function exportDialog(table: SqlTable): Dialog {
 
 /** @throws UsageError if the name does not tell the format */
 export function fileText({ columns, rows }: SqlTable, path: string): string {
-  const records = (): readonly string[] =>
-    rows.map((row) => JSON.stringify(Object.fromEntries(columns.map((name, at) => [name, jsonCell(row[at] ?? null)]))));
+  const records = (): readonly string[] => sqlRecords({ columns, rows }).map((record) => JSON.stringify(record));
   const format = /\.(csv|json|jsonl)$/.exec(path)?.[1];
   switch (format) {
     case "csv":
@@ -55,10 +54,4 @@ function looksLikeFormula(cell: SqlCell): boolean {
 function csvText(cell: SqlCell): string {
   if (cell === null) return "";
   return cell instanceof Uint8Array ? Buffer.from(cell).toString("base64") : String(cell);
-}
-
-/** Integers beyond 2^53 are text, as in `aspen sql -o json`. */
-function jsonCell(cell: SqlCell): unknown {
-  if (cell instanceof Uint8Array) return { base64: Buffer.from(cell).toString("base64") };
-  return typeof cell === "bigint" ? String(cell) : cell;
 }

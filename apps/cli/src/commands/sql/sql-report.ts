@@ -1,16 +1,15 @@
 import type { SqlCell, SqlParameter, SqlQueryResult } from "@aspenjs/api";
-import { printable } from "@aspenjs/operator/internal";
+import { printable, sqlCellJson, sqlRecords } from "@aspenjs/operator/internal";
 import { labelJson } from "../../output/entry-output.ts";
 import { limits } from "../../limits.ts";
-import type { JsonValue, Report } from "../../output/report.ts";
+import type { Report } from "../../output/report.ts";
 import { formatTable } from "../../output/table.ts";
 
 export function sqlReport(result: SqlQueryResult): Report {
   const { columns, rows } = result;
-  const members = memberNames(columns);
   return {
-    json: { columns, rows: rows.map((row) => row.map(cellJson)), ...labelJson(result) },
-    jsonLines: rows.map((row) => Object.fromEntries(members.map((name, at) => [name, cellJson(row[at] ?? null)]))),
+    json: { columns, rows: rows.map((row) => row.map(sqlCellJson)), ...labelJson(result) },
+    jsonLines: sqlRecords(result),
     table: ({ style, widthMax }) => {
       const headings = columns.map((name, at) => ({
         heading: printable(name),
@@ -36,26 +35,8 @@ export function parameterOf(word: string): SqlParameter {
   return /^-?\d+\.\d+$/.test(word) ? Number(word) : word;
 }
 
-/** Numbers repeated column names, as in a join, because the names become members of a JSON object. */
-function memberNames(columns: readonly string[]): readonly string[] {
-  const taken = new Set<string>();
-  return columns.map((name) => {
-    let member = name;
-    for (let number = 1; taken.has(member); number += 1) member = `${name}:${number}`;
-    taken.add(member);
-    return member;
-  });
-}
-
 function isNumber(cell: SqlCell): boolean {
   return typeof cell === "number" || typeof cell === "bigint";
-}
-
-/** Integers beyond 2^53 and infinities are text, because JSON numbers cannot represent them. Bytes are base64. */
-function cellJson(cell: SqlCell): JsonValue {
-  if (cell instanceof Uint8Array) return { base64: Buffer.from(cell).toString("base64") };
-  if (typeof cell === "bigint") return String(cell);
-  return typeof cell === "number" && !Number.isFinite(cell) ? String(cell) : cell;
 }
 
 function cellText(cell: SqlCell): string {
