@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFailed, onTestFinished, test } from "vitest";
 import { freePorts, scratchDirectory, SECRET } from "./places.ts";
 
 const PROGRAM = join(import.meta.dirname, "programs/deployed-copy.ts");
@@ -15,6 +15,14 @@ test(
     const root = await scratchDirectory();
     const addresses = (await freePorts(14)).map((port) => `127.0.0.1:${port}`);
     const [acknowledged, reasons, copies] = [[], [], []];
+    const history = [];
+    const note = (number: number, event: string) => {
+      history.push(
+        `${Math.round(performance.now() / 1_000)} s, ${acknowledged.length} writes, copy ${number}: ${event}`,
+      );
+    };
+    // A timeout does not say which step hangs.
+    onTestFailed(() => console.log(history.join("\n")));
 
     async function start(number: number, list: readonly number[]): Promise<void> {
       const directory = join(root, String(number));
@@ -30,6 +38,7 @@ test(
       onTestFinished(async () => void (child.kill("SIGKILL"), await ended));
       createInterface(child.stdout).on("line", (line) => {
         const [kind, ...rest] = line.split(" ");
+        if (kind !== "acknowledged") note(number, line.slice(0, 200));
         if (kind === "acknowledged") acknowledged.push(rest);
         else if (kind === "waiting") reasons.push(line);
         else child.emit(kind, JSON.parse(rest.join(" ")));
@@ -40,8 +49,10 @@ test(
         nodeId: await next("ready"),
         ask: (written) => (child.stdin.write(`${JSON.stringify(written)}\n`), next("answer")),
         async remove() {
+          note(number, "stopping");
           child.kill("SIGTERM");
           expect(await ended).toEqual([0, null]);
+          note(number, "stopped");
           await rm(directory, { recursive: true });
         },
       };

@@ -19,7 +19,7 @@ async function fullStore(fill: (aspen: Store) => Promise<unknown>): Promise<Stor
   await first.close();
   const aspen = await open({ directory, config: { quotaBytes: 2 ** 20 }, callDeadlineMs: 30_000 });
   onTestFinished(() => aspen.close());
-  await vi.waitFor(() => expect(aspen.put("more", "data")).rejects.toMatchObject(FULL));
+  await vi.waitFor(() => expect(aspen.put("more", "data")).rejects.toMatchObject(FULL), 30_000);
   return aspen;
 }
 

@@ -42,7 +42,8 @@ const writers = Object.entries(KINDS).map(async ([kind, { pauseMs, write }]) => 
   for (let count = 0; isWriting; count += 1) {
     await write(`${name}-${count}`);
     console.log(`acknowledged ${kind} ${name}-${count}`);
-    await Promise.race([sleep(pauseMs, undefined, { ref: false }), woken.promise]);
+    // Each new copy fetches all data. At a steady rate, every step of a slow deploy would take longer than the last.
+    await Promise.race([sleep(pauseMs * (1 + performance.now() / 20_000), undefined, { ref: false }), woken.promise]);
   }
 });
 
