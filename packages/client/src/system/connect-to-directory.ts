@@ -30,7 +30,8 @@ function reach(directory: string, { deadlineMs = limits.deadlineMsDefault, signa
   const openStream = async (dialing: AbortSignal) => {
     const socket = await dialDirectory(directory, dialing);
     if (socket !== undefined) return socket;
-    throw new AspenError("unavailable", `no program has opened ${directory}. Start it, or use a ticket for aspen-node`);
+    const remedy = "Start it, name the directory of a running copy, or use a ticket for aspen-node";
+    throw new AspenError("unavailable", `no program has opened ${directory}, or it has stopped. ${remedy}`);
   };
   return connectLocal(openStream, { deadlineMs, ...(signal && { signal }) });
 }
