@@ -174,7 +174,7 @@ export function byName(left: { readonly name: string }, right: { readonly name: 
 }
 
 export function isInternal({ specifier }: Pick<Entry, "specifier">): boolean {
-  return specifier.split(/[/ ]/)[2] === "internal";
+  return specifier.split(/[/ ]/).includes("internal");
 }
 
 export function publicNames(entry: Entry): ExportedName[] {
