@@ -1,5 +1,5 @@
 /** Two files with the same entries. */
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SharedDocument } from "../src/document/shared-document.ts";
@@ -26,8 +26,6 @@ export async function createCopies(keys: readonly string[]): Promise<Copies> {
   await left.replica.flush();
   await left.copyTo(join(directory, "right"));
   const right = await openDocument({ path: join(directory, "right") });
-  // The files stay until the process ends.
-  await rm(directory, { recursive: true });
   return [left, right];
 }
 

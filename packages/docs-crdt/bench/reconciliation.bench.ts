@@ -13,6 +13,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { answerOrders, ChildWorker } from "../../../tools/bench/src/child-worker.ts";
+import { exitOnSignals, TemporaryDirectory } from "../../../tools/bench/src/clean-up.ts";
 import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
 import { MIB, quantile } from "../../../tools/bench/src/statistics.ts";
 import { MISSING, printTable, type Cell } from "../../../tools/bench/src/table.ts";
@@ -120,6 +121,7 @@ async function rowsOf(system: string, entryCount: number): Promise<Cell[][]> {
     });
   } catch (error) {
     console.error(`${system} with ${entryCount} entries: ${String(error)}`);
+    if (system === "aspen") process.exitCode = 1;
     return [[system, entryCount, ...HEAD.slice(2).map(() => MISSING)]];
   } finally {
     clearInterval(check);
@@ -137,6 +139,9 @@ const chosen = process.argv.slice(2);
 if (chosen[0] === "--measure") {
   answerOrders(measure);
 } else {
+  exitOnSignals();
+  // The processes that measure are killed, so this one removes their files.
+  process.env["TMPDIR"] = new TemporaryDirectory().path;
   const systems = SYSTEMS.filter((system) => chosen.includes(system));
   const sizes = chosen.map(Number).filter((size) => size > 0);
   for (const entryCount of sizes.length > 0 ? sizes : SIZES) {
