@@ -21,6 +21,9 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "packages/coordination": {
     decodeWith: "only calls the codec of a user, and reads no byte itself",
   },
+  "packages/operator": {
+    parseJson: "only calls JSON.parse",
+  },
   "packages/protocol": {
     parseNodeAddress: "the target operator/endpoint reaches it through parseEndpoint",
   },
