@@ -3,8 +3,8 @@ import { CANARIES, type SimulationCanary } from "../src/canaries.ts";
 import { searchCanaries } from "../src/canary-search.ts";
 
 /**
- * Bugs that can take minutes to find. Most others are found by the first 20 seeds. A search starts at a seed that has found
- * the bug, which saves that time until the simulated code changes.
+ * Bugs that can take minutes to find. A search starts at a seed that has found the bug, which saves that time until
+ * the simulated code changes.
  */
 const RARE_SEEDS: Readonly<Record<string, { firstSeed: number; seedsMax: number }>> = {
   "joint-phase-skipped": { firstSeed: 21, seedsMax: 100 },
@@ -21,6 +21,21 @@ const RARE_SEEDS: Readonly<Record<string, { firstSeed: number; seedsMax: number 
   "watch-without-catching-up": { firstSeed: 31, seedsMax: 500 },
   "wiped-node-taken-back": { firstSeed: 7, seedsMax: 200 },
 };
+/** Other bugs that the first five seeds miss. */
+const FIRST_SEEDS: Readonly<Record<string, number>> = {
+  "founders-are-guessed": 13,
+  "full-member-is-ignored": 14,
+  "joining-copy-counts-as-removed": 27,
+  "learner-counts": 15,
+  "next-secret-is-not-sent": 19,
+  "queue-replaces-a-running-job": 20,
+  "queue-snooze-misses-a-wake-up": 7,
+  "read-not-awaited": 9,
+  "voter-lacks-large-values": 28,
+  "voters-leave-with-their-votes": 43,
+  "watch-begins-behind-the-cluster": 83,
+  "wrong-state-is-kept": 16,
+};
 const SEEDS_MAX = 100;
 
 export const COMMON_BUGS = CANARIES.filter(({ name }) => !(name in RARE_SEEDS));
@@ -29,6 +44,7 @@ export const RARE_BUGS = CANARIES.filter(({ name }) => name in RARE_SEEDS);
 export function testPlantedBugs(canaries: readonly SimulationCanary[]): void {
   test.concurrent.for(canaries)("the simulation finds the planted bug $name", async (canary, { expect }) => {
     const [search] = await searchCanaries([canary], {
+      firstSeed: FIRST_SEEDS[canary.name] ?? 1,
       seedsMax: SEEDS_MAX,
       ...RARE_SEEDS[canary.name],
       workerCount: 1,
