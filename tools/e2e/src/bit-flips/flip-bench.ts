@@ -41,10 +41,10 @@ export class FlipBench {
 
   async prepare(): Promise<void> {
     for (const sample of await makeSamples(this.#root, new SeededRandom(1))) {
-      const { answers: truth, refusals } = await askNode(await this.#copyOf(sample), sample);
-      if (refusals.size > 0) throw new Error(`an intact directory is refused: ${[...refusals].join("; ")}`);
-      const again = await askNode(await this.#copyOf(sample), sample);
-      if (!isDeepStrictEqual(again.answers, truth)) throw new Error("an intact directory gives different answers");
+      const truth = await this.#askIntact(sample);
+      const again = await this.#askIntact(sample);
+      const differing = [...truth.keys()].filter((name) => !isDeepStrictEqual(again.get(name), truth.get(name)));
+      if (differing.length > 0) throw new Error(`an intact directory answers differently to ${differing.join(", ")}`);
       for (const [kind, paths] of await filesByKind(sample.directory)) {
         // Databases and logs have the most structure.
         const weight = /\.sqlite(-wal)?$|^log\//.test(kind) ? 5 : 1;
@@ -85,6 +85,12 @@ export class FlipBench {
 
   async close(): Promise<void> {
     await rm(this.#root, { recursive: true, force: true });
+  }
+
+  async #askIntact(sample: Sample): Promise<ReadonlyMap<string, unknown>> {
+    const { answers, refusals } = await askNode(await this.#copyOf(sample), sample);
+    if (refusals.size > 0) throw new Error(`an intact directory is refused: ${[...refusals].join("; ")}`);
+    return answers;
   }
 
   async #copyOf(sample: Sample): Promise<string> {
