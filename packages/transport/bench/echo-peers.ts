@@ -32,7 +32,7 @@ export async function dial(server: EchoServer, listen = "/ip4/127.0.0.1/tcp/0") 
   };
 }
 
-/** Of one request after the other. */
+/** Sends one request after the other. */
 export async function latenciesOf(client: EchoClient, durationMs: number, pauseMs?: number): Promise<number[]> {
   const latenciesMs: number[] = [];
   for (const endMs = performance.now() + durationMs; performance.now() < endMs;) {

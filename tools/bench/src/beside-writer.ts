@@ -9,7 +9,7 @@ export interface BesideWriterOptions {
   readonly callers: number;
   /** Each round has one phase without the disturbance, and one with it. */
   readonly rounds: number;
-  /** Of each phase. */
+  /** The duration of each phase. */
   readonly seconds: number;
 }
 
