@@ -71,8 +71,8 @@ export const CANARIES: readonly SimulationCanary[] = [
     name: "unsynced-append-acknowledged",
     why: "a follower acknowledges entries before they are durable",
     file: `${CORE}/log/write-queue.ts`,
-    find: "if (this.#isDirty()) return this.#sequence + 1;",
-    replace: "if (this.#isDirty()) return 0;",
+    find: "if (this.isDirty) return this.#sequence + 1;",
+    replace: "if (this.isDirty) return 0;",
   },
   {
     name: "conflict-not-truncated",

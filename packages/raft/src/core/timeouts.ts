@@ -58,8 +58,8 @@ export function quorumContactTick(raft: Raft, leader: Leader): number {
  * them (RS5). Any event in between may move it.
  */
 export function dueTick(raft: Raft): number {
-  // Only before the first step: entries that were committed before the restart are applied with the next event.
-  if (Math.min(raft.committed, raft.durable) > raft.applying) return raft.now;
+  // Only before the first step: it applies what was committed before the restart, and writes the term of a later snapshot.
+  if (Math.min(raft.committed, raft.durable) > raft.applying || raft.writes.isDirty) return raft.now;
   const due = roleDueTick(raft);
   return raft.heldPreVotes.size === 0 ? due : Math.min(due, raft.promisedTick);
 }

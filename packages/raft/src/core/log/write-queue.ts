@@ -38,7 +38,7 @@ export class WriteQueue {
 
   /** The write that makes everything up to now durable; 0 when everything is. */
   sequenceToAwait(): number {
-    if (this.#isDirty()) return this.#sequence + 1;
+    if (this.isDirty) return this.#sequence + 1;
     return this.#sequence > this.#durableSequence ? this.#sequence : 0;
   }
 
@@ -103,12 +103,13 @@ export class WriteQueue {
     return effects;
   }
 
-  #isDirty(): boolean {
+  /** Whether there are changes that no write has yet. */
+  get isDirty(): boolean {
     return this.#hardState !== undefined || this.#truncateFrom !== undefined || this.#hasEntries;
   }
 
   #gather(): void {
-    if (!this.#isDirty()) return;
+    if (!this.isDirty) return;
     const batch: LogWriteBatch = {
       entries: this.#log.takeFresh(),
       ...(this.#hardState === undefined ? {} : { hardState: this.#hardState }),
