@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -82,3 +83,32 @@ describe("a healthy log whose check is interrupted is not called corrupt", () =>
       await store.close();
     }));
 });
+
+test.each([
+  ["open", "killParent()", false],
+  ["close", "fs.openSync = (path, ...rest) => (/mdb$/.test(path) && killParent(), openSync(path, ...rest))", true],
+])("a check whose store was killed does not %s the file beside the next store", (_step, trigger, hasOpened) =>
+  withDirectory(async (directory) => {
+    await (await openLmdb(directory)).close();
+    const file = join(directory, DATABASE_FILE);
+    await rm(`${file}-lock`);
+    runInChildren(`
+      import fs from "node:fs";
+      import { syncBuiltinESMExports } from "node:module";
+      const [{ openSync }, { ppid }] = [fs, process];
+      function killParent() {
+        process.kill(ppid, "SIGKILL");
+        while (process.ppid === ppid);
+      }
+      process.on("exit", () => console.log("closed the file"));
+      ${trigger};
+      syncBuiltinESMExports();`);
+    const probe = fileURLToPath(new URL("../../src/lmdb/audit/probe.ts", import.meta.url));
+    const command = '"$0" --conditions=@aspenjs/source "$1" $$ "$2" & wait';
+    const run = spawnSync("sh", ["-c", command, process.execPath, probe, file], { encoding: "utf8" });
+    expect(run).toMatchObject({ signal: "SIGKILL", stdout: "", stderr: "" });
+    expect(existsSync(`${file}-lock`)).toBe(hasOpened);
+    vi.unstubAllEnvs();
+    await (await openLmdb(directory)).close();
+  }),
+);

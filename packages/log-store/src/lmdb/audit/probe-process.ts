@@ -73,7 +73,7 @@ function runProbe(parameters: readonly string[], timeoutMs: number): Promise<Pro
   return new Promise((resolve) => {
     // The probe gets none of the flags of this process.
     const { words, input } = processScript("probe", import.meta.url);
-    const child = spawn(process.execPath, [...words, ...parameters], {
+    const child = spawn(process.execPath, [...words, String(process.pid), ...parameters], {
       stdio: ["pipe", "ignore", "pipe"],
       timeout: timeoutMs,
       killSignal: "SIGKILL",

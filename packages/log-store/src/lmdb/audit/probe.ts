@@ -2,7 +2,7 @@
  * A program that reads every page of the log file that the store would read. It exits with 0 if the file is sound, and with
  * `DAMAGED_EXIT_CODE` if it is damaged. It changes nothing, and the store may use the file meanwhile.
  *
- * Damage can crash LMDB, but so can a full disk or a lack of memory. With `WITHOUT_LMDB` as second argument the program
+ * Damage can crash LMDB, but so can a full disk or a lack of memory. With `WITHOUT_LMDB` as last argument the program
  * checks the pages without LMDB, which no damage can crash.
  */
 import { statSync, writeSync } from "node:fs";
@@ -13,7 +13,16 @@ import { auditPages } from "./page-audit.ts";
 import { damaged, PageDamage } from "./page-file.ts";
 import { DAMAGED_EXIT_CODE, WITHOUT_LMDB } from "./probe-protocol.ts";
 
+/**
+ * The last process that closes the file destroys LMDB's mutexes, even if another one is just opening it. The store's lock on the
+ * directory keeps the two apart, but ends with the store's process. A normal exit would close the file.
+ */
+function dieIfOrphaned(): void {
+  if (process.ppid !== Number(parentId)) process.kill(process.pid, "SIGKILL");
+}
+
 async function probe(file: string): Promise<void> {
+  dieIfOrphaned();
   const database = openRowDatabase(file, MAP_BYTES_DEFAULT);
   const snapshot = database.useReadTransaction();
   auditPages(file);
@@ -27,6 +36,7 @@ async function probe(file: string): Promise<void> {
     void database.put(HEADER_KEY, new Uint8Array(1));
     return ABORT;
   });
+  dieIfOrphaned();
   await database.close();
 }
 
@@ -44,7 +54,7 @@ function auditWithoutLmdb(file: string): void {
 }
 
 const STANDARD_ERROR = 2;
-const [, , file = "", mode] = process.argv;
+const [, , parentId, file = "", mode] = process.argv;
 
 async function check(): Promise<void> {
   if (mode === WITHOUT_LMDB) auditWithoutLmdb(file);
