@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
 
@@ -148,3 +149,26 @@ test("KL1: a key that is due just after a start gets no grace", async () => {
   await cluster.pass(2_100);
   expect(await hoursLeft("key")).toBeUndefined();
 });
+
+test.each([false, true])(
+  "a write that arrives with the deciding vote does not move log time (unreliable clock: %s)",
+  async (isClockUnreliable) => {
+    // The monotonic clocks are far ahead of log time.
+    await cluster.pass(5 * HOUR_MS);
+    await cluster.formWith({ config: { isClockUnreliable } }, 1, 2, 3);
+    await put("key", 10 * HOUR_MS);
+    const { leader } = await cluster.node(1).controller.currentState();
+    const next = (leader % 3) + 1;
+    const client = await cluster.connectTo(next);
+    const { leaseId } = await store().write({ kind: "leaseGrant", ttlMs: 10 * HOUR_MS });
+    const transfer = cluster.node(leader).controller.transferLeadership(next);
+    // The cluster processes one event in each turn.
+    const writes = [];
+    while (writes.length < 200) {
+      writes.push(client.store.keepLeaseAlive(leaseId).catch((error) => expect(error.code).toBe("not_leader")));
+      await nextTurn();
+    }
+    await Promise.all([transfer, ...writes]);
+    expect(await hoursLeft("key")).toBeCloseTo(10);
+  },
+);

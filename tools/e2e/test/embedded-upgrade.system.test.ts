@@ -55,6 +55,10 @@ async function expectAllWork(aspen: AspenClient, copies: readonly ReturnType<typ
   }
 }
 
+function placeOf({ addresses }: { readonly addresses: readonly string[] }, peers: readonly string[]): number {
+  return peers.findIndex((peer) => addresses[0]?.includes(`/${peer.split(":")[1]}/`));
+}
+
 async function prepareLastRelease(skip: TestContext["skip"]) {
   skip(!(await hasRelease(LAST_RELEASE)), `this clone lacks the commit ${LAST_RELEASE.commit}`);
   const { embedded } = await installRelease(LAST_RELEASE);
@@ -83,15 +87,26 @@ test("copies of the last release are upgraded in turn: no call fails, nothing is
   await holder.queue("later").add("soon", { delayMs: 5_000 });
   const runs: object[] = [];
   holder.queue("later").work((job) => runs.push({ job, isEarly: Date.now() < soonMs }));
-  for (const [place, old] of earlier.entries()) {
+  // The leader goes last, as the manual says: a node of 0.3.0 can move log time ahead when it is elected.
+  const { membership } = await holder.cluster.currentState();
+  const leader = await vi.waitUntil(() => holder.cluster.getLeader(), STEP_MS_MAX);
+  const followers = membership.nodes.filter(({ nodeId }) => nodeId !== leader.nodeId);
+  for (const node of [...followers, leader]) {
+    const place = placeOf(node, peers);
+    const old = earlier[place] ?? expect.fail("the member is none of the copies");
     await old.stop();
-    // The other two are a majority only together, and at the second step they are of different releases.
-    await Promise.all(running.filter((copy) => copy !== old).map((copy) => copy.advance()));
+    const advanceOthers = () => Promise.all(running.filter((copy) => copy !== old).map((copy) => copy.advance()));
+    await advanceOthers();
+    if (node === followers[1]) {
+      // The other two are a majority only together, and are of different releases. Each leads once.
+      await holder.cluster.transferLeadership(followers[0]?.nodeId);
+      await advanceOthers();
+    }
     running[place] = startCopy(CURRENT, `current-${place}`, old.options);
     await Promise.all(running.map((copy) => copy.advance()));
   }
   await expect.poll(() => runs, { timeout: STEP_MS_MAX }).toEqual([{ job: "soon", isEarly: false }]);
-  expect(hold.isHeld).toBe(true);
+  expect(hold.isHeld, hold.signal.reason?.message).toBe(true);
   expect(await holder.ttl("session")).toBeGreaterThan(expiresAt - Date.now() - 50);
   await holder.close();
 
@@ -123,7 +138,7 @@ test("a new copy joins copies of the last release whose leader it does not list,
   await Promise.all(earlier.map((copy) => copy.advance()));
   await using observer = await connect(await readFile(join(root, "0/ticket"), "utf8"));
   const leader = await vi.waitUntil(() => observer.cluster.getLeader(), STEP_MS_MAX);
-  const place = peers.findIndex((peer) => leader.addresses[0]?.includes(`/${peer.split(":")[1]}/`));
+  const place = placeOf(leader, peers);
   await using aspen = await open({
     ...shared,
     peers: peers.with(place, added),
