@@ -1,7 +1,18 @@
 /** `aspen-pack`. A package manager cannot install one folder of a repository, but it can install tarballs. */
 import { spawnSync } from "node:child_process";
 import { hash } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { parseArgs } from "node:util";
 import { readManifest, type Manifest } from "../workspace/workspace.ts";
@@ -37,16 +48,29 @@ export function runPack(modules: string, isInProject: boolean): void {
     const out = resolve(values.out);
     const project = isInProject ? process.cwd() : out;
     const installer = installerOf(project);
-    const written = writeTarballs(withNeeded([...names, ...installedTarballs(project)], packages), modules, out);
+    const manifests = manifestsFor(names, packages, dependenciesOf(project));
+    const written = writeTarballs(manifests, modules, out);
     const tarballs = installer === "yarn add" ? written.map(nameByContent) : written;
     const paths = tarballs.map((path) => (isInProject ? `./${relative(project, path)}` : path).replaceAll(sep, "/"));
-    const drivers = new Set(names.flatMap((name) => driversOf(packages.get(name))));
+    const named = manifests.filter(({ name = "" }) => names.includes(name));
+    const drivers = new Set(named.flatMap(driversOf).map((driver) => driver.join("@")));
     console.error(`The tarballs are in ${out}. Install them in your project with:`);
     console.log(installer, ...paths.map((path) => (/^[\w@./:-]+$/.test(path) ? path : `"${path}"`)), ...drivers);
   } catch (error) {
     console.error(`aspen-pack: ${(error as Error).message}${exitCode === 2 ? `\n\n${help}` : ""}`);
     process.exitCode = exitCode;
   }
+}
+
+function manifestsFor(
+  names: readonly string[],
+  packages: ReadonlyMap<string, Manifest>,
+  installed: Readonly<Record<string, string>>,
+): Manifest[] {
+  const tarballs = Object.keys(installed).filter((name) => installed[name]?.endsWith(".tgz"));
+  const needed = withNeeded([...names, ...tarballs], packages);
+  const used = new Set([installed, ...needed.map(({ dependencies = {} }) => dependencies)].flatMap(Object.keys));
+  return needed.map((manifest) => withOwnDrivers(manifest, used));
 }
 
 function withNeeded(names: readonly string[], packages: ReadonlyMap<string, Manifest>): Manifest[] {
@@ -58,13 +82,41 @@ function withNeeded(names: readonly string[], packages: ReadonlyMap<string, Mani
 }
 
 /** A native driver is a peer with an exact version, so that only those who use its package directly have to install it. */
-function driversOf({ peerDependencies = {} }: Manifest = {}): string[] {
-  const peers = Object.entries(peerDependencies).map(([name, version]) => `${name}@${version}`);
-  return peers.filter((peer) => !peer.startsWith(SCOPE) && /@[\d.]+$/.test(peer));
+function driversOf({ peerDependencies = {} }: Manifest): [name: string, version: string][] {
+  return Object.entries(peerDependencies).filter(
+    ([name, version]) => !name.startsWith(SCOPE) && /^[\d.]+$/.test(version),
+  );
+}
+
+/** A driver that is installed anyway becomes a dependency. As a peer, it would forbid the project any other version. */
+function withOwnDrivers(manifest: Manifest, used: ReadonlySet<string>): Manifest {
+  const own = Object.fromEntries(driversOf(manifest).filter(([name]) => used.has(name)));
+  const others = <Value>(peers: Readonly<Record<string, Value>> = {}): Record<string, Value> =>
+    Object.fromEntries(Object.entries(peers).filter(([name]) => !(name in own)));
+  return {
+    ...manifest,
+    dependencies: { ...manifest.dependencies, ...own },
+    peerDependencies: others(manifest.peerDependencies),
+    peerDependenciesMeta: others(manifest.peerDependenciesMeta),
+  };
 }
 
 function writeTarballs(manifests: readonly Manifest[], modules: string, out: string): string[] {
   mkdirSync(out, { recursive: true });
+  const copies = mkdtempSync(join(tmpdir(), "aspen-pack-"));
+  try {
+    for (const manifest of manifests) {
+      const { name = "" } = manifest;
+      cpSync(join(modules, name), join(copies, name), { recursive: true });
+      writeFileSync(join(copies, name, "package.json"), JSON.stringify(manifest, null, 2));
+    }
+    return runNpmPack(manifests, copies, out);
+  } finally {
+    rmSync(copies, { recursive: true });
+  }
+}
+
+function runNpmPack(manifests: readonly Manifest[], modules: string, out: string): string[] {
   // npm is a batch file on Windows, so it needs a shell. The user's paths stay out of its line.
   const { status, stderr } = spawnSync(
     `npm pack --loglevel=error ${manifests.map(({ name }) => `./${name}`).join(" ")}`,
@@ -85,12 +137,10 @@ function nameByContent(tarball: string): string {
   return renamed;
 }
 
-function installedTarballs(directory: string): string[] {
+function dependenciesOf(directory: string): Record<string, string> {
   const project = upwardsFrom(directory).find((folder) => existsSync(join(folder, "package.json")));
   const { dependencies, devDependencies }: Manifest = project === undefined ? {} : readManifest(project);
-  return Object.entries({ ...dependencies, ...devDependencies }).flatMap(([name, from]) =>
-    from.endsWith(".tgz") ? name : [],
-  );
+  return { ...dependencies, ...devDependencies };
 }
 
 function installerOf(directory: string): string {

@@ -22,6 +22,7 @@ export interface Manifest {
   readonly devDependencies?: Readonly<Record<string, string>>;
   /** What users install themselves for some entry points. */
   readonly peerDependencies?: Readonly<Record<string, string>>;
+  readonly peerDependenciesMeta?: Readonly<Record<string, object>>;
 }
 
 /** Files by subpath, or by condition. */

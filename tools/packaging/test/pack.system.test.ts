@@ -11,6 +11,7 @@ test.each<[string[], Record<string, object>, number, string]>([
   [["c"], {}, 0, `npm install ${a} ${b} ${c}\n`],
   [["@aspenjs/b"], { "pnpm-lock.yaml": {} }, 0, `pnpm add ${a} ${b} driver@2.0.0\n`],
   [["a"], { "package.json": { dependencies: { "@aspenjs/b": "file:old.tgz" } } }, 0, `npm install ${a} ${b}\n`],
+  [["b"], { "package.json": { dependencies: { driver: "^1.0.0" } } }, 0, `npm install ${a} ${b}\n`],
   [["a"], { "yarn.lock": {} }, 0, "yarn add ./aspen-packages/aspenjs-a-1.0.0-"],
   [["a", "--out", "taken"], { taken: {} }, 1, "aspen-pack: EEXIST"],
   [["a", "d"], {}, 2, "there is no package @aspenjs/d"],

@@ -10,7 +10,7 @@ import { freePort } from "../../workspace/free-ports.ts";
 import { readmeExample, readmeInstallation } from "../../workspace/readme-example.ts";
 import { requireCommand, runCommand } from "../../workspace/run-command.ts";
 import { startTrialCluster, type TrialCluster } from "../../workspace/trial-cluster.ts";
-import { readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from "../../workspace/workspace.ts";
+import { readManifest, readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from "../../workspace/workspace.ts";
 import { NPM_FLAGS, PROGRAM_TIMEOUT_MS } from "../checks.ts";
 import { footprintOf } from "../footprint.ts";
 
@@ -128,5 +128,17 @@ describe.skipIf(spawnSync("unshare", [...NAMESPACES, "true"]).status !== 0)("a r
       output: "",
       exitCode: 0,
     });
+  });
+
+  test("a project keeps its own versions of a driver and of bull-board, and Aspen gets the driver that it pins", async () => {
+    const cwd = newProject();
+    const own = { "better-sqlite3": "12.11.1", "@bull-board/api": "6.21.3" };
+    writeFileSync(join(cwd, "package.json"), JSON.stringify({ dependencies: own }));
+    const pack = ["pack-package", "blobs", "adapters", "--out", cwd];
+    const install = /^npm install .*/m.exec(await requireCommand("pnpm", pack, { cwd: ROOT_DIRECTORY }))?.[0];
+    await requireCommand("sh", ["-c", `${install} --ignore-scripts ${NPM_FLAGS.join(" ")}`], { cwd });
+    expect(readManifest(cwd).dependencies).toMatchObject(own);
+    const driver = readManifest(join(cwd, "node_modules/@aspenjs/blobs/node_modules/better-sqlite3"));
+    expect(driver.version).toBe(readManifest(ROOT_DIRECTORY).dependencies?.["better-sqlite3"]);
   });
 });
