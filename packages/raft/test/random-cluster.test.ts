@@ -9,6 +9,7 @@ const REGRESSIONS: readonly (readonly [seed: number, fault: string])[] = [
   [62, "a leader outside its own uncommitted membership cannot campaign, and no other node can win"],
   [133, "an overtaken refusal is taken for a lost disk"],
   [174, "a removed follower that received a snapshot is forgotten at a tick that is not due"],
+  [176, "a deposed leader commits its own entries when a follower of its successor refuses a snapshot"],
   [220, "a purge in the step of a proposal leaves entries that cannot be read"],
   [1065153807, "after a restart, the term of an installed snapshot is written at a tick that is not due"],
 ];

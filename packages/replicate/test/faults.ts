@@ -36,7 +36,8 @@ export async function runWithFaults(seed: number): Promise<void> {
     await clock.advance(random.below(2) * 1_600);
     network.healAll();
     if (fault === 0) group.replaceDirectory(victim);
-    if (fault < 2) await group.run(group.start(victim));
+    // A node that has failed would show only as a start that never ends, or not at all after its next restart.
+    if (fault < 2) await group.run(group.start(victim)).finally(() => expect(group.warnings).toEqual([]));
   }
   const settled = await group.run(Promise.all(outcomes));
   // An abandoned command cannot be applied after a later one of its node.

@@ -8,6 +8,8 @@ import { effectText, messageText } from "../../src/testing/scenario-text.ts";
 import { CheckedCluster } from "./checked-cluster.ts";
 
 const ACTIONS = 1_200;
+const DEPOSITIONS = 4;
+const ACTIONS_BETWEEN_DEPOSITIONS = 100;
 const ELECTION_TICKS_MIN = 10;
 const ELECTION_TICKS_MAX = 20;
 /** Twelve ticks. */
@@ -110,8 +112,15 @@ class RandomRun {
 
   /** @throws AssertionFailure when an invariant breaks */
   execute(): void {
-    for (let count = 0; count < ACTIONS; count += 1) this.#drawAction()(this);
+    this.#act(ACTIONS);
     this.#heal();
+    // Leases exclude a clock that stands still.
+    if (this.hasLeases) return;
+    for (let count = 0; count < DEPOSITIONS; count += 1) {
+      depose(this);
+      this.#act(ACTIONS_BETWEEN_DEPOSITIONS);
+      this.#heal();
+    }
   }
 
   /** One tick on every node: leases rely on equal clock rates. */
@@ -172,6 +181,10 @@ class RandomRun {
   #observe(nodeId: NodeId, effect: Effect): void {
     this.note(() => `  ${nodeId}: ${effectText(effect)}`);
     if (effect.kind === "sendSnapshot") this.#snapshotRequests.push([nodeId, effect.to]);
+  }
+
+  #act(count: number): void {
+    for (let done = 0; done < count; done += 1) this.#drawAction()(this);
   }
 
   #drawAction(): Action {
@@ -376,4 +389,36 @@ function calm(run: RandomRun): void {
     for (const envelope of cluster.take(() => true)) run.receive(envelope);
     for (const nodeId of run.nodeIds) cluster.apply(nodeId);
   }
+}
+
+/**
+ * The other nodes elect a leader and commit, while the old one does not notice. It comes back with entries of its own, and
+ * with a follower that it believes to be behind. Single actions hardly ever lead there.
+ */
+function depose(run: RandomRun): void {
+  const { cluster, likelyLeader: leader } = run;
+  const others = run.nodeIds.filter((nodeId) => nodeId !== leader);
+  const behind = run.random.pick(others);
+  const advance = (nodeIds: readonly NodeId[], ticks: number): void => {
+    for (let count = 0; count < ticks; count += 1) {
+      for (const nodeId of nodeIds) {
+        cluster.step(nodeId, { kind: "tick", elapsedTicks: 1 });
+        if (run.isDrawn(30)) cluster.step(nodeId, { kind: "propose", proposals: run.nextCommands(2) });
+      }
+      cluster.settle();
+    }
+  };
+  run.note(() => `${leader} is deposed, with ${behind} behind`);
+  cluster.cut(leader, behind);
+  advance([leader], ELECTION_TICKS_MIN);
+  cluster.flush(leader);
+  cluster.heal();
+  advance([leader], run.random.below(ELECTION_TICKS_MIN));
+  for (const other of others) {
+    cluster.cut(leader, other);
+    cluster.cut(other, leader);
+  }
+  advance([leader], run.random.below(ELECTION_TICKS_MIN));
+  advance(others, run.random.between(ELECTION_TICKS_MIN, 2 * ELECTION_TICKS_MAX));
+  cluster.heal();
 }

@@ -69,6 +69,18 @@ describe("5 log compaction", () => {
     expect(cluster.view(1).purged.index).toBe(8);
   });
 
+  // Followers of release 0.3.0 tell a deposed leader how far they have committed under its successor.
+  test.each([7, 8, 100])("a snapshot that is refused at index %i commits nothing (R4)", (matched) => {
+    const cluster = compacted(0);
+    cluster.run(11);
+    cluster.isolate(1);
+    cluster.propose(1, "e", "f");
+    cluster.settle();
+    cluster.step(1, { kind: "snapshotSent", to: 3, transfer: 1, matched });
+    expect(cluster.view(1)).toMatchObject({ committed: 6, durable: 8 });
+    expect(cluster.matchOf(1, 3)).toBe(6);
+  });
+
   test("the follower takes over state, membership and log position of the snapshot (R3, R7)", () => {
     const cluster = compacted(0);
     cluster.run(11);

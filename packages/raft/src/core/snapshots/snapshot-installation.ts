@@ -9,7 +9,8 @@ export function decideSnapshot(raft: Raft, from: NodeId, token: Token, term: Ter
   const isLegitimate = term === raft.term && raft.role.kind !== "leader";
   if (isLegitimate) followLeader(raft, from);
   const isWanted = isLegitimate && lastIncluded.index > raft.committed;
-  const matched = Math.min(raft.committed, raft.durable);
+  // A deposed leader of release 0.3.0 would count this node's entries as copies of its own (R4).
+  const matched = isLegitimate ? Math.min(raft.committed, raft.durable) : 0;
   raft.emit({ kind: "decideSnapshot", token, term: raft.term, isWanted, matched });
 }
 

@@ -28,7 +28,8 @@ export function onSnapshotSent(
 ): void {
   const progress = leader.progress.get(to);
   if (progress === undefined || !isReceiving(progress, transfer)) return;
-  if (matched !== undefined) advanceMatch(progress, matched, raft.now);
+  // The follower reports what it has committed, perhaps under a later leader. Only committed entries are the same here (R4).
+  if (matched !== undefined) advanceMatch(progress, Math.min(matched, raft.committed), raft.now);
   // After a failure the next heartbeat that the follower answers starts again: no transfer is tried to a dead follower.
   startProbe(progress, raft.now, matched === undefined);
   advanceCommit(raft, leader);
