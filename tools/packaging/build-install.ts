@@ -24,6 +24,8 @@ import { copyPackages } from "./copy-packages.ts";
 
 const DIST = join(ROOT_DIRECTORY, "dist");
 const MODULES = join(ROOT_DIRECTORY, "node_modules");
+/** The entry points whose types occur in the signatures of other packages. */
+const SHARED_TYPES = ["api", "api/views", "protocol"];
 
 const packages = readWorkspace();
 const chunkSources = new Map(
@@ -36,9 +38,8 @@ await withLinks(packages, async () => {
   await Promise.all([buildChunks(), buildPackCommands()]);
 });
 copyPackages(join(DIST, "node_modules"));
-for (const name of packages.flatMap(({ manifest }) => entryPoints(manifest))) {
-  offer(name.slice("@aspenjs/".length), name);
-}
+const offered = packages.flatMap(({ manifest }) => entryPoints(manifest).map((name) => name.slice("@aspenjs/".length)));
+for (const name of offered) offer(name, `@aspenjs/${name}`);
 offer("index", "@aspenjs/embedded");
 
 /** The packages find each other by name while they are built, as in a checkout. */
@@ -77,16 +78,21 @@ function chunkOf(entryPoint: string): string {
 function offer(name: string, entryPoint: string): void {
   const path = join(DIST, "exports", name);
   const code = `export * from "${entryPoint}";\n`;
-  const chunk = `${"../".repeat(name.split("/").length)}chunks/${chunkOf(entryPoint)}`;
+  const dist = "../".repeat(name.split("/").length);
+  const chunk = `${dist}chunks/${chunkOf(entryPoint)}`;
   const isChunk = chunkSources.has(entryPoint);
   write(`${path}.js`, code);
   write(`${path}.mjs`, isChunk ? `export * from "${chunk}.js";\n` : code);
   write(`${path}.cjs`, `module.exports = require("${isChunk ? `${chunk}.cjs` : entryPoint}");\n`);
   // The default libraries of the compiler lack `AsyncDisposable`, and a web project has no types of Node.js that add it.
   const library = `/// <reference lib="esnext.disposable" />\n`;
-  write(`${path}.d.ts`, library + code);
+  // To write an inferred type into a user's declarations, the compiler must have loaded an entry point that exports it.
+  const related = offered.filter((other) => SHARED_TYPES.includes(other) || name.startsWith(`${other}/`));
+  const head = (extension: string): string =>
+    library + related.map((other) => `import type {} from "${dist}exports/${other}.${extension}";\n`).join("");
+  write(`${path}.d.ts`, head("js") + code);
   // Only some settings of a user's compiler refuse this import of an ES module, so the error cannot be marked as expected.
-  write(`${path}.d.cts`, `${library}// @ts-ignore: both formats have the types of the ES module.\n${code}`);
+  write(`${path}.d.cts`, `${head("cjs")}// @ts-ignore: both formats have the types of the ES module.\n${code}`);
 }
 
 function write(path: string, text: string): void {

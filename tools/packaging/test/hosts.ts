@@ -144,6 +144,21 @@ const TYPES = `
   // @ts-expect-error
   scanAll(1);`;
 
+/** The inferred types are declared by other entry points than the imported ones. NestJS writes declarations by default. */
+const INFERRED_TYPES = {
+  "client.ts": `import { type AspenClient } from "aspen";
+    export const peers = async (aspen: AspenClient) => (await aspen.cluster.getMetrics()).peers;
+    export const settings = async (aspen: AspenClient) => (await aspen.mirror()).getSnapshot();
+    export const rotation = async (aspen: AspenClient) => (await aspen.rotateSecret({ step: "look" })).rotation;`,
+  "document.ts": `import { openDocument } from "aspen/docs-crdt/sqlite";
+    export const notes = () => openDocument({ path: "notes" });`,
+  "log.ts": `import { openSegmentLogStore } from "aspen/log-store/segments";
+    export async function log() {
+      const outcome = await openSegmentLogStore({ directory: "log", storeId: "a" });
+      return outcome.kind === "opened" ? outcome.store : undefined;
+    }`,
+};
+
 /** The chunks, in both formats, offer what the files for bundlers do. Yjs and the optional peers are for the user to install. */
 const ENTRY_POINTS = `
   import assert from "node:assert/strict";
@@ -218,6 +233,11 @@ export const HOSTS: Readonly<Record<string, Host>> = {
   "TypeScript 5 with CommonJS": {
     files: { "main.ts": TYPES },
     script: `for module in commonjs node16 nodenext; do ${TSC} --noEmit --module $module main.ts; done`,
+  },
+  "TypeScript 5 with declarations": {
+    files: INFERRED_TYPES,
+    script: `declare_each() { for file in *.ts; do ${TSC} --declaration --outDir out --module $1 $file; done; }
+      declare_each commonjs; declare_each nodenext; echo '{ "type": "module" }' > package.json; declare_each nodenext`,
   },
   // With conditions of its own, a bundler gets the chunks.
   esbuild: {

@@ -131,6 +131,7 @@ export type {
   Lease,
   LeaseOptions,
   ListNamespacesRequest,
+  MapSnapshot,
   Mirror,
   MirrorChange,
   MirrorOptions,
