@@ -5,6 +5,12 @@ import { isPage, resolveLink, slugify } from "./links.ts";
 export const CONTENTS = "docs/README.md";
 export const isImage = (file: string): boolean => /\.(png|svg)$/.test(file);
 
+/** A name such as `--data-dir` is found as a whole, and by its parts. Pages get these functions as text. */
+const SEARCH = {
+  options: { tokenize: (text: string) => [/[\p{L}\d]+/gu, /\w+([_-]\w+)+/g].flatMap((word) => text.match(word) ?? []) },
+  searchOptions: { tokenize: (text: string) => text.match(/[\p{L}\d]+([_-]\w+)*/gu) ?? [] },
+};
+
 /** Source files are shown as plain text. */
 export function sitePath(file: string): string {
   if (isPage(file)) return file.replace(/README\.md$/, "index.md");
@@ -31,9 +37,10 @@ export function siteConfig(files: readonly string[], contents: string): UserConf
   return {
     title: "Aspen",
     description: "A replicated key-value store that runs inside your Node.js service",
-    // The manual has wide tables. The empty icon saves browsers a request that would fail.
+    // The manual has wide tables and diagrams. The empty icon saves browsers a request that would fail.
     head: [
       ["style", {}, ".VPDoc .content-container { max-width: none !important }"],
+      ["style", {}, ".diagram { background: white; overflow-x: auto } .diagram .flowchart { min-width: 900px }"],
       ["link", { rel: "icon", href: "data:," }],
     ],
     themeConfig: {
@@ -44,7 +51,7 @@ export function siteConfig(files: readonly string[], contents: string): UserConf
       ],
       sidebar,
       outline: [2, 3],
-      search: { provider: "local", options: { detailedView: true } },
+      search: { provider: "local", options: { detailedView: true, miniSearch: SEARCH } },
     },
     // The index for searching is one large file, which loads on demand.
     vite: { build: { chunkSizeWarningLimit: 2_000 } },
@@ -53,8 +60,12 @@ export function siteConfig(files: readonly string[], contents: string): UserConf
       attrs: { disable: true },
       anchor: { slugify },
       config(markdown) {
-        markdown.core.ruler.push("repository-links", ({ tokens, env }) => {
+        markdown.core.ruler.push("as-on-a-git-host", ({ tokens, env }) => {
           const { relativePath } = env as { relativePath: string };
+          for (const token of tokens.filter(({ type, info }) => type === "fence" && info === "mermaid")) {
+            token.type = "html_block";
+            token.content = `<Diagram source="${markdown.utils.escapeHtml(token.content)}" />`;
+          }
           for (const token of tokens.flatMap(({ children }) => children ?? [])) {
             const link = token.attrGet("href") ?? "#";
             if (!link.startsWith("#")) token.attrSet("href", address(relativePath, link));

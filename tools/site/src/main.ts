@@ -25,7 +25,9 @@ rmSync(join(PAGES, ".."), { recursive: true, force: true });
 for (const file of files.filter((each) => isPage(each) || linked.has(each))) {
   cpSync(file, join(PAGES, isPage(file) || isImage(file) ? "" : "public", sitePath(file)));
 }
-mkdirSync(join(PAGES, ".vitepress"));
+cpSync(new URL(import.meta.resolve("@mermaid-js/tiny")), join(PAGES, "public/mermaid.js"));
+mkdirSync(join(PAGES, ".vitepress/theme"), { recursive: true });
+writeFileSync(join(PAGES, ".vitepress/theme/index.js"), 'export { theme as default } from "../../../../src/theme.ts";');
 writeFileSync(
   join(PAGES, ".vitepress/config.mjs"),
   `import { siteConfig } from "../../../src/config.ts";

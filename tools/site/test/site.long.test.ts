@@ -2,13 +2,20 @@ import { execFile } from "node:child_process";
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { expect, test } from "vitest";
+import { preview } from "vite";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { findChromium, NO_CHROMIUM } from "../../browser/src/chromium.ts";
+import { Profile } from "../../browser/src/profile.ts";
+import { freePort } from "../../workspace/free-ports.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const SITE = join(ROOT, "tools/site/dist/html");
 
-test("the site has all that its pages name, and loads nothing from elsewhere", { timeout: 900_000 }, async () => {
+beforeAll(async () => {
   await promisify(execFile)(process.execPath, ["tools/site/src/main.ts"], { cwd: ROOT });
+}, 900_000);
+
+test("the site has all that its pages name, and loads nothing from elsewhere", () => {
   const pages = globSync("**/*.html", { cwd: SITE }).filter((page) => !page.startsWith("api/"));
   expect(pages).toContain("packages/raft/SPEC.html");
   const text = [...pages, ...globSync("**/*.css", { cwd: SITE })]
@@ -18,4 +25,21 @@ test("the site has all that its pages name, and loads nothing from elsewhere", {
   expect(paths).toContain("/api/index.html");
   expect(paths.filter((path) => !existsSync(join(SITE, path.replace(/\/$/, "/index.html"))))).toEqual([]);
   expect(text.match(/(src="|<link[^>]+href="|url\(["']?|@import ?["'])(https?:)?\/\/[^"')]+/g)).toBeNull();
+});
+
+test("a browser draws the diagrams, and finds an option by its whole name", async ({ skip }) => {
+  skip(findChromium() === undefined, NO_CHROMIUM);
+  const address = { host: "127.0.0.1", port: await freePort(), strictPort: true };
+  const server = await preview({ configFile: false, appType: "mpa", build: { outDir: SITE }, preview: address });
+  onTestFinished(() => server.close());
+  const profile = await Profile.create();
+  onTestFinished(() => profile.close());
+  const { page } = await profile.open(`http://${address.host}:${address.port}/ARCHITECTURE.html`);
+  await page.locator(".diagram svg").getByText("linearizability").waitFor();
+  await page.locator(".diagram svg").getByText("apply to the memtable").waitFor();
+
+  await page.getByRole("button", { name: "Search" }).click();
+  await page.locator("#localsearch-input").fill("--data-dir");
+  expect(await page.locator("a.result .excerpt").first().textContent()).toContain("--data-dir");
+  expect(profile.errors).toEqual([]);
 });
