@@ -148,10 +148,11 @@ const TYPES = `
 const INFERRED_TYPES = {
   "client.ts": `import { type AspenClient } from "aspen";
     export const peers = async (aspen: AspenClient) => (await aspen.cluster.getMetrics()).peers;
-    export const settings = async (aspen: AspenClient) => (await aspen.mirror()).getSnapshot();
     export const rotation = async (aspen: AspenClient) => (await aspen.rotateSecret({ step: "look" })).rotation;`,
   "document.ts": `import { openDocument } from "aspen/docs-crdt/sqlite";
     export const notes = () => openDocument({ path: "notes" });`,
+  "view.ts": `import { viewKey, type SharedDocument } from "aspen/docs-crdt";
+    export const title = (notes: SharedDocument) => viewKey(notes, "title");`,
   "log.ts": `import { openSegmentLogStore } from "aspen/log-store/segments";
     export async function log() {
       const outcome = await openSegmentLogStore({ directory: "log", storeId: "a" });
