@@ -5,7 +5,10 @@ import { isPage, resolveLink, slugify } from "./links.ts";
 export const CONTENTS = "docs/README.md";
 export const isImage = (file: string): boolean => /\.(png|svg)$/.test(file);
 
-/** A name such as `--data-dir` is found as a whole, and by its parts. Pages get these functions as text. */
+/**
+ * The index has `data-dir` both whole and in parts, and a query keeps it whole. VitePress sends the source text of these
+ * functions to the browser, so they cannot use outer variables.
+ */
 const SEARCH = {
   options: { tokenize: (text: string) => [/[\p{L}\d]+/gu, /\w+([_-]\w+)+/g].flatMap((word) => text.match(word) ?? []) },
   searchOptions: { tokenize: (text: string) => text.match(/[\p{L}\d]+([_-]\w+)*/gu) ?? [] },
@@ -60,7 +63,7 @@ export function siteConfig(files: readonly string[], contents: string): UserConf
       attrs: { disable: true },
       anchor: { slugify },
       config(markdown) {
-        markdown.core.ruler.push("as-on-a-git-host", ({ tokens, env }) => {
+        markdown.core.ruler.push("links-and-diagrams", ({ tokens, env }) => {
           const { relativePath } = env as { relativePath: string };
           for (const token of tokens.filter(({ type, info }) => type === "fence" && info === "mermaid")) {
             token.type = "html_block";
