@@ -178,6 +178,7 @@ Examples:
 const RESTORE_NOTES = `
 The data directory must be empty or missing. The cluster has a new id and, unless one is given, a new secret: nodes and
 tickets of the old cluster do not fit. Start the node afterwards as usual, and let the others join it.
+Writes since the backup are lost, so move the old data directories aside instead of deleting them.
 
 Examples:
   aspen-node restore aspen.backup --data-dir /var/lib/aspen-new`;
@@ -192,6 +193,9 @@ Examples:
   aspen-node recover --new-cluster --data-dir /var/lib/aspen`;
 
 const UNDO_RECOVERY_NOTES = `
+Keys that were written since the recovery are lost to the old cluster. The log and state that have them stay in a folder of
+the data directory.
+
 Examples:
   aspen-node undo-recovery --data-dir /var/lib/aspen`;
 

@@ -47,9 +47,11 @@ export async function recover({ options, logger, write }: OfflineCommand, isConf
   const kept = preview.damage?.length
     ? `the original files are in ${oldFiles}`
     : `the old log and state are in ${oldFiles}; "aspen-node undo-recovery" puts them back`;
-  write(`${kept}; delete them when the new cluster works`);
-  const others = preview.membership.nodes.length > 1 ? ", and other nodes join with empty directories" : "";
-  write(`start the node as before; tickets of the old cluster are refused${others}`);
+  write(`${kept}; keep them until you have checked your data: without them, whatever was not recovered is lost`);
+  write("start the node as before; tickets of the old cluster are refused");
+  if (preview.membership.nodes.length > 1) {
+    write("other nodes join with empty directories; move their old ones aside, or what only they have is lost");
+  }
   if (clusterId !== undefined) write(IGNORED_CLUSTER_ID);
   return true;
 }

@@ -84,7 +84,9 @@ export const KNOWN_FAILURES: readonly KnownFailure[] = [
   {
     message: "…it belongs to another cluster…",
     meaning: "The nodes share a secret but are in different clusters, as after a recovery or a restored backup.",
-    remedy: "stop the node that is to change its cluster, and start it with an empty data directory and a join ticket",
+    remedy:
+      "find out which cluster has your data; a node that changes its cluster loses all of its own, so move its data " +
+      "directory aside, and start it with an empty one and a join ticket",
   },
   {
     message: "…wall clocks: alarming…",

@@ -59,7 +59,9 @@ export function promoteDialog({ nodeId }: Member, view: ClusterView): Dialog {
 }
 
 export function removeDialog({ nodeId }: Member, view: ClusterView): Dialog {
-  const removal = `Node ${nodeId} leaves the cluster. Its data stays on its disk, and it must not join again with it.`;
+  const removal =
+    `Node ${nodeId} leaves the cluster. Its data stays on its disk, and it must not join again with it. ` +
+    "Large values and changes of documents that only it has are lost to the cluster.";
   return {
     title: `Remove node ${nodeId}`,
     review: async (_values, resources) => {
@@ -97,6 +99,7 @@ export function replaceDialog({ nodeId: failed }: Member, view: ClusterView): Di
       return {
         lines: [
           `Node ${nodeId} receives all data. When it has caught up, it takes the vote of node ${failed}, which leaves.`,
+          `Large values and changes of documents that only node ${failed} has are lost to the cluster.`,
           quorumAfter(
             voters.map((voter) => (voter === failed ? nodeId : voter)),
             nodeId,

@@ -129,7 +129,7 @@ export function isLostError(error: unknown): boolean {
 
 function awayError(keys: readonly string[], away: readonly NodeId[], cause: AspenError): AspenError {
   const problem = `no member that answers has the content of ${keysText(keys)}`;
-  const remedy = `Start the nodes that are away (${away.join(", ")}), or remove them if they are gone for good`;
+  const remedy = `Start the nodes that are away (${away.join(", ")}), or remove them if they are gone for good, which loses that content`;
   return new AspenError("unavailable", `${problem}. ${remedy}`, { cause, details: { away: away.join() } });
 }
 

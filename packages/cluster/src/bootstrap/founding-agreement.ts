@@ -7,6 +7,10 @@ import { FOUNDING_LEARNED } from "@aspenjs/data-directory/internal";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import type { ListAgreement } from "../formation/list-agreement.ts";
 
+/** Only a node with an empty log is asked to agree. */
+const TO_START_ANEW =
+  "to start anew, move its data directory aside: it has no keys yet, and loses its identity and its stored secret";
+
 /**
  * Agrees to found a cluster with certain members. A node agrees to one founding membership, and remembers it by its
  * digest, so that two founders cannot make two clusters with the same node.
@@ -43,10 +47,10 @@ export class FoundingAgreement {
     this.list?.agree(membership, founding !== undefined && founding !== digest && founding !== FOUNDING_LEARNED);
     if (founding === digest) return undefined;
     if (founding === FOUNDING_LEARNED) {
-      return `this node has found the cluster ${identity.clusterId} and only joins it; to start anew, remove its data directory`;
+      return `this node has found the cluster ${identity.clusterId} and only joins it; ${TO_START_ANEW}`;
     }
     if (founding !== undefined && this.list === undefined) {
-      return "this node has agreed to another founding membership; to start anew, remove its data directory";
+      return `this node has agreed to another founding membership; ${TO_START_ANEW}`;
     }
     const otherCluster = this.#otherCluster();
     if (otherCluster !== undefined) return otherCluster;

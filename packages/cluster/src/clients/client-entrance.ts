@@ -65,6 +65,8 @@ function withLoneAdvice(error: unknown): unknown {
   ) {
     return error;
   }
-  const remedy = 'If this persists, stop the node, and run "aspen-node recover --new-cluster --data-dir DIR"';
+  const remedy =
+    'If this persists, stop the node, and run "aspen-node recover --new-cluster --data-dir DIR", ' +
+    "which lists what is lost before it changes anything";
   return new AspenError("corrupt", `${error.message}. ${remedy}`, { cause: error, details: error.details });
 }

@@ -269,7 +269,7 @@ function encodeWithinLimit(catalog: Catalog, hasRows: boolean): Uint8Array {
   const bytes = catalog.documents.length > documentsMax ? undefined : encodeDocumentCatalog(catalog);
   if (bytes !== undefined && bytes.byteLength <= apiLimits.valueBytesMax) return bytes;
   const message = hasRows
-    ? `a cluster exports, imports or joins at most ${documentsMax} documents. Remove one first`
+    ? `a cluster exports, imports or joins at most ${documentsMax} documents. Remove one first, which loses it unless it has another copy`
     : `a cluster has at most ${documentsMax} documents until all members and their data directories are upgraded`;
   throw new AspenError("resource_exhausted", message, { details: { max: documentsMax } });
 }

@@ -110,7 +110,8 @@ export class DocumentRepairs {
       this.#failed.set(documentId, { count: count + 1, nextMs: clock.nowMs() + pauseMs, error: named });
       const remedy =
         this.#deps.directory.members.length <= 1
-          ? 'stop the node, and run "aspen-node recover --new-cluster --data-dir DIR", which saves all that is readable'
+          ? 'stop the node, and run "aspen-node recover --new-cluster --data-dir DIR", which saves all that is readable ' +
+            "and lists what is lost"
           : `if this persists, stop the node and move documents/${documentId}.sqlite* out of its data directory. ` +
             "It then fetches the document from the other members; changes that only this copy had are lost";
       logger.log("error", "a damaged document was not repaired", { name, reason: error.message, remedy });

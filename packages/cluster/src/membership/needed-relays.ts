@@ -20,7 +20,7 @@ export function assertRelaysStay(before: Membership, after: Membership): void {
           (address) => relayNodeOf(address) === undefined || after.nodes.some((node) => leadsThrough(address, node)),
         );
       if (hasOtherWay) continue;
-      const remedy = `first restart node ${nodeId} with another address or with --iroh, or remove it`;
+      const remedy = `first restart node ${nodeId} with another address or with --iroh, or remove it, which loses what only it has`;
       throw new AspenError("conflict", `node ${relay.nodeId} is the only relay of node ${nodeId}; ${remedy}`, {
         retryable: false,
       });

@@ -185,7 +185,7 @@ function refusalOf(answers: readonly Answer[], level: number): AspenError {
   const earlier = answers.filter(({ features }) => features !== undefined && writeLevelOfFeatures(features) < level);
   const need = "this write needs release 0.3.0 or later on every member";
   if (earlier.length === 0) {
-    const message = `${need}, and the release of ${named(silent)} is not known yet. Start or remove what is down`;
+    const message = `${need}, and the release of ${named(silent)} is not known yet. Start or remove what is down; a removal loses what only that node has`;
     return new AspenError("unavailable", message, { details: NOT_APPLIED });
   }
   const unknown = silent.length === 0 ? "" : `, and start ${named(silent)}`;

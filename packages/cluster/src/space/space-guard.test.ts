@@ -14,7 +14,7 @@ test("FS4: a deletion uses the reserve, and is refused at once where another pro
   await expect(client.delete("greeting")).rejects.toMatchObject({
     code: "resource_exhausted",
     retryable: false,
-    message: expect.stringContaining("Remove other files"),
+    message: expect.stringContaining("Free space outside of its data directory"),
   });
   cluster.setAvailableBytes(1, 12 * MIB);
   await cluster.pass(3_000);

@@ -17,7 +17,7 @@ export function spaceRefusal(
     const message = `node ${nodeId} has little room ${bound}, and first stores earlier writes. Try again`;
     return new AspenError("resource_exhausted", message, { details });
   }
-  const remedy = isQuota ? "raise quota-bytes on that node" : "give that node more disk space, or replace it";
+  const remedy = isQuota ? "raise quota-bytes on that node" : "give that node more disk space";
   const message = `node ${nodeId} has no room for this ${bound}. Delete data, or ${remedy}; writes then resume by themselves`;
   return new AspenError("resource_exhausted", message, { details, retryable: false });
 }
@@ -25,7 +25,7 @@ export function spaceRefusal(
 /** Even a deletion has to be written to the log first. */
 export function floorRefusal(nodeId: NodeId, availableBytes: number): AspenError {
   const problem = `the disk of node ${nodeId} has ${mebibytes(availableBytes)} free, which is too little for any write, also for a deletion`;
-  const message = `${problem}. Remove other files from that disk, or enlarge it; writes then resume by themselves`;
+  const message = `${problem}. Free space outside of its data directory, or enlarge the disk; writes then resume by themselves`;
   return new AspenError("resource_exhausted", message, {
     details: { nodeId, limit: "reserve", outcome: "not_applied" },
     retryable: false,

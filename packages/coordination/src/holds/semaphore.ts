@@ -91,7 +91,10 @@ function limitIn(entry: KeyValueEntry | undefined): StoredLimit | undefined {
 function storedLimitOf(entry: KeyValueEntry | undefined): StoredLimit | undefined {
   const stored = limitIn(entry);
   if (entry === undefined || stored !== undefined) return stored;
-  throw new AspenError("unsupported", `the key "${entry.key}" does not hold the limit of a semaphore; delete it`);
+  throw new AspenError(
+    "unsupported",
+    `the key "${entry.key}" does not hold the limit of a semaphore; delete it, which loses its value`,
+  );
 }
 
 class SemaphoreState {

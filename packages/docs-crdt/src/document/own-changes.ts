@@ -134,7 +134,9 @@ export class OwnChanges {
 
   #describe(): void {
     const { length } = Array.from(this.#aside.rows());
-    const remedy = "open it with a ticket that may write those keys, or delete the copy to give them up";
+    const remedy =
+      "open it with a ticket that may write those keys, or delete the copy to give them up, " +
+      "which loses all its changes that are not synchronized";
     this.heldBack =
       length === 0 ? [] : [`this copy keeps ${changesText(length)} that its ticket does not allow: ${remedy}`];
   }

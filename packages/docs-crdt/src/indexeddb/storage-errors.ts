@@ -34,6 +34,8 @@ export function removedError(): AspenError {
 }
 
 export function damagedError(problem: string): AspenError {
-  const advice = "Remove the copy with deleteDocument, and open it again with a ticket";
+  const advice =
+    "Remove the copy with deleteDocument, and open it again with a ticket. " +
+    "Changes that were not synchronized are lost, and without another copy the whole document is";
   return new AspenError("corrupt", `the document is damaged: ${problem}. ${advice}`);
 }

@@ -89,7 +89,8 @@ export class ValueChannel {
   async #fetchOne(peerId: PeerId, { key, hash, byteLength, position }: LargeValue, signal: AbortSignal): Promise<void> {
     const { values, replica } = this.#document;
     if (values === undefined || (values !== this.#arriving && byteLength > limits.readBytesMax)) {
-      const remedy = "open the document with a blob store as `values`, or delete the key";
+      const remedy =
+        "open the document with a blob store as `values`, or delete the key, which loses its value in every copy";
       throw new AspenError("value_too_large", `the key ${JSON.stringify(key)} has ${byteLength} bytes: ${remedy}`);
     }
     if (!(await this.#has(hash))) {

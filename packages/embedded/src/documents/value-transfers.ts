@@ -151,10 +151,12 @@ function* batchesOf(values: readonly LargeValue[]): Generator<readonly LargeValu
 
 function lostError({ key }: LargeValue): AspenError {
   const problem = `neither this copy nor its peer has the content that was written to ${JSON.stringify(key)} with this ticket`;
-  return new AspenError("not_found", `${problem}: synchronize the copy that has it, or set or delete the key`);
+  const remedy = "synchronize the copy that has it, or set or delete the key, which loses that content in every copy";
+  return new AspenError("not_found", `${problem}: ${remedy}`);
 }
 
 function notFetchedError({ key }: LargeValue): AspenError {
-  const remedy = "check that the peer has room for it; if this copy cannot read the key either, set or delete it";
+  const remedy =
+    "check that the peer has room for it; if this copy cannot read the key either, set or delete it, which loses that content in every copy";
   return new AspenError("unavailable", `the peer does not fetch the content of ${JSON.stringify(key)}: ${remedy}`);
 }

@@ -53,7 +53,9 @@ export async function assertAloneOrListening(
   if (listen.length > 0 || !node.isInitialized) return;
   const { nodes } = (await node.controller.currentState()).membership;
   if (nodes.every(({ nodeId }) => nodeId === node.identity.nodeId)) return;
-  const remedy = 'give listen, peers and secret, or make it a cluster of its own with "aspen-node recover"';
+  const remedy =
+    'give listen, peers and secret, or make it a cluster of its own with "aspen-node recover", ' +
+    "which loses the writes that only the other nodes have";
   throw wrongOpenCall(`${directory} belongs to a cluster of ${nodes.length} nodes: ${remedy}`);
 }
 

@@ -13,7 +13,8 @@ export interface HealthText {
 }
 
 /** Only an operator can tell whether a majority is lost for good. */
-export const IF_MAJORITY_LOST = 'if a majority of the voters is lost for good, see "aspen-node recover --help"';
+export const IF_MAJORITY_LOST =
+  'if a majority of the voters is lost for good, see "aspen-node recover --help"; a recovery loses the writes that only they had';
 
 export function healthText(finding: HealthFinding): HealthText {
   switch (finding.kind) {
@@ -71,7 +72,8 @@ export function healthText(finding: HealthFinding): HealthText {
     case "peerAway":
       return {
         problem: `node ${finding.nodeId} ${unreachableCauseText({ kind: finding.contact === "refused" ? "processGone" : "silent" })}`,
-        remedy: 'restart that node, or replace it with "aspen cluster replace"; this node is not affected',
+        remedy:
+          'restart that node, or replace it with "aspen cluster replace", which loses what only it has; this node is not affected',
       };
     case "unreached":
       return unreachedText(finding);
@@ -114,7 +116,7 @@ function votersText(finding: FindingOf<"noQuorum" | "noSpareVoter">): HealthText
   }
   return {
     problem: `${answering}: writes will fail if one more stops`,
-    remedy: 'restart the missing voters, or replace them with "aspen cluster replace"',
+    remedy: 'restart the missing voters, or replace them with "aspen cluster replace", which loses what only they have',
   };
 }
 
@@ -134,7 +136,8 @@ function dataText(
         problem: `has different data than node ${finding.others.join(" and node ")}, and no majority shows which copy is right: reads may be wrong`,
         remedy:
           'start or upgrade the other voters, so that a majority can decide; or compare the copies with "aspen kv export --endpoint", ' +
-          'remove the wrong node with "aspen cluster remove", and let it join again with an empty data directory',
+          'remove the wrong node with "aspen cluster remove", and let it join again with an empty data directory; ' +
+          "move the old one aside, because what only that node has is lost",
       };
     case "stateRepaired":
       return {

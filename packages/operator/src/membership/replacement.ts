@@ -32,12 +32,15 @@ export function replacementStep(membership: Membership, { failed, successor }: R
     throw new AspenError(
       "conflict",
       `node ${successor} is already a voter, so removing node ${failed} would leave one voter fewer; ` +
-        'use a new node as successor, or accept fewer voters with "aspen cluster remove"',
+        'use a new node as successor, or accept fewer voters with "aspen cluster remove", which loses what only node ${failed} has',
     );
   }
   if (!isMember(membership, failed)) throw new AspenError("not_found", `node ${failed} is not a member`);
   if (!isVoter(membership, failed)) {
-    throw new AspenError("conflict", `node ${failed} is not a voter; remove it with "aspen cluster remove"`);
+    throw new AspenError(
+      "conflict",
+      `node ${failed} is not a voter; remove it with "aspen cluster remove", which loses what only it has`,
+    );
   }
   return isMember(membership, successor) ? "promote" : "addLearner";
 }

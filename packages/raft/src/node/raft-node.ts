@@ -401,7 +401,8 @@ export class RaftNode<Result> {
       case "peerLostData":
         return this.#deps.logger.log(
           "error",
-          "a follower lost entries that it had confirmed; remove it from the cluster and let it join again as a new node",
+          "a follower lost entries that it had confirmed; remove it from the cluster and let it join again as a new node. " +
+            "Move its directory aside and keep it: whatever no other node has is lost without it",
           {
             nodeId: effect.nodeId,
             acknowledged: effect.acknowledged,

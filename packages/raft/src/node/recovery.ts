@@ -26,7 +26,10 @@ export async function recover(logStore: LogStore, stateMachine: StateMachine<unk
   const { membership } = appliedState;
   let { lastApplied } = appliedState;
   const hasPeers = membership.membership.nodes.length > 1;
-  const advice = hasPeers ? "; remove this node from the cluster and let it join again as a new one" : "";
+  const advice = hasPeers
+    ? "; if a majority of the voters works without it, remove this node from the cluster and let it join again as a new one. " +
+      "Move its directory aside and keep it: whatever no other node has is lost without it"
+    : "";
   if (damage !== undefined && lastApplied.index < logStore.state.purged.index) {
     // Only another voter can supply the state. Until then the node votes and keeps its log, and applies nothing.
     const { voters, outgoingVoters } = membership.membership;

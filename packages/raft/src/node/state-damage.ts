@@ -44,7 +44,8 @@ export function stuckStateError({ nodes }: Membership): AspenError {
 /** For callers of the only member of a cluster. */
 export function loneDamageError(consequence: string): AspenError {
   const remedy =
-    'Stop the node, and run "aspen-node recover --new-cluster --data-dir DIR", which saves all that is readable';
+    'Stop the node, and run "aspen-node recover --new-cluster --data-dir DIR", which saves all that is readable ' +
+    "and lists what is lost";
   const message = `the state of this node is damaged, and ${consequence}. ${remedy}`;
   return new AspenError("corrupt", message, { details: { outcome: "not_applied" } });
 }

@@ -144,6 +144,6 @@ function assertSamePeers(directory: string, stored: readonly PeerEntry[], given:
   throw new AspenError(
     "invalid_request",
     `${directory} was first started ${before}, and the peers of a group cannot change. Start it like that again. For ` +
-      "other peers, read the state, and start a new group in empty directories with that state as initial",
+      "other peers, read the state, and start a new group in empty directories with that state as initial; commands after that read are lost",
   );
 }

@@ -105,7 +105,8 @@ function withRemedy(error: unknown, path: string, { listen }: ReplicateOptions):
   if (code !== "corrupt") return error;
   const remedy =
     listen === undefined
-      ? `Restore ${path} from a copy`
-      : `If a majority of the nodes is intact, move ${path} aside and start again: this node then gets the state from them`;
+      ? `Restore ${path} from a copy, after you have moved it aside: the commands since that copy are lost`
+      : `If a majority of the nodes is intact, move ${path} aside and start again: this node then gets the state from them, ` +
+        "and loses nothing. Otherwise keep it, because it may have the only copy of some commands";
   return new AspenError(code, `${message}. ${remedy}`, { cause });
 }

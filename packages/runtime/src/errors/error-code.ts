@@ -30,8 +30,8 @@ export const ERROR_CODES = [
    */
   "not_initialized",
   /**
-   * The node belongs to a cluster already. Write: not applied. Use that cluster, or start the node with an empty
-   * directory.
+   * The node belongs to a cluster already. Write: not applied. Use that cluster. A node with another, empty
+   * directory can found a new one, which has none of this data.
    */
   "already_initialized",
   /**

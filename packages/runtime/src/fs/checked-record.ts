@@ -13,7 +13,9 @@ export function withChecksum(record: object): object {
 /** @throws AspenError `corrupt` if the record has a checksum that does not match */
 export function assertChecksum(path: string, record: object): void {
   if (!("checksum" in record) || record.checksum === checksumOf(record)) return;
-  const remedy = 'Restore it from a copy. If you edited it on purpose, remove its "checksum" field';
+  const remedy =
+    "Restore it from a copy, and keep the damaged file: changes since that copy, such as a new secret, are lost. " +
+    'If you edited it on purpose, remove its "checksum" field';
   throw new AspenError("corrupt", `${path} is damaged: it does not match its checksum. ${remedy}`);
 }
 

@@ -86,6 +86,7 @@ function omissionLines({ keyCount, keys }: BackupOmissions): readonly string[] {
     ...keys.map(({ document, key }) => printable(`  document "${document}", key ${JSON.stringify(key)}`)),
     ...(keyCount > keys.length ? [`  and ${formatCount(keyCount - keys.length)} more`] : []),
     "Connect the member or peer that has the content and back up again, or write the values again, or delete the keys.",
+    "The last two replace the old content in every copy, so it is lost even if a peer still has it.",
   ];
 }
 

@@ -63,12 +63,13 @@ test("damage is printed with its meaning and remedy, and control characters are 
   damage: the log in /d/log is damaged: entry 7: \\u001b[2J
     The node does not start. It may have lost votes and entries that it has acknowledged, so it must not rejoin the cluster with this data.
     What to do:
-      aspen cluster remove 2    (while the other nodes run)
+      large values and changes of documents that only this node had are lost by the next steps
+      aspen cluster remove 2    (while the other nodes run; if it fails, do not go on)
       stop the node; move /d to another place, and keep it until the cluster is healthy
       start the node with an empty directory
       aspen cluster add-learner --node-file /d/node.json --wait
       aspen cluster promote 2
-      if a majority of the voters is lost for good, see "aspen-node recover --help"`);
+      if a majority of the voters is lost for good, see "aspen-node recover --help"; a recovery loses the writes that only they had`);
 });
 
 test("when a majority has lost its data, the recovery from the node with most is named, and no replacement", () => {

@@ -171,5 +171,6 @@ function differenceText(names: readonly string[], style: Style): string {
     "  At least one of them returns wrong data.",
     "  What to do:",
     "    compare both with a third node, and replace the one that differs",
+    "    keep its directory: whatever only that node has is lost to the cluster",
   ].join("\n");
 }

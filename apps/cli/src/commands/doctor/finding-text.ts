@@ -39,6 +39,7 @@ const UNSAFE_VOTES =
 const REFUSED_READS =
   "The node refuses reads of the damaged part, which clients then send to other nodes, and serves the rest. " +
   "If it needs the damaged part to start, it does not start.";
+const RESTORE_IDENTITY = "restore the file from a copy of this directory, which loses nothing; if there is none:";
 const NO_ACTION = ["nothing: the next start repairs it"];
 
 /** What the only voter repairs with a recovery. */
@@ -60,12 +61,12 @@ const DAMAGE: Pick<Texts, KindsOf<"damage">> = {
   identityMissing: ({ path }, context) => ({
     problem: `${path} is missing, but the log and the state exist`,
     meaning: `${NO_START} The key in this file identifies it to the other nodes.`,
-    remedy: ["restore the file from a backup; if there is none:", ...rejoinSteps(context)],
+    remedy: [RESTORE_IDENTITY, ...rejoinSteps(context)],
   }),
   identityDamaged: ({ problem }, context) => ({
     problem: `the identity is damaged: ${problem}`,
     meaning: `${NO_START} The key in this file identifies it to the other nodes.`,
-    remedy: ["restore the file from a backup; if there is none:", ...rejoinSteps(context)],
+    remedy: [RESTORE_IDENTITY, ...rejoinSteps(context)],
   }),
   laterVersion: ({ version, versionMax }) => ({
     problem: `the directory has format version ${version}, but this release supports versions up to ${versionMax}`,
@@ -92,7 +93,10 @@ const DAMAGE: Pick<Texts, KindsOf<"damage">> = {
     problem: `the state in ${path} is damaged: ${problem}`,
     meaning: isRepeatable ? `${REFUSED_READS} Its log is complete, so it can rebuild the state.` : REFUSED_READS,
     remedy: isRepeatable
-      ? [`stop the node, and move ${path} to another place`, "start the node: it rebuilds the state from its log"]
+      ? [
+          `stop the node, and move ${path} to another place`,
+          "start the node: it rebuilds the state from its log, and loses nothing",
+        ]
       : rejoinSteps(context),
   }),
   entriesMissing: ({ applied, purged }, context) => ({
@@ -123,6 +127,7 @@ const DAMAGE: Pick<Texts, KindsOf<"damage">> = {
     remedy: [
       `stop the node; move ${path} to another place, with all files that start with this name`,
       "start the node: it fetches the document from the other members",
+      "keep the files: changes that only this node had are lost, and without another member the whole document is",
     ],
   }),
   unreadable: ({ path, problem }, context) => ({
@@ -245,14 +250,20 @@ function recoverySteps({ directory }: FindingContext): readonly string[] {
 /** How a node whose data is unsafe or incomplete rejoins the cluster with an empty directory. */
 function rejoinSteps(context: FindingContext & { readonly isMissing?: boolean }): readonly string[] {
   const { directory, nodeId, isOnlyVoter, isRunByUp, isMissing = false } = context;
-  if (isOnlyVoter === true) return [`keep ${directory}, and restore a backup with "aspen-node restore"`];
+  if (isOnlyVoter === true) {
+    return [
+      `keep ${directory}, and restore a backup into another directory with "aspen-node restore"`,
+      "all writes since that backup are lost",
+    ];
+  }
   if (context.isMajorityLost) return ["keep what is left: the end of this report says how to continue"];
   const id = nodeId ?? "ID";
   return [
     ...(isOnlyVoter === undefined && !isMissing
       ? ["if this is the only node:", ...recoverySteps(context), "otherwise:"]
       : []),
-    `aspen cluster remove ${id}    (while the other nodes run)`,
+    "large values and changes of documents that only this node had are lost by the next steps",
+    `aspen cluster remove ${id}    (while the other nodes run; if it fails, do not go on)`,
     ...(isMissing
       ? []
       : [`stop the node; move ${directory} to another place, and keep it until the cluster is healthy`]),
@@ -271,6 +282,7 @@ function refetchSteps(path: string): readonly string[] {
   return [
     `stop the node; move ${path} to another place, and keep it until all blobs are back`,
     "start the node: it fetches its blobs from the other members",
+    "large values and blobs that no other member has are lost, except for their files in that place",
     "aspen blob status HASH    (shows which members have a blob)",
   ];
 }

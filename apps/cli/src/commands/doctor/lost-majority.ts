@@ -50,6 +50,7 @@ export function lostMajorityText({ lost, voters, needed, directory }: LostMajori
     "    look for the missing data: with the directory of one more voter, the cluster may have lost nothing",
     "    if it is lost for good, stop all nodes, and make a new cluster from the node with the most data:",
     `    aspen-node recover --new-cluster --data-dir ${printable(commandWord(directory))}`,
+    "    writes that only the other nodes had are lost; it says since when, and asks before it goes on",
   ].join("\n");
 }
 

@@ -127,7 +127,9 @@ class Scheduler {
     const schedule = scheduleOf(value);
     if (schedule === undefined) {
       this.#report(
-        new AspenError("unsupported", `the key "${key}" does not hold a schedule; delete it`, { details: { key } }),
+        new AspenError("unsupported", `the key "${key}" does not hold a schedule; delete it, which loses its value`, {
+          details: { key },
+        }),
       );
     } else this.#known.set(key, { ...schedule, modRevision, library });
   }

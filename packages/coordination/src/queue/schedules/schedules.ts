@@ -46,9 +46,13 @@ export async function listSchedules({ context, keys }: AnyQueue, options?: WaitO
     const { key, value } = entry;
     const header = scheduleOf(value)?.header;
     if (header === undefined) {
-      throw new AspenError("unsupported", `the key "${key}" does not hold a schedule; delete it`, {
-        details: { key },
-      });
+      throw new AspenError(
+        "unsupported",
+        `the key "${key}" does not hold a schedule; delete it, which loses its value`,
+        {
+          details: { key },
+        },
+      );
     }
     const id = unescapeName(key.slice(keys.schedules.length));
     const { cron, timeZone, everyMs } = header;

@@ -122,7 +122,8 @@ async function salvageCopy({ directory, copies, losses: { notes, keys } }: OldSt
   foldWal(path);
   const [first] = stateRecords(copies);
   if (first === undefined) {
-    throw new AspenError("corrupt", `nothing is left of ${join(directory, STATE_PATH)}: restore a backup`);
+    const remedy = "restore a backup into another directory; the writes since that backup are lost";
+    throw new AspenError("corrupt", `nothing is left of ${join(directory, STATE_PATH)}: ${remedy}`);
   }
   const { lostKeys, correctedKeys, ranges, hasPosition } = salvageState(salvaged, () => stateRecords(copies));
   for (const name of stateFileNames(state)) await rm(join(state, name), { force: true });

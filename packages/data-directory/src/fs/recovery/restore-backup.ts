@@ -94,14 +94,16 @@ async function assertWithoutNode(directory: string): Promise<void> {
   const { identity, log, state, blobs, documents } = dataPaths(directory);
   for (const path of [identity, log, state, blobs, documents]) {
     if (!(await isPresent(path))) continue;
-    const message = `${directory} holds the data of a node: ${path} exists; restore into an empty directory`;
+    const message =
+      `${directory} holds the data of a node: ${path} exists; restore into an empty directory, ` +
+      "and keep this one, or the writes since the backup are lost";
     throw new AspenError("conflict", message);
   }
 }
 
 const WITHOUT_DOCUMENTS =
   "the backup lacks the content of its documents, which release 0.3.0 left out once a document had a ticket. They are " +
-  'empty. If the directory of an old node is left, use "aspen-node recover" on it instead';
+  'empty. If the directory of an old node is left, use "aspen-node recover" on it instead, which first lists what is lost';
 
 async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
   const { directory, source, nodeId, logStore, logger = SILENT_LOGGER, onBegun } = options;

@@ -61,7 +61,8 @@ async function keptIdentity(kept: string, current: IdentityRecord): Promise<Iden
     // A log from an earlier moment would make the node forget votes and entries.
     throw new AspenError(
       "not_found",
-      `${kept} is left from a recovery that did not finish: nothing to undo; delete it`,
+      `${kept} is left from a recovery that did not finish: nothing to undo; move it aside. ` +
+        "The node does not use it, and loses nothing",
     );
   }
   const log = await examineNodeLog(logStoreOf(record), { directory: paths.log });

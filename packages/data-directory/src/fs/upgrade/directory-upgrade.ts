@@ -71,7 +71,8 @@ export async function assertLogStore(directory: string, wanted: LogStoreKind | u
   const change =
     record.version === LMDB_VERSION
       ? 'run "aspen-node compact --upgrade" first, which moves the log to segments'
-      : "replace this node with one that has an empty directory, or restore a backup into one";
+      : "make a backup and restore it into an empty directory, which loses the writes after the backup; " +
+        "in a cluster, add a node with the new store before you remove this one";
   const problem = `${directory} has the log store ${found}, and the setting log-store is ${wanted}`;
   throw new AspenError("invalid_request", `${problem}; remove the setting. To change the store, ${change}`);
 }

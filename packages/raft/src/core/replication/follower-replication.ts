@@ -47,7 +47,8 @@ export function acceptHeartbeat(raft: Raft, from: NodeId, request: HeartbeatRequ
       code: "corrupt",
       message:
         `this node confirmed log entries up to ${request.committed} and holds only ${raft.log.last.index}: ` +
-        "its disk lost them; remove the node from the cluster and let it join again as a new one",
+        "its disk lost them; remove the node from the cluster and let it join again as a new one. " +
+        "Move its directory aside and keep it: whatever no other node has is lost without it",
     });
     return;
   }

@@ -76,7 +76,10 @@ export function clusterChangeMembershipCommand(): AspenCommand {
 export function clusterRemoveCommand(): AspenCommand {
   return new AspenCommand("remove")
     .summary("remove a node from the cluster")
-    .description("Removes a voter or a learner. A leader that is removed commits the change, then steps down.")
+    .description(
+      "Removes a voter or a learner. A leader that is removed commits the change, then steps down. Large values\n" +
+        "and changes of documents that only this node has are lost to the cluster, so keep its directory until you have checked.",
+    )
     .argument("<id>", "ID of the node", argParser(parseNodeId))
     .examples("aspen cluster remove 3")
     .run(async (invocation, nodeId: NodeId) => {

@@ -43,7 +43,7 @@ export function clusterReplaceCommand(): AspenCommand {
     .description(
       "Adds the new node as a learner, waits until it has caught up, then makes it a voter and removes the failed voter in\n" +
         "one change. Rejects a replacement that would cost the quorum. After Ctrl-C or an error, run the same command again\n" +
-        "to continue.",
+        "to continue. Large values and changes of documents that only the failed voter has are lost to the cluster.",
     )
     .argument("<failed>", "ID of the failed voter", argParser(parseNodeId))
     .argument("[new]", "a running node as ID=PEERID@ADDRESS, or the ID of a learner", argParser(parseSuccessor))
@@ -64,7 +64,8 @@ function requestOf(failed: NodeId, given: Successor, mayBeAlive: boolean): Reque
   const successor = typeof given === "number" ? given : given.nodeId;
   if (successor !== failed) return { replacement: { failed, successor }, record, mayBeAlive };
   throw new UsageError(
-    `node ${failed} cannot replace itself; remove it with "aspen cluster remove", then add it again`,
+    `node ${failed} cannot replace itself; remove it with "aspen cluster remove", then add it again. ` +
+      "Keep its directory: large values and changes of documents that only it has are lost",
   );
 }
 

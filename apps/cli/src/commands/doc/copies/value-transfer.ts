@@ -193,7 +193,7 @@ function lackingOf(answers: readonly Answer[]): readonly Value[] {
 
 /** One sentence for each side that lacks something. */
 export function lackingTexts({ here, there }: Lacking): readonly string[] {
-  const remedy = "synchronize the copy that wrote it, or set or delete the key";
+  const remedy = "synchronize the copy that wrote it, or set or delete the key, which loses that content in every copy";
   return [
     ...(here.length === 0 ? [] : [`this copy lacks the content of ${keysText(here)}; ${remedy}`]),
     ...(there.length === 0 ? [] : [`the peer has not fetched the content of ${keysText(there)} yet`]),

@@ -71,7 +71,9 @@ export class ClusterDirectory {
     if (text === undefined) return undefined;
     const plan = parsePlan(text);
     if (plan === undefined) {
-      throw new AspenError("corrupt", `${this.#planPath} is damaged; restore it, or use another --data directory`);
+      const remedy =
+        "restore it from a copy, which loses nothing, or start an empty cluster with another --data directory";
+      throw new AspenError("corrupt", `${this.#planPath} is damaged; ${remedy}`);
     }
     return plan;
   }
