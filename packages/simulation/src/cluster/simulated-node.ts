@@ -97,6 +97,8 @@ export interface Placement {
   readonly config: Partial<NodeConfig>;
   readonly onStarted: (node: AspenNode, process: SimulatedProcess) => void;
   readonly onRefused: (error: AspenError) => void;
+  /** Gets the log lines of the level `warn`. */
+  readonly onWarning: (message: string) => void;
 }
 
 const DOWN: NodeState = { kind: "down" };
@@ -381,6 +383,7 @@ export class SimulatedNode {
     return {
       log: (level, message, more) => {
         if (level === "debug" || !process.isAlive) return;
+        if (level === "warn") this.placement?.onWarning(message);
         trace.note("log", this.name, `${message} ${fieldsText({ ...fields, ...more })}`);
       },
       child: (more) => this.#createLogger(process, { ...fields, ...more }),

@@ -8,6 +8,9 @@ import type { World } from "../cluster/world.ts";
 import { VirtualStateDisk } from "../disk/state-disk.ts";
 import type { SimulatedProcess } from "../machine/simulated-process.ts";
 
+/** The time that orchestrators allow between `SIGTERM` and `SIGKILL`. */
+const GRACE_MS = 30_000;
+
 /** The program in one process of a copy, from the moment at which its node is ready. */
 export interface Running {
   readonly name: string;
@@ -28,6 +31,8 @@ export class Copy {
   host: number;
   refusal: AspenError | undefined;
   waitsFor = "";
+  /** What the node has logged as warnings since `open`. */
+  warnings: string[] = [];
   readonly #world: World;
   readonly #events: CopyEvents;
   #running: Running | undefined;
@@ -60,12 +65,14 @@ export class Copy {
   /** After a crash that a fault causes, the copy starts again in the same way. */
   open(members: readonly string[], config: Partial<NodeConfig>): void {
     this.refusal = undefined;
+    this.warnings = [];
     this.machine.placement = {
       ipAddress: `10.0.0.${this.host}`,
       discovery: { members, resolve: async (member) => this.#resolve(member) },
       config,
       onStarted: (node, process) => void this.#form(node, process),
       onRefused: (error) => this.#refuse(error),
+      onWarning: (message) => void this.warnings.push(message),
     };
     this.#endOutage();
     this.machine.start();
@@ -83,6 +90,9 @@ export class Copy {
       if (process.isAlive) this.kill();
     };
     process.run(() => void close());
+    this.#world.time.after(GRACE_MS * 1_000, () => {
+      if (process.isAlive) this.#world.fail("grace", `${this.machine.name} has not closed within ${GRACE_MS} ms`);
+    });
   }
 
   kill(kind: CrashKind = "killed"): void {

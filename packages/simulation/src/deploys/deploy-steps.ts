@@ -6,7 +6,7 @@ import type { Deployment, Step } from "./deployment.ts";
 const COPIES_MAX = 8;
 const ENDS = ["close", "close", "killed", "powerCut"] as const;
 
-/** What deploys do. No step stops a majority for good without closing it. */
+/** What deploys do while enough ready copies stay. `LEAVING_STEPS` has the others. */
 export const DEPLOY_STEPS: Readonly<Record<string, Step>> = {
   "scale up": async (deployment) => scaleUp(deployment),
 
@@ -155,7 +155,7 @@ export async function addContent(deployment: Deployment, copy?: Copy): Promise<v
 }
 
 /** Programs that shut down are busy, and connections break. */
-function disturb({ world, random, copies }: Deployment): void {
+export function disturb({ world, random, copies }: Deployment): void {
   for (const { machine } of copies) {
     world.time.after(random.below(100_000), () => {
       if (random.below(2) === 0) {
@@ -167,7 +167,7 @@ function disturb({ world, random, copies }: Deployment): void {
   }
 }
 
-async function surplusOf(deployment: Deployment): Promise<readonly Copy[]> {
+export async function surplusOf(deployment: Deployment): Promise<readonly Copy[]> {
   if (deployment.copies.length === deployment.voterCount) scaleUp(deployment);
   await deployment.ready();
   return deployment.random.shuffled(deployment.copies).slice(deployment.voterCount);

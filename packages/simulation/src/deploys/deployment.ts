@@ -98,13 +98,22 @@ export class Deployment implements CopyEvents {
       if (how === "close") copy.close();
       else copy.kill(how);
     }
-    await this.until("liveness", () => (copies.every(({ isDown }) => isDown) ? undefined : "a copy does not close"));
+    await this.down(copies);
   }
 
   async remove(copies: readonly Copy[], how: "close" | CrashKind): Promise<void> {
-    this.copies = this.copies.filter((copy) => !copies.includes(copy));
-    this.#updateNames();
+    this.#unlist(copies);
     await this.stop(copies, how);
+  }
+
+  /** Removes the copies, and does not wait until they have closed. */
+  close(copies: readonly Copy[]): void {
+    this.#unlist(copies);
+    for (const copy of copies) copy.close();
+  }
+
+  down(copies: readonly Copy[]): Promise<void> {
+    return this.until("liveness", () => (copies.every(({ isDown }) => isDown) ? undefined : "a copy does not close"));
   }
 
   /** The readiness probe, which is all that a deploy waits for. */
@@ -163,6 +172,11 @@ export class Deployment implements CopyEvents {
   async pass(durationMs: number): Promise<void> {
     if (this.world.violation !== undefined) throw new RunOver();
     await this.world.time.pass(durationMs * 1_000);
+  }
+
+  #unlist(copies: readonly Copy[]): void {
+    this.copies = this.copies.filter((copy) => !copies.includes(copy));
+    this.#updateNames();
   }
 
   /** The DNS learns of a change late, and gives the addresses of a name in any order. */

@@ -9,9 +9,11 @@ import { Deployment, RunOver, type Step } from "./deployment.ts";
 import { passDowntime } from "./downtime.ts";
 import { FEATURE_STEPS } from "./feature-steps.ts";
 import { FIRST_STARTS } from "./first-starts.ts";
+import { LEAVING_STEPS } from "./leaving-steps.ts";
+import { SECOND_CLUSTER_STEPS } from "./second-cluster-steps.ts";
 import { TROUBLE_STEPS } from "./trouble-steps.ts";
 
-const STEPS = { ...DEPLOY_STEPS, ...TROUBLE_STEPS, ...FEATURE_STEPS };
+const STEPS = { ...DEPLOY_STEPS, ...TROUBLE_STEPS, ...FEATURE_STEPS, ...LEAVING_STEPS, ...SECOND_CLUSTER_STEPS };
 const STEP_COUNT = 4;
 
 /** Copies of a service embed whole nodes, and come and go under load. No operator changes the membership. */

@@ -16,6 +16,8 @@ import { NetworkConditions, type RouteQuality } from "./network-conditions.ts";
 import { VirtualLink } from "./virtual-link.ts";
 import { VirtualPipe } from "./virtual-pipe.ts";
 
+const CLOSED_PORT = Object.assign(new Error("connect ECONNREFUSED"), { code: "ECONNREFUSED" });
+
 /** One direction between two peers. */
 export type Route = readonly [from: PeerId, to: PeerId];
 
@@ -161,7 +163,9 @@ export class VirtualNetwork {
       this.#afterDelay(from, to, () => {
         const listener = this.#listeners.get(host);
         if (listener?.peerId !== to || this.conditions.isRefused(from, to)) {
-          return refuse(new AspenError("unavailable", "no endpoint listens at this address"));
+          // Only a machine that is reached can say that its port is closed.
+          const cause = listener === undefined ? CLOSED_PORT : undefined;
+          return refuse(new AspenError("unavailable", "no endpoint listens at this address", { cause }));
         }
         if (to === from) return refuse(sameIdentityError(listener.process === process));
         if (to !== (named ?? to)) {
