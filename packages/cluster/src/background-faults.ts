@@ -54,6 +54,12 @@ export class BackgroundFaults {
     return true;
   }
 
+  /** Lists a problem that the task logs itself. `undefined` ends it. */
+  show(task: string, reason: string | undefined): void {
+    if (reason === undefined) this.#reasons.delete(task);
+    else this.#reasons.set(task, reason);
+  }
+
   clear(task: string): void {
     if (this.#reasons.delete(task)) this.#logger.log("info", "a background task works again", { task });
   }

@@ -61,10 +61,22 @@ const bounds = {
   voterAwayMs: 5_000,
   /** A copy without a vote that is silent for this long is no longer a member, until it comes back. */
   copyGoneMs: 20_000,
-  /** What a node that stops spends on handing over its vote and its content. */
-  departureMs: 20_000,
-  /** It gives up sooner if it reaches neither the leader nor most voters for this long. */
+  /** What a node that stops spends on handing over its vote and its content. Its client may take 4 s before that. */
+  departureMs: 24_000,
+  /** The last part of that time, in which it finds out what only its disk has. */
+  censusMs: 1_000,
+  /** How long it waits for one answer of the leader, and between two questions. */
   departureContactMs: 2_000,
+  departurePollMs: 100,
+  /** How long a voter waits for the other copies to close too, before it offers its vote: alone, and as one of a majority. */
+  voteDeferralMs: 1_000,
+  majorityDeferralMs: 3_000,
+  /** A new leader has heard from every copy that runs after this time. */
+  rollCallMs: 2_000,
+  /** A copy has caught up when one pass over the large values and documents takes less than this. */
+  shortFetchMs: 2_000,
+  /** How long a node of another cluster is still reported after its last answer. */
+  strangerMemoryMs: 30_000,
   /** How long a change of a document waits for a second member. A client repeats a request after 800 ms. */
   documentHandOnMs: 500,
   /** Discovered peers that a node without a cluster contacts in one round. */
@@ -237,5 +249,9 @@ assert(
   "an unauthenticated peer can send the largest ticket",
 );
 assert(protocolLimits.watchesMax <= limits.watchersMax, "a node has room for all watches of one client");
+assert(
+  limits.departureMs + 2 * limits.handOverMs < limits.serviceStopMs,
+  "a hand-over ends before the next service stops",
+);
 assert(limits.pollMs < limits.clusterCallMs, "a waiting call checks its condition more than once");
 assert(limits.surveyPeriodMs < limits.refusalLingerMs, "the other nodes meet a refused node before it stops");

@@ -10,7 +10,8 @@ export interface OpeningOptions extends Pick<CheckedOptions, "deadlineMs" | "sig
   readonly warn: (reason: string) => void;
 }
 
-const WARNING_MS = 10_000;
+/** A program that reads no log is warned when `open` or `close` has waited for this long. */
+export const WARNING_MS = 10_000;
 const READ_DEADLINE_MS = 2_000;
 const READ_RETRY_MS = 100;
 

@@ -78,7 +78,7 @@ export {
   type ReportMessage,
 } from "./nodes/cluster-message.ts";
 export { CLOCK_RECORD_KEY, decodeClockRecord, encodeClockRecord, type ClockRecord } from "./nodes/clock-record.ts";
-export { decodeRoster, encodeRoster, ROSTER_KEY, type Roster } from "./nodes/roster.ts";
+export { decodeRoster, encodeRoster, FOUNDING_ID_KEY, ROSTER_KEY, type Roster } from "./nodes/roster.ts";
 export { decodeNodeRegistry, encodeNodeRegistry, NODE_REGISTRY_KEY, type NodeRegistry } from "./nodes/node-registry.ts";
 export type { PrepareInitAnswer } from "./nodes/peer-exchanges.ts";
 export {
@@ -114,6 +114,7 @@ export type {
 export type { ProtocolId } from "./protocol-ids.ts";
 export { leaderHintOf, notLeaderError } from "./requests/leader-hint.ts";
 export { WITNESSED_READS, type GetKeyRequest, type TermAnswer } from "./requests/read-operations.ts";
+export { OTHER_CLUSTER_TASK } from "./requests/state-details.ts";
 export { deniesMembership, notMemberError, removedNodeError } from "./requests/removed-node.ts";
 export type { WriteRequest } from "./requests/write-operations.ts";
 export { SECRET_ADVICE, secretOf } from "./secrets/secret-option.ts";

@@ -63,9 +63,23 @@ export const DEPLOY_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "voters-leave-with-their-votes",
     why: "scaling down takes the majority away",
-    file: `${CLUSTER}/formation/formation-feature.ts`,
-    find: "await formation.handOverVote(end.signal);",
-    replace: "",
+    file: `${CLUSTER}/departure/departure.ts`,
+    find: "if (isOutside) return;",
+    replace: "return;",
+  },
+  {
+    name: "needed-voter-is-let-go",
+    why: "a drain of most voters ends the majority",
+    file: `${CLUSTER}/formation/voter-plan.ts`,
+    find: "2 * serving.length > voters.length",
+    replace: "true",
+  },
+  {
+    name: "foundings-look-alike",
+    why: "two clusters with one secret do not notice each other",
+    file: `${CLUSTER}/formation/founding-id.ts`,
+    find: "this.#random.bytes(ID_BYTES)",
+    replace: "new Uint8Array(ID_BYTES)",
   },
   {
     name: "joining-copy-counts-as-removed",

@@ -38,8 +38,8 @@ export interface StateDetails {
   /** `undefined` if the node does not measure its disk. */
   readonly space?: NodeSpace | undefined;
   /**
-   * Background tasks that currently fail because of damage or a disk fault. Left out if there are none. The reason may
-   * name documents, so it is empty for a ticket with key prefixes.
+   * Background tasks that currently fail because of damage or a disk fault, and the check for a second cluster while it
+   * finds one. Left out if there are none. The reason may name documents, so it is empty for a ticket with key prefixes.
    */
   readonly failingTasks?: readonly { readonly task: string; readonly reason: string }[];
 }

@@ -5,7 +5,8 @@
  * KZ1  A write of a blob is proposed when the content is durable on as many members as the settings say. By default these are
  *      all voters that can be reached, at most three, and at least a majority of those three.
  * KZ2  Every member computes the same homes of a blob: the voters with the highest rank for its hash. Members that are lost
- *      do not count. Each home fetches what it lacks.
+ *      do not count. Each home fetches what it lacks. A copy without a vote is a home of every blob: it must be able to take
+ *      a vote at once, and its rank depends on which voters leave.
  */
 import { createHash } from "node:crypto";
 import {
@@ -24,6 +25,7 @@ import type { BlobExchange, BlobStore, FetchProgress } from "@aspenjs/blobs";
 import { throwIfAborted, unlessAborted, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
+import type { CopyRoster } from "../membership/copy-roster.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import { isLackOfSpace } from "../space/space-refusal.ts";
@@ -36,6 +38,7 @@ export interface BlobCopiesDeps {
   readonly exchange: BlobExchange;
   readonly underWay: BlobsUnderWay;
   readonly directory: Pick<PeerDirectory, "membership" | "members">;
+  readonly roster: Pick<CopyRoster, "has">;
   readonly transport: Pick<Transport, "connectedPeers">;
   readonly peers: Pick<PeerClient, "keepBlob">;
   readonly clock: Clock;
@@ -69,10 +72,11 @@ export class BlobCopies {
     this.#deps = deps;
   }
 
-  /** (KZ2) A learner that may become one of few voters is a home too. */
+  /** (KZ2) */
   isHome(hash: string, voters = this.#deps.directory.membership.voters): boolean {
-    const { nodeId, directory, replicas = REPLICAS_DEFAULT } = this.#deps;
+    const { nodeId, directory, roster, replicas = REPLICAS_DEFAULT } = this.#deps;
     if (voters.length <= replicas) return isMember(directory.membership, nodeId);
+    if (!voters.includes(nodeId)) return roster.has(nodeId);
     return this.#ranked(hash, voters).slice(0, replicas).includes(nodeId);
   }
 

@@ -32,6 +32,7 @@ import { BlobKeeper, type CollectedBlobs, type ContentRequest } from "./blob-kee
 import { BlobScrub } from "./blob-scrub.ts";
 import { BlobsUnderWay } from "./blobs-under-way.ts";
 import { LargeValueGate, type BlobClientTicket } from "./large-value-gate.ts";
+import { LoneValues } from "./lone-values.ts";
 import { LostValues } from "./lost-values.ts";
 import { ProvidedBlobs } from "./provided-blobs.ts";
 import type { ReferencedBlobs } from "./referenced-blobs.ts";
@@ -209,6 +210,10 @@ export class LargeValues {
 
   fetchAll(request: ContentRequest): Promise<void> {
     return this.#keeper.fetchAll(request);
+  }
+
+  findLoneValues(): LoneValues {
+    return new LoneValues({ ...this.#deps, exchange: this.#exchange });
   }
 
   collectHere(isDryRun: boolean): Promise<CollectedBlobs> {

@@ -29,7 +29,7 @@ export interface FetchOptions {
 }
 
 /** The limit of one question to a peer. */
-const ASKED_HASHES_MAX = 1_000;
+export const ASKED_HASHES_MAX = 1_000;
 const KEYS_IN_MESSAGE_MAX = 5;
 /** So that the remedy fits into the message of an error. */
 const KEY_CHARACTERS_MAX = 80;

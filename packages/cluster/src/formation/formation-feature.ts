@@ -1,27 +1,29 @@
 import type { PrepareInitAnswer, PrepareInitMessage } from "@aspenjs/protocol/internal";
-import { asAspenError } from "../background-faults.ts";
 import { ClusterBootstrap } from "../bootstrap/cluster-bootstrap.ts";
 import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
 import type { ClientEntrance } from "../clients/client-entrance.ts";
+import { Departure } from "../departure/departure.ts";
+import { MemberStandings } from "../departure/member-standings.ts";
 import { limits } from "../limits.ts";
-import { transferLeadershipBeforeStop } from "../membership/leadership-transfer.ts";
 import type { LocalController } from "../membership/local-controller.ts";
 import type { MemberContent } from "../membership/member-content.ts";
-import { withinDeadline } from "../membership/waiting.ts";
 import type { Feature, Needs } from "../node/feature.ts";
 import { isInitialized, recordOf } from "../node/node-foundation.ts";
 import type { NodeObserver } from "../observation/node-observer.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import { ClusterFormation } from "./cluster-formation.ts";
-import { cloneError, withoutPeerId, type FormationView } from "./formation-plan.ts";
+import { withoutPeerId, type FormationView } from "./formation-plan.ts";
+import { FoundingId } from "./founding-id.ts";
 import { LeaderCalls } from "./leader-calls.ts";
 import { MemberSurvey } from "./member-survey.ts";
+import { OtherClusters } from "./other-clusters.ts";
+import { cloneError } from "./refusals.ts";
 import { VoterKeeper } from "./voter-keeper.ts";
 
 type FormationNeeds = Needs<
   "nodeId" | "identity" | "identityStore" | "discovery" | "knownPeers" | "state" | "roster" | "config"
 > &
-  Needs<"raft" | "transport" | "directory" | "peers" | "clock" | "logger">;
+  Needs<"raft" | "transport" | "directory" | "peers" | "faults" | "random" | "clock" | "logger">;
 
 interface Uses {
   readonly clients: ClientEntrance;
@@ -30,6 +32,12 @@ interface Uses {
   readonly content: MemberContent;
   readonly observer: NodeObserver | undefined;
   readonly founding: FoundingAgreement;
+}
+
+/** What the program of a node must learn even if it reads no log. */
+export interface NodeWarning {
+  readonly code: "ASPEN_HAND_OVER" | "ASPEN_OTHER_CLUSTER";
+  readonly message: string;
 }
 
 /** How a node founds, joins and leaves a cluster. */
@@ -48,28 +56,71 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
   });
   let startMs = Infinity;
   let keeper: VoterKeeper | undefined;
-  const view = (): FormationView => viewOf(node, uses, survey, startMs);
+  const listeners = new Set<(warning: NodeWarning) => void>();
+  const warnWith = (code: NodeWarning["code"]) => (message: string) => {
+    for (const listener of listeners) listener({ code, message });
+  };
+  const foundingId = new FoundingId(node.state, node.random);
+  const otherClusters = new OtherClusters({
+    ...node,
+    foundingId,
+    survey,
+    logger,
+    warn: warnWith("ASPEN_OTHER_CLUSTER"),
+  });
+  const view = (): FormationView => ({
+    ...viewOf(node, uses, survey, startMs),
+    foundingId: foundingId.value,
+    strangers: otherClusters.strangers,
+  });
   const calls = new LeaderCalls({ ...node, view, keeper: () => keeper, clients });
-  const formation = new ClusterFormation({ ...node, ...uses, survey, view, calls, logger });
+  const formation = new ClusterFormation({ ...node, ...uses, survey, view, calls, otherClusters, logger });
+  const standings = new MemberStandings(node);
   const bootstrap = createBootstrap(node, controller);
+  let departure: Promise<void> | undefined;
+  const depart = (onWaiting: (reason: string) => void): Promise<void> => {
+    formation.stop();
+    bootstrap?.stop();
+    const warn = warnWith("ASPEN_HAND_OVER");
+    return (departure ??= new Departure({ ...node, ...uses, formation, standings, logger, onWaiting, warn }).run());
+  };
   const feature = {
     name: "formation",
     start() {
       startMs = node.clock.nowMs();
       survey.start();
+      standings.start();
     },
     async stop(reason) {
       formation.stop();
-      survey.stop();
       bootstrap?.stop();
-      if (reason !== "failed") await depart(node, uses, formation);
+      try {
+        if (reason !== "failed") await depart(() => {}).then(() => uses.registry.leave());
+      } finally {
+        // The survey runs until here, because a successor may appear at a listed address.
+        survey.stop();
+        standings.stop();
+      }
     },
-    leaderDuty: (term) => void (keeper = new VoterKeeper({ ...node, controller, logger }, term)),
+    leaderDuty: (term) => void (keeper = new VoterKeeper({ ...node, controller, foundingId, logger }, term)),
     peerHandlers: {
       describe: () => ({ ...recordOf(node), isInitialized: isInitialized(node), clusterId: identity.clusterId }),
       hasOnlyName: ({ addresses }) => addresses.join() === discovery?.members?.join(),
       prepareInit: (message) => prepareMember(node, founding, message),
-      announceCopy: (message, { peerId }) => calls.receive(message, peerId),
+      describeFounding: () => ({
+        node: recordOf(node),
+        foundingId: foundingId.value,
+        hasLeader: node.raft.view.leader !== undefined,
+      }),
+      announceClosing: (_message, { peerId }) => {
+        standings.noteClosing(peerId);
+        return departure !== undefined;
+      },
+      announceCopy: (message, { peerId }) => {
+        // Copies of release 0.4.0 say only in this way that they close.
+        if (message.phase === "leaving") standings.noteClosing(message.node.peerId);
+        return calls.receive(message, peerId);
+      },
       joinAsLearner: (message, { peerId }) => {
         logger.log("info", "a node asks to join", { nodeId: message.node.nodeId, peerId: message.node.peerId });
         return calls.atLeader(message, peerId, () => controller.addLearner(message.node));
@@ -77,7 +128,16 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
     },
   } satisfies Feature;
   const cloneCheck = { name: "clone check", start: () => assertNoClone(node, survey) };
-  return { ...feature, formation, bootstrap, cloneCheck, explain: (error: unknown) => calls.explain(error) };
+  const onWarning = (listener: (warning: NodeWarning) => void): void => void listeners.add(listener);
+  return {
+    ...feature,
+    formation,
+    bootstrap,
+    cloneCheck,
+    depart,
+    onWarning,
+    explain: (error: unknown) => calls.explain(error),
+  };
 }
 
 function viewOf(
@@ -110,25 +170,6 @@ async function assertNoClone(node: FormationNeeds, survey: MemberSurvey): Promis
   const former = nodes.length > 1 ? (nodes.find(({ nodeId }) => nodeId === node.nodeId)?.addresses ?? []) : [];
   const address = await survey.findClone(former.map(withoutPeerId));
   if (address !== undefined) throw cloneError(address);
-}
-
-/** Leaves in good order, so that the cluster loses nothing if this node never comes back. */
-async function depart(node: FormationNeeds, { content, registry }: Uses, formation: ClusterFormation): Promise<void> {
-  await transferLeadershipBeforeStop(node);
-  const { term } = node.raft.view.hardState;
-  const end = new AbortController();
-  await withinDeadline(node.clock, { deadlineMs: limits.departureMs }, "the hand-over", async () => {
-    await formation.handOverVote(end.signal);
-    if (!end.signal.aborted) await content.handOver(limits.departureMs);
-  }).catch((error: unknown) => {
-    node.logger.log("warn", "this node stops without a complete hand-over; keep its directory", {
-      reason: asAspenError(error).message,
-    });
-  });
-  end.abort();
-  // Another node that stops may have made this one the leader.
-  if (node.raft.view.hardState.term > term) await transferLeadershipBeforeStop(node);
-  await registry.leave();
 }
 
 function createBootstrap(node: FormationNeeds, controller: LocalController): ClusterBootstrap | undefined {

@@ -9,7 +9,7 @@
  * MF2  A node that ran alone, or with one other, is not ready until a majority of the members are its voters, and is
  *      refused if it meets another cluster before that. So of two such directories at most one becomes ready. */
 import {
-  AspenError,
+  type AspenError,
   isMember,
   isVoter,
   type Membership,
@@ -17,9 +17,13 @@ import {
   type NodeRecord,
   type PeerId,
 } from "@aspenjs/api";
-import { shortAddress, type NodeDescription } from "@aspenjs/protocol/internal";
+import { shortAddress, type ClusterMessageAnswerOf, type NodeDescription } from "@aspenjs/protocol/internal";
 import { planBootstrap } from "../bootstrap/bootstrap-plan.ts";
 import type { AddressReport } from "./member-survey.ts";
+import { cloneError, otherClusterError, refusal, removedError } from "./refusals.ts";
+
+/** The answer of a connected node that has the secret, and is not a member. */
+export type Stranger = ClusterMessageAnswerOf<{ readonly kind: "describeFounding" }>;
 
 export interface FormationView {
   readonly self: NodeRecord;
@@ -29,6 +33,8 @@ export interface FormationView {
   readonly connectedPeers: readonly PeerId[];
   readonly hasLeader: boolean;
   readonly isRemoved: boolean;
+  readonly foundingId?: string | undefined;
+  readonly strangers?: readonly Stranger[];
   /** The setting. */
   readonly voters?: number | undefined;
   /** Copies that were members, and may come back. */
@@ -50,35 +56,70 @@ export type FormationPlan =
 /** From this many voters on, a cluster can lose one, and is taken to be the one that its list means. */
 const ESTABLISHED_VOTERS = 3;
 
-export const REMOVED =
-  "this node was removed from its cluster, or peers leads to another one; to join, start with an empty directory";
 const ODD_SECRET = "all other nodes of the list have another secret than this one; give every node the same secret";
-const KEEP_ONE = "Clusters are never merged: keep one of the directories, and start the other nodes with empty ones";
 const NUMBER_ADVICE =
   'a name in peers may stand for any number of copies. Say how many found the cluster, with "voters: 3" or "--voters 3"';
-const MAJORITY_ADVICE = 'a majority of the voters must run; if they are lost for good, use "aspen-node recover"';
+const RECOVERY_ADVICE =
+  'only if their directories are lost for good, use "aspen-node recover", which loses the writes that only they have';
+const MOVED_VOTES_ADVICE =
+  "a copy that closes hands its vote to one that stays, so the votes may be with copies that stopped later: start the missing " +
+  "voters with their directories, or as many copies as ran before";
 
 export function planFormation(view: FormationView): FormationPlan {
   const { self, membership, reports } = view;
-  if (view.isRemoved) return refuse("forbidden", REMOVED);
+  if (view.isRemoved) return { kind: "refuse", error: removedError() };
   const clone = reports.find(({ kind }) => kind === "clone");
   if (clone !== undefined) return { kind: "refuse", error: cloneError(clone.address) };
   const others = reports.filter(({ kind }) => kind !== "self");
   if (others.length > 1 && others.every(({ kind }) => kind === "otherSecret")) {
     return refuse("unauthorized", `${ODD_SECRET} (${others.map((report) => nameOf(report, reports)).join(", ")})`);
   }
+  const conflict = conflictOfFoundings(view);
+  if (conflict !== undefined) return { kind: "refuse", error: conflict };
   if (membership === undefined) return planEntry(view);
-  if (isVoter(membership, self.nodeId)) return planVoter(view, membership);
-  if (!view.hasLeader) return waitForLeader(view);
-  return membership.learners.includes(self.nodeId) ? { kind: "ready" } : wait("this node is catching up");
+  const plan = isVoter(membership, self.nodeId) ? planVoter(view, membership) : planLearner(view, membership);
+  // An address that has not answered yet may lead to another cluster (MF7).
+  const isEarly = plan.kind === "ready" && view.isStarting === true && reports.some(({ kind }) => kind === "unasked");
+  return isEarly ? wait("not all listed addresses have answered yet") : plan;
 }
 
-export function cloneError(address: string): AspenError {
-  const problem = `the node at ${shortAddress(address)} runs on a clone of this directory`;
-  return new AspenError(
-    "conflict",
-    `${problem}. Keep one of the two directories, and start the other node with an empty one`,
+function planLearner(view: FormationView, { learners }: Membership): FormationPlan {
+  if (!view.hasLeader) return waitForLeader(view);
+  return learners.includes(view.self.nodeId) ? { kind: "ready" } : wait("this node is catching up");
+}
+
+/**
+ * (MF7) A cluster without a leader gives out nothing, and does not count here. Otherwise one old directory that is started again
+ * and again would keep all copies of a healthy cluster from restarting.
+ */
+function conflictOfFoundings({
+  membership,
+  foundingId,
+  strangers = [],
+  reports,
+}: FormationView): AspenError | undefined {
+  const listed = answeringNodes(reports).map(({ peerId }) => peerId);
+  const serving = strangers.filter(
+    (each) => each.hasLeader && each.foundingId !== undefined && listed.includes(each.node.peerId),
   );
+  const [first] = serving;
+  const ownId = membership === undefined ? first?.foundingId : foundingId;
+  const other = serving.find((each) => each.foundingId !== ownId);
+  if (first === undefined || ownId === undefined || other === undefined) return undefined;
+  const own = membership === undefined ? `the node at ${addressOf(first.node)}` : "this directory";
+  return otherClusterError(`${own} and the node at ${addressOf(other.node)}`);
+}
+
+/** Whether a node belongs to the same founding as this one. It is unknown until both have a founding id. */
+export function kinshipOf(view: FormationView, peerId: PeerId): "own" | "other" | "unknown" {
+  if (view.membership?.nodes.some((member) => member.peerId === peerId) === true) return "own";
+  const foundingId = view.strangers?.find(({ node }) => node.peerId === peerId)?.foundingId;
+  if (foundingId === undefined || view.foundingId === undefined) return "unknown";
+  return foundingId === view.foundingId ? "own" : "other";
+}
+
+export function isKnownMemberConnected(view: FormationView): boolean {
+  return view.membership?.nodes.some(({ peerId }) => view.connectedPeers.includes(peerId)) === true;
 }
 
 /** The peers that this node would found a cluster with, itself included. `undefined` while it would found none (MF1). */
@@ -137,10 +178,7 @@ function planVoter(view: FormationView, membership: Membership): FormationPlan {
   if (membership.nodes.length < needed || membership.voters.length < Math.min(needed, view.voters ?? needed)) {
     const stranger = reports.find((report) => isOfOtherCluster(report, membership, view.invited));
     if (stranger !== undefined) {
-      return refuse(
-        "conflict",
-        `this directory and ${nameOf(stranger, reports)} belong to different clusters. ${KEEP_ONE}`,
-      );
+      return { kind: "refuse", error: otherClusterError(`this directory and ${nameOf(stranger, reports)}`) };
     }
     const state = `the cluster of this directory has ${membership.voters.length} of the ${needed} voters that the list needs`;
     return wait([state, ...missingOf(reports)].join("; "));
@@ -170,15 +208,24 @@ export function missingMajority(view: FormationView): string | undefined {
   const absent = absentMembers(view).filter(({ nodeId }) => membership?.voters.includes(nodeId));
   if (membership === undefined || absent.length === 0 || absent.length * 2 < membership.voters.length) return undefined;
   const missing = missingOf(reports);
-  const names = absent.map(
-    ({ nodeId, addresses: [address] }) =>
-      `node ${nodeId}${address === undefined ? "" : ` at ${shortAddress(withoutPeerId(address))}`} does not answer`,
-  );
-  // A node with a log that this one does not know may be a later member of a healthy cluster.
-  const isStale = answeringNodes(reports).some((node) => node.isInitialized && !isMember(membership, node.nodeId));
-  const advice = isStale || view.isStarting === true ? [] : [MAJORITY_ADVICE];
+  const names = absent.map((voter) => `node ${voter.nodeId} at ${addressOf(voter)} does not answer`);
   const count = `${absent.length} of ${membership.voters.length} voters are missing`;
-  return [count, ...missing, ...(missing.length < absent.length ? names : []), ...advice].join("; ");
+  const hasMoved = mayVotesHaveMoved(view, membership);
+  const listed = hasMoved || missing.length < absent.length ? [...missing, ...names] : missing;
+  return [count, ...listed, ...(hasMoved ? [MOVED_VOTES_ADVICE] : []), ...recoveryAdvice(view, membership)].join("; ");
+}
+
+/** Votes move to copies that had none, and their former owners stay members for a while. */
+function mayVotesHaveMoved({ self, connectedPeers }: FormationView, { nodes, voters }: Membership): boolean {
+  return nodes.some(
+    ({ nodeId, peerId }) => !voters.includes(nodeId) && [self.peerId, ...connectedPeers].includes(peerId),
+  );
+}
+
+function recoveryAdvice(view: FormationView, membership: Membership): readonly string[] {
+  // A node with a log that this one does not know may be a later member of a healthy cluster.
+  const isStale = answeringNodes(view.reports).some((node) => node.isInitialized && !isMember(membership, node.nodeId));
+  return isStale || view.isStarting === true ? [] : [`a majority of the voters must run; ${RECOVERY_ADVICE}`];
 }
 
 /** The members that the list does not lead to. While an address is silent, any of them may be there. */
@@ -191,6 +238,10 @@ export function unlistedMembers(view: FormationView): NodeId[] {
 function absentMembers({ self, connectedPeers, membership }: FormationView): NodeRecord[] {
   const present = new Set([self.peerId, ...connectedPeers]);
   return membership?.nodes.filter(({ peerId }) => !present.has(peerId)) ?? [];
+}
+
+export function addressOf({ addresses: [address] }: Pick<NodeRecord, "addresses">): string {
+  return address === undefined ? "no address" : shortAddress(withoutPeerId(address));
 }
 
 export function withoutPeerId(address: string): string {
@@ -239,5 +290,5 @@ function wait(reason: string): FormationPlan {
 }
 
 function refuse(code: AspenError["code"], message: string): FormationPlan {
-  return { kind: "refuse", error: new AspenError(code, message, { retryable: false }) };
+  return { kind: "refuse", error: refusal(code, message) };
 }

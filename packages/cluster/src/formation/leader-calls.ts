@@ -5,15 +5,23 @@ import {
   notLeaderError,
   type ClusterMessageAnswerOf,
   type JoinAsLearnerMessage,
+  type NodeDescription,
 } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { asAspenError } from "../background-faults.ts";
 import type { ClientEntrance } from "../clients/client-entrance.ts";
 import { limits } from "../limits.ts";
 import type { Needs } from "../node/feature.ts";
-import { answeringNodes, missingMajority, type FormationView } from "./formation-plan.ts";
+import { addressOf, answeringNodes, kinshipOf, missingMajority, type FormationView } from "./formation-plan.ts";
 import type { VoterKeeper } from "./voter-keeper.ts";
-import { VOTERS_DEFAULT, type Announcement } from "./voter-plan.ts";
+import { AGREED, VOTERS_DEFAULT, wait, type Announcement, type Verdict } from "./voter-plan.ts";
+
+export type LeaderAnswer =
+  | Verdict
+  /** No leader was reached. */
+  | { readonly kind: "failed"; readonly error: AspenError }
+  /** The leader behind the address `by` does not have this node as a member, and does not add it. */
+  | { readonly kind: "denied"; readonly isOwnCluster: boolean; readonly by: string };
 
 export interface LeaderCallsDeps extends Needs<"raft" | "directory" | "transport" | "peers" | "knownPeers" | "clock"> {
   readonly view: () => FormationView;
@@ -31,43 +39,46 @@ export class LeaderCalls {
     this.#deps = deps;
   }
 
-  /** Announces this node. @returns what it has to wait for @throws AspenError */
-  async announce(announcement: Announcement): Promise<string | undefined> {
-    const { view, peers } = this.#deps;
-    const { hasLeader, reports, self } = view();
-    const members = answeringNodes(reports).toSorted(
-      (left, right) => Number(right.isInitialized) - Number(left.isInitialized),
-    );
-    const calls = hasLeader
-      ? [() => this.receive(announcement, self.peerId)]
-      : members.map(
-          ({ peerId }) =>
-            () =>
-              peers.request(peerId, announcement),
-        );
+  /** Announces this node to the leader. While it knows none, it asks the nodes of its list to pass the message on. */
+  async announce(announcement: Announcement): Promise<LeaderAnswer> {
+    const view = this.#deps.view();
+    const members = messengersOf(view);
     const errors: AspenError[] = [];
-    for (const call of calls) {
+    let denial: LeaderAnswer | undefined;
+    for (const { peerId, addresses } of view.hasLeader ? [view.self] : members) {
       try {
-        return await call();
-      } catch (error) {
-        errors.push(asAspenError(error));
+        return verdictOf(
+          await (view.hasLeader ? this.receive(announcement, peerId) : this.#deps.peers.request(peerId, announcement)),
+        );
+      } catch (cause) {
+        const error = asAspenError(cause);
+        errors.push(error);
+        const isOwnCluster = view.hasLeader || kinshipOf(view, peerId) === "own";
+        if (deniesMembership(error) && (isOwnCluster || denial === undefined)) {
+          denial = { kind: "denied", isOwnCluster, by: addressOf({ addresses }) };
+        }
       }
     }
-    if (errors.some(({ code }) => code === "invalid_request")) return this.#askEarlierRelease(announcement, members);
-    throw errors.find(({ retryable }) => !retryable) ?? errors[0] ?? new AspenError("unavailable", "no member answers");
+    if (errors.some(({ code }) => code === "invalid_request")) {
+      return this.#askEarlierRelease(announcement, members).catch((cause: unknown) => failed(asAspenError(cause)));
+    }
+    const error = errors.find(({ retryable }) => !retryable) ?? errors[0];
+    return denial ?? failed(error ?? new AspenError("unavailable", "no member answers"));
   }
 
+  /** @returns the answer as it travels: what the copy has to wait for, if anything */
   receive(announcement: Announcement, sender: PeerId): Promise<string | undefined> {
     const { transport, knownPeers } = this.#deps;
     const { node } = announcement;
-    return this.atLeader(announcement, sender, () => {
+    return this.atLeader(announcement, sender, async () => {
       const keeper = this.#deps.keeper();
       if (keeper === undefined || keeper.isOver) {
         throw new AspenError("unavailable", "the leader was just elected, and deletes expired keys first");
       }
       const hasMoved = sender !== node.peerId && !transport.connectedPeers.includes(node.peerId);
       if (hasMoved) knownPeers?.note({ ...node, source: "static", expiresAtMs: Infinity });
-      return keeper.receive(announcement);
+      const verdict = await keeper.receive(announcement);
+      return verdict.kind === "wait" ? verdict.reason : undefined;
     });
   }
 
@@ -129,7 +140,7 @@ export class LeaderCalls {
   async #askEarlierRelease(
     { node, phase, voters = VOTERS_DEFAULT, unlisted }: Announcement,
     members: readonly PeerAddress[],
-  ): Promise<string | undefined> {
+  ): Promise<Verdict> {
     const { directory, peers, clients } = this.#deps;
     const { membership } = directory;
     if (phase === "empty") {
@@ -139,9 +150,9 @@ export class LeaderCalls {
         [...(leader?.status === "fulfilled" ? leader.value : []), ...members].flatMap(({ addresses }) => addresses),
       );
     }
-    if (phase !== "complete" || !membership.learners.includes(node.nodeId)) return undefined;
+    if (phase !== "complete" || !membership.learners.includes(node.nodeId)) return AGREED;
     const replace = unlisted.find((nodeId) => membership.voters.includes(nodeId));
-    if (replace === undefined && membership.voters.length >= voters) return undefined;
+    if (replace === undefined && membership.voters.length >= voters) return AGREED;
     const client = clients.local.createClient();
     const options = { ...(replace !== undefined && { replace }), deadlineMs: limits.clusterCallMs };
     try {
@@ -149,6 +160,23 @@ export class LeaderCalls {
     } finally {
       await client.close();
     }
-    return "the members are being changed";
+    return wait("the members are being changed");
   }
+}
+
+/** The listed nodes that may belong to the cluster of this node. Those that are most likely to reach a leader come first. */
+function messengersOf(view: FormationView): readonly NodeDescription[] {
+  const rank = ({ peerId, isInitialized }: NodeDescription): number =>
+    Number(isInitialized) + Number(view.strangers?.find(({ node }) => node.peerId === peerId)?.hasLeader !== false);
+  return answeringNodes(view.reports)
+    .filter(({ peerId }) => kinshipOf(view, peerId) !== "other")
+    .toSorted((left, right) => rank(right) - rank(left));
+}
+
+function verdictOf(reason: string | undefined): Verdict {
+  return reason === undefined ? AGREED : wait(reason);
+}
+
+function failed(error: AspenError): LeaderAnswer {
+  return { kind: "failed", error };
 }

@@ -11,12 +11,23 @@ import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Needs } from "../node/feature.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
-import { obstacleOf, planChange, type Announcement, type Member, type VoterChange } from "./voter-plan.ts";
+import type { FoundingId } from "./founding-id.ts";
+import {
+  AGREED,
+  planChange,
+  verdictOn,
+  wait,
+  type Announcement,
+  type Member,
+  type Verdict,
+  type VoterChange,
+} from "./voter-plan.ts";
 
 export interface VoterKeeperDeps extends Needs<
   "nodeId" | "raft" | "state" | "roster" | "transport" | "config" | "clock" | "logger"
 > {
   readonly controller: ClusterController;
+  readonly foundingId: Pick<FoundingId, "ensure">;
 }
 
 interface Heard {
@@ -24,12 +35,15 @@ interface Heard {
   readonly atMs: number;
   /** When the copy first announced this phase. */
   readonly sinceMs: number;
+  /** The last answer to the copy was that it may leave. */
+  readonly isReleased: boolean;
 }
 
 /** Carries out `planChange` during one term of this node as the leader, one change at a time. */
 export class VoterKeeper {
   readonly #deps: VoterKeeperDeps;
   readonly #term: LeaderTerm;
+  readonly #startMs: number;
   readonly #heard = new Map<NodeId, Heard>();
   readonly #substitutes = new Map<NodeId, NodeId>();
   #isBusy = false;
@@ -40,6 +54,7 @@ export class VoterKeeper {
   constructor(deps: VoterKeeperDeps, term: LeaderTerm) {
     this.#deps = deps;
     this.#term = term;
+    this.#startMs = deps.clock.nowMs();
     this.#repeat();
   }
 
@@ -47,30 +62,39 @@ export class VoterKeeper {
     return this.#term.isOver;
   }
 
-  /** @returns what the copy has to wait for @throws AspenError `forbidden`: it was removed */
-  async receive(announcement: Announcement): Promise<string | undefined> {
-    const { roster, clock } = this.#deps;
+  /** @throws AspenError `forbidden`: the copy was removed, or belongs to another cluster */
+  async receive(announcement: Announcement): Promise<Verdict> {
     const { node, phase } = announcement;
-    const { nodeId } = node;
-    if (!this.#isMember(node)) return phase === "leaving" ? undefined : this.#add(announcement);
-    const [before, atMs] = [this.#heard.get(nodeId), clock.nowMs()];
+    if (!this.#isMember(node)) return phase === "leaving" ? AGREED : this.#add(announcement);
+    const before = this.#heard.get(node.nodeId);
+    const atMs = this.#deps.clock.nowMs();
     const sinceMs = before?.announcement.phase === phase ? before.sinceMs : atMs;
-    this.#heard.set(nodeId, { announcement, atMs, sinceMs });
+    this.#heard.set(node.nodeId, { announcement, atMs, sinceMs, isReleased: false });
     void this.#step();
+    const verdict = this.#verdictOn(announcement, atMs - sinceMs);
+    const isReleased = phase === "leaving" && verdict.kind === "agreed";
+    this.#heard.set(node.nodeId, { announcement, atMs, sinceMs, isReleased });
+    return verdict;
+  }
+
+  #verdictOn({ node: { nodeId }, phase }: Announcement, askingMs: number): Verdict {
     const members = this.#members();
     const copy = members.find((member) => member.nodeId === nodeId);
     assert(copy !== undefined, "the leader knows each member");
     const isInvolved =
       this.#change?.promoted?.includes(nodeId) === true ||
       (phase === "leaving" && copy.isVoter && this.#change !== undefined);
-    if (isInvolved || !this.#isCommitted) return "the members are being changed";
-    if (phase !== "leaving" && (!copy.isCopy || roster.isInvited(nodeId))) return "the leader records this copy";
-    const obstacle = obstacleOf(copy, members, atMs - sinceMs);
-    return obstacle !== undefined && this.#failure !== undefined ? `${obstacle}: ${this.#failure.message}` : obstacle;
+    if (isInvolved || !this.#isCommitted) return wait("the members are being changed");
+    const isRecorded = copy.isCopy && !this.#deps.roster.isInvited(nodeId);
+    if (phase !== "leaving" && !isRecorded) return wait("the leader records this copy");
+    const verdict = verdictOn(copy, members, askingMs);
+    return verdict.kind === "wait" && this.#failure !== undefined
+      ? wait(`${verdict.reason}: ${this.#failure.message}`)
+      : verdict;
   }
 
   /** Only an invitation shows that a log belongs to this cluster: other clusters may have the same secret and id. */
-  async #add({ node, phase }: Announcement): Promise<string> {
+  async #add({ node, phase }: Announcement): Promise<Verdict> {
     const { state, roster, controller, logger } = this.#deps;
     await state.freshen("linearizable");
     if (!this.#isMember(node)) {
@@ -79,7 +103,7 @@ export class VoterKeeper {
       await controller.addLearner(node);
       logger.log("info", "a copy has joined", { member: node.nodeId });
     }
-    return "this node is catching up";
+    return wait("this node is catching up");
   }
 
   #isMember({ nodeId, peerId }: NodeRecord): boolean {
@@ -117,15 +141,16 @@ export class VoterKeeper {
   }
 
   /** A member's invitation ends, so that it stays out if an operator removes it. */
-  #record(): Promise<void> {
-    const { raft, roster, clock } = this.#deps;
+  async #record(): Promise<void> {
+    const { raft, roster, foundingId, clock } = this.#deps;
+    if (this.#heard.size > 0) await foundingId.ensure();
     const ids = memberIds(raft.view.membership.membership);
     for (const [nodeId, { atMs }] of this.#heard) {
       if (!ids.includes(nodeId) || clock.nowMs() - atMs > 3 * limits.announcementPeriodMs) this.#heard.delete(nodeId);
     }
     for (const nodeId of this.#substitutes.keys()) if (!ids.includes(nodeId)) this.#substitutes.delete(nodeId);
     const heard = [...this.#heard.keys()];
-    return roster.update(({ members, invited }) => ({
+    await roster.update(({ members, invited }) => ({
       members: ids.filter((nodeId) => members.includes(nodeId) || heard.includes(nodeId)),
       invited: invited.filter((nodeId) => !heard.includes(nodeId)),
     }));
@@ -156,12 +181,14 @@ export class VoterKeeper {
 
   /** The leader comes first. A copy whose promotion has just failed comes last, so that another one is tried. */
   #members(): readonly Member[] {
-    const { raft, roster, transport, config, nodeId: leader } = this.#deps;
+    const { raft, roster, transport, config, clock, nodeId: leader } = this.#deps;
     const { membership, leading } = raft.view;
     const { peers } = raft.metrics();
     const { connectedPeers } = transport;
     const awayMs = Math.max(limits.voterAwayMs, 3 * config.electionMsMax);
+    const isNewLeader = clock.nowMs() - this.#startMs < limits.rollCallMs;
     const members = membership.membership.nodes.map(({ nodeId, peerId }): Member => {
+      const heard = this.#heard.get(nodeId);
       const flow = leading?.peers.find((peer) => peer.nodeId === nodeId)?.flow;
       const contactMs = flow === "lost" ? undefined : peers.find((peer) => peer.nodeId === nodeId)?.lastContactMs;
       // Consensus counts in ticks.
@@ -173,8 +200,9 @@ export class VoterKeeper {
         isCopy: roster.has(nodeId),
         presence: isPresent ? "present" : silenceMs < awayMs ? "silent" : "away",
         silenceMs,
-        isFollowing: flow === "replicate",
-        announced: this.#heard.get(nodeId)?.announcement,
+        isFollowing: nodeId === leader || flow === "replicate",
+        announced: heard?.announcement,
+        isReleased: heard?.isReleased ?? (isNewLeader && roster.has(nodeId)),
         substitute: this.#substitutes.get(nodeId),
       };
     });

@@ -1,12 +1,30 @@
 import { expect, test } from "vitest";
-import { obstacleOf } from "./voter-plan.ts";
+import { verdictOn } from "./voter-plan.ts";
+
+function member(nodeId, fields = {}) {
+  const usual = { isVoter: true, isCopy: true, presence: "present", isFollowing: true, silenceMs: 0, isReleased: false };
+  return { nodeId, ...usual, announced: { phase: "complete" }, ...fields };
+}
+
+const LEAVING = { announced: { phase: "leaving" } };
 
 test.each([
-  ["present", "another copy takes over the vote"],
-  ["silent", "another copy takes over the vote"],
-  ["away", undefined],
-])("a voter that closes waits for a spare copy unless it is away: %s", (presence, obstacle) => {
-  const voter = { nodeId: 1, isVoter: true, isCopy: true, presence: "present", announced: { phase: "leaving" } };
-  const spare = { nodeId: 2, isVoter: false, isCopy: true, presence, announced: { phase: "complete" } };
-  expect(obstacleOf(voter, [voter, spare], 0)).toBe(obstacle);
+  ["present", "wait"],
+  ["silent", "wait"],
+  ["away", "agreed"],
+])("a voter that closes waits for a spare copy unless it is away: %s", (presence, kind) => {
+  const members = [member(1, LEAVING), member(2), member(3), member(4, { isVoter: false, presence })];
+  expect(verdictOn(members[0], members, 0).kind).toBe(kind);
+});
+
+test.each([
+  ["runs", {}, "agreed"],
+  ["closes, and waits", LEAVING, "agreed"],
+  ["was let go", { ...LEAVING, isReleased: true }, "wait"],
+  ["is silent", { presence: "silent" }, "wait"],
+  ["has not answered since the question", { silenceMs: 101 }, "wait"],
+  ["installs a snapshot", { isFollowing: false }, "wait"],
+])("MF8: one of three voters closes while another %s", (_name, fields, kind) => {
+  const members = [member(1, LEAVING), member(2, fields), member(3)];
+  expect(verdictOn(members[0], members, 100).kind).toBe(kind);
 });

@@ -5,6 +5,8 @@
  * MF3  A voter loses its vote only to a copy that has caught up, so the number of voters never drops by itself. A voter
  *      that comes back while the same node leads gets its vote back.
  * MF5  A copy without a vote is not ready while a voter is missing, since a deploy would then stop the next one.
+ * MF8  The leader lets a voter leave with its vote only if a majority of the voters serves without it. A voter that closes counts
+ *      as serving until the leader has let it go, so of several that close together, some leave at once and the others wait.
  */
 import type { NodeId } from "@aspenjs/api";
 import type { ClusterMessage } from "@aspenjs/protocol/internal";
@@ -20,9 +22,11 @@ export interface Member {
   /** `present`: it has just answered. `away`: it has been silent for longer than a restart takes. */
   readonly presence: "present" | "silent" | "away";
   readonly silenceMs: number;
-  /** It gets the latest entries, and no snapshot. */
+  /** It leads, or gets the latest entries and no snapshot. */
   readonly isFollowing: boolean;
   readonly announced: Omit<Announcement, "kind" | "node"> | undefined;
+  /** The leader has let it go, or a former leader may have. */
+  readonly isReleased: boolean;
   /** The voter that has taken over its vote. */
   readonly substitute: NodeId | undefined;
 }
@@ -34,7 +38,11 @@ export interface VoterChange {
   readonly forgotten?: NodeId;
 }
 
+/** Whether a copy may become ready, or may leave. */
+export type Verdict = { readonly kind: "agreed" } | { readonly kind: "wait"; readonly reason: string };
+
 export const VOTERS_DEFAULT = 3;
+export const AGREED: Verdict = { kind: "agreed" };
 
 export function planChange(members: readonly Member[]): VoterChange | undefined {
   const voters = members.filter(({ isVoter }) => isVoter);
@@ -75,24 +83,43 @@ function isGone(
   return isCopy || (substitute !== undefined && members.some(({ announced }) => announced?.unlisted.includes(nodeId)));
 }
 
-/**
- * What a copy has to wait for before it is ready, or before it may leave.
- * @param askingMs since when it asks. A voter that has not answered since may have just been stopped.
- */
-export function obstacleOf(copy: Member, members: readonly Member[], askingMs: number): string | undefined {
-  if (isLeaving(copy)) {
-    // A copy that is silent for a moment may be all that is left after a scale-down.
-    const hasSuccessor = members.some((member) => isSpare(member) && member.presence !== "away");
-    return copy.isVoter && hasSuccessor ? "another copy takes over the vote" : undefined;
-  }
-  if (copy.isVoter || copy.announced?.phase !== "complete") return undefined;
+/** @param askingMs since when the copy asks. A voter that has not answered since may have just been stopped. */
+export function verdictOn(copy: Member, members: readonly Member[], askingMs: number): Verdict {
+  if (isLeaving(copy)) return copy.isVoter ? verdictOnLeavingVoter(copy, members, askingMs) : AGREED;
+  if (copy.isVoter || copy.announced?.phase !== "complete") return AGREED;
   const voters = members.filter(({ isVoter }) => isVoter);
   const isNeeded =
     voters.length < wantedVoters(members) ||
     voters.some((voter) => isLeaving(voter) || voter.nodeId === copy.substitute);
-  if (isNeeded) return "this copy is about to become a voter";
-  // MF5
-  return voters.some(({ silenceMs }) => silenceMs > askingMs) ? "the leader checks whether all voters run" : undefined;
+  if (isNeeded) return wait("this copy is about to become a voter");
+  // A copy without a vote is not ready while a voter is missing (MF5).
+  return voters.some(({ silenceMs }) => silenceMs > askingMs)
+    ? wait("the leader checks whether all voters run")
+    : AGREED;
+}
+
+/** (MF8) */
+function verdictOnLeavingVoter(copy: Member, members: readonly Member[], askingMs: number): Verdict {
+  // A copy that is silent for a moment may be all that is left after a scale-down.
+  if (members.some((member) => isSpare(member) && member.presence !== "away"))
+    return wait("another copy takes over the vote");
+  const voters = members.filter(({ isVoter }) => isVoter);
+  const serving = voters.filter(
+    (voter) =>
+      voter !== copy &&
+      !voter.isReleased &&
+      voter.presence === "present" &&
+      voter.isFollowing &&
+      voter.silenceMs <= askingMs,
+  );
+  if (2 * serving.length > voters.length) return AGREED;
+  return wait(
+    "the other voters are no majority, so this copy serves until a new copy takes a vote, or all copies stop",
+  );
+}
+
+export function wait(reason: string): Verdict {
+  return { kind: "wait", reason };
 }
 
 /** The highest number that any member asks for, so it drops only when all have the lower setting. */

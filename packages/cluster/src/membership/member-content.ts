@@ -3,17 +3,18 @@
  *
  * Invariants
  * KMC1  A node becomes a voter only when it has its content, unless an operator forces that.
- * KMC2  A running member is removed only when the voters that answer have their content. One that stops waits for the
- *       same, but no longer than `departureMs`.
+ * KMC2  A running member is removed only when the voters that answer have their content. A member that stops waits for the
+ *       same, and until a member that stays has each of its large values, but no longer than `departureMs`.
  */
-import { AspenError, isMember, type Membership, type NodeId, type NodeRecord } from "@aspenjs/api";
+import { AspenError, isMember, type Membership, type NodeId, type NodeRecord, type PeerId } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import { DOCUMENT_CATALOG_KEY, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol/internal";
-import { abandonedError } from "@aspenjs/runtime/internal";
+import { abandonedError, throwIfAborted, waitAtMost } from "@aspenjs/runtime/internal";
 import { asAspenError } from "../background-faults.ts";
 import type { ContentRequest } from "../blobs/blob-keeper.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
+import { limits } from "../limits.ts";
 import type { Needs } from "../node/feature.ts";
 import { FETCHES_CONTENT } from "../peers/features.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
@@ -25,6 +26,13 @@ export interface MemberContentDeps extends Needs<"nodeId" | "state" | "directory
   readonly registry: Pick<RegistryKeeper, "list">;
   readonly largeValues: LargeValues | undefined;
   readonly documents: NodeDocuments | undefined;
+}
+
+/** What only the disk of this node has, as far as the members that stay have answered. */
+export interface ContentCensus {
+  /** The keys of large values. */
+  readonly loneKeys: readonly string[];
+  readonly areDocumentsSent: boolean;
 }
 
 export class MemberContent {
@@ -41,12 +49,15 @@ export class MemberContent {
 
   /** Resolves when this node has what was acknowledged before the call, as far as it must store it. @throws AspenError */
   async fetch(request: Partial<ContentRequest> = {}): Promise<void> {
-    const { state, directory, registry, largeValues } = this.#deps;
+    const { state, directory, transport, registry, largeValues } = this.#deps;
     await state.freshen("linearizable");
-    if (!this.#isShared) return;
+    if (!this.isShared) return;
     const { voters = directory.membership.voters, onLeft = () => {} } = request;
     const signal = AbortSignal.any([this.#stopping.signal, request.signal ?? []].flat());
-    const isOnline = (id: NodeId) => registry.list().some(({ nodeId, status }) => nodeId === id && status === "online");
+    // On a congested link, the registry calls a member offline that still answers.
+    const isOnline = (id: NodeId): boolean =>
+      transport.connectedPeers.includes(directory.peerIdOf(id) ?? "") ||
+      registry.list().some(({ nodeId, status }) => nodeId === id && status === "online");
     try {
       await largeValues?.fetchAll({ voters, signal, isOnline, onLeft });
       await this.#equalizeDocuments(signal);
@@ -62,34 +73,71 @@ export class MemberContent {
     const isRemoving = current.nodes.some(
       ({ nodeId, peerId }) => !isMember(next, nodeId) && [localPeerId, ...connectedPeers].includes(peerId),
     );
-    if ((added.length === 0 && !isRemoving) || !this.#isShared) return;
-    for (const { nodeId, cause, isAway } of await this.#askVoters(next, deadlineMs)) {
-      // The fault of another voter must not keep the cluster from replacing a lost one.
-      if (!added.includes(nodeId) && (isAway || !isRemoving)) continue;
+    if ((added.length === 0 && !isRemoving) || !this.isShared) return;
+    // Other voters may become homes of more values. Unless a member goes, they fetch those later, and do not delay the change.
+    const nodes = next.nodes.filter(({ nodeId }) => isRemoving || added.includes(nodeId));
+    for (const { nodeId, cause, isAway } of await this.#askVoters({ ...next, nodes }, deadlineMs)) {
+      // The absence of another voter must not keep the cluster from replacing a lost one.
+      if (!added.includes(nodeId) && isAway) continue;
       const message = `node ${nodeId} does not have all large values and documents yet (${cause.message}); try again later`;
       throw new AspenError("conflict", message, { retryable: true, cause, details: { outcome: "not_applied" } });
     }
   }
 
-  /** (KMC2) The directory of a node that stops may never be used again. @throws AspenError */
-  async handOver(deadlineMs: number): Promise<void> {
-    const { directory, nodeId } = this.#deps;
-    if (!this.#isShared) return;
-    const { voters, nodes } = directory.membership;
-    const others = nodes.filter((member) => member.nodeId !== nodeId);
-    const askOthers = async (): Promise<void> => {
-      const failure = (await this.#askVoters({ voters, nodes: others }, deadlineMs)).find(({ isAway }) => !isAway);
+  /**
+   * (KMC2) The directory of a node that stops may never be used again.
+   * @param staying the members that run, and do not close
+   * @throws AspenError
+   */
+  async handOver({ staying, signal }: { staying: () => readonly NodeId[]; signal: AbortSignal }): Promise<void> {
+    const { directory } = this.#deps;
+    const askStaying = async (voters: readonly NodeId[]): Promise<void> => {
+      const nodes = directory.membership.nodes.filter(({ nodeId }) => staying().includes(nodeId));
+      const failure = (await this.#askVoters({ voters, nodes }, limits.departureMs)).find(({ isAway }) => !isAway);
       if (failure !== undefined) throw failure.cause;
+      throwIfAborted(signal);
     };
-    try {
-      await this.#equalizeDocuments(this.#stopping.signal);
-    } finally {
-      await askOthers();
-    }
+    const hasLoneValues = async (): Promise<boolean> => {
+      const values = this.#deps.largeValues?.findLoneValues();
+      await values?.ask(this.#peerIdsOf(staying()));
+      return (values?.keys.length ?? 0) > 0;
+    };
+    await settled([this.#equalizeDocuments(signal), askStaying(directory.membership.voters)]);
+    if (!(await hasLoneValues())) return;
+    // All homes of these values leave or are away. So the voters that stay fetch as if they were the only ones.
+    await askStaying(directory.membership.voters.filter((voter) => staying().includes(voter)));
+    if (await hasLoneValues()) throw new AspenError("unavailable", "the members that stay lack large values");
+  }
+
+  /** Brings the documents of this node and the connected members to the same state. @returns whether that succeeded in time */
+  async sendDocuments(timeoutMs: number): Promise<boolean> {
+    const end = new AbortController();
+    const sending = this.#equalizeDocuments(end.signal).then(() => undefined, asAspenError);
+    const outcome = await waitAtMost(
+      this.#deps.clock,
+      timeoutMs,
+      sending.then((failure) => ({ failure })),
+    );
+    end.abort();
+    return outcome !== undefined && outcome.failure === undefined;
+  }
+
+  /** What these members have not confirmed within the time. */
+  async census(staying: readonly NodeId[], timeoutMs: number): Promise<ContentCensus> {
+    const { largeValues, clock } = this.#deps;
+    const values = largeValues?.findLoneValues();
+    // Values that cannot be read or asked for stay unconfirmed.
+    const asking = values && waitAtMost(clock, timeoutMs, values.ask(this.#peerIdsOf(staying)).catch(asAspenError));
+    const [areDocumentsSent] = await Promise.all([this.sendDocuments(timeoutMs), asking]);
+    return { loneKeys: values?.keys ?? [], areDocumentsSent };
+  }
+
+  #peerIdsOf(nodeIds: readonly NodeId[]): readonly PeerId[] {
+    return nodeIds.flatMap((nodeId) => this.#deps.directory.peerIdOf(nodeId) ?? []);
   }
 
   /** Whether there is any content, and another member. */
-  get #isShared(): boolean {
+  get isShared(): boolean {
     const { state, directory } = this.#deps;
     const keys = [LARGE_VALUE_MEMBERS_KEY, DOCUMENT_CATALOG_KEY];
     return directory.membership.nodes.length > 1 && keys.some((key) => state.machine.get(key) !== undefined);

@@ -15,6 +15,7 @@ import type { AspenClient, DocumentClient } from "@aspenjs/client";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { TicketAccess } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
+import type { NodeWarning } from "../formation/formation-feature.ts";
 import type { LocalClientOptions } from "../local-client/local-client.ts";
 import { startServices, stopServices } from "../service.ts";
 import type { AssembledNode } from "./assemble-node.ts";
@@ -154,6 +155,16 @@ export class AspenNode {
     return this.#node.formation.warning;
   }
 
+  /** Calls the listener with what the program must learn even if it reads no log. @internal */
+  onWarning(listener: (warning: NodeWarning) => void): void {
+    this.#node.onWarning(listener);
+  }
+
+  /** The first part of `stop`, during which the node still serves all clients. @internal */
+  async handOver(onWaiting: (reason: string) => void): Promise<void> {
+    if (!this.#hasFailed) await this.#node.depart(onWaiting);
+  }
+
   /** Whether this node has its content, and votes or could take over a vote. @internal */
   isDependable(): boolean {
     return this.#node.formation.isDependable();
@@ -173,8 +184,8 @@ export class AspenNode {
   }
 
   /**
-   * Hands over leadership, vote and content if it can, ends what is under way, and closes everything.
-   * Each step has a time limit.
+   * Hands over leadership, vote and content, ends what is under way, and closes everything. Each step has a time limit.
+   * If the hand-over fails, a line of the level `warn` says what only this directory has.
    * @throws AspenError `internal`, naming the parts that did not stop
    */
   stop(): Promise<void> {

@@ -48,7 +48,7 @@ export function assembleNode(foundation: NodeFoundation) {
   const membership = membershipFeature(node, { writeLevel, registry, largeValues, documents });
   const { controller, founding, content } = membership;
   const forming = formationFeature(node, { clients, registry, controller, founding, content, observer });
-  const { formation, bootstrap, cloneCheck, explain } = forming;
+  const { formation, bootstrap, cloneCheck, explain, depart, onWarning } = forming;
 
   // They start from top to bottom, and stop from bottom to top.
   const list = [
@@ -89,7 +89,7 @@ export function assembleNode(foundation: NodeFoundation) {
   clients.serve(merge(list, "handlers"));
   servePeers(transport, { ...merge(list, "peerHandlers"), listFeatures });
   const reached = { clients, registry, time, leases, documents, observe, controller, formation, bootstrap };
-  return { ...node, ...reached, features, leaderTerms, onApplied };
+  return { ...node, ...reached, depart, onWarning, features, leaderTerms, onApplied };
 }
 
 /** Reports that the stores are closed only if that is so: another process opens them then. */

@@ -10,6 +10,7 @@ import type { AspenNode } from "@aspenjs/cluster";
 import { FileOwners, hideFromGit, writeNodeFile } from "@aspenjs/data-directory/internal/fs";
 import { isPresent } from "@aspenjs/runtime/internal/fs";
 import { listenForDirectory, portStream, readLine, serveLocal, writeLine } from "@aspenjs/transport/internal/system";
+import { WARNING_MS } from "../opening.ts";
 import { assertAloneOrListening, buildNode, explained, writeAccessFiles } from "./build-node.ts";
 import {
   toSent,
@@ -49,6 +50,7 @@ async function run(): Promise<void> {
   };
   const node = await buildNode(start, logger, fail, upgrades).catch(fail);
   if (node === undefined) return;
+  node.onWarning(({ code, message }) => post({ kind: "warning", code, message: `${directory}: ${message}` }));
   let closeSocket: (() => Promise<void>) | undefined;
   try {
     await assertAloneOrListening(node, start);
@@ -63,6 +65,8 @@ async function run(): Promise<void> {
       ready.resolve(node);
       report({ kind: "ready", nodeId: node.identity.nodeId, warning: node.formationWarning, settings, isShared });
       await stopping.promise;
+      // Processes that share the directory are served until the hand-over has ended.
+      await handOver(node);
     }
   } catch (error) {
     fail(error);
@@ -70,6 +74,15 @@ async function run(): Promise<void> {
   await closeSocket?.().catch(noteSocketError);
   for (const stream of streams) stream.destroy();
   await node.stop();
+}
+
+/** A program without a logger would not know why `close` takes long. */
+async function handOver(node: AspenNode): Promise<void> {
+  let reason = "the node hands over its vote and its content";
+  const warn = (): void =>
+    post({ kind: "warning", code: "ASPEN_CLOSE_WAITS", message: `close in ${directory} is still waiting: ${reason}` });
+  const timer = start.hasLogger ? undefined : setTimeout(warn, WARNING_MS);
+  await node.handOver((next) => (reason = next)).finally(() => clearTimeout(timer));
 }
 
 /** A script that root runs must not leave files that the service cannot open. */

@@ -30,6 +30,7 @@ export type ToThread = { readonly kind: "stop" } | { readonly kind: "stream"; re
 export type FromThread =
   | Progress
   | { readonly kind: "log"; readonly bound: LogFields; readonly line: Parameters<Logger["log"]> }
+  | { readonly kind: "warning"; readonly code: string; readonly message: string }
   | { readonly kind: "failed"; readonly error: SentError }
   | { readonly kind: "stopped"; readonly error: SentError | undefined };
 

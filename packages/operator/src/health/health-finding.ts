@@ -3,6 +3,7 @@
  * `notice` does not: a supervisor that restarts unhealthy nodes must not restart a leader because another node is down.
  */
 import type { NodeId, NodeMetrics, NodeObservation } from "@aspenjs/api";
+import { OTHER_CLUSTER_TASK } from "@aspenjs/protocol/internal";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import { voterSets, type MemberStatus } from "../members/member-status.ts";
 import type { Answered, StuckDocument, Unreachable } from "../members/probe.ts";
@@ -27,6 +28,8 @@ export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | { readonly kind: "valuesLost"; readonly count: number; readonly keys: readonly string[] }
   /** A background task of the node fails because of damage or a disk fault. */
   | { readonly kind: "taskFailing"; readonly task: string; readonly reason: string }
+  /** The node meets nodes that have its secret, and belong to another cluster. */
+  | { readonly kind: "otherCluster"; readonly reason: string }
   /** The node has reached a limit of its space, so the cluster refuses writes that add data. */
   | { readonly kind: "spaceFull"; readonly limit: "reserve" | "quota"; readonly limitBytes: number }
   | { readonly kind: "lagging"; readonly lagEntries: number }
@@ -166,8 +169,10 @@ function damageFindings({ metrics: { nodeId }, damage, details }: Answered): rea
   const { disputedWith: others, lostValues: count, lostKeys: keys, stateRepairs: repairs, failedComparisons } = details;
   if (others.length > 0) findings.push({ severity: "fault", kind: "stateDisputed", others });
   if (count > 0) findings.push({ severity: "fault", kind: "valuesLost", count, keys });
-  for (const failing of details.failingTasks ?? []) {
-    findings.push({ severity: "fault", kind: "taskFailing", ...failing });
+  for (const { task, reason } of details.failingTasks ?? []) {
+    const finding =
+      task === OTHER_CLUSTER_TASK ? ({ kind: "otherCluster" } as const) : ({ kind: "taskFailing", task } as const);
+    findings.push({ severity: "fault", ...finding, reason });
   }
   if (details.space?.status === "full") {
     const { limit, reserveBytes, quota } = details.space;

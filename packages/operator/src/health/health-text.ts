@@ -53,6 +53,7 @@ export function healthText(finding: HealthFinding): HealthText {
     case "stateDisputed":
     case "stateRepaired":
     case "taskFailing":
+    case "otherCluster":
     case "valuesLost":
     case "spaceFull":
       return dataText(finding);
@@ -121,7 +122,9 @@ function votersText(finding: FindingOf<"noQuorum" | "noSpareVoter">): HealthText
 }
 
 function dataText(
-  finding: FindingOf<"damaged" | "stateDisputed" | "stateRepaired" | "taskFailing" | "valuesLost" | "spaceFull">,
+  finding: FindingOf<
+    "damaged" | "stateDisputed" | "stateRepaired" | "taskFailing" | "otherCluster" | "valuesLost" | "spaceFull"
+  >,
 ): HealthText {
   switch (finding.kind) {
     case "damaged":
@@ -155,6 +158,13 @@ function dataText(
         remedy:
           "check its disk and read its log; the node tries again by itself; if the fault stays, stop the node and run " +
           '"aspen doctor" with its data directory',
+      };
+    case "otherCluster":
+      return {
+        problem: finding.reason === "" ? "another cluster with the same secret runs" : finding.reason,
+        remedy:
+          'clusters are never merged: save the data of both with "aspen cluster backup", then stop all nodes of the cluster ' +
+          "that you do not need, and keep their directories",
       };
     case "valuesLost": {
       const keys = finding.keys.map((key) => JSON.stringify(key)).join(", ");

@@ -9,7 +9,7 @@ import { encodeEntryList, readEntryList } from "../fields/entry-list.ts";
 import { leaseIdCell, leaseTtlCell, readLeaseId, readLeaseTtl } from "../fields/lease.ts";
 import { protocolLimits } from "../limits.ts";
 import { NODE_REGISTRY_KEY } from "../nodes/node-registry.ts";
-import { ROSTER_KEY } from "../nodes/roster.ts";
+import { FOUNDING_ID_KEY, ROSTER_KEY } from "../nodes/roster.ts";
 import { SECRET_ROTATION_KEY } from "../secrets/secret-rotation.ts";
 import { REVOCATIONS_KEY } from "../tickets/revocation-list.ts";
 import { SESSION_KEY_KEY } from "../tickets/session-key.ts";
@@ -26,6 +26,7 @@ export interface BackupLease {
 export const KEYS_WITHOUT_BACKUP: readonly string[] = [
   NODE_REGISTRY_KEY,
   ROSTER_KEY,
+  FOUNDING_ID_KEY,
   SECRET_ROTATION_KEY,
   REVOCATIONS_KEY,
   SESSION_KEY_KEY,

@@ -80,6 +80,8 @@ const GOLDEN: readonly (readonly [string, ClusterMessage, string])[] = [
   ["hasOnlyName", { kind: "hasOnlyName", addresses: ["/a"] }, "83011281622f61"],
   ["awaitLeader", { kind: "awaitLeader" }, "820113"],
   ["digestDocuments", { kind: "digestDocuments", prefix: "a" }, "8301146161"],
+  ["announceClosing", { kind: "announceClosing" }, "820115"],
+  ["describeFounding", { kind: "describeFounding" }, "820116"],
 ];
 
 const message: fc.Arbitrary<ClusterMessage> = fc.oneof(

@@ -176,6 +176,14 @@ export const PEER_EXCHANGES = [
     answer: list(DIGESTS_MAX, record({ prefix: ID_PREFIX, digest: KEY_ID })),
     tag: 20,
   },
+  // From a node that closes to each member, again and again until it stops. The member answers whether it closes too.
+  { request: message("announceClosing"), answer: BOOLEAN, tag: 21 },
+  // To a node that has the secret and is not a member. `foundingId` is `undefined` until its cluster has one.
+  {
+    request: message("describeFounding"),
+    answer: fields({ node: NODE_RECORD, foundingId: optional(text(64)), hasLeader: BOOLEAN }),
+    tag: 22,
+  },
 ] as const;
 
 function checksumAnswerCells(answer: ChecksumAnswer): Row {

@@ -10,6 +10,8 @@ export interface Roster {
 }
 
 export const ROSTER_KEY = `${SYSTEM_KEY_PREFIX}roster`;
+/** Its value is a random number that tells this cluster from others with the same secret. */
+export const FOUNDING_ID_KEY = `${SYSTEM_KEY_PREFIX}founding`;
 
 const VERSION = 1;
 const INVITED_MAX = 1_000;

@@ -7,6 +7,12 @@ import { keyCell, readKey } from "../fields/scalars.ts";
 
 export type StateDetailsAnswer = StateDetails & { readonly nodeId: NodeId };
 
+/**
+ * A node lists this task in `failingTasks` while it meets another cluster with its secret. Clients of earlier releases can show
+ * that, whereas they would refuse an answer with one more field.
+ */
+export const OTHER_CLUSTER_TASK = "the check for a second cluster";
+
 const LOST_KEYS_MAX = 100;
 const TASKS_MAX = 16;
 const TEXT_CHARACTERS_MAX = 500;

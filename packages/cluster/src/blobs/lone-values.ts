@@ -1,0 +1,53 @@
+import { AspenError, type PeerId, type ValueBlob } from "@aspenjs/api";
+import type { BlobExchange, BlobStore } from "@aspenjs/blobs";
+import { ASKED_HASHES_MAX } from "./lost-values.ts";
+import type { ReferencedBlobs } from "./referenced-blobs.ts";
+
+export interface LoneValuesDeps {
+  readonly store: Pick<BlobStore, "status" | "childrenOf">;
+  readonly exchange: Pick<BlobExchange, "ask">;
+  readonly references: ReferencedBlobs;
+}
+
+/** Finds the large values that would be lost with the disk of this node. */
+export class LoneValues {
+  readonly #deps: LoneValuesDeps;
+  /** For each value, its blobs that this node has. A directory consists of several. */
+  readonly #parts = new Map<string, readonly string[]>();
+  readonly #confirmed = new Set<string>();
+
+  constructor(deps: LoneValuesDeps) {
+    this.#deps = deps;
+  }
+
+  /** The keys of the values that no peer has confirmed so far. It is valid before `ask` has resolved, too. */
+  get keys(): readonly string[] {
+    const { references, store } = this.#deps;
+    const isLone = ({ hash }: ValueBlob): boolean =>
+      store.status(hash).kind === "complete" &&
+      (this.#parts.get(hash) ?? [hash]).some((part) => !this.#confirmed.has(part));
+    return references.blobs.filter(isLone).flatMap(({ hash }) => references.keysOf(hash));
+  }
+
+  /** Asks these peers which of the values they have. A peer that does not answer confirms nothing. */
+  async ask(peerIds: readonly PeerId[]): Promise<void> {
+    const { references, store, exchange } = this.#deps;
+    if (!references.isScanned) await references.scan();
+    const isHere = (hash: string): boolean => store.status(hash).kind === "complete";
+    for (const { hash, format } of references.blobs.filter((blob) => isHere(blob.hash))) {
+      this.#parts.set(hash, format === "sequence" ? [hash, ...(await store.childrenOf(hash)).filter(isHere)] : [hash]);
+    }
+    const parts = [...new Set([...this.#parts.values()].flat())];
+    const askPeer = async (peerId: PeerId): Promise<void> => {
+      for (let from = 0; from < parts.length; from += ASKED_HASHES_MAX) {
+        const asked = parts.slice(from, from + ASKED_HASHES_MAX).filter((part) => !this.#confirmed.has(part));
+        const statuses = asked.length === 0 ? [] : await exchange.ask(peerId, asked);
+        for (const [at, part] of asked.entries()) if (statuses[at]?.kind === "complete") this.#confirmed.add(part);
+      }
+    };
+    const ignoreRefusal = (error: unknown): void => {
+      if (!(error instanceof AspenError)) throw error;
+    };
+    await Promise.all(peerIds.map((peerId) => askPeer(peerId).catch(ignoreRefusal)));
+  }
+}

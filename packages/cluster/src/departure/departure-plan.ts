@@ -1,0 +1,112 @@
+/**
+ * Decides when a node that closes may stop. SPEC.md draws these states, and has the rule in full.
+ *
+ * The node cannot know whether it will be restarted, replaced, or is part of a stop of all copies. So it assumes that its disk
+ * is deleted afterwards, unless no other member stays: then no successor can take anything over, and waiting would not help.
+ *
+ * Invariant
+ * MF6  While another member may stay, a copy stops only with the consent of the leader, and after the members that stay have
+ *      its content. If it cannot get both, it stops at the end of `departureMs`, and its program is told.
+ */
+import type { Membership, NodeId } from "@aspenjs/api";
+import type { LeaderAnswer } from "../formation/leader-calls.ts";
+import { limits } from "../limits.ts";
+import { isQuorum } from "../secrets/rotation-steps.ts";
+
+/** What a node that closes knows of another member. */
+export type Standing =
+  /** It is connected, and has not said that it closes. */
+  | "staying"
+  /** It is connected, and has said that it closes. */
+  | "closing"
+  /** It has said that it closes, and is no longer connected. */
+  | "left"
+  /** It has vanished recently without a word. It may run behind an outage, or be restarting. */
+  | "unheard"
+  | "gone";
+
+/** How far the members that stay have got the large values and documents of this node. */
+export type ContentHandOver =
+  | { readonly kind: "pending"; readonly reason: string }
+  /** They have all that this node had at this time. */
+  | { readonly kind: "done"; readonly asOfMs: number };
+
+export interface DepartureView {
+  readonly nodeId: NodeId;
+  readonly membership: Membership;
+  readonly standings: ReadonlyMap<NodeId, Standing>;
+  /** All times count from the call of `close`. */
+  readonly elapsedMs: number;
+  /** The latest answer of the leader, and since when it has answered in this way. `undefined` until it was asked. */
+  readonly leader: { readonly answer: LeaderAnswer; readonly sinceMs: number } | undefined;
+  readonly content: ContentHandOver;
+}
+
+export type DepartureState =
+  /** It does not offer its vote yet, because the copies that would take it may be about to close too. */
+  | { readonly kind: "deferring"; readonly reason: string }
+  /** It waits for the consent of the leader: until its vote has moved, or a majority stays without it. */
+  | { readonly kind: "handingOverVote"; readonly reason: string }
+  | { readonly kind: "handingOverContent"; readonly reason: string }
+  | { readonly kind: "handedOver" }
+  /** All copies stop together. */
+  | { readonly kind: "allStop" }
+  | { readonly kind: "failed"; readonly reason: string };
+
+export function planDeparture(view: DepartureView): DepartureState {
+  const { elapsedMs } = view;
+  const state = handOverState(view);
+  if (state.kind === "handedOver") return state;
+  const mayAnyStay = membersThatAre(view, "staying", "unheard").length > 0;
+  if (!mayAnyStay && isMajority(view, "closing", "left")) return { kind: "allStop" };
+  if (!mayAnyStay || !isMajority(view, "staying", "unheard", "closing")) {
+    return { kind: "failed", reason: "the cluster has no majority" };
+  }
+  if (elapsedMs < limits.departureMs - limits.censusMs) return state;
+  return { kind: "failed", reason: `its time is over, and ${state.reason}` };
+}
+
+/** Whether the cluster loses its majority unless this node, or another one that has left with its vote, comes back. */
+export function isVoteNeeded(view: DepartureView): boolean {
+  const { membership, nodeId } = view;
+  const isVoter = [...membership.voters, ...membership.outgoingVoters].includes(nodeId);
+  return isVoter && !isQuorum(membership, membersThatAre(view, "staying"));
+}
+
+export function membersThatAre({ standings }: Pick<DepartureView, "standings">, ...wanted: Standing[]): NodeId[] {
+  return [...standings].flatMap(([nodeId, standing]) => (wanted.includes(standing) ? nodeId : []));
+}
+
+function handOverState(view: DepartureView): Exclude<DepartureState, { kind: "allStop" | "failed" }> {
+  const { leader, content } = view;
+  if (leader === undefined) {
+    return view.elapsedMs < deferralMs(view)
+      ? { kind: "deferring", reason: "this copy waits to see whether all copies stop" }
+      : { kind: "handingOverVote", reason: "the leader has not answered" };
+  }
+  const { answer, sinceMs } = leader;
+  if (answer.kind === "wait") return { kind: "handingOverVote", reason: answer.reason };
+  if (answer.kind === "failed") {
+    return { kind: "handingOverVote", reason: `the leader does not answer: ${answer.error.message}` };
+  }
+  if (content.kind === "pending") return { kind: "handingOverContent", reason: content.reason };
+  // Until the consent, this node may have been one of the two that store a new value.
+  if (content.asOfMs < sinceMs) return { kind: "handingOverContent", reason: "the latest writes are being copied" };
+  return { kind: "handedOver" };
+}
+
+/**
+ * If votes move during a stop of all copies, the next start needs the copies that took them. That matters most when a majority of
+ * the votes would move, because the former voters then cannot start by themselves.
+ */
+function deferralMs(view: DepartureView): number {
+  const { voters } = view.membership;
+  const hasSuccessor = membersThatAre(view, "staying").some((nodeId) => !voters.includes(nodeId));
+  if (!voters.includes(view.nodeId) || !hasSuccessor) return 0;
+  return isMajority(view, "closing", "left") ? limits.majorityDeferralMs : limits.voteDeferralMs;
+}
+
+/** Whether this node and the members with these standings are a majority of the voters. */
+function isMajority(view: DepartureView, ...standings: Standing[]): boolean {
+  return isQuorum(view.membership, [view.nodeId, ...membersThatAre(view, ...standings)]);
+}

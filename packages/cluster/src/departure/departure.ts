@@ -1,0 +1,150 @@
+import { AspenError } from "@aspenjs/api";
+import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
+import { asAspenError } from "../background-faults.ts";
+import type { ClusterFormation } from "../formation/cluster-formation.ts";
+import type { LeaderAnswer } from "../formation/leader-calls.ts";
+import { limits } from "../limits.ts";
+import { transferLeadershipBeforeStop } from "../membership/leadership-transfer.ts";
+import type { MemberContent } from "../membership/member-content.ts";
+import type { Needs } from "../node/feature.ts";
+import {
+  isVoteNeeded,
+  membersThatAre,
+  planDeparture,
+  type ContentHandOver,
+  type DepartureState,
+  type DepartureView,
+} from "./departure-plan.ts";
+import { leftoversText } from "./leftovers.ts";
+import type { MemberStandings } from "./member-standings.ts";
+
+export interface DepartureDeps extends Needs<"nodeId" | "raft" | "transport" | "directory" | "clock" | "logger"> {
+  readonly formation: Pick<ClusterFormation, "isCopy" | "isNew" | "state" | "announce">;
+  readonly content: MemberContent;
+  readonly standings: MemberStandings;
+  readonly onWaiting: (reason: string) => void;
+  readonly warn: (message: string) => void;
+}
+
+type Ending = Extract<DepartureState, { kind: "handedOver" | "allStop" | "failed" }>;
+
+/** Takes a node that closes through the states of `DepartureState`, so that the cluster loses nothing if it never comes back. */
+export class Departure {
+  readonly #deps: DepartureDeps;
+  readonly #startMs: number;
+  readonly #ending = new AbortController();
+  #leader: DepartureView["leader"];
+  #content: ContentHandOver = { kind: "pending", reason: "the members that stay fetch large values and documents" };
+  #copying: Promise<void> | undefined;
+
+  constructor(deps: DepartureDeps) {
+    this.#deps = deps;
+    this.#startMs = deps.clock.nowMs();
+    const { formation, content } = deps;
+    // An operator looks after the vote of a node that is no copy.
+    if (!formation.isCopy) this.#leader = { answer: { kind: "agreed" }, sinceMs: 0 };
+    // No program has written through a copy that is still new.
+    if (formation.isNew || !content.isShared) this.#content = { kind: "done", asOfMs: Infinity };
+  }
+
+  async run(): Promise<void> {
+    const { formation, content, raft, standings } = this.#deps;
+    // A copy that never got to its cluster has nothing to hand over, and must not delay the error of `open`.
+    const isOutside =
+      formation.isCopy &&
+      formation.state?.kind !== "ready" &&
+      (raft.view.leader === undefined || formation.state?.kind === "refused");
+    if (formation.isCopy || content.isShared) await standings.exchange();
+    await transferLeadershipBeforeStop(this.#deps);
+    if (isOutside) return;
+    const { term } = raft.view.hardState;
+    const ending = await this.#handOver();
+    this.#ending.abort(new AspenError("shutting_down", "the node stops"));
+    // Another node that stops may have made this one the leader.
+    const transfer = raft.view.hardState.term > term ? transferLeadershipBeforeStop(this.#deps) : undefined;
+    await Promise.all([this.#conclude(ending), transfer]);
+  }
+
+  get #view(): DepartureView {
+    const { nodeId, directory, standings, clock } = this.#deps;
+    return {
+      nodeId,
+      membership: directory.membership,
+      standings: standings.current(this.#startMs),
+      elapsedMs: clock.nowMs() - this.#startMs,
+      leader: this.#leader,
+      content: this.#content,
+    };
+  }
+
+  async #handOver(): Promise<Ending> {
+    const { standings, clock, logger, onWaiting } = this.#deps;
+    for (let lastReason: string | undefined; ;) {
+      // The node leaves only on a consent that it has just got, so it asks again when all else is done.
+      const { kind } = planDeparture(this.#view);
+      if (kind !== "deferring" && kind !== "allStop" && kind !== "failed") await this.#askLeader();
+      const state = planDeparture(this.#view);
+      if (state.kind === "handedOver" || state.kind === "allStop" || state.kind === "failed") return state;
+      if (state.reason !== lastReason && this.#view.elapsedMs >= limits.voteDeferralMs) {
+        logger.log("info", "waiting before the stop", { reason: state.reason });
+        onWaiting(state.reason);
+        lastReason = state.reason;
+      }
+      const needsCopy = state.kind === "handingOverContent" || this.#content.kind === "pending";
+      if (needsCopy) this.#copying ??= this.#copyContent().finally(() => (this.#copying = undefined));
+      await (this.#copying
+        ? waitAtMost(clock, limits.departurePollMs, this.#copying)
+        : sleep(clock, limits.departurePollMs));
+      void standings.exchange();
+    }
+  }
+
+  async #askLeader(): Promise<void> {
+    const { formation, clock } = this.#deps;
+    if (!formation.isCopy) return;
+    const timeoutMs = Math.min(limits.departureContactMs, limits.departureMs - limits.censusMs - this.#view.elapsedMs);
+    const answer: LeaderAnswer = (await waitAtMost(clock, Math.max(1, timeoutMs), formation.announce())) ?? {
+      kind: "failed",
+      error: new AspenError("timeout", "its answer is late"),
+    };
+    const last = this.#leader;
+    this.#leader = { answer, sinceMs: last?.answer.kind === answer.kind ? last.sinceMs : this.#view.elapsedMs };
+  }
+
+  async #copyContent(): Promise<void> {
+    const { content, clock } = this.#deps;
+    const { signal } = this.#ending;
+    const asOfMs = this.#view.elapsedMs;
+    try {
+      await content.handOver({ staying: () => membersThatAre(this.#view, "staying"), signal });
+      this.#content = { kind: "done", asOfMs };
+    } catch (error) {
+      this.#content = { kind: "pending", reason: `content cannot be copied: ${asAspenError(error).message}` };
+      await sleep(clock, limits.formationPeriodMs, signal);
+    }
+  }
+
+  async #conclude(ending: Ending): Promise<void> {
+    const { formation, content, standings, logger, warn } = this.#deps;
+    if (ending.kind === "handedOver") return;
+    const view = this.#view;
+    const staying = membersThatAre(view, "staying");
+    const hasContent = content.isShared && !formation.isNew;
+    if (ending.kind === "allStop") {
+      logger.log("info", "all copies stop, so their directories have the only data");
+      // The next start may have fewer copies.
+      const sending = hasContent ? content.sendDocuments(limits.censusMs) : undefined;
+      return void (await Promise.all([sending, standings.exchange()]));
+    }
+    const [census] = await Promise.all([
+      hasContent ? content.census(staying, limits.censusMs) : undefined,
+      standings.exchange(),
+    ]);
+    const stays = leftoversText({ isVoteNeeded: formation.isCopy && isVoteNeeded(view), ...census });
+    const { reason } = ending;
+    if (stays === undefined)
+      return logger.log("info", "the hand-over is incomplete, but the members that stay have all data", { reason });
+    logger.log("warn", "this node stops without a complete hand-over; keep its directory", { reason, stays });
+    warn(`the hand-over has failed: ${reason}. Keep this disk, and start the copy on it again. It has ${stays}`);
+  }
+}

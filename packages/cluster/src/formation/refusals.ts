@@ -1,0 +1,44 @@
+/** Why a copy cannot open. Advice that can cost data says what it costs. */
+import { AspenError } from "@aspenjs/api";
+import { shortAddress } from "@aspenjs/protocol/internal";
+
+export const NEVER_MERGED =
+  "Clusters are never merged, so keep all directories until you know which data you need. Then stop all copies of the other " +
+  "cluster; if you start them with empty directories, the service loses the data of that cluster";
+
+export function refusal(code: AspenError["code"], message: string, details = {}): AspenError {
+  return new AspenError(code, message, { retryable: false, details });
+}
+
+export function removedError(): AspenError {
+  return refusal(
+    "forbidden",
+    "this node was removed from its cluster. To join again, keep this directory elsewhere and start with an empty one. The " +
+      "cluster has all keys; that loses only large values and changes of documents that no other member has got",
+  );
+}
+
+/** @param by where the node runs that has passed on the denial */
+export function unknownToClusterError(by: string): AspenError {
+  return refusal(
+    "forbidden",
+    `the cluster at ${by} does not know this node. Keep this directory: if that cluster was founded while the copies of this ` +
+      "one were stopped, it lacks their data. In that case stop its copies, and start those of this cluster first. If an operator " +
+      "has removed this node instead, it can join with an empty directory, which loses what only this one has",
+  );
+}
+
+/** @param problem names the two sides */
+export function otherClusterError(problem: string): AspenError {
+  return refusal("conflict", `${problem} belong to different clusters with the same secret. ${NEVER_MERGED}`, {
+    reason: "otherCluster",
+  });
+}
+
+export function cloneError(address: string): AspenError {
+  return new AspenError(
+    "conflict",
+    `the node at ${shortAddress(address)} runs on a clone of this directory. Keep the directory with the data that you need, ` +
+      "and start the other node with an empty one, which loses what was written only to that clone",
+  );
+}
