@@ -1,75 +1,21 @@
-import type { NodeId } from "@aspenjs/api";
 import { ClusterSecret } from "@aspenjs/protocol";
-import { afterEach, beforeEach, expect, test } from "vitest";
-import { MemoryCluster, type NodeOverrides } from "../../test/memory-cluster.ts";
-import { createAliases, type Aliases } from "../../test/address-aliases.ts";
+import { expect, test } from "vitest";
+import {
+  addSpare,
+  APP,
+  cluster,
+  expectVoters,
+  formThree,
+  LIST,
+  membershipAt,
+  reach,
+  runAlone,
+  start,
+  states,
+  useNewCluster,
+} from "../../test/copies.ts";
 
-const LIST = ["a", "b", "c"];
-/** It stands for all names that nodes have. */
-const APP = "/dns/app/tcp/7600";
-
-let cluster: MemoryCluster;
-let aliases: Aliases;
-/** What each node waits for, "ready", or the code and message of its refusal. */
-let states: Map<NodeId, string>;
-
-beforeEach(() => {
-  cluster = new MemoryCluster();
-  aliases = createAliases(cluster.network);
-  states = new Map();
-});
-
-afterEach(() => cluster.close());
-
-async function start(nodeId: NodeId, name: string, members = LIST, overrides: NodeOverrides = {}): Promise<void> {
-  const discovery = {
-    members,
-    resolve: async (entry: string) => (entry === APP ? [...aliases.keys()] : [entry]),
-    ...overrides.discovery,
-  };
-  aliases.set(name, `peer-${nodeId}`);
-  const node = await cluster.startNode(nodeId, {
-    software: { release: "test", dataVersion: 3 },
-    ...overrides,
-    discovery,
-  });
-  states.set(nodeId, "");
-  node
-    .formCluster((reason) => states.set(nodeId, reason))
-    .then(
-      () => states.set(nodeId, "ready"),
-      (error: Error & { code: string }) => states.set(nodeId, `${error.code}: ${error.message}`),
-    );
-}
-
-function reach(nodeId: NodeId, state: string | RegExp): Promise<void> {
-  return cluster.eventually(() => expect(states.get(nodeId)).toMatch(state));
-}
-
-async function expectVoters(...voters: readonly NodeId[]): Promise<void> {
-  for (const nodeId of voters) await reach(nodeId, /^ready$/);
-  await cluster.eventually(async () => {
-    for (const nodeId of voters) {
-      expect((await cluster.node(nodeId).controller.currentState()).membership).toMatchObject({ voters, learners: [] });
-    }
-  });
-}
-
-async function membershipAt(nodeId: NodeId) {
-  return (await cluster.node(nodeId).controller.currentState()).membership;
-}
-
-async function runAlone(nodeId: NodeId): Promise<void> {
-  await start(nodeId, "alone", []);
-  await expectVoters(nodeId);
-  await cluster.node(nodeId).store.write({ kind: "set", key: "kept", value: Uint8Array.of(nodeId) });
-  await cluster.node(nodeId).stop();
-}
-
-async function formThree(): Promise<void> {
-  await Promise.all(LIST.map((name, position) => start(position + 1, name)));
-  await expectVoters(1, 2, 3);
-}
+useNewCluster();
 
 test("MF1: nodes wait for the whole list, whether it names them or not, and say who is missing", async () => {
   await start(3, "a");
@@ -151,11 +97,6 @@ test("a node with another secret is refused, and the others name it after it has
   await cluster.node(3).stop();
   await reach(1, /c cannot be reached .*had another secret/);
 });
-
-async function addSpare(nodeId: NodeId, overrides: NodeOverrides = {}): Promise<void> {
-  await start(nodeId, `spare-${nodeId}`, LIST, overrides);
-  await reach(nodeId, /^ready$/);
-}
 
 test("MF1: a name that leads only to this node asks for the number of founders", async () => {
   await start(1, "a", [APP]);

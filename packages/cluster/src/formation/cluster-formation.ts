@@ -5,7 +5,7 @@ import { limits } from "../limits.ts";
 import type { LocalController } from "../membership/local-controller.ts";
 import type { MemberContent } from "../membership/member-content.ts";
 import type { Needs } from "../node/feature.ts";
-import { ContentFetch } from "./content-fetch.ts";
+import { ContentFetch, type ContentState } from "./content-fetch.ts";
 import { copyStateOf, type CopyState } from "./copy-state.ts";
 import {
   foundingPeers,
@@ -128,10 +128,10 @@ export class ClusterFormation {
     if (this.isCopy) await otherClusters.askStrangers();
     const view = this.#deps.view();
     const plan = planFormation(view);
+    // The leader's answer is about the content that was announced, and not about what has arrived since (MF5).
+    const content: ContentState = this.isCopy ? this.#fetch.state : { kind: "complete" };
     const answer = await this.#carryOut(plan, view);
-    if (plan.kind === "found" && answer.kind === "agreed") return this.#step();
-    // A node alone has all content that there is.
-    return copyStateOf(view, plan, this.isCopy ? this.#fetch.state : { kind: "complete" }, answer);
+    return plan.kind === "found" && answer.kind === "agreed" ? this.#step() : copyStateOf(view, plan, content, answer);
   }
 
   async #carryOut(plan: FormationPlan, { membership }: FormationView): Promise<LeaderAnswer> {

@@ -4,8 +4,8 @@
  */
 import type { AspenError } from "@aspenjs/api";
 import type { ContentState } from "./content-fetch.ts";
-import { isKnownMemberConnected, type FormationPlan, type FormationView } from "./formation-plan.ts";
-import type { LeaderAnswer } from "./leader-calls.ts";
+import { isKnownMemberConnected, missingMajority, type FormationPlan, type FormationView } from "./formation-plan.ts";
+import { namesMissingVoters, type LeaderAnswer } from "./leader-calls.ts";
 import { removedError, unknownToClusterError } from "./refusals.ts";
 
 export type CopyState =
@@ -43,12 +43,9 @@ export function copyStateOf(
   switch (plan.kind) {
     case "refuse":
       return { kind: "refused", error: plan.error };
-    case "wait": {
+    case "wait":
       if (view.membership === undefined) return { kind: "searching", reason: plan.reason };
-      // The voters that this copy knows may be out of date, and a leader has answered through another member.
-      const isExpected = !view.hasLeader && view.reports.length > 0 && failure === undefined;
-      return { kind: "connecting", reason: isExpected ? UNHEARD : plan.reason };
-    }
+      return { kind: "connecting", reason: reasonOfOthers(view, answer) ?? plan.reason };
     case "found":
       return { kind: "founding", reason: explained("the cluster is not founded yet", failure) };
     case "join":
@@ -60,6 +57,14 @@ export function copyStateOf(
       if (content.kind === "fetching") return { kind: "fetching", reason: content.reason };
       return answer.kind === "wait" ? { kind: "confirming", reason: answer.reason } : { kind: "ready" };
   }
+}
+
+/** The membership of a copy that knows no leader may be out of date. The members that it has asked then know better why it waits. */
+function reasonOfOthers(view: FormationView, answer: LeaderAnswer): string | undefined {
+  if (view.hasLeader || view.reports.length === 0) return undefined;
+  if (answer.kind !== "failed") return UNHEARD;
+  const knowsMore = namesMissingVoters(answer.error) && missingMajority(view) === undefined;
+  return knowsMore ? `another member says: ${answer.error.message}` : undefined;
 }
 
 /** A leader denies a copy that was removed, and also a copy of another cluster. Only a leader of its own shows which it is. */

@@ -62,7 +62,7 @@ export class LeaderCalls {
     if (errors.some(({ code }) => code === "invalid_request")) {
       return this.#askEarlierRelease(announcement, members).catch((cause: unknown) => failed(asAspenError(cause)));
     }
-    const error = errors.find(({ retryable }) => !retryable) ?? errors[0];
+    const error = errors.find(({ retryable }) => !retryable) ?? errors.find(namesMissingVoters) ?? errors[0];
     return denial ?? failed(error ?? new AspenError("unavailable", "no member answers"));
   }
 
@@ -171,6 +171,11 @@ function messengersOf(view: FormationView): readonly NodeDescription[] {
   return answeringNodes(view.reports)
     .filter(({ peerId }) => kinshipOf(view, peerId) !== "other")
     .toSorted((left, right) => rank(right) - rank(left));
+}
+
+/** Whether `explain` has added to the error which voters are missing, on this node or on another one. */
+export function namesMissingVoters({ details }: AspenError): boolean {
+  return details["missingVoters"] === true;
 }
 
 function verdictOf(reason: string | undefined): Verdict {
