@@ -1197,6 +1197,9 @@ importers:
       commander:
         specifier: 15.1.0
         version: 15.1.0
+      yjs:
+        specifier: 13.6.33
+        version: 13.6.33
 
   tools/e2e:
     dependencies:

@@ -1,26 +1,39 @@
-/** What `open` and `replicate` of release 0.3.0 have left when they were killed, and a backup from just before. */
+/** What `open` and `replicate` of a release have left when they were killed, and a backup from just before. */
 import { createReadStream, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { createGunzip } from "node:zlib";
 import { examineDataDirectory, restoreBackup } from "@aspenjs/data-directory/fs";
-import { coordinate, open, replicate, type AspenClient } from "@aspenjs/embedded";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { coordinate, open, replicate, syncDocument, type AspenClient } from "@aspenjs/embedded";
 import { createSystemClock } from "@aspenjs/runtime/system";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { releasedFile, scratchDirectory, unpack } from "./releases.ts";
+import { expectCompactedText } from "./shared-text.ts";
 
-const RELEASE = "0.3.0";
-/** All lifetimes and delays. That release did not record its clock, so the files do not age. */
+const SAMPLES = [
+  { release: "0.3.0", lockToken: 26, nightlyAtMs: 1_798_421_400_000 },
+  { release: "0.4.0", lockToken: 67, nightlyAtMs: 1_798_594_200_000 },
+];
+type Sample = (typeof SAMPLES)[number];
+
+const CALL_MS_MAX = 60_000;
+const LARGE = "0123456789abcdef".repeat(70_000);
+/** The keys of the killed worker end within seconds, so `keys.json` leaves them out. */
+const WORKER_KEY = /\/(?:workers|turns)\//;
+/** All lifetimes and delays. */
 const DAY_MS = 86_400_000;
-const NIGHTLY = { id: "nightly", cron: "30 2 * * *", timeZone: "Europe/Berlin", nextAtMs: 1_798_421_400_000 };
+const NIGHTLY = { id: "nightly", cron: "30 2 * * *", timeZone: "Europe/Berlin" };
 
-async function expectContent(aspen: AspenClient): Promise<void> {
+async function expectContent(aspen: AspenClient, { release }: Sample): Promise<void> {
   const { entries } = await aspen.store.scan({ range: { kind: "prefix", prefix: "" } });
-  const rows = entries.map(({ key, value, createRevision, modRevision, version, leaseId = 0 }) =>
-    [key, Buffer.from(value).toString("base64"), createRevision, modRevision, version, leaseId].join(" "),
-  );
-  expect(rows).toEqual(JSON.parse(readFileSync(releasedFile(RELEASE, "keys.json"), "utf8")));
-  expect((await aspen.get("large")) === "0123456789abcdef".repeat(70_000)).toBe(true);
+  const rows = entries
+    .filter(({ key }) => !WORKER_KEY.test(key))
+    .map(({ key, value, createRevision, modRevision, version, leaseId = 0 }) =>
+      [key, Buffer.from(value).toString("base64"), createRevision, modRevision, version, leaseId].join(" "),
+    );
+  expect(rows).toEqual(JSON.parse(readFileSync(releasedFile(release, "keys.json"), "utf8")));
+  expect((await aspen.get("large")) === LARGE).toBe(true);
   expect(((await aspen.ttl("expiring")) ?? 0) / DAY_MS).toBeCloseTo(1);
   const tag = await aspen.blobs.tags.get("kept");
   expect(await text(await aspen.blobs.get(tag?.hash ?? ""))).toBe("a tagged blob");
@@ -29,11 +42,11 @@ async function expectContent(aspen: AspenClient): Promise<void> {
   await notes.put("title", "Forests");
 }
 
-async function expectPrimitives(aspen: AspenClient): Promise<void> {
+async function expectPrimitives(aspen: AspenClient, { lockToken }: Sample): Promise<void> {
   expect(await aspen.counter("visits").add()).toBe(43);
   expect(await aspen.sequence("orders").next()).toBe(11);
   expect(await aspen.rateLimit("logins", { limit: 3, perMs: DAY_MS }).take("ada")).toMatchObject({ ok: false });
-  expect((await aspen.inspectLock("invoices")).holders).toMatchObject([{ label: "writer", token: 26 }]);
+  expect((await aspen.inspectLock("invoices")).holders).toMatchObject([{ label: "writer", token: lockToken }]);
   expect(await aspen.tryLock("invoices")).toBeUndefined();
   const pool = aspen.semaphore("pool", { limit: 3 });
   expect(await pool.tryAcquire({ permits: 2 })).toBeUndefined();
@@ -54,7 +67,7 @@ async function workOn(aspen: Pick<AspenClient, "queue">, queue: string, jobCount
   return jobs;
 }
 
-async function expectQueues(aspen: AspenClient): Promise<void> {
+async function expectQueues(aspen: AspenClient, { nightlyAtMs }: Sample): Promise<void> {
   const mail = aspen.queue("mail");
   expect(await mail.counts()).toEqual({ waiting: 3, delayed: 1, active: 0, dead: 1 });
   expect(await mail.add({}, { id: "later" })).toMatchObject({ isAdded: false });
@@ -64,37 +77,99 @@ async function expectQueues(aspen: AspenClient): Promise<void> {
   expect(await workOn(aspen, "mail", 1)).toEqual([{ to: "dead" }]);
   expect(await mail.counts()).toEqual({ waiting: 0, delayed: 1, active: 0, dead: 0 });
 
-  expect(await aspen.queue("reports").schedules()).toEqual([NIGHTLY]);
-  const atNight = coordinate(aspen.store, { clock: { ...createSystemClock(), wallMs: () => NIGHTLY.nextAtMs } });
+  expect(await aspen.queue("reports").schedules()).toEqual([{ ...NIGHTLY, nextAtMs: nightlyAtMs }]);
+  const atNight = coordinate(aspen.store, { clock: { ...createSystemClock(), wallMs: () => nightlyAtMs } });
   expect(await workOn(atNight, "reports", 1)).toEqual([{ kind: "sales" }]);
   expect(await workOn(atNight, "ticks", 1)).toEqual([{ kind: "tick" }]);
 }
 
-async function expectAllData(directory: string): Promise<void> {
-  await using aspen = await open({ directory, callDeadlineMs: 60_000 });
-  await expectContent(aspen);
-  await expectPrimitives(aspen);
-  await expectQueues(aspen);
+async function expectKeptJobs(aspen: AspenClient): Promise<void> {
+  const sums = aspen.queue("sums");
+  expect(await sums.get("six")).toMatchObject({ state: "completed", job: [1, 2, 3], progress: "adding", result: 6 });
+  expect((await sums.result("large")) === LARGE).toBe(true);
+  expect((await sums.list("completed")).jobs.map(({ id }) => id)).toEqual(["large", "six"]);
+  expect((await sums.list("cancelled")).jobs).toMatchObject([{ id: "withdrawn", job: [4] }]);
+  const error = { name: "RangeError", message: "below zero" };
+  expect((await sums.list("dead")).jobs).toMatchObject([{ id: "negative", attempts: 1, progress: "adding", error }]);
+  expect(await sums.add([], { id: "six", once: true })).toMatchObject({ isAdded: false });
 }
 
-test("release 0.3.0: its data directory has all of its data, and its jobs run", async () => {
-  const directory = join(unpack(RELEASE, "data-directory.tar.gz"), "node");
-  expect(await examineDataDirectory({ directory })).toMatchObject({ version: 3, findings: [] });
-  await expectAllData(directory);
-});
+/** Each job has finished two steps. One is snoozed, one is dead, and one was running when its process was killed. */
+async function expectStoredSteps(aspen: AspenClient): Promise<void> {
+  const orders = aspen.queue<string>("orders");
+  expect(await orders.counts()).toEqual({ waiting: 0, delayed: 1, active: 1, dead: 1 });
+  await orders.wake("snoozed");
+  await orders.dead.retry("dead");
+  const results: Record<string, unknown> = {};
+  const worker = orders.work(async (order, { step }) => {
+    const run = (name: string) => step(name, () => "ran now");
+    results[order] = [await run("charge"), await run("pack"), await run("ship")];
+  });
+  await orders.untilEmpty();
+  await worker.close();
+  const stepsOf = (order: string) => [order, [`receipt for ${order}`, { parcels: 2 }, "ran now"]];
+  expect(results).toEqual(Object.fromEntries(["books", "plants", "tools"].map(stepsOf)));
+}
 
-test("release 0.3.0: its backup is restored with all of its data, and its jobs run", async () => {
-  const directory = scratchDirectory();
-  await restoreBackup({ directory, source: createReadStream(releasedFile(RELEASE, "backup.gz")).pipe(createGunzip()) });
-  await expectAllData(directory);
-});
+async function expectPausedQueue(aspen: AspenClient): Promise<void> {
+  const held = aspen.queue("held");
+  const jobs: unknown[] = [];
+  const worker = held.work((job) => void jobs.push(job));
+  await expect.poll(() => held.workers(), { timeout: CALL_MS_MAX }).toHaveLength(1);
+  expect([await held.isPaused(), await held.count("waiting"), jobs]).toEqual([true, 2, []]);
+  await held.resume();
+  await held.untilEmpty();
+  await worker.close();
+  expect(jobs).toEqual(["first", "second"]);
+}
 
-test("release 0.3.0: a replicated machine has the commands of its snapshot and its log, and knows their ids", async () => {
-  const apply = (state: string[], word: string) => ({ state: [...state, word], result: state.length + 1 });
-  const directory = join(unpack(RELEASE, "replicate.tar.gz"), "words");
-  await using words = await replicate({ initial: [] as string[], apply }, { directory });
-  expect(await words.read()).toEqual(["aspen", "birch", "cedar"]);
-  expect(await words.submit("birch", { id: "second" })).toBe(2);
-  expect(await words.submit("cedar", { id: "third" })).toBe(3);
-  expect(await words.submit("douglas fir")).toBe(4);
+async function expectTextInCluster(aspen: AspenClient): Promise<void> {
+  const copy = createMemoryDocument({ ticket: await aspen.documents.open("notes").createTicket() });
+  const sync = await syncDocument(copy);
+  await sync.whenSynced();
+  await sync.close();
+  await expectCompactedText(copy);
+}
+
+async function expectAllData(directory: string, sample: Sample): Promise<void> {
+  // From release 0.4.0 on, the age of the files would count as downtime, and end all lifetimes.
+  const options = sample.release === "0.3.0" ? {} : { config: { isClockUnreliable: true }, listen: "127.0.0.1:0" };
+  await using aspen = await open({ directory, callDeadlineMs: CALL_MS_MAX, ...options });
+  await expectContent(aspen, sample);
+  await expectPrimitives(aspen, sample);
+  await expectQueues(aspen, sample);
+  if (sample.release === "0.3.0") return;
+  await expectKeptJobs(aspen);
+  await expectStoredSteps(aspen);
+  await expectPausedQueue(aspen);
+  await expectTextInCluster(aspen);
+}
+
+describe.each(SAMPLES)("release $release", (sample) => {
+  const { release } = sample;
+
+  test("its data directory has all of its data, and its jobs run", async () => {
+    const directory = join(unpack(release, "data-directory.tar.gz"), "node");
+    expect(await examineDataDirectory({ directory })).toMatchObject({ version: 3, findings: [] });
+    await expectAllData(directory, sample);
+  });
+
+  test("its backup is restored with all of its data, and its jobs run", async () => {
+    const directory = scratchDirectory();
+    await restoreBackup({
+      directory,
+      source: createReadStream(releasedFile(release, "backup.gz")).pipe(createGunzip()),
+    });
+    await expectAllData(directory, sample);
+  });
+
+  test("a replicated machine has the commands of its snapshot and its log, and knows their ids", async () => {
+    const apply = (state: string[], word: string) => ({ state: [...state, word], result: state.length + 1 });
+    const directory = join(unpack(release, "replicate.tar.gz"), "words");
+    await using words = await replicate({ initial: [] as string[], apply }, { directory });
+    expect(await words.read()).toEqual(["aspen", "birch", "cedar"]);
+    expect(await words.submit("birch", { id: "second" })).toBe(2);
+    expect(await words.submit("cedar", { id: "third" })).toBe(3);
+    expect(await words.submit("douglas fir")).toBe(4);
+  });
 });

@@ -11,6 +11,7 @@ import { examineDataDirectory, restoreBackup } from "@aspenjs/data-directory/fs"
 import { openDocument } from "@aspenjs/docs-crdt/sqlite";
 import { expect, onTestFinished, test } from "vitest";
 import { releasedFile, scratchDirectory, unpack } from "./releases.ts";
+import { expectCompactedText } from "./shared-text.ts";
 
 const LARGE = "0123456789abcdef".repeat(70_000);
 const LEASE_ID = 25;
@@ -71,14 +72,18 @@ test("release 0.2.0: its backup is restored with all of its data", async () => {
   await expectAllData(client);
 });
 
-test.each(["0.2.0", "0.3.0"])("release %s: its document file has its values, and takes more", async (release) => {
-  const path = join(unpack(release, "document.tar.gz"), "notes.aspendoc");
-  const values = await openBlobStore({ directory: `${path}-values` });
-  onTestFinished(() => values.close());
-  const document = await openDocument({ path, values });
-  onTestFinished(() => document.close());
-  const read = () => Promise.all(["title", "gone", "photo"].map((key) => document.readText(key)));
-  expect(await read()).toEqual(["Trees", undefined, LARGE.slice(0, 160_000)]);
-  await document.put("title", "Forests");
-  expect(await document.readText("title")).toBe("Forests");
-});
+test.each(["0.2.0", "0.3.0", "0.4.0"])(
+  "release %s: its document file has its values, and takes more",
+  async (release) => {
+    const path = join(unpack(release, "document.tar.gz"), "notes.aspendoc");
+    const values = await openBlobStore({ directory: `${path}-values` });
+    onTestFinished(() => values.close());
+    const document = await openDocument({ path, values });
+    onTestFinished(() => document.close());
+    const read = () => Promise.all(["title", "gone", "photo"].map((key) => document.readText(key)));
+    expect(await read()).toEqual(["Trees", undefined, LARGE.slice(0, 160_000)]);
+    await document.put("title", "Forests");
+    expect(await document.readText("title")).toBe("Forests");
+    if (release === "0.4.0") await expectCompactedText(document);
+  },
+);

@@ -31,9 +31,14 @@ export const RELEASE_OF_FORMAT_2: EarlierRelease = {
   commit: "3bad18559d79e2cf2e97de10e4422b8647d956eb",
 };
 
-export const LAST_RELEASE: EarlierRelease = {
+export const RELEASE_0_3_0: EarlierRelease = {
   version: "0.3.0",
   commit: "764d0208a720035674cd7d9b63f190d18227418b",
+};
+
+export const LAST_RELEASE: EarlierRelease = {
+  version: "0.4.0",
+  commit: "843f6da44ac7ac1b660263132db20048ecae120c",
 };
 
 /** The main files of a release. */
