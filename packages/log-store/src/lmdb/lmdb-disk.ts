@@ -5,7 +5,7 @@ import { isLive, type IndexRange, type LogChange } from "../rows/log-change.ts";
 import { encodeHeader, type LogHeader } from "../rows/log-header.ts";
 import type { RowDisk, RowRead } from "../rows/row-disk.ts";
 import { DeadRows } from "./dead-rows.ts";
-import { HEADER_KEY, type RowDatabase } from "./lmdb-environment.ts";
+import { flushMetaPage, HEADER_KEY, type RowDatabase } from "./lmdb-environment.ts";
 import { commitError, lmdbFault, namedDiskFull } from "./lmdb-fault.ts";
 import { probeDatabase } from "./audit/probe-process.ts";
 
@@ -71,6 +71,7 @@ export class LmdbDisk implements RowDisk {
       const committed = this.#database.batch(() => this.#write(header, changes, removed));
       await committed;
       await this.#database.flushed;
+      await flushMetaPage(this.#database);
     } catch (error) {
       const fault = lmdbFault("cannot write the log", await commitError(error));
       const rowBytes = changes.reduce((sum, change) => sum + change.rowBytes, 0);

@@ -5,9 +5,11 @@
  *     to them is written, and that write goes through a file descriptor opened with O_DSYNC. A commit that returns is
  *     durable; one whose sync failed is not visible, after a restart either. The library's default makes a transaction
  *     visible first and syncs it later: after a failed sync its rows are there, although the promise was rejected.
+ *     On macOS, O_DSYNC is not enough: see `flushMetaPage`.
  *   - one unnamed database: a named one costs one more page per commit for its root.
  *   - a map that is large from the start: growing it in small steps would remap again and again.
  */
+import { promisify } from "node:util";
 import { open, type RootDatabase } from "lmdb";
 
 export type RowDatabase = RootDatabase<Uint8Array, number>;
@@ -50,4 +52,16 @@ export function openRowDatabase(file: string, mapBytes: number): RowDatabase {
     permissionsMode: 0o600,
   } as const;
   return open<Uint8Array, number>(options);
+}
+
+/**
+ * Makes the last commit durable. On macOS, O_DSYNC leaves the meta page in the cache of the drive, and a power cut would
+ * undo the commit. LMDB's own sync empties that cache with `F_FULLFSYNC`. Other systems need nothing more.
+ * @throws Error with the system's message
+ */
+export async function flushMetaPage(database: RowDatabase): Promise<void> {
+  if (process.platform !== "darwin") return;
+  // The declarations of the library lack this method.
+  const syncing = database as RowDatabase & { sync(onDone: (error?: Error) => void): void };
+  await promisify(syncing.sync.bind(syncing))();
 }

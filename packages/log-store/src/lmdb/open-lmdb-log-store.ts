@@ -25,7 +25,7 @@ import { createDatabaseFile, removeStagedFiles } from "./database-creation.ts";
 import { rewriteDatabase, settleName, type RewritingOptions } from "./database-rewriting.ts";
 import { DATABASE_FILE } from "./database-file.ts";
 import { LmdbDisk } from "./lmdb-disk.ts";
-import { MAP_BYTES_DEFAULT, openRowDatabase, type RowDatabase } from "./lmdb-environment.ts";
+import { flushMetaPage, MAP_BYTES_DEFAULT, openRowDatabase, type RowDatabase } from "./lmdb-environment.ts";
 import { lmdbFault } from "./lmdb-fault.ts";
 import { probeDatabase } from "./audit/probe-process.ts";
 
@@ -176,6 +176,8 @@ async function openDatabase(options: DatabaseOptions): Promise<DatabaseOutcome> 
     fault = await claimDatabase(database, directory);
     if (fault === undefined && (await fileIds(file)) !== ids) fault = replacedFault(directory);
     if (fault === undefined) {
+      // A process that was killed may have left its last commit in the cache of the drive.
+      await flushMetaPage(database);
       await removeStagedFiles(directory);
       return database;
     }

@@ -20,6 +20,10 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true }));
 
+function wordsFor(platform: string): string[] {
+  return [join(directory, "log"), String(BATCHES), "lmdb", "0", platform];
+}
+
 function isAcknowledgement(call: SystemCall): boolean {
   return call.name === "write" && /^write\(1<[^>]*>, "done/.test(call.text);
 }
@@ -37,8 +41,12 @@ function diskEvents(calls: readonly SystemCall[], metaDescriptor: number): reado
 }
 
 describe.skipIf(problem !== undefined)("durability in system calls", () => {
-  test("data are written, synced, and made visible by a synced write before each acknowledgement", () => {
-    const { lines, calls } = traceProgram("append-batches", [join(directory, "log"), String(BATCHES)], {
+  // Where this system calls `fdatasync`, LMDB on macOS uses `F_FULLFSYNC`.
+  test.each([
+    { platform: "linux", atOpening: [], atCommit: /^(write )+sync meta$/ },
+    { platform: "darwin", atOpening: ["sync"], atCommit: /^(write )+sync meta sync$/ },
+  ])("$platform: data are written, synced, and made visible durably before each acknowledgement", (row) => {
+    const { lines, calls } = traceProgram("append-batches", wordsFor(row.platform), {
       directory,
       strace: ["-e", "trace=openat,write,writev,pwrite64,pwritev,fdatasync,fsync,msync"],
     });
@@ -50,15 +58,25 @@ describe.skipIf(problem !== undefined)("durability in system calls", () => {
       .slice(0, previous)
       .some((call) => call.name === "fsync" && /log>\)/.test(call.text));
     expect(isDirectorySynced, "a new file's directory is synced").toBe(true);
+    expect(diskEvents(calls.slice(0, previous), metaOpen?.result ?? -1)).toEqual(row.atOpening);
     let acknowledgedCount = 0;
     for (const [position, call] of calls.entries()) {
       if (!isAcknowledgement(call)) continue;
       const events = diskEvents(calls.slice(previous, position), metaOpen?.result ?? -1);
-      expect(events.join(" "), `before ${call.text}`).toMatch(/^(write )+sync meta$/);
+      expect(events.join(" "), `before ${call.text}`).toMatch(row.atCommit);
       previous = position;
       acknowledgedCount += 1;
     }
     expect(acknowledgedCount).toBe(BATCHES);
+  });
+
+  test("darwin: a batch is not acknowledged if the sync after its meta page fails", () => {
+    const trace = (...strace: string[]) =>
+      traceProgram("append-batches", wordsFor("darwin"), { directory, strace: ["-e", "trace=fdatasync", ...strace] });
+    trace();
+    // The opening syncs once, and each batch twice.
+    const { lines } = trace("-e", "inject=fdatasync:error=EIO:when=5");
+    expect(lines.slice(0, 4)).toEqual(["opened", `done ${2 * BATCHES + 2}`, "fault io_failed", "fault io_failed"]);
   });
 
   test.each([

@@ -1,12 +1,13 @@
 /**
- * Usage: append-batches DIRECTORY COUNT [KIND [SEGMENT_BYTES]]. Appends batches of two entries one after the other, and prints the outcome of each at
+ * Usage: append-batches DIRECTORY COUNT [KIND [SEGMENT_BYTES [PLATFORM]]]. Appends batches of two entries one after the other, and prints the outcome of each at
  * once. It continues after a fault, to test that the store refuses later writes.
  */
 import { writeSync } from "node:fs";
 import { commandEntries } from "../../src/testing/sample-entries.ts";
 import { openerOf } from "../temporary-log.ts";
 
-const [directory = "", count = "", kind, segmentBytes = "16777216"] = process.argv.slice(2);
+const [directory = "", count = "", kind, segmentBytes = "16777216", platform] = process.argv.slice(2);
+if (platform !== undefined) Object.defineProperty(process, "platform", { value: platform });
 
 function say(line: string): void {
   writeSync(1, `${line}\n`);
