@@ -5,12 +5,12 @@
  * A copy records each entry twice, as the entry and as its head. Either list, if it is intact, says what the copy had.
  */
 import { existsSync } from "node:fs";
-import { rename, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
 import { compareBytes, textToBytes } from "@aspenjs/runtime/internal";
-import { CheckedTable, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { CheckedTable, renameOver, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { FoundHead } from "../document/entry-set.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { compareAge, headOf } from "../entries/entry-head.ts";
@@ -55,7 +55,7 @@ export async function repairDocument({ path, fetch, ...options }: RepairDocument
     // SQLite would apply the WAL of the old file to the new one.
     for (const suffix of ["-wal", "-synced"]) await rm(path + suffix, { force: true });
     await syncDirectory(dirname(path));
-    await rename(staged, path);
+    await renameOver(staged, path);
     await syncDirectory(dirname(path));
   } catch (error) {
     throw storageError(error);

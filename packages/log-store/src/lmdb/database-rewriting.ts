@@ -5,10 +5,9 @@
  * The copy gets the name of the log when it is complete, verified and durable. Until then the log is the old file, so a crash
  * at any instant leaves one of two files with the same entries.
  */
-import { rename } from "node:fs/promises";
 import { join } from "node:path";
 import { SILENT_LOGGER, type StorageFault, type StorageOutcome } from "@aspenjs/api";
-import { syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
+import { renameOver, syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
 import { limits } from "../limits.ts";
 import type { ChainHasher } from "../rows/chain-hasher.ts";
 import { decodeHeader, type LogHeader } from "../rows/log-header.ts";
@@ -46,9 +45,9 @@ export async function rewriteDatabase(
     if (fault !== undefined) return fault;
     await syncFile(staged);
     const file = join(directory, DATABASE_FILE);
-    await rename(staged, file);
+    await renameOver(staged, file);
     // The old lock file belongs to the transactions of the old file. A process that opened it meanwhile sees the change.
-    await rename(staged + LOCK_SUFFIX, file + LOCK_SUFFIX);
+    await renameOver(staged + LOCK_SUFFIX, file + LOCK_SUFFIX);
     return undefined;
   } catch (error) {
     return lmdbFault("cannot rewrite the log", error);

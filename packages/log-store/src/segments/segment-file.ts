@@ -7,10 +7,10 @@
  *        success.
  */
 import { close, constants, fdatasync, open, readSync, write, writev } from "node:fs";
-import { rename, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { promisify } from "node:util";
 import { assert } from "@aspenjs/runtime/internal";
-import { PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
+import { PRIVATE_FILE_MODE, renameOver } from "@aspenjs/runtime/internal/fs";
 import { endsInPool, writeWithoutPool } from "./pool-bypass.ts";
 
 const openFile = promisify(open);
@@ -134,7 +134,7 @@ export class SegmentFile {
   }
 
   async place(path: string, position: number): Promise<void> {
-    await rename(this.#path, path);
+    await renameOver(this.#path, path);
     this.#path = path;
     this.#position = position;
   }

@@ -1,7 +1,7 @@
 import promises, { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createFile, makeDirectory, replaceFile } from "./durable-file.ts";
 
@@ -27,18 +27,61 @@ test("a file that cannot be replaced leaves no staged file", async () => {
   expect(await readdir(directory)).toEqual(["taken"]);
 });
 
-test("on Windows, a file that a reader has open is replaced when the reader is done", async () => {
-  const path = join(directory, "file");
+/**
+ * Runs `work` with the rules of Windows: a directory can be opened for writing, and only such a handle can be flushed.
+ * @param failures the error code that a call gets once, by its text
+ * @returns the renames and flushes in their order
+ */
+async function onWindows(work: () => Promise<unknown>, failures = new Map<string, string>()): Promise<string[]> {
+  const { open, rename } = promises;
+  const calls: string[] = [];
+  const note = (name: string, path: unknown, refusal?: string): void => {
+    const call = `${name} ${relative(directory, String(path)) || "."}`;
+    const code = refusal ?? failures.get(call);
+    failures.delete(call);
+    if (code !== undefined) throw Object.assign(new Error(code), { code });
+    calls.push(call);
+  };
   vi.spyOn(process, "platform", "get").mockReturnValue("win32");
-  vi.spyOn(promises, "rename").mockRejectedValueOnce(Object.assign(new Error("in use"), { code: "EPERM" }));
+  vi.spyOn(promises, "rename").mockImplementation(async (from, to) => {
+    note("rename", to);
+    await rename(from, to);
+  });
+  vi.spyOn(promises, "open").mockImplementation(async (path, flags, mode) => {
+    const handle = await open(path, flags === "r+" ? "r" : flags, mode);
+    vi.spyOn(handle, "sync").mockImplementation(async () => note("flush", path, flags === "r" ? "EPERM" : undefined));
+    return handle;
+  });
   syncBuiltinESMExports();
   try {
-    await replaceFile(path, "new");
+    await work();
+    return calls;
   } finally {
     vi.restoreAllMocks();
     syncBuiltinESMExports();
   }
+}
+
+test("on Windows, a file that a reader has open is replaced when the reader is done", async () => {
+  const path = join(directory, "file");
+  await onWindows(() => replaceFile(path, "new"), new Map([["rename file", "EPERM"]]));
   expect(await readFile(path, "utf8")).toBe("new");
+});
+
+test("AF2: on Windows, a new directory and a rename are flushed before the call returns", async () => {
+  expect(await onWindows(() => replaceFile(join(directory, "a", "file"), "new"))).toEqual([
+    "flush .",
+    `flush ${join("a", "file.new")}`,
+    `rename ${join("a", "file")}`,
+    "flush a",
+  ]);
+});
+
+test("on Windows, a failed flush of a directory is an error, unless the directory cannot be flushed at all", async () => {
+  const replace = (code: string) =>
+    onWindows(() => replaceFile(join(directory, "file"), ""), new Map([["flush .", code]]));
+  await expect(replace("EIO")).rejects.toThrow("EIO");
+  expect(await replace("EISDIR")).toEqual(["flush file.new", "rename file"]);
 });
 
 test("a staged file left by a crash is replaced, with its mode", async () => {

@@ -20,6 +20,11 @@ export const PRIVATE_DIRECTORY_MODE = 0o700;
 const LINKLESS_CODES = ["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"];
 /** Error codes of Windows for a file that is open. */
 const IN_USE_CODES = ["EPERM", "EACCES", "EBUSY"];
+/**
+ * Error codes of Windows for a directory that cannot be flushed at all: one that this user may not write, such as the
+ * root of a drive, or one on a network share. A failure of the disk has another code.
+ */
+const UNFLUSHABLE_CODES = ["EPERM", "EACCES", "EISDIR", "EINVAL", "ENOTSUP"];
 const RENAME_ATTEMPTS_MAX = 100;
 const RENAME_RETRY_MS = 20;
 /** Makes the staged names of this process unique. */
@@ -48,11 +53,16 @@ export async function syncFile(path: string): Promise<void> {
 }
 
 /**
- * Makes names in the directory durable. Does nothing on Windows, which cannot open directories and syncs names itself.
+ * Makes the names in the directory durable. Windows needs this too, because Node.js renames without
+ * `MOVEFILE_WRITE_THROUGH`. It flushes only through a handle that may write, which other systems refuse for a directory.
  */
 export async function syncDirectory(path: string): Promise<void> {
-  if (process.platform === "win32") return;
-  await withHandle(await open(path, "r"), (handle) => handle.sync());
+  const isWindows = process.platform === "win32";
+  try {
+    await withHandle(await open(path, isWindows ? "r+" : "r"), (handle) => handle.sync());
+  } catch (error) {
+    if (!isWindows || !UNFLUSHABLE_CODES.includes(systemErrorCode(error))) throw error;
+  }
 }
 
 /** Creates the directory and its missing parents. Syncs each new name in its parent (AF2). */
@@ -113,7 +123,10 @@ export async function replaceFile(path: string, content: string | Uint8Array, mo
   await syncDirectory(dirname(path));
 }
 
-/** Windows does not replace a file while another process has it open, such as a reader or a virus scanner. */
+/**
+ * Use this for every rename. Windows neither moves nor replaces a file while another process has it open, such as a reader
+ * or a virus scanner. The new name is durable only after `syncDirectory`.
+ */
 export async function renameOver(staged: string, path: string): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -158,7 +171,7 @@ export async function giveName(staged: string, path: string): Promise<boolean> {
   }
   // Without hard links, two concurrent writers can both get here. The last rename wins.
   if (await isPresent(path)) return false;
-  await rename(staged, path);
+  await renameOver(staged, path);
   return true;
 }
 

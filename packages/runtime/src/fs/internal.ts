@@ -9,6 +9,7 @@ export {
   makeDirectory,
   PRIVATE_DIRECTORY_MODE,
   PRIVATE_FILE_MODE,
+  renameOver,
   replaceFile,
   syncDirectory,
   syncFile,

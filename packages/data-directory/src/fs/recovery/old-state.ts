@@ -1,5 +1,5 @@
 /** Applies the rest of the log to a copy of the state. Where one of the two is damaged, it takes what is readable. */
-import { readFile, rename, rm } from "node:fs/promises";
+import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
 import {
@@ -14,7 +14,7 @@ import {
 import { salvageSegments } from "@aspenjs/log-store/internal/segments";
 import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
-import { ifPresent } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, renameOver } from "@aspenjs/runtime/internal/fs";
 import { FINAL_DAMAGE, foldWal, salvageState, stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { dataPaths } from "../../data-paths.ts";
@@ -127,7 +127,7 @@ async function salvageCopy({ directory, copies, losses: { notes, keys } }: OldSt
   }
   const { lostKeys, correctedKeys, ranges, hasPosition } = salvageState(salvaged, () => stateRecords(copies));
   for (const name of stateFileNames(state)) await rm(join(state, name), { force: true });
-  await rename(salvaged, path);
+  await renameOver(salvaged, path);
   for (const key of lostKeys) keys.push(key);
   for (const key of correctedKeys) notes.push(`a flipped bit in the value of ${JSON.stringify(key)} was corrected`);
   for (const { lower, upper, lostCount } of ranges) {

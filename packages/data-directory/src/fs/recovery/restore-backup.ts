@@ -1,4 +1,4 @@
-import { rename, rm, writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { AspenError, SILENT_LOGGER, type Logger, type NodeId, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
@@ -18,6 +18,7 @@ import {
   isPresent,
   makeDirectory,
   PRIVATE_FILE_MODE,
+  renameOver,
   syncDirectory,
   syncFile,
 } from "@aspenjs/runtime/internal/fs";
@@ -149,7 +150,7 @@ async function placeSecret(directory: string, secret: ClusterSecret): Promise<vo
   const staged = dataPaths(staging).ownSecret;
   await createFile(staged, `${secret.format()}\n`);
   await (await FileOwners.note(directory)).giveNew(staged);
-  await rename(staged, ownSecret);
+  await renameOver(staged, ownSecret);
 }
 
 /** Stores what follows the head. @returns what is stored in the end */

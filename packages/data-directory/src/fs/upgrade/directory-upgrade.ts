@@ -11,13 +11,14 @@
  *      opened.
  * KD3  A directory of a later version than this release knows is refused, and not changed.
  */
-import { copyFile, mkdir, rename, rm, stat } from "node:fs/promises";
+import { copyFile, mkdir, rm, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { AspenError, type Logger } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import {
   ifPresent,
   PRIVATE_DIRECTORY_MODE,
+  renameOver,
   replaceFile,
   syncDirectory,
   syncFile,
@@ -156,7 +157,7 @@ async function replaceIdentity(directory: string, record: DirectoryRecord): Prom
   const staged = dataPaths(staging).identity;
   await replaceFile(staged, formatDirectoryRecord(record));
   await (await FileOwners.note(directory)).prepareStaged();
-  await rename(staged, identity);
+  await renameOver(staged, identity);
   await syncDirectory(directory);
 }
 
@@ -217,7 +218,7 @@ async function putInPlace(directory: string, { replaced, removed }: PendingChang
 /** The log or the state may be on a disk of its own. */
 async function move(directory: string, staged: string, target: string): Promise<void> {
   try {
-    await rename(staged, target);
+    await renameOver(staged, target);
   } catch (error) {
     if (systemErrorCode(error) !== "EXDEV") throw error;
     const copy = `${target}.moving`;
@@ -225,7 +226,7 @@ async function move(directory: string, staged: string, target: string): Promise<
     await copyFile(staged, copy);
     await (await FileOwners.note(directory)).giveNew(copy);
     await syncFile(copy);
-    await rename(copy, target);
+    await renameOver(copy, target);
   }
 }
 

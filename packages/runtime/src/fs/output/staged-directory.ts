@@ -3,9 +3,10 @@
  * exists may be a mount point or a shell's working directory, so it is staged inside, and its entries are moved up.
  */
 import { createReadStream } from "node:fs";
-import { lstat, mkdir, readdir, rename, rm } from "node:fs/promises";
+import { lstat, mkdir, readdir, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { AspenError } from "../../errors/aspen-error.ts";
+import { renameOver } from "../durable-file.ts";
 import { ifPresent, isMissingFile } from "../file-access.ts";
 import { createTree, forEach, syncTree, type TreeFile } from "./file-tree.ts";
 import { writeOutputFile } from "./output-file.ts";
@@ -63,7 +64,8 @@ export async function stageOutputDirectory(
         await assertEmpty();
         await moveEntries(staged, target.path);
         await discard();
-      } else if (!(await succeeds(rename(staged, target.path), ["EEXIST", "ENOTEMPTY"]))) throw concurrentError(path);
+      } else if (!(await succeeds(renameOver(staged, target.path), ["EEXIST", "ENOTEMPTY"])))
+        throw concurrentError(path);
       await syncNames(dirname(staged));
     } catch (error) {
       throw isMissingFile(error) ? concurrentError(path) : outputError(path, error);
@@ -80,7 +82,7 @@ async function moveEntries(from: string, to: string): Promise<void> {
   await forEach(files, async ({ name }) => {
     const [source, target] = [join(from, name), join(to, name)];
     const isReplaced = (await ifPresent(lstat(target)))?.isFile() === true;
-    const move = isReplaced ? placeFile(source, target, {}) : rename(source, target);
+    const move = isReplaced ? placeFile(source, target, {}) : renameOver(source, target);
     if (!(await succeeds(move, ["EXDEV"]))) await copyToOtherDisk(source, target);
   });
 }
@@ -88,7 +90,7 @@ async function moveEntries(from: string, to: string): Promise<void> {
 async function moveDirectory(source: string, target: string): Promise<void> {
   const old = await ifPresent(lstat(target));
   if (old === undefined) {
-    if (await succeeds(rename(source, target), ["EXDEV"])) return;
+    if (await succeeds(renameOver(source, target), ["EXDEV"])) return;
     await mkdir(target);
   } else if (!old.isDirectory()) {
     const problem = old.isSymbolicLink() ? "a symbolic link, which could lead out of the directory" : "not a directory";

@@ -1,7 +1,7 @@
 /** Replaces and removes the files of a database that no connection has open. */
-import { rename, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { dirname } from "node:path";
-import { outlastShortage, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { outlastShortage, renameOver, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
 
 /**
@@ -12,7 +12,7 @@ import type { Database } from "better-sqlite3";
 export async function swapState(databasePath: string): Promise<void> {
   for (const suffix of ["-wal", "-shm"]) await rm(`${databasePath}${suffix}`, { force: true });
   await outlastShortage(() => syncDirectory(dirname(databasePath)));
-  await rename(stagedPath(databasePath), databasePath);
+  await renameOver(stagedPath(databasePath), databasePath);
   await outlastShortage(() => syncDirectory(dirname(databasePath)));
 }
 

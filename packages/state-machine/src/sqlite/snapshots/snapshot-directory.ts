@@ -8,10 +8,17 @@
  * A snapshot exists as soon as its `.meta` does. That file is written last, as a whole, with a checksum. The next start
  * removes all other files that a crash has left, except a partly received snapshot.
  */
-import { rename, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogIndex, Logger, SnapshotMeta } from "@aspenjs/api";
-import { fileLength, makeDirectory, outlastShortage, replaceFile, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import {
+  fileLength,
+  makeDirectory,
+  outlastShortage,
+  renameOver,
+  replaceFile,
+  syncDirectory,
+} from "@aspenjs/runtime/internal/fs";
 import { isSameSnapshot } from "../../snapshots/snapshot-meta.ts";
 import { createPrivateFile } from "../database/open-database.ts";
 import { removeDatabase } from "../database/state-files.ts";
@@ -58,7 +65,7 @@ export class SnapshotDirectory {
   async promote(path: string, meta: SnapshotMeta): Promise<void> {
     this.#highestNumber += 1;
     const finalPath = snapshotPath(this.#path, this.#highestNumber);
-    await rename(path, finalPath);
+    await renameOver(path, finalPath);
     await this.#patiently(() => syncDirectory(this.#path));
     await this.#patiently(() => replaceFile(snapshotMetaPath(finalPath), sealSnapshotMeta(meta)));
     const replaced = this.#latest;

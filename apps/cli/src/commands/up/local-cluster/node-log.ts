@@ -1,12 +1,12 @@
 /** The file that a node of `aspen up` logs to. */
-import { open, rename, type FileHandle } from "node:fs/promises";
-import { fileLength, ifPresent, PRIVATE_FILE_MODE, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { open, type FileHandle } from "node:fs/promises";
+import { fileLength, ifPresent, PRIVATE_FILE_MODE, renameOver, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { printable } from "@aspenjs/operator/internal";
 import { limits } from "../../../limits.ts";
 
 /** Keeps one previous log file. */
 export async function openNodeLog(path: string): Promise<FileHandle> {
-  if (((await fileLength(path)) ?? 0) > limits.nodeLogBytesMax) await ifPresent(rename(path, `${path}.1`));
+  if (((await fileLength(path)) ?? 0) > limits.nodeLogBytesMax) await ifPresent(renameOver(path, `${path}.1`));
   return open(path, "a", PRIVATE_FILE_MODE);
 }
 
