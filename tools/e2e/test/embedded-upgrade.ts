@@ -30,7 +30,10 @@ function startCopy(module: string, name: string, options: OpenOptions) {
     acknowledged: () => Array.from({ length: count }, (_, item) => `${name}/${item}`),
     async advance(): Promise<void> {
       const target = count + WRITES_BETWEEN_STEPS;
-      await eventually(STEP_MS_MAX, `${name} writes`, () => count >= target || child.exitCode !== null);
+      await eventually(STEP_MS_MAX, `${name} writes`, () => count >= target || child.exitCode !== null).catch(
+        (cause: unknown) =>
+          Promise.reject(new Error(`${name} has made ${count} writes, and printed: ${errors}`, { cause })),
+      );
       expect(child.exitCode, errors).toBeNull();
     },
     async stop(): Promise<void> {
