@@ -12,7 +12,7 @@ let machines;
 
 beforeEach(() => {
   cluster = new MemoryCluster();
-  machines = [0, 1, 2, 3].map(() => ({ wallAheadMs: 0, keepsDisks: true }));
+  machines = [0, 1, 2, 3, 4, 5].map(() => ({ wallAheadMs: 0, keepsDisks: true }));
 });
 
 afterEach(() => cluster.close());
@@ -95,6 +95,136 @@ test("a lone node that starts once with its clock behind does not take the corre
   expect(await hoursLeft("key")).toBeCloseTo(9);
   await switchOff(HOUR_MS, () => (machines[1].wallAheadMs = 0));
   expect(await hoursLeft("key")).toBeCloseTo(7);
+});
+
+/** Sets the clocks of all machines; those that are not named show the right time. */
+function setClocks(hoursAhead) {
+  for (const [nodeId, machine] of machines.entries()) machine.wallAheadMs = (hoursAhead[nodeId] ?? 0) * HOUR_MS;
+}
+
+async function pollClocks(hoursAhead) {
+  setClocks(hoursAhead);
+  await cluster.pass(2_500);
+}
+
+test.each([
+  { nodeIds: [1, 2, 3], before: { 1: -2 }, after: { 2: 2 }, offHours: 0 },
+  { nodeIds: [1, 2, 3], before: { 3: -2 }, after: { 1: 2 }, offHours: 8 },
+  { nodeIds: [1, 2, 3], before: { 1: 2 }, after: { 2: 2 }, offHours: 8 },
+  { nodeIds: [1, 2, 3], before: { 1: -8_760 }, after: { 2: 8_760 }, offHours: 8 },
+  { nodeIds: [1, 2], before: { 1: -2 }, after: { 2: 2 }, offHours: 0 },
+  { nodeIds: [1, 2, 3, 4, 5], before: { 1: -2, 2: -2 }, after: { 3: 2 }, offHours: 8 },
+])("KTI5: the clocks $before are corrected, $after go wrong, and $offHours hours count", async (row) => {
+  setClocks(row.before);
+  await form(row.nodeIds);
+  await put("key", 10 * HOUR_MS);
+  await cluster.pass(2_500);
+  await switchOff(row.offHours * HOUR_MS, () => setClocks(row.after));
+  expect(await hoursLeft("key")).toBeCloseTo(10 - row.offHours);
+});
+
+test("KTI5: two clocks that were behind in turn, one of them on a voter that is away, end nothing early", async () => {
+  await form([1, 2, 3]);
+  await put("key", 10 * HOUR_MS);
+  await pollClocks({ 3: -2 });
+  await cluster.node(3).stop();
+  await pollClocks({ 2: -2 });
+  await switchOff(HOUR_MS, () => setClocks({}));
+  expect(await hoursLeft("key")).toBeCloseTo(9);
+});
+
+test("KTI5: a voter that was away does not add later what an election has left out", async () => {
+  await form([1, 2, 3]);
+  await put("key", HOUR_MS);
+  await switchOff(8 * HOUR_MS, () => setClocks({ 1: -8 }), [1, 2]);
+  await cluster.eventually(async () =>
+    (await cluster.connect()).store.write({ kind: "set", key: "later", value, ttlMs: HOUR_MS }),
+  );
+  await switchOff(0, () => setClocks({ 2: 8 }), [1, 2, 3]);
+  expect(await hoursLeft("later")).toBeCloseTo(1);
+});
+
+test("KTI5: a voter that was corrected while away ends nothing early after an election that could not tell the date", async () => {
+  await form([1, 2, 3]);
+  await put("key", 10 * HOUR_MS);
+  await pollClocks({ 3: -2 });
+  await switchOff(0, () => setClocks({ 1: 100 }), [1, 2]);
+  expect(await hoursLeft("key")).toBeCloseTo(10);
+  await switchOff(0, () => setClocks({ 2: 2 }), [1, 2, 3]);
+  expect(await hoursLeft("key")).toBeCloseTo(10);
+});
+
+test.each([2, -2, 8_760, -8_760])(
+  "a night counts although a clock stays wrong by %i hours and the leader stops first",
+  async (hours) => {
+    setClocks({ 2: hours });
+    await form([1, 2, 3]);
+    await put("key", 10 * HOUR_MS);
+    await cluster.pass(2_500);
+    expect((await cluster.node(1).controller.currentState()).leader).toBe(1);
+    await cluster.node(1).stop();
+    await cluster.pass(5_000);
+    await switchOff(8 * HOUR_MS);
+    expect(await hoursLeft("key")).toBeCloseTo(2);
+  },
+);
+
+test("a night counts on two voters, although the clock of one has always been a year behind", async () => {
+  setClocks({ 2: -8_760 });
+  await form([1, 2, 3]);
+  await put("key", 10 * HOUR_MS);
+  await switchOff(8 * HOUR_MS, () => {}, [1, 2]);
+  expect(await hoursLeft("key")).toBeCloseTo(2);
+});
+
+test.each([
+  ["while it runs", () => pollClocks({ 1: -2 })],
+  [
+    "at two starts",
+    async () => {
+      await switchOff(0, () => setClocks({ 1: -2 }));
+      await hoursLeft("key");
+      await switchOff(0, () => setClocks({ 1: -4 }));
+      await hoursLeft("key");
+    },
+  ],
+])("KTI5: a lone node whose clock goes back %s does not take the correction for downtime", async (_, setBack) => {
+  await form([1]);
+  await put("key", 10 * HOUR_MS);
+  await setBack();
+  await switchOff(HOUR_MS, () => setClocks({}));
+  expect(await hoursLeft("key")).toBeCloseTo(9);
+});
+
+/** Leaves the logs of the nodes 1 and 2 compacted through a term whose leader has stopped before its first command. */
+async function compactThroughEmptyTerm() {
+  // The leader waits for the third voter, because the two clocks disagree. A compaction may leave the newest entry.
+  for (let terms = 0; terms < 3; terms += 1) {
+    await switchOff(0, () => setClocks({ 1: 100 }), [1, 2]);
+    await cluster.pass(2_500);
+  }
+  await switchOff(8 * HOUR_MS, () => setClocks({}), [1, 2]);
+}
+
+const COMPACTING = { compactionEntries: 1, retainedEntriesMin: 0 };
+
+test("KTI4: a night counts although the log was compacted through a term without a command", async () => {
+  for (const machine of machines) machine.config = COMPACTING;
+  await form([1, 2, 3]);
+  await put("key", 10 * HOUR_MS);
+  await compactThroughEmptyTerm();
+  expect(await hoursLeft("key")).toBeCloseTo(2);
+});
+
+test("KTI4: what an unreliable clock has left out is not added later, although its commands were compacted", async () => {
+  machines[1].config = COMPACTING;
+  await form([1]);
+  await put("key", 10 * HOUR_MS);
+  await switchOff(20 * HOUR_MS, () => (machines[1].config = { ...COMPACTING, isClockUnreliable: true }));
+  await put("later", HOUR_MS);
+  await cluster.pass(1);
+  await switchOff(0, () => (machines[1].config = COMPACTING));
+  expect(await hoursLeft("later")).toBeCloseTo(1);
 });
 
 test("KTI4: with an unreliable clock time stands still, and what it has left out is not added later", async () => {

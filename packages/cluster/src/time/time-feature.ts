@@ -7,7 +7,9 @@ import { withinDeadline } from "../membership/waiting.ts";
 import type { Feature, Needs } from "../node/feature.ts";
 import { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { LeaderTerms, type LeaderDuty, type LeaderTerm } from "../replication/leader-terms.ts";
-import { lastCommandTerm, TimeKeeper } from "./time-keeper.ts";
+import { AGREEMENT_MS } from "./clock-offsets.ts";
+import { TimeKeeper } from "./time-keeper.ts";
+import { deleteRecord, lastCommandOf, type LastCommand } from "./void-record.ts";
 
 type TimeNeeds = Needs<"nodeId" | "config" | "raft" | "state" | "gate" | "logClock" | "testClock"> &
   Needs<"logStore" | "isTakeover" | "transport" | "peers" | "clock" | "logger">;
@@ -19,12 +21,16 @@ export function timeFeature(node: TimeNeeds) {
   const state = new ConsensusGateway({ raft, machine: node.state.machine, logClock });
   const isCounting = node.config.isClockUnreliable !== true && node.testClock === undefined;
   let current: { readonly term: LeaderTerm; readonly keeper: TimeKeeper; outage?: Outage } | undefined;
-  let commandTerm: Term = 0;
+  let lastCommand: LastCommand = { kind: "compacted", term: 0 };
+  // The difference between the two clocks of a machine changes only when its wall clock is set.
+  const start = { term: raft.view.hardState.term, differenceMs: clock.wallMs() - clock.nowMs() };
+  const isSteadySince = (term: Term): boolean =>
+    start.term < term && Math.abs(clock.wallMs() - clock.nowMs() - start.differenceMs) < AGREEMENT_MS;
   gate.askLeader = ({ peerId }) => peers.request(peerId, { kind: "awaitLeader" });
 
   const openTerm: LeaderDuty = async (term) => {
     if (current?.term !== term) {
-      current = { term, keeper: new TimeKeeper({ ...node, state, logger, commandTerm }, term) };
+      current = { term, keeper: new TimeKeeper({ ...node, state, logger, lastCommand, isSteadySince }, term) };
     }
     const own = current;
     own.outage ??= await own.keeper.catchUp();
@@ -34,21 +40,28 @@ export function timeFeature(node: TimeNeeds) {
       const isReachable = node.transport.addresses.length > 0 || node.isTakeover === true;
       await endOverdue({ state, logClock, logger }, term, { ...own.outage, isAlone, isReachable });
     } catch (error) {
-      // A full disk or a damaged page must not keep all other keys from being read.
-      if (!(error instanceof AspenError) || ["not_leader", "unavailable", "shutting_down"].includes(error.code)) {
-        throw error;
-      }
+      if (!isLasting(error)) throw error;
       logger.log("warn", "expired keys cannot be deleted now, and can still be read", { reason: error.message });
     }
     if (!term.isOver) gate.open();
   };
-  const terms = new LeaderTerms({ state, clock, logger, duties: isCounting ? [openTerm] : [] });
+  const openUncountedTerm: LeaderDuty = async (term) => {
+    try {
+      await deleteRecord(state);
+    } catch (error) {
+      if (!isLasting(error)) throw error;
+      logger.log("warn", "the record of the clocks cannot be deleted", { reason: error.message });
+    }
+    if (!term.isOver) gate.open();
+  };
+  const duties = node.testClock === undefined ? [isCounting ? openTerm : openUncountedTerm] : [];
+  const terms = new LeaderTerms({ state, clock, logger, duties });
 
   const noteRole = (isLeading: boolean, term: Term): void => {
-    if (isLeading && isCounting) commandTerm = lastCommandTerm(node.logStore);
+    if (isLeading && isCounting) lastCommand = lastCommandOf(node.logStore);
     gate.noteRole(isLeading, term);
     terms.setLeading(isLeading);
-    if (isLeading && !isCounting) gate.open();
+    if (isLeading && duties.length === 0) gate.open();
   };
   const feature = {
     name: "time",
@@ -67,4 +80,9 @@ export function timeFeature(node: TimeNeeds) {
     peerHandlers: { awaitLeader: () => gate.asLeader(() => undefined) },
   } satisfies Feature;
   return { ...feature, time: { noteRole, outage: () => current?.outage } };
+}
+
+/** A lasting fault, such as a full disk or a damaged page, must not keep all other keys from being read. */
+function isLasting(error: unknown): error is AspenError {
+  return error instanceof AspenError && !["not_leader", "unavailable", "shutting_down"].includes(error.code);
 }

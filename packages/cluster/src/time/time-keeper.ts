@@ -6,17 +6,10 @@
  *       while a leader runs changes only its offset.
  * KTI2  A new leader adds the time that a majority of the voters has measured, each on its own clock.
  * KTI3  It does so before the first command of its term, and deletes the expired keys before any node answers a read.
- * KTI4  A record is void if commands of a later term follow it. Their leader did not count time, as in earlier releases.
+ * KTI5  The correction of a clock does not count as time. The record has the trusted offset, which is the highest that a right
+ *       clock can have, and a clock that was behind measures from there.
  */
-import {
-  AspenError,
-  memberIds,
-  type LogStore,
-  type Membership,
-  type NodeId,
-  type NodeRecord,
-  type Term,
-} from "@aspenjs/api";
+import { AspenError, type Membership, type NodeId, type NodeRecord, type Term } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { CLOCK_RECORD_KEY, decodeClockRecord, encodeClockRecord, type ClockRecord } from "@aspenjs/protocol/internal";
 import { sleep } from "@aspenjs/runtime/internal";
@@ -27,19 +20,24 @@ import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
 import {
   AGREEMENT_MS,
+  firstOffsets,
   hasMoved,
+  loneOffsetMs,
   measureGap,
   nextOffsets,
   ofMajority,
   type Reading,
   type Readings,
 } from "./clock-offsets.ts";
+import { isVoid, type LastCommand } from "./void-record.ts";
 
 export interface TimeKeeperDeps extends Needs<"nodeId" | "raft" | "logClock" | "peers" | "clock" | "logger"> {
   /** Does not wait at the gate. */
   readonly state: ConsensusGateway;
-  /** `lastCommandTerm` at the election. */
-  readonly commandTerm: Term;
+  /** As of the election. */
+  readonly lastCommand: LastCommand;
+  /** Whether this node has run since before that term, and its wall clock has not been set since. */
+  readonly isSteadySince: (term: Term) => boolean;
 }
 
 const CLOCK_POLL_MS = 1_000;
@@ -49,18 +47,6 @@ const MAJORITY_WAIT_MS = 10_000;
 const LARGE_GAP_MS = 60_000;
 /** The leader's own clock is more exact than the offsets, so it tells the date if it is this close to the majority. */
 const OWN_CLOCK_MS = 250;
-
-/** (KTI4) No command has a later term. Call it at the election, because the leader may compact its log right after it. */
-export function lastCommandTerm(log: LogStore): Term {
-  const { last, purged } = log.state;
-  for (let index = last.index; index > purged.index; index -= 1) {
-    const read = log.read(index, index + 1, 1);
-    const entry = read.kind === "entries" ? read.entries[0] : undefined;
-    if (entry === undefined) return last.term;
-    if (entry.payload.kind === "command") return entry.term;
-  }
-  return purged.term;
-}
 
 export class TimeKeeper {
   readonly #deps: TimeKeeperDeps;
@@ -77,7 +63,7 @@ export class TimeKeeper {
 
   /** (KTI2) Call it once, when all entries of earlier terms are applied. */
   async catchUp(): Promise<Outage> {
-    const { raft, state, logClock, logger } = this.#deps;
+    const { nodeId: leader, raft, state, logClock, logger, isSteadySince } = this.#deps;
     const { voters } = this.#membership;
     const before = this.#storedRecord();
     const recordedMs = state.machine.logTimeMs;
@@ -85,21 +71,24 @@ export class TimeKeeper {
     const outage = { recordedMs, resumedMs: voters.length === 1 ? 0 : (before?.resumedMs ?? 0) };
     const readings = await this.#readVoters(before);
     if (this.#term.isOver) return outage;
-    const { gapMs, gapMsMax, formerOffsetMs } = measureGap(before, voters, readings);
+    const { gapMs, gapMsMax } = measureGap(before, voters, readings);
+    const loneMs = voters.length === 1 ? readings.get(leader)?.highMs : undefined;
+    const hasGoneBack =
+      before !== undefined && loneMs !== undefined && loneMs < loneOffsetMs(before, leader) - AGREEMENT_MS;
     logClock.advance(gapMs);
     if (gapMs >= LARGE_GAP_MS) logger.log("info", "time has passed since the last write, and it counts", { gapMs });
-    if (gapMsMax - gapMs >= LARGE_GAP_MS || (formerOffsetMs !== undefined && gapMs === 0)) {
+    if (gapMsMax - gapMs >= LARGE_GAP_MS || hasGoneBack) {
       logger.log("warn", "a wall clock was changed, so keys may expire late; check the clocks", { gapMs, gapMsMax });
     }
     for (const [nodeId, { lowMs, highMs }] of readings) {
       this.#measured.add(nodeId);
       readings.set(nodeId, { lowMs: lowMs - gapMs, highMs: highMs - gapMs });
     }
+    const isLeaderSteady = before !== undefined && isSteadySince(before.term);
     this.#record = {
       term: raft.view.hardState.term,
       resumedMs: nextResumedMs(outage, logClock.nowMs()),
-      offsetsMs: nextOffsets(before, memberIds(this.#membership), readings),
-      formerOffsetMs,
+      ...firstOffsets(before, this.#membership, { leader, readings, isLeaderSteady }),
     };
     this.#pollLater();
     return outage;
@@ -110,8 +99,10 @@ export class TimeKeeper {
     if (this.#record === undefined || this.#term.isOver) return;
     const knownCount = this.#measured.size;
     for (const nodeId of readings.keys()) this.#measured.add(nodeId);
-    if (this.#isRecorded && this.#measured.size === knownCount && !hasMoved(this.#record, readings)) return;
-    this.#record = { ...this.#record, offsetsMs: nextOffsets(this.#record, memberIds(this.#membership), readings) };
+    const offsets = nextOffsets(this.#record, this.#membership, readings);
+    const hasChanged = hasMoved(this.#record, readings) || offsets.trustedOffsetMs !== this.#record.trustedOffsetMs;
+    if (this.#isRecorded && this.#measured.size === knownCount && !hasChanged) return;
+    this.#record = { ...this.#record, ...offsets };
     this.#isRecorded = false;
     await this.#deps.state.propose({ kind: "set", key: CLOCK_RECORD_KEY, value: encodeClockRecord(this.#record) });
     this.#isRecorded = true;
@@ -131,11 +122,11 @@ export class TimeKeeper {
 
   /** (KTI4) */
   #storedRecord(): ClockRecord | undefined {
-    const { state, logger } = this.#deps;
+    const { state, lastCommand, logger } = this.#deps;
     try {
       const entry = state.machine.get(CLOCK_RECORD_KEY);
       const record = entry && mustDecode(decodeClockRecord, entry.value, "unsupported", "a newer release wrote it");
-      return record !== undefined && this.#deps.commandTerm <= record.term ? record : undefined;
+      return record === undefined || isVoid(record, lastCommand, state.machine) ? undefined : record;
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       logger.log("warn", "the record of the clocks cannot be read, so keys may expire late", { reason: error.message });

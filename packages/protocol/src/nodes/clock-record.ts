@@ -9,16 +9,16 @@ export interface ClockRecord {
   readonly resumedMs: number;
   /** Each member's wall clock minus log time. */
   readonly offsetsMs: ReadonlyMap<NodeId, number>;
-  /** The offset of a lone node before it started with a clock that had gone back. */
-  readonly formerOffsetMs: number | undefined;
+  /** The highest offset that a right clock can have. Release 0.4.0 writes it only for a lone node whose clock has gone back. */
+  readonly trustedOffsetMs: number | undefined;
 }
 
 export const CLOCK_RECORD_KEY = `${SYSTEM_KEY_PREFIX}clocks`;
 
 const VERSION = 1;
 
-export function encodeClockRecord({ term, resumedMs, offsetsMs, formerOffsetMs }: ClockRecord): Uint8Array {
-  return encodeRow([VERSION, term, resumedMs, [...offsetsMs], formerOffsetMs ?? null]);
+export function encodeClockRecord({ term, resumedMs, offsetsMs, trustedOffsetMs }: ClockRecord): Uint8Array {
+  return encodeRow([VERSION, term, resumedMs, [...offsetsMs], trustedOffsetMs ?? null]);
 }
 
 /** @throws DecodeError on anything that `encodeClockRecord` does not write */
@@ -32,9 +32,9 @@ export function decodeClockRecord(bytes: Uint8Array): ClockRecord {
     pair.end();
     return offset;
   });
-  const formerOffsetMs = row.optional((cells) => cells.integer("formerOffsetMs", Number.MIN_SAFE_INTEGER));
+  const trustedOffsetMs = row.optional((cells) => cells.integer("trustedOffsetMs", Number.MIN_SAFE_INTEGER));
   row.end();
   const offsetsMs = new Map(offsets);
   if (offsetsMs.size < offsets.length) throw new DecodeError("a member has two offsets");
-  return { term, resumedMs, offsetsMs, formerOffsetMs };
+  return { term, resumedMs, offsetsMs, trustedOffsetMs };
 }

@@ -15,7 +15,7 @@ export const target = defineTarget<ClockRecord>({
   frameBytesMax: limits.valueBytesMax,
   seeds: () => bytesOfHex("8501010080f6", "850102038182012005"),
   values: fc.record(
-    { term: fc.nat(), resumedMs: fc.nat(), offsetsMs, formerOffsetMs: fc.option(fc.integer(), { nil: undefined }) },
+    { term: fc.nat(), resumedMs: fc.nat(), offsetsMs, trustedOffsetMs: fc.option(fc.integer(), { nil: undefined }) },
     { noNullPrototype: true },
   ),
   decode: throwing(decodeClockRecord, DecodeError),

@@ -1,3 +1,4 @@
+import type { Copy } from "./copy.ts";
 import type { Deployment } from "./deployment.ts";
 
 const HOUR_MS = 3_600_000;
@@ -5,43 +6,138 @@ const HOUR_MS = 3_600_000;
 const LATE_MS_MAX = 3_000;
 /** Clocks are read in whole milliseconds. */
 const EARLY_MS_MAX = 5;
-const LONG_TTL_MS = 100 * HOUR_MS;
+const LONG_TTL_MS = 200 * HOUR_MS;
+/** The leader reads all clocks within this time. */
+const RECORDED_MS = 3_000;
+
+/** The wall clocks of the copies, of which at most one is wrong at any moment. */
+class WallClocks {
+  /** The largest error since the last call of `forget`. */
+  errorMsMax = 0;
+  /** The copies that have had a wrong clock since then. */
+  readonly everWrong = new Set<Copy>();
+  readonly #deployment: Deployment;
+  #wrong: { readonly copy: Copy; readonly byMs: number } | undefined;
+
+  /** Sets all clocks to the same time, because simulated machines begin minutes apart. */
+  constructor(deployment: Deployment) {
+    this.#deployment = deployment;
+    const { nowUs } = deployment.world.time;
+    const clocks = deployment.copies.map(({ machine }) => machine.machineClock);
+    const rightMs = Math.max(...clocks.map((clock) => clock.wallMs(nowUs)));
+    for (const clock of clocks) clock.jumpWall(rightMs - clock.wallMs(nowUs));
+  }
+
+  /** Corrects the wrong clock. Most often, it then sets some clock to a wrong time. */
+  change(): void {
+    const { random, copies } = this.#deployment;
+    // A clock that was behind, followed by one that is ahead, looks most like time that has passed.
+    const signs = (this.#wrong?.byMs ?? 0) < 0 ? [1, 1, 1, -1, 0] : [-1, -1, 1, 0];
+    this.correct();
+    const [copy, byMs] = [random.pick(copies), random.pick(signs) * random.pick([60_000, HOUR_MS, 8_760 * HOUR_MS])];
+    copy.machine.machineClock.jumpWall(byMs);
+    this.#wrong = byMs === 0 ? undefined : { copy, byMs };
+    this.#noteWrong();
+  }
+
+  correct(): void {
+    this.#wrong?.copy.machine.machineClock.jumpWall(-this.#wrong.byMs);
+    this.#wrong = undefined;
+  }
+
+  forget(): void {
+    this.errorMsMax = 0;
+    this.everWrong.clear();
+    this.#noteWrong();
+  }
+
+  #noteWrong(): void {
+    if (this.#wrong === undefined) return;
+    this.errorMsMax = Math.max(this.errorMsMax, Math.abs(this.#wrong.byMs));
+    this.everWrong.add(this.#wrong.copy);
+  }
+}
 
 /**
- * One wall clock jumps, and the leader or all copies stop. Time must pass as it does outside: never early, and not much late.
- * It comes last in a run, because documents hold back the entries of a copy whose clock is wrong.
+ * Wall clocks go wrong in turn, and the leader or all copies stop, twice. Time must pass as it does outside: never early, and not
+ * much late. It comes last in a run, because documents hold back the entries of a copy whose clock is wrong.
  */
 export async function passDowntime(deployment: Deployment): Promise<void> {
+  const clocks = new WallClocks(deployment);
+  for (const name of ["first", "second"]) {
+    await deployment.pass(RECORDED_MS);
+    clocks.forget();
+    await passOutage(deployment, clocks, `time/${name}`);
+    await deployment.votersRun();
+  }
+  deployment.count("downtimes");
+}
+
+async function passOutage(deployment: Deployment, clocks: WallClocks, prefix: string): Promise<void> {
   const { world, random, copies } = deployment;
   const nowMs = (): number => world.time.nowUs / 1_000;
   const isAllOff = random.below(3) > 0;
   const offMs = isAllOff ? random.pick([10_000, HOUR_MS, 48 * HOUR_MS]) : 10_000;
   const written = await deployment.use("liveness", async ({ client }) => {
-    await client.put("time/short", "", { ttlMs: offMs - LATE_MS_MAX });
+    await client.put(`${prefix}/short`, "", { ttlMs: offMs - LATE_MS_MAX });
     const fromMs = nowMs();
-    await client.put("time/long", "", { ttlMs: LONG_TTL_MS });
+    await client.put(`${prefix}/long`, "", { ttlMs: LONG_TTL_MS });
     return { fromMs, toMs: nowMs() };
   });
   await deployment.pass(2_000);
-  const wrongClock = random.pick(copies).machine.machineClock;
-  const jump = (): void =>
-    wrongClock.jumpWall(random.pick([-1, 1, 1]) * random.pick([60_000, HOUR_MS, 8_760 * HOUR_MS]));
-  if (random.below(2) === 0) jump();
-  await deployment.pass(random.below(2_000));
+  if (random.below(3) > 0) clocks.change();
+  await deployment.pass(random.below(RECORDED_MS));
   const stopped = isAllOff ? copies : copies.filter(({ machine }) => machine === world.leader);
+  const how = random.pick(["close", "killed"] as const);
+  const voters = copies.filter(({ machine }) => deployment.voters.includes(machine.nodeId));
+  // Copies that close hand over, and two voters whose clocks disagree may then be unable to tell which one is right.
+  const mayElectInDoubt = how === "close" && clocks.everWrong.size > 0;
   deployment.isHealthy = false;
-  await deployment.stop(stopped, random.pick(["close", "killed"] as const));
-  if (random.below(2) === 0) jump();
+  await deployment.stop(stopped, how);
+  if (isAllOff && random.below(3) === 0) {
+    clocks.correct();
+    await interruptElection(deployment, voters);
+  }
+  if (random.below(3) > 0) clocks.change();
+  const isInDoubt = isAllOff && (mayElectInDoubt || clocks.everWrong.size > 1);
+  const lateMsMax = LATE_MS_MAX + (isInDoubt ? clocks.errorMsMax : 0);
   await deployment.pass(offMs);
   for (const copy of stopped) deployment.start(copy);
   await deployment.ready();
   await deployment.use("time", async ({ client }) => {
-    deployment.expect("time", (await client.get("time/short")) === undefined, "a key is read after its time");
+    const isRead = !isInDoubt && (await client.get(`${prefix}/short`)) !== undefined;
+    deployment.expect("time", !isRead, "a key is read after its time");
     const askedMs = nowMs();
-    const passedMs = LONG_TTL_MS - ((await client.ttl("time/long")) ?? 0);
+    const passedMs = LONG_TTL_MS - ((await client.ttl(`${prefix}/long`)) ?? 0);
     const [earlyMs, lateMs] = [passedMs - (nowMs() - written.fromMs), askedMs - written.toMs - passedMs];
     deployment.expect("time", earlyMs <= EARLY_MS_MAX, `a key expires ${earlyMs} ms early`);
-    deployment.expect("time", lateMs <= LATE_MS_MAX, `a key expires ${lateMs} ms late`);
+    deployment.expect("time", lateMs <= lateMsMax, `a key expires ${lateMs} ms late`);
   });
-  deployment.count("downtimes");
+}
+
+/**
+ * Leaves the logs compacted through a term without a command. Only a majority starts, and its clocks disagree, so the leader waits
+ * for a further voter. It is killed meanwhile.
+ */
+async function interruptElection(deployment: Deployment, voters: readonly Copy[]): Promise<void> {
+  const { world, random } = deployment;
+  const started = random.shuffled(voters).slice(0, Math.floor(voters.length / 2) + 1);
+  const { machineClock } = random.pick(started).machine;
+  const faultPoint = globalThis.aspenFaultPoint;
+  machineClock.jumpWall(8_760 * HOUR_MS);
+  globalThis.aspenFaultPoint = (name) => name === "raft/compact-now";
+  try {
+    // A compaction may leave the newest entries.
+    for (let terms = 0; terms < 3; terms += 1) {
+      for (const copy of started) deployment.start(copy);
+      await deployment.until("liveness", () =>
+        world.leader === undefined ? "a majority elects no leader" : undefined,
+      );
+      await deployment.pass(1_000);
+      await deployment.stop(started, "killed");
+    }
+  } finally {
+    globalThis.aspenFaultPoint = faultPoint;
+  }
+  machineClock.jumpWall(-8_760 * HOUR_MS);
 }
