@@ -63,7 +63,7 @@ export function planDeparture(view: DepartureView): DepartureState {
     return { kind: "failed", reason: "the cluster has no majority" };
   }
   if (elapsedMs < limits.departureMs - limits.censusMs) return state;
-  return { kind: "failed", reason: `its time is over, and ${state.reason}` };
+  return { kind: "failed", reason: `${state.reason} (after ${limits.departureMs / 1_000} s)` };
 }
 
 /** Whether the cluster loses its majority unless this node, or another one that has left with its vote, comes back. */

@@ -40,21 +40,18 @@ export class Departure {
   constructor(deps: DepartureDeps) {
     this.#deps = deps;
     this.#startMs = deps.clock.nowMs();
-    const { formation, content } = deps;
-    // An operator looks after the vote of a node that is no copy.
-    if (!formation.isCopy) this.#leader = { answer: { kind: "agreed" }, sinceMs: 0 };
-    // No program has written through a copy that is still new.
-    if (formation.isNew || !content.isShared) this.#content = { kind: "done", asOfMs: Infinity };
+    // An operator looks after the vote of a node that is not a copy.
+    if (!deps.formation.isCopy) this.#leader = { answer: { kind: "agreed" }, sinceMs: 0 };
   }
 
   async run(): Promise<void> {
-    const { formation, content, raft, standings } = this.#deps;
+    const { formation, raft, standings } = this.#deps;
     // A copy that never got to its cluster has nothing to hand over, and must not delay the error of `open`.
     const isOutside =
       formation.isCopy &&
       formation.state?.kind !== "ready" &&
       (raft.view.leader === undefined || formation.state?.kind === "refused");
-    if (formation.isCopy || content.isShared) await standings.exchange();
+    if (formation.isCopy || this.#hasContent) await standings.exchange();
     await transferLeadershipBeforeStop(this.#deps);
     if (isOutside) return;
     const { term } = raft.view.hardState;
@@ -65,6 +62,16 @@ export class Departure {
     await Promise.all([this.#conclude(ending), transfer]);
   }
 
+  /** No program has written through a copy that is still new. A node whose state cannot be read may have content. */
+  get #hasContent(): boolean {
+    try {
+      return !this.#deps.formation.isNew && this.#deps.content.isShared;
+    } catch (error) {
+      if (error instanceof AspenError) return true;
+      throw error;
+    }
+  }
+
   get #view(): DepartureView {
     const { nodeId, directory, standings, clock } = this.#deps;
     return {
@@ -73,7 +80,7 @@ export class Departure {
       standings: standings.current(this.#startMs),
       elapsedMs: clock.nowMs() - this.#startMs,
       leader: this.#leader,
-      content: this.#content,
+      content: this.#hasContent ? this.#content : { kind: "done", asOfMs: Infinity },
     };
   }
 
@@ -90,7 +97,7 @@ export class Departure {
         onWaiting(state.reason);
         lastReason = state.reason;
       }
-      const needsCopy = state.kind === "handingOverContent" || this.#content.kind === "pending";
+      const needsCopy = state.kind === "handingOverContent" || this.#view.content.kind === "pending";
       if (needsCopy) this.#copying ??= this.#copyContent().finally(() => (this.#copying = undefined));
       await (this.#copying
         ? waitAtMost(clock, limits.departurePollMs, this.#copying)
@@ -125,25 +132,28 @@ export class Departure {
   }
 
   async #conclude(ending: Ending): Promise<void> {
-    const { formation, content, standings, logger, warn } = this.#deps;
+    const { content, standings, logger } = this.#deps;
     if (ending.kind === "handedOver") return;
+    // A member that has connected since the last exchange would otherwise take this node for one that has crashed.
+    const farewell = standings.exchange();
+    if (ending.kind === "failed") await this.#reportFailure(ending.reason);
+    else {
+      logger.log("info", "all copies stop, so their directories have the only data");
+      // The next start may have fewer copies, so the latest changes of documents go to all that still run.
+      if (this.#hasContent) await content.sendDocuments(limits.censusMs);
+    }
+    await farewell;
+  }
+
+  async #reportFailure(reason: string): Promise<void> {
+    const { formation, content, logger, warn } = this.#deps;
     const view = this.#view;
     const staying = membersThatAre(view, "staying");
-    const hasContent = content.isShared && !formation.isNew;
-    if (ending.kind === "allStop") {
-      logger.log("info", "all copies stop, so their directories have the only data");
-      // The next start may have fewer copies.
-      const sending = hasContent ? content.sendDocuments(limits.censusMs) : undefined;
-      return void (await Promise.all([sending, standings.exchange()]));
-    }
-    const [census] = await Promise.all([
-      hasContent ? content.census(staying, limits.censusMs) : undefined,
-      standings.exchange(),
-    ]);
-    const stays = leftoversText({ isVoteNeeded: formation.isCopy && isVoteNeeded(view), ...census });
-    const { reason } = ending;
-    if (stays === undefined)
+    const census = this.#hasContent ? await content.census(staying, limits.censusMs).catch(asAspenError) : undefined;
+    const stays = leftoversText(formation.isCopy && isVoteNeeded(view), census);
+    if (stays === undefined) {
       return logger.log("info", "the hand-over is incomplete, but the members that stay have all data", { reason });
+    }
     logger.log("warn", "this node stops without a complete hand-over; keep its directory", { reason, stays });
     warn(`the hand-over has failed: ${reason}. Keep this disk, and start the copy on it again. It has ${stays}`);
   }

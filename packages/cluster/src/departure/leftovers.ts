@@ -1,19 +1,29 @@
+import { AspenError } from "@aspenjs/api";
 import type { ContentCensus } from "../membership/member-content.ts";
 
 const KEYS_IN_MESSAGE_MAX = 5;
 
-/** What a node takes with it after a failed hand-over, in words. `undefined`: nothing that the cluster needs. */
-export function leftoversText({
-  isVoteNeeded,
-  loneKeys = [],
-  areDocumentsSent = true,
-}: Partial<ContentCensus> & { readonly isVoteNeeded: boolean }): string | undefined {
+/**
+ * What a node takes with it after a failed hand-over, in words.
+ * @param census an error if the state cannot be read, and `undefined` if the node has no content
+ * @returns `undefined` if the cluster needs nothing of it
+ */
+export function leftoversText(
+  isVoteNeeded: boolean,
+  census: ContentCensus | AspenError | undefined,
+): string | undefined {
+  const parts = [...(isVoteNeeded ? ["a vote that the cluster needs for its majority"] : []), ...contentTexts(census)];
+  return parts.length === 0 ? undefined : parts.join("; ");
+}
+
+function contentTexts(census: ContentCensus | AspenError | undefined): readonly string[] {
+  if (census === undefined) return [];
+  if (census instanceof AspenError) return [`large values and documents that could not be checked (${census.message})`];
+  const { loneKeys, areDocumentsSent } = census;
   const named = loneKeys.slice(0, KEYS_IN_MESSAGE_MAX).map((key) => JSON.stringify(key));
   const more = loneKeys.length > named.length ? ` and ${loneKeys.length - named.length} more` : "";
-  const parts = [
-    ...(isVoteNeeded ? ["a vote that the cluster needs for its majority"] : []),
-    ...(named.length > 0 ? [`large values that no member that stays has confirmed (${named.join(", ")}${more})`] : []),
+  return [
+    ...(named.length > 0 ? [`large values that may be on no other disk (${named.join(", ")}${more})`] : []),
     ...(areDocumentsSent ? [] : ["changes of documents that may be on no other disk"]),
   ];
-  return parts.length === 0 ? undefined : parts.join("; ");
 }

@@ -113,9 +113,7 @@ function verdictOnLeavingVoter(copy: Member, members: readonly Member[], askingM
       voter.silenceMs <= askingMs,
   );
   if (2 * serving.length > voters.length) return AGREED;
-  return wait(
-    "the other voters are no majority, so this copy serves until a new copy takes a vote, or all copies stop",
-  );
+  return wait("the other voters are no majority, and no new or restarted copy has come");
 }
 
 export function wait(reason: string): Verdict {

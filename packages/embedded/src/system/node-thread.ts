@@ -80,7 +80,11 @@ async function run(): Promise<void> {
 async function handOver(node: AspenNode): Promise<void> {
   let reason = "the node hands over its vote and its content";
   const warn = (): void =>
-    post({ kind: "warning", code: "ASPEN_CLOSE_WAITS", message: `close in ${directory} is still waiting: ${reason}` });
+    post({
+      kind: "warning",
+      code: "ASPEN_CLOSE_WAITS",
+      message: `close in ${directory} is still waiting: ${reason}. The wait ends soon, or when all copies stop`,
+    });
   const timer = start.hasLogger ? undefined : setTimeout(warn, WARNING_MS);
   await node.handOver((next) => (reason = next)).finally(() => clearTimeout(timer));
 }

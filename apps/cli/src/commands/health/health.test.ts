@@ -127,6 +127,11 @@ describe("health", () => {
       1,
       /fault: the scrub fails: EIO[^\u001b]+\n.+check its disk/,
     ],
+    [
+      { failingTasks: [{ task: "the check for a second cluster", reason: "another cluster runs at x:7600" }] },
+      1,
+      /fault: another cluster runs at x:7600\n.+never merged/,
+    ],
     [{ disputedWith: [2] }, 1, /fault: has different data than node 2, and no majority/],
     [{ stateRepairs: 1, failedComparisons: 1 }, 0, /notice: has replaced its copy .+repairs 1, failed comparisons 1/],
   ])("the details %j of a node's own checks are shown", async (found, exitCode, text) => {
