@@ -1,3 +1,4 @@
+import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
 import { BlobExchange } from "@aspenjs/blobs";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
@@ -7,6 +8,7 @@ import { SharedDocument } from "../src/document/shared-document.ts";
 import { limits } from "../src/limits.ts";
 import { MemoryStore } from "../src/memory/memory-store.ts";
 import { synchronize } from "../src/reconciliation/reconciliation.ts";
+import { ContentFetches } from "../src/sync/content-fetches.ts";
 import { DocumentSync } from "../src/sync/document-sync.ts";
 
 const large = new Uint8Array(limits.inlineBytesMax + 1).fill(7);
@@ -119,4 +121,27 @@ test("DY4: after a failure, all missing values are fetched without a pause, howe
   for (const content of contents) await writer.values.add(new TextEncoder().encode(content));
   await clock.advance(10_000);
   expect(reader.document.missingContentCount).toBe(0);
+});
+
+test.each([
+  ["unavailable", 0],
+  ["disk_full", 1],
+] as const)("DY4: fetches that keep failing with %s cause %i warnings", async (code, count) => {
+  const writer = createNode("source");
+  const { document } = createNode("failing", writer.document.createTicket());
+  await writer.document.put("film", large);
+  await synchronize(document, writer.document);
+  const levels: string[] = [];
+  const fetches = new ContentFetches({
+    document,
+    clock,
+    exchange: { fetch: () => Promise.reject(new AspenError(code, "it fails")) },
+    logger: { ...SILENT_LOGGER, log: (level) => void levels.push(level) },
+    providers: () => [{ peerId: "source", addresses: [] }],
+  });
+  fetches.start();
+  await clock.advance(10_000);
+  fetches.close();
+  expect(levels.length).toBeGreaterThan(2);
+  expect(levels.filter((level) => level === "warn")).toHaveLength(count);
 });

@@ -318,3 +318,19 @@ describe("the leader", () => {
     expect(clock.pendingTimers).toBe(0);
   });
 });
+
+test("a leader that cannot end leases because of a lasting fault warns once", async () => {
+  const warnings: string[] = [];
+  const log = (level: string, message: string): void => void (level === "warn" && warnings.push(message));
+  keeper = new LeaseKeeper({
+    state: consensus.state,
+    logClock: consensus.logClock,
+    clock,
+    logger: { ...SILENT_LOGGER, log },
+  });
+  await grant(1, 1_000);
+  await changeLeader();
+  consensus.failure = new AspenError("corrupt", "a row is damaged");
+  await clock.advance(60_000);
+  expect(warnings).toEqual(["expired leases cannot be ended yet"]);
+});

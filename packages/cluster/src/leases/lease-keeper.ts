@@ -29,6 +29,7 @@ import { afterInputIfLate, DeadlineTimer } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
+import { RetryLog } from "../retry-log.ts";
 import type { LogClock } from "../replication/log-clock.ts";
 import {
   graceEndMs,
@@ -69,6 +70,7 @@ interface Waiter {
 
 export class LeaseKeeper {
   readonly #deps: LeaseKeeperDeps;
+  readonly #retries: RetryLog;
   #term: LeaderTerm | undefined;
   /** Log times before which leases must not end in this term, because a keep-alive was answered (KL2). */
   #keptUntilMs = new Map<LeaseId, number>();
@@ -85,6 +87,7 @@ export class LeaseKeeper {
 
   constructor(deps: LeaseKeeperDeps) {
     this.#deps = deps;
+    this.#retries = new RetryLog(deps.logger, "expired leases cannot be ended yet");
     this.#batchTimer = new DeadlineTimer(deps.clock, () => {
       this.#renewBatch();
       return undefined;
@@ -248,9 +251,10 @@ export class LeaseKeeper {
     try {
       if (this.#deps.isExact === true) await this.expireAllDue();
       else delayMs = await this.#expireSome(start);
+      this.#retries.noteSuccess();
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      this.#deps.logger.log("debug", "expired leases cannot be ended yet", { reason: error.message });
+      this.#retries.noteFailure(error);
     }
     this.#pollLater(term, start, delayMs);
   }

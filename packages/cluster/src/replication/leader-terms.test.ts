@@ -7,11 +7,11 @@ import { LeaderTerms, type LeaderDuty } from "./leader-terms.ts";
 
 const SET = { kind: "set", key: "a", value: new Uint8Array(1) } as const;
 
-function createNode(duty: LeaderDuty) {
+function createNode(duty: LeaderDuty, logger = SILENT_LOGGER) {
   const clock = createVirtualClock();
   const consensus = new LoneConsensus(clock);
   const { state } = consensus;
-  return { clock, consensus, terms: new LeaderTerms({ state, clock, logger: SILENT_LOGGER, duties: [duty] }) };
+  return { clock, consensus, terms: new LeaderTerms({ state, clock, logger, duties: [duty] }) };
 }
 
 test("KT1: a duty begins when everything that was committed before the election is applied", async () => {
@@ -52,4 +52,16 @@ test("timers of a term end with it", async () => {
   terms.setLeading(false);
   await clock.advance(1_000);
   expect([ticks, clock.pendingTimers]).toEqual([1, 0]);
+});
+
+test.each([
+  ["unavailable", 0],
+  ["corrupt", 1],
+] as const)("a duty that keeps failing with %s causes %i warnings", async (code, count) => {
+  const levels: string[] = [];
+  const logger = { ...SILENT_LOGGER, log: (level: string) => void levels.push(level) };
+  const { clock, terms } = createNode(() => Promise.reject(new AspenError(code, "it fails")), logger);
+  terms.setLeading(true);
+  await clock.advance(10 * limits.leaderRetryMs);
+  expect(levels.filter((level) => level === "warn")).toHaveLength(count);
 });

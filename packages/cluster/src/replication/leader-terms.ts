@@ -7,6 +7,7 @@
  */
 import { AspenError, type CancelTimer, type Clock, type Logger } from "@aspenjs/api";
 import { limits } from "../limits.ts";
+import { RetryLog } from "../retry-log.ts";
 import type { ConsensusGateway } from "./consensus-gateway.ts";
 
 /** One uninterrupted time of leading. Its timers end with it. */
@@ -76,20 +77,24 @@ export class LeaderTerms {
     if (isLeading === (this.#term !== undefined)) return;
     this.#term?.end();
     this.#term = isLeading ? new LeaderTerm(this.#deps.clock, this.#deps.polls) : undefined;
-    if (this.#term !== undefined) for (const duty of this.#deps.duties) void this.#begin(duty, this.#term);
+    if (this.#term === undefined) return;
+    for (const duty of this.#deps.duties) {
+      const retries = new RetryLog(this.#deps.logger, "a leader task cannot start yet, and will be retried");
+      void this.#begin(duty, this.#term, retries);
+    }
   }
 
   /** (KT1) */
-  async #begin(duty: LeaderDuty, term: LeaderTerm): Promise<void> {
-    const { state, logger } = this.#deps;
+  async #begin(duty: LeaderDuty, term: LeaderTerm, retries: RetryLog): Promise<void> {
+    const { state } = this.#deps;
     try {
       await state.freshen("linearizable");
       if (!term.isOver) await duty(term);
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       if (term.isOver) return;
-      logger.log("debug", "a leader task cannot start yet, and will be retried", { reason: error.message });
-      term.setTimer(limits.leaderRetryMs, () => void this.#begin(duty, term));
+      retries.noteFailure(error);
+      term.setTimer(limits.leaderRetryMs, () => void this.#begin(duty, term, retries));
     }
   }
 }

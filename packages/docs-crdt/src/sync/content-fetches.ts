@@ -16,6 +16,9 @@ export interface ContentFetchesDeps {
   readonly providers: () => readonly PeerAddress[];
 }
 
+/** These failures lie with this copy, so no other peer and no later attempt helps until somebody acts. */
+const LASTING: ReadonlySet<string> = new Set(["disk_full", "corrupt", "value_too_large", "unsupported", "internal"]);
+
 export class ContentFetches {
   readonly #deps: ContentFetchesDeps;
   readonly #running = new Set<number>();
@@ -27,6 +30,8 @@ export class ContentFetches {
   #attemptsLeft = 0;
   #pauseMs: number = limits.retryMsMin;
   #cancelPause: CancelTimer | undefined;
+  /** Since the copy last had all content. */
+  #hasWarned = false;
 
   constructor(deps: ContentFetchesDeps) {
     this.#deps = deps;
@@ -104,11 +109,15 @@ export class ContentFetches {
       // In a shared copy the mark stays until the turn, and the same position would be taken again at once.
       await replica.inTurn(() => replica.setMissing(position, hash, false));
       this.#pauseMs = limits.retryMsMin;
+      if (replica.set.blobs.missingCount === 0) this.#hasWarned = false;
       // Only attempts in vain lead to a pause. A new entry is no reason to ask for old ones again.
       if (isRetry) this.#attemptsLeft = limits.contentAttemptsMax;
     } catch (error) {
       if (this.#closing.signal.aborted || providers.length === 0) return;
-      logger.log("debug", "the content of a value was not fetched", { document: document.id, error });
+      const isLasting = error instanceof AspenError && LASTING.has(error.code);
+      const level = isLasting && !this.#hasWarned ? "warn" : "debug";
+      this.#hasWarned ||= isLasting;
+      logger.log(level, "the content of a value was not fetched", { document: document.id, error });
       this.#pause();
     } finally {
       this.#running.delete(position);
