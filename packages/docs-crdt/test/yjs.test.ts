@@ -40,7 +40,8 @@ test("DM1: what copies write offline is merged, and is there after a restart", a
 
 test("DM1: typed text takes little space, and a pasted one of any size fits", async () => {
   const document = createMemoryDocument();
-  const { text, provider } = await open(document);
+  // The length of the client id decides which edit causes the last compaction.
+  const { text, provider } = await open(document, Object.assign(new Doc(), { clientID: 2 ** 31 }));
   for (let index = 0; index < 2_000; index += 1) {
     text.insert(text.length, "x");
     if (index % 100 === 0) await provider.flush();

@@ -21,6 +21,7 @@ import { preloadValue } from "./preloading.ts";
 import { listEntries, listValues, readValue, type EntryQuery, type ValueQuery } from "./queries.ts";
 import { Replica, type ReplicaOptions } from "./replica.ts";
 import { deletesValue } from "./room.ts";
+import { UnsavedEdits } from "./unsaved-edits.ts";
 import { WriteOrder } from "./write-order.ts";
 
 /** Which document to open, where its large values go, and how much it may store. */
@@ -107,6 +108,8 @@ export class SharedDocument {
   readonly random: DocumentOptions["random"];
   /** @internal */
   readonly pending = new PendingWrites();
+  /** @internal */
+  readonly unsaved = new UnsavedEdits();
   readonly #store: SortedStore & { readonly usedBytes?: number };
   readonly #order = new WriteOrder();
 

@@ -1,6 +1,6 @@
-import { AspenError } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { tryDecode } from "@aspenjs/codec/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import type { Entry } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 
@@ -14,6 +14,8 @@ export interface UpdateSegment {
 /** Two numbers and the heads of the cells. */
 const FRAME_BYTES = 16;
 const SEGMENT_BYTES_MAX = limits.inlineBytesMax - FRAME_BYTES;
+/** No release reads a larger update. */
+export const UPDATE_BYTES_MAX = limits.mergedUpdatePartsMax * SEGMENT_BYTES_MAX;
 
 export function encodeSegment({ part, partCount, bytes }: UpdateSegment): Uint8Array {
   return encodeRow([part, partCount, bytes]);
@@ -33,14 +35,10 @@ export function decodeSegment(value: Uint8Array): UpdateSegment {
   return segment;
 }
 
-/** An update in as many segments as it needs. @throws AspenError `value_too_large` */
+/** An update of up to `UPDATE_BYTES_MAX`, in as many segments as it needs. */
 export function segmentsOf(update: Uint8Array): readonly UpdateSegment[] {
+  assert(update.byteLength <= UPDATE_BYTES_MAX, "a larger update is split before it is stored");
   const partCount = Math.max(1, Math.ceil(update.byteLength / SEGMENT_BYTES_MAX));
-  if (partCount > limits.mergedUpdatePartsMax) {
-    const details = { size: update.byteLength, max: limits.mergedUpdatePartsMax * SEGMENT_BYTES_MAX };
-    const message = `a Yjs update has at most ${details.max} bytes. Keep large content in values of its own`;
-    throw new AspenError("value_too_large", message, { details });
-  }
   return Array.from({ length: partCount }, (_, part) => {
     const start = part * SEGMENT_BYTES_MAX;
     return { part, partCount, bytes: update.subarray(start, start + SEGMENT_BYTES_MAX) };

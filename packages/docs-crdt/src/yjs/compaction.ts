@@ -1,4 +1,5 @@
 /** Replaces the stored updates of a Yjs document by one snapshot of their state: DM8 of SPEC.md. */
+import { AspenError } from "@aspenjs/api";
 import { tryDecode } from "@aspenjs/codec/internal";
 import {
   applyUpdate,
@@ -24,7 +25,7 @@ import {
   type Span,
 } from "../snapshots/spans.ts";
 import type { StoredUpdate } from "../snapshots/stored-updates.ts";
-import { segmentKey, segmentsOf } from "../snapshots/update-segment.ts";
+import { segmentKey, segmentsOf, UPDATE_BYTES_MAX } from "../snapshots/update-segment.ts";
 import { newSessionPrefix, segmentWrites } from "./session-log.ts";
 
 /** Below 2, since the size is not measured after every edit. */
@@ -81,7 +82,9 @@ export class Compaction {
     const { state, merged } = merge(stored, this.#doc);
     const entries = merged.flatMap((each) => each.entries);
     if (merged.length <= 1 && entries.every(({ key }) => isSnapshotKey(key))) return;
-    const segments = segmentsOf(encodeSnapshot(state, spansOf(merged, state.byteLength)));
+    const snapshot = encodeSnapshot(state, spansOf(merged, state.byteLength));
+    if (snapshot.byteLength > UPDATE_BYTES_MAX) throw tooLargeError(snapshot.byteLength);
+    const segments = segmentsOf(snapshot);
     const snapshotBytes = segments.reduce((sum, { bytes }) => sum + bytes.byteLength + ENTRY_OVERHEAD_BYTES, 0);
     if (when === "ifDue" && bytesOf(merged) - snapshotBytes < Math.max(SAVED_BYTES_MIN, snapshotBytes / 4)) return;
     // As old as its content, so that it does not outlive a deletion of the whole Yjs document.
@@ -93,6 +96,13 @@ export class Compaction {
     assertKey("put", segmentKey(sessionPrefix, 0));
     await this.#document.writeAt(timeUs, segmentWrites(sessionPrefix, 0, segments));
   }
+}
+
+/** A snapshot cannot be split: a copy removes the replaced entries as soon as it has the one update that names them. */
+function tooLargeError(size: number): AspenError {
+  const problem = `a Yjs document of ${size} bytes cannot be compacted, because the limit is ${UPDATE_BYTES_MAX}`;
+  const remedy = "Its edits are stored, but deleted content keeps its space. Move large content out with document.put";
+  return new AspenError("value_too_large", `${problem}. ${remedy}`, { details: { size, max: UPDATE_BYTES_MAX } });
 }
 
 /** In a new Yjs document: the open one may hold deleted text for undo, and edits that are revoked or not stored. */

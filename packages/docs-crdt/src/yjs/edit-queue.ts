@@ -1,12 +1,17 @@
-/** The edits of a session until they are durable: DM2 of SPEC.md. */
+/** The edits of a session until they are durable: DM2 and DM11 of SPEC.md. */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/api";
-import { mergeUpdates } from "yjs";
+import { applyUpdate, compareIDs, getState, mergeUpdates, type Doc } from "yjs";
 import type { SharedDocument } from "../document/shared-document.ts";
+import type { SaveState } from "../document/unsaved-edits.ts";
 import { limits } from "../limits.ts";
+import { UPDATE_BYTES_MAX } from "../snapshots/update-segment.ts";
 import type { SessionLog } from "./session-log.ts";
+import { deletionOf, splitUpdate, type OversizedValue } from "./split-update.ts";
 
 export interface EditQueueDeps {
   readonly document: SharedDocument;
+  /** Its updates must reach `add`. */
+  readonly doc: Doc;
   readonly log: SessionLog;
   readonly clock: Pick<Clock, "setTimer">;
   readonly onError: (error: unknown) => void;
@@ -17,8 +22,12 @@ export interface EditQueueDeps {
 /** Failures that may pass while the document stays open. */
 const PASSING: ReadonlySet<string> = new Set(["disk_full", "resource_exhausted", "unavailable", "timeout"]);
 
+const REMOVED = "It was deleted from the Yjs document, so that the other edits can be stored";
+
 export class EditQueue {
   readonly #deps: EditQueueDeps;
+  /** The program has made the insertions of its client from this clock on while the queue existed. */
+  readonly #firstClock: number;
   /** With those that are being written. */
   #edits: Uint8Array[] = [];
   #saving: Promise<void> | undefined;
@@ -28,6 +37,7 @@ export class EditQueue {
 
   constructor(deps: EditQueueDeps) {
     this.#deps = deps;
+    this.#firstClock = getState(deps.doc.store, deps.doc.clientID);
   }
 
   get isEmpty(): boolean {
@@ -39,6 +49,7 @@ export class EditQueue {
   }
 
   add(update: Uint8Array): void {
+    if (this.isEmpty) this.#note({ kind: "saving" });
     this.#edits.push(update);
     if (this.#saving === undefined) this.#saveInBackground();
   }
@@ -50,6 +61,7 @@ export class EditQueue {
 
   /** Ends the retries. */
   close(): void {
+    this.#note({ kind: "saved" });
     this.#isClosed = true;
     this.#cancelRetry?.();
   }
@@ -58,27 +70,82 @@ export class EditQueue {
     this.flush().catch(this.#deps.onError);
   }
 
+  #note(state: SaveState): void {
+    if (!this.#isClosed) this.#deps.document.unsaved.note(this, state);
+  }
+
   async #saveAll(): Promise<void> {
     this.#cancelRetry?.();
+    const { author } = this.#deps.document;
+    const removed: OversizedValue[] = [];
     try {
       // The edits of one turn share a write.
       await Promise.resolve();
-      while (!this.isEmpty) await this.#save();
+      while (!this.isEmpty) await this.#save(removed);
       this.#failureCount = 0;
+      this.#note({ kind: "saved" });
       this.#deps.onSaved();
     } catch (error) {
+      if (!this.isEmpty) this.#note({ kind: "failed", error: unsavedError(error) });
       if (this.#mayPass(error)) this.#retryLater();
+      else if (AspenError.isCode(error, "forbidden")) void this.#retryWithNextTicket(author);
+      if (removed.length > 0) this.#deps.onError(oversizedError(removed, REMOVED));
       throw error;
     } finally {
       this.#saving = undefined;
     }
+    if (removed.length > 0) throw oversizedError(removed, REMOVED);
   }
 
-  async #save(): Promise<void> {
+  /** @param removed takes the values that are deleted from the Yjs document because they can never be stored */
+  async #save(removed: OversizedValue[]): Promise<void> {
+    const { doc, log } = this.#deps;
     const merged = mergeUpdates(this.#edits);
     this.#edits = [merged];
-    await this.#deps.log.append(merged);
+    // A user who finds the storage full deletes the photo that did not fit, and types on.
+    const dropsDeleted = doc.gc && this.#failureCount > 0;
+    const split = splitUpdate(merged, { bytesMax: UPDATE_BYTES_MAX, dropsDeleted });
+    if (split.kind === "oversized") {
+      // A deletion does not help if the key of the value is what is too large.
+      if (split.values.some(({ id }) => removed.some((each) => compareIDs(each.id, id)))) {
+        throw oversizedError(split.values, "No further edit of this Y.Doc can be stored");
+      }
+      this.#remove(split.values);
+      removed.push(...split.values);
+      return;
+    }
+    await log.append(split.updates);
     this.#edits.shift();
+  }
+
+  /**
+   * Other copies can apply no later edit of a client while an earlier one is missing, so such a value has to go. One that
+   * the Yjs document has from elsewhere is left to the program, because a deletion would also reach that source.
+   */
+  #remove(values: readonly OversizedValue[]): void {
+    const { doc } = this.#deps;
+    const areNew = values.every(({ id }) => id.client === doc.clientID && id.clock >= this.#firstClock);
+    if (!areNew) throw oversizedError(values, "No further edit is stored until you delete it from the Yjs document");
+    const deletion = deletionOf(
+      doc.clientID,
+      values.map(({ id }) => ({ clock: id.clock, len: 1 })),
+    );
+    // Yjs reports no update if another copy has deleted the value already.
+    this.#edits.push(deletion);
+    applyUpdate(doc, deletion, this);
+  }
+
+  /** A new ticket has a new author, and may allow what the last one did not. */
+  async #retryWithNextTicket(author: string): Promise<void> {
+    const { document } = this.#deps;
+    const { news } = document.replica;
+    const waiting = new AbortController();
+    this.#cancelRetry = () => waiting.abort();
+    do {
+      await (document.author === author ? news.next : Promise.resolve());
+      if (waiting.signal.aborted || this.#isClosed || news.isOver) return;
+    } while (document.author === author);
+    this.#saveInBackground();
   }
 
   #mayPass(error: unknown): boolean {
@@ -97,4 +164,16 @@ export class EditQueue {
     this.#failureCount += 1;
     this.#cancelRetry = this.#deps.clock.setTimer(delayMs, () => this.#saveInBackground());
   }
+}
+
+function oversizedError(values: readonly OversizedValue[], consequence: string): AspenError {
+  const details = { size: Math.max(...values.map(({ byteLength }) => byteLength)), max: UPDATE_BYTES_MAX };
+  const problem = `a value in a Yjs document has ${details.size} bytes, and the limit is ${details.max}`;
+  const remedy = "Store large content with document.put, and keep its key in the Yjs document";
+  return new AspenError("value_too_large", `${problem}. ${consequence}. ${remedy}`, { details });
+}
+
+function unsavedError(cause: unknown): AspenError {
+  const { code, message, details } = cause instanceof AspenError ? cause : new AspenError("internal", String(cause));
+  return new AspenError(code, `edits of a Yjs document are not stored: ${message}`, { details, cause });
 }

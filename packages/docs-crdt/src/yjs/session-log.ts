@@ -25,20 +25,24 @@ export class SessionLog {
     this.sessionPrefix = newSessionPrefix(document, prefix);
   }
 
-  /** One call at a time. Resolves when the edits are durable. */
-  async append(edits: Uint8Array): Promise<void> {
+  /** Stores all updates or none. One call at a time. Resolves when they are durable. */
+  async append(updates: readonly Uint8Array[]): Promise<void> {
     if (this.#nextNumber > NUMBER_MAX) this.#restart();
-    const { number, update } = this.#grown(edits) ?? { number: this.#nextNumber, update: edits };
-    const segments = segmentsOf(update);
+    const writes = updates.flatMap((edits) => {
+      const grown = updates.length === 1 ? this.#grown(edits) : undefined;
+      const { number, update } = grown ?? { number: this.#nextNumber, update: edits };
+      const segments = segmentsOf(update);
+      this.#tail = update.byteLength < TAIL_BYTES_MAX ? update : undefined;
+      this.#nextNumber = segments.reduce((sum, segment) => sum + spanLengthOf(segment), number);
+      return segmentWrites(this.sessionPrefix, number, segments);
+    });
     try {
-      await this.#document.write(segmentWrites(this.sessionPrefix, number, segments));
+      await this.#document.write(writes);
     } catch (error) {
       // The write may have been stored, and a span must never stand for two contents.
       this.#restart();
       throw error;
     }
-    this.#tail = update.byteLength < TAIL_BYTES_MAX ? update : undefined;
-    this.#nextNumber = segments.reduce((sum, segment) => sum + spanLengthOf(segment), number);
   }
 
   #grown(edits: Uint8Array): { readonly number: number; readonly update: Uint8Array } | undefined {

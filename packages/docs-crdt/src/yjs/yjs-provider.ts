@@ -33,7 +33,8 @@ export interface YjsProviderOptions<Awareness extends YjsAwareness | undefined =
   /**
    * Called when edits cannot be stored, for example because the storage is full or the ticket allows only reading, and
    * for stored edits that Yjs refuses. Edits that are not stored stay in the Yjs document. The next edit, or `flush`,
-   * tries again, and so does a timer while the storage is full. Default: prints a warning.
+   * tries again, and so does a timer while the storage is full. Only a new value of more than 16 MB is deleted instead,
+   * because no later edit could be stored otherwise. Default: prints a warning.
    */
   readonly onError?: (error: unknown) => void;
 }
@@ -109,7 +110,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
   /**
    * Replaces the stored edits by their result, which has no deleted text. The provider does this by itself before they take
    * twice the space of that result.
-   * @throws AspenError `forbidden` if the ticket does not allow writing
+   * @throws AspenError `forbidden` if the ticket does not allow writing; `value_too_large` if the result exceeds 16 MB
    */
   async compact(): Promise<void> {
     await this.flush();
@@ -201,7 +202,14 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
       this.#rescued?.noteSaved();
       if (this.#compaction.mayBeDue) void this.#compactIfDue();
     };
-    this.#edits = new EditQueue({ document, log, clock: BACKGROUND_CLOCK, onError: this.#onError, onSaved });
+    this.#edits = new EditQueue({
+      document,
+      doc: this.#doc,
+      log,
+      clock: BACKGROUND_CLOCK,
+      onError: this.#onError,
+      onSaved,
+    });
     const isEmpty = this.#doc.store.clients.size === 0;
     // Before the stored updates, because an observer of the program may answer them with edits.
     this.#doc.on("update", this.#onUpdate);

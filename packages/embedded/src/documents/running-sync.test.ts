@@ -432,3 +432,19 @@ test("a function that never answers does not hold up close", async () => {
   await clock.advance(66_000);
   await expect(clock.settle(copy.sync.close(), 500)).resolves.toBeUndefined();
 });
+
+test("it is not synced while a provider has edits that the copy lacks", async () => {
+  const { clock, startMember, startCopy } = createScene();
+  await startMember("a");
+  const { document, sync, synced, seen } = await startCopy();
+  await synced();
+  const provider = {};
+  document.unsaved.note(provider, { kind: "saving" });
+  await clock.advance(10_000);
+  expect(seen.at(-1)).toBe("syncing");
+  document.unsaved.note(provider, { kind: "failed", error: new AspenError("disk_full", "no room") });
+  await expect(sync.whenSynced()).rejects.toMatchObject({ code: "disk_full" });
+  document.unsaved.note(provider, { kind: "saved" });
+  await clock.advance(1_000);
+  expect(seen.at(-1)).toBe("synced");
+});

@@ -125,6 +125,7 @@ export class RunningSync implements SyncHandle {
       this.#checkTicket();
       void this.#follow(document.replica.news);
       void this.#follow(document.replica.arrivals);
+      void this.#follow(document.unsaved.news);
       for (let delayMs: number = limits.syncRetryMsMin; this.#end === undefined;) {
         if (await this.#tryPeers()) delayMs = limits.syncRetryMsMin;
         this.#update();
@@ -311,9 +312,16 @@ export class RunningSync implements SyncHandle {
       this.#finish(end);
       return end;
     }
-    if (this.#peerSync?.hasMet === true) return this.#peerSync.state;
+    if (this.#peerSync?.hasMet === true) return this.#withUnsaved(this.#peerSync.state);
     if (this.#peerSync !== undefined && this.#trouble?.kind !== "failed") return { kind: "syncing" };
     return this.#trouble ?? { kind: "connecting" };
+  }
+
+  /** Two copies can be equal although a `YjsProvider` has edits that neither of them has. */
+  #withUnsaved(state: SyncState): SyncState {
+    const unsaved = this.#deps.document.unsaved.state;
+    if (unsaved.kind === "saved" || state.kind === "failed") return state;
+    return unsaved.kind === "failed" ? unsaved : { kind: "syncing" };
   }
 }
 
