@@ -56,7 +56,7 @@ const current = {
   dnsRoundsValid: 4,
   dnsTimeoutMs: 2 * SECOND_MS,
   dnsTries: 2,
-  /** For how long the peer at an address without a peer id is remembered. */
+  /** For how long a node remembers the peer at an address without a peer id, if the two stay connected. */
   dnsIdentityMs: 10 * MINUTE_MS,
   /** Time between two searches of the DHT: at first, while there is no other node, and later. */
   dhtPeriodMsMin: SECOND_MS,

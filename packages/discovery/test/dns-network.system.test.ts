@@ -87,23 +87,25 @@ describe("DNS discovery", () => {
     expect(server.questions).toBe(limits.dnsLookupsMax);
   });
 
-  test("asks `peerAt` once for each host of an SRV record", async () => {
+  test("asks `peerAt` for each host of an SRV record, and notices when two peers swap their addresses", async () => {
     server.setServices(
       SERVICE,
       ["one.test", "two.test", "dead.test"].map((host) => ({ host, port: 7_600 })),
     );
-    const asked: string[] = [];
+    let atFirst = "one";
     const peerAt = async (address: string): Promise<PeerId> => {
-      asked.push(address);
       if (address.includes("dead")) throw new Error("connection refused");
-      return address.includes("one") ? "first" : "second";
+      return address.includes(atFirst) ? "first" : "second";
     };
     const found = await startDiscovery({ names: [], services: [SERVICE], peerAt });
     await eventually(clock, "two rounds", () => found.length >= 4);
     expect(new Set(found.map(({ peerId, addresses }) => `${peerId} ${addresses.join(" ")}`))).toEqual(
       new Set(["first /dns/one.test/tcp/7600", "second /dns/two.test/tcp/7600"]),
     );
-    expect(asked.filter((address) => address.includes("one"))).toHaveLength(1);
+    atFirst = "two";
+    const count = found.length;
+    await eventually(clock, "two more rounds", () => found.length >= count + 4);
+    expect(found.findLast(({ peerId }) => peerId === "first")?.addresses).toEqual(["/dns/two.test/tcp/7600"]);
   });
 
   test("resolves the hosts of SRV records at the same server, and finds a host at all its addresses", async () => {

@@ -8,8 +8,8 @@ import { MdnsDiscovery } from "@aspenjs/discovery/mdns";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import { parseNodeAddress } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
-import { limits } from "../limits.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
+import { answeringPeers } from "./answering-peers.ts";
 import { resolveMember } from "./name-lookup.ts";
 
 /** Where a node searches for peers. Connected peers tell each other the addresses of others in any case. */
@@ -75,7 +75,7 @@ export async function openDiscovery(options: DiscoveryOptions, context: Discover
     mayHear: (hearer: PeerId) => directory.isMember(hearer) || directory.isAdmitted(hearer),
   };
   const gossip = new GossipDiscovery(signing);
-  const sources: PeerDiscovery[] = [gossip, ...askedSources(options, context, book)];
+  const sources: PeerDiscovery[] = [gossip, ...askedSources(options, context)];
   if (options.isMdnsUsed === true) sources.push(new MdnsDiscovery({ ...context, peerId }), ...mdnsForNewNodes(context));
   if (options.isLibp2pMdnsUsed === true) {
     const { Libp2pMdnsDiscovery } = await import("@aspenjs/discovery/libp2p-mdns");
@@ -114,7 +114,7 @@ function mdnsForNewNodes(context: DiscoveryContext): readonly PeerDiscovery[] {
   ];
 }
 
-function askedSources(options: DiscoveryOptions, context: DiscoveryContext, book: PeerBook): PeerDiscovery[] {
+function askedSources(options: DiscoveryOptions, context: DiscoveryContext): PeerDiscovery[] {
   const { peers = [], dnsNames = [], dnsServices = [], dnsServers } = options;
   const sources: PeerDiscovery[] = [];
   if (peers.length > 0) sources.push(new StaticDiscovery(peers));
@@ -125,7 +125,7 @@ function askedSources(options: DiscoveryOptions, context: DiscoveryContext, book
         names: dnsNames,
         services: dnsServices,
         ...(dnsServers === undefined ? {} : { servers: dnsServers }),
-        peerAt: (address) => answeringPeer(address, context.transport, book),
+        peerAt: answeringPeers(context.transport, context.clock),
       }),
     );
   }
@@ -156,20 +156,4 @@ async function dhtSource(
     isWithoutCluster,
     ...options,
   });
-}
-
-/**
- * The peer that answers at an address without a peer id. This node and connected peers are recognised by their
- * addresses: a second connection would replace the first one, and end the requests on it.
- */
-export async function answeringPeer(
-  address: string,
-  transport: Pick<Transport, "addresses" | "connect" | "connectedPeers" | "localPeerId">,
-  book: PeerBook,
-): Promise<PeerId> {
-  const isAmong = (addresses: readonly string[]): boolean =>
-    addresses.some((other) => other === address || other.startsWith(`${address}/p2p/`));
-  if (isAmong(transport.addresses)) return transport.localPeerId;
-  const connected = transport.connectedPeers.find((peerId) => isAmong(book.addressesOf(peerId)));
-  return connected ?? transport.connect(address, { deadlineMs: limits.dialMs });
 }

@@ -25,8 +25,8 @@ export interface DnsDiscoveryOptions {
   readonly services?: readonly string[];
   /**
    * Returns the peer that answers at an address, as `transport.connect` does. It must settle in bounded time, because
-   * the next query waits for it. Called for every address without a peer id, once in ten minutes while DNS has the
-   * address.
+   * the next query waits for it. Called after each query for every address without a peer id, because another peer
+   * may have that address by then.
    */
   readonly peerAt?: (address: string) => Promise<PeerId>;
   /** IP addresses of resolvers, with or without a port. By default those of the system. */
@@ -35,11 +35,6 @@ export interface DnsDiscoveryOptions {
   readonly periodMs?: number;
   readonly clock: Clock;
   readonly logger: Logger;
-}
-
-interface Identity {
-  readonly peerId: PeerId;
-  readonly untilMs: number;
 }
 
 type State =
@@ -51,8 +46,6 @@ export class DnsDiscovery implements PeerDiscovery {
   readonly #options: DnsDiscoveryOptions;
   readonly #periodMs: number;
   readonly #resolver = new Resolver({ timeout: limits.dnsTimeoutMs, tries: limits.dnsTries });
-  /** The peers at addresses without a peer id. */
-  #identities: ReadonlyMap<string, Identity> = new Map();
   /** Names without an answer in the last round of queries. */
   #failing: ReadonlySet<string> = new Set();
   #state: State = { kind: "idle" };
@@ -118,15 +111,11 @@ export class DnsDiscovery implements PeerDiscovery {
   async #identify(found: readonly NamedAddress[]): Promise<ReadonlyMap<PeerId, ReadonlySet<string>>> {
     const unnamed = new Set(found.filter(({ peerId }) => peerId === undefined).map(({ address }) => address));
     const asked = [...unnamed].slice(0, limits.peersMax);
-    const identities = await Promise.all(asked.map((address) => this.#identityAt(address)));
-    this.#identities = new Map(
-      asked.flatMap((address, position) => {
-        const identity = identities[position];
-        return identity === undefined ? [] : [[address, identity] as const];
-      }),
+    const peers = new Map(
+      await Promise.all(asked.map(async (address) => [address, await this.#peerAt(address)] as const)),
     );
     const addressesByPeer = new Map<PeerId, Set<string>>();
-    for (const { address, peerId = this.#identities.get(address)?.peerId } of found) {
+    for (const { address, peerId = peers.get(address) } of found) {
       if (peerId === undefined) continue;
       const addresses = addressesByPeer.get(peerId) ?? new Set();
       if (addressesByPeer.size < limits.peersMax) addressesByPeer.set(peerId, addresses);
@@ -135,14 +124,11 @@ export class DnsDiscovery implements PeerDiscovery {
     return addressesByPeer;
   }
 
-  async #identityAt(address: string): Promise<Identity | undefined> {
-    const { peerAt, clock, logger } = this.#options;
-    const known = this.#identities.get(address);
-    if (known !== undefined && known.untilMs > clock.nowMs()) return known;
+  async #peerAt(address: string): Promise<PeerId | undefined> {
+    const { peerAt, logger } = this.#options;
     try {
       const peerId = await peerAt?.(address);
-      if (peerId === undefined || !isPeerId(peerId)) return undefined;
-      return { peerId, untilMs: clock.nowMs() + limits.dnsIdentityMs };
+      return peerId !== undefined && isPeerId(peerId) ? peerId : undefined;
     } catch (error) {
       logger.log("debug", "no peer answers at an address from DNS", { address, error });
       return undefined;
