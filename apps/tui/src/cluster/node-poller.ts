@@ -72,11 +72,20 @@ export class NodePoller {
       } catch (error) {
         if (!(error instanceof AspenError)) throw error;
         if (!signal.aborted) onFailure(nodeId, unreachableAfter(error));
+        if (error.code === "unavailable") await this.#forget();
       }
       // All nodes are asked at the same time, so that their answers make one frame.
       const period = periodMs();
       await sleep(clock, period - (clock.nowMs() % period), signal);
     }
+  }
+
+  /** The node may come back at another of its addresses, or with a later release. */
+  async #forget(): Promise<void> {
+    const client = this.#client;
+    this.#client = undefined;
+    this.#unknownRequests.clear();
+    await client?.close();
   }
 
   /** Tries all addresses. @throws AspenError of the first address */

@@ -1,0 +1,38 @@
+import { AspenError } from "@aspenjs/api";
+import type { Member } from "@aspenjs/operator/internal";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
+import { expect, test, vi } from "vitest";
+import { MemoryDashboard, nodeRecord } from "../../test/memory-dashboard.ts";
+import { NodePoller } from "./node-poller.ts";
+
+test("a node that comes back at its other address, with a later release, is asked there for all that it knows", async () => {
+  const { client, controller } = new MemoryDashboard();
+  const clock = createVirtualClock();
+  await controller.init([nodeRecord(1)]);
+  const metrics = { ...(await controller.getMetrics()), nodeId: 1 };
+  const addresses = ["/ip4/127.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/2"];
+  let [current] = addresses;
+  const activity = vi.fn<() => Promise<never>>(() =>
+    Promise.reject(new AspenError("invalid_request", "unknown request")),
+  );
+  const poller = new NodePoller({ nodeId: 1, addresses } as Partial<Member> as Member, {
+    clock,
+    connect: async ({ endpoint }) => {
+      const getMetrics = async () => {
+        if (endpoint !== current) throw new AspenError("unavailable", "no answer");
+        return metrics;
+      };
+      const cluster = Object.assign(Object.create(controller) as typeof controller, { getMetrics });
+      return { ...client, cluster, activity };
+    },
+    periodMs: () => 1_000,
+    onAnswer: () => {},
+    onFailure: () => {},
+  });
+  await clock.advance(5_000);
+  expect(activity).toHaveBeenCalledTimes(1);
+  [, current] = addresses;
+  await clock.advance(5_000);
+  expect(activity).toHaveBeenCalledTimes(2);
+  await clock.settle(poller.stop());
+});
