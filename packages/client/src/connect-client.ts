@@ -40,6 +40,8 @@ export interface ConnectClientOptions {
   readonly ownsTransport?: boolean;
   /** Aborts, with an `AspenError`, when the node in this process has failed. All calls then fail with it. @internal */
   readonly failure?: AbortSignal;
+  /** Why no call can be answered at the moment, if the transport knows. It explains a deadline that passes. @internal */
+  readonly obstacle?: () => AspenError | undefined;
   /** For `backup(path)`, because this module also runs in browsers. @internal */
   readonly writeFile?: WriteFile;
   /** What `openMemory` needs to control time, and to know when the process may exit. @internal */
@@ -129,7 +131,8 @@ function assembleClient(options: ConnectClientOptions): UnconnectedClient {
     },
     clusterId,
   });
-  const shared = { transport, clock, random, logger, endpoints, connections, deadlineMsDefault };
+  const { obstacle } = options;
+  const shared = { transport, clock, random, logger, endpoints, connections, deadlineMsDefault, obstacle };
   const driver = new CallDriver(shared);
   const { failure } = options;
   failure?.addEventListener("abort", () => driver.close(failure.reason as AspenError), { once: true });

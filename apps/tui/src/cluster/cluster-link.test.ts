@@ -11,6 +11,7 @@ const clock = createVirtualClock();
 /** Nodes that do not answer. */
 const lost = new Set<number>();
 let refusedTicket: string | undefined;
+let silentPid: number | undefined;
 let ticket: string;
 let view: ClusterView;
 let link: ClusterLink;
@@ -20,6 +21,7 @@ async function connect({ endpoint, ticket: used }: ConnectOptions): Promise<Aspe
   const nodeId = endpoint === undefined ? undefined : Number(endpoint.slice(-1));
   const answer = async <Result>(result: Result): Promise<Result> => {
     if (used === refusedTicket) throw new AspenError("unauthorized", "the secret of the ticket is retired");
+    if (silentPid !== undefined) throw new AspenError("timeout", "the deadline passed", { details: { silentPid } });
     if (nodeId !== undefined && lost.has(nodeId)) throw new AspenError("unavailable", "no answer");
     return result;
   };
@@ -38,6 +40,7 @@ async function connect({ endpoint, ticket: used }: ConnectOptions): Promise<Aspe
 
 beforeEach(async () => {
   lost.clear();
+  silentPid = undefined;
   refusedTicket = undefined;
   ticket = "first";
   view = CLUSTER_UNKNOWN;
@@ -81,5 +84,14 @@ test("UC2: a ticket that is refused is read again", async () => {
   expect(view.connection).toEqual({ kind: "connecting", problem: "the secret of the ticket is retired" });
   ticket = "second";
   await clock.advance(3_000);
+  expect(view.connection).toEqual({ kind: "connected" });
+});
+
+test("it names the process of a directory for as long as that does not answer", async () => {
+  silentPid = 4_711;
+  await clock.advance(4_000);
+  expect(view.connection).toEqual({ kind: "connecting", problem: expect.stringContaining("process 4711") });
+  silentPid = undefined;
+  await clock.advance(4_000);
   expect(view.connection).toEqual({ kind: "connected" });
 });

@@ -126,6 +126,10 @@ export class ClusterLink implements ClusterAccess {
         if (!(error instanceof AspenError) || error.code === "unauthorized") throw error;
         if (error.code === "not_initialized") {
           updateView((view) => ({ ...view, clusterId: client.clusterId, connection: { kind: "noCluster" } }));
+        } else if (error.details["silentPid"] !== undefined) {
+          // The other nodes may be well, but the dashboard reaches them only through this process.
+          const problem = `process ${error.details["silentPid"]} has the directory and does not answer`;
+          updateView((view) => ({ ...view, connection: { kind: "connecting", problem } }));
         }
       }
       await sleep(clock, limits.statePollMs, waiting);

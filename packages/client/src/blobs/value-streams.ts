@@ -268,7 +268,8 @@ export class Transfer {
     const { clock } = this.#options;
     const silentMs = this.#waiting > 0 ? clock.nowMs() - this.#heardMs : 0;
     if (silentMs >= this.#deadlineMs) {
-      const message = `the transfer made no progress for ${this.#deadlineMs} ms${reasonText(undefined, this.#missingVoters)}`;
+      const reason = reasonText(this.#options.obstacle?.(), this.#missingVoters);
+      const message = `the transfer made no progress for ${this.#deadlineMs} ms${reason}`;
       return this.end(new AspenError("timeout", message, { details: { deadlineMs: this.#deadlineMs } }));
     }
     if (silentMs >= limits.streamSilenceMs) this.#drop(new AspenError("unavailable", "the node stopped answering"));

@@ -51,6 +51,7 @@ export interface CallDriverOptions {
   readonly endpoints: EndpointSelector;
   readonly connections: NodeConnections;
   readonly deadlineMsDefault: number;
+  readonly obstacle?: (() => AspenError | undefined) | undefined;
 }
 
 export interface RunOptions extends CallOptions {
@@ -115,7 +116,7 @@ export class CallDriver {
       const signal = options.signal ?? undefined;
       const deadlineMs = deadlineOf(options, this.#options.deadlineMsDefault);
       if (signal?.aborted === true) throw abandonedError(signal, { outcome: "not_applied" });
-      const { clock } = this.#options;
+      const { clock, obstacle } = this.#options;
       const number = this.#lastNumber + 1;
       this.#lastNumber = number;
       let slot: Slot | undefined;
@@ -124,7 +125,7 @@ export class CallDriver {
         this.#largeRequests.release(call);
         if (slot !== undefined) this.#slots.release(slot);
       };
-      const call = new PendingCall({ clock, deadlineMs, signal, repeatability, candidates, reject }, release);
+      const call = new PendingCall({ clock, deadlineMs, signal, repeatability, candidates, obstacle, reject }, release);
       call.sharesBytes = BORROWS_VALUES in options;
       const start = (): void => {
         body(call).then(

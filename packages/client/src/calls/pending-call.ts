@@ -34,6 +34,8 @@ export interface PendingCallOptions {
   readonly signal: AbortSignal | undefined;
   readonly repeatability: Repeatability;
   readonly candidates: Candidates;
+  /** Why no node can answer, if that is known. */
+  readonly obstacle: (() => AspenError | undefined) | undefined;
   readonly reject: (error: AspenError) => void;
 }
 
@@ -149,11 +151,13 @@ export class PendingCall {
   #timeoutError(): AspenError {
     const { deadlineMs } = this.#options;
     const lastError = this.policy.lastError ?? this.blockedBy?.lastError();
-    const reason = reasonText(lastError, this.policy.lastRefusal ?? this.blockedBy?.lastRefusal());
+    const lastRefusal = this.policy.lastRefusal ?? this.blockedBy?.lastRefusal();
+    const obstacle = this.#options.obstacle?.();
+    const reason = obstacle === undefined ? reasonText(lastError, lastRefusal) : `; ${obstacle.message}`;
     // When nodes answered that there is no leader, `unavailable` says more than `timeout`.
     const code = lastError !== undefined && LEADERLESS.has(lastError.code) ? "unavailable" : "timeout";
     return new AspenError(code, `the deadline of ${deadlineMs} ms passed${reason}`, {
-      details: { deadlineMs, outcome: this.#outcome() },
+      details: { ...obstacle?.details, deadlineMs, outcome: this.#outcome() },
       cause: lastError,
     });
   }

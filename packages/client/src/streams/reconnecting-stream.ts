@@ -27,6 +27,8 @@ export interface StreamOptions {
   readonly logger: Logger;
   readonly endpoints: EndpointSelector;
   readonly connections: NodeConnections;
+  /** Why no node can answer, if that is known. */
+  readonly obstacle?: (() => AspenError | undefined) | undefined;
 }
 
 export interface FollowingOptions extends StreamOptions {
@@ -114,7 +116,7 @@ export class ReconnectingStream {
 
   /** Why the latest stream ended, or could not be opened. A refusal of a node counts more than a lost connection. */
   get lastError(): AspenError | undefined {
-    return this.#lastError;
+    return this.#options.obstacle?.() ?? this.#lastError;
   }
 
   start(): void {

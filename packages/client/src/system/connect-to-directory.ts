@@ -2,10 +2,12 @@
 import { AspenError } from "@aspenjs/api";
 import type { FoundTicket } from "@aspenjs/protocol/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
-import { connectLocal, dialDirectory } from "@aspenjs/transport/internal/system";
+import { connectLocal, dialDirectory, OwnerSilence, readLine, writeLine } from "@aspenjs/transport/internal/system";
 import type { AspenClient } from "../aspen-client.ts";
 import { connectClient } from "../connect-client.ts";
 import { limits } from "../limits.ts";
+
+const REASON_MS = 1_000;
 
 interface Options {
   readonly endpoint?: string | undefined;
@@ -26,12 +28,31 @@ export async function ticketOfDirectory(directory: string, options: Options = {}
   return { text: ticket(), source: `--data-dir ${directory}` };
 }
 
-function reach(directory: string, { deadlineMs = limits.deadlineMsDefault, signal }: Options) {
+async function reach(directory: string, { deadlineMs = limits.deadlineMsDefault, signal }: Options) {
+  const silence = new OwnerSilence();
   const openStream = async (dialing: AbortSignal) => {
-    const socket = await dialDirectory(directory, dialing);
+    const socket = await dialDirectory(directory, dialing, silence);
     if (socket !== undefined) return socket;
     const remedy = "Start it, name the directory of a running copy, or use a ticket for aspen-node";
     throw new AspenError("unavailable", `no program has opened ${directory}, or it has stopped. ${remedy}`);
   };
-  return connectLocal(openStream, { deadlineMs, ...(signal && { signal }) });
+  try {
+    return await connectLocal(openStream, { deadlineMs, ...(signal && { signal }) }, silence);
+  } catch (error) {
+    if (!AspenError.isCode(error, "timeout") || signal?.aborted === true) throw error;
+    const reason = await waitingReason(directory);
+    if (reason === undefined) throw error;
+    throw new AspenError("timeout", `the node in ${directory} is not ready: ${reason}`, { cause: error });
+  }
+}
+
+/** A node serves no client until `open` has resolved, but it tells what it waits for. @throws AspenError */
+async function waitingReason(directory: string): Promise<string | undefined> {
+  const signal = AbortSignal.timeout(REASON_MS);
+  const socket = await dialDirectory(directory, signal);
+  if (socket === undefined) return undefined;
+  writeLine(socket, {});
+  const { reason } = (await readLine(socket, signal)) as { readonly reason?: string };
+  socket.destroy();
+  return reason;
 }

@@ -9,7 +9,7 @@
 import type { Duplex } from "node:stream";
 import { AspenError, type Clock } from "@aspenjs/api";
 import { sleep } from "@aspenjs/runtime/internal";
-import { dialDirectory, readLine, writeLine } from "@aspenjs/transport/internal/system";
+import { dialDirectory, OwnerSilence, readLine, writeLine } from "@aspenjs/transport/internal/system";
 import { OwnNode, type NodeEvents } from "./own-node.ts";
 import { asAspenError, type Progress, type Ready, type ThreadStart } from "./thread-messages.ts";
 
@@ -50,7 +50,8 @@ export class NodeAccess {
         conflictMs = Math.min(conflictMs, this.#clock.nowMs());
         if (!isShared) throw new AspenError("conflict", `${error.message}. ${SHARING}`, { details: error.details });
         if (!isTakeover && this.#clock.nowMs() - conflictMs > UNANSWERED_MS_MAX) {
-          const reason = "That process does not share it: it is aspen-node, an earlier release, or has another /tmp";
+          const reason =
+            "That process does not share it: it is aspen-node, an earlier release, suspended, or has another /tmp";
           throw new AspenError("conflict", `${error.message}. ${reason}`, { details: error.details });
         }
       }
@@ -62,11 +63,11 @@ export class NodeAccess {
   }
 
   /** Waits while the node moves to another process. @throws the reason of the signal; AspenError */
-  async openStream(signal: AbortSignal): Promise<Duplex> {
+  async openStream(signal: AbortSignal, silence?: OwnerSilence): Promise<Duplex> {
     for (;;) {
       signal.throwIfAborted();
       if (this.#own?.isReady === true) return this.#own.openStream();
-      const socket = await dialDirectory(this.#start.directory, signal);
+      const socket = await dialDirectory(this.#start.directory, signal, silence);
       if (socket !== undefined) return socket;
       await sleep(this.#clock, POLL_MS, signal);
     }
@@ -81,7 +82,7 @@ export class NodeAccess {
   /** @returns `undefined` if no other caller runs the node */
   async #visit(): Promise<Ready | undefined> {
     const { signal } = this.#stopping;
-    const stream = (this.#stream = await dialDirectory(this.#start.directory, signal));
+    const stream = (this.#stream = await this.#dialPatiently());
     if (stream === undefined) return undefined;
     const closed = new Promise((resolve) => void stream.once("close", resolve));
     writeLine(stream, {});
@@ -96,6 +97,22 @@ export class NodeAccess {
         void closed.then(() => this.#takeOver());
         return ready;
       }
+    }
+  }
+
+  /** A process that does not answer still has the lock, so this waits until it continues or ends. */
+  async #dialPatiently(): Promise<Duplex | undefined> {
+    const { signal } = this.#stopping;
+    const silence = new OwnerSilence(({ message }) => this.#events.onWaiting(message));
+    for (;;) {
+      try {
+        return await dialDirectory(this.#start.directory, signal, silence);
+      } catch (error) {
+        signal.throwIfAborted();
+        if (!(error instanceof AspenError) || error.details["silentPid"] === undefined) throw error;
+        this.#events.onWaiting(error.message);
+      }
+      await sleep(this.#clock, RETRY_MS, signal);
     }
   }
 

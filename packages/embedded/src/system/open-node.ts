@@ -4,13 +4,15 @@ import { createClient, type AspenClient } from "@aspenjs/client";
 import { assertFilesCanSync } from "@aspenjs/runtime/internal/fs";
 import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
-import { connectLocal } from "@aspenjs/transport/internal/system";
+import { connectLocal, OwnerSilence } from "@aspenjs/transport/internal/system";
 import { wrongOpenCall, type CheckedOptions } from "../open-options.ts";
 import { Opening } from "../opening.ts";
 import { NodeAccess } from "./node-access.ts";
 import type { NodeEvents } from "./own-node.ts";
 import type { ThreadStart } from "./thread-messages.ts";
 import { Upgrades } from "./upgrades.ts";
+
+const SILENCE_WARNING_MS = 10_000;
 
 export async function openNode(
   options: CheckedOptions,
@@ -33,7 +35,9 @@ export async function openNode(
   try {
     const { nodeId, warning } = await opening.wait(() => access.reach());
     if (warning !== undefined && logger === undefined) process.emitWarning(warning, "AspenWarning");
-    const local = await opening.repeat((call) => connectLocal((signal) => access.openStream(signal), call));
+    const silence = start.isShared ? reportedSilence(options) : undefined;
+    const openStream = (signal: AbortSignal) => access.openStream(signal, silence);
+    const local = await opening.repeat((call) => connectLocal(openStream, call, silence));
     const client = createClient({
       ...local,
       ...{ clock, random: createSystemRandom(), failure: failure.signal, writeFile: writePrivateOutput },
@@ -63,6 +67,15 @@ export async function openNode(
   } finally {
     opening.end();
   }
+}
+
+/** A program that only waits, for a lock or for changes, has no call that could fail with the reason. */
+function reportedSilence({ logger }: CheckedOptions): OwnerSilence {
+  const warn = ({ message }: AspenError): void => {
+    if (logger === undefined) process.emitWarning(message, "AspenWarning");
+    else logger.log("warn", "the node of the directory does not answer", { reason: message });
+  };
+  return new OwnerSilence(warn, SILENCE_WARNING_MS);
 }
 
 function threadStartOf(options: CheckedOptions): ThreadStart {

@@ -14,6 +14,7 @@ import { dirname, join, resolve as absolute } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { ifPresent, isPresent, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { readLine, writeLine } from "./local-streams.ts";
+import { silentOwnerError, type OwnerSilence } from "./owner-silence.ts";
 
 const ADDRESS_FILE = "node.address";
 const ADDRESS = /^1 (\d+) ([\w-]{36}) ([\w-]{36}) (.*aspen-[\da-f]{12}.socket)\n$/s;
@@ -71,21 +72,44 @@ export async function listenForDirectory(
   return close;
 }
 
-/** @returns `undefined` if no node answers @throws AspenError `forbidden`, `unavailable` */
-export async function dialDirectory(directory: string, signal: AbortSignal): Promise<Socket | undefined> {
+/**
+ * Waits for the node's answer until the signal aborts.
+ * @returns `undefined` if no node runs
+ * @throws AspenError `forbidden`; `unavailable`, with `details.silentPid` if a process has the socket and does not answer
+ */
+export async function dialDirectory(
+  directory: string,
+  signal: AbortSignal,
+  silence?: OwnerSilence,
+): Promise<Socket | undefined> {
+  const socket = await greetNode(directory, signal, silence);
+  silence?.noteOver();
+  return socket;
+}
+
+async function greetNode(directory: string, signal: AbortSignal, silence?: OwnerSilence): Promise<Socket | undefined> {
+  let silent: AspenError | undefined;
   try {
     const { pid, callerToken, nodeToken, path } = await readAddress(directory);
     if (path === undefined) return undefined;
+    silent = silentOwnerError(directory, Number(pid));
     const proof = await proofOf(directory, callerToken);
     // A service of systemd may have a /tmp of its own. That process may also be gone, and its id another user's.
     const socket = (await dial(path)) ?? (await dial(`/proc/${pid}/root${path}`).catch(() => undefined));
     if (socket === undefined) return undefined;
     writeLine(socket, proof);
-    if ((await readLine(socket, signal)) === nodeToken) return socket;
+    silence?.add(socket, silent);
+    const stopWatching = silence?.watch(socket);
+    if ((await readLine(socket, signal).finally(stopWatching)) === nodeToken) return socket;
     return void socket.destroy();
   } catch (cause) {
-    if (cause instanceof AspenError) return undefined;
     const code = systemErrorCode(cause);
+    // Linux answers EAGAIN once too many connections wait for the process.
+    if (silent !== undefined && (signal.aborted || code === "EAGAIN")) {
+      silence?.noteSilent(silent);
+      throw silent;
+    }
+    if (cause instanceof AspenError) return undefined;
     if (code !== "EACCES" && code !== "EPERM") {
       throw new AspenError("unavailable", `the node in ${directory} cannot be reached (${code})`, { cause });
     }

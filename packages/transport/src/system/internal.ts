@@ -1,6 +1,7 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { portStream, readLine, writeLine } from "./local-streams.ts";
 export { dialDirectory, listenForDirectory } from "./directory-socket.ts";
+export { OwnerSilence } from "./owner-silence.ts";
 export { connectLocal, serveLocal } from "./local-transport.ts";
 export { importIroh } from "../links/with-iroh.ts";
 export { withIpAddress } from "./listen-host.ts";

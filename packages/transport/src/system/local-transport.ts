@@ -11,6 +11,7 @@ import type { LocalRoute } from "../local-route.ts";
 import type { SessionBackend } from "../session-backend.ts";
 import { TlsLink } from "../tls/tls-link.ts";
 import { readLine, writeLine } from "./local-streams.ts";
+import { SILENCE_TICK_MS, type OwnerSilence } from "./owner-silence.ts";
 
 const NODE_ADDRESS = "/local";
 const TICKET_PROTOCOL = "/aspen/local-ticket/1";
@@ -23,9 +24,16 @@ const LIMITS = {
   writeFramesMax: 16,
 };
 
-function createEndpoint(backend: Omit<SessionBackend, "addresses" | "stop">, logger?: Logger): Endpoint {
+/** The answers to pings show that another process runs. Its silence ends no session, because it may continue. */
+const PINGING_LIMITS = { ...LIMITS, sessionTickMs: SILENCE_TICK_MS, pingAfterMs: SILENCE_TICK_MS };
+
+function createEndpoint(
+  backend: Omit<SessionBackend, "addresses" | "stop">,
+  limits: typeof LIMITS,
+  logger?: Logger,
+): Endpoint {
   const ports = { clock: createSystemClock(), random: createSystemRandom(), logger };
-  return new Endpoint({ ...backend, addresses: [], stop: async () => {} }, { ...ports, gate: GATE, limits: LIMITS });
+  return new Endpoint({ ...backend, addresses: [], stop: async () => {} }, { ...ports, gate: GATE, limits });
 }
 
 /** Serves a stream until it ends. @param address from its first line */
@@ -49,6 +57,7 @@ export async function serveLocal(
       peerIdOf: lastPeerIn,
       dial: () => Promise.reject(new AspenError("unsupported", "a node does not dial its clients")),
     },
+    LIMITS,
     logger,
   );
   for (const [protocol, handlers] of route.handlers) endpoint.handle(protocol, handlers);
@@ -61,23 +70,36 @@ export async function serveLocal(
   await endpoint.stop();
 }
 
-/** @returns options for `createClient` @throws AspenError */
-export async function connectLocal(openStream: (signal: AbortSignal) => Promise<Duplex>, options: RequestOptions) {
+/**
+ * @param silence the one that `openStream` gives to `dialDirectory`, if the node may run in another process
+ * @returns options for `createClient`
+ * @throws AspenError
+ */
+export async function connectLocal(
+  openStream: (signal: AbortSignal) => Promise<Duplex>,
+  options: RequestOptions,
+  silence?: OwnerSilence,
+) {
   let nodePeerId: PeerId | undefined;
   let ticket = "";
-  const transport = createEndpoint({
+  const backend: Parameters<typeof createEndpoint>[0] = {
     localPeerId: "local-client",
     start: async () => {},
     peerIdOf: (address) => (address === NODE_ADDRESS ? nodePeerId : lastPeerIn(address)),
     async dial(address, expected, signal) {
       const stream = await openStream(signal);
+      silence?.noteOver();
       writeLine(stream, { address: expected !== undefined && expected === nodePeerId ? NODE_ADDRESS : address });
       const { peerId, problem } = (await readLine(stream, signal)) as { peerId?: PeerId; problem?: string };
-      if (peerId !== undefined && peerId === (expected ?? peerId)) return new TlsLink(stream, peerId, true);
+      if (peerId !== undefined && peerId === (expected ?? peerId)) {
+        silence?.watch(stream);
+        return new TlsLink(stream, peerId, true);
+      }
       stream.destroy();
       throw new AspenError("unavailable", problem ?? "another node answers; the data directory was replaced");
     },
-  });
+  };
+  const transport = createEndpoint(backend, silence === undefined ? LIMITS : PINGING_LIMITS);
   const connect = transport.connect.bind(transport);
   // A client connects before each hello, and the secret may have been replaced since the last one.
   transport.connect = async (address, call) => {
@@ -90,7 +112,8 @@ export async function connectLocal(openStream: (signal: AbortSignal) => Promise<
     nodePeerId = await transport.connect(NODE_ADDRESS, options);
   } catch (error) {
     await transport.stop();
-    throw error;
+    throw silence?.error ?? error;
   }
-  return { transport, ticket: (): string => ticket, nearest: NODE_ADDRESS, ownsTransport: true };
+  const obstacle = (): AspenError | undefined => silence?.error;
+  return { transport, obstacle, ticket: (): string => ticket, nearest: NODE_ADDRESS, ownsTransport: true };
 }
