@@ -220,8 +220,8 @@ export class Endpoint implements Transport {
   #expectedPeer(address: string): PeerId | undefined {
     this.#assertRunning();
     const expected = this.#backend.peerIdOf(address);
-    if (expected === this.localPeerId) throw new AspenError("invalid_request", "an endpoint does not dial itself");
-    return expected;
+    if (expected !== this.localPeerId) return expected;
+    throw new AspenError("invalid_request", "an endpoint does not dial itself", { details: { isOwnAddress: true } });
   }
 
   #assertRunning(): void {

@@ -1,15 +1,17 @@
 import type { Connection, PeerId as Libp2pPeerId, Stream } from "@libp2p/interface";
+import type { Multiaddr } from "@multiformats/multiaddr";
 import type { Libp2p } from "libp2p";
 import { AspenError, type CancelTimer, type Clock, type PeerId } from "@aspenjs/api";
 import type { TransportLimits } from "../limits.ts";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
-import { errorFrom } from "../transport-error.ts";
+import { errorFrom, sameIdentityError } from "../transport-error.ts";
 import { addressOfPeer, peerIdOfAddress } from "./addresses.ts";
 import { dialError } from "../links/dial-error.ts";
 import type { HandshakeQueue } from "../links/handshake-queue.ts";
 import { Libp2pLink } from "./libp2p-link.ts";
 import type { DirectDials } from "./workarounds/direct-dials.ts";
 import type { OwnAddresses } from "./workarounds/own-addresses.ts";
+import type { SelfDials } from "./workarounds/self-dials.ts";
 
 /** The only protocol that libp2p negotiates. All protocols of Aspen travel inside its stream. */
 const SESSION_PROTOCOL = "/aspen/session/1";
@@ -18,6 +20,7 @@ const SESSION_PROTOCOL = "/aspen/session/1";
 export interface OwnServices extends Record<string, unknown> {
   readonly ownAddresses: OwnAddresses;
   readonly directDials: DirectDials;
+  readonly selfDials: SelfDials;
 }
 
 /** Links over libp2p: each is a connection with one stream, which the dialling side opens. */
@@ -88,10 +91,23 @@ export class Libp2pBackend implements SessionBackend {
       const stream = await this.#openStream(connection, dialling.signal);
       return new Libp2pLink(stream, connection);
     } catch (error) {
-      throw dialError(error, signal);
+      throw this.#sameKeyError(error, target, dialling.signal) ?? dialError(error, signal);
     } finally {
       signal.removeEventListener("abort", onAbort);
     }
+  }
+
+  /** (TO3) `undefined` unless the peer that has answered has the key of this endpoint. */
+  #sameKeyError(cause: unknown, target: Multiaddr, dial: AbortSignal): AspenError | undefined {
+    if (!(cause instanceof Error) || cause.name !== "InvalidPeerIdError") return undefined;
+    const { selfDials, ownAddresses } = this.#node.services;
+    const isOwn = selfDials.isOwn(dial) ?? (ownAddresses.listensAt(target) || undefined);
+    if (isOwn !== undefined) return sameIdentityError(isOwn);
+    const problem = "the peer there has the key of this node, so it runs on a clone of its directory";
+    return new AspenError(
+      "unavailable",
+      `${problem}; if the port is forwarded to this node, give that address in announce`,
+    );
   }
 
   async #openStream(connection: Connection, signal: AbortSignal): Promise<Stream> {

@@ -26,6 +26,7 @@ import { withInterfaceAddresses } from "./workarounds/listener-addresses.ts";
 import { OwnAddresses } from "./workarounds/own-addresses.ts";
 import { observeRawConnections, type RawConnectionObserver } from "./workarounds/raw-connections.ts";
 import { RelayTransport } from "./workarounds/relays.ts";
+import { SelfDials } from "./workarounds/self-dials.ts";
 import { sharePorts, type AcceptSocket } from "./workarounds/shared-ports.ts";
 import { webSocketTransport, type WebSocketListener } from "./workarounds/web-sockets.ts";
 
@@ -89,6 +90,7 @@ async function createNode(
   const { limits, interfaces } = parts;
   const hasQuic = options.listen.some((address) => transportKindOf(parseAddress(address)) === "quic");
   const observer = createConnectionObserver(parts);
+  const selfDials = new SelfDials(parts.random);
   const tcpSockets = sharePorts(withInterfaceAddresses(tcp({ backlog: LISTEN_BACKLOG }), interfaces), accept);
   return createLibp2p<OwnServices>({
     start: false,
@@ -98,6 +100,7 @@ async function createNode(
       ...(options.isPortMapped === true ? await portMapping() : {}),
       ownAddresses: (components) => new OwnAddresses(components, options.announce ?? []),
       directDials: (components) => new DirectDials(components),
+      selfDials: () => selfDials,
     },
     transports: [
       observeRawConnections(tcpSockets, observer),
@@ -113,7 +116,7 @@ async function createNode(
       hasQuic ? await quicTransport(limits) : quicDialer(limits),
       relayTransport.create,
     ],
-    connectionEncrypters: [noise()],
+    connectionEncrypters: [selfDials.observe(noise())],
     streamMuxers: [
       yamux({
         maxInboundStreams: 2,

@@ -6,7 +6,7 @@
  */
 import { addressOfUrl, isWebSocketAddress, selectAddresses } from "@aspenjs/api/internal";
 import { loopbackAddressLast } from "@libp2p/utils";
-import { CODE_P2P, type Component, type Multiaddr } from "@multiformats/multiaddr";
+import { CODE_P2P, multiaddr as multiaddrOf, type Component, type Multiaddr } from "@multiformats/multiaddr";
 import { parseAddress } from "../addresses.ts";
 
 interface AddressComponents {
@@ -25,6 +25,9 @@ interface KnownAddress {
 
 /** Wildcards in an address to listen on: every interface, or any free port. */
 const WILDCARDS: ReadonlySet<string | undefined> = new Set(["0.0.0.0", "::", "0"]);
+
+/** Hosts that lead to a listener on all interfaces, although no interface lists them. */
+const THIS_MACHINE = /^(?:127\.|0\.0\.0\.0$|::$)/;
 
 export class OwnAddresses {
   readonly #components: AddressComponents;
@@ -61,6 +64,19 @@ export class OwnAddresses {
     const listening = addressManager.getAddressesWithMetadata().map(({ multiaddr }) => multiaddr);
     const missing = addressManager.getListenAddrs().filter((asked) => !listening.some((one) => matches(asked, one)));
     return missing.map((address) => address.toString());
+  }
+
+  /** Whether an address with an IP address, however that is written, leads straight to a listener of this node. */
+  listensAt(address: Multiaddr): boolean {
+    const [host, ...rest] = partsOf(multiaddrOf(address.bytes));
+    if (host === undefined) return false;
+    const asked = this.#components.addressManager.getListenAddrs();
+    return this.#listening().some((listening) => {
+      const [own] = partsOf(multiaddrOf(listening.bytes));
+      if (own?.code !== host.code || !multiaddrOf([own, ...rest]).equals(multiaddrOf(partsOf(listening)))) return false;
+      const isOnAll = asked.some((one) => WILDCARDS.has(partsOf(one)[0]?.value) && matches(one, listening));
+      return own.value === host.value || (isOnAll && THIS_MACHINE.test(host.value ?? ""));
+    });
   }
 
   /** Loopback addresses come last, because other machines that dial them reach themselves. */
