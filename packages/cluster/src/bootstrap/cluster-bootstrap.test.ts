@@ -4,6 +4,7 @@ import { MemoryLan } from "@aspenjs/discovery/memory";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
 import { MemoryCluster } from "../../test/memory-cluster.ts";
+import { ownSettingsOf } from "../default/discovery.ts";
 import type { AspenNode } from "../node/aspen-node.ts";
 
 let cluster: MemoryCluster;
@@ -64,6 +65,14 @@ describe("nodes that know only the cluster secret", () => {
     await cluster.eventually(() => expect(cluster.lines.map(({ fields }) => fields["reason"])).toContainEqual(reason));
     await cluster.pass(60_000);
     expect(nodes.filter((node) => node.isInitialized)).toEqual([]);
+  });
+
+  test("say that they listen only on loopback while they search the network", async () => {
+    const listen = ["/ip4/127.0.0.1/tcp/7600"];
+    const ownSettings = ownSettingsOf({ isMdnsUsed: true }, { listen, announce: ["/ip4/192.0.2.1/tcp/7600"] });
+    (await cluster.startNode(1, { discovery: { ownSettings } })).bootstrap({ foundingNodeCount: 3 });
+    const reason = expect.stringMatching(/^1 of 3 founding .*; this node listens only on loopback/) as string;
+    await cluster.eventually(() => expect(cluster.lines.map(({ fields }) => fields["reason"])).toContainEqual(reason));
   });
 
   test("tell each other the addresses of others once, when they have proved the secret", async () => {

@@ -8,6 +8,8 @@ import {
 } from "@aspenjs/api";
 import type { NodeDescription } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
+import type { KnownPeers } from "../peers/known-peers.ts";
+import { explainOwnAddresses } from "../peers/own-addresses.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import { RepeatingTask } from "../repeating-task.ts";
 import { planBootstrap, type BootstrapPlan } from "./bootstrap-plan.ts";
@@ -16,6 +18,7 @@ export interface ClusterBootstrapDeps {
   readonly discoveredPeers: () => readonly PeerAddress[];
   /** Why discovery may have missed a cluster. */
   readonly obstacle?: () => string | undefined;
+  readonly knownPeers?: Pick<KnownPeers, "own"> | undefined;
   readonly peers: Pick<PeerClient, "describe" | "joinAsLearner">;
   readonly controller: Pick<ClusterController, "init">;
   readonly self: () => NodeRecord;
@@ -100,11 +103,12 @@ export class ClusterBootstrap {
 
   /** @returns how long the plan has been the same. Nodes that start together are discovered one after the other. */
   #note(plan: BootstrapPlan): number {
-    const { clock, logger } = this.#deps;
-    const text = plan.kind === "wait" ? plan.reason : JSON.stringify(plan);
+    const { knownPeers, clock, logger } = this.#deps;
+    const text =
+      plan.kind === "wait" ? [plan.reason, ...explainOwnAddresses(knownPeers?.own)].join("; ") : JSON.stringify(plan);
     if (text !== this.#plan.text) {
       this.#plan = { text, sinceMs: clock.nowMs() };
-      if (plan.kind === "wait") logger.log("info", "waiting for a cluster", { reason: plan.reason });
+      if (plan.kind === "wait") logger.log("info", "waiting for a cluster", { reason: text });
     }
     return clock.nowMs() - this.#plan.sinceMs;
   }

@@ -10,6 +10,7 @@ import { parseNodeAddress } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
 import { answeringPeers } from "./answering-peers.ts";
+import type { OwnSettings } from "../peers/own-addresses.ts";
 import { resolveMember } from "./name-lookup.ts";
 
 /** Where a node searches for peers. Connected peers tell each other the addresses of others in any case. */
@@ -97,6 +98,23 @@ export async function openDiscovery(options: DiscoveryOptions, context: Discover
   const greet = (hearer: PeerId): void => gossip.greet(hearer);
   const list = { members, resolve: resolveMember };
   return { book, sources, ...list, content: dht, dht, documentGossip, greet, changeCluster, close: () => file.close() };
+}
+
+export function ownSettingsOf(
+  options: DiscoveryOptions,
+  { listen = [], announce = [] }: Partial<Record<"listen" | "announce", readonly string[] | undefined>>,
+): OwnSettings {
+  const {
+    isMdnsUsed,
+    isLibp2pMdnsUsed,
+    peers = [],
+    dnsNames = [],
+    dnsServices = [],
+    dht = options.hashTable,
+  } = options;
+  const usesMdns = isMdnsUsed === true || isLibp2pMdnsUsed === true;
+  const isSearching = usesMdns || dnsNames.length + dnsServices.length > 0 || dht !== undefined;
+  return { listen, announce, peers, isSearching, dhtListen: dht?.listen ?? [] };
 }
 
 /** New nodes search under the id that they derive from the secret, so members with another id answer there too. */

@@ -39,7 +39,7 @@ import { DRIFT_BOUNDS_DEFAULT, type DriftBounds } from "../observation/clock-est
 import type { ObservationParts } from "../observation/node-observer.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
 import type { TraceStep } from "../replication/trace-step.ts";
-import { openDiscovery, type DiscoveryContext, type DiscoveryOptions } from "./discovery.ts";
+import { openDiscovery, ownSettingsOf, type DiscoveryContext, type DiscoveryOptions } from "./discovery.ts";
 import { measureDataDirectory } from "./disk-usage.ts";
 import { DocumentDirectory } from "./documents/document-directory.ts";
 import { clientsWithin, readFilesMax } from "./file-limit.ts";
@@ -331,10 +331,11 @@ export class NodeBuilder {
     }
   }
 
-  #openDiscovery(context: DiscoveryContext): Promise<NodeDiscovery | undefined> {
+  async #openDiscovery(context: DiscoveryContext): Promise<NodeDiscovery | undefined> {
     const { discovery } = this.#options;
-    if (discovery === undefined) return Promise.resolve(undefined);
-    return openDiscovery(discovery, { ...context, logger: context.logger.child({ part: "discovery" }) });
+    if (discovery === undefined) return undefined;
+    const opened = await openDiscovery(discovery, { ...context, logger: context.logger.child({ part: "discovery" }) });
+    return { ...opened, ownSettings: ownSettingsOf(discovery, this.#options) };
   }
 }
 

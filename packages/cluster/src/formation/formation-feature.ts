@@ -159,6 +159,7 @@ function viewOf(
     invited: node.roster.value.invited,
     isStarting: node.clock.nowMs() - startMs < limits.memberSilenceMs,
     obstacle: node.knownPeers?.foundingObstacle,
+    own: node.knownPeers?.own,
   };
 }
 

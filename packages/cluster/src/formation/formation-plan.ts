@@ -19,6 +19,7 @@ import {
 } from "@aspenjs/api";
 import { shortAddress, type ClusterMessageAnswerOf, type NodeDescription } from "@aspenjs/protocol/internal";
 import { planBootstrap } from "../bootstrap/bootstrap-plan.ts";
+import { explainOwnAddresses, type OwnAddresses } from "../peers/own-addresses.ts";
 import type { AddressReport } from "./member-survey.ts";
 import { cloneError, otherClusterError, refusal, removedError } from "./refusals.ts";
 
@@ -43,6 +44,7 @@ export interface FormationView {
   readonly isStarting?: boolean;
   /** Why other discovery may have missed a cluster. */
   readonly obstacle?: string | undefined;
+  readonly own?: OwnAddresses | undefined;
 }
 
 export type FormationPlan =
@@ -139,18 +141,21 @@ function planEntry(view: FormationView): FormationPlan {
   const plan = planBootstrap({ self, others, obstacle, foundingNodeCount: others.length + 1 });
   if (plan.kind === "join") return plan;
   const missing = missingOf(reports);
+  const own = explainOwnAddresses(view.own, reports)
+    .map((sentence) => `; ${sentence}`)
+    .join("");
   if (missing.length > 0) {
     const advice = voters === undefined && isCountUnknown(reports) ? `; ${NUMBER_ADVICE}` : "";
-    return wait(`the first start needs every listed node, or a member: ${missing.join("; ")}${advice}`);
+    return wait(`the first start needs every listed node, or a member: ${missing.join("; ")}${own}${advice}`);
   }
   if (foundingPeers(view) === undefined) {
     if (voters === undefined) return refuse("invalid_request", NUMBER_ADVICE);
     return wait(
-      `the first start needs ${voters} copies, and peers leads to ${others.length + 1}; a name must resolve to the address of each copy, also before it is ready`,
+      `the first start needs ${voters} copies, and peers leads to ${others.length + 1}; a name must resolve to the address of each copy, also before it is ready${own}`,
     );
   }
   if (plan.kind === "found" || obstacle !== undefined) return plan;
-  return wait(`${plan.reason}; it needs the same list, and must reach every node on it`);
+  return wait(`${plan.reason}; it needs the same list, and must reach every node on it${own}`);
 }
 
 /** Whether a name leads to several nodes, or may do so later because so far the list leads only to this one. */

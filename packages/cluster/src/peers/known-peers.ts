@@ -16,6 +16,7 @@ import type { EntryGossip } from "@aspenjs/docs-crdt";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import { settled } from "../service.ts";
+import { isRelayed, type OwnAddresses, type OwnSettings } from "./own-addresses.ts";
 
 /** How a node finds its peers: the sources of addresses, and the book that remembers them. */
 export interface NodeDiscovery {
@@ -36,13 +37,15 @@ export interface NodeDiscovery {
   readonly changeCluster?: (clusterId: string) => void;
   /** What the DHT has found out about other clusters with the same secret. */
   readonly dht?: { readonly hasTriedEntrances: boolean; readonly otherClusterId: string | undefined } | undefined;
+  /** With them, a node that waits for a cluster can say what is wrong with its own addresses. @internal */
+  readonly ownSettings?: OwnSettings | undefined;
   /** Resolves when the book is stored. */
   readonly close: () => Promise<unknown>;
 }
 
 export interface KnownPeersDeps extends NodeDiscovery {
   readonly nodeId: NodeId;
-  readonly transport: Pick<Transport, "addresses" | "localPeerId" | "setDesiredPeers">;
+  readonly transport: Pick<Transport, "addresses" | "localPeerId" | "probe" | "setDesiredPeers">;
   readonly directory: PeerDirectory;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -62,6 +65,9 @@ export class KnownPeers {
   #announcedAddresses = "";
   #members: ReadonlySet<PeerId> = new Set();
   #cancelTimer: CancelTimer = () => {};
+  #misleading: readonly string[] = [];
+  #probing: Promise<void> | undefined;
+  readonly #stopping = new AbortController();
 
   constructor(deps: KnownPeersDeps) {
     this.#deps = deps;
@@ -90,6 +96,16 @@ export class KnownPeers {
     return this.otherCluster ?? (isSearching ? "the peers of the DHT have not all been tried yet" : undefined);
   }
 
+  get own(): OwnAddresses | undefined {
+    const { ownSettings } = this.#deps;
+    return ownSettings && { ...ownSettings, addresses: this.#ownAddresses, misleading: this.#misleading };
+  }
+
+  get #ownAddresses(): readonly string[] {
+    const { addresses, localPeerId } = this.#deps.transport;
+    return selectAddresses(addresses).map((address) => address.replace(`/p2p/${localPeerId}`, ""));
+  }
+
   /** Call it when the transport listens. */
   async start(): Promise<void> {
     this.#announceAddresses();
@@ -106,6 +122,7 @@ export class KnownPeers {
   /** Stops every source and stores the book, even when one of them fails. @throws the first failure */
   async stop(): Promise<void> {
     this.#cancelTimer();
+    this.#stopping.abort();
     const { sources, close } = this.#deps;
     try {
       await settled(sources.map((source) => source.stop()));
@@ -156,6 +173,30 @@ export class KnownPeers {
       this.#announcedAddresses = text;
       for (const source of sources) source.setOwnAddresses(addresses);
     }
-    this.#cancelTimer = clock.setTimer(limits.addressPollMs, () => this.#announceAddresses());
+    this.#cancelTimer = clock.setTimer(limits.addressPollMs, () => {
+      this.#announceAddresses();
+      this.#probing ??= this.#probeAnnounced().finally(() => (this.#probing = undefined));
+    });
+  }
+
+  /** Only a node without a cluster does this. The members of a cluster try each other's addresses. */
+  async #probeAnnounced(): Promise<void> {
+    const { ownSettings, transport, directory } = this.#deps;
+    const isNeeded = ownSettings !== undefined && ownSettings.announce.length > 0 && directory.members.length === 0;
+    const options = { deadlineMs: limits.dialMs, signal: this.#stopping.signal };
+    // A URL may lead to any node.
+    const direct = isNeeded
+      ? this.#ownAddresses.filter((one) => !isRelayed(one) && ownSettings.announce.includes(one))
+      : [];
+    const probes = direct.map(async (address) => {
+      try {
+        await transport.probe(address, options);
+      } catch (error) {
+        if (!(error instanceof AspenError)) throw error;
+        if (error.details["isOwnAddress"] === true) return [];
+      }
+      return [address];
+    });
+    this.#misleading = (await Promise.all(probes)).flat();
   }
 }
