@@ -24,10 +24,12 @@ const getByCommand = (directory: string) =>
     "3s",
   ]);
 
-async function startOwner() {
+async function startOwner(options = {}) {
   const directory = await scratchDirectory();
   const program = join(import.meta.dirname, "programs/owner.ts");
-  const owner = spawn(process.execPath, [SOURCES, program, directory], { stdio: ["ignore", "pipe", "inherit"] });
+  const owner = spawn(process.execPath, [SOURCES, program, JSON.stringify({ ...options, directory })], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   const ended = once(owner, "exit");
   onTestFinished(async () => void (owner.kill("SIGKILL"), await ended));
   await once(owner.stdout, "data");
@@ -94,4 +96,18 @@ test("the command says what a node that is not ready waits for", async () => {
   const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
   await openUntil(peers[1] ?? "", { directory, listen: peers[0], peers, secret: SECRET });
   await expect(getByCommand(directory)).rejects.toThrow(new RegExp(`is not ready: .*${peers[1]}`));
+}, 180_000);
+
+test("an open that waits with the node notices that its process is suspended, and that it continues", async () => {
+  const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
+  const { directory, owner, silent } = await startOwner({ listen: peers[0], peers, secret: SECRET });
+  let reason = "";
+  const opening = openForTest({ directory, shared: true, onWaiting: (given) => (reason = given) });
+  const poll = async (words: string) => await expect.poll(() => reason, { timeout: 60_000 }).toContain(words);
+  const waitsFor = (words = "") => Promise.race([opening, poll(words)]);
+  await waitsFor(peers[1]);
+  owner.kill("SIGSTOP");
+  await waitsFor(silent);
+  owner.kill("SIGCONT");
+  await waitsFor(peers[1]);
 }, 180_000);

@@ -15,6 +15,7 @@ import { asAspenError, type Progress, type Ready, type ThreadStart } from "./thr
 
 const POLL_MS = 20;
 const RETRY_MS = 500;
+const CHECK_MS = 2_000;
 /** How long a directory may be locked by a process that does not answer, before `open` gives up. */
 const UNANSWERED_MS_MAX = 20_000;
 const SHARING =
@@ -82,15 +83,18 @@ export class NodeAccess {
   /** @returns `undefined` if no other caller runs the node */
   async #visit(): Promise<Ready | undefined> {
     const { signal } = this.#stopping;
-    const stream = (this.#stream = await this.#dialPatiently());
+    const stream = (this.#stream = await this.#dialPatiently(signal));
     if (stream === undefined) return undefined;
     const closed = new Promise((resolve) => void stream.once("close", resolve));
     writeLine(stream, {});
-    for (;;) {
+    for (let reason: string | undefined; ;) {
+      const reading = new AbortController();
+      void this.#checkOwner(reason, reading.signal);
       // The other process may end at any moment.
       const progress = (await readLine(stream, signal).catch(() => undefined)) as Progress | undefined;
+      reading.abort();
       if (progress === undefined) return undefined;
-      if (progress.kind === "waiting") this.#events.onWaiting(progress.reason);
+      if (progress.kind === "waiting") this.#events.onWaiting((reason = progress.reason));
       else {
         const ready = this.#join(progress);
         stream.on("data", () => stream.destroy());
@@ -100,9 +104,22 @@ export class NodeAccess {
     }
   }
 
+  /** A node that waits reports only changes of its reason, so its stream does not show that its process was suspended. */
+  async #checkOwner(reason: string | undefined, signal: AbortSignal): Promise<void> {
+    try {
+      for (;;) {
+        await sleep(this.#clock, CHECK_MS, signal);
+        if (signal.aborted) return;
+        (await this.#dialPatiently(signal))?.destroy();
+        if (reason !== undefined && !signal.aborted) this.#events.onWaiting(reason);
+      }
+    } catch (error) {
+      if (!signal.aborted) this.#events.onWaiting(asAspenError(error).message);
+    }
+  }
+
   /** A process that does not answer still has the lock, so this waits until it continues or ends. */
-  async #dialPatiently(): Promise<Duplex | undefined> {
-    const { signal } = this.#stopping;
+  async #dialPatiently(signal: AbortSignal): Promise<Duplex | undefined> {
     const silence = new OwnerSilence(({ message }) => this.#events.onWaiting(message));
     for (;;) {
       try {
