@@ -8,22 +8,22 @@ export const LIST = ["a", "b", "c"];
 /** It stands for all names that nodes have. */
 export const APP = "/dns/app/tcp/7600";
 
-export let cluster: MemoryCluster;
+let cluster: MemoryCluster;
 let aliases: Aliases;
 /** What each node waits for, "ready", or the code and message of its refusal. */
-export let states: Map<NodeId, string>;
+export const states = new Map<NodeId, string>();
 /** What the programs were told. */
-export let warnings: { nodeId: NodeId; code: string; message: string }[];
+export const warnings: { nodeId: NodeId; code: string; message: string }[] = [];
 
 /** Gives each test of the calling file a new cluster. */
-export function useNewCluster(): void {
+export function useNewCluster(onCreated: (cluster: MemoryCluster) => void): void {
   beforeEach(() => {
     cluster = new MemoryCluster();
     aliases = createAliases(cluster.network);
-    states = new Map();
-    warnings = [];
+    states.clear();
+    warnings.length = 0;
+    onCreated(cluster);
   });
-
   afterEach(() => cluster.close());
 }
 

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import {
   addSpare,
-  cluster,
   expectVoters,
   formThree,
   LIST,
@@ -13,7 +12,8 @@ import {
   warnings,
 } from "../../test/copies.ts";
 
-useNewCluster();
+let cluster;
+useNewCluster((created) => (cluster = created));
 
 const FIVE = [...LIST, "d", "e"];
 
@@ -94,12 +94,13 @@ test.each(["stall", "reset"])("MF6: a hand-over continues after an outage of 10 
   await formThree();
   await addSpare(4);
   await addSpare(5);
-  for (const nodeId of [1, 2])
+  for (const nodeId of [1, 2]) {
     cutOff(
       nodeId,
       [1, 2, 3, 4, 5].filter((other) => other !== nodeId),
       how,
     );
+  }
   const closing = Promise.all([close(1), close(2)]);
   await cluster.pass(10_000);
   cluster.network.healAll();

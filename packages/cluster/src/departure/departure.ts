@@ -7,6 +7,7 @@ import { limits } from "../limits.ts";
 import { transferLeadershipBeforeStop } from "../membership/leadership-transfer.ts";
 import type { MemberContent } from "../membership/member-content.ts";
 import type { Needs } from "../node/feature.ts";
+import type { NodeWarnings } from "../node/node-warnings.ts";
 import {
   isVoteNeeded,
   membersThatAre,
@@ -19,11 +20,11 @@ import { leftoversText } from "./leftovers.ts";
 import type { MemberStandings } from "./member-standings.ts";
 
 export interface DepartureDeps extends Needs<"nodeId" | "raft" | "transport" | "directory" | "clock" | "logger"> {
-  readonly formation: Pick<ClusterFormation, "isCopy" | "isNew" | "state" | "announce">;
+  readonly formation: Pick<ClusterFormation, "isCopy" | "isNew" | "state" | "announce" | "stop">;
   readonly content: MemberContent;
   readonly standings: MemberStandings;
   readonly onWaiting: (reason: string) => void;
-  readonly warn: (message: string) => void;
+  readonly warnings: NodeWarnings;
 }
 
 type Ending = Extract<DepartureState, { kind: "handedOver" | "allStop" | "failed" }>;
@@ -46,6 +47,7 @@ export class Departure {
 
   async run(): Promise<void> {
     const { formation, raft, standings } = this.#deps;
+    formation.stop();
     // A copy that never got to its cluster has nothing to hand over, and must not delay the error of `open`.
     const isOutside =
       formation.isCopy &&
@@ -146,7 +148,7 @@ export class Departure {
   }
 
   async #reportFailure(reason: string): Promise<void> {
-    const { formation, content, logger, warn } = this.#deps;
+    const { formation, content, logger, warnings } = this.#deps;
     const view = this.#view;
     const staying = membersThatAre(view, "staying");
     const census = this.#hasContent ? await content.census(staying, limits.censusMs).catch(asAspenError) : undefined;
@@ -155,6 +157,7 @@ export class Departure {
       return logger.log("info", "the hand-over is incomplete, but the members that stay have all data", { reason });
     }
     logger.log("warn", "this node stops without a complete hand-over; keep its directory", { reason, stays });
-    warn(`the hand-over has failed: ${reason}. Keep this disk, and start the copy on it again. It has ${stays}`);
+    const message = `the hand-over has failed: ${reason}. Keep this disk, and start the copy on it again. It has ${stays}`;
+    warnings.emit({ code: "ASPEN_HAND_OVER", message });
   }
 }

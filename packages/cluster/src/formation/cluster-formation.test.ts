@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import {
   addSpare,
   APP,
-  cluster,
   expectVoters,
   formThree,
   LIST,
@@ -15,7 +14,8 @@ import {
   useNewCluster,
 } from "../../test/copies.ts";
 
-useNewCluster();
+let cluster;
+useNewCluster((created) => (cluster = created));
 
 test("MF1: nodes wait for the whole list, whether it names them or not, and say who is missing", async () => {
   await start(3, "a");

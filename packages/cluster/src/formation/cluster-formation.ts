@@ -177,8 +177,9 @@ export class ClusterFormation {
       const text = `${leader} ${hardState.term} ${this.#fetch.state.kind}`;
       if (text === last.text && clock.nowMs() < last.untilMs) continue;
       const answer = await this.announce();
-      if (answer.kind === "failed")
+      if (answer.kind === "failed") {
         logger.log("debug", "no leader has heard this copy", { reason: answer.error.message });
+      }
       const pauseMs =
         leader === undefined ? limits.surveyPeriodMs : answer.kind === "failed" ? 0 : limits.announcementPeriodMs;
       last = { text, untilMs: clock.nowMs() + pauseMs };

@@ -23,7 +23,7 @@ const FAILURES_MAX = 10;
 export class ContentFetch {
   state: ContentState = { kind: "fetching", reason: FETCHING };
   readonly #deps: ContentFetchDeps;
-  #running: Promise<void> | undefined;
+  #hasStarted = false;
 
   constructor(deps: ContentFetchDeps) {
     this.#deps = deps;
@@ -34,7 +34,8 @@ export class ContentFetch {
    * @param mayFail a member whose disk is full or damaged must still open, so that its program can do something about that
    */
   start({ mayFail }: { readonly mayFail: boolean }): void {
-    this.#running ??= this.#run(mayFail);
+    if (!this.#hasStarted) void this.#run(mayFail);
+    this.#hasStarted = true;
   }
 
   async #run(mayFail: boolean): Promise<void> {

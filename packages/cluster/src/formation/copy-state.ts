@@ -52,8 +52,9 @@ export function copyStateOf(
       if (failure === undefined) return { kind: "joining", reason: UNHEARD };
       return { kind: "joining", reason: explained("the cluster has not added this node", failure) };
     case "ready":
-      if (failure !== undefined)
+      if (failure !== undefined) {
         return { kind: "connecting", reason: explained("the cluster does not answer", failure) };
+      }
       if (content.kind === "fetching") return { kind: "fetching", reason: content.reason };
       return answer.kind === "wait" ? { kind: "confirming", reason: answer.reason } : { kind: "ready" };
   }

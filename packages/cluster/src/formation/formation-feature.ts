@@ -2,13 +2,13 @@ import type { PrepareInitAnswer, PrepareInitMessage } from "@aspenjs/protocol/in
 import { ClusterBootstrap } from "../bootstrap/cluster-bootstrap.ts";
 import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
 import type { ClientEntrance } from "../clients/client-entrance.ts";
-import { Departure } from "../departure/departure.ts";
-import { MemberStandings } from "../departure/member-standings.ts";
+import type { MemberStandings } from "../departure/member-standings.ts";
 import { limits } from "../limits.ts";
 import type { LocalController } from "../membership/local-controller.ts";
 import type { MemberContent } from "../membership/member-content.ts";
 import type { Feature, Needs } from "../node/feature.ts";
 import { isInitialized, recordOf } from "../node/node-foundation.ts";
+import type { NodeWarnings } from "../node/node-warnings.ts";
 import type { NodeObserver } from "../observation/node-observer.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import { ClusterFormation } from "./cluster-formation.ts";
@@ -32,42 +32,20 @@ interface Uses {
   readonly content: MemberContent;
   readonly observer: NodeObserver | undefined;
   readonly founding: FoundingAgreement;
+  readonly standings: Pick<MemberStandings, "noteClosing">;
+  readonly warnings: NodeWarnings;
 }
 
-/** What the program of a node must learn even if it reads no log. */
-export interface NodeWarning {
-  readonly code: "ASPEN_HAND_OVER" | "ASPEN_OTHER_CLUSTER";
-  readonly message: string;
-}
-
-/** How a node founds, joins and leaves a cluster. */
+/** How a node founds or joins a cluster, and stays a member. */
 export function formationFeature(node: FormationNeeds, uses: Uses) {
-  const { identity, discovery, knownPeers } = node;
+  const { identity, discovery } = node;
   const { clients, controller, founding } = uses;
   const logger = node.logger.child({ part: "formation" });
-  const survey = new MemberSurvey({
-    ...node,
-    addresses: discovery?.members ?? [],
-    resolve: discovery?.resolve,
-    onFound(peer, description) {
-      knownPeers?.note({ ...peer, source: "static", expiresAtMs: Number.POSITIVE_INFINITY });
-      node.directory.noteDescribed(description);
-    },
-  });
+  const survey = createSurvey(node);
   let startMs = Infinity;
   let keeper: VoterKeeper | undefined;
-  const listeners = new Set<(warning: NodeWarning) => void>();
-  const warnWith = (code: NodeWarning["code"]) => (message: string) => {
-    for (const listener of listeners) listener({ code, message });
-  };
   const foundingId = new FoundingId(node.state, node.random);
-  const otherClusters = new OtherClusters({
-    ...node,
-    foundingId,
-    survey,
-    logger,
-    warn: warnWith("ASPEN_OTHER_CLUSTER"),
-  });
+  const otherClusters = new OtherClusters({ ...node, ...uses, foundingId, survey, logger });
   const view = (): FormationView => ({
     ...viewOf(node, uses, survey, startMs),
     foundingId: foundingId.value,
@@ -75,32 +53,17 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
   });
   const calls = new LeaderCalls({ ...node, view, keeper: () => keeper, clients });
   const formation = new ClusterFormation({ ...node, ...uses, survey, view, calls, otherClusters, logger });
-  const standings = new MemberStandings(node);
   const bootstrap = createBootstrap(node, controller);
-  let departure: Promise<void> | undefined;
-  const depart = (onWaiting: (reason: string) => void): Promise<void> => {
-    formation.stop();
-    bootstrap?.stop();
-    const warn = warnWith("ASPEN_HAND_OVER");
-    return (departure ??= new Departure({ ...node, ...uses, formation, standings, logger, onWaiting, warn }).run());
-  };
   const feature = {
     name: "formation",
     start() {
       startMs = node.clock.nowMs();
       survey.start();
-      standings.start();
     },
-    async stop(reason) {
+    stop() {
       formation.stop();
+      survey.stop();
       bootstrap?.stop();
-      try {
-        if (reason !== "failed") await depart(() => {}).then(() => uses.registry.leave());
-      } finally {
-        // The survey runs until here, because a successor may appear at a listed address.
-        survey.stop();
-        standings.stop();
-      }
     },
     leaderDuty: (term) => void (keeper = new VoterKeeper({ ...node, controller, foundingId, logger }, term)),
     peerHandlers: {
@@ -112,13 +75,9 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
         foundingId: foundingId.value,
         hasLeader: node.raft.view.leader !== undefined,
       }),
-      announceClosing: (_message, { peerId }) => {
-        standings.noteClosing(peerId);
-        return departure !== undefined;
-      },
       announceCopy: (message, { peerId }) => {
         // Copies of release 0.4.0 say only in this way that they close.
-        if (message.phase === "leaving") standings.noteClosing(message.node.peerId);
+        if (message.phase === "leaving" && message.node.peerId === peerId) uses.standings.noteClosing(peerId);
         return calls.receive(message, peerId);
       },
       joinAsLearner: (message, { peerId }) => {
@@ -128,16 +87,20 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
     },
   } satisfies Feature;
   const cloneCheck = { name: "clone check", start: () => assertNoClone(node, survey) };
-  const onWarning = (listener: (warning: NodeWarning) => void): void => void listeners.add(listener);
-  return {
-    ...feature,
-    formation,
-    bootstrap,
-    cloneCheck,
-    depart,
-    onWarning,
-    explain: (error: unknown) => calls.explain(error),
-  };
+  return { ...feature, formation, bootstrap, cloneCheck, explain: (error: unknown) => calls.explain(error) };
+}
+
+function createSurvey(node: FormationNeeds): MemberSurvey {
+  const { discovery, knownPeers, directory } = node;
+  return new MemberSurvey({
+    ...node,
+    addresses: discovery?.members ?? [],
+    resolve: discovery?.resolve,
+    onFound(peer, description) {
+      knownPeers?.note({ ...peer, source: "static", expiresAtMs: Number.POSITIVE_INFINITY });
+      directory.noteDescribed(description);
+    },
+  });
 }
 
 function viewOf(

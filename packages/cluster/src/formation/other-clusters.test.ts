@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import {
   addSpare,
-  cluster,
   expectVoters,
   formThree,
   LIST,
@@ -12,7 +11,8 @@ import {
   warnings,
 } from "../../test/copies.ts";
 
-useNewCluster();
+let cluster;
+useNewCluster((created) => (cluster = created));
 
 const OTHERS = ["x", "y", "z"];
 const BOTH = [...LIST, ...OTHERS];

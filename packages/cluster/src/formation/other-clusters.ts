@@ -11,6 +11,7 @@ import { OTHER_CLUSTER_TASK, shortAddress } from "@aspenjs/protocol/internal";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Needs } from "../node/feature.ts";
+import type { NodeWarnings } from "../node/node-warnings.ts";
 import type { FoundingId } from "./founding-id.ts";
 import { addressOf, type Stranger } from "./formation-plan.ts";
 import type { MemberSurvey } from "./member-survey.ts";
@@ -19,7 +20,7 @@ import { NEVER_MERGED } from "./refusals.ts";
 export interface OtherClustersDeps extends Needs<"transport" | "directory" | "peers" | "faults" | "clock" | "logger"> {
   readonly foundingId: Pick<FoundingId, "value">;
   readonly survey: Pick<MemberSurvey, "reports">;
-  readonly warn: (message: string) => void;
+  readonly warnings: NodeWarnings;
 }
 
 const ADDRESSES_IN_MESSAGE_MAX = 5;
@@ -92,7 +93,7 @@ export class OtherClusters {
   }
 
   #report(addresses: readonly string[]): void {
-    const { faults, warn, logger } = this.#deps;
+    const { faults, warnings, logger } = this.#deps;
     const wasReported = this.#isReported;
     this.#isReported = addresses.length > 0;
     if (!this.#isReported) {
@@ -103,7 +104,8 @@ export class OtherClusters {
     const problem = `another cluster with the same secret runs at ${places}: it has other data, and gives out the same locks`;
     faults.show(OTHER_CLUSTER_TASK, problem);
     if (wasReported) return;
-    logger.log("warn", `${problem}. ${NEVER_MERGED}`);
-    warn(`${problem}. ${NEVER_MERGED}`);
+    const message = `${problem}. ${NEVER_MERGED}`;
+    logger.log("warn", message);
+    warnings.emit({ code: "ASPEN_OTHER_CLUSTER", message });
   }
 }

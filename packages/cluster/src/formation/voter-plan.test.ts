@@ -2,7 +2,14 @@ import { expect, test } from "vitest";
 import { verdictOn } from "./voter-plan.ts";
 
 function member(nodeId, fields = {}) {
-  const usual = { isVoter: true, isCopy: true, presence: "present", isFollowing: true, silenceMs: 0, isReleased: false };
+  const usual = {
+    isVoter: true,
+    isCopy: true,
+    presence: "present",
+    isFollowing: true,
+    silenceMs: 0,
+    isReleased: false,
+  };
   return { nodeId, ...usual, announced: { phase: "complete" }, ...fields };
 }
 

@@ -101,8 +101,9 @@ export function verdictOn(copy: Member, members: readonly Member[], askingMs: nu
 /** (MF8) */
 function verdictOnLeavingVoter(copy: Member, members: readonly Member[], askingMs: number): Verdict {
   // A copy that is silent for a moment may be all that is left after a scale-down.
-  if (members.some((member) => isSpare(member) && member.presence !== "away"))
+  if (members.some((member) => isSpare(member) && member.presence !== "away")) {
     return wait("another copy takes over the vote");
+  }
   const voters = members.filter(({ isVoter }) => isVoter);
   const serving = voters.filter(
     (voter) =>

@@ -15,11 +15,11 @@ import type { AspenClient, DocumentClient } from "@aspenjs/client";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { TicketAccess } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
-import type { NodeWarning } from "../formation/formation-feature.ts";
 import type { LocalClientOptions } from "../local-client/local-client.ts";
 import { startServices, stopServices } from "../service.ts";
 import type { AssembledNode } from "./assemble-node.ts";
 import { isInitialized, recordOf } from "./node-foundation.ts";
+import type { NodeWarning } from "./node-warnings.ts";
 
 /** What the bearer of a new ticket may do, with which keys, and for how long. */
 export interface IssueTicketOptions {
@@ -157,7 +157,7 @@ export class AspenNode {
 
   /** Calls the listener with what the program must learn even if it reads no log. @internal */
   onWarning(listener: (warning: NodeWarning) => void): void {
-    this.#node.onWarning(listener);
+    this.#node.warnings.listen(listener);
   }
 
   /** The first part of `stop`, during which the node still serves all clients. @internal */

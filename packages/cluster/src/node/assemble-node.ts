@@ -4,6 +4,8 @@ import { blobsFeature } from "../blobs/blobs-feature.ts";
 import { createClientEntrance } from "../clients/client-entrance.ts";
 import { keysFeature } from "../clients/keys-feature.ts";
 import { comparisonFeature } from "../comparison/comparison-feature.ts";
+import { departureFeature } from "../departure/departure-feature.ts";
+import { MemberStandings } from "../departure/member-standings.ts";
 import { documentsFeature } from "../documents/documents-feature.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 import { formationFeature } from "../formation/formation-feature.ts";
@@ -23,6 +25,7 @@ import { ticketsFeature } from "../tickets/tickets-feature.ts";
 import { timeFeature } from "../time/time-feature.ts";
 import { merge, type Feature, type Needs } from "./feature.ts";
 import type { NodeFoundation } from "./node-foundation.ts";
+import { NodeWarnings } from "./node-warnings.ts";
 
 export type AssembledNode = ReturnType<typeof assembleNode>;
 
@@ -47,8 +50,12 @@ export function assembleNode(foundation: NodeFoundation) {
   const { observe, observer } = observation;
   const membership = membershipFeature(node, { writeLevel, registry, largeValues, documents });
   const { controller, founding, content } = membership;
-  const forming = formationFeature(node, { clients, registry, controller, founding, content, observer });
-  const { formation, bootstrap, cloneCheck, explain, depart, onWarning } = forming;
+  const standings = new MemberStandings(node);
+  const warnings = new NodeWarnings();
+  const shared = { registry, content, standings, warnings };
+  const forming = formationFeature(node, { ...shared, clients, controller, founding, observer });
+  const { formation, bootstrap, cloneCheck, explain } = forming;
+  const { depart, ...leaving } = departureFeature(node, { ...shared, formation });
 
   // They start from top to bottom, and stop from bottom to top.
   const list = [
@@ -77,6 +84,8 @@ export function assembleNode(foundation: NodeFoundation) {
     backupFeature(node, { clients, largeValues, documents }),
     secretsFeature(node),
     forming,
+    // It stops first, because a successor may appear at a listed address during the hand-over.
+    leaving,
     { name: "local client", stop: () => clients.local.stop() },
     comparing,
   ] as const;
@@ -89,7 +98,7 @@ export function assembleNode(foundation: NodeFoundation) {
   clients.serve(merge(list, "handlers"));
   servePeers(transport, { ...merge(list, "peerHandlers"), listFeatures });
   const reached = { clients, registry, time, leases, documents, observe, controller, formation, bootstrap };
-  return { ...node, ...reached, depart, onWarning, features, leaderTerms, onApplied };
+  return { ...node, ...reached, depart, warnings, features, leaderTerms, onApplied };
 }
 
 /** Reports that the stores are closed only if that is so: another process opens them then. */

@@ -34,9 +34,9 @@ export class OwnNode {
     port1.on("message", (message: FromThread) => {
       if (message.kind === "log") events.logger?.child(message.bound).log(...message.line);
       else if (message.kind === "waiting") events.onWaiting(message.reason);
-      else if (message.kind === "warning")
+      else if (message.kind === "warning") {
         process.emitWarning(message.message, { type: "AspenWarning", code: message.code });
-      else if (message.kind === "failed") fail(fromSent(message.error));
+      } else if (message.kind === "failed") fail(fromSent(message.error));
       else if (message.kind === "ready") {
         this.isReady = true;
         ready.resolve(message);

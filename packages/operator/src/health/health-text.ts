@@ -12,6 +12,11 @@ export interface HealthText {
   readonly remedy: string;
 }
 
+const NO_CLUSTER: HealthText = {
+  problem: "does not belong to a cluster yet",
+  remedy: 'create a cluster with "aspen cluster init", or add the node to one with "aspen cluster add-learner"',
+};
+
 /** Only an operator can tell whether a majority is lost for good. */
 export const IF_MAJORITY_LOST =
   'if a majority of the voters is lost for good, see "aspen-node recover --help"; a recovery loses the writes that only they had';
@@ -33,10 +38,7 @@ export function healthText(finding: HealthFinding): HealthText {
           '"aspen cluster add-learner --node-file FILE" with the node.json in its data directory',
       };
     case "noCluster":
-      return {
-        problem: "does not belong to a cluster yet",
-        remedy: 'create a cluster with "aspen cluster init", or add the node to one with "aspen cluster add-learner"',
-      };
+      return NO_CLUSTER;
     case "noLeader":
       return {
         problem: "knows no leader: writes and linearizable reads fail",

@@ -1,0 +1,39 @@
+import type { Feature, Needs } from "../node/feature.ts";
+import type { RegistryKeeper } from "../registry/registry-keeper.ts";
+import { Departure, type DepartureDeps } from "./departure.ts";
+
+interface Uses extends Pick<DepartureDeps, "formation" | "content" | "standings" | "warnings"> {
+  readonly registry: Pick<RegistryKeeper, "leave">;
+}
+
+/** How a node leaves its cluster. */
+export function departureFeature(
+  node: Needs<"nodeId" | "raft" | "transport" | "directory" | "clock" | "logger">,
+  uses: Uses,
+) {
+  const { standings, registry } = uses;
+  const logger = node.logger.child({ part: "departure" });
+  let departure: Promise<void> | undefined;
+  const depart = (onWaiting: (reason: string) => void): Promise<void> =>
+    (departure ??= new Departure({ ...node, ...uses, logger, onWaiting }).run());
+  const feature = {
+    name: "departure",
+    start: () => standings.start(),
+    async stop(reason) {
+      try {
+        if (reason === "failed") return;
+        await depart(() => {});
+        await registry.leave();
+      } finally {
+        standings.stop();
+      }
+    },
+    peerHandlers: {
+      announceClosing: (_message, { peerId }) => {
+        standings.noteClosing(peerId);
+        return departure !== undefined;
+      },
+    },
+  } satisfies Feature;
+  return { ...feature, depart };
+}

@@ -1,0 +1,17 @@
+/** What the program of a node must learn even if it reads no log. */
+export interface NodeWarning {
+  readonly code: "ASPEN_HAND_OVER" | "ASPEN_OTHER_CLUSTER";
+  readonly message: string;
+}
+
+export class NodeWarnings {
+  readonly #listeners = new Set<(warning: NodeWarning) => void>();
+
+  listen(listener: (warning: NodeWarning) => void): void {
+    this.#listeners.add(listener);
+  }
+
+  emit(warning: NodeWarning): void {
+    for (const listener of this.#listeners) listener(warning);
+  }
+}
