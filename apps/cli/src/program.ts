@@ -8,6 +8,7 @@ import { exitCodeOf, type ExitCode } from "./exit-code.ts";
 import { Program } from "./invocation/aspen-command.ts";
 import { answerUnknownCommand, answerUnknownOption, commandNameOf, completeWords } from "./invocation/command-words.ts";
 import { addGlobalOptions } from "./invocation/global-options.ts";
+import { discreetHost } from "./terminal/discreet-host.ts";
 import type { Host } from "./terminal/host.ts";
 
 const EXIT_CODE_HELP = `
@@ -37,7 +38,8 @@ export const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
 };
 
 /** Runs a command line. All output has been written when this resolves. */
-export async function runProgram(userArguments: readonly string[], host: Host): Promise<ExitCode> {
+export async function runProgram(userArguments: readonly string[], given: Host): Promise<ExitCode> {
+  const host = discreetHost(given, userArguments);
   const program = new Program(host);
   try {
     assertUnchangedArguments(userArguments);

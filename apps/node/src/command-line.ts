@@ -1,4 +1,4 @@
-import { withoutToken } from "@aspenjs/runtime/internal";
+import { withoutOwnSecrets, withoutToken } from "@aspenjs/runtime/internal";
 import { addRelayCommand, type RelayCommand } from "./run-relay.ts";
 import { createRequire } from "node:module";
 import { fittedHelp, printableLines } from "@aspenjs/operator/internal";
@@ -131,7 +131,7 @@ function createProgram(): Command {
     .option("--print-config-schema", "print the JSON Schema of the configuration file, for editors")
     .addHelpText("after", fittedHelp(helpNotes()))
     .showHelpAfterError("Run aspen-node --help for a list of options.")
-    .configureOutput({ outputError: (text, write) => write(printableLines(withoutToken(text))) })
+    .configureOutput({ outputError: (text, write) => write(printableLines(withoutOwnSecrets(withoutToken(text)))) })
     .exitOverride();
   for (const name of PUBLIC_SETTING_NAMES) {
     const setting = settingOf(name);

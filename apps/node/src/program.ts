@@ -32,6 +32,7 @@ const EXIT_USAGE = 2;
 /** Runs the command line of this process, and sets its exit code. */
 export async function runProgram(): Promise<void> {
   const errors = takeOverStderr();
+  errors.hideSecretsOf([...process.argv, ...SETTING_VARIABLES.map((name) => process.env[name] ?? "")]);
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
     // The reader of a pipe has closed it, as in `aspen-node --print-config | head`: not an error.
     if (error.code === "EPIPE") process.exit();
@@ -97,6 +98,7 @@ async function readTask(errors: LogOutput): Promise<Task | undefined> {
       commandLine.settings,
     ]);
   const configuration = await reread();
+  errors.hideSecretsOf(Object.values(configuration.values).map(String));
   const options = nodeOptionsOf(configuration);
   if (commandLine.print === undefined) {
     const problem = isAbsolute(options.dataDirectory) ? undefined : workingDirectoryProblem();

@@ -1,8 +1,10 @@
 /** The command line of `aspen-tui`. */
 import { readFileSync } from "node:fs";
+import { AspenError } from "@aspenjs/api";
 import { fittedHelp, printable, printableLines, UsageError } from "@aspenjs/operator/internal";
 import { findChangedArgument } from "@aspenjs/runtime/internal/fs";
 import { Command, CommanderError, Option } from "commander";
+import { secretsIn, withoutSecrets, withoutToken } from "@aspenjs/runtime/internal";
 import { startDashboard } from "./start-dashboard.ts";
 
 interface ProgramOptions {
@@ -12,6 +14,7 @@ interface ProgramOptions {
   readonly ascii?: boolean;
 }
 
+const EXIT_CODE_FAILED = 1;
 const EXIT_CODE_USAGE = 2;
 const HELP_NOTES = `
 Press ? in the dashboard for its keys. It changes nothing before you press w.
@@ -21,6 +24,7 @@ Examples:
 
 /** @returns the exit code */
 export async function runProgram(userArguments: readonly string[]): Promise<number> {
+  const shown = (text: string): string => withoutSecrets(withoutToken(text), secretsIn(userArguments));
   const program = new Command("aspen-tui")
     .description("The terminal dashboard of Aspen, a replicated key-value store.")
     .version(ownVersion(), "--version", "print the version")
@@ -34,7 +38,7 @@ export async function runProgram(userArguments: readonly string[]): Promise<numb
     .option("--ticket-file <file>", "file with a client ticket (default: ASPEN_TICKET, then .aspen/ticket)")
     .option("--ascii", "use ASCII characters only (default in a locale without UTF-8)")
     .addHelpText("after", fittedHelp(HELP_NOTES))
-    .configureOutput({ outputError: (text, write) => write(printableLines(text)) })
+    .configureOutput({ outputError: (text, write) => write(printableLines(shown(text))) })
     .exitOverride()
     .allowExcessArguments(false);
   try {
@@ -50,9 +54,10 @@ export async function runProgram(userArguments: readonly string[]): Promise<numb
     await startDashboard({ ticket, ticketFile, dataDir, isAscii: ascii });
     return 0;
   } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    process.stderr.write(`aspen-tui: ${printable(error.message)}\n`);
-    return EXIT_CODE_USAGE;
+    const isOfSystem = error instanceof Error && "syscall" in error;
+    if (!(error instanceof UsageError || error instanceof AspenError || isOfSystem)) throw error;
+    process.stderr.write(`aspen-tui: ${printable(shown(error.message))}\n`);
+    return error instanceof UsageError ? EXIT_CODE_USAGE : EXIT_CODE_FAILED;
   }
 }
 

@@ -33,4 +33,5 @@ export { Ticker } from "./timers/ticker.ts";
 export { TimerQueue } from "./timers/timer-queue.ts";
 export { SYSTEM_RANDOMS, thisProcess } from "./process.ts";
 export { keepUnproxied } from "./keep-unproxied.ts";
+export { holdsTicket, secretsIn, shownAddress, withoutOwnSecrets, withoutSecrets } from "./errors/without-secrets.ts";
 export { withoutToken } from "./errors/without-token.ts";

@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/api";
+import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { SETTING_NAMES, settingOf, type SettingName, type SettingValues } from "../settings/settings.ts";
 import type { Origin, ParsedSettings } from "./parsed-settings.ts";
@@ -34,7 +35,7 @@ function assertNoErrors(errors: readonly string[]): void {
   const [first] = errors;
   if (first === undefined) return;
   if (errors.length === 1) throw new AspenError("invalid_request", first);
-  const shown = errors.slice(0, limits.errorsShownMax);
+  const shown = errors.slice(0, limits.errorsShownMax).map(withoutOwnSecrets);
   const rest = errors.length - shown.length;
   const lines = [...shown, ...(rest === 0 ? [] : [`and ${rest} more`])].map((line) => `\n  ${line}`);
   throw new AspenError("invalid_request", `the configuration has ${errors.length} errors${lines.join("")}`);

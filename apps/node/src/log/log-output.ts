@@ -10,6 +10,7 @@
  */
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { printableLines } from "@aspenjs/operator/internal";
+import { secretsIn, withoutSecrets } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 export interface LogOutputOptions {
@@ -31,6 +32,7 @@ export class LogOutput {
   #lostLines = 0;
   readonly #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
+  readonly #secrets = new Set<string>();
   /** Why the last write has failed. */
   #reason = BUSY_REASON;
   #retryTimer: NodeJS.Timeout | undefined;
@@ -44,8 +46,13 @@ export class LogOutput {
     return this.#reason === BUSY_REASON;
   }
 
+  /** From now on, no line repeats a secret that these texts of the user contain. Tickets are always hidden. */
+  hideSecretsOf(inputs: readonly string[]): void {
+    for (const secret of secretsIn(inputs)) this.#secrets.add(secret);
+  }
+
   write(line: string): void {
-    const bytes = Buffer.from(printableLines(line));
+    const bytes = Buffer.from(printableLines(withoutSecrets(line, [...this.#secrets])));
     this.#waiting.push(bytes);
     this.#waitingBytes += bytes.byteLength;
     while (this.#waitingBytes > limits.logWaitingBytesMax) {

@@ -1,4 +1,4 @@
-import { withoutToken } from "@aspenjs/runtime/internal";
+import { withoutOwnSecrets, withoutToken } from "@aspenjs/runtime/internal";
 import type { Configuration } from "../configuration/configuration.ts";
 import { originText } from "../configuration/parsed-settings.ts";
 import { SECTIONS, type SectionName, type SettingValue } from "../settings/setting.ts";
@@ -57,7 +57,7 @@ export function configurationRecord({ values, origins }: Configuration): object 
 }
 
 function isSecret(name: SettingName, value: SettingValue | undefined): boolean {
-  return settingOf(name).kind === "secret" || withoutToken(String(value)) !== String(value);
+  return settingOf(name).kind === "secret" || withoutOwnSecrets(withoutToken(String(value))) !== String(value);
 }
 
 function tomlText(value: SettingValue): string {

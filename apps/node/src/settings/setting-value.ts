@@ -1,3 +1,4 @@
+import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Setting, SettingValue } from "./setting.ts";
 
@@ -76,7 +77,8 @@ export function expectedValue(setting: Setting): string {
 }
 
 /** Shortens invalid input for an error message. */
-export function excerpt(text: string): string {
+export function excerpt(input: string): string {
+  const text = withoutOwnSecrets(input);
   const { quotedCharactersMax: max } = limits;
   return onOneLine(text.length <= max ? text : `${text.slice(0, max)}…`);
 }

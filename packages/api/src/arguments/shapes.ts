@@ -3,6 +3,7 @@
  * are checked later, by the code that knows them. A check allocates nothing unless it fails, and a problem never holds
  * a value, which may be a secret.
  */
+import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
 
 /** Returns the problem as the end of a sentence that starts with the value's name, or `undefined` if there is none. */
 export type Shape = (value: unknown) => string | undefined;
@@ -19,7 +20,7 @@ export function mismatch(wanted: string, value: unknown): string {
 }
 
 export function unsupported(holder: string, name: string, reason: string): string {
-  return `${holder}.${name.slice(0, NAME_LENGTH_MAX)} is not supported here: ${reason}`;
+  return `${holder}.${withoutOwnSecrets(name).slice(0, NAME_LENGTH_MAX)} is not supported here: ${reason}`;
 }
 
 export function onlyFields(names: readonly string[]): string {

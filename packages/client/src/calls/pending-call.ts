@@ -44,7 +44,8 @@ export function deadlineOf(options: CallOptions | undefined, deadlineMsDefault: 
   const deadlineMs = options?.deadlineMs ?? deadlineMsDefault;
   if (deadlineMs > 0 && deadlineMs <= limits.deadlineMsMax) return Math.ceil(deadlineMs);
   throw new AspenError("invalid_request", `a deadline is more than 0 and at most ${limits.deadlineMsMax} ms`, {
-    details: { deadlineMs, max: limits.deadlineMsMax },
+    // Without a compiler, a caller can pass any text, such as a secret.
+    details: { deadlineMs: Number(deadlineMs), max: limits.deadlineMsMax },
   });
 }
 

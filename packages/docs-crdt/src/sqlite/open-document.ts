@@ -1,5 +1,6 @@
 import { assertNoSurplus } from "@aspenjs/api/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
+import { assertNoTicket } from "@aspenjs/runtime/internal/fs";
 import { assertText } from "../document/arguments.ts";
 import { firstTicket } from "../document/replica.ts";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
@@ -34,6 +35,7 @@ export async function openDocument(
     'await openDocument({ path: "notes.sqlite", ticket })',
   );
   const { path, isDirectoryLocked = false, ticket, ...options } = given;
+  assertNoTicket(path);
   const store = await SqliteStore.open(path, { isDirectoryLocked });
   try {
     const clock = createSystemClock();

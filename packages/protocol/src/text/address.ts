@@ -1,7 +1,7 @@
 /** Addresses as people write them, for all programs and options. No library of multiaddrs is loaded for this. */
 import { isIrohAddress } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/api";
-import { withoutToken } from "@aspenjs/runtime/internal";
+import { shownAddress, withoutToken } from "@aspenjs/runtime/internal";
 
 const PORT_MAX = 65_535;
 const HOST_AND_PORT = /^(?:\[([^\]]+)\]|([^:/[\]]+)):(\d{1,5})$/;
@@ -61,7 +61,7 @@ function isHost(protocol: string, host: string): boolean {
 function malformed(text: string, forms: string): AspenError {
   return new AspenError(
     "invalid_request",
-    `"${withoutToken(text).slice(0, SHOWN_CHARACTERS_MAX)}" is not an address; use ${forms}`,
+    `"${shownAddress(text).slice(0, SHOWN_CHARACTERS_MAX)}" is not an address; use ${forms}`,
   );
 }
 

@@ -1,6 +1,7 @@
 /** The options that `open` and `replicate` share. */
 import { AspenError } from "@aspenjs/api";
 import { argumentChecks, COMMON_OPTIONS, wrongCall } from "@aspenjs/api/internal";
+import { holdsTicket } from "@aspenjs/runtime/internal";
 
 type Name = "directory" | "listen" | "peers" | "secret" | "onWaiting" | keyof typeof COMMON_OPTIONS;
 
@@ -8,7 +9,10 @@ export function nodeOptionShapes(peersMax: number): Record<Name, typeof argument
   const { is } = argumentChecks;
   const isPortOrText = (value: unknown): boolean => typeof value === "number" || typeof value === "string";
   return {
-    directory: is.satisfying("a path", (value) => typeof value === "string" && value !== "" && !value.includes("\0")),
+    directory: is.allOf(
+      is.satisfying("a path", (value) => typeof value === "string" && value !== "" && !value.includes("\0")),
+      is.satisfying("a path, not a ticket", (value) => !holdsTicket(String(value))),
+    ),
     listen: is.satisfying("a port or an address", (value) => [value].flat().every(isPortOrText)),
     peers: is.allOf(
       is.satisfying(

@@ -1,4 +1,5 @@
 import { isRetryable, type ErrorCode } from "./error-code.ts";
+import { errorWithoutSecrets, holdsTicket, withoutSecrets } from "./without-secrets.ts";
 import { withoutToken } from "./without-token.ts";
 
 /** Plain values that are sent along with an error, such as `{ size: 2048, max: 1024 }`. */
@@ -26,12 +27,12 @@ export class AspenError extends Error {
 
   constructor(code: ErrorCode, message: string, options: AspenErrorOptions = {}) {
     super(
-      typeof message === "string" ? withoutToken(message) : message,
-      options.cause === undefined ? undefined : { cause: options.cause },
+      typeof message === "string" ? withoutSecrets(withoutToken(message)) : message,
+      options.cause === undefined ? undefined : { cause: errorWithoutSecrets(options.cause) },
     );
     this.code = code;
     this.retryable = options.retryable ?? isRetryable(code);
-    this.details = options.details ?? {};
+    this.details = withoutTickets(options.details ?? {});
   }
 
   static {
@@ -45,6 +46,15 @@ export class AspenError extends Error {
   static isCode(error: unknown, code: ErrorCode): error is AspenError {
     return error instanceof AspenError && error.code === code;
   }
+}
+
+/** Details keep what looks like a secret, because programs read hashes and keys from them. */
+function withoutTickets(details: ErrorDetails): ErrorDetails {
+  let shown = details;
+  for (const [name, value] of Object.entries(details)) {
+    if (typeof value === "string" && holdsTicket(value)) shown = { ...shown, [name]: withoutSecrets(value, []) };
+  }
+  return shown;
 }
 
 /** The error of a call whose signal was aborted: the signal's own reason if that is an `AspenError`. */

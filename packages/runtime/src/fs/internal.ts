@@ -27,6 +27,7 @@ export {
 export { assertUnchanged } from "./file-source.ts";
 export { withFullSync } from "./full-sync.ts";
 export { ignoreInGit } from "./git-ignore.ts";
+export { assertNoTicket } from "./path-argument.ts";
 export { processScript, provideScripts, startThread } from "./scripts.ts";
 export { isShortage, outlastShortage, shortageError, type ShortageWait } from "./shortage.ts";
 export { decodeTextFile, readTextFile } from "./text-file.ts";

@@ -3,6 +3,7 @@
  * `Origin` header, and the page cannot change it.
  */
 import { AspenError } from "@aspenjs/api";
+import { shownAddress } from "@aspenjs/runtime/internal";
 
 /** A page cannot read the HTTP status of a failed upgrade, so it is refused with a close code. */
 export const ORIGIN_REFUSED_CODE = 4_403;
@@ -72,7 +73,7 @@ function matches(pattern: OriginPattern, { scheme, host, port }: Origin): boolea
 }
 
 function refusal(text: string, why: string): AspenError {
-  return new AspenError("invalid_request", `${shownOrigin(text)} cannot be an allowed origin: ${why}`);
+  return new AspenError("invalid_request", `${shownOrigin(shownAddress(text))} cannot be an allowed origin: ${why}`);
 }
 
 /** Quoted, short and in printable ASCII, because anyone who reaches the port chooses the text. */

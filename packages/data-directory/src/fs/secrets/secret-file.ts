@@ -1,6 +1,7 @@
 import { AspenError, type Random } from "@aspenjs/api";
-import { createFile } from "@aspenjs/runtime/internal/fs";
+import { assertNoTicket, createFile } from "@aspenjs/runtime/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
 import { readPrivateFile } from "../directory/private-file.ts";
 
 /**
@@ -8,17 +9,19 @@ import { readPrivateFile } from "../directory/private-file.ts";
  * @throws AspenError `not_found`, `forbidden`, `invalid_request`
  */
 export async function readSecretFile(path: string): Promise<ClusterSecret> {
+  assertNoTicket(path);
   const text = await readPrivateFile(path);
   if (text === undefined) {
     const remedy =
       'use the file of the other nodes, or create one for a new cluster: "openssl rand -hex 32" prints a secret';
-    throw new AspenError("not_found", `there is no cluster secret at ${path}; ${remedy}`);
+    throw new AspenError("not_found", `there is no cluster secret at ${withoutOwnSecrets(path)}; ${remedy}`);
   }
   return ClusterSecret.parse(text);
 }
 
 /** Creates the file with a new secret if it is missing. @throws AspenError `forbidden`, `invalid_request` */
 export async function readOrCreateSecretFile(path: string, random: Random): Promise<ClusterSecret> {
+  assertNoTicket(path);
   const text = await readPrivateFile(path);
   if (text !== undefined) return ClusterSecret.parse(text);
   const secret = ClusterSecret.generate(random);

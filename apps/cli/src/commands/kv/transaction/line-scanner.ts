@@ -11,6 +11,7 @@ import { isUtf8 } from "node:buffer";
 import { AspenError, limits } from "@aspenjs/api";
 import { assertUserKey } from "@aspenjs/api/internal";
 import { decodeText, encodeText, printable, UsageError } from "@aspenjs/operator/internal";
+import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
 
 export interface Word {
   /** Offset in the line, in bytes. */
@@ -297,7 +298,9 @@ export function shortText(bytes: Uint8Array): string {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.byteLength, 4 * SHOWN_LENGTH_MAX)).toString();
   const characters = Array.from(text);
   const isWhole = bytes.byteLength <= 4 * SHOWN_LENGTH_MAX && characters.length <= SHOWN_LENGTH_MAX;
-  return isWhole ? text : `${characters.slice(0, SHOWN_LENGTH_MAX).join("")}…`;
+  if (isWhole) return text;
+  const start = Array.from(withoutOwnSecrets(text)).slice(0, SHOWN_LENGTH_MAX).join("");
+  return start.endsWith("…") ? start : `${start}…`;
 }
 
 function blanksEnd(line: Uint8Array, start: number): number {

@@ -4,6 +4,7 @@
  * IF1  Only the names and types of fields decide, never the text of a key or a value.
  * IF2  What can be read in two ways is refused, with the option that settles it.
  */
+import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
 import { findCsvLayout, type CsvLayout, type CsvOptions } from "./csv-layout.ts";
 import { firstFields, type FieldStarts } from "./first-fields.ts";
 import type { Enclosure } from "./json-objects.ts";
@@ -80,7 +81,7 @@ function noColumns({ columns, headerLine }: CsvOptions): string {
 
 function noFormat(text: string): string {
   if (text.includes("\0")) return `the file is binary; export the keys of etcd with: ${ETCD_COMMAND}`;
-  const start = JSON.stringify(text.split(/[\r\n]/)[0]?.slice(0, 40));
+  const start = JSON.stringify(withoutOwnSecrets(text.split(/[\r\n]/)[0] ?? "").slice(0, 40));
   const reason = `${start} is neither JSON, as in {"key":"greeting","value":"hello"}, nor a table with the columns "key" and "value"`;
   return `${reason}; --columns names other columns; export the keys of etcd with: ${ETCD_COMMAND}; ${FORMS}`;
 }

@@ -1,0 +1,18 @@
+import { secretsIn, withoutSecrets } from "@aspenjs/runtime/internal";
+import type { Host, OutputStream } from "./host.ts";
+
+/**
+ * Errors and hints repeat the words of the command line, and standard error often ends up in a log. This host hides tickets
+ * there, and the secrets among the words. Bytes pass unchanged: they are content, or the output of another program.
+ */
+export function discreetHost(host: Host, words: readonly string[]): Host {
+  const secrets = secretsIn(words);
+  const shown = (text: string): string => withoutSecrets(withoutSecrets(text, secrets));
+  const { errors } = host.terminal;
+  const methods: Pick<OutputStream, "write" | "show"> = {
+    write: (chunk) => errors.write(typeof chunk === "string" ? shown(chunk) : chunk),
+    show: (text) => errors.show(shown(text)),
+  };
+  const terminal = { ...host.terminal, errors: Object.assign(Object.create(errors) as OutputStream, methods) };
+  return Object.create(host, { terminal: { value: terminal } }) as Host;
+}
