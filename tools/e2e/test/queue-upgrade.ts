@@ -45,9 +45,9 @@ export function testQueueUpgrade(release: EarlierRelease): void {
     );
     const [inOld = "", inNew = ""] = await Promise.all(firstIds);
     // Where it can, each release cancels a job that the other one runs.
-    if (canCancel)
+    if (canCancel) {
       expect([await queue.cancel(inOld), await node.queue("q", { keep: KEEP }).cancel(inNew)]).toEqual([true, true]);
-    else {
+    } else {
       await expect(queue.cancel(inOld)).rejects.toMatchObject({ code: "unsupported" });
       expect([await queue.cancel(inNew), (await queue.get(inOld))?.state]).toEqual([true, "active"]);
     }

@@ -64,8 +64,9 @@ export async function stageOutputDirectory(
         await assertEmpty();
         await moveEntries(staged, target.path);
         await discard();
-      } else if (!(await succeeds(renameOver(staged, target.path), ["EEXIST", "ENOTEMPTY"])))
+      } else if (!(await succeeds(renameOver(staged, target.path), ["EEXIST", "ENOTEMPTY"]))) {
         throw concurrentError(path);
+      }
       await syncNames(dirname(staged));
     } catch (error) {
       throw isMissingFile(error) ? concurrentError(path) : outputError(path, error);
