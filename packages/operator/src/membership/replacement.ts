@@ -32,7 +32,7 @@ export function replacementStep(membership: Membership, { failed, successor }: R
     throw new AspenError(
       "conflict",
       `node ${successor} is already a voter, so removing node ${failed} would leave one voter fewer; ` +
-        'use a new node as successor, or accept fewer voters with "aspen cluster remove", which loses what only node ${failed} has',
+        'use a new node as successor, or accept fewer voters with "aspen cluster remove", which loses what only the removed node has',
     );
   }
   if (!isMember(membership, failed)) throw new AspenError("not_found", `node ${failed} is not a member`);
