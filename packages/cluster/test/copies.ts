@@ -16,13 +16,13 @@ export const states = new Map<NodeId, string>();
 export const warnings: { nodeId: NodeId; code: string; message: string }[] = [];
 
 /** Gives each test of the calling file a new cluster. */
-export function useNewCluster(onCreated: (cluster: MemoryCluster) => void): void {
+export function useNewCluster(onCreated: (cluster: MemoryCluster, aliases: Aliases) => void): void {
   beforeEach(() => {
     cluster = new MemoryCluster();
     aliases = createAliases(cluster.network);
     states.clear();
     warnings.length = 0;
-    onCreated(cluster);
+    onCreated(cluster, aliases);
   });
   afterEach(() => cluster.close());
 }

@@ -23,7 +23,7 @@ export interface MemberSurveyDeps {
   /** Multiaddrs, with or without peer ids. */
   readonly addresses: readonly string[];
   readonly resolve?: NodeDiscovery["resolve"];
-  readonly transport: Pick<Transport, "addresses" | "connectedPeers" | "localPeerId" | "probe">;
+  readonly transport: Pick<Transport, "addresses" | "connectedPeers" | "localPeerId" | "probe" | "onPeerEvent">;
   readonly peers: Pick<PeerClient, "describe" | "request">;
   readonly clock: Clock;
   readonly onFound: (peer: PeerAddress, node: NodeDescription) => void;
@@ -38,6 +38,8 @@ export class MemberSurvey {
   /** By the entry of the list, and by each of its addresses. */
   readonly #reports: Map<string, Map<string, AddressReport>>;
   readonly #stopping = new AbortController();
+  /** The reports whose node has lost its connection since. It may have come back at another address. */
+  readonly #outdated = new WeakSet<AddressReport>();
   /** Someone waits for the reports, so they are renewed often, also for peers that stay connected. */
   isUrgent = false;
 
@@ -60,6 +62,13 @@ export class MemberSurvey {
   }
 
   start(): void {
+    const unsubscribe = this.#deps.transport.onPeerEvent(({ kind, peerId }) => {
+      if (kind === "connected") return;
+      for (const report of [...this.#reports.values()].flatMap((byAddress) => [...byAddress.values()])) {
+        if (report.kind === "node" && report.node.peerId === peerId) this.#outdated.add(report);
+      }
+    });
+    this.#stopping.signal.addEventListener("abort", unsubscribe);
     for (const [name, reports] of this.#reports) void this.#followName(name, reports);
   }
 
@@ -122,7 +131,8 @@ export class MemberSurvey {
   async #ask(last: AddressReport, signal: AbortSignal): Promise<AddressReport> {
     const { transport, peers, onFound } = this.#deps;
     const { address } = last;
-    const isConnected = last.kind === "node" && transport.connectedPeers.includes(last.node.peerId);
+    const isConnected =
+      last.kind === "node" && !this.#outdated.has(last) && transport.connectedPeers.includes(last.node.peerId);
     if (isConnected && !this.isUrgent) return last;
     try {
       const peerId = isConnected ? last.node.peerId : await this.#peerAt(address, signal);

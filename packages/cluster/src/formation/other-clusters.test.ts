@@ -11,8 +11,8 @@ import {
   warnings,
 } from "../../test/copies.ts";
 
-let cluster;
-useNewCluster((created) => (cluster = created));
+let cluster, aliases;
+useNewCluster((...created) => ([cluster, aliases] = created));
 
 const OTHERS = ["x", "y", "z"];
 const BOTH = [...LIST, ...OTHERS];
@@ -99,4 +99,14 @@ test("MF7: copies that join, are forgotten and return are no other cluster", asy
   await addSpare(4, { keepsDisks: true });
   await cluster.pass(10_000);
   expect([states.get(4), warnings]).toEqual(["ready", []]);
+});
+
+test("MF7: a node of another cluster is noticed at the address that a member has just left", async () => {
+  await formThree();
+  await formSecond();
+  await cluster.pass(3_000);
+  await cluster.node(3).stop();
+  await start(3, "moved", ["a", "b"], { keepsDisks: true });
+  aliases.set("c", "peer-11");
+  await cluster.eventually(() => expect(warnings.map(({ nodeId }) => nodeId)).toEqual(expect.arrayContaining([1, 2])));
 });
