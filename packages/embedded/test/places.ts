@@ -14,13 +14,19 @@ export async function scratchDirectory(): Promise<string> {
   return directory;
 }
 
-/** Closed when the test ends, before its directory is removed. */
+const closers: (() => Promise<void>)[] = [];
+
+/**
+ * Closed when the test ends, before its directory is removed. All copies close together: one by one, a voter would wait for a
+ * successor.
+ */
 export function openForTest(options: OpenOptions): ReturnType<typeof open> {
   const ending = new AbortController();
   const opened = open({ signal: ending.signal, deadlineMs: 120_000, callDeadlineMs: 60_000, ...options });
-  onTestFinished(async () => {
+  closers.push(async () => {
     ending.abort();
     await (await opened.catch(() => undefined))?.close();
   });
+  onTestFinished(async () => void (await Promise.all(closers.splice(0).map((close) => close()))));
   return opened;
 }
