@@ -37,6 +37,12 @@ export class MemberStandings {
     if (this.#deps.directory.isMember(peerId)) this.#contactOf(peerId).hasSaidClosing = true;
   }
 
+  /** Whether the connection to a member has ended so recently that a new connection or a restart may follow. */
+  get hasJustLostMember(): boolean {
+    const nowMs = this.#deps.clock.nowMs();
+    return [...this.#contacts.values()].some(({ lostAtMs = -Infinity }) => nowMs - lostAtMs < limits.voterAwayMs);
+  }
+
   /** @param closingSinceMs when this node began to close */
   current(closingSinceMs: number): ReadonlyMap<NodeId, Standing> {
     return new Map(this.#others.map(({ nodeId, peerId }) => [nodeId, this.#standingOf(peerId, closingSinceMs)]));

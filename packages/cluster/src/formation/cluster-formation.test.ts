@@ -243,3 +243,14 @@ test("a client outside follows the members while all are replaced", async () => 
   }
   expect(await client.get("key")).toBe("before 1");
 });
+
+test("a recovery is not advised in the first seconds without a majority", async () => {
+  await formThree();
+  await cluster.pass(5_000);
+  await using client = cluster.node(1).createClient();
+  for (const other of [2, 3]) cluster.network.partition("peer-1", `peer-${other}`, { how: "reset", direction: "both" });
+  const failure = () => client.put("key", "value", { deadlineMs: 3_000 }).then(() => "no error", String);
+  expect(await failure()).toMatch(/2 of 3 voters are missing(?!.*recover)/);
+  await cluster.pass(3_000);
+  expect(await failure()).toMatch(/aspen-node recover", which loses/);
+});

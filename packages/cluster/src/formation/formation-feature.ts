@@ -32,7 +32,7 @@ interface Uses {
   readonly content: MemberContent;
   readonly observer: NodeObserver | undefined;
   readonly founding: FoundingAgreement;
-  readonly standings: Pick<MemberStandings, "noteClosing">;
+  readonly standings: Pick<MemberStandings, "noteClosing" | "hasJustLostMember">;
   readonly warnings: NodeWarnings;
 }
 
@@ -105,7 +105,7 @@ function createSurvey(node: FormationNeeds): MemberSurvey {
 
 function viewOf(
   node: FormationNeeds,
-  { registry, observer }: Uses,
+  { registry, observer, standings }: Uses,
   { reports }: MemberSurvey,
   startMs: number,
 ): FormationView {
@@ -121,6 +121,7 @@ function viewOf(
     voters: node.config.voters,
     invited: node.roster.value.invited,
     isStarting: node.clock.nowMs() - startMs < limits.memberSilenceMs,
+    hasJustLostMember: standings.hasJustLostMember,
     obstacle: node.knownPeers?.foundingObstacle,
     own: node.knownPeers?.own,
   };

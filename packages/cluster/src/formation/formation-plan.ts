@@ -42,6 +42,8 @@ export interface FormationView {
   readonly invited?: readonly NodeId[];
   /** The node has had no time to connect to the others. */
   readonly isStarting?: boolean;
+  /** A member has just lost its connection, and may be back in a moment. */
+  readonly hasJustLostMember?: boolean;
   /** Why other discovery may have missed a cluster. */
   readonly obstacle?: string | undefined;
   readonly own?: OwnAddresses | undefined;
@@ -230,7 +232,8 @@ function mayVotesHaveMoved({ self, connectedPeers }: FormationView, { nodes, vot
 function recoveryAdvice(view: FormationView, membership: Membership): readonly string[] {
   // A node with a log that this one does not know may be a later member of a healthy cluster.
   const isStale = answeringNodes(view.reports).some((node) => node.isInitialized && !isMember(membership, node.nodeId));
-  return isStale || view.isStarting === true ? [] : [`a majority of the voters must run; ${RECOVERY_ADVICE}`];
+  const isEarly = view.isStarting === true || view.hasJustLostMember === true;
+  return isStale || isEarly ? [] : [`a majority of the voters must run; ${RECOVERY_ADVICE}`];
 }
 
 /** The members that the list does not lead to. While an address is silent, any of them may be there. */
