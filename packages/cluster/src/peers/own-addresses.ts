@@ -28,6 +28,7 @@ interface ListedAddress {
 }
 
 const LOOPBACK = /^\/(?:ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/;
+const ALL_INTERFACES = /^\/(?:ip4\/0\.0\.0\.0|ip6\/::)\//;
 
 /** Sentences about this node's addresses that may be why others do not reach it. Each names the setting to change. */
 export function explainOwnAddresses(own: OwnAddresses | undefined, listed: readonly ListedAddress[] = []): string[] {
@@ -46,6 +47,12 @@ export function explainOwnAddresses(own: OwnAddresses | undefined, listed: reado
     return [`this node announces only loopback (${named(addresses)}), ${noOther}; correct announce, or leave it out`];
   }
   const sentences: string[] = [];
+  const wildcards = announce.filter((address) => ALL_INTERFACES.test(address));
+  if (seeksMachines && wildcards.length > 0) {
+    sentences.push(
+      `this node announces ${named(wildcards)}, which names no machine; correct announce, or leave it out`,
+    );
+  }
   if (isAllLoopback(dhtListen)) {
     sentences.push(`this node serves the DHT only on loopback (${named(dhtListen)}), ${noOther}; correct dht`);
   }
