@@ -69,7 +69,9 @@ export class Endpoint implements Transport {
     this.#limits = resolveLimits(options.limits);
     this.#logger = logger;
     this.#registry = new ProtocolRegistry(this.#limits);
-    const refusals = new RefusalLog(clock, logger, this.#limits.refusalLinesPerSecondMax);
+    const refusals = new RefusalLog(clock, logger, this.#limits.refusalLinesPerSecondMax, (peerId) =>
+      this.#registry.isAuthenticating(peerId),
+    );
     this.#sessions = new PeerSessions(
       {
         localPeerId: this.localPeerId,

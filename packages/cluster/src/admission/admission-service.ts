@@ -57,6 +57,8 @@ export class AdmissionService {
   readonly #challenges = new AdmissionChallenges();
   readonly #exchanges = new Map<PeerId, Promise<AdmittedNode>>();
   readonly #mutuallyAdmitted = new Set<PeerId>();
+  /** Peers that have sent a right proof, and wait until this node has stored the id of their cluster. */
+  readonly #proved = new Set<PeerId>();
   /** The name of the secret that each admitted peer has proved. */
   readonly #provenSecrets = new Map<PeerId, string>();
 
@@ -65,7 +67,12 @@ export class AdmissionService {
 
   constructor(deps: AdmissionDeps) {
     this.#deps = deps;
-    deps.transport.handle(PROTOCOL_IDS.admission, { onRequest: (request) => this.#answer(request) });
+    deps.transport.handle(PROTOCOL_IDS.admission, {
+      onRequest: (request) => this.#answer(request),
+      isAuthenticating: (peerId) =>
+        !deps.directory.isAdmitted(peerId) &&
+        (this.#exchanges.has(peerId) || this.#challenges.has(peerId) || this.#proved.has(peerId)),
+    });
   }
 
   /**
@@ -78,6 +85,11 @@ export class AdmissionService {
     const exchange = this.#exchange(peerId).finally(() => this.#exchanges.delete(peerId));
     this.#exchanges.set(peerId, exchange);
     return exchange;
+  }
+
+  /** The exchange that has to end before the peer accepts calls of this node, if one is under way. */
+  firstExchangeWith(peerId: PeerId): Promise<AdmittedNode> | undefined {
+    return this.#mutuallyAdmitted.has(peerId) ? undefined : this.#exchanges.get(peerId);
   }
 
   /** Peers that were admitted by a retired secret have to prove a valid one, or are disconnected. */
@@ -162,6 +174,7 @@ export class AdmissionService {
     const request = mustDecode(decodeAdmissionRequest, body, "invalid_request", "not an admission message");
     if (request.kind === "challenge") return this.#answerChallenge(peerId, request.nonce);
     if (request.kind === "decline") {
+      this.#challenges.delete(peerId);
       logger.log("warn", "a peer with another cluster secret was refused", { peerId });
       throw new AspenError("unauthorized", "the secrets differ");
     }
@@ -171,7 +184,12 @@ export class AdmissionService {
       logger.log("warn", "a peer without the cluster secret was refused", { peerId });
       throw new AspenError("unauthorized", "wrong cluster secret");
     }
-    await this.#learnFrom(peerId, request.node);
+    this.#proved.add(peerId);
+    try {
+      await this.#learnFrom(peerId, request.node);
+    } finally {
+      this.#proved.delete(peerId);
+    }
     this.#admit(peerId, request.node, proven);
     return encodeAdmissionAnswer({ kind: "prove", node: this.#self() });
   }

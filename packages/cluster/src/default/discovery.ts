@@ -9,8 +9,8 @@ import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import { parseNodeAddress } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
-import { answeringPeers } from "./answering-peers.ts";
 import type { OwnSettings } from "../peers/own-addresses.ts";
+import { answeringPeers } from "./answering-peers.ts";
 import { resolveMember } from "./name-lookup.ts";
 
 /** Where a node searches for peers. Connected peers tell each other the addresses of others in any case. */

@@ -8,7 +8,7 @@ test("an answer that cannot be read is an error with a code, which callers expec
   const transport = { request: () => Promise.resolve(Uint8Array.of(0xff)) } as unknown as Transport;
   const peers = new PeerClient({
     transport,
-    admission: {} as AdmissionService,
+    admission: { firstExchangeWith: () => undefined } as unknown as AdmissionService,
     clusterId: "c",
     clock: createVirtualClock(),
   });
@@ -30,4 +30,17 @@ test.each([
   const outcome = peers.identify({ nodeId: 3, peerId: "peer", addresses: [address] }).catch((error) => error.code);
   await clock.advance(10_000);
   expect(await outcome).toBe(code);
+});
+
+test.each([
+  [300, 700],
+  [5_000, 1],
+])("a call waits for an admission that takes %i ms, and has %i ms of its second left", async (takesMs, leftMs) => {
+  const clock = createVirtualClock();
+  const admission = { firstExchangeWith: () => new Promise((resolve) => clock.setTimer(takesMs, resolve)) };
+  const transport = { request: (_peerId, _protocol, _body, options) => Promise.reject(options) };
+  const peers = new PeerClient({ transport, admission, clock });
+  const options = peers.request("peer", { kind: "listFeatures" }, 1_000).catch((given) => given);
+  await clock.advance(10_000);
+  expect(await options).toEqual({ deadlineMs: leftMs });
 });

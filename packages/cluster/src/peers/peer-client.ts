@@ -196,16 +196,27 @@ export class PeerClient {
     throw new AspenError("unavailable", `${name} cannot be reached at any of its addresses`, { cause: failure });
   }
 
-  /** Sends a message to a connected peer that has admitted this node. @throws AspenError */
+  /** Sends a message to a connected peer that has admitted this node, or is just doing so. @throws AspenError */
   async request<Message extends ClusterMessage>(
     peerId: PeerId,
     message: Message,
     deadlineMs: number = limits.clusterCallMs,
   ): Promise<ClusterMessageAnswerOf<Message>> {
     const body = encodeClusterMessage(message);
-    const answer = await this.#deps.transport.request(peerId, PROTOCOL_IDS.cluster, body, { deadlineMs });
+    const exchange = this.#deps.admission.firstExchangeWith(peerId);
+    const leftMs = exchange === undefined ? deadlineMs : await this.#timeLeftAfter(exchange, deadlineMs);
+    const answer = await this.#deps.transport.request(peerId, PROTOCOL_IDS.cluster, body, { deadlineMs: leftMs });
     const reason = `the answer of peer ${peerId} cannot be read; it may run a newer release`;
     const decode = (bytes: Uint8Array) => decodeClusterMessageAnswer<Message["kind"]>(message.kind, bytes);
     return mustDecode(decode, answer, "unavailable", reason);
+  }
+
+  /** Whoever has begun the exchange gets its failure. A call after it is refused by the peer. */
+  async #timeLeftAfter(exchange: Promise<unknown>, deadlineMs: number): Promise<number> {
+    const { clock } = this.#deps;
+    const [startMs, ended] = [clock.nowMs(), new AbortController()];
+    await Promise.race([Promise.allSettled([exchange]), sleep(clock, deadlineMs, ended.signal)]);
+    ended.abort();
+    return Math.max(1, Math.ceil(deadlineMs - (clock.nowMs() - startMs)));
   }
 }

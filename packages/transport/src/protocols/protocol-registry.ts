@@ -1,4 +1,4 @@
-import type { ProtocolHandlers } from "@aspenjs/api";
+import type { PeerId, ProtocolHandlers } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import type { TransportLimits } from "../limits.ts";
 
@@ -18,6 +18,10 @@ export class ProtocolRegistry {
     assert(!this.#handlers.has(protocol), `protocol ${protocol} has one set of handlers`);
     assert(this.#handlers.size < this.#limits.protocolsMax, "an endpoint has at most protocolsMax protocols");
     this.#handlers.set(protocol, handlers);
+  }
+
+  isAuthenticating(peerId: PeerId): boolean {
+    return [...this.#handlers.values()].some((handlers) => handlers.isAuthenticating?.(peerId) === true);
   }
 
   find(protocol: string): ProtocolHandlers | undefined {

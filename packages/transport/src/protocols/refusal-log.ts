@@ -4,13 +4,24 @@ import { limitedLogger } from "@aspenjs/runtime/internal";
 /** Logs each refusal of a peer's connection or frame, with a limited number of lines per second of each kind. */
 export class RefusalLog {
   readonly #logger: Logger;
+  readonly #isAuthenticating: (peerId: PeerId) => boolean;
 
-  constructor(clock: Clock, logger: Logger, linesPerSecondMax: number) {
-    const kindOf = (_message: string, { what, code }: LogFields): string => `${String(what)} ${String(code)}`;
+  constructor(
+    clock: Clock,
+    logger: Logger,
+    linesPerSecondMax: number,
+    isAuthenticating = (_peerId: PeerId): boolean => false,
+  ) {
+    this.#isAuthenticating = isAuthenticating;
+    const kindOf = (message: string, { what, code }: LogFields): string => `${message} ${String(what)} ${String(code)}`;
     this.#logger = limitedLogger({ logger, clock, linesPerSecondMax, kindOf });
   }
 
   refused(peerId: PeerId, what: string, code: ErrorCode, protocol?: string): void {
-    this.#logger.log("warn", "refused", { peerId, what, code, ...(protocol !== undefined && { protocol }) });
+    // A peer does not wait for the end of its proof before it sends. If the proof fails, that is logged.
+    const isEarly = code === "forbidden" && protocol !== undefined && this.#isAuthenticating(peerId);
+    const fields = { peerId, what, code, ...(protocol !== undefined && { protocol }) };
+    if (isEarly) this.#logger.log("debug", "refused until the peer has authenticated", fields);
+    else this.#logger.log("warn", "refused", fields);
   }
 }
