@@ -103,6 +103,6 @@ function matches(asked: Multiaddr, listening: Multiaddr): boolean {
   );
 }
 
-function partsOf(address: Multiaddr): readonly Component[] {
+function partsOf(address: Multiaddr): Component[] {
   return address.getComponents().filter(({ code }) => code !== CODE_P2P);
 }
