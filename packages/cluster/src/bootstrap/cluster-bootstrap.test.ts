@@ -1,4 +1,4 @@
-import type { NodeId } from "@aspenjs/api";
+import { AspenError, type NodeId } from "@aspenjs/api";
 import { PeerBook } from "@aspenjs/discovery";
 import { MemoryLan } from "@aspenjs/discovery/memory";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -6,6 +6,7 @@ import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
 import { MemoryCluster } from "../../test/memory-cluster.ts";
 import { ownSettingsOf } from "../default/discovery.ts";
 import type { AspenNode } from "../node/aspen-node.ts";
+import { ClusterBootstrap } from "./cluster-bootstrap.ts";
 
 let cluster: MemoryCluster;
 let lan: MemoryLan;
@@ -81,4 +82,25 @@ describe("nodes that know only the cluster secret", () => {
     await cluster.pass(60_000);
     expect(greetings.toSorted()).toEqual(["peer1 greets peer2", "peer2 greets peer1"]);
   });
+});
+
+test("a refused request to join is a warning only if the refusals last", async () => {
+  const levels: string[] = [];
+  const bootstrap = new ClusterBootstrap({
+    discoveredPeers: () => [{ peerId: "founder", addresses: [] }],
+    peers: {
+      describe: async () => ({ nodeId: 1, peerId: "founder", addresses: [], isInitialized: true }),
+      joinAsLearner: () => Promise.reject(new AspenError("conflict", "node 2 is already a voter")),
+    },
+    self: () => ({ nodeId: 2, peerId: "own", addresses: [] }),
+    isInitialized: () => false,
+    clock: cluster.clock,
+    logger: { log: (level) => levels.push(level) },
+  });
+  bootstrap.start(3);
+  await cluster.pass(5_000);
+  expect(new Set(levels)).toEqual(new Set(["info"]));
+  await cluster.pass(10_000);
+  bootstrap.stop();
+  expect(levels.at(-1)).toBe("warn");
 });

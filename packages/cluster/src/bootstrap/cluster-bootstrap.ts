@@ -27,6 +27,9 @@ export interface ClusterBootstrapDeps {
   readonly logger: Logger;
 }
 
+/** In a healthy start, a founding node may ask to join before the first leader has reached it, and is refused. */
+const QUIET_FAILURES_MS = 10_000;
+
 /**
  * Brings a node that knows only the cluster secret into a cluster: asks the discovered peers who they are, and joins
  * their cluster or founds one with them (KB1 to KB3). Ends when the node belongs to a cluster, in whichever way.
@@ -37,6 +40,7 @@ export class ClusterBootstrap {
   #hasStarted = false;
   /** The current plan as text, and since when it has been the same. */
   #plan = { text: "", sinceMs: 0 };
+  #failingSinceMs: number | undefined;
 
   constructor(deps: ClusterBootstrapDeps) {
     this.#deps = deps;
@@ -54,7 +58,7 @@ export class ClusterBootstrap {
   }
 
   async #try(foundingNodeCount: number | undefined): Promise<void> {
-    const { isInitialized, discoveredPeers, self, logger } = this.#deps;
+    const { isInitialized, discoveredPeers, self, clock, logger } = this.#deps;
     if (isInitialized()) return this.stop();
     const descriptions = await Promise.all(discoveredPeers().map((peer) => this.#describe(peer)));
     const others = descriptions.filter((description) => typeof description === "object");
@@ -69,9 +73,12 @@ export class ClusterBootstrap {
     const settledMs = this.#note(plan);
     try {
       await this.#follow(plan, settledMs);
+      this.#failingSinceMs = undefined;
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      logger.log("warn", "this node is in no cluster yet, and tries again", {
+      this.#failingSinceMs ??= clock.nowMs();
+      const level = clock.nowMs() - this.#failingSinceMs < QUIET_FAILURES_MS ? "info" : "warn";
+      logger.log(level, "this node is in no cluster yet, and tries again", {
         reason: `${error.code}: ${error.message}`,
       });
     }

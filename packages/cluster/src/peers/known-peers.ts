@@ -66,7 +66,7 @@ export class KnownPeers {
   #members: ReadonlySet<PeerId> = new Set();
   #cancelTimer: CancelTimer = () => {};
   #misleading: readonly string[] = [];
-  #probing: Promise<void> | undefined;
+  #isProbing = false;
   readonly #stopping = new AbortController();
 
   constructor(deps: KnownPeersDeps) {
@@ -175,7 +175,9 @@ export class KnownPeers {
     }
     this.#cancelTimer = clock.setTimer(limits.addressPollMs, () => {
       this.#announceAddresses();
-      this.#probing ??= this.#probeAnnounced().finally(() => (this.#probing = undefined));
+      if (this.#isProbing) return;
+      this.#isProbing = true;
+      void this.#probeAnnounced().finally(() => (this.#isProbing = false));
     });
   }
 
