@@ -4,3 +4,4 @@ export { parseAllowedOrigins } from "./origins/allowed-origins.ts";
 export { onWake } from "./websocket/page-events.ts";
 export { sameIdentityError } from "./transport-error.ts";
 export type { LocalRoute } from "./local-route.ts";
+export type { AuthenticatingHandlers } from "./protocols/protocol-registry.ts";

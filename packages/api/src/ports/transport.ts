@@ -51,8 +51,6 @@ export interface ProtocolHandlers {
   /** An `AspenError` is sent back with its code and details. Any other error is logged here and sent as `internal`. */
   readonly onRequest?: (request: IncomingRequest) => Promise<Uint8Array>;
   readonly onStream?: (stream: TransportStream) => Promise<void>;
-  /** Whether the peer is just proving over this protocol who it is. What the gate refuses meanwhile is no warning. @internal */
-  readonly isAuthenticating?: (peerId: PeerId) => boolean;
 }
 
 /** Authorizes peers. Checked at every frame, so that a membership change takes effect at once. */

@@ -14,6 +14,7 @@ import {
   type AdmissionRequest,
   type AdmittedNode,
 } from "@aspenjs/protocol/internal";
+import type { AuthenticatingHandlers } from "@aspenjs/transport/internal";
 import { limits } from "../limits.ts";
 import type { Keyring, KeyringSecret } from "../secrets/keyring.ts";
 import type { PeerDirectory } from "./peer-directory.ts";
@@ -67,12 +68,13 @@ export class AdmissionService {
 
   constructor(deps: AdmissionDeps) {
     this.#deps = deps;
-    deps.transport.handle(PROTOCOL_IDS.admission, {
+    const handlers: AuthenticatingHandlers = {
       onRequest: (request) => this.#answer(request),
       isAuthenticating: (peerId) =>
         !deps.directory.isAdmitted(peerId) &&
         (this.#exchanges.has(peerId) || this.#challenges.has(peerId) || this.#proved.has(peerId)),
-    });
+    };
+    deps.transport.handle(PROTOCOL_IDS.admission, handlers);
   }
 
   /**

@@ -37,7 +37,7 @@ import type { AspenNode } from "../node/aspen-node.ts";
 import { createAspenNode } from "../node/create-aspen-node.ts";
 import { DRIFT_BOUNDS_DEFAULT, type DriftBounds } from "../observation/clock-estimate.ts";
 import type { ObservationParts } from "../observation/node-observer.ts";
-import type { NodeDiscovery } from "../peers/known-peers.ts";
+import type { DiscoveryWithSettings } from "../peers/known-peers.ts";
 import type { TraceStep } from "../replication/trace-step.ts";
 import { openDiscovery, ownSettingsOf, type DiscoveryContext, type DiscoveryOptions } from "./discovery.ts";
 import { measureDataDirectory } from "./disk-usage.ts";
@@ -331,7 +331,7 @@ export class NodeBuilder {
     }
   }
 
-  async #openDiscovery(context: DiscoveryContext): Promise<NodeDiscovery | undefined> {
+  async #openDiscovery(context: DiscoveryContext): Promise<DiscoveryWithSettings | undefined> {
     const { discovery } = this.#options;
     if (discovery === undefined) return undefined;
     const opened = await openDiscovery(discovery, { ...context, logger: context.logger.child({ part: "discovery" }) });

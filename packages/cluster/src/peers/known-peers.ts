@@ -37,13 +37,17 @@ export interface NodeDiscovery {
   readonly changeCluster?: (clusterId: string) => void;
   /** What the DHT has found out about other clusters with the same secret. */
   readonly dht?: { readonly hasTriedEntrances: boolean; readonly otherClusterId: string | undefined } | undefined;
-  /** With them, a node that waits for a cluster can say what is wrong with its own addresses. @internal */
-  readonly ownSettings?: OwnSettings | undefined;
   /** Resolves when the book is stored. */
   readonly close: () => Promise<unknown>;
 }
 
-export interface KnownPeersDeps extends NodeDiscovery {
+/** What `NodeBuilder` gives a node as its discovery. */
+export interface DiscoveryWithSettings extends NodeDiscovery {
+  /** With them, a node that waits for a cluster can say what is wrong with its own addresses. */
+  readonly ownSettings?: OwnSettings | undefined;
+}
+
+export interface KnownPeersDeps extends DiscoveryWithSettings {
   readonly nodeId: NodeId;
   readonly transport: Pick<Transport, "addresses" | "localPeerId" | "probe" | "setDesiredPeers">;
   readonly directory: PeerDirectory;

@@ -4,10 +4,16 @@ import type { TransportLimits } from "../limits.ts";
 
 const textEncoder = new TextEncoder();
 
+/** The handlers of a protocol over which peers prove who they are. */
+export interface AuthenticatingHandlers extends ProtocolHandlers {
+  /** Whether the proof of this peer is under way. What the gate refuses meanwhile is logged without a warning. */
+  readonly isAuthenticating?: (peerId: PeerId) => boolean;
+}
+
 /** The handlers of this endpoint by protocol name. All are added before the endpoint starts. */
 export class ProtocolRegistry {
   readonly #limits: TransportLimits;
-  readonly #handlers = new Map<string, ProtocolHandlers>();
+  readonly #handlers = new Map<string, AuthenticatingHandlers>();
 
   constructor(limits: TransportLimits) {
     this.#limits = limits;
