@@ -188,7 +188,7 @@ function planVoter(view: FormationView, membership: Membership): FormationPlan {
       return { kind: "refuse", error: otherClusterError(`this directory and ${nameOf(stranger, reports)}`) };
     }
     const state = `the cluster of this directory has ${membership.voters.length} of the ${needed} voters that the list needs`;
-    return wait([state, ...missingOf(reports)].join("; "));
+    return wait([state, ...missingOf(reports), ...explainOwnAddresses(view.own, reports)].join("; "));
   }
   if (!view.hasLeader) return waitForLeader(view);
   return membership.outgoingVoters.length > 0 ? wait("the voters are being changed") : { kind: "ready" };
@@ -206,7 +206,9 @@ function isOfOtherCluster(
 }
 
 function waitForLeader(view: FormationView): FormationPlan {
-  return wait(missingMajority(view) ?? "the voters are electing a leader");
+  const missing = missingMajority(view);
+  if (missing === undefined) return wait("the voters are electing a leader");
+  return wait([missing, ...explainOwnAddresses(view.own, view.reports)].join("; "));
 }
 
 /** Says who is missing, if this node cannot reach a majority of the voters. */

@@ -211,7 +211,7 @@ export class PeerClient {
     return mustDecode(decode, answer, "unavailable", reason);
   }
 
-  /** Whoever has begun the exchange gets its failure. A call after it is refused by the peer. */
+  /** A failure of the exchange goes to the caller that began it. The peer then refuses the message that has waited here. */
   async #timeLeftAfter(exchange: Promise<unknown>, deadlineMs: number): Promise<number> {
     const { clock } = this.#deps;
     const [startMs, ended] = [clock.nowMs(), new AbortController()];

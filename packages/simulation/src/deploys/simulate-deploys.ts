@@ -13,7 +13,9 @@ import { LEAVING_STEPS } from "./leaving-steps.ts";
 import { SECOND_CLUSTER_STEPS } from "./second-cluster-steps.ts";
 import { TROUBLE_STEPS } from "./trouble-steps.ts";
 
-const STEPS = { ...DEPLOY_STEPS, ...TROUBLE_STEPS, ...FEATURE_STEPS, ...LEAVING_STEPS, ...SECOND_CLUSTER_STEPS };
+const STEPS = { ...DEPLOY_STEPS, ...TROUBLE_STEPS, ...FEATURE_STEPS };
+/** Every run ends with one of these. */
+const LAST_STEPS = { ...LEAVING_STEPS, ...SECOND_CLUSTER_STEPS };
 const STEP_COUNT = 4;
 
 /** Copies of a service embed whole nodes, and come and go under load. No operator changes the membership. */
@@ -23,7 +25,7 @@ export async function simulateDeploys(seed: number, onTraceLine?: (line: TraceLi
   const deployment = new Deployment(world);
   const { counts } = deployment;
   for (const name of Object.keys(FIRST_STARTS)) counts[`first start: ${name}`] = 0;
-  for (const name of Object.keys(STEPS)) counts[`step: ${name}`] = 0;
+  for (const name of Object.keys({ ...STEPS, ...LAST_STEPS })) counts[`step: ${name}`] = 0;
   counts["changes watched"] = 0;
   await watchRejections(
     (error) => world.failWith("uncaught", error, "unhandled rejection: "),
@@ -47,10 +49,11 @@ async function run(deployment: Deployment, seed: number): Promise<void> {
     await deployment.pass(random.below(2_000));
   };
   await take("first start", random.pick(Object.entries(FIRST_STARTS)));
+  // Consecutive seeds begin and end with different steps, so a few of them take every step.
+  const inTurn = (all: readonly [string, Step][]) => all.slice(seed % all.length).slice(0, 1);
   const steps = Object.entries(STEPS);
-  // Consecutive seeds begin with different steps, so a few of them take every step.
-  const first = steps.slice(seed % steps.length).slice(0, 1);
-  for (const step of [...first, ...random.shuffled(steps)].slice(0, STEP_COUNT)) await take("step", step);
+  const drawn = [...inTurn(steps), ...random.shuffled(steps)].slice(0, STEP_COUNT);
+  for (const step of [...drawn, ...inTurn(Object.entries(LAST_STEPS))]) await take("step", step);
   deployment.load.isPaused = true;
   await expectMembers(deployment);
   await deployment.votersRun();
