@@ -63,20 +63,8 @@ const bounds = {
   copyGoneMs: 20_000,
   /** What a node that stops spends on handing over its vote and its content. Its client may take 4 s before that. */
   departureMs: 24_000,
-  /** The last part of that time, in which it finds out what only its disk has. */
-  censusMs: 1_000,
-  /** How long it waits for one answer of the leader, and between two questions. */
+  /** How long it waits for one answer of the leader. */
   departureContactMs: 2_000,
-  departurePollMs: 100,
-  /** How long a voter waits for the other copies to close too, before it offers its vote: alone, and as one of a majority. */
-  voteDeferralMs: 1_000,
-  majorityDeferralMs: 3_000,
-  /** A new leader has heard from every copy that runs after this time. */
-  rollCallMs: 2_000,
-  /** A copy has caught up when one pass over the large values and documents takes less than this. */
-  shortFetchMs: 2_000,
-  /** How long a node of another cluster is still reported after its last answer. */
-  strangerMemoryMs: 30_000,
   /** How long a change of a document waits for a second member. A client repeats a request after 800 ms. */
   documentHandOnMs: 500,
   /** Discovered peers that a node without a cluster contacts in one round. */

@@ -10,6 +10,7 @@
  */
 import type { Membership, NodeId } from "@aspenjs/api";
 import type { LeaderAnswer } from "../formation/leader-calls.ts";
+import { timing } from "../formation/timing.ts";
 import { limits } from "../limits.ts";
 import { isQuorum } from "../secrets/rotation-steps.ts";
 
@@ -62,7 +63,7 @@ export function planDeparture(view: DepartureView): DepartureState {
   if (!mayAnyStay || !isMajority(view, "staying", "unheard", "closing")) {
     return { kind: "failed", reason: "the cluster has no majority" };
   }
-  if (elapsedMs < limits.departureMs - limits.censusMs) return state;
+  if (elapsedMs < limits.departureMs - timing.censusMs) return state;
   return { kind: "failed", reason: `${state.reason} (after ${limits.departureMs / 1_000} s)` };
 }
 
@@ -103,7 +104,7 @@ function deferralMs(view: DepartureView): number {
   const { voters } = view.membership;
   const hasSuccessor = membersThatAre(view, "staying").some((nodeId) => !voters.includes(nodeId));
   if (!voters.includes(view.nodeId) || !hasSuccessor) return 0;
-  return isMajority(view, "closing", "left") ? limits.majorityDeferralMs : limits.voteDeferralMs;
+  return isMajority(view, "closing", "left") ? timing.majorityDeferralMs : timing.voteDeferralMs;
 }
 
 /** Whether this node and the members with these standings are a majority of the voters. */

@@ -3,6 +3,7 @@ import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import { asAspenError } from "../background-faults.ts";
 import type { ClusterFormation } from "../formation/cluster-formation.ts";
 import type { LeaderAnswer } from "../formation/leader-calls.ts";
+import { timing } from "../formation/timing.ts";
 import { limits } from "../limits.ts";
 import { transferLeadershipBeforeStop } from "../membership/leadership-transfer.ts";
 import type { MemberContent } from "../membership/member-content.ts";
@@ -94,7 +95,7 @@ export class Departure {
       if (kind !== "deferring" && kind !== "allStop" && kind !== "failed") await this.#askLeader();
       const state = planDeparture(this.#view);
       if (state.kind === "handedOver" || state.kind === "allStop" || state.kind === "failed") return state;
-      if (state.reason !== lastReason && this.#view.elapsedMs >= limits.voteDeferralMs) {
+      if (state.reason !== lastReason && this.#view.elapsedMs >= timing.voteDeferralMs) {
         logger.log("info", "waiting before the stop", { reason: state.reason });
         onWaiting(state.reason);
         lastReason = state.reason;
@@ -102,8 +103,8 @@ export class Departure {
       const needsCopy = state.kind === "handingOverContent" || this.#view.content.kind === "pending";
       if (needsCopy) this.#copying ??= this.#copyContent().finally(() => (this.#copying = undefined));
       await (this.#copying
-        ? waitAtMost(clock, limits.departurePollMs, this.#copying)
-        : sleep(clock, limits.departurePollMs));
+        ? waitAtMost(clock, timing.departurePollMs, this.#copying)
+        : sleep(clock, timing.departurePollMs));
       void standings.exchange();
     }
   }
@@ -111,7 +112,7 @@ export class Departure {
   async #askLeader(): Promise<void> {
     const { formation, clock } = this.#deps;
     if (!formation.isCopy) return;
-    const timeoutMs = Math.min(limits.departureContactMs, limits.departureMs - limits.censusMs - this.#view.elapsedMs);
+    const timeoutMs = Math.min(limits.departureContactMs, limits.departureMs - timing.censusMs - this.#view.elapsedMs);
     const answer: LeaderAnswer = (await waitAtMost(clock, Math.max(1, timeoutMs), formation.announce())) ?? {
       kind: "failed",
       error: new AspenError("timeout", "its answer is late"),
@@ -142,7 +143,7 @@ export class Departure {
     else {
       logger.log("info", "all copies stop, so their directories have the only data");
       // The next start may have fewer copies, so the latest changes of documents go to all that still run.
-      if (this.#hasContent) await content.sendDocuments(limits.censusMs);
+      if (this.#hasContent) await content.sendDocuments(timing.censusMs);
     }
     await farewell;
   }
@@ -151,7 +152,7 @@ export class Departure {
     const { formation, content, logger, warnings } = this.#deps;
     const view = this.#view;
     const staying = membersThatAre(view, "staying");
-    const census = this.#hasContent ? await content.census(staying, limits.censusMs).catch(asAspenError) : undefined;
+    const census = this.#hasContent ? await content.census(staying, timing.censusMs).catch(asAspenError) : undefined;
     const stays = leftoversText(formation.isCopy && isVoteNeeded(view), census);
     if (stays === undefined) {
       return logger.log("info", "the hand-over is incomplete, but the members that stay have all data", { reason });

@@ -3,6 +3,7 @@ import { asAspenError } from "../background-faults.ts";
 import { limits } from "../limits.ts";
 import type { MemberContent } from "../membership/member-content.ts";
 import type { Needs } from "../node/feature.ts";
+import { timing } from "./timing.ts";
 
 /** Whether this node has the large values and documents that it must store. */
 export type ContentState =
@@ -64,7 +65,7 @@ export class ContentFetch {
       const startMs = clock.nowMs();
       await content.fetch({ signal, onLeft });
       const tookMs = clock.nowMs() - startMs;
-      if (tookMs < limits.shortFetchMs || tookMs >= lastMs) return;
+      if (tookMs < timing.shortFetchMs || tookMs >= lastMs) return;
       lastMs = tookMs;
     }
   }

@@ -16,6 +16,7 @@ import type { FoundingId } from "./founding-id.ts";
 import { addressOf, type Stranger } from "./formation-plan.ts";
 import type { MemberSurvey } from "./member-survey.ts";
 import { NEVER_MERGED } from "./refusals.ts";
+import { timing } from "./timing.ts";
 
 export interface OtherClustersDeps extends Needs<"transport" | "directory" | "peers" | "faults" | "clock" | "logger"> {
   readonly foundingId: Pick<FoundingId, "value">;
@@ -46,7 +47,7 @@ export class OtherClusters {
   async askStrangers(): Promise<void> {
     const { peers, clock } = this.#deps;
     for (const [peerId, { atMs }] of this.#answers) {
-      if (clock.nowMs() - atMs > limits.strangerMemoryMs) this.#answers.delete(peerId);
+      if (clock.nowMs() - atMs > timing.strangerMemoryMs) this.#answers.delete(peerId);
     }
     const ask = async (peerId: PeerId): Promise<void> => {
       const last = this.#answers.get(peerId);

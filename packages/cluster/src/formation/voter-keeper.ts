@@ -12,6 +12,7 @@ import { limits } from "../limits.ts";
 import type { Needs } from "../node/feature.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
 import type { FoundingId } from "./founding-id.ts";
+import { timing } from "./timing.ts";
 import {
   AGREED,
   planChange,
@@ -186,7 +187,7 @@ export class VoterKeeper {
     const { peers } = raft.metrics();
     const { connectedPeers } = transport;
     const awayMs = Math.max(limits.voterAwayMs, 3 * config.electionMsMax);
-    const isNewLeader = clock.nowMs() - this.#startMs < limits.rollCallMs;
+    const isNewLeader = clock.nowMs() - this.#startMs < timing.rollCallMs;
     const members = membership.membership.nodes.map(({ nodeId, peerId }): Member => {
       const heard = this.#heard.get(nodeId);
       const flow = leading?.peers.find((peer) => peer.nodeId === nodeId)?.flow;

@@ -18,7 +18,8 @@ export const LEAVING_STEPS: Readonly<Record<string, Step>> = {
     await addContent(deployment);
     const drained = random.shuffled(deployment.copies).slice(0, random.between((voterCount + 1) / 2, voterCount - 1));
     const trouble = random.pick(["none", "outage", "busy"] as const);
-    if (trouble === "outage") cutOff(deployment, random.pick([drained, random.shuffled(deployment.copies).slice(0, 1)]));
+    if (trouble === "outage")
+      cutOff(deployment, random.pick([drained, random.shuffled(deployment.copies).slice(0, 1)]));
     if (trouble === "busy") disturb(deployment);
     deployment.close(drained);
     await deployment.pass(random.below(5_000));
@@ -65,7 +66,11 @@ export const LEAVING_STEPS: Readonly<Record<string, Step>> = {
     await deployment.ready();
     for (const { machine } of fresh) {
       const { length } = machine.storage.blobs.catalog.list({ after: undefined, count: Infinity });
-      deployment.expect("ready", length >= valueCount, `${machine.name} is ready with ${length} of ${valueCount} values`);
+      deployment.expect(
+        "ready",
+        length >= valueCount,
+        `${machine.name} is ready with ${length} of ${valueCount} values`,
+      );
     }
     await deployment.remove(old, "close");
     restore();

@@ -31,7 +31,9 @@ export const SECOND_CLUSTER_STEPS: Readonly<Record<string, Step>> = {
     const restarted = random.pick(strangers);
     await deployment.stop([restarted], "killed");
     restarted.open([OTHER_NAME], { voters: 3 });
-    await deployment.until("one-cluster", () => (restarted.refusal ? undefined : "a copy opens next to another cluster"));
+    await deployment.until("one-cluster", () =>
+      restarted.refusal ? undefined : "a copy opens next to another cluster",
+    );
     const { code, message = "" } = restarted.refusal ?? {};
     deployment.expect("advice", code === "conflict" && /keep/i.test(message), `a copy with data is told: ${message}`);
     await deployment.stop(strangers, "killed");
