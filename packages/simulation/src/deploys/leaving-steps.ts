@@ -18,8 +18,9 @@ export const LEAVING_STEPS: Readonly<Record<string, Step>> = {
     await addContent(deployment);
     const drained = random.shuffled(deployment.copies).slice(0, random.between((voterCount + 1) / 2, voterCount - 1));
     const trouble = random.pick(["none", "outage", "busy"] as const);
-    if (trouble === "outage")
+    if (trouble === "outage") {
       cutOff(deployment, random.pick([drained, random.shuffled(deployment.copies).slice(0, 1)]));
+    }
     if (trouble === "busy") disturb(deployment);
     deployment.close(drained);
     await deployment.pass(random.below(5_000));
