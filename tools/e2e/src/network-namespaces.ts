@@ -83,6 +83,15 @@ export class NetworkNamespaces {
     }
   }
 
+  /** Takes the node off the bridge, which cuts off clients too. Its own interface stays up, so it sees only silence. */
+  disconnect(nodeId: NodeId): void {
+    inside(this.#hub, "ip", "link", "set", `n${nodeId}`, "nomaster");
+  }
+
+  reconnect(nodeId: NodeId): void {
+    inside(this.#hub, "ip", "link", "set", `n${nodeId}`, "master", "bridge");
+  }
+
   cutOneWay(from: NodeId, to: NodeId): void {
     inside(this.#namespace(from), "ip", "route", "replace", "blackhole", `${this.host(to)}/32`);
     this.#cuts.push([from, to]);

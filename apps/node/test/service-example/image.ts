@@ -1,0 +1,41 @@
+/**
+ * Stands in for the image of the example. From Aspen's sources, the start of a replacement would use up most of a
+ * hand-over's time on a busy machine, so the program is bundled.
+ */
+import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { build } from "esbuild";
+import { withBundledScripts } from "../../../../tools/bundling/bundled-scripts.ts";
+import { ROOT_DIRECTORY, SOURCE_CONDITION } from "../../../../tools/workspace/workspace.ts";
+import { EXAMPLE, PROGRAM } from "./setups.ts";
+
+const NATIVE = ["better-sqlite3", "lmdb", "@chainsafe/libp2p-quic"];
+
+let bundle: Promise<Uint8Array> | undefined;
+
+async function bundleProgram(): Promise<Uint8Array> {
+  const { outputFiles } = await build({
+    entryPoints: [join(ROOT_DIRECTORY, EXAMPLE, PROGRAM)],
+    alias: { aspen: join(ROOT_DIRECTORY, "packages/embedded/src/index.ts") },
+    conditions: [SOURCE_CONDITION],
+    plugins: [withBundledScripts],
+    external: NATIVE,
+    bundle: true,
+    format: "esm",
+    platform: "node",
+    write: false,
+  });
+  return outputFiles[0].contents;
+}
+
+/** @returns the path of the program */
+export async function installImage(directory: string): Promise<string> {
+  for (const name of NATIVE) {
+    const link = join(directory, "node_modules", name);
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(realpathSync(join(ROOT_DIRECTORY, "apps/node/node_modules", name)), link);
+  }
+  const path = join(directory, "server.mjs");
+  writeFileSync(path, await (bundle ??= bundleProgram()));
+  return path;
+}

@@ -1,0 +1,181 @@
+/** Does for the example's program what Docker or Kubernetes would: addresses, one name for all, disks, probes and signals. */
+import { spawn, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { eventually } from "../../../../tools/e2e/src/bounded-wait.ts";
+import { NetworkNamespaces } from "../../../../tools/e2e/src/network-namespaces.ts";
+import { installImage } from "./image.ts";
+import type { Setup } from "./setups.ts";
+
+/** No address is used twice. */
+const PODS_MAX = 24;
+/** A limit for what hangs, not for what is slow. */
+const READY_MS_MAX = 150_000;
+const PROBE_MS = 250;
+const OUTAGE_MS = 10_000;
+const HOSTS_BYTES = 2_048;
+/** A hand-over has a time limit. Like a pod's request for CPU, this keeps other tests from using that time up. */
+const RESERVED_CPU = ["nice", "-n", "-5"];
+
+export interface Pod {
+  readonly id: number;
+  readonly url: string;
+  readonly disk: string;
+  readonly child: ChildProcess;
+  /** Resolves with the exit code, or the signal. */
+  readonly ended: Promise<number | string>;
+  state: "starting" | "ready" | "stopping" | "ended";
+  /** Whether the program got the warning that its hand-over has failed. */
+  isWarned: boolean;
+}
+
+export class Platform {
+  readonly setup: Setup;
+  /** What the platform did and the pods printed, since a failed expectation does not say how it came about. */
+  readonly story: string[] = [];
+  readonly #pods: Pod[] = [];
+  readonly #root = mkdtempSync(join(tmpdir(), "aspen-service-"));
+  readonly #network = new NetworkNamespaces(Array.from({ length: PODS_MAX }, (_, at) => at + 1));
+  readonly #program = installImage(this.#root);
+  readonly #startMs = performance.now();
+  #outage: Promise<void> = Promise.resolve();
+  #isCut = false;
+  /** After a failure, the other branches of a play still run, and must start nothing. */
+  #isClosed = false;
+
+  constructor(setup: Setup) {
+    this.setup = setup;
+    writeFileSync(join(this.#root, "hosts"), "");
+  }
+
+  /** The pods that get requests, the oldest first. */
+  get ready(): Pod[] {
+    return this.#pods.filter(({ state }) => state === "ready");
+  }
+
+  note(event: string): void {
+    this.story.push(`${((performance.now() - this.#startMs) / 1_000).toFixed(1)} s ${event}`);
+  }
+
+  /** Starts a pod at a new address, and resolves when it is ready. @param disk an empty one by default */
+  async start(disk?: string): Promise<Pod> {
+    const pod = this.#spawn(await this.#program, disk);
+    const endMs = performance.now() + READY_MS_MAX;
+    while (!(await this.#probe(pod))) {
+      if (pod.state === "ended") throw new Error(`pod ${pod.id} has ended with ${await pod.ended} before it was ready`);
+      if (performance.now() > endMs) throw new Error(`pod ${pod.id} does not become ready`);
+      await sleep(PROBE_MS);
+    }
+    pod.state = "ready";
+    this.note(`pod ${pod.id} is ready`);
+    return pod;
+  }
+
+  /** Sends SIGTERM, and SIGKILL after the grace. @throws unless the program has ended well within the grace */
+  async stop(pod: Pod): Promise<void> {
+    this.#signal(pod, "SIGTERM");
+    const grace = setTimeout(() => this.#signal(pod, "SIGKILL"), this.setup.graceMs);
+    const end = await pod.ended;
+    clearTimeout(grace);
+    if (end !== 0) throw new Error(`pod ${pod.id} has ended with ${end}`);
+  }
+
+  async kill(pod: Pod): Promise<void> {
+    this.#signal(pod, "SIGKILL");
+    await pod.ended;
+  }
+
+  /** From now on no packet arrives for 10 s, also at pods that start in that time. */
+  beginOutage(): void {
+    const living = () => this.#pods.filter(({ state }) => state !== "ended");
+    this.#isCut = true;
+    for (const { id } of living()) this.#network.disconnect(id);
+    this.note("the outage begins");
+    this.#outage = sleep(OUTAGE_MS).then(() => {
+      this.#isCut = false;
+      for (const { id } of living()) this.#network.reconnect(id);
+      this.note("the outage ends");
+    });
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all(this.#pods.map((pod) => this.kill(pod)));
+    await this.#outage;
+    this.#network.close();
+    rmSync(this.#root, { recursive: true });
+    // The kernel removes this interface later, and the next network of this process needs its name.
+    await eventually(60_000, "the end of the network", () => !existsSync(`/sys/class/net/asp${process.pid}`));
+  }
+
+  #spawn(program: string, oldDisk: string | undefined): Pod {
+    const id = this.#pods.length + 1;
+    if (this.#isClosed) throw new Error("the play has ended");
+    if (id > PODS_MAX) throw new Error("the play needs more addresses");
+    const { env, readiness, volumePath } = this.setup;
+    const disk = oldDisk ?? join(this.#root, `disk-${id}`);
+    if (this.#isCut) this.#network.disconnect(id);
+    this.#publish(id);
+    const container = ["unshare", "--mount", "sh", "-c", 'mount --bind hosts /etc/hosts && exec "$@"', "sh"];
+    const [command, ...words] = [
+      ...RESERVED_CPU,
+      ...this.#network.wrapper(id),
+      ...container,
+      process.execPath,
+      program,
+    ];
+    const own = { DATA: env["DATA"].replace(volumePath, disk), ASPEN_SECRET: "5e".repeat(32), RESOLV_MULTI: "on" };
+    const child = spawn(command, words, { cwd: this.#root, env: { ...process.env, ...env, ...own } });
+    const ended = once(child, "close").then(([code, signal]) => {
+      pod.state = "ended";
+      this.note(`pod ${id} has ended with ${code ?? signal}`);
+      // The address of a pod that is gone does not refuse connections. It is silent.
+      this.#network.disconnect(id);
+      this.#publish();
+      return code ?? signal;
+    });
+    const url = `http://${this.#network.host(id)}:${readiness.port}`;
+    const pod: Pod = { id, url, disk, child, ended, state: "starting", isWarned: false };
+    for (const output of [child.stdout, child.stderr]) {
+      let entry = "";
+      createInterface(output).on("line", (line) => {
+        pod.isWarned ||= line.includes("[ASPEN_HAND_OVER]");
+        // The console spreads the fields of a log entry over several lines.
+        entry += line;
+        if (/^ |\{$/.test(line)) return;
+        this.note(`  ${id}: ${entry.replaceAll(/ +/g, " ")}`);
+        entry = "";
+      });
+    }
+    this.#pods.push(pod);
+    this.note(`pod ${id} starts at ${url} on ${oldDisk ?? "an empty disk"}`);
+    return pod;
+  }
+
+  /** The name has the address of every pod from its start to its end. */
+  #publish(...starting: readonly number[]): void {
+    const [name] = this.setup.env["PEERS"].split(":");
+    const ids = [...this.#pods.filter(({ state }) => state !== "ended").map(({ id }) => id), ...starting];
+    const lines = ids.map((id) => `${this.#network.host(id)} ${name}\n`).join("");
+    // The file is mounted, so it cannot be replaced; and a pod must never find it truncated.
+    writeFileSync(join(this.#root, "hosts"), lines.padEnd(HOSTS_BYTES, "\n"), { flag: "r+" });
+  }
+
+  #signal(pod: Pod, signal: NodeJS.Signals): void {
+    if (pod.state === "ended") return;
+    pod.state = "stopping";
+    this.note(`pod ${pod.id} gets ${signal}`);
+    pod.child.kill(signal);
+  }
+
+  #probe({ url }: Pod): Promise<boolean> {
+    return fetch(url + this.setup.readiness.path, { signal: AbortSignal.timeout(2_000) }).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+  }
+}

@@ -1,0 +1,13 @@
+# Aspen is in no registry. "npm pack git+file:///path/to/aspen" writes the tarball into this folder.
+FROM node:24-bookworm-slim
+WORKDIR /app
+COPY aspen-*.tgz ./
+RUN npm init --yes && npm pkg set type=module && npm install --ignore-scripts ./aspen-*.tgz \
+  && npm cache clean --force \
+  && install --directory --owner=node --group=node /data
+COPY server.ts ./
+# The data is in a folder of the volume, because the volume itself may belong to root.
+ENV DATA=/data/aspen LISTEN=:7600 PORT=8080
+USER node
+# No shell and no npm stands in between, so the program itself gets SIGTERM.
+CMD ["node", "server.ts"]

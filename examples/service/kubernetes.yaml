@@ -1,0 +1,85 @@
+# Each pod has a volume that outlives it, so all pods may stop. An update replaces one pod after the other.
+apiVersion: v1
+kind: Service
+metadata:
+  name: app
+spec:
+  selector: { app: app }
+  ports:
+    - { name: http, port: 80, targetPort: http }
+---
+# This name has the addresses of all pods, which must find each other before they are ready and while they stop.
+apiVersion: v1
+kind: Service
+metadata:
+  name: app-peers
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: { app: app }
+  ports:
+    - { name: aspen, port: 7600 }
+---
+# A drain evicts the next pod only when the last one's replacement is ready.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: app
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: { app: app }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: app
+spec:
+  replicas: 3
+  serviceName: app-peers
+  # No pod is ready before a majority runs, so they must not wait for each other.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: { app: app }
+  template:
+    metadata:
+      labels: { app: app }
+    spec:
+      terminationGracePeriodSeconds: 35
+      securityContext:
+        { runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch }
+      # The failure of one machine should cost one copy.
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app: app }
+      containers:
+        - name: app
+          # Load the image into the machines, or push it to your own registry, name it here, and remove imagePullPolicy.
+          image: aspen-service:1
+          imagePullPolicy: Never
+          env:
+            - { name: PEERS, value: "app-peers:7600" }
+            - { name: VOTERS, value: "3" }
+            - name: ASPEN_SECRET
+              valueFrom: { secretKeyRef: { name: app, key: secret } }
+          ports:
+            - { name: http, containerPort: 8080 }
+            - { name: aspen, containerPort: 7600 }
+          # There is no liveness probe: a copy that fails ends by itself, and one that waits for the others must keep running.
+          readinessProbe:
+            httpGet: { path: /ready, port: http }
+            periodSeconds: 2
+          resources:
+            requests: { cpu: 250m, memory: 512Mi }
+          volumeMounts:
+            - { name: data, mountPath: /data }
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }
