@@ -113,6 +113,14 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
     expect(hold.isHeld, hold.signal.reason?.message).toBe(true);
     expect(await holder.ttl("session")).toBeGreaterThan(expiresAt - Date.now() - 50);
     await holder.close();
+    // This release has the formats and the write level of the current one, so a copy can go back to it.
+    const [returning] = running;
+    if (release.version === "0.4.0" && returning !== undefined) {
+      await returning.stop();
+      earlier.push(returning);
+      running[0] = startCopy(embedded, "returned", returning.options);
+      await Promise.all(running.map((copy) => copy.advance()));
+    }
 
     const readers: AspenClient[] = [];
     onTestFinished(async () => void (await Promise.all(readers.map((aspen) => aspen.close()))));
