@@ -1,0 +1,14 @@
+import { describe, test } from "vitest";
+import { canPlay, Service } from "./service-example/plays.ts";
+import { DEPLOYMENT, rowsOf, STATEFUL_SET, withFiveVoters } from "./service-example/setups.ts";
+
+const SETUPS = [DEPLOYMENT, STATEFUL_SET].flatMap((setup) => [setup, withFiveVoters(setup)]);
+
+describe.runIf(canPlay).each(rowsOf(...SETUPS))("%s with %i voters", (_file, _voters, setup) => {
+  test("loses nothing when a majority is drained at once, also through an outage", async () => {
+    const service = await Service.start(setup);
+    await service.drain(service.majority, service.majority);
+    await service.drain(service.majority, service.majority, { hasOutage: true });
+    await service.expectNothingLost();
+  });
+});
