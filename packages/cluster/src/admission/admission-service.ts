@@ -266,7 +266,7 @@ function otherClusterText(nodeId: number, clusterId: string, own: NodeIdentity):
   return (
     `it belongs to another cluster: node ${nodeId} has the cluster id ${clusterId}, and node ${own.nodeId} has ` +
     `${own.clusterId}; after a restore or a recovery, start the other nodes with empty data directories and without the ` +
-    "old cluster-id setting"
+    "old cluster-id setting; move the old directories aside, or what only they have is lost"
   );
 }
 

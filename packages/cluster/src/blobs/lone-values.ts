@@ -20,13 +20,17 @@ export class LoneValues {
     this.#deps = deps;
   }
 
-  /** The keys of the values that no peer has confirmed so far. It is valid before `ask` has resolved, too. */
-  get keys(): readonly string[] {
+  /** The values that keys name and no peer has confirmed so far. It is valid before `ask` has resolved, too. */
+  get blobs(): readonly ValueBlob[] {
     const { references, store } = this.#deps;
     const isLone = ({ hash }: ValueBlob): boolean =>
       store.status(hash).kind === "complete" &&
       (this.#parts.get(hash) ?? [hash]).some((part) => !this.#confirmed.has(part));
-    return references.blobs.filter(isLone).flatMap(({ hash }) => references.keysOf(hash));
+    return references.blobs.filter((blob) => isLone(blob) && references.keysOf(blob.hash).length > 0);
+  }
+
+  get keys(): readonly string[] {
+    return this.blobs.flatMap(({ hash }) => this.#deps.references.keysOf(hash));
   }
 
   /** Asks these peers which of the values they have. A peer that does not answer confirms nothing. */

@@ -177,3 +177,28 @@ test("a copy that has found no leader stops at once", async () => {
   expect(await close(1)).toBeLessThan(1_000);
   expect(warnings).toEqual([]);
 });
+
+test.each([3, 5])("MF9: of %i voters, a majority is replaced by copies that cannot fetch in time", async (count) => {
+  const names = FIVE.slice(0, count);
+  const all = names.map((_name, position) => position + 1);
+  await Promise.all(all.map((nodeId) => start(nodeId, names[nodeId - 1], names)));
+  await expectVoters(...all);
+  await addValues(1, 30);
+  const drained = all.slice((count - 1) / 2);
+  const closing = Promise.all(drained.map(close));
+  await cluster.pass(2_000);
+  let availableBytes = 0;
+  const observation = {
+    driftBounds: { warnMs: 1_000, alertMs: 2_000 },
+    diskAvailableBytes: async () => availableBytes,
+  };
+  for (const nodeId of drained) await start(nodeId + 10, `new-${nodeId}`, ["a"], { observation });
+  await closing;
+  await cluster.node(1).store.write({ kind: "set", key: "after", value: Uint8Array.of(1) });
+  expect(warnings).toEqual([]);
+  expect(drained.map((nodeId) => states.get(nodeId + 10))).not.toContain("ready");
+  availableBytes = 2 ** 40;
+  for (const nodeId of drained) await reach(nodeId + 10, /^ready$/);
+  const stored = [1, ...drained.map((nodeId) => nodeId + 10)].flatMap((nodeId) => cluster.blobStoreOf(nodeId).list());
+  expect(new Set(stored.filter(({ isComplete }) => isComplete).map(({ hash }) => hash)).size).toBe(30);
+});

@@ -1,14 +1,8 @@
-import {
-  AspenError,
-  findNodeRecord,
-  memberIds,
-  type ClusterController,
-  type NodeId,
-  type NodeRecord,
-} from "@aspenjs/api";
+import { AspenError, findNodeRecord, memberIds, type NodeId, type NodeRecord } from "@aspenjs/api";
 import { notMemberError } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
+import type { LocalController } from "../membership/local-controller.ts";
 import type { Needs } from "../node/feature.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
 import type { FoundingId } from "./founding-id.ts";
@@ -27,7 +21,7 @@ import {
 export interface VoterKeeperDeps extends Needs<
   "nodeId" | "raft" | "state" | "roster" | "transport" | "config" | "clock" | "logger"
 > {
-  readonly controller: ClusterController;
+  readonly controller: LocalController;
   readonly foundingId: Pick<FoundingId, "ensure">;
 }
 
@@ -163,9 +157,9 @@ export class VoterKeeper {
     if (forgotten !== undefined) await roster.invite(forgotten);
     if (demoted.length > 0) {
       const staying = raft.view.membership.membership.voters.filter((voter) => !demoted.includes(voter));
-      await controller.changeMembership([...staying, ...promoted], {
-        retainRemovedAsLearners: forgotten === undefined,
-      });
+      const voters = [...staying, ...promoted];
+      if (change.isUrgent === true) await controller.setVotersWithoutContent(voters);
+      else await controller.changeMembership(voters, { retainRemovedAsLearners: forgotten === undefined });
     } else if (promoted[0] !== undefined) await controller.promoteLearner(promoted[0]);
     else if (forgotten !== undefined) await controller.removeNode(forgotten);
     logger.log("info", "the members follow the copies", {

@@ -2,11 +2,13 @@
  * Decides how the leader changes the membership as copies come and go. A copy is a node with a list of members.
  *
  * Invariants
- * MF3  A voter loses its vote only to a copy that has caught up, so the number of voters never drops by itself. A voter
+ * MF3  A voter loses its vote only to a copy that has the log, so the number of voters never drops by itself. A voter
  *      that comes back while the same node leads gets its vote back.
  * MF5  A copy without a vote is not ready while a voter is missing, since a deploy would then stop the next one.
  * MF8  The leader lets a voter leave with its vote only if a majority of the voters serves without it. A voter that closes counts
  *      as serving until the leader has let it go, so of several that close together, some leave at once and the others wait.
+ * MF9  A vote goes to a copy that still fetches content only if the voters that stay are no majority without it. A voter that
+ *      closes has seconds, and the fetch may take hours.
  */
 import type { NodeId } from "@aspenjs/api";
 import type { ClusterMessage } from "@aspenjs/protocol/internal";
@@ -36,6 +38,8 @@ export interface VoterChange {
   readonly promoted?: readonly NodeId[];
   readonly demoted?: readonly NodeId[];
   readonly forgotten?: NodeId;
+  /** The change does not wait for the content of the promoted nodes (MF9). */
+  readonly isUrgent?: boolean;
 }
 
 /** Whether a copy may become ready, or may leave. */
@@ -45,6 +49,25 @@ export const VOTERS_DEFAULT = 3;
 export const AGREED: Verdict = { kind: "agreed" };
 
 export function planChange(members: readonly Member[]): VoterChange | undefined {
+  return planRescue(members) ?? planUsualChange(members);
+}
+
+/** (MF9) It moves only as many votes as the majority lacks. */
+function planRescue(members: readonly Member[]): VoterChange | undefined {
+  const voters = members.filter(({ isVoter }) => isVoter);
+  const leaving = voters.filter(isLeaving);
+  const away = voters.filter((voter) => voter.presence === "away" && !isLeaving(voter));
+  const lackingCount = Math.floor(voters.length / 2) + 1 - (voters.length - leaving.length - away.length);
+  const following = members.filter((member) => isSpare(member) && member.presence === "present" && member.isFollowing);
+  const fetching = following.filter(({ announced }) => announced?.phase === "fetching");
+  // Copies with content come first, in a usual change.
+  if (leaving.length === 0 || following.some(({ announced }) => announced?.phase === "complete")) return undefined;
+  const promoted = fetching.slice(0, Math.max(0, lackingCount)).map(({ nodeId }) => nodeId);
+  const demoted = [...away, ...leaving].slice(0, promoted.length).map(({ nodeId }) => nodeId);
+  return promoted.length === 0 ? undefined : { promoted, demoted, isUrgent: true };
+}
+
+function planUsualChange(members: readonly Member[]): VoterChange | undefined {
   const voters = members.filter(({ isVoter }) => isVoter);
   const spares = members.filter(
     (member) =>

@@ -95,6 +95,11 @@ export class LocalController implements ClusterController {
     });
   }
 
+  /** As `changeMembership`, but it does not wait for large values and documents. Former voters stay as learners. */
+  setVotersWithoutContent(voters: readonly NodeId[]): Promise<void> {
+    return this.#bounded("changing the voters", {}, () => this.#change((latest) => withVoters(latest, voters, true)));
+  }
+
   removeNode(nodeId: NodeId, options: CallOptions = {}): Promise<ClusterState> {
     return this.#bounded(`removing node ${nodeId}`, options, async () => {
       await this.#changeWithContent(options, (present) => withoutNode(present, nodeId));

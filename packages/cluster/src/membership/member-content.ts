@@ -2,16 +2,26 @@
  * Large values and documents are not in the log, so a member that has caught up with the log may still lack them.
  *
  * Invariants
- * KMC1  A node becomes a voter only when it has its content, unless an operator forces that.
+ * KMC1  A node becomes a voter only when it has its content, unless an operator forces that, or the cluster would otherwise lose
+ *       its majority (MF9).
  * KMC2  A running member is removed only when the voters that answer have their content. A member that stops waits for the
  *       same, and until a member that stays has each of its large values, but no longer than `departureMs`.
  */
-import { AspenError, isMember, type Membership, type NodeId, type NodeRecord, type PeerId } from "@aspenjs/api";
+import {
+  AspenError,
+  isMember,
+  type Membership,
+  type NodeId,
+  type NodeRecord,
+  type PeerId,
+  type ValueBlob,
+} from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import { DOCUMENT_CATALOG_KEY, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol/internal";
 import { abandonedError, throwIfAborted, waitAtMost } from "@aspenjs/runtime/internal";
 import { asAspenError } from "../background-faults.ts";
 import type { ContentRequest } from "../blobs/blob-keeper.ts";
+import { fetchEach } from "../blobs/fetch-each.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 import { limits } from "../limits.ts";
@@ -90,23 +100,38 @@ export class MemberContent {
    * @throws AspenError
    */
   async handOver({ staying, signal }: { staying: () => readonly NodeId[]; signal: AbortSignal }): Promise<void> {
-    const { directory } = this.#deps;
-    const askStaying = async (voters: readonly NodeId[]): Promise<void> => {
-      const nodes = directory.membership.nodes.filter(({ nodeId }) => staying().includes(nodeId));
-      const failure = (await this.#askVoters({ voters, nodes }, limits.departureMs)).find(({ isAway }) => !isAway);
-      if (failure !== undefined) throw failure.cause;
+    await settled([this.#equalizeDocuments(signal), this.#handOverValues(staying, signal)]);
+  }
+
+  /** The values that only this node has go first, because the time may not suffice for all that the voters lack. */
+  async #handOverValues(staying: () => readonly NodeId[], signal: AbortSignal): Promise<void> {
+    const { directory, largeValues, clock } = this.#deps;
+    const stayingNodes = () => directory.members.filter(({ nodeId }) => staying().includes(nodeId));
+    const values = largeValues?.findLoneValues();
+    await values?.ask(stayingNodes().map(({ peerId }) => peerId));
+    await fetchEach([...(values?.blobs ?? []).entries()], clock, ([position, blob]) => {
       throwIfAborted(signal);
-    };
-    const hasLoneValues = async (): Promise<boolean> => {
-      const values = this.#deps.largeValues?.findLoneValues();
-      await values?.ask(this.#peerIdsOf(staying()));
-      return (values?.keys.length ?? 0) > 0;
-    };
-    await settled([this.#equalizeDocuments(signal), askStaying(directory.membership.voters)]);
-    if (!(await hasLoneValues())) return;
-    // All homes of these values leave or are away. So the voters that stay fetch as if they were the only ones.
-    await askStaying(directory.membership.voters.filter((voter) => staying().includes(voter)));
-    if (await hasLoneValues()) throw new AspenError("unavailable", "the members that stay lack large values");
+      // The members take turns, so that each gets a share.
+      const nodes = stayingNodes();
+      return this.#storeOnAny(blob, [...nodes.splice(position % Math.max(1, nodes.length)), ...nodes]);
+    });
+    const { voters } = directory.membership;
+    const failures = await this.#askVoters({ voters, nodes: stayingNodes() }, limits.departureMs);
+    const failure = failures.find(({ isAway }) => !isAway);
+    if (failure !== undefined) throw failure.cause;
+  }
+
+  /** @throws AspenError the refusal of the last member */
+  async #storeOnAny(blob: ValueBlob, members: readonly NodeRecord[]): Promise<void> {
+    let failure = new AspenError("unavailable", "no member that stays is connected");
+    for (const member of members) {
+      try {
+        return await this.#deps.peers.keepBlob(member, blob, undefined);
+      } catch (error) {
+        failure = asAspenError(error);
+      }
+    }
+    throw failure;
   }
 
   /** Brings the documents of this node and the connected members to the same state. @returns whether that succeeded in time */
