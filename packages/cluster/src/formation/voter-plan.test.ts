@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { verdictOn } from "./voter-plan.ts";
+import { planChange, verdictOn } from "./voter-plan.ts";
 
 function member(nodeId, fields = {}) {
   const usual = {
@@ -34,4 +34,17 @@ test.each([
 ])("MF8: one of three voters closes while another %s", (_name, fields, kind) => {
   const members = [member(1, LEAVING), member(2, fields), member(3)];
   expect(verdictOn(members[0], members, 100).kind).toBe(kind);
+});
+
+test.each([
+  ["one of five", 1, ["fetching"], undefined],
+  ["three of five", 3, ["fetching", "fetching"], { promoted: [6], demoted: [1], isUrgent: true }],
+  ["three of five", 3, ["fetching", "complete", "complete"], { promoted: [7, 8], demoted: [1, 2], isUrgent: true }],
+  ["four of five", 4, ["fetching", "fetching", "complete"], { promoted: [8, 6], demoted: [1, 2], isUrgent: true }],
+])("MF9: %s voters close (%i), and the copies without a vote are %j", (_name, leavingCount, phases, change) => {
+  const voters = [1, 2, 3, 4, 5].map((nodeId) => member(nodeId, nodeId <= leavingCount ? LEAVING : {}));
+  const spares = phases.map((phase, position) =>
+    member(6 + position, { isVoter: false, announced: { phase, unlisted: [] } }),
+  );
+  expect(planChange([...voters, ...spares])).toEqual(change);
 });

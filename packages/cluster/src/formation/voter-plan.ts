@@ -7,7 +7,7 @@
  * MF5  A copy without a vote is not ready while a voter is missing, since a deploy would then stop the next one.
  * MF8  The leader lets a voter leave with its vote only if a majority of the voters serves without it. A voter that closes counts
  *      as serving until the leader has let it go, so of several that close together, some leave at once and the others wait.
- * MF9  A vote goes to a copy that still fetches content only if the voters that stay are no majority without it. A voter that
+ * MF9  A vote moves without a wait for content only if the voters that stay are no majority. A voter that
  *      closes has seconds, and the fetch may take hours.
  */
 import type { NodeId } from "@aspenjs/api";
@@ -52,18 +52,19 @@ export function planChange(members: readonly Member[]): VoterChange | undefined 
   return planRescue(members) ?? planUsualChange(members);
 }
 
-/** (MF9) It moves only as many votes as the majority lacks. */
+/** (MF9) Copies with content take all votes that they can. Those that still fetch take only as many as the majority lacks. */
 function planRescue(members: readonly Member[]): VoterChange | undefined {
   const voters = members.filter(({ isVoter }) => isVoter);
   const leaving = voters.filter(isLeaving);
-  const away = voters.filter((voter) => voter.presence === "away" && !isLeaving(voter));
-  const lackingCount = Math.floor(voters.length / 2) + 1 - (voters.length - leaving.length - away.length);
-  const following = members.filter((member) => isSpare(member) && member.presence === "present" && member.isFollowing);
-  const fetching = following.filter(({ announced }) => announced?.phase === "fetching");
-  // Copies with content come first, in a usual change.
-  if (leaving.length === 0 || following.some(({ announced }) => announced?.phase === "complete")) return undefined;
-  const promoted = fetching.slice(0, Math.max(0, lackingCount)).map(({ nodeId }) => nodeId);
-  const demoted = [...away, ...leaving].slice(0, promoted.length).map(({ nodeId }) => nodeId);
+  const old = [...voters.filter((voter) => voter.presence === "away" && !isLeaving(voter)), ...leaving];
+  const lackingCount = Math.floor(voters.length / 2) + 1 - (voters.length - old.length);
+  if (leaving.length === 0 || lackingCount <= 0) return undefined;
+  const spares = members.filter((member) => isSpare(member) && member.presence === "present" && member.isFollowing);
+  const inPhase = (phase: Announcement["phase"]) => spares.filter(({ announced }) => announced?.phase === phase);
+  const complete = inPhase("complete");
+  const count = Math.min(old.length, Math.max(complete.length, lackingCount));
+  const promoted = [...complete, ...inPhase("fetching")].slice(0, count).map(({ nodeId }) => nodeId);
+  const demoted = old.slice(0, promoted.length).map(({ nodeId }) => nodeId);
   return promoted.length === 0 ? undefined : { promoted, demoted, isUrgent: true };
 }
 
