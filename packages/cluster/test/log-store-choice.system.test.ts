@@ -96,9 +96,9 @@ test("a new directory with LMDB has the current formats, which earlier releases 
 });
 
 test.for([
-  { store: "lmdb", version: 3, remedy: "replace this node" },
+  { store: "lmdb", version: 3, remedy: "restore it into an empty directory" },
   { store: "lmdb", version: 1, remedy: "compact --upgrade" },
-  { store: "segments", version: 2, remedy: "replace this node" },
+  { store: "segments", version: 2, remedy: "restore it into an empty directory" },
 ] as const)("the other store than $store is refused, and version $version stays as it is", async (row) => {
   const directory = await copyOf(row.store);
   const identity = await editIdentity(directory, { version: row.version });
