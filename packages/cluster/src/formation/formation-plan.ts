@@ -82,9 +82,18 @@ export function planFormation(view: FormationView): FormationPlan {
   if (conflict !== undefined) return { kind: "refuse", error: conflict };
   if (membership === undefined) return planEntry(view);
   const plan = isVoter(membership, self.nodeId) ? planVoter(view, membership) : planLearner(view, membership);
-  // An address that has not answered yet may lead to another cluster (MF7).
-  const isEarly = plan.kind === "ready" && view.isStarting === true && reports.some(({ kind }) => kind === "unasked");
+  const isEarly = plan.kind === "ready" && view.isStarting === true && mayHideCluster(view);
   return isEarly ? wait("not all listed addresses have answered yet") : plan;
+}
+
+/** (MF7) Whether the list has an address that has not answered yet, or a stranger that has not named its founding yet. */
+function mayHideCluster(view: FormationView): boolean {
+  const hasAnswered = (peerId: PeerId): boolean => view.strangers?.some(({ node }) => node.peerId === peerId) === true;
+  return view.reports.some((report) => {
+    if (report.kind !== "node") return report.kind === "unasked";
+    const { peerId, isInitialized } = report.node;
+    return isInitialized && kinshipOf(view, peerId) !== "own" && !hasAnswered(peerId);
+  });
 }
 
 function planLearner(view: FormationView, { learners }: Membership): FormationPlan {

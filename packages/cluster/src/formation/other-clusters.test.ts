@@ -10,6 +10,7 @@ import {
   useNewCluster,
   warnings,
 } from "../../test/copies.ts";
+import { planFormation } from "./formation-plan.ts";
 
 let cluster, aliases;
 useNewCluster((...created) => ([cluster, aliases] = created));
@@ -109,4 +110,27 @@ test("MF7: a node of another cluster is noticed at the address that a member has
   await start(3, "moved", ["a", "b"], { keepsDisks: true });
   aliases.set("c", "peer-11");
   await cluster.eventually(() => expect(warnings.map(({ nodeId }) => nodeId)).toEqual(expect.arrayContaining([1, 2])));
+});
+
+test("MF7: a starting member waits until each listed stranger has named its founding", () => {
+  const [self, stranger] = [1, 2].map((nodeId) => ({
+    nodeId,
+    peerId: `peer-${nodeId}`,
+    addresses: [],
+    isInitialized: true,
+  }));
+  const others = [3, 4].map((nodeId) => ({ nodeId, peerId: `peer-${nodeId}`, addresses: [] }));
+  const view = {
+    self,
+    reports: [{ kind: "node", address: "x", node: stranger }],
+    membership: { voters: [1, 3, 4], outgoingVoters: [], learners: [], nodes: [self, ...others] },
+    connectedPeers: ["peer-2", "peer-3"],
+    hasLeader: true,
+    isStarting: true,
+    foundingId: "own",
+  };
+  const planWith = (...ids) =>
+    planFormation({ ...view, strangers: ids.map((foundingId) => ({ node: stranger, foundingId, hasLeader: true })) })
+      .kind;
+  expect([planWith(), planWith("own"), planWith("other")]).toEqual(["wait", "ready", "refuse"]);
 });
