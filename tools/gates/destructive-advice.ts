@@ -1,7 +1,7 @@
 /** Finds the texts of a source file that advise a step which can cost data. */
 import ts from "typescript";
 
-/** What holds data. A placeholder may be a path. Keys are left out, since whoever deletes a key knows what goes. */
+/** What holds data. A placeholder may be a path. Keys are left out, because a user who deletes a key knows what is lost. */
 const HOLDER = String.raw`(?:director(?:y|ies)|folder|files?|cop(?:y|ies)|data|disk|volume|nodes?|member|voter|it|them|one|…)`;
 const STEPS: readonly RegExp[] = [
   /\bempty (?:data )?(?:director(?:y|ies)|ones?|disk|volume)\b/,

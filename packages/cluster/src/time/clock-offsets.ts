@@ -123,7 +123,7 @@ export function nextOffsets(before: Offsets, { nodes, voters }: Members, reading
 function nextTrustedMs(trustedMs: number | undefined, voters: readonly NodeId[], readings: Readings) {
   const { lowMs, highMs } = boundsOfRightClock(voters, readings);
   if (highMs === Infinity || (voters.length === 1 && trustedMs !== undefined)) return trustedMs;
-  // Two voters may have grown from a lone node, whose trust in its own clock nobody has checked.
+  // Two voters may have grown from a lone node, whose own clock no other node has checked.
   const leastMs =
     voters.length === 2 ? Math.max(...voters.map((nodeId) => readings.get(nodeId)?.lowMs ?? lowMs)) : lowMs;
   const isPossible =

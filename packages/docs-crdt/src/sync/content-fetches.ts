@@ -16,7 +16,7 @@ export interface ContentFetchesDeps {
   readonly providers: () => readonly PeerAddress[];
 }
 
-/** These failures lie with this copy, so no other peer and no later attempt helps until somebody acts. */
+/** These failures lie with this copy, so no other peer and no later attempt helps until the program acts. */
 const LASTING: ReadonlySet<string> = new Set(["disk_full", "corrupt", "value_too_large", "unsupported", "internal"]);
 
 export class ContentFetches {
