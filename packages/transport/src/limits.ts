@@ -153,36 +153,36 @@ export function resolveLimits(overrides: Partial<TransportLimits> = {}): Transpo
   return resolved;
 }
 
+/** The reasons are comments and not messages, because every page with a client downloads this function. */
 function assertRelations(chosen: TransportLimits): void {
   const frameBodyBytesMax = chosen.frameBytesMax - 64;
-  assert(chosen.handshakeFrameBytesMax <= chosen.frameBytesMax, "a hello fits a frame");
-  assert(chosen.fragmentBytesMax <= frameBodyBytesMax, "a fragment fits a frame");
-  assert(chosen.streamHeaderBytesMax <= frameBodyBytesMax, "a stream header fits a frame");
-  assert(chosen.protocolBytesMax <= chosen.handshakeFrameBytesMax, "a protocol name fits any frame");
-  assert(chosen.bodyBytesMax <= chosen.outgoingBytesMax, "the largest body fits an empty queue");
-  assert(chosen.bodyBytesMax <= chosen.incomingBytesMax, "the largest body fits an idle receiver");
-  assert(
+  const broken = [
+    // A hello fits a frame.
+    chosen.handshakeFrameBytesMax <= chosen.frameBytesMax,
+    // A fragment fits a frame.
+    chosen.fragmentBytesMax <= frameBodyBytesMax,
+    // A stream header fits a frame.
+    chosen.streamHeaderBytesMax <= frameBodyBytesMax,
+    // A protocol name fits any frame.
+    chosen.protocolBytesMax <= chosen.handshakeFrameBytesMax,
+    // The largest body fits an empty queue.
+    chosen.bodyBytesMax <= chosen.outgoingBytesMax,
+    // The largest body fits an idle receiver.
+    chosen.bodyBytesMax <= chosen.incomingBytesMax,
+    // One peer's limit is not above the limit of all peers.
     chosen.incomingBytesMax <= chosen.incomingBytesTotalMax,
-    "one peer's limit is not above the limit of all peers",
-  );
-  assert(
+    // The largest chunk fits a window, or its writer would wait forever.
     chosen.streamChunkBytesMax + chosen.streamChunkCostBytes <= chosen.streamWindowBytes,
-    "the largest chunk fits a window, or its writer would wait forever",
-  );
-  assert(chosen.pingAfterMs < chosen.silenceMaxMs, "a ping is sent before the session ends");
-  assert(
+    // A ping is sent before the session ends.
+    chosen.pingAfterMs < chosen.silenceMaxMs,
+    // A connection without a local address ends before a silent one.
     chosen.addressPollMs * (chosen.addressAbsencesMax + 1) < chosen.silenceMaxMs,
-    "a connection without a local address ends before a silent one",
-  );
-  assert(
+    // A peer may answer at all addresses that are dialled at once, and dial itself as well.
     chosen.dialsPerPeerMax < chosen.handshakesPerPeerMax,
-    "a peer may answer at all addresses that are dialled at once, and dial itself as well",
-  );
-  assert(
+    // All desired peers can be dialled at once.
     chosen.dialsPerPeerMax * (chosen.desiredPeersMax + chosen.relaysMax) <= chosen.dialsMax,
-    "all desired peers can be dialled at once",
-  );
-  assert(chosen.redialMinMs <= chosen.redialMaxMs, "the back-off does not shrink");
+    // The back-off does not shrink.
+    chosen.redialMinMs <= chosen.redialMaxMs,
+  ].indexOf(false);
+  assert(broken === -1, `the limits keep relation ${broken + 1}`);
 }
-
-assertRelations(limits);

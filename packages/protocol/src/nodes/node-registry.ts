@@ -27,7 +27,6 @@ export interface NodeRegistry {
 export const NODE_REGISTRY_KEY = `${SYSTEM_KEY_PREFIX}nodes`;
 
 const VERSION = 1;
-const { nodeRegistryBytesMax, registeredNodesMax, releaseBytesMax } = protocolLimits;
 
 export function encodeNodeRegistry({ term, nodes }: NodeRegistry): Uint8Array {
   return encodeRow([VERSION, term, registeredNodesCell(nodes)]);
@@ -35,7 +34,7 @@ export function encodeNodeRegistry({ term, nodes }: NodeRegistry): Uint8Array {
 
 /** @throws DecodeError on anything that `encodeNodeRegistry` does not write */
 export function decodeNodeRegistry(bytes: Uint8Array): NodeRegistry {
-  const row = decodeRow(bytes, nodeRegistryBytesMax);
+  const row = decodeRow(bytes, protocolLimits.nodeRegistryBytesMax);
   row.integer("version", VERSION, VERSION);
   const registry = { term: row.integer("term"), nodes: readRegisteredNodes(row) };
   row.end();
@@ -43,25 +42,28 @@ export function decodeNodeRegistry(bytes: Uint8Array): NodeRegistry {
 }
 
 export function registeredNodesCell(nodes: readonly RegisteredNode[]): Row {
-  assert(nodes.length <= registeredNodesMax, "registered nodes fit their bound");
+  assert(nodes.length <= protocolLimits.registeredNodesMax, "registered nodes fit their bound");
   assert(isInOrder(nodes), "registered nodes are in the order of their ids, each once");
   return nodes.map(registeredNodeRow);
 }
 
 /** @throws DecodeError */
 export function readRegisteredNodes(row: RowReader): readonly RegisteredNode[] {
-  const nodes = row.list("nodes", registeredNodesMax, (items) => readRegisteredNode(items.row("node")));
+  const nodes = row.list("nodes", protocolLimits.registeredNodesMax, (items) => readRegisteredNode(items.row("node")));
   if (!isInOrder(nodes)) throw new DecodeError("registered nodes are out of order");
   return nodes;
 }
 
 export function softwareRow({ release, dataVersion }: NodeSoftware): Row {
-  return [textCell("a release", release, releaseBytesMax), dataVersion];
+  return [textCell("a release", release, protocolLimits.releaseBytesMax), dataVersion];
 }
 
 /** Reads the row to its end. @throws DecodeError */
 export function readSoftware(row: RowReader): NodeSoftware {
-  const software = { release: row.text("release", releaseBytesMax), dataVersion: row.integer("dataVersion", 1) };
+  const software = {
+    release: row.text("release", protocolLimits.releaseBytesMax),
+    dataVersion: row.integer("dataVersion", 1),
+  };
   row.end();
   return software;
 }

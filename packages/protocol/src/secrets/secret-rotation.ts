@@ -63,7 +63,6 @@ export const SECRET_ROTATION_KEY = `${SYSTEM_KEY_PREFIX}secret-rotation`;
 const VERSION = 1;
 /** Positions are numbers in the row. */
 const PHASES = ["settled", "offered", "shared"] as const satisfies readonly SecretRotation["phase"][];
-const { secretNameBytes, secretsRetiredMax, secretRotationBytesMax } = protocolLimits;
 
 export function encodeSecretRotation(rotation: SecretRotation): Uint8Array {
   return encodeRow([VERSION, ...secretRotationCells(rotation)]);
@@ -71,7 +70,7 @@ export function encodeSecretRotation(rotation: SecretRotation): Uint8Array {
 
 /** @throws DecodeError on anything that `encodeSecretRotation` does not write */
 export function decodeSecretRotation(bytes: Uint8Array): SecretRotation {
-  const row = decodeRow(bytes, secretRotationBytesMax);
+  const row = decodeRow(bytes, protocolLimits.secretRotationBytesMax);
   row.integer("version", VERSION, VERSION);
   const rotation = readSecretRotation(row);
   row.end();
@@ -105,7 +104,7 @@ export function readSecretRotationStatus(row: RowReader): SecretRotationStatus {
 }
 
 function secretRotationCells(rotation: SecretRotation): Row {
-  assert(rotation.retired.length <= secretsRetiredMax, "a list of retired secrets fits its bound");
+  assert(rotation.retired.length <= protocolLimits.secretsRetiredMax, "a list of retired secrets fits its bound");
   const settled = [
     enumCell(PHASES, rotation.phase),
     secretNameCell(rotation.current),
@@ -118,19 +117,19 @@ function secretRotationCells(rotation: SecretRotation): Row {
 function readSecretRotation(row: RowReader): SecretRotation {
   const phase = readEnum(row, "phase", PHASES);
   const current = readSecretName(row, "current");
-  const retired = row.list("retired", secretsRetiredMax, (items) => readSecretName(items, "name"));
+  const retired = row.list("retired", protocolLimits.secretsRetiredMax, (items) => readSecretName(items, "name"));
   if (phase === "settled") return { phase, current, retired };
   return { phase, current, retired, next: readSecretName(row, "next"), holders: readAscendingNodeIds(row, "holders") };
 }
 
 function secretNameCell(name: string): Uint8Array {
   const bytes = decodeHex(name);
-  assert(bytes?.byteLength === secretNameBytes, "the name of a secret is 16 bytes in hex");
+  assert(bytes?.byteLength === protocolLimits.secretNameBytes, "the name of a secret is 16 bytes in hex");
   return bytes;
 }
 
 function readSecretName(row: RowReader, cell: string): string {
-  return encodeHex(row.fixedBytes(cell, secretNameBytes));
+  return encodeHex(row.fixedBytes(cell, protocolLimits.secretNameBytes));
 }
 
 function nodeIdCells(nodeIds: readonly NodeId[]): Row {

@@ -20,8 +20,11 @@ export class RefusalLog {
   refused(peerId: PeerId, what: string, code: ErrorCode, protocol?: string): void {
     // A peer does not wait for the end of its proof before it sends. If the proof fails, that is logged.
     const isEarly = code === "forbidden" && protocol !== undefined && this.#isAuthenticating(peerId);
-    const fields = { peerId, what, code, ...(protocol !== undefined && { protocol }) };
-    if (isEarly) this.#logger.log("debug", "refused until the peer has authenticated", fields);
-    else this.#logger.log("warn", "refused", fields);
+    this.#logger.log(isEarly ? "debug" : "warn", isEarly ? "not admitted yet" : "refused", {
+      peerId,
+      what,
+      code,
+      ...(protocol !== undefined && { protocol }),
+    });
   }
 }

@@ -20,7 +20,7 @@ import { prefixRange } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import { storedValue, type Stored } from "../stored-job.ts";
 import { AHEAD_MS_MAX, lastOccurrence, occurrencesOf, type CronLibrary } from "./occurrences.ts";
-import { scheduleOf, type ScheduleHeader } from "./stored-schedule.ts";
+import { noScheduleError, scheduleOf, type ScheduleHeader } from "./stored-schedule.ts";
 
 /** Timers do not follow the wall clock when it is set or the machine sleeps. */
 const TIMER_MS_MAX = 600_000;
@@ -126,11 +126,7 @@ class Scheduler {
     const { value, modRevision } = entry;
     const schedule = scheduleOf(value);
     if (schedule === undefined) {
-      this.#report(
-        new AspenError("unsupported", `the key "${key}" does not hold a schedule; delete it, which loses its value`, {
-          details: { key },
-        }),
-      );
+      this.#report(noScheduleError(key));
     } else this.#known.set(key, { ...schedule, modRevision, library });
   }
 

@@ -14,7 +14,7 @@ import { storedValue } from "../stored-job.ts";
 import type { Definition } from "./definition.ts";
 import { isAhead, occurrencesOf } from "./occurrences.ts";
 import { releaseScheduler, useScheduler } from "./scheduler.ts";
-import { scheduleOf } from "./stored-schedule.ts";
+import { noScheduleError, scheduleOf } from "./stored-schedule.ts";
 
 function keyOf({ keys }: AnyQueue, id: string): string {
   return keys.schedules + escapeName("the id of a schedule", id);
@@ -45,15 +45,7 @@ export async function listSchedules({ context, keys }: AnyQueue, options?: WaitO
     if (entry === undefined) continue;
     const { key, value } = entry;
     const header = scheduleOf(value)?.header;
-    if (header === undefined) {
-      throw new AspenError(
-        "unsupported",
-        `the key "${key}" does not hold a schedule; delete it, which loses its value`,
-        {
-          details: { key },
-        },
-      );
-    }
+    if (header === undefined) throw noScheduleError(key);
     const id = unescapeName(key.slice(keys.schedules.length));
     const { cron, timeZone, everyMs } = header;
     schedules.push({

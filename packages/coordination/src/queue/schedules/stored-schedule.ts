@@ -1,3 +1,4 @@
+import { AspenError } from "@aspenjs/runtime";
 import type { JobSettings } from "../queue-parts.ts";
 import { splitValue, type Stored } from "../stored-job.ts";
 
@@ -19,4 +20,9 @@ export interface ScheduleHeader {
 export function scheduleOf(value: Uint8Array): Stored<ScheduleHeader> | undefined {
   const stored = splitValue(value);
   return typeof stored?.header["cron"] === "string" ? (stored as unknown as Stored<ScheduleHeader>) : undefined;
+}
+
+export function noScheduleError(key: string): AspenError {
+  const message = `the key "${key}" does not hold a schedule; delete it, which loses its value`;
+  return new AspenError("unsupported", message, { details: { key } });
 }
