@@ -24,6 +24,7 @@ const RARE_SEEDS: Readonly<Record<string, { firstSeed: number; seedsMax: number 
 /** Other bugs that the first five seeds miss. */
 const FIRST_SEEDS: Readonly<Record<string, number>> = {
   "founders-are-guessed": 13,
+  "foundings-look-alike": 5,
   "full-member-is-ignored": 14,
   "joining-copy-counts-as-removed": 27,
   "learner-counts": 15,
@@ -32,7 +33,6 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   "queue-snooze-misses-a-wake-up": 7,
   "read-not-awaited": 9,
   "voter-lacks-large-values": 28,
-  "voters-leave-with-their-votes": 43,
   "watch-begins-behind-the-cluster": 83,
   "wrong-state-is-kept": 16,
 };
