@@ -53,7 +53,7 @@ export class LiveState {
   readonly format: StateFormat;
   readonly #database: Database;
   readonly #wal: FileHandle;
-  readonly #cache: EntryCache;
+  readonly cache: EntryCache;
   readonly #rowMemory = new RowMemoryPool();
   readonly #tables: StateTables;
   #state: ReplicaState;
@@ -79,14 +79,14 @@ export class LiveState {
     this.format = formatOf(database);
     this.#database = database;
     this.#wal = wal;
-    this.#cache = new EntryCache(options.cacheBytesMax ?? stateMachineLimits.cacheBytesMin);
+    this.cache = new EntryCache(options.cacheBytesMax ?? stateMachineLimits.cacheBytesMin);
     database.exec("BEGIN");
     const { saved, state } = this.#load();
-    if (saved.revision === 0 && saved.lastApplied.index === 0) this.#cache.beginWhole();
+    if (saved.revision === 0 && saved.lastApplied.index === 0) this.cache.beginWhole();
     this.#state = state;
     this.#tables = new StateTables(database, saved);
     this.#file = new EntryTable(database);
-    this.#stored = cached(this.#file, this.#cache);
+    this.#stored = cached(this.#file, this.cache);
     this.#storedThrough = saved.lastApplied;
     this.#fileSpace = spaceOf(database);
     this.#active = this.#newMemtable(this.#stored);
@@ -171,7 +171,7 @@ export class LiveState {
 
   /** After a batch that failed: builds the state at this entry again, from the file and the entries that it lacks (MQ7). */
   restore(through: LogIndex): void {
-    this.#cache.clear();
+    this.cache.clear();
     this.#state = this.#load().state;
     this.#active = this.#newMemtable(this.#stored);
     const frozen = this.#frozen.at(-1);
@@ -187,7 +187,7 @@ export class LiveState {
     const table = this.#active;
     const frozen = { table, through: this.#state.lastApplied, statements: this.#tables.take(this.#state) };
     this.#frozen.push(frozen);
-    this.#active = new Memtable(table, this.#cache, table.rowCount, this.#rowMemory);
+    this.#active = new Memtable(table, this.cache, table.rowCount, this.#rowMemory);
     this.#logBytes = 0;
     this.#applyMs = 0;
     return frozen;
@@ -217,7 +217,7 @@ export class LiveState {
     assert(flushed !== undefined, "a memtable was frozen");
     this.readAnew();
     this.#file = new EntryTable(this.#database);
-    this.#stored = cached(this.#file, this.#cache);
+    this.#stored = cached(this.#file, this.cache);
     this.#storedThrough = flushed.through;
     this.#fileSpace = spaceOf(this.#database);
     this.#heldEntries = this.#heldEntries.filter(({ index }) => index > flushed.through.index);
@@ -264,7 +264,7 @@ export class LiveState {
   }
 
   #newMemtable(below: TableBelow): Memtable {
-    return new Memtable(below, this.#cache, 0, this.#rowMemory);
+    return new Memtable(below, this.cache, 0, this.#rowMemory);
   }
 
   #rewrittenBy({ rowCount }: Memtable): number {
