@@ -19,7 +19,8 @@ export async function buildPackages(targets: readonly WorkspacePackage[]): Promi
   await Promise.all([writeDeclarations(targets), ...targets.map(buildCode)]);
 }
 
-function buildCode(target: WorkspacePackage): Promise<void> {
+/** Builds a package without its types. */
+export function buildCode(target: WorkspacePackage): Promise<void> {
   const output = join(target.directory, "dist");
   const program = PROGRAMS.find((name) => target.folder === `apps/${name}`);
   if (program !== undefined) return bundleProgram(program, output);

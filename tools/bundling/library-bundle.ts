@@ -113,9 +113,10 @@ const requiredBuiltins: Plugin = {
 const withoutCopies: Plugin = {
   name: "without-copies",
   setup(context) {
-    context.onResolve({ filter: /\.\/inlined\// }, ({ path, kind }) => {
+    context.onResolve({ filter: /\.\/inlined\// }, ({ path, kind, resolveDir }) => {
       const original = path.replace(/^.*\/inlined\//, "").replace(/^@aspenjs\/([^/]+)/, "./packages/$1/dist");
-      return context.resolve(original, { kind, resolveDir: ROOT_DIRECTORY });
+      // In a checkout, only the package that depends on a library finds it.
+      return context.resolve(original, { kind, resolveDir: original.startsWith(".") ? ROOT_DIRECTORY : resolveDir });
     });
   },
 };

@@ -25,7 +25,15 @@ export async function installFromGit(scratch: string): Promise<string | undefine
   await requireCommand("git", ["init", "--quiet"], { cwd: repository });
   await requireCommand("git", ["add", "--all"], { cwd: repository });
   await requireCommand("git", [...identity, "commit", "--quiet", "--message", "Current files"], { cwd: repository });
-  const project = join(scratch, "from-git");
+  return installRepository(repository, join(scratch, "from-git"));
+}
+
+/** Installs a commit of this repository. @returns as `installFromGit` */
+export function installCommit(commit: string, scratch: string): Promise<string | undefined> {
+  return installRepository(`${ROOT_DIRECTORY}#${commit}`, join(scratch, `from-${commit}`));
+}
+
+async function installRepository(repository: string, project: string): Promise<string | undefined> {
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), "{}");
   // The installation builds Aspen with the Node.js of the user.

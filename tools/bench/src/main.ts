@@ -11,6 +11,7 @@ import { failoverCommand } from "./failover.ts";
 import { fleetCommand } from "./fleet/command.ts";
 import { growthCommand } from "./growth/growth.ts";
 import { jobsCommand } from "./jobs/command.ts";
+import { buildCommand, pairedCommand } from "./paired/command.ts";
 import { sqlCommand } from "./sql-beside-writer.ts";
 import { unauthenticatedCommand } from "./strangers-beside-writer.ts";
 import { throughputCommand } from "./throughput.ts";
@@ -22,6 +23,8 @@ await program
   .description("Measures a real cluster on this machine. Compare only figures of the same run.")
   .addCommand(throughputCommand, { isDefault: true })
   .addCommand(compareCommand)
+  .addCommand(pairedCommand)
+  .addCommand(buildCommand)
   .addCommand(coordinationCommand)
   .addCommand(failoverCommand)
   .addCommand(growthCommand)
@@ -36,6 +39,8 @@ await program
   .addCommand(browserCommand)
   // Users run a build. From the sources, a node needs 30 MiB more, and twice the time to start.
   .hook("preAction", (_, command) =>
-    ["browser", "embedded", "express", "jobs"].includes(command.name()) ? undefined : bundlePrograms(),
+    ["browser", "build", "embedded", "express", "jobs", "paired"].includes(command.name())
+      ? undefined
+      : bundlePrograms(),
   )
   .parseAsync();

@@ -1,0 +1,98 @@
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { Command, program } from "commander";
+import { hasRelease, LAST_RELEASE } from "../../../e2e/src/earlier-release.ts";
+import { buildProject } from "../../../packaging/built-project.ts";
+import { installCommit } from "../../../packaging/git-installation.ts";
+import { TemporaryDirectory } from "../clean-up.ts";
+import { someOf, wholeNumber, wholeNumbers } from "../flags.ts";
+import { requireRedis } from "../redis-server.ts";
+import { quantile } from "../statistics.ts";
+import { MISSING, printTable } from "../table.ts";
+import { GROUPS, measureRun, type MeasuredRow, type Plan } from "./rows.ts";
+import { aspenSide, redisSide, type Side } from "./sides.ts";
+import { compareFigures, type Comparison } from "./verdict.ts";
+
+interface PairedFlags extends Plan {
+  readonly installed?: string;
+  readonly release?: string;
+  readonly redis?: true;
+  readonly runs: number;
+}
+
+export const buildCommand = new Command("build")
+  .description("builds the library from the working tree into a project, for --installed of paired, embedded and jobs")
+  .argument("<directory>", "the project; its node_modules/aspen is replaced")
+  .action((directory: string) => buildProject(resolve(directory)));
+
+export const pairedCommand = new Command("paired")
+  .description(
+    "an embedded node of the working tree and of the last release, in turns; exits with 1 if a row is behind",
+  )
+  .option("--installed <directory>", "a project in which aspen is installed; by default the working tree is built")
+  .option("--release <directory>", `the same for the other side; by default ${LAST_RELEASE.version} is installed`)
+  .option("--redis", "also measure Redis, with ioredis and BullMQ")
+  .option("--rows <list>", `some of ${GROUPS.join(", ")}`, someOf(GROUPS), GROUPS)
+  .option("--callers <list>", "how many calls or jobs are under way at a time", wholeNumbers, [1, 64])
+  .option("--keys <n>", "also measure gets of this many keys, such as 1000000", wholeNumber)
+  .option("--runs <n>", "how often all is measured, each time with new processes", wholeNumber, 3)
+  .option("--rounds <n>", "the turns of each side for a row in a run", wholeNumber, 6)
+  .option("--turn-ms <n>", "the duration of a turn", wholeNumber, 500)
+  .action(async (flags: PairedFlags) => {
+    if (flags.redis) requireRedis();
+    for (const project of [flags.installed, flags.release]) {
+      if (project !== undefined && !existsSync(join(project, "node_modules/aspen"))) {
+        program.error(`aspen is not installed in ${project}`);
+      }
+    }
+    const sides = [
+      aspenSide("current", flags.installed ?? (await builtTree())),
+      aspenSide("release", flags.release ?? (await installedRelease())),
+      ...(flags.redis ? [redisSide()] : []),
+    ];
+    const runs: MeasuredRow[][] = [];
+    for (let run = 1; run <= flags.runs; run += 1) {
+      console.error(`run ${run} of ${flags.runs}`);
+      runs.push(await measureRun(sides, flags));
+    }
+    const behind = report(sides, runs);
+    if (behind.length > 0) program.error(`behind the release by more than the noise:\n${behind.join("\n")}`);
+  });
+
+async function builtTree(): Promise<string> {
+  const { path } = new TemporaryDirectory();
+  await buildProject(path);
+  return path;
+}
+
+async function installedRelease(): Promise<string> {
+  const { version, commit } = LAST_RELEASE;
+  if (!(await hasRelease(LAST_RELEASE))) {
+    program.error(`this clone lacks the commit of ${version}: fetch its history, or give --release`);
+  }
+  const project = await installCommit(commit, new TemporaryDirectory().path);
+  return project ?? program.error(`${version} could not be installed`);
+}
+
+/** Prints the table. @returns the titles of the rows in which the first side is behind the second */
+function report(sides: readonly Side[], runs: readonly (readonly MeasuredRow[])[]): string[] {
+  const rows = (runs[0] ?? []).map(({ title, better }, row) => {
+    const figures = sides.map((_, side) => runs.map((run) => run[row]?.figures[side] ?? []));
+    const [ours = [], ...others] = figures;
+    const comparisons = others.map((theirs) => compareFigures(ours, theirs, better));
+    const medians = figures.map((each) => quantile(each.flat(), 0.5));
+    const verdict = comparisons[0]?.verdict;
+    return { title, verdict, cells: [title, ...medians, ...comparisons.map(ratioCell), verdict] };
+  });
+  const names = sides.map(({ name }) => name);
+  const ratios = names.slice(1).map((name) => `current ÷ ${name}`);
+  printTable(
+    ["one embedded node", ...names, ...ratios, "against the release"],
+    rows.map(({ cells }) => cells),
+  );
+  return rows.filter(({ verdict }) => verdict === "behind").map(({ title }) => title);
+}
+
+function ratioCell({ ratio, noise }: Comparison): string {
+  return `${ratio.toFixed(2)} ± ${noise === undefined ? MISSING : `${Math.round(100 * noise)} %`}`;
+}

@@ -1,0 +1,105 @@
+/** The rows of the paired comparison, and how one run measures them. */
+import type { Side, Subject } from "./sides.ts";
+import type { Turn } from "./subject.ts";
+
+export const GROUPS = ["start", "put", "get", "ttl", "memory", "job"] as const;
+
+export interface Plan {
+  readonly rows: readonly (typeof GROUPS)[number][];
+  readonly callers: readonly number[];
+  readonly rounds: number;
+  readonly turnMs: number;
+  readonly keys?: number;
+}
+
+export interface MeasuredRow {
+  readonly title: string;
+  readonly better: "more" | "less";
+  /** For each side, the figures of its turns. */
+  readonly figures: readonly (readonly number[])[];
+}
+
+/** So few that a node has them all in its cache. */
+const CACHED_KEYS = 10_000;
+const WARM_UP_TURNS = 2;
+const TITLES = { put: "puts", ttl: "puts with a time to live", get: "gets of cached keys", job: "jobs" } as const;
+
+/** Measures all rows of the plan with new processes. */
+export async function measureRun(sides: readonly Side[], plan: Plan): Promise<MeasuredRow[]> {
+  const rows = plan.rows.includes("start") ? await measureStarts(sides, plan.rounds) : [];
+  if (plan.rows.every((group) => group === "start") && plan.keys === undefined) return rows;
+  const data = await Promise.all(sides.map((side) => side.createData()));
+  const subjects = data.map((each) => each.start());
+  const fill = (keys: number) => Promise.all(subjects.map((subject) => subject.ask({ kind: "fill", keys })));
+  await fill(CACHED_KEYS);
+  for (const group of GROUPS.filter((each) => plan.rows.includes(each))) {
+    if (group === "memory") {
+      const figures = await inTurns(subjects, 1, (subject) => subject.ask({ kind: "peak" }));
+      rows.push({ title: "most MiB after the rows above", better: "less", figures });
+    } else if (group !== "start") {
+      rows.push(...(await measureRates(subjects, plan, TITLES[group], { kind: group, keys: CACHED_KEYS })));
+    }
+  }
+  if (plan.keys !== undefined) {
+    await fill(plan.keys);
+    const title = `gets of ${plan.keys.toLocaleString("en-US")} keys`;
+    rows.push(...(await measureRates(subjects, plan, title, { kind: "get", keys: plan.keys })));
+  }
+  await Promise.all(subjects.map((subject) => subject.close()));
+  for (const each of data) each.remove();
+  return rows;
+}
+
+async function measureRates(
+  subjects: readonly Subject[],
+  { callers: counts, rounds, turnMs }: Plan,
+  name: string,
+  load: Pick<Turn, "kind" | "keys">,
+): Promise<MeasuredRow[]> {
+  const rows: MeasuredRow[] = [];
+  for (const callers of counts) {
+    const turn = (subject: Subject): Promise<number> => subject.ask({ ...load, callers, durationMs: turnMs });
+    await inTurns(subjects, WARM_UP_TURNS, turn);
+    const title = `${name} a second, ${callers} at a time`;
+    rows.push({ title, better: "more", figures: await inTurns(subjects, rounds, turn) });
+  }
+  return rows;
+}
+
+async function measureStarts(sides: readonly Side[], rounds: number): Promise<MeasuredRow[]> {
+  // The first start after an installation also reads the files from the disk, and compiles them.
+  await inTurns(sides, 1, startTwice);
+  const starts = await inTurns(sides, rounds, startTwice);
+  return (["new", "existing"] as const).map((kind) => ({
+    title: `ms to the first write, ${kind} directory`,
+    better: "less",
+    figures: starts.map((turns) => turns.map((turn) => turn[kind])),
+  }));
+}
+
+async function startTwice(side: Side): Promise<{ new: number; existing: number }> {
+  const data = await side.createData();
+  const start = async (): Promise<number> => {
+    const subject = data.start();
+    const startMs = await subject.ask({ kind: "start" });
+    await subject.close();
+    return startMs;
+  };
+  const figures = { new: await start(), existing: await start() };
+  data.remove();
+  return figures;
+}
+
+/** Every other round runs backwards, so that no side is always the first. @returns the figures of each side */
+async function inTurns<Player, Figure>(
+  players: readonly Player[],
+  rounds: number,
+  turn: (player: Player) => Promise<Figure>,
+): Promise<Figure[][]> {
+  const results = players.map((player) => ({ player, figures: [] as Figure[] }));
+  for (let round = 0; round < rounds; round += 1) {
+    const order = round % 2 === 0 ? results : results.toReversed();
+    for (const { player, figures } of order) figures.push(await turn(player));
+  }
+  return results.map(({ figures }) => figures);
+}

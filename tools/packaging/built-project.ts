@@ -1,0 +1,31 @@
+/**
+ * A project in which Node.js finds `aspen` as after an installation from git, built from the working tree in seconds. It has
+ * the same chunks, but neither types nor programs, and it links to the dependencies of the checkout.
+ */
+import { copyFileSync, cpSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { buildCode } from "../bundling/build-packages.ts";
+import { INSTALLED_PACKAGES } from "../bundling/bundle-options.ts";
+import { readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { buildChunks, LIBRARIES, offerEntryPoints } from "./entry-points.ts";
+
+const SCRIPT_TEXTS = "embedded/dist/system/bundled-scripts.js";
+
+/** Replaces `node_modules/aspen` in the project. */
+export async function buildProject(project: string): Promise<void> {
+  const installed = join(project, "node_modules/aspen");
+  const dist = join(installed, "dist");
+  rmSync(installed, { recursive: true, force: true });
+  await Promise.all(LIBRARIES.map(buildCode));
+  await buildChunks(dist);
+  offerEntryPoints(dist);
+  copyFileSync(join(ROOT_DIRECTORY, "package.json"), join(installed, "package.json"));
+  cpSync(join(ROOT_DIRECTORY, "packages", SCRIPT_TEXTS), join(dist, "node_modules/@aspenjs", SCRIPT_TEXTS));
+  const packages = readWorkspace();
+  for (const name of INSTALLED_PACKAGES) {
+    const user = packages.find(({ manifest }) => manifest.dependencies?.[name] !== undefined);
+    const link = join(installed, "node_modules", name);
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(realpathSync(join(user?.directory ?? ROOT_DIRECTORY, "node_modules", name)), link, "junction");
+  }
+}
