@@ -18,6 +18,8 @@ export interface LogChange {
   /** The change leaves rows up to here as they are. */
   readonly keptThrough: LogIndex;
   readonly rowBytes: number;
+  /** As in `LogWriteBatch`. @internal */
+  readonly mayBlock?: boolean;
 }
 
 /** Invariant LH1 of the header. */

@@ -1,6 +1,6 @@
 /**
  * All threads of a process share one pool for file calls. A program that hashes passwords or resizes images can fill it for
- * seconds, so a log in a thread of its own then writes without the pool. A slow disk alone never blocks that thread.
+ * seconds, so a log in a thread of its own then writes without the pool. A slow disk alone does not cause that.
  */
 import { closeSync, fdatasyncSync, openSync, stat, writeSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
@@ -36,10 +36,15 @@ export function writeWithoutPool(path: string, bytes: Buffer, offset: number): b
     throw error;
   }
   try {
-    for (let at = 0; at < bytes.byteLength;) at += writeSync(descriptor, bytes, at, bytes.byteLength - at, offset + at);
+    writeAllSync(descriptor, bytes, offset);
     fdatasyncSync(descriptor);
     return true;
   } finally {
     closeSync(descriptor);
   }
+}
+
+/** A disk that fills up takes a part, and refuses the next write. @throws Error with the system's code */
+export function writeAllSync(descriptor: number, bytes: Buffer, offset: number): void {
+  for (let at = 0; at < bytes.byteLength;) at += writeSync(descriptor, bytes, at, bytes.byteLength - at, offset + at);
 }

@@ -6,9 +6,11 @@
  *   LS5  Before the first answer from a new segment, the one before it is sealed. So a lost segment is noticed.
  */
 import { rm } from "node:fs/promises";
+import { isMainThread } from "node:worker_threads";
 import type { Logger } from "@aspenjs/api";
 import { outlastShortage, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import type { StoredRow } from "../rows/stored-row.ts";
+import { DiskSpeed } from "./disk-speed.ts";
 import { NextSegment } from "./next-segment.ts";
 import { SegmentFile } from "./segment-file.ts";
 import {
@@ -53,6 +55,7 @@ export class SegmentWriter {
   readonly #options: SegmentWriterOptions;
   #scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
   readonly #next: NextSegment;
+  readonly #speed = new DiskSpeed();
 
   constructor(options: SegmentWriterOptions) {
     this.#options = options;
@@ -62,6 +65,7 @@ export class SegmentWriter {
   /**
    * Resolves when the frame is durable. No other write may be under way, and none may follow an error.
    * @param newest `undefined` for a new log
+   * @param mayBlock whether the caller allows that this thread waits for the disk
    * @throws Error with the system's code
    */
   async append(
@@ -69,6 +73,7 @@ export class SegmentWriter {
     position: number,
     header: Uint8Array,
     rows: readonly StoredRow[],
+    mayBlock: boolean,
   ): Promise<WrittenFrame> {
     const { salt, segmentBytes } = this.#options;
     const frameBytes = frameByteLength(header, rows);
@@ -81,7 +86,13 @@ export class SegmentWriter {
     const frame =
       frameBytes > SCRATCH_BYTES ? Buffer.allocUnsafeSlow(frameBytes) : this.#scratch.subarray(0, frameBytes);
     writeFrame(frame, { salt, position: newest.position }, offset, header, rows);
-    if (!(await newest.writeOnce(frame, offset, fileBytes))) this.#scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
+    // A long write says nothing about the next short one, and the thread has other work meanwhile.
+    const isShort = frameBytes <= SCRATCH_BYTES && fileBytes === newest.byteLength;
+    const startMs = performance.now();
+    // The main thread may be that of the user's program.
+    if (mayBlock && isShort && !isMainThread && this.#speed.isFast && newest.isSettled) newest.writeNow(frame, offset);
+    else if (!(await newest.writeOnce(frame, offset, fileBytes))) this.#scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
+    if (isShort) this.#speed.note(performance.now() - startMs);
     if (newest.byteLength >= segmentBytes) this.#next.prepare(nextShareAt(offset / segmentBytes));
     return { position, endPosition: newest.position + alignedOffset(offset + frameBytes), begun: undefined };
   }

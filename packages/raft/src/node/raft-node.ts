@@ -374,7 +374,7 @@ export class RaftNode<Result> {
   #perform(effect: Effect): void {
     switch (effect.kind) {
       case "persist":
-        return this.#pipeline.persist(effect);
+        return this.#pipeline.persist(effect, this.#core.view.membership.membership.nodes.length === 1);
       case "send":
         return this.#pipeline.send(effect);
       case "apply":
