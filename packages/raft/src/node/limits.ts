@@ -15,6 +15,8 @@ export const limits = {
   readsMax: 65_536,
   /** Up to this many reads of one turn are answered together; more are answered in two halves. */
   groupReadsMax: 32,
+  /** The only voter answers this many reads at once, and the next ones after a turn of the event loop. */
+  loneReadsMax: 256,
   /** Entries in one apply call. The first one has one entry; later ones adapt to how long the entries take. */
   applyEntriesMax: 1_024,
   applyBytesMax: 1024 * 1024,

@@ -23,9 +23,11 @@ import { Applier } from "./log/applier.ts";
 import { readCommittedEntries, type CommittedRead } from "./log/committed-log.ts";
 import { Compactor } from "./log/compactor.ts";
 import { LogPipeline } from "./log/log-pipeline.ts";
+import { confirmedByFollowers } from "./log/log-retention.ts";
 import { LatencyRecorder } from "./metrics/latency-recorder.ts";
 import { describeNode } from "./metrics/node-metrics.ts";
 import { NodeTicks } from "./node-ticks.ts";
+import { LoneReads } from "./pending/lone-reads.ts";
 import { MembershipWaiters } from "./pending/membership-waiters.ts";
 import { ProposalQueue, type UnsealedCommand } from "./pending/proposal-queue.ts";
 import { ProposalTable } from "./pending/proposal-table.ts";
@@ -78,6 +80,7 @@ export class RaftNode<Result> {
   readonly #proposing: ProposalQueue;
   readonly #proposals: ProposalTable<Result>;
   readonly #reads: ReadTable;
+  readonly #loneReads: LoneReads;
   readonly #memberships = new MembershipWaiters();
   readonly #transfers = new TransferTable();
   readonly #damage: StateDamage;
@@ -106,6 +109,7 @@ export class RaftNode<Result> {
     this.#proposing = new ProposalQueue(deps.clock, turnWhileRunning);
     this.#proposals = new ProposalTable(timing.proposalsMax);
     this.#reads = new ReadTable(timing.readsMax, deps.clock);
+    this.#loneReads = new LoneReads(deps.stateMachine);
     this.#pipeline = new LogPipeline({
       logStore: deps.logStore,
       clock: deps.clock,
@@ -139,7 +143,7 @@ export class RaftNode<Result> {
     this.#compactor = new Compactor({
       ...deps,
       ...timing,
-      confirmed: () => this.#confirmedByFollowers(),
+      confirmed: () => confirmedByFollowers(this.#core.view, timing.core.electionTicksMax),
       onPurgeable: (through) => this.#enqueue({ kind: "stateDurable", through }),
       onFault: (fault) => this.#fail({ kind: "storage", fault }),
     });
@@ -205,8 +209,10 @@ export class RaftNode<Result> {
   readIndex(mode: ReadMode): Promise<void> {
     try {
       this.assertApplying();
+      if (this.#loneReads.admit(this.#core.view, this.#applier.applied)) return Promise.resolve();
       const ready = this.#reads.add(mode);
-      this.#steps.schedule(1);
+      if (this.#loneReads.isTurnDue) this.#steps.scheduleAfterInput();
+      else this.#steps.schedule(1);
       return ready;
     } catch (error) {
       return Promise.reject(error);
@@ -342,6 +348,7 @@ export class RaftNode<Result> {
     if (this.#state !== "running") return;
     const { fault } = this.#deps.stateMachine;
     if (fault !== undefined) return this.#fail({ kind: "storage", fault });
+    this.#loneReads.noteStep();
     try {
       for (const effect of this.#core.step(this.#takeEvents())) this.#perform(effect);
       if (this.#state === "running") this.#ticks.arm(this.#core.ticksUntilDue);
@@ -448,14 +455,6 @@ export class RaftNode<Result> {
     this.#reads.noteApplied(through);
     this.#compactor.noteApplied(through);
     this.#deps.listener?.onApplied?.(through);
-  }
-
-  /** The match indexes of the followers that have answered within an election timeout and are being sent entries. */
-  #confirmedByFollowers(): readonly LogIndex[] {
-    const answering = this.#core.view.leading?.peers.filter(({ flow, contactAgeTicks }) => {
-      return (flow === "replicate" || flow === "probe") && contactAgeTicks <= this.#timing.core.electionTicksMax;
-    });
-    return answering?.map(({ matchIndex }) => matchIndex) ?? [];
   }
 
   #fail(failure: RaftFailure): void {

@@ -1,4 +1,5 @@
 import type { LogIndex, LogStore } from "@aspenjs/api";
+import type { RaftView } from "../../core/view.ts";
 
 export type SizedLog = Pick<LogStore, "state" | "byteLength">;
 
@@ -20,6 +21,14 @@ export function purgeableThrough(log: SizedLog, through: LogIndex, { entries, by
     else low = middle + 1;
   }
   return low;
+}
+
+/** The match indexes of the followers that have answered within an election timeout and are being sent entries. */
+export function confirmedByFollowers({ leading }: RaftView, electionTicksMax: number): readonly LogIndex[] {
+  const answering = leading?.peers.filter(({ flow, contactAgeTicks }) => {
+    return (flow === "replicate" || flow === "probe") && contactAgeTicks <= electionTicksMax;
+  });
+  return answering?.map(({ matchIndex }) => matchIndex) ?? [];
 }
 
 /** The total size of the entries after `index`, up to and including `through`. */
