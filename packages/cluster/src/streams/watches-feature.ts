@@ -53,7 +53,7 @@ export function watchesFeature(
     hasLeader,
   });
   const onApplied = (): void => {
-    watches.noteApplied();
+    watches.offerIfReadable();
     log.noteApplied();
   };
   return { name: "watches", onApplied };

@@ -1,4 +1,6 @@
+import { crc32 } from "node:zlib";
 import type { KeyChange, Revision } from "@aspenjs/api";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { describe, expect, test } from "vitest";
 import { ChangeHistory, changeHistoryProblem, keptChanges } from "./change-history.ts";
 import { decodeChunk, encodeChunk } from "./change-chunk.ts";
@@ -204,6 +206,80 @@ describe("the history of changes", () => {
     }
     expect(restored.saved()).toEqual(history.saved());
     expect(revisionsOf(restored)).toEqual([19, 20, 21]);
+  });
+});
+
+describe("a history with a file", () => {
+  const limits = { ...WIDE, historyRevisionsMax: 700, historyBytesMax: 3_000_000, historyAgeMsMax: 5_000 };
+  const ALL = Number.MAX_SAFE_INTEGER;
+
+  /** The file is a map, which gets the rows and loses the dropped ones with each `flush`. */
+  function attached(from: ChangeHistory) {
+    const file = new Map(from.saved().map(({ revision, content }) => [revision, content]));
+    const reads: Revision[] = [];
+    const history = new ChangeHistory(from.saved().slice(-1), from.lastRevision, limits);
+    history.attach(from.saved(), ({ revision }) => {
+      reads.push(revision);
+      return file.get(revision) ?? expect.unreachable(`the file lacks revision ${revision}`);
+    });
+    let stored = history.lastRevision;
+    const beginFlush = (): (() => void) => {
+      const [parts, { firstRevision, lastRevision }] = [history.partsFrom(stored + 1), history];
+      stored = lastRevision;
+      return () => {
+        for (const part of parts) {
+          for (const { revision, content } of decodeChunk(encodeChunk(part))) file.set(revision, content);
+          part.release();
+        }
+        for (const revision of file.keys()) if (revision < firstRevision) file.delete(revision);
+        history.noteStored(lastRevision);
+      };
+    };
+    return { history, reads, beginFlush };
+  }
+
+  const digestsOf = (history: ChangeHistory) =>
+    history.saved().map(({ revision, logTimeMs, content }) => `${revision} ${logTimeMs} ${crc32(content)}`);
+
+  test("MH6: keeps the same rows as one in memory, through flushes, restarts and each of the three bounds", () => {
+    const random = new SeededRandom(1);
+    const whole = new ChangeHistory([], 0, limits);
+    let subject = attached(whole);
+    let logTimeMs = 0;
+    let readCount = 0;
+    for (let round = 0; round < 40; round += 1) {
+      const endFlush = subject.beginFlush();
+      const valueBytesMax = random.pick([10, 8_000, 8_000, 40_000]);
+      for (let count = random.below(random.pick([3, 300, 900])); count > 0; count -= 1) {
+        logTimeMs += random.below(400) === 0 ? 4_000 : 1;
+        const change = put(whole.lastRevision + 1, random.below(500) === 0 ? 1_200_000 : random.below(valueBytesMax));
+        for (const history of [subject.history, whole]) history.record(history.lastRevision + 1, logTimeMs, [change]);
+      }
+      expect(digestsOf(subject.history)).toEqual(digestsOf(whole));
+      endFlush();
+      expect(digestsOf(subject.history)).toEqual(digestsOf(whole));
+      expect(subject.history.byteLength).toBe(whole.byteLength);
+      readCount += subject.reads.splice(0).length;
+      if (round % 7 === 6) subject = attached(whole);
+    }
+    expect(readCount).toBeGreaterThan(1_000);
+  });
+
+  test("MH6: reads only stored rows that a page returns, and neither recent ones nor any to drop a revision", () => {
+    const { history, reads, beginFlush } = attached(new ChangeHistory([], 0, limits));
+    const recordMany = (count: number): void => {
+      for (let left = count; left > 0; left -= 1) {
+        history.record(history.lastRevision + 1, 0, [put(history.lastRevision + 1, 10_000)]);
+      }
+    };
+    recordMany(290);
+    beginFlush()();
+    history.changesFrom(240, ALL);
+    recordMany(100);
+    history.changesFrom(291, ALL);
+    expect([history.firstRevision > 50, reads]).toEqual([true, []]);
+    history.changesFrom(120, 35_000);
+    expect(reads).toEqual([120, 121, 122]);
   });
 });
 

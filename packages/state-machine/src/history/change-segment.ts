@@ -1,7 +1,7 @@
 import type { KeyChange, Revision } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { CellWriter, headLength } from "@aspenjs/codec/internal";
-import { decodeChanges, writeChanges, type SavedChanges } from "./change-row.ts";
+import { writeChanges, type SavedChanges } from "./change-row.ts";
 import { stateMachineLimits } from "../limits.ts";
 
 const REVISION_CELLS = 2;
@@ -25,10 +25,8 @@ export class ChangeSegment {
   readonly firstRevision: Revision;
   readonly #bytes: Uint8Array<ArrayBuffer>;
   #end = 0;
-  /** For each revision: where its cells start, where its row starts, and its log time. */
+  /** For each revision: where its cells start. They end with its row. */
   readonly #starts: number[] = [];
-  readonly #rowStarts: number[] = [];
-  readonly #logTimesMs: number[] = [];
   /** Parts that were not released. */
   #partCount = 0;
 
@@ -43,6 +41,10 @@ export class ChangeSegment {
     return this.#partCount === 0 ? this.#bytes : undefined;
   }
 
+  get memoryBytes(): number {
+    return this.#bytes.byteLength;
+  }
+
   get lastRevision(): Revision {
     return this.firstRevision + this.#starts.length - 1;
   }
@@ -54,35 +56,22 @@ export class ChangeSegment {
 
   /** The caller has checked that there is room. */
   add(logTimeMs: number, changes: readonly KeyChange[], rowBytes: number): void {
-    this.#begin(logTimeMs, rowBytes);
+    const end = this.#begin(logTimeMs, rowBytes);
     writeChanges(writer, changes);
-    this.#finish(rowBytes);
+    this.#finish(end);
   }
 
   /** The same for a row that is encoded already. */
   addRow({ logTimeMs, content }: SavedChanges): void {
-    this.#begin(logTimeMs, content.byteLength);
+    const end = this.#begin(logTimeMs, content.byteLength);
     writer.copy(content);
-    this.#finish(content.byteLength);
+    this.#finish(end);
   }
 
-  logTimeMsAt(revision: Revision): number {
-    return this.#logTimesMs[revision - this.firstRevision] ?? 0;
-  }
-
-  rowBytesAt(revision: Revision): number {
-    const position = revision - this.firstRevision;
-    return this.#endOf(position) - (this.#rowStarts[position] ?? 0);
-  }
-
-  /** Copies. */
-  at(revision: Revision): SavedChanges {
-    return { revision, logTimeMs: this.logTimeMsAt(revision), content: this.#rowAt(revision).slice() };
-  }
-
-  /** Copies. @throws DecodeError */
-  changesAt(revision: Revision): readonly KeyChange[] {
-    return decodeChanges({ revision, content: this.#rowAt(revision) });
+  /** Does not copy. */
+  rowAt(revision: Revision, rowBytes: number): Uint8Array {
+    const end = this.#starts[revision - this.firstRevision + 1] ?? this.#end;
+    return this.#bytes.subarray(end - rowBytes, end);
   }
 
   /** From this revision on. */
@@ -99,28 +88,19 @@ export class ChangeSegment {
     };
   }
 
-  #rowAt(revision: Revision): Uint8Array {
-    const position = revision - this.firstRevision;
-    return this.#bytes.subarray(this.#rowStarts[position], this.#endOf(position));
-  }
-
-  #endOf(position: number): number {
-    return this.#starts[position + 1] ?? this.#end;
-  }
-
-  #begin(logTimeMs: number, rowBytes: number): void {
+  /** @returns where the row will end */
+  #begin(logTimeMs: number, rowBytes: number): number {
     this.#starts.push(this.#end);
-    this.#logTimesMs.push(logTimeMs);
     writer.moveTo(this.#bytes, this.#end);
     writer.list(REVISION_CELLS);
     writer.integer(logTimeMs);
     writer.bytesHead(rowBytes);
-    this.#rowStarts.push(writer.offset);
+    return writer.offset + rowBytes;
   }
 
-  #finish(rowBytes: number): void {
-    assert(writer.offset === (this.#rowStarts.at(-1) ?? 0) + rowBytes, "a row has the length that was computed");
-    this.#end = writer.offset;
+  #finish(end: number): void {
+    assert(writer.offset === end, "a row has the length that was computed");
+    this.#end = end;
   }
 }
 

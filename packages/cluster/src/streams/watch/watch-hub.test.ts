@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { checkWatchHub, ListedChanges, Listener } from "../../../test/models/watch-model.ts";
 import { WatchHub } from "./watch-hub.ts";
 
@@ -59,6 +59,23 @@ describe("the watch hub", () => {
     hub.noteApplied();
     expect(listener.received).toEqual(watch.received ?? []);
     expect(listener.end?.details).toEqual(watch.received ? undefined : { lastRevision: watch.lastRevision });
+  });
+
+  test("KW1: a damaged history does not fail consensus, and no live watcher skips the revision", () => {
+    const source = historyOf(0);
+    const hub = new WatchHub(source);
+    const listener = new Listener(hub, KEY_A, 1);
+    hub.catchUp([listener.watcher]);
+    const reading = vi.spyOn(source, "changesFrom").mockImplementation(() => {
+      throw new AspenError("corrupt", "a row is damaged");
+    });
+    source.append("a");
+    hub.offerIfReadable();
+    expect(() => hub.noteApplied()).toThrow(expect.objectContaining({ code: "corrupt" }));
+    reading.mockRestore();
+    source.append("a");
+    hub.offerIfReadable();
+    expect(listener.received).toEqual([1, 2]);
   });
 
   test("shows system keys to no watcher", () => {

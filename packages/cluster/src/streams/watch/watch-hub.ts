@@ -97,6 +97,18 @@ export class WatchHub {
   }
 
   /**
+   * The same for consensus, which must go on when a stored part of the history cannot be read. Each stream meets that error
+   * at its next tick, and ends with it.
+   */
+  offerIfReadable(): void {
+    try {
+      this.noteApplied();
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+    }
+  }
+
+  /**
    * Reads one page of history for watchers that are behind and accept again.
    * @param others get the same page, as far as they need it
    */

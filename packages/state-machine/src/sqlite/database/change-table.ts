@@ -1,12 +1,20 @@
 import type { Buffer } from "node:buffer";
 import type { Revision } from "@aspenjs/api";
+import { freeBytes } from "@aspenjs/runtime/internal";
 import type { Database } from "better-sqlite3";
 import { decodeChunk, encodeChunk } from "../../history/change-chunk.ts";
-import { changeHistoryProblem, keptChanges, type ChangeHistory } from "../../history/change-history.ts";
+import {
+  changeHistoryProblem,
+  keptChanges,
+  type ChangeHistory,
+  type ChangesOutline,
+  type StoredRowReader,
+} from "../../history/change-history.ts";
 import type { SavedChanges } from "../../history/change-row.ts";
 import type { SegmentPart } from "../../history/change-segment.ts";
+import { stateMachineLimits } from "../../limits.ts";
 import type { SavedState } from "../../replica-state.ts";
-import { CorruptStateError } from "../sqlite-fault.ts";
+import { CorruptStateError, DamagedEntryError } from "../sqlite-fault.ts";
 import { changesCrc, chunkCrc, plainBytes } from "./checksums.ts";
 import { formatOf, type StateFormat } from "./state-schema.ts";
 import { statementRunner, type BoundStatement, type Cell } from "./statements.ts";
@@ -14,6 +22,7 @@ import { statementRunner, type BoundStatement, type Cell } from "./statements.ts
 type ChangeRow = [revision: number, logTimeMs: number, crc: number, content: Buffer];
 type ChunkRow = [lastRevision: number, crc: number, content: Buffer];
 
+const CHANGE_COLUMNS = "revision, log_time_ms, crc32, content";
 const CHUNK_COLUMNS = "last_revision, crc32, content";
 
 /**
@@ -34,7 +43,7 @@ export class ChangeTable {
   /** About how many bytes of content all rows have, dropped ones included. */
   #storedBytes: number;
 
-  constructor(database: Database, { revision, changes }: Pick<SavedState, "revision" | "changes">) {
+  constructor(database: Database, revision: Revision, changes: readonly ChangesOutline[]) {
     this.#format = formatOf(database);
     this.#firstStored = oldestStored(database) ?? revision + 1;
     this.#lastStored = revision;
@@ -102,44 +111,86 @@ export function divideChunks(database: Database): void {
   }
 }
 
+type Position = Pick<SavedState, "revision" | "logTimeMs">;
+
 /**
  * Checks the CRC and the revision of each row. Rows are not decoded: that would take long for a full history, and the
  * node waits while its state is opened. The rows of a snapshot were decoded before it was installed.
  * @throws CorruptStateError
  */
-export function loadChanges(
-  database: Database,
-  position: Pick<SavedState, "revision" | "logTimeMs">,
-): readonly SavedChanges[] {
-  const saved = [...loadRows(database), ...loadChunks(database)];
-  const problem = changeHistoryProblem(saved, position);
-  if (problem !== undefined) throw new CorruptStateError(problem);
-  return keptChanges(saved, position);
+export function loadChanges(database: Database, position: Position): readonly SavedChanges[] {
+  return keptOf([...storedGroups(database)].flat(), position);
 }
 
-function* loadRows(database: Database): Generator<SavedChanges> {
-  const rows = database
-    .prepare<[], ChangeRow>("SELECT revision, log_time_ms, crc32, content FROM changes ORDER BY revision")
-    .raw();
-  for (const [revision, logTimeMs, crc, content] of rows.iterate()) {
-    const changes = { revision, logTimeMs, content: plainBytes(content) };
-    if (changesCrc(changes) !== crc) {
-      throw new CorruptStateError(`the changes of revision ${revision} do not match their checksum`);
+/** Checks the same, but holds only one row of the file in memory at a time. */
+export function loadOutlines(database: Database, position: Position): readonly ChangesOutline[] {
+  const outlines: ChangesOutline[] = [];
+  for (const group of storedGroups(database)) {
+    for (const { revision, logTimeMs, content } of group) {
+      outlines.push({ revision, logTimeMs, content: { byteLength: content.byteLength } });
     }
-    yield changes;
+    // The garbage collector would let the chunks of a whole history add up.
+    if (group[0] !== undefined) freeBytes(new Uint8Array(group[0].content.buffer));
   }
+  return keptOf(outlines, position);
 }
 
-function* loadChunks(database: Database): Generator<SavedChanges> {
+function keptOf<Changes extends ChangesOutline>(stored: readonly Changes[], position: Position): readonly Changes[] {
+  const problem = changeHistoryProblem(stored, position);
+  if (problem !== undefined) throw new CorruptStateError(problem);
+  return keptChanges(stored, position);
+}
+
+/** The revisions in each row of the file, the oldest first. Those of one row share its memory. */
+function* storedGroups(database: Database): Generator<readonly SavedChanges[]> {
+  const rows = database.prepare<[], ChangeRow>(`SELECT ${CHANGE_COLUMNS} FROM changes ORDER BY revision`).raw();
+  for (const row of rows.iterate()) yield [changesOf(row)];
   if (formatOf(database) === 3) return;
-  const rows = database
-    .prepare<[], ChunkRow>(`SELECT ${CHUNK_COLUMNS} FROM change_chunks ORDER BY last_revision`)
+  const chunks = database.prepare<[], ChunkRow>(`SELECT ${CHUNK_COLUMNS} FROM change_chunks ORDER BY last_revision`);
+  for (const chunk of chunks.raw().iterate()) yield changesIn(chunk);
+}
+
+/**
+ * Reads single revisions, and throws DamagedEntryError (MQ9). It remembers the last chunk, so that reading consecutive
+ * revisions reads each chunk once. The changes of a revision never change, so no flush makes that chunk stale.
+ */
+export function storedRowReader(database: Database): StoredRowReader {
+  const rowAt = database
+    .prepare<[Revision], ChangeRow>(`SELECT ${CHANGE_COLUMNS} FROM changes WHERE revision = ?`)
     .raw();
-  for (const row of rows.iterate()) yield* changesIn(row);
+  const chunkSql = `SELECT ${CHUNK_COLUMNS} FROM change_chunks WHERE last_revision >= ? ORDER BY last_revision LIMIT 1`;
+  const chunkWith = formatOf(database) === 3 ? undefined : database.prepare<[Revision], ChunkRow>(chunkSql).raw();
+  let lastChunk: readonly SavedChanges[] = [];
+  const read = (revision: Revision): SavedChanges | undefined => {
+    const row = rowAt.get(revision);
+    if (row !== undefined) return changesOf(row);
+    const chunk = chunkWith?.get(revision);
+    if (chunk === undefined) return undefined;
+    const group = changesIn(chunk);
+    // A longer chunk has a single revision.
+    lastChunk = chunk[2].byteLength <= 2 * stateMachineLimits.chunkBytesMax ? group : [];
+    return changesAt(group, revision);
+  };
+  return ({ revision, logTimeMs, content }) => {
+    const found = changesAt(lastChunk, revision) ?? read(revision);
+    const isExpected = found?.revision === revision && found.logTimeMs === logTimeMs;
+    if (isExpected && found.content.byteLength === content.byteLength) return found.content;
+    throw new DamagedEntryError(`the changes of revision ${revision} are missing`);
+  };
+}
+
+function changesAt(group: readonly SavedChanges[], revision: Revision): SavedChanges | undefined {
+  return group[revision - (group[0]?.revision ?? 0)];
+}
+
+function changesOf([revision, logTimeMs, crc, content]: ChangeRow): SavedChanges {
+  const changes = { revision, logTimeMs, content: plainBytes(content) };
+  if (changesCrc(changes) === crc) return changes;
+  throw new DamagedEntryError(`the changes of revision ${revision} do not match their checksum`);
 }
 
 function changesIn([lastRevision, crc, content]: ChunkRow): readonly SavedChanges[] {
   const chunk = { lastRevision, content: plainBytes(content) };
   if (chunkCrc(chunk) === crc) return decodeChunk(chunk);
-  throw new CorruptStateError(`the changes up to revision ${lastRevision} do not match their checksum`);
+  throw new DamagedEntryError(`the changes up to revision ${lastRevision} do not match their checksum`);
 }

@@ -5,7 +5,7 @@ import { CRC32_RANGE, NUMBERS_CHECKSUM } from "./checksums.ts";
 import { leaseKeyCounts } from "./entry-table.ts";
 import { KeyBlockWriter } from "./entry-writer.ts";
 import { changeSchema, formatOf } from "./state-schema.ts";
-import { loadState, summaryOf } from "./state-tables.ts";
+import { loadOutline, summaryOf } from "./state-tables.ts";
 import { statementRunner } from "./statements.ts";
 
 /** Bounds the WAL, so that an upgrade needs little free space. */
@@ -45,7 +45,7 @@ export function completeFormat(database: Database, summary: number = loadSummary
 /** Verifies all but the entries. */
 function loadSummary(database: Database): number {
   const keyCounts = leaseKeyCounts(database);
-  return summaryOf(loadState(database, keyCounts), keyCounts);
+  return summaryOf(loadOutline(database, keyCounts), keyCounts);
 }
 
 /** Ranges of row ids, each with about `STEP_BYTES` of entries. */

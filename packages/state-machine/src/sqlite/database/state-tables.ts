@@ -4,12 +4,13 @@ import type { SavedLease } from "@aspenjs/kv-rules";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { storedMembershipToRow } from "@aspenjs/codec/internal";
 import type { Database } from "better-sqlite3";
+import type { ChangesOutline } from "../../history/change-history.ts";
 import { stateMachineLimits } from "../../limits.ts";
 import { leaseBindingProblem } from "../../snapshots/lease-bindings.ts";
 import { readMembership } from "../../snapshots/membership-row.ts";
 import type { ReplicaState, SavedState } from "../../replica-state.ts";
 import { decodeSession, encodeSession, type SavedSession } from "../../sessions/session-row.ts";
-import { ChangeTable, loadChanges } from "./change-table.ts";
+import { ChangeTable, loadChanges, loadOutlines } from "./change-table.ts";
 import { leaseKeyCounts } from "./entry-table.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 import {
@@ -27,6 +28,10 @@ import { formatOf } from "./state-schema.ts";
 import { ROW_SUM, statementRunner, type BoundStatement } from "./statements.ts";
 
 type ContentRow = [content: Buffer, crc: number];
+type StateWith<Changes> = Omit<SavedState, "changes"> & { readonly changes: readonly Changes[] };
+
+/** The stored state, with the numbers of its history in place of the rows. */
+export type StateOutline = StateWith<ChangesOutline>;
 
 /**
  * The state without the entries: the applied position, which every flush updates, the membership, one row per session
@@ -39,8 +44,8 @@ export class StateTables {
   #membershipIndex: LogIndex;
 
   /** @param saved what the file has */
-  constructor(database: Database, saved: SavedState) {
-    this.#changes = new ChangeTable(database, saved);
+  constructor(database: Database, saved: StateOutline) {
+    this.#changes = new ChangeTable(database, saved.revision, saved.changes);
     this.#hasSummary = formatOf(database) === 6;
     this.#appliedIndex = saved.lastApplied.index;
     this.#membershipIndex = saved.membership.logId.index;
@@ -82,7 +87,7 @@ function summaryCrc(counts: readonly number[], keyCounts: KeyCounts): number {
 }
 
 export function summaryOf(
-  { lastApplied, revision, changes, sessions, leases }: SavedState,
+  { lastApplied, revision, changes, sessions, leases }: StateOutline,
   keyCounts: KeyCounts,
 ): number {
   const firstRevision = revision - changes.length + 1;
@@ -130,6 +135,19 @@ export function insertState(database: Database, saved: Omit<SavedState, "session
 
 /** @param keyCounts of the leases @throws CorruptStateError, DecodeError */
 export function loadState(database: Database, keyCounts = leaseKeyCounts(database)): SavedState {
+  return loadWith(database, keyCounts, loadChanges);
+}
+
+/** Verifies as much as `loadState`, in far less memory. */
+export function loadOutline(database: Database, keyCounts = leaseKeyCounts(database)): StateOutline {
+  return loadWith(database, keyCounts, loadOutlines);
+}
+
+function loadWith<Changes extends ChangesOutline>(
+  database: Database,
+  keyCounts: KeyCounts,
+  loadHistory: (database: Database, position: Pick<SavedState, "revision" | "logTimeMs">) => readonly Changes[],
+): StateWith<Changes> {
   const applied = database.prepare<[], AppliedRow>(`SELECT ${APPLIED_COLUMNS} FROM applied`).raw().get();
   const membership = database.prepare<[], ContentRow>("SELECT content, crc32 FROM membership").raw().get();
   if (applied === undefined || membership === undefined) throw new CorruptStateError("the applied position is missing");
@@ -142,7 +160,7 @@ export function loadState(database: Database, keyCounts = leaseKeyCounts(databas
     membership: decodeMembership(checkedContent("the membership", membership)),
     sessions: loadSessions(database),
     leases: { leases: loadLeases(database, keyCounts), extendedAtMs },
-    changes: loadChanges(database, { revision, logTimeMs }),
+    changes: loadHistory(database, { revision, logTimeMs }),
   };
   if (formatOf(database) < 6) return saved;
   const summary = database.prepare(`SELECT crc32 FROM summary WHERE row_sum = ${ROW_SUM}`).pluck().get();

@@ -1,16 +1,17 @@
 import { open, type FileHandle } from "node:fs/promises";
-import type { CommandResult, LeaseId, LeaseKeys, LogEntry, LogId, LogIndex, LogStore } from "@aspenjs/api";
+import type { CommandResult, LeaseId, LeaseKeys, LogEntry, LogId, LogIndex, LogStore, Revision } from "@aspenjs/api";
 import { AllLeases } from "@aspenjs/kv-rules";
 import { assert } from "@aspenjs/runtime/internal";
 import type { Database } from "better-sqlite3";
 import { decodeEntries, type DecodedEntry } from "../../decoded-entry.ts";
 import { stateMachineLimits } from "../../limits.ts";
-import { ReplicaState, type SavedState } from "../../replica-state.ts";
+import { ReplicaState } from "../../replica-state.ts";
+import { storedRowReader } from "../database/change-table.ts";
 import { EntryTable, leaseKeyCounts } from "../database/entry-table.ts";
 import { damagedIndex } from "../database/key-blocks.ts";
 import { emptyWal } from "../database/open-database.ts";
 import { formatOf, spaceOf, type FileSpace, type StateFormat } from "../database/state-schema.ts";
-import { loadState, StateTables } from "../database/state-tables.ts";
+import { loadOutline, StateTables, type StateOutline } from "../database/state-tables.ts";
 import type { BoundStatement } from "../database/statements.ts";
 import type { Unflushed } from "../maintenance/export-state.ts";
 import { EntryCache } from "../memtable/entry-cache.ts";
@@ -35,6 +36,7 @@ export interface LiveStateOptions {
 export interface Frozen {
   readonly table: Memtable;
   readonly through: LogId;
+  readonly revision: Revision;
   /** Can be read once. */
   readonly statements: Iterable<BoundStatement>;
 }
@@ -185,7 +187,8 @@ export class LiveState {
   /** What is applied from now on goes to a new memtable. */
   freeze(): Frozen {
     const table = this.#active;
-    const frozen = { table, through: this.#state.lastApplied, statements: this.#tables.take(this.#state) };
+    const { lastApplied: through, revision } = this.#state;
+    const frozen = { table, through, revision, statements: this.#tables.take(this.#state) };
     this.#frozen.push(frozen);
     this.#active = new Memtable(table, this.cache, table.rowCount, this.#rowMemory);
     this.#logBytes = 0;
@@ -219,6 +222,7 @@ export class LiveState {
     this.#file = new EntryTable(this.#database);
     this.#stored = cached(this.#file, this.cache);
     this.#storedThrough = flushed.through;
+    this.#state.history.noteStored(flushed.revision);
     this.#fileSpace = spaceOf(this.#database);
     this.#heldEntries = this.#heldEntries.filter(({ index }) => index > flushed.through.index);
     (this.#frozen[0]?.table ?? this.#active).moveTo(this.#stored);
@@ -257,10 +261,14 @@ export class LiveState {
     return this.#file.whileCorrecting(() => this.#state.apply(entry, this.#active));
   }
 
-  #load(): { readonly saved: SavedState; readonly state: ReplicaState } {
+  #load(): { readonly saved: StateOutline; readonly state: ReplicaState } {
     const keyCounts = leaseKeyCounts(this.#database);
-    const saved = loadState(this.#database, keyCounts);
-    return { saved, state: new ReplicaState(saved, keyCounts) };
+    const saved = loadOutline(this.#database, keyCounts);
+    const readStored = storedRowReader(this.#database);
+    const newest = saved.changes.slice(-1).map((outline) => ({ ...outline, content: readStored(outline) }));
+    const state = new ReplicaState({ ...saved, changes: newest }, keyCounts);
+    state.history.attach(saved.changes, readStored);
+    return { saved, state };
   }
 
   #newMemtable(below: TableBelow): Memtable {

@@ -23,7 +23,7 @@ import type { Database } from "better-sqlite3";
 import { isBackedUp } from "../../snapshots/backed-up-keys.ts";
 import { contentCrc } from "../database/checksums.ts";
 import { assertIntact, formatOf, spaceOf } from "../database/state-schema.ts";
-import { loadState } from "../database/state-tables.ts";
+import { loadOutline } from "../database/state-tables.ts";
 import type { RowPiece } from "../memtable/row-memory.ts";
 import { CorruptStateError, FaultError } from "../sqlite-fault.ts";
 import { assertRoom } from "./snapshot-tasks.ts";
@@ -115,7 +115,7 @@ export async function exportState(
 
 /** Also verifies all of the file but its entries. */
 function positionOf(database: Database, unflushed: Unflushed | undefined): Unflushed["position"] {
-  const stored = loadState(database);
+  const stored = loadOutline(database);
   if (unflushed === undefined) return { ...stored, leases: stored.leases.leases };
   const { storedIndex, position } = unflushed;
   const { index } = stored.lastApplied;
