@@ -3,21 +3,21 @@
  * millions of records, each one costs an access to the main memory.
  *
  * The table uses linear probing. When it is full, each further record moves a few slots to a new one, so it grows without a
- * pause.
+ * pause. A removal closes its gap instead of marking the slot, so a table never fills with marks, and is replaced only by a
+ * larger one. That matters in shared memory, which the garbage collector frees late.
  */
 const SLOTS_MIN = 512;
 /** The maximum share of slots in use. Beyond it, searches are slow. */
 const USED_SHARE_MAX = 5 / 8;
-/**
- * A full table grows only if more than this share of its slots hold records. The other used slots are removed records.
- */
-const GROWING_SHARE_MIN = USED_SHARE_MAX / 2;
 /** More than enough to empty the old table before the new one is full. */
 const SLOTS_PER_MOVE = 16;
 
-const FREE = 0;
-/** Marks the slot of a record that was removed or moved. Searches continue past it. No record has this position. */
-const REMOVED = 0xffff_ffff;
+export const FREE = 0;
+/** In the old table, marks the slot of a record that has left it. Searches continue past it. No record has this position. */
+export const REMOVED = 0xffff_ffff;
+
+/** Gives this many words, all zero. */
+export type NewWords = (count: number) => Uint32Array;
 
 /** Each slot has two words: a hash, and the position of a record. */
 class SlotTable {
@@ -28,9 +28,9 @@ class SlotTable {
   usedCount = 0;
 
   /** @param slots a power of two */
-  constructor(slots: number) {
+  constructor(slots: number, newWords: NewWords) {
     this.slots = slots;
-    this.#words = new Uint32Array(2 * slots);
+    this.#words = newWords(2 * slots);
     this.#mask = 2 * slots - 1;
   }
 
@@ -67,34 +67,58 @@ class SlotTable {
     this.usedCount += 1;
   }
 
-  /** @returns whether it was there */
-  remove(hash: number, position: number): boolean {
-    for (let slot = this.find(hash, -1); slot >= 0; slot = this.find(hash, slot)) {
-      if (this.positionAt(slot) !== position) continue;
-      this.empty(slot);
-      return true;
-    }
-    return false;
+  /** @returns -1 if the record is not in this table */
+  slotOf(hash: number, position: number): number {
+    let slot = this.find(hash, -1);
+    while (slot >= 0 && this.positionAt(slot) !== position) slot = this.find(hash, slot);
+    return slot;
   }
 
-  empty(slot: number): void {
+  /** Frees the slot. A later record moves into the gap if its search would otherwise end there, and leaves the next gap. */
+  free(slot: number): void {
+    const [words, mask] = [this.#words, this.#mask];
+    let gap = 2 * slot;
+    for (let at = (gap + 2) & mask; words[at + 1] !== FREE; at = (at + 2) & mask) {
+      const hash = words[at] as number;
+      const searchedWords = (at - 2 * hash) & mask;
+      if (searchedWords < ((at - gap) & mask)) continue;
+      words[gap] = hash;
+      words[gap + 1] = words[at + 1] as number;
+      gap = at;
+    }
+    words[gap + 1] = FREE;
+    this.usedCount -= 1;
+  }
+
+  /** For the old table, whose records must keep their slots until they have moved. */
+  markRemoved(slot: number): void {
     this.#words[2 * slot + 1] = REMOVED;
   }
 }
 
 export class HashIndex {
+  readonly #newWords: NewWords;
   #table: SlotTable;
   /** What is left of it moves to the table. */
   #old: SlotTable | undefined;
   #movedSlots = 0;
-  #count = 0;
   /** The slot that was found last. */
   #slot = -1;
   #isInOld = false;
 
   /** @param expectedCount this many records need no other table */
-  constructor(expectedCount = 0) {
-    this.#table = new SlotTable(slotsFor(expectedCount));
+  constructor(expectedCount = 0, newWords: NewWords = (count) => new Uint32Array(count)) {
+    this.#newWords = newWords;
+    this.#table = new SlotTable(slotsFor(expectedCount), newWords);
+  }
+
+  get wordCount(): number {
+    return 2 * this.#table.slots;
+  }
+
+  /** Whether the old table, which has half as many words, still has records. */
+  get isGrowing(): boolean {
+    return this.#old !== undefined;
   }
 
   /** The position of a record with this hash, or zero. */
@@ -118,7 +142,6 @@ export class HashIndex {
   }
 
   add(hash: number, position: number): void {
-    this.#count += 1;
     if (this.#old !== undefined) this.#move(this.#old);
     else if (this.#table.isFull) this.#beginTable();
     this.#table.add(hash, position);
@@ -126,21 +149,20 @@ export class HashIndex {
 
   /** The record must be there. */
   remove(hash: number, position: number): void {
-    this.#count -= 1;
-    if (!this.#table.remove(hash, position)) this.#old?.remove(hash, position);
+    const slot = this.#table.slotOf(hash, position);
+    if (slot >= 0) this.#table.free(slot);
+    else this.#old?.markRemoved(this.#old.slotOf(hash, position));
   }
 
   clear(): void {
-    this.#table = new SlotTable(SLOTS_MIN);
+    this.#table = new SlotTable(SLOTS_MIN, this.#newWords);
     this.#old = undefined;
-    this.#count = 0;
   }
 
   #beginTable(): void {
-    const { slots } = this.#table;
     this.#old = this.#table;
     this.#movedSlots = 0;
-    this.#table = new SlotTable(this.#count <= slots * GROWING_SHARE_MIN ? slots : 2 * slots);
+    this.#table = new SlotTable(2 * this.#old.slots, this.#newWords);
   }
 
   #move(old: SlotTable): void {
@@ -149,7 +171,7 @@ export class HashIndex {
       const position = old.positionAt(slot);
       if (position === FREE || position === REMOVED) continue;
       this.#table.add(old.hashAt(slot), position);
-      old.empty(slot);
+      old.markRemoved(slot);
     }
     this.#movedSlots = end;
     if (end === old.slots) this.#old = undefined;
