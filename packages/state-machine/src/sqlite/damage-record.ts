@@ -15,6 +15,8 @@ type Damage = StateMachine<unknown>["damage"];
  * before anything reads the damaged part again.
  */
 export class DamageRecord {
+  /** Runs when damage was noted or cleared. */
+  onChange: () => void = () => {};
   readonly #path: string;
   readonly #logger: Logger;
   #fault: Damage;
@@ -65,6 +67,7 @@ export class DamageRecord {
 
   #set(fault: StorageFault, isKept: boolean): void {
     this.#fault = fault;
+    this.onChange();
     this.#logger.log("error", "the state is damaged", { reason: fault.message });
     if (isKept) this.#write(() => replaceFile(this.#path, fault.message));
   }
@@ -73,6 +76,7 @@ export class DamageRecord {
   clear(): void {
     if (this.#fault === undefined || this.#fault.isFinal) return;
     this.#fault = undefined;
+    this.onChange();
     this.#write(() => rm(this.#path, { force: true }));
   }
 

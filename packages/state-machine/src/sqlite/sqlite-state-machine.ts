@@ -1,5 +1,4 @@
 /** The key-value state machine: Raft log, memtable, SQLite. SPEC.md has the design and its invariants, MQ1 to MQ10. */
-import { Buffer } from "node:buffer";
 import {
   AspenError,
   isSameLogId,
@@ -33,25 +32,20 @@ import { decodeEntries, type DecodedEntry } from "../decoded-entry.ts";
 import { scanSystem } from "../scan-system.ts";
 import { snapshotOrderProblem } from "../snapshots/snapshot-meta.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
-import { removeDatabase, stagedPath, swapState } from "./database/state-files.ts";
+import { swapState } from "./database/state-files.ts";
 import { FileReaders } from "./file-readers.ts";
 import { isExpensive } from "./flushing/flush-plan.ts";
 import { Flusher } from "./flushing/flusher.ts";
 import { isExpiry, LiveState } from "./flushing/live-state.ts";
-import {
-  BUG,
-  CLOSED,
-  committedOf,
-  faultedPhase,
-  liveIn,
-  type Committed,
-  type Faulted,
-  type MachineParts,
-  type Phase,
-} from "./machine-parts.ts";
+import { BUG, CLOSED, committedOf, faultedPhase, liveIn } from "./machine-parts.ts";
+import type { Committed, Faulted, MachineParts, Phase } from "./machine-parts.ts";
 import { InlineMaintenance } from "./maintenance/inline-maintenance.ts";
 import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance/maintenance.ts";
 import { PatientMaintenance, reopenPatiently } from "./maintenance/patient-maintenance.ts";
+import type { CachePart } from "./memtable/cache-layout.ts";
+import type { CachingMachine } from "./memtable/share-cache.ts";
+import { SharedCache } from "./memtable/shared-cache.ts";
+import { checkIncoming, rejectIncoming, verifyLatest, type CheckedMachine } from "./snapshot-checks.ts";
 import { SnapshotFileSink } from "./snapshots/snapshot-file-sink.ts";
 import { SnapshotFileSource } from "./snapshots/snapshot-file-source.ts";
 import { logFieldsOf } from "./snapshots/snapshot-meta-file.ts";
@@ -59,7 +53,7 @@ import { isDamagedPart } from "./sqlite-fault.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { prepareState } from "./upgrade/prepare-state.ts";
 
-export class SqliteStateMachine implements KeyValueStateMachine {
+export class SqliteStateMachine implements CachingMachine {
   readonly hasExpiryIndex = true;
   readonly #parts: Omit<MachineParts, "live">;
   readonly #maintenance: Maintenance;
@@ -68,11 +62,18 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   /** Runs the work on snapshots one task after the other. */
   readonly #exclusive = new SerialQueue();
   readonly #receiving = new SerialQueue();
+  readonly #checked: CheckedMachine = {
+    isOpen: () => this.#phase.kind === "open",
+    endWith: (fault) => this.#endWith(fault),
+    fail: (error) => this.#fail(error),
+  };
+  readonly #verifyLatest = (): Promise<boolean> => verifyLatest(this.#parts, this.#checked, this.#maintenance);
   #phase: Phase;
   #committed: Committed;
   /** An entry or a flush needs the damaged part (MQ7). */
   #isStuck = false;
   #sink: SnapshotFileSink | undefined;
+  #shared: SharedCache | undefined;
 
   constructor({ live, ...parts }: MachineParts) {
     this.#parts = parts;
@@ -162,6 +163,8 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     const { live } = this.#phase;
     const decoded = decodeEntries(entries);
     if (decoded.kind === "fault") return this.#endWith(decoded.fault);
+    // MSC2
+    this.#shared?.beginChange();
     try {
       const results = live.apply(entries, decoded.entries);
       this.#committed = committedOf(live.state);
@@ -169,7 +172,19 @@ export class SqliteStateMachine implements KeyValueStateMachine {
       return { kind: "applied", results };
     } catch (error) {
       return isDamagedPart(error) ? this.#stopApplying(live, decoded.entries, error) : this.#fail(error);
+    } finally {
+      this.#tellReaders();
+      this.#shared?.endChange();
     }
+  }
+
+  shareCache(send: (part: CachePart) => void): SharedCache {
+    const { cache } = liveIn(this.#phase);
+    this.#shared = new SharedCache(cache.pieceBytes, send);
+    cache.moveTo(this.#shared);
+    this.#parts.damage.onChange = () => this.#tellReaders();
+    this.#tellReaders();
+    return this.#shared;
   }
 
   async flush(): Promise<FlushOutcome> {
@@ -342,7 +357,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
         await (this.#phase.live.isLeftToLog ? this.#flusher.settled() : this.#flusher.flush());
       }
       const phase = this.#phase;
-      this.#phase = { kind: "closed" };
+      this.#enter({ kind: "closed" });
       await this.#readers.cancelPinned();
       await this.#flusher.settled();
       const { sqlProcesses, writing, damage, lock } = this.#parts;
@@ -353,25 +368,17 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   }
 
   async #install(meta: SnapshotMeta): Promise<SnapshotInstallOutcome> {
-    const { snapshots, databasePath, logger, newMaintenance } = this.#parts;
+    const { snapshots, databasePath, logger } = this.#parts;
     const path = snapshots.incomingPath;
     const early = snapshotOrderProblem(meta, this.#committed.lastApplied);
-    if (early !== undefined) return this.#reject(early);
+    if (early !== undefined) return rejectIncoming(this.#parts, early);
     if (this.#phase.kind !== "open") return this.#refusal();
-    const second = newMaintenance();
-    const [staged, verified] = await Promise.all([
-      this.#maintain({ kind: "stage", path, meta, databasePath, format: this.#phase.live.format }),
-      second.run({ kind: "verify", path, meta }),
-    ]);
-    await second.close();
-    if (staged.kind === "fault") return staged.fault.code === "disk_full" ? this.#reject(staged.fault.message) : staged;
-    // With a wrong digest, anything may have gone wrong with the rows.
-    if (staged.result.problem !== undefined) return this.#reject(staged.result.problem);
-    if (verified.kind === "fault") return this.#endWith(verified.fault);
-    if (verified.result.problem !== undefined) return this.#reject(verified.result.problem);
+    const staging = this.#maintain({ kind: "stage", path, meta, databasePath, format: this.#phase.live.format });
+    const refusal = await checkIncoming(this.#parts, this.#checked, meta, staging);
+    if (refusal !== undefined) return refusal;
     try {
       const problem = await this.#flusher.afterCheckpoint(() => this.#replaceState(meta));
-      if (problem !== undefined) return await this.#reject(problem);
+      if (problem !== undefined) return await rejectIncoming(this.#parts, problem);
       if (this.#phase.kind !== "open") return this.#refusal();
       await snapshots.dropIncoming();
       logger.log("info", "a snapshot was installed", logFieldsOf(meta));
@@ -389,7 +396,7 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     const { live } = this.#phase;
     // Before the swap: when a state is opened that is ahead of the log, its snapshot must explain why.
     await snapshots.promote(snapshots.incomingPath, meta);
-    this.#phase = { kind: "installing" };
+    this.#enter({ kind: "installing" });
     await Promise.all([this.#readers.cancelPinned(), this.#flusher.reset()]);
     const details = { outcome: "not_applied" };
     await sqlProcesses?.suspend(new AspenError("unavailable", "a snapshot is being installed", { details }));
@@ -402,32 +409,10 @@ export class SqliteStateMachine implements KeyValueStateMachine {
     this.#readers.noteReplaced();
     damage.clear();
     this.#isStuck = false;
-    this.#phase = { kind: "open", live: installed };
+    if (this.#shared !== undefined) installed.cache.moveTo(this.#shared);
+    this.#enter({ kind: "open", live: installed });
     sqlProcesses?.resume();
     return undefined;
-  }
-
-  async #reject(reason: string): Promise<SnapshotInstallOutcome> {
-    this.#parts.logger.log("warn", "a received snapshot was refused", { reason });
-    await this.#parts.snapshots.dropIncoming();
-    await removeDatabase(stagedPath(this.#parts.databasePath));
-    return { kind: "rejected", reason };
-  }
-
-  /** Once per process: a snapshot that an earlier process has taken may have been damaged on disk. */
-  async #verifyLatest(): Promise<boolean> {
-    const { snapshots, logger } = this.#parts;
-    const { latest } = snapshots;
-    if (latest === undefined) return false;
-    const outcome = await this.#maintenance.run<"digest">({ kind: "digest", path: latest.path });
-    if (outcome.kind === "fault" && outcome.fault.code === "closed") this.#endWith(outcome.fault);
-    const isWhole = outcome.kind !== "fault" && Buffer.compare(outcome.result, latest.meta.digest) === 0;
-    if (isWhole) snapshots.markVerified();
-    else if (this.#phase.kind === "open") {
-      logger.log("error", "the latest snapshot does not match its digest and was removed", logFieldsOf(latest.meta));
-      await snapshots.dropLatest().catch((error: unknown) => this.#fail(error));
-    }
-    return isWhole;
   }
 
   async #maintain<Kind extends MaintenanceTask["kind"]>(
@@ -490,7 +475,17 @@ export class SqliteStateMachine implements KeyValueStateMachine {
   }
 
   #endWith(fault: StorageFault): Faulted {
-    this.#phase = faultedPhase(this.#phase, fault);
+    this.#enter(faultedPhase(this.#phase, fault));
     return this.#refusal();
+  }
+
+  #enter(phase: Phase): void {
+    this.#phase = phase;
+    this.#tellReaders();
+  }
+
+  /** (MSC3) */
+  #tellReaders(): void {
+    this.#shared?.setPosition(this.#phase.kind === "open" && this.damage === undefined ? this.#committed : undefined);
   }
 }

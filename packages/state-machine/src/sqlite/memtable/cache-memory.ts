@@ -1,4 +1,4 @@
-import { FIRST_UNIT, Piece, RecordMemory, UNIT_BYTES, unitsFor } from "./record-memory.ts";
+import { FIRST_UNIT, IS_AGING, Piece, RecordMemory, UNIT_BYTES, unitsFor } from "./record-memory.ts";
 
 /** The index of the records, which must know when they lose or change their place. */
 export interface RecordOwner {
@@ -7,6 +7,9 @@ export interface RecordOwner {
   onDropped(position: number): void;
   onMoved(from: number, to: number): void;
 }
+
+/** Gives the memory for the piece with this index. It may have old contents. */
+export type NewPiece = (index: number) => ArrayBufferLike;
 
 const NO_PIECE = new Piece(new ArrayBuffer(0));
 
@@ -17,17 +20,18 @@ const NO_PIECE = new Piece(new ArrayBuffer(0));
 export class CacheMemory extends RecordMemory {
   readonly #usedPiecesMax: number;
   readonly #owner: RecordOwner;
+  readonly #newPiece: NewPiece;
   /** The pieces that have memory, the newest first. */
   #order: number[] = [];
   /** For each piece. */
   readonly #liveBytes: number[] = [];
-  readonly #isAging: boolean[] = [];
 
   /** @param pieceBytes a power of two, and at least twice as much as a record */
-  constructor(bytesMax: number, pieceBytes: number, owner: RecordOwner) {
+  constructor(bytesMax: number, pieceBytes: number, owner: RecordOwner, newPiece?: NewPiece) {
     super(pieceBytes);
     this.#usedPiecesMax = Math.min(this.piecesMax, Math.max(2, Math.floor(bytesMax / pieceBytes)));
     this.#owner = owner;
+    this.#newPiece = newPiece ?? (() => new ArrayBuffer(pieceBytes));
   }
 
   get byteLength(): number {
@@ -62,7 +66,7 @@ export class CacheMemory extends RecordMemory {
 
   /** Whether the record is among the half that is emptied next. */
   isAging(position: number): boolean {
-    return this.#isAging[position >>> this.unitsBits] === true;
+    return (this.pieces[position >>> this.unitsBits] as Piece).words[IS_AGING] === 1;
   }
 
   #beginPiece(): void {
@@ -71,7 +75,7 @@ export class CacheMemory extends RecordMemory {
     const isSparse = leastBytes === 0 || 2 * sizes.reduce((sum, size) => sum + size, 0) < this.byteLength;
     const used = this.#order[isSparse ? sizes.indexOf(leastBytes) : this.#usedPiecesMax - 1];
     const index = used ?? [...this.pieces, NO_PIECE].indexOf(NO_PIECE);
-    if (used === undefined) this.pieces[index] = new Piece(new ArrayBuffer(2 ** this.unitsBits * UNIT_BYTES));
+    if (used === undefined) this.pieces[index] = new Piece(this.#newPiece(index));
     this.#sweep(index, isSparse);
     this.#setOrder([index, ...this.#order.filter((other) => other !== index)]);
   }
@@ -97,7 +101,9 @@ export class CacheMemory extends RecordMemory {
   #setOrder(order: number[]): void {
     this.#order = order;
     const isFull = order.length === this.#usedPiecesMax;
-    for (const [age, index] of order.entries()) this.#isAging[index] = isFull && 2 * age >= order.length;
+    for (const [age, index] of order.entries()) {
+      (this.pieces[index] as Piece).words[IS_AGING] = Number(isFull && 2 * age >= order.length);
+    }
   }
 
   #liveBytesOf(index: number): number {

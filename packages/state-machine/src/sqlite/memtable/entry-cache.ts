@@ -8,9 +8,10 @@
  * MY3  While it is whole, it has every entry of the state file whose key has no row in a table in front of the file.
  */
 import type { KeyValueEntry } from "@aspenjs/api";
-import { CacheMemory } from "./cache-memory.ts";
+import { CacheMemory, type RecordOwner } from "./cache-memory.ts";
 import { EntryRecords, IS_LINKED, recordBytes } from "./entry-records.ts";
 import { hashOf } from "./key-hash.ts";
+import type { SharedCache } from "./shared-cache.ts";
 
 /**
  * Few large pieces are faster than many: what names them stays in the CPU caches. But a piece is emptied
@@ -23,24 +24,18 @@ const PIECES_MIN = 64;
 const RECORD_BYTES_MAX = 131_072;
 
 export class EntryCache {
-  readonly #records: EntryRecords<CacheMemory>;
+  readonly pieceBytes: number;
+  readonly #bytesMax: number;
   readonly #recordBytesMax: number;
+  #records: EntryRecords<CacheMemory>;
+  #shared: SharedCache | undefined;
   #isWhole = false;
 
   constructor(bytesMax: number, pieceBytes = pieceBytesFor(bytesMax)) {
-    const memory: CacheMemory = new CacheMemory(bytesMax, pieceBytes, {
-      isLive: (position) => this.#records.hasFlag(position, IS_LINKED),
-      onDropped: (position) => {
-        this.#records.unlink(position);
-        this.#isWhole = false;
-      },
-      onMoved: (from, to) => {
-        this.#records.index.remove(memory.hashAt(to), from);
-        this.#records.index.add(memory.hashAt(to), to);
-      },
-    });
-    this.#records = new EntryRecords(memory);
+    this.pieceBytes = pieceBytes;
+    this.#bytesMax = bytesMax;
     this.#recordBytesMax = Math.min(RECORD_BYTES_MAX, pieceBytes / 8);
+    this.#records = this.#newRecords();
   }
 
   get byteLength(): number {
@@ -54,7 +49,18 @@ export class EntryCache {
 
   /** Nothing was put, and the state file has no entries yet. */
   beginWhole(): void {
+    this.#shared?.beginChange();
     this.#isWhole = true;
+    this.#endChange();
+  }
+
+  /** Drops the entries, and keeps later ones where another thread can read them. An earlier cache must not use that memory any more. */
+  moveTo(shared: SharedCache): void {
+    shared.beginChange();
+    this.#shared = shared;
+    this.#isWhole &&= this.byteLength === 0;
+    this.#records = this.#newRecords();
+    this.#endChange();
   }
 
   get(key: string): KeyValueEntry | undefined {
@@ -73,33 +79,57 @@ export class EntryCache {
 
   put(entry: KeyValueEntry): void {
     const position = this.#records.find(entry.key);
-    if (position === 0) return this.#add(entry);
-    const { memory } = this.#records;
-    if (this.#records.canHold(position, entry) && !memory.isAging(position)) {
-      return this.#records.replace(position, entry);
+    this.#shared?.beginChange();
+    if (position !== 0 && this.#records.canHold(position, entry) && !this.#records.memory.isAging(position)) {
+      this.#records.replace(position, entry);
+    } else {
+      if (position !== 0) this.#remove(position);
+      this.#add(entry);
     }
-    this.#remove(position);
-    this.#add(entry);
+    this.#endChange();
   }
 
   delete(key: string): void {
     const position = this.#records.find(key);
-    if (position !== 0) this.#remove(position);
+    if (position === 0) return;
+    this.#shared?.beginChange();
+    this.#remove(position);
+    this.#endChange();
   }
 
   clear(): void {
+    this.#shared?.beginChange();
     this.#isWhole = false;
     this.#records.memory.clear();
     this.#records.index.clear();
+    this.#endChange();
+  }
+
+  #newRecords(): EntryRecords<CacheMemory> {
+    const owner: RecordOwner = {
+      isLive: (position) => this.#records.hasFlag(position, IS_LINKED),
+      onDropped: (position) => {
+        this.#records.unlink(position);
+        this.#isWhole = false;
+      },
+      onMoved: (from, to) => {
+        this.#records.index.remove(memory.hashAt(to), from);
+        this.#records.index.add(memory.hashAt(to), to);
+      },
+    };
+    const memory = new CacheMemory(this.#bytesMax, this.pieceBytes, owner, this.#shared?.newPiece);
+    return new EntryRecords(memory, 0, this.#shared?.newWords);
+  }
+
+  /** (MSC1) A change that throws does not get here, so readers never see what it has left. */
+  #endChange(): void {
+    this.#shared?.describe(this.#records.index, this.#isWhole);
+    this.#shared?.endChange();
   }
 
   #read(position: number, key: string): KeyValueEntry {
-    const { memory } = this.#records;
     const entry = this.#records.read(position, key);
-    if (memory.isAging(position)) {
-      this.#remove(position);
-      this.#add(entry);
-    }
+    if (this.#records.memory.isAging(position)) this.put(entry);
     return entry;
   }
 

@@ -2,28 +2,33 @@
 import type { KeyValueEntry } from "@aspenjs/api";
 import { SlabAllocator } from "@aspenjs/codec/internal";
 import { stateMachineLimits } from "../../limits.ts";
-import { HashIndex } from "./hash-index.ts";
+import { HashIndex, type NewWords } from "./hash-index.ts";
 import { wordCountOf, wordsOf, type KeyWords } from "./key-hash.ts";
 import { HEAD_WORDS, type RecordMemory } from "./record-memory.ts";
 
 /** In words of four bytes. */
-const KEY_LENGTH = HEAD_WORDS;
-const VALUE_LENGTH = HEAD_WORDS + 1;
-const FLAGS = HEAD_WORDS + 2;
+export const KEY_LENGTH = HEAD_WORDS;
+export const VALUE_LENGTH = HEAD_WORDS + 1;
+export const FLAGS = HEAD_WORDS + 2;
 /** In numbers of eight bytes. */
-const CREATE_REVISION = 3;
-const MOD_REVISION = 4;
-const VERSION = 5;
+export const CREATE_REVISION = 3;
+export const MOD_REVISION = 4;
+export const VERSION = 5;
 export const LEASE_ID = 6;
-const KEY_WORDS = 14;
+export const KEY_WORDS = 14;
 const RECORD_HEAD_BYTES = 4 * KEY_WORDS;
 const EMPTY = new Uint8Array();
+/**
+ * V8's `set` copies to and from shared memory byte by byte, 20 times as slowly as `memcpy`. `fill` and `copy` of a `Buffer` call
+ * that function, which pays for `fill` from this length on.
+ */
+const FILLED_BYTES_MIN = 128;
 
 /** The record can be found. Others are not used any more. */
 export const IS_LINKED = 1;
 export const HAS_LEASE = 2;
 /** The key has characters outside ASCII, and is in UTF-16. */
-const IS_WIDE = 4;
+export const IS_WIDE = 4;
 /** In a memtable: the table below has the key. */
 export const IS_BELOW = 8;
 /** In a memtable: the record is a tombstone. */
@@ -35,9 +40,9 @@ export class EntryRecords<Memory extends RecordMemory> {
   readonly index: HashIndex;
   readonly #values = new SlabAllocator(stateMachineLimits.valueSlabBytes);
 
-  constructor(memory: Memory, expectedCount?: number) {
+  constructor(memory: Memory, expectedCount?: number, newWords?: NewWords) {
     this.memory = memory;
-    this.index = new HashIndex(expectedCount);
+    this.index = new HashIndex(expectedCount, newWords);
   }
 
   /** Zero when there is none. */
@@ -63,7 +68,8 @@ export class EntryRecords<Memory extends RecordMemory> {
   /** The value is the caller's own. */
   read(position: number, key: string): KeyValueEntry {
     const value = this.#values.take(this.memory.word(position, VALUE_LENGTH));
-    value.set(this.#valueAt(position));
+    const start = this.#valueStartAt(position);
+    this.memory.bytesOf(position).copy(value, 0, start, start + value.byteLength);
     return this.#entryWith(position, key, value);
   }
 
@@ -114,7 +120,9 @@ export class EntryRecords<Memory extends RecordMemory> {
     memory.setNumber(position, MOD_REVISION, modRevision);
     memory.setNumber(position, VERSION, version);
     if (leaseId !== undefined) memory.setNumber(position, LEASE_ID, leaseId);
-    memory.bytesOf(position).set(value, this.#valueStartAt(position));
+    const start = this.#valueStartAt(position);
+    if (value.byteLength < FILLED_BYTES_MIN) memory.bytesOf(position).set(value, start);
+    else memory.bytesOf(position).fill(value, start, start + value.byteLength);
   }
 
   /** The record is not found any more. */
@@ -158,6 +166,6 @@ export function recordBytes({ key, value }: KeyValueEntry): number {
   return valueStart(0, key.length, wordsOf(key).isWide) + value.byteLength;
 }
 
-function valueStart(recordStart: number, keyLength: number, isWide: boolean): number {
+export function valueStart(recordStart: number, keyLength: number, isWide: boolean): number {
   return recordStart + RECORD_HEAD_BYTES + 4 * wordCountOf(keyLength, isWide);
 }

@@ -5,8 +5,10 @@
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
 
-const SECRET_LOW = randomBytes(4).readInt32LE();
-const SECRET_HIGH = randomBytes(4).readInt32LE();
+export type HashSecret = readonly [low: number, high: number];
+
+/** The secret of all tables of this thread. */
+export const OWN_SECRET: HashSecret = [randomBytes(4).readInt32LE(), randomBytes(4).readInt32LE()];
 const FINAL_ROUNDS = 3;
 const WORD_BYTES = 4;
 const UTF8_BYTES_MAX = 3;
@@ -20,12 +22,16 @@ export interface KeyWords {
 }
 
 let lastKey: string | undefined;
+let lastSecret = OWN_SECRET;
 let bytes = Buffer.alloc(0);
 const last = { words: new Uint32Array(), count: 0, isWide: false, hash: 0 };
 
-/** The result changes with the next call for another key. Several tables ask for the same key one after the other. */
-export function wordsOf(key: string): KeyWords {
-  if (key === lastKey) return last;
+/**
+ * The result changes with the next call for another key. Several tables ask for the same key one after the other.
+ * @param secret that of the thread which has filled the table
+ */
+export function wordsOf(key: string, secret = OWN_SECRET): KeyWords {
+  if (key === lastKey && secret === lastSecret) return last;
   if (bytes.byteLength < UTF8_BYTES_MAX * key.length + WORD_BYTES) {
     last.words = new Uint32Array(key.length + 1);
     bytes = Buffer.from(last.words.buffer);
@@ -34,8 +40,9 @@ export function wordsOf(key: string): KeyWords {
   const end = last.isWide ? bytes.write(key, "utf16le") : key.length;
   bytes[end] = bytes[end + 1] = bytes[end + 2] = 0;
   last.count = wordCountOf(key.length, last.isWide);
-  last.hash = hashAnew(last, 2 * key.length + Number(last.isWide));
+  last.hash = hashAnew(last, 2 * key.length + Number(last.isWide), secret[0], secret[1]);
   lastKey = key;
+  lastSecret = secret;
   return last;
 }
 
@@ -47,8 +54,8 @@ export function hashOf(key: string): number {
   return wordsOf(key).hash;
 }
 
-function hashAnew({ words, count }: KeyWords, lastWord: number): number {
-  let [v0, v1, v2, v3] = [SECRET_LOW, SECRET_HIGH, SECRET_LOW ^ 0x6c796765, SECRET_HIGH ^ 0x74656462];
+function hashAnew({ words, count }: KeyWords, lastWord: number, low: number, high: number): number {
+  let [v0, v1, v2, v3] = [low, high, low ^ 0x6c796765, high ^ 0x74656462];
   for (let index = 0, left = FINAL_ROUNDS; left > 0; index += 1) {
     let word = 0;
     if (index < count) word = (words[index] as number) | 0;

@@ -7,9 +7,11 @@ import { Buffer } from "node:buffer";
 /** Positions count units of this size, so that numbers are aligned. With 32 bits they reach 32 GiB, the most there is. */
 export const UNIT_BYTES = 8;
 const POSITION_BITS = 32;
-const WORDS_PER_UNIT = 2;
-/** The first unit of a piece stays unused, so that no position is zero. */
+export const WORDS_PER_UNIT = 2;
+/** The first unit of a piece has no record, so that no position is zero. */
 export const FIRST_UNIT = 1;
+/** The word of that unit which is 1 while a piece of the cache is among the half that is emptied next. */
+export const IS_AGING = 0;
 
 /** The words at the head of a record. */
 const HASH = 0;

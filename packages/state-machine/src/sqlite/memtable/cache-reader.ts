@@ -1,0 +1,157 @@
+/**
+ * Reads a cache that another thread changes; `shared-cache.ts` explains the sequence lock. Until the sequence was checked the
+ * second time, every number from the shared memory may be garbage. That is why this code does not use `EntryRecords`.
+ *
+ * Invariants
+ * MSC5  A read ends after a bounded number of steps and never throws, whatever the memory holds. It is not repeated.
+ * MSC6  A record that is about to be evicted counts as missing. The node then reads it, which keeps it in the cache (MY2).
+ */
+import type { KeyValueEntry, ReadLabel } from "@aspenjs/api";
+import { SlabAllocator } from "@aspenjs/codec/internal";
+import {
+  APPLIED_INDEX,
+  IS_GROWING,
+  IS_WHOLE,
+  READ_COUNT,
+  REVISION,
+  SEQUENCE,
+  TABLE_WORDS,
+  type CachePart,
+} from "./cache-layout.ts";
+import {
+  CREATE_REVISION,
+  FLAGS,
+  HAS_LEASE,
+  IS_WIDE,
+  KEY_LENGTH,
+  KEY_WORDS,
+  LEASE_ID,
+  MOD_REVISION,
+  VALUE_LENGTH,
+  valueStart,
+  VERSION,
+} from "./entry-records.ts";
+import { FREE, REMOVED } from "./hash-index.ts";
+import { wordsOf, type HashSecret, type KeyWords } from "./key-hash.ts";
+import { IS_AGING, Piece, UNIT_BYTES, WORDS_PER_UNIT } from "./record-memory.ts";
+
+/** The entries of some keys, all at one revision. */
+export interface CachedEntries extends Pick<ReadLabel, "appliedIndex" | "revision"> {
+  readonly entries: readonly (KeyValueEntry | undefined)[];
+}
+
+/** `unknown`: only the node can tell. */
+type Found = KeyValueEntry | "absent" | "unknown";
+
+const UTF8_BYTES_MAX = 3;
+const SLAB_BYTES = 16_384;
+
+export class CacheReader {
+  readonly #words: Int32Array;
+  readonly #numbers: Float64Array;
+  readonly #counts: BigInt64Array;
+  readonly #secret: HashSecret;
+  readonly #unitsBits: number;
+  readonly #pieces: (Piece | undefined)[] = [];
+  /** By their number of words. */
+  readonly #tables = new Map<number, Uint32Array>();
+  readonly #pool = new SlabAllocator(SLAB_BYTES);
+  /** What the current read may still copy. */
+  #bytesLeft = 0;
+  #isPooled = false;
+
+  constructor({ memory, pieceBytes, secret }: Extract<CachePart, { kind: "header" }>) {
+    this.#words = new Int32Array(memory);
+    this.#numbers = new Float64Array(memory);
+    this.#counts = new BigInt64Array(memory);
+    this.#secret = secret;
+    this.#unitsBits = Math.log2(pieceBytes / UNIT_BYTES);
+  }
+
+  /** Until a part has arrived, the reads that need it miss. */
+  add(part: Exclude<CachePart, { kind: "header" }>): void {
+    if (part.kind === "piece") this.#pieces[part.index] = new Piece(part.memory);
+    else this.#tables.set(part.memory.byteLength / Uint32Array.BYTES_PER_ELEMENT, new Uint32Array(part.memory));
+  }
+
+  /** Whether a read could succeed at this moment. */
+  get isReadable(): boolean {
+    return (Atomics.load(this.#words, SEQUENCE) & 1) === 0;
+  }
+
+  /**
+   * @param isPooled the copies of short values may share an `ArrayBuffer`, which saves a quarter of the time of a get
+   * @returns `undefined` if the node must be asked, also if the keys and values may have more than `bytesMax`
+   */
+  read(keys: readonly string[], bytesMax: number, isPooled = false): CachedEntries | undefined {
+    const sequence = Atomics.load(this.#words, SEQUENCE);
+    if ((sequence & 1) === 1) return undefined;
+    this.#bytesLeft = bytesMax;
+    this.#isPooled = isPooled;
+    const entries: (KeyValueEntry | undefined)[] = [];
+    for (const key of keys) {
+      const found = this.#find(key);
+      if (found === "unknown") return undefined;
+      entries.push(found === "absent" ? undefined : found);
+    }
+    const appliedIndex = this.#numbers[APPLIED_INDEX] as number;
+    const revision = this.#numbers[REVISION] as number;
+    // On ARM, the plain reads above could take place after an atomic load. They cannot pass an operation that also writes: if
+    // the writer's next increment comes after this one, JavaScript's memory model orders all of them before its changes.
+    if (Atomics.add(this.#words, SEQUENCE, 0) !== sequence) return undefined;
+    Atomics.add(this.#counts, READ_COUNT, 1n);
+    return { appliedIndex, revision, entries };
+  }
+
+  #find(key: string): Found {
+    const keyWords = wordsOf(key, this.#secret);
+    const wordCount = this.#words[TABLE_WORDS] as number;
+    let found = this.#findIn(wordCount, key, keyWords);
+    if (found === "absent" && this.#words[IS_GROWING] === 1) found = this.#findIn(wordCount / 2, key, keyWords);
+    // MY3
+    return found === "absent" && this.#words[IS_WHOLE] !== 1 ? "unknown" : found;
+  }
+
+  /** The search of `HashIndex`, with an end even if no slot seems free (MSC5). */
+  #findIn(wordCount: number, key: string, keyWords: KeyWords): Found {
+    const table = this.#tables.get(wordCount);
+    if (table === undefined) return "unknown";
+    const { hash } = keyWords;
+    for (let searched = 0; searched < wordCount; searched += 2) {
+      const at = (2 * hash + searched) & (wordCount - 1);
+      const position = table[at + 1] as number;
+      if (position === FREE) return "absent";
+      if (table[at] !== hash || position === REMOVED) continue;
+      const piece = this.#pieces[position >>> this.#unitsBits];
+      // MSC6
+      if (piece?.words[IS_AGING] !== 0) return "unknown";
+      const unit = position & ((1 << this.#unitsBits) - 1);
+      if (hasKey(piece.words, unit * WORDS_PER_UNIT, key, keyWords)) return this.#copy(piece, unit, key, keyWords);
+    }
+    return "unknown";
+  }
+
+  #copy({ words, numbers, bytes }: Piece, unit: number, key: string, { isWide }: KeyWords): Found {
+    const head = unit * WORDS_PER_UNIT;
+    const start = valueStart(unit * UNIT_BYTES, key.length, isWide);
+    const valueLength = words[head + VALUE_LENGTH] as number;
+    this.#bytesLeft -= UTF8_BYTES_MAX * key.length + valueLength;
+    if (this.#bytesLeft < 0 || start + valueLength > bytes.byteLength) return "unknown";
+    const value = this.#isPooled ? this.#pool.take(valueLength) : new Uint8Array(valueLength);
+    bytes.copy(value, 0, start, start + valueLength);
+    const createRevision = numbers[unit + CREATE_REVISION] as number;
+    const modRevision = numbers[unit + MOD_REVISION] as number;
+    const version = numbers[unit + VERSION] as number;
+    const flags = words[head + FLAGS] as number;
+    if ((flags & HAS_LEASE) === 0) return { key, value, createRevision, modRevision, version };
+    return { key, value, createRevision, modRevision, version, leaseId: numbers[unit + LEASE_ID] as number };
+  }
+}
+
+/** Words beyond the end of the piece are `undefined`, and match no key. */
+function hasKey(record: Uint32Array, head: number, key: string, { words, count, isWide }: KeyWords): boolean {
+  if (record[head + KEY_LENGTH] !== key.length) return false;
+  if ((((record[head + FLAGS] as number) & IS_WIDE) !== 0) !== isWide) return false;
+  for (let at = 0; at < count; at += 1) if (record[head + KEY_WORDS + at] !== words[at]) return false;
+  return true;
+}
