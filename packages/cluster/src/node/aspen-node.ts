@@ -1,5 +1,6 @@
 import type {
   ClusterController,
+  KeyValueStateMachine,
   LargeValueStore,
   NodeId,
   NodeMetrics,
@@ -15,6 +16,7 @@ import type { AspenClient, DocumentClient } from "@aspenjs/client";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { TicketAccess } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
+import { LoneLeader } from "../clients/lone-leader.ts";
 import type { LocalClientOptions } from "../local-client/local-client.ts";
 import { startServices, stopServices } from "../service.ts";
 import type { AssembledNode } from "./assemble-node.ts";
@@ -35,9 +37,18 @@ export interface BootstrapOptions {
   readonly foundingNodeCount?: number | undefined;
 }
 
+/** What a node needs of a state that another thread reads. */
+interface SharedState {
+  /** The readers may answer gets only while the node is the only member, and serves. */
+  setAlone(isAlone: boolean): void;
+  /** How many reads they have answered. */
+  readonly readCount: number;
+}
+
 /** One node of a cluster. `assembleNode` lists the features behind it, in the order in which they start. */
 export class AspenNode {
   readonly #node: AssembledNode;
+  #loneLeader: LoneLeader | undefined;
   #hasFailed = false;
   #stopping: Promise<void> | undefined;
 
@@ -90,6 +101,13 @@ export class AspenNode {
   /** For a client in another thread or process of this machine. @internal */
   localRoute(address: string | undefined): Promise<LocalRoute> {
     return this.#node.clients.local.route(address);
+  }
+
+  /** Lets another thread read the state while this node is alone. Call it once, before `start`. @internal */
+  shareState(share: (machine: KeyValueStateMachine) => SharedState): void {
+    const shared = share(this.#node.stateMachine);
+    this.#loneLeader = new LoneLeader(this.#node, (isAlone) => shared.setAlone(isAlone));
+    this.#node.clients.activity.countSharedReads = () => shared.readCount;
   }
 
   /**
@@ -195,6 +213,7 @@ export class AspenNode {
 
   async #stop(): Promise<void> {
     const { features, clock, logger } = this.#node;
+    this.#loneLeader?.end();
     await stopServices(features, this.#hasFailed ? "failed" : "requested", clock);
     logger.log("info", "node stopped");
   }
@@ -211,20 +230,28 @@ export class AspenNode {
 
   /** Raft calls it after every change of role, term and leader. @internal */
   noteRole(role: NodeRole, term: Term, leader: NodeId | undefined): void {
+    this.#loneLeader?.noteChange();
     this.#node.time.noteRole(role === "leader", term);
     this.#node.leaderTerms.setLeading(role === "leader");
     this.#node.clients.activity.noteLeader(term, leader);
   }
 
+  /** Raft calls it after every change of the members, before the node knows how to reach a new one. @internal */
+  noteMembership(): void {
+    this.#loneLeader?.noteChange();
+  }
+
   /** Raft calls it after entries were applied. @internal */
   noteApplied(): void {
     for (const onApplied of this.#node.onApplied) onApplied();
+    this.#loneLeader?.noteApplied();
   }
 
   /** Raft calls it when it has stopped because of a failure. @internal */
   noteFailure(failure: RaftFailure): void {
     const { logger, onFailed } = this.#node;
     this.#hasFailed = true;
+    this.#loneLeader?.end();
     this.#node.time.noteRole(false, this.#node.raft.view.hardState.term);
     const reason = failure.kind === "storage" ? failure.fault.message : String(failure.error);
     logger.log("error", "the node has failed and takes no further part", { kind: failure.kind, reason });

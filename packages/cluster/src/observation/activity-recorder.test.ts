@@ -48,3 +48,10 @@ test("the oldest change of leader is forgotten first", () => {
   expect(leaderChanges).toHaveLength(protocolLimits.leaderChangesMax);
   expect(leaderChanges[0]).toMatchObject({ term: 2 });
 });
+
+test("reads from shared memory are counted, and leave the latencies as they are", () => {
+  const { recorder } = createRecorder();
+  recorder.countSharedReads = () => 40;
+  recorder.noteAnswer("get", 4);
+  expect(recorder.describe().reads).toEqual({ count: 41, p50Ms: 4, p99Ms: 4, maxMs: 4 });
+});

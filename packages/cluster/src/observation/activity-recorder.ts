@@ -20,6 +20,8 @@ interface NotedLeader {
 }
 
 export class ActivityRecorder {
+  /** Counts the reads that the node's program has answered from shared memory. Their durations are not measured. */
+  countSharedReads: () => number = () => 0;
   readonly #deps: ActivityRecorderDeps;
   readonly #startedAtMs: number;
   readonly #writes = new LatencyRecorder(limits.answerSamplesMax);
@@ -50,12 +52,13 @@ export class ActivityRecorder {
   describe(): NodeActivity {
     const { nodeId, clock, memoryBytes, openWatches } = this.#deps;
     const nowMs = clock.nowMs();
+    const reads = this.#reads.summary();
     return {
       nodeId,
       uptimeMs: nowMs - this.#startedAtMs,
       memoryBytes: memoryBytes(),
       writes: this.#writes.summary(),
-      reads: this.#reads.summary(),
+      reads: { ...reads, count: reads.count + this.countSharedReads() },
       watchCount: openWatches.count,
       leaderChanges: this.#leaders.map(({ term, leader, atMs }) => ({ term, leader, ageMs: nowMs - atMs })),
     };
