@@ -106,5 +106,5 @@ test("the log may block the thread only while the cluster has no other member", 
   await cluster.clock.settle(node.raft.changeMembership({ voters: [1], learners: [2], nodes }));
   await cluster.clock.settle(cluster.set(node, "a", "3"));
   const written = append.mock.calls.filter(([{ entries }]) => entries.length > 0);
-  expect(written.map(([{ mayBlock }]) => mayBlock)).toEqual([true, undefined, undefined]);
+  expect(written.map(([{ isAlone }]) => isAlone)).toEqual([true, undefined, undefined]);
 });

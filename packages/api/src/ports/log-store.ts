@@ -23,8 +23,11 @@ export interface LogWriteBatch {
   readonly entries: readonly LogEntry[];
   /** For the next start: entries up to this index may be applied without contacting a peer. Never decreases. */
   readonly committed?: LogIndex;
-  /** The node has no other members, whose messages would have to wait, so the store may sync on its thread. @internal */
-  readonly mayBlock?: boolean;
+  /**
+   * The node has no other members. So no message waits while the store syncs on its thread, and no follower reads old entries.
+   * @internal
+   */
+  readonly isAlone?: boolean;
 }
 
 /** What a log store holds besides its entries: term and vote, both ends of the log, and the commit index. */

@@ -19,7 +19,7 @@ export interface LogChange {
   readonly keptThrough: LogIndex;
   readonly rowBytes: number;
   /** As in `LogWriteBatch`. @internal */
-  readonly mayBlock?: boolean;
+  readonly isAlone?: boolean;
 }
 
 /** Invariant LH1 of the header. */

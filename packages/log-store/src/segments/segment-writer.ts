@@ -65,7 +65,7 @@ export class SegmentWriter {
   /**
    * Resolves when the frame is durable. No other write may be under way, and none may follow an error.
    * @param newest `undefined` for a new log
-   * @param mayBlock whether the caller allows that this thread waits for the disk
+   * @param isAlone the node has no other members, so this thread may wait for the disk
    * @throws Error with the system's code
    */
   async append(
@@ -73,7 +73,7 @@ export class SegmentWriter {
     position: number,
     header: Uint8Array,
     rows: readonly StoredRow[],
-    mayBlock: boolean,
+    isAlone: boolean,
   ): Promise<WrittenFrame> {
     const { salt, segmentBytes } = this.#options;
     const frameBytes = frameByteLength(header, rows);
@@ -90,7 +90,7 @@ export class SegmentWriter {
     const isShort = frameBytes <= SCRATCH_BYTES && fileBytes === newest.byteLength;
     const startMs = performance.now();
     // The main thread may be that of the user's program.
-    if (mayBlock && isShort && !isMainThread && this.#speed.isFast && newest.isSettled) newest.writeNow(frame, offset);
+    if (isAlone && isShort && !isMainThread && this.#speed.isFast && newest.isSettled) newest.writeNow(frame, offset);
     else if (!(await newest.writeOnce(frame, offset, fileBytes))) this.#scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
     if (isShort) this.#speed.note(performance.now() - startMs);
     if (newest.byteLength >= segmentBytes) this.#next.prepare(nextShareAt(offset / segmentBytes));

@@ -124,7 +124,7 @@ export class LogImage {
       dead: isShorter ? { first: last.index + 1, last: before.state.last.index } : undefined,
       keptThrough,
       rowBytes,
-      mayBlock: batch.mayBlock === true,
+      isAlone: batch.isAlone === true,
     };
   }
 

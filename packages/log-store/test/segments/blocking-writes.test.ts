@@ -74,9 +74,9 @@ async function withLog(on: string, use: (store: LogStore) => Promise<void>): Pro
 }
 
 /** @returns the calls of the system before the answer */
-async function append(store: LogStore, mayBlock = true, byteLength = 100): Promise<string> {
+async function append(store: LogStore, isAlone = true, byteLength = 100): Promise<string> {
   system.calls = [];
-  const outcome = await store.append({ entries: [commandEntry(1, store.state.last.index + 1, byteLength)], mayBlock });
+  const outcome = await store.append({ entries: [commandEntry(1, store.state.last.index + 1, byteLength)], isAlone });
   return [...system.calls, ...(outcome.kind === "fault" ? [outcome.fault.code] : [])].join(" ");
 }
 
