@@ -52,6 +52,7 @@ export async function createAspenNode(
       observer?.onRoleChanged?.(role, term, leader);
     },
     onMembershipChanged: (stored) => {
+      reportTo.node?.noteMembership();
       directory.update(stored.membership);
       dialMembers();
       observer?.onMembershipChanged?.(stored);

@@ -2,7 +2,7 @@
 import type { CallOptions } from "../../call-options.ts";
 import type { Codec } from "./codec.ts";
 
-/** In the options of a scan: the values may be views of one buffer. A store may ignore it. */
+/** In the options of a scan or a get: the values may be views of one buffer. A store may ignore it. */
 export const BORROWS_VALUES: unique symbol = Symbol("borrowsValues");
 
 const codecs = new WeakSet<object>();
