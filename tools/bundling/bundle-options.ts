@@ -28,3 +28,6 @@ export const BUNDLE_OPTIONS = {
   logLevel: "warning",
   metafile: true,
 } as const satisfies BuildOptions;
+
+/** Node.js keeps the text of a module in memory, and prints the line of an uncaught error. */
+export const COMPACT = { minifyWhitespace: true, lineLimit: 160 } as const;

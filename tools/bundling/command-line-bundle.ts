@@ -153,8 +153,11 @@ const quicModule: Plugin = {
   },
 };
 
-/** The commands for locks and queues call `coordinate` themselves. As methods of the client, every start would load them. */
-const clientWithoutPrimitives: Plugin = {
+/**
+ * As methods of the client, locks and queues would be loaded by every start. The commands for them call `coordinate` themselves,
+ * and the thread of a node gives its client to nobody.
+ */
+export const clientWithoutPrimitives: Plugin = {
   name: "client-without-primitives",
   setup(context) {
     context.onResolve({ filter: /^@aspenjs\/coordination(\/|$)/ }, ({ importer }) =>

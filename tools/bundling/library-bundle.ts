@@ -5,17 +5,16 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { basename, join, relative } from "node:path";
-import { build, transform, type BuildOptions, type Plugin } from "esbuild";
+import { build, transform, type BuildOptions, type Metafile, type Plugin } from "esbuild";
 import { readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { anyRealm } from "./any-realm.ts";
-import { BUNDLE_OPTIONS, INSTALLED_PACKAGES } from "./bundle-options.ts";
+import { BUNDLE_OPTIONS, COMPACT, INSTALLED_PACKAGES } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
 import { NODE_THREAD_SOURCE } from "./bundled-scripts.ts";
 import { licenseTexts } from "./license-texts.ts";
 import { SCRIPTS } from "./program-bundle.ts";
+import { bundleNodeThread } from "./thread-bundle.ts";
 
-/** Node.js keeps the text of a module in memory, and prints the line of an uncaught error. */
-const COMPACT = { minifyWhitespace: true, lineLimit: 160 } as const;
 const MAIN_MODULE = join("packages", "embedded", "dist", "index.js");
 const INSTANCE_CHECK = new RegExp(`\\binstanceof (${Object.keys(anyRealm).join("|")})\\b(?![.$])`, "g");
 
@@ -39,7 +38,7 @@ export async function bundleLibrary(
     splitting: true,
     plugins: [requiredBuiltins, onlyBlake3, withoutCopies],
   } satisfies BuildOptions;
-  const [library, ...scripts] = await Promise.all([
+  const [library, scripts, thread] = await Promise.all([
     build({
       ...options,
       entryPoints: Object.entries(entryPoints).map(([out, source]) => ({ in: builtOf(source), out })),
@@ -50,22 +49,16 @@ export async function bundleLibrary(
       plugins: [...options.plugins, withoutScriptTexts, clientInOneChunk, acrossRealms],
     }),
     // A thread shares no module with its host, so it gets only the code that it uses.
-    ...[[NODE_THREAD_SOURCE], SCRIPTS].map((sources, index) =>
-      build({
-        ...options,
-        entryPoints: sources.map(builtOf),
-        entryNames: "[name]",
-        chunkNames: `script${index}-[name]-[hash]`,
-      }),
-    ),
+    build({ ...options, entryPoints: SCRIPTS.map(builtOf), entryNames: "[name]", chunkNames: "script-[name]-[hash]" }),
+    bundleNodeThread(builtOf(NODE_THREAD_SOURCE), options, output),
   ]);
-  const metafiles = [library, ...scripts].map(({ metafile }) => metafile);
+  const metafiles = [library.metafile, scripts.metafile, thread];
   const problems = metafiles.flatMap((metafile) => bundleProblems(metafile, Object.keys(dependencies)));
   if (problems.length > 0) throw new Error(`the library cannot be bundled:\n${problems.join("\n")}`);
   mkdirSync(output, { recursive: true });
   writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts(metafiles));
   await Promise.all(library.outputFiles.map(({ path, text }) => writeBothFormats(path, withClassNames(text))));
-  writeFileSync(join(output, "bundled-scripts.js"), scriptList(scriptTexts));
+  writeFileSync(join(output, "bundled-scripts.js"), scriptList(scriptTexts, thread));
 }
 
 function builtOf(source: string): string {
@@ -73,8 +66,9 @@ function builtOf(source: string): string {
 }
 
 /** A standalone build of Next.js copies only the files that some module imports. */
-function scriptList(scriptTexts: string): string {
-  const imports = [NODE_THREAD_SOURCE, ...SCRIPTS].map((source) => `import("./${basename(source, ".ts")}.js")`);
+function scriptList(scriptTexts: string, thread: Metafile): string {
+  const scripts = [NODE_THREAD_SOURCE, ...SCRIPTS].map((source) => `${basename(source, ".ts")}.js`);
+  const imports = [...scripts, ...Object.keys(thread.outputs)].map((path) => `import("./${basename(path)}")`);
   return `export * from "${scriptTexts}";\nconst forFileTracers = () => [${imports.join(", ")}];\n`;
 }
 

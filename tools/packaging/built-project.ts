@@ -21,10 +21,15 @@ export async function buildProject(project: string): Promise<void> {
   offerEntryPoints(dist);
   copyFileSync(join(ROOT_DIRECTORY, "package.json"), join(installed, "package.json"));
   cpSync(join(ROOT_DIRECTORY, "packages", SCRIPT_TEXTS), join(dist, "node_modules/@aspenjs", SCRIPT_TEXTS));
+  linkInstalledPackages(installed);
+}
+
+/** Lets the bundles in a directory find the packages that they do not contain. */
+export function linkInstalledPackages(directory: string): void {
   const packages = readWorkspace();
   for (const name of INSTALLED_PACKAGES) {
     const user = packages.find(({ manifest }) => manifest.dependencies?.[name] !== undefined);
-    const link = join(installed, "node_modules", name);
+    const link = join(directory, "node_modules", name);
     mkdirSync(dirname(link), { recursive: true });
     symlinkSync(realpathSync(join(user?.directory ?? ROOT_DIRECTORY, "node_modules", name)), link, "junction");
   }

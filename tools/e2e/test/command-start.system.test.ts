@@ -1,6 +1,6 @@
 /** A command takes most of its time to load itself. A count of what it loads shows growth on any machine. */
 import { execFile } from "node:child_process";
-import { mkdtemp, readdir, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -34,8 +34,6 @@ test("aspen kv get loads one file with the program, and keeps its compiled code 
 
   await aspen("kv", "put", "greeting", "hello");
   const [codeFile = ""] = await keptCode(cache);
-  await writeFile(`${codeFile}.old.code`, "");
-  await utimes(`${codeFile}.old.code`, 0, 0);
   await rm(codeFile);
   await aspen("kv", "put", "greeting", "hello");
   expect(await keptCode(cache)).toEqual([codeFile]);

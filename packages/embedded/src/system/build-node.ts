@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type Logger } from "@aspenjs/api";
 import { isIrohAddress } from "@aspenjs/api/internal";
 import { NODE_CONFIG_DEFAULTS, type AspenNode, type NodeConfig } from "@aspenjs/cluster";
@@ -16,6 +17,9 @@ import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { wrongOpenCall } from "../open-options.ts";
 import { GUEST_MEMORY_BYTES } from "./node-memory.ts";
 import type { ThreadStart } from "./thread-messages.ts";
+
+/** By then, most programs have made their first calls. */
+const KEEP_CODE_AFTER_MS = 1_000;
 
 /** @throws AspenError; Error with the system's code */
 export async function buildNode(
@@ -43,6 +47,16 @@ export async function buildNode(
   });
   // Without addresses, this transport listens nowhere.
   return (listen.length === 0 ? builder.withTransport(createLibp2pTransport) : builder).open();
+}
+
+/**
+ * Keeps the code that the thread has compiled for later starts: a while from now, or before the node stops. Only the installed
+ * `aspen` has the loader that does this (`tools/bundling/thread-loader.ts`).
+ */
+export function keepCompiledCode(stopping: Promise<unknown>): void {
+  const { aspenKeepCompiledCode } = globalThis as { readonly aspenKeepCompiledCode?: () => void };
+  if (aspenKeepCompiledCode === undefined) return;
+  void Promise.race([stopping, delay(KEEP_CODE_AFTER_MS, undefined, { ref: false })]).then(aspenKeepCompiledCode);
 }
 
 /** A member that listens nowhere could still become the leader, which no client could reach. */
