@@ -1,5 +1,5 @@
 import { AspenError, limits as apiLimits, type NodeRecord } from "@aspenjs/api";
-import { sleep } from "@aspenjs/runtime/internal";
+import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
 import { limits } from "../limits.ts";
 import type { LocalController } from "../membership/local-controller.ts";
@@ -21,7 +21,7 @@ import type { MemberSurvey } from "./member-survey.ts";
 import type { OtherClusters } from "./other-clusters.ts";
 import { AGREED, type Announcement } from "./voter-plan.ts";
 
-export interface ClusterFormationDeps extends Needs<"raft" | "config" | "clock" | "logger"> {
+export interface ClusterFormationDeps extends Needs<"raft" | "nextApply" | "config" | "clock" | "logger"> {
   readonly survey: MemberSurvey;
   readonly view: () => FormationView;
   readonly calls: Pick<LeaderCalls, "announce">;
@@ -95,7 +95,7 @@ export class ClusterFormation {
   }
 
   async #becomeReady(onWaiting: (reason: string) => void): Promise<void> {
-    const { view, survey, founding, raft, clock, logger } = this.#deps;
+    const { view, survey, founding, raft, nextApply, clock, logger } = this.#deps;
     const { signal } = this.#stopping;
     survey.isUrgent = true;
     this.isNew = view().membership === undefined;
@@ -118,7 +118,9 @@ export class ClusterFormation {
       }
       lastReason = state.reason;
       const isAskingAll = state.kind === "founding" || state.kind === "joining";
-      await sleep(clock, isAskingAll ? limits.formationPeriodMs : limits.pollMs, signal);
+      // A lone node waits only for its own election, which ends with an entry. A copy would ask the leader after each entry.
+      const applied = this.isCopy ? undefined : nextApply.wait();
+      await waitAtMost(clock, isAskingAll ? limits.formationPeriodMs : limits.pollMs, applied, signal);
     }
     throw new AspenError("shutting_down", "the node has stopped");
   }

@@ -23,7 +23,7 @@ import { VoterKeeper } from "./voter-keeper.ts";
 type FormationNeeds = Needs<
   "nodeId" | "identity" | "identityStore" | "discovery" | "knownPeers" | "state" | "roster" | "config"
 > &
-  Needs<"raft" | "transport" | "directory" | "peers" | "faults" | "random" | "clock" | "logger">;
+  Needs<"raft" | "transport" | "directory" | "peers" | "faults" | "nextApply" | "random" | "clock" | "logger">;
 
 interface Uses {
   readonly clients: ClientEntrance;
@@ -65,6 +65,7 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
       survey.stop();
       bootstrap?.stop();
     },
+    onApplied: () => node.nextApply.noteApplied(),
     leaderDuty: (term) => void (keeper = new VoterKeeper({ ...node, controller, foundingId, logger }, term)),
     peerHandlers: {
       describe: () => ({ ...recordOf(node), isInitialized: isInitialized(node), clusterId: identity.clusterId }),

@@ -36,6 +36,7 @@ import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
 import { limits } from "../limits.ts";
 import type { NodeConfig } from "../node-config.ts";
+import type { NextApply } from "../node/next-apply.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { WriteLevelKeeper } from "../replication/write-level-keeper.ts";
 import type { MemberContent } from "./member-content.ts";
@@ -47,6 +48,7 @@ export interface LocalControllerDeps {
   readonly peers: Pick<PeerClient, "identify" | "prepareMember">;
   readonly directory: Pick<PeerDirectory, "withLatestAddresses">;
   readonly identity: NodeIdentity;
+  readonly nextApply: Pick<NextApply, "wait">;
   readonly clock: Clock;
   readonly config: NodeConfig;
   readonly content: Pick<MemberContent, "prepare">;
@@ -151,7 +153,7 @@ export class LocalController implements ClusterController {
 
   async #init(members: readonly NodeRecord[], options: CallOptions, voterCount: number): Promise<ClusterState> {
     const membership = this.#foundingMembership(members);
-    const { raft, peers, founding, identity } = this.#deps;
+    const { raft, peers, founding, identity, nextApply } = this.#deps;
     const others = membership.nodes.filter((record) => record.nodeId !== identity.nodeId);
     // A node agrees to one founding membership ever: check that all members are there before the first one agrees.
     for (const record of others) await peers.identify(record);
@@ -161,7 +163,9 @@ export class LocalController implements ClusterController {
     await this.#deps.writeLevel.found(membership.nodes, async () => {
       founding.assertAgreed(membership);
       await raft.bootstrap(membershipOf(membership.voters.slice(0, voterCount), membership.voters, members));
-      await this.#waitUntil(deadlineOf(options), "a leader is elected", () => raft.view.leader);
+      // A lone founder elects itself at once, and then applies an entry.
+      const applied = others.length === 0 ? () => nextApply.wait() : undefined;
+      await this.#waitUntil(deadlineOf(options), "a leader is elected", () => raft.view.leader, applied);
     });
     return this.currentState();
   }
@@ -277,12 +281,18 @@ export class LocalController implements ClusterController {
   }
 
   /** The view of a node that has stopped no longer changes, so the wait ends then. @throws AspenError */
-  #waitUntil<Value>(deadlineMs: number, what: string, condition: () => Value | undefined): Promise<Value> {
-    return waitUntil(this.#deps.clock, deadlineMs, what, () => {
+  #waitUntil<Value>(
+    deadlineMs: number,
+    what: string,
+    condition: () => Value | undefined,
+    nextChange?: () => Promise<void>,
+  ): Promise<Value> {
+    const check = (): Value | undefined => {
       const value = condition();
       if (value === undefined) this.#deps.raft.assertApplying();
       return value;
-    });
+    };
+    return waitUntil(this.#deps.clock, deadlineMs, what, check, nextChange);
   }
 
   async #waitForCatchUp(nodeId: NodeId, options: CallOptions): Promise<void> {

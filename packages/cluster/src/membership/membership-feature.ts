@@ -6,7 +6,9 @@ import { LearnerPromoter } from "./learner-promoter.ts";
 import { LocalController, type LocalControllerDeps } from "./local-controller.ts";
 import { MemberContent, type MemberContentDeps } from "./member-content.ts";
 
-type MembershipNeeds = Needs<"identity" | "identityStore" | "knownPeers" | "nodeId" | "state" | "roster"> &
+type MembershipNeeds = Needs<
+  "identity" | "identityStore" | "knownPeers" | "nodeId" | "state" | "roster" | "nextApply"
+> &
   Needs<"raft" | "transport" | "directory" | "peers" | "config" | "clock" | "logger">;
 
 export function membershipFeature(

@@ -2,6 +2,7 @@ import { membershipOf, type Membership } from "@aspenjs/api";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { NODE_CONFIG_DEFAULTS } from "../node-config.ts";
+import { NextApply } from "../node/next-apply.ts";
 import { LocalController, type LocalControllerDeps } from "./local-controller.ts";
 
 const NODES = [1, 2, 3, 4].map((nodeId) => ({ nodeId, peerId: `peer-${nodeId}`, addresses: [] }));
@@ -31,6 +32,7 @@ function electNode() {
     directory: { withLatestAddresses: (given) => given },
     identity: { nodeId: 1, peerId: "peer-1", storeId: "store", clusterId: "cluster" },
     content: { prepare: async () => {} },
+    nextApply: new NextApply(),
     clock,
     config: NODE_CONFIG_DEFAULTS,
     writeLevel: undefined as unknown as LocalControllerDeps["writeLevel"],

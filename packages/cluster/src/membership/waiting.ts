@@ -1,20 +1,25 @@
 import { AspenError, type CallOptions, type Clock } from "@aspenjs/api";
-import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
+import { waitAtMost } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
-/** Checks the condition every `pollMs` until it returns a value. @throws AspenError `timeout` */
+/**
+ * Checks the condition every `pollMs` until it returns a value.
+ * @param nextChange resolves when the condition is worth checking earlier
+ * @throws AspenError `timeout`
+ */
 export async function waitUntil<Value>(
   clock: Clock,
   deadlineMs: number,
   what: string,
   condition: () => Value | undefined,
+  nextChange?: () => Promise<void>,
 ): Promise<Value> {
   const endMs = clock.nowMs() + deadlineMs;
   for (;;) {
     const value = condition();
     if (value !== undefined) return value;
     if (clock.nowMs() >= endMs) throw new AspenError("timeout", `not within ${deadlineMs} ms: ${what}`);
-    await sleep(clock, limits.pollMs);
+    await waitAtMost(clock, limits.pollMs, nextChange?.());
   }
 }
 

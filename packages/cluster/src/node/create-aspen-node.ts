@@ -14,6 +14,7 @@ import { SpaceGuard } from "../space/space-guard.ts";
 import { TermGate } from "../time/term-gate.ts";
 import { AspenNode } from "./aspen-node.ts";
 import { assembleNode } from "./assemble-node.ts";
+import { NextApply } from "./next-apply.ts";
 import type { AspenNodeParts } from "./node-parts.ts";
 
 /** A node that is ready to be started, or the fault of storage that prevented creating it. */
@@ -86,7 +87,7 @@ export async function createAspenNode(
   space.attach(raft);
   const foundation = { space, crowd, config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };
   const shared = { nodeId, identity, gate, faults: new BackgroundFaults(logger), roster: new CopyRoster(state) };
-  const node = new AspenNode(assembleNode({ ...parts, ...foundation, ...shared }));
+  const node = new AspenNode(assembleNode({ ...parts, ...foundation, ...shared, nextApply: new NextApply() }));
   reportTo.node = node;
   return { kind: "created", node };
 }

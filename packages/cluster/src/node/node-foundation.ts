@@ -13,6 +13,7 @@ import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { LogClock } from "../replication/log-clock.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import type { TermGate } from "../time/term-gate.ts";
+import type { NextApply } from "./next-apply.ts";
 import type { AspenNodeParts } from "./node-parts.ts";
 
 /** What the features of a node are created from. */
@@ -27,6 +28,7 @@ export interface NodeFoundation extends AspenNodeParts {
   readonly faults: BackgroundFaults;
   readonly roster: CopyRoster;
   readonly crowd: Crowd;
+  readonly nextApply: NextApply;
   readonly comparisonPoint: ComparisonPoint;
   readonly state: ConsensusGateway;
   readonly blobs: ReferencedBlobs | undefined;
