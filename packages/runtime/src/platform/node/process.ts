@@ -1,8 +1,8 @@
 import { hostname } from "node:os";
-import { pid } from "node:process";
 
 let host: string | undefined;
 
 export function thisProcess(): { readonly host?: string; readonly pid?: number } {
-  return { host: (host ??= hostname()), pid };
+  // An import of `node:process` would open standard input and output, which takes milliseconds of each start.
+  return { host: (host ??= hostname()), pid: process.pid };
 }
