@@ -2,7 +2,8 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { KeyValueStateMachine, SqlReadResult } from "@aspenjs/api";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { PreparedSqlProcesses } from "../../src/sqlite/queries/sql-process-start.ts";
 import { newDirectory, openMachine } from "../sqlite/sqlite-subject.ts";
 
 const hasProc = existsSync("/proc/self/task");
@@ -55,3 +56,27 @@ test.runIf(hasProc)("when they were killed, a query starts another process", asy
   expect(await query()).toEqual([[1]]);
   expect(childPids().map(programOf)).toEqual([process.execPath]);
 });
+
+test.runIf(hasProc)(
+  "a delay puts off their creation, unless the process is large or the machine closes first",
+  async () => {
+    await machine.close();
+    await expect.poll(childPids).toEqual([]);
+    const usage = process.resourceUsage();
+    const prepare = (mebibytes: number): PreparedSqlProcesses => {
+      vi.spyOn(process, "resourceUsage").mockReturnValue({ ...usage, maxRSS: mebibytes * 1_024 });
+      const prepared = new PreparedSqlProcesses(1, 500);
+      onTestFinished(() => prepared.close());
+      return prepared;
+    };
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers().restoreAllMocks());
+    prepare(100);
+    prepare(100).close();
+    expect(childPids()).toHaveLength(0);
+    prepare(2_000);
+    expect(childPids()).toHaveLength(1);
+    vi.advanceTimersByTime(500);
+    expect(childPids()).toHaveLength(2);
+  },
+);

@@ -31,12 +31,12 @@ export class SqlProcessPool {
   #isClosed = false;
   #onQuiet: (() => void)[] = [];
 
-  /** @param preparedCount processes that are created now, and start when they are needed */
-  constructor(databasePath: string, processesMax: number, preparedCount = 0) {
+  /** @param preparedCount processes that are created now or after `preparationDelayMs`, and start when they are needed */
+  constructor(databasePath: string, processesMax: number, preparedCount = 0, preparationDelayMs = 0) {
     assert(processesMax >= 1 && processesMax <= limits.sqlProcessesMax, "a pool has 1 to 10 processes");
     this.#databasePath = databasePath;
     this.#processesMax = processesMax;
-    this.#prepared = new PreparedSqlProcesses(Math.min(preparedCount, processesMax));
+    this.#prepared = new PreparedSqlProcesses(Math.min(preparedCount, processesMax), preparationDelayMs);
   }
 
   async read(reading: FileReading): Promise<SqlReadResult> {

@@ -4,6 +4,8 @@ import { stateMachineLimits as limits } from "../../limits.ts";
 
 const SCRIPT_ARGUMENTS = [String(limits.sqlProcessGraceMs), String(limits.sqlProcessBytesMax)];
 const HEAP_MEBIBYTES_MAX = 128;
+/** Up to this size, creating a process takes a few milliseconds. */
+const SMALL_PROCESS_KIBIBYTES_MAX = 256 * 1_024;
 
 const OPTIONS = {
   serialization: "advanced",
@@ -37,11 +39,14 @@ function sqlProgram(): { readonly words: string[]; readonly input: string } {
  */
 export class PreparedSqlProcesses {
   readonly #waiting: ChildProcess[] = [];
+  #timer: NodeJS.Timeout | undefined;
 
-  constructor(count: number) {
+  /** @param delayMs keeps their creation out of the start. It is ignored in a process that is large already. */
+  constructor(count: number, delayMs = 0) {
     // Windows has no such shell, and Bun and Deno set up the channel to a child in ways of their own.
     if (process.platform === "win32" || "bun" in process.versions || "deno" in process.versions) return;
-    while (this.#waiting.length < count) this.#waiting.push(prepareProcess());
+    if (delayMs === 0 || process.resourceUsage().maxRSS > SMALL_PROCESS_KIBIBYTES_MAX) this.#prepare(count);
+    else this.#timer = setTimeout(() => this.#prepare(count), delayMs).unref();
   }
 
   /** Starts one. `undefined` when there is none left. */
@@ -56,7 +61,16 @@ export class PreparedSqlProcesses {
   }
 
   close(): void {
+    clearTimeout(this.#timer);
     for (const { stdin } of this.#waiting.splice(0)) stdin?.end();
+  }
+
+  #prepare(count: number): void {
+    try {
+      while (this.#waiting.length < count) this.#waiting.push(prepareProcess());
+    } catch {
+      // The system has no memory for a process, or forbids one. A query then tries it again, and reports the reason.
+    }
   }
 }
 
