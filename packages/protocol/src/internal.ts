@@ -165,3 +165,6 @@ export {
   TICKET_FILE_NAME,
   type FoundTicket,
 } from "./tickets/ticket-places.ts";
+export { commandsOfEntry, encodeLogBatch, isLogBatch } from "./log-commands/log-batch.ts";
+export { WRITE_BATCH_MAX } from "./limits.ts";
+export { WRITE_BATCHES, type BatchedAnswer } from "./requests/write-operations.ts";

@@ -20,6 +20,9 @@ const COMMAND_OVERHEAD_BYTES_MAX = 64 * KIB;
 /** The length of the longest encoded command. */
 export const LOG_COMMAND_BYTES_MAX = limits.commandBytesMax + COMMAND_OVERHEAD_BYTES_MAX;
 
+/** The writes in one request, and those in one log entry. */
+export const WRITE_BATCH_MAX = 500;
+
 /** Heads and numbers in the result of one operation of a transaction, besides its entries. */
 const OPERATION_OVERHEAD_BYTES_MAX = 32;
 const OPERATION_CELLS = 5;

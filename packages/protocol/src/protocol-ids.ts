@@ -8,6 +8,8 @@ export const PROTOCOL_IDS = {
   client: "/aspen/client/1",
   watch: "/aspen/watch/1",
   log: "/aspen/log/1",
+  /** As `log`, but each write of a batch has a record of its own. */
+  logWrites: "/aspen/log/2",
   values: "/aspen/values/1",
   backup: "/aspen/backup/1",
   admission: "/aspen/admission/1",

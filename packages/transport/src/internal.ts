@@ -5,3 +5,4 @@ export { onWake } from "./websocket/page-events.ts";
 export { sameIdentityError } from "./transport-error.ts";
 export type { LocalRoute } from "./local-route.ts";
 export type { AuthenticatingHandlers } from "./protocols/protocol-registry.ts";
+export { decodeWireError, encodeWireError } from "./frames/wire-error.ts";

@@ -25,6 +25,7 @@ export interface LoggedWrite {
 }
 
 interface LogRecordHead {
+  /** Writes that were committed together share an entry. Each of them is a record, and all have its index. */
   readonly index: LogIndex;
   readonly term: Term;
 }

@@ -20,7 +20,9 @@ export type CommandResult =
   /** The state did not allow the command; it had no effect. */
   | { readonly kind: "refused"; readonly reason: WriteRefusal }
   /** The leases that were renewed or ended. The command's other leases do not exist or are not due. */
-  | { readonly kind: "leasesTouched"; readonly revision: Revision; readonly leaseIds: readonly LeaseId[] };
+  | { readonly kind: "leasesTouched"; readonly revision: Revision; readonly leaseIds: readonly LeaseId[] }
+  /** The entry held several writes, and these are their results in order. A client gets only that of its own write. */
+  | { readonly kind: "batch"; readonly results: readonly CommandResult[] };
 
 /** The number of keys that are bound to a lease, and the first of them in key order. */
 export interface LeaseKeys {
@@ -55,6 +57,11 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
    * all members have this, such keys count towards the limit of leases.
    */
   readonly hasExpiryIndex?: boolean | undefined;
+  /**
+   * `apply` takes entries that hold several writes, as `decodeEntries` and `ReplicaState` of `@aspenjs/state-machine` do.
+   * Unless all members have this, each write takes a log entry of its own.
+   */
+  readonly appliesBatches?: boolean | undefined;
   get(key: string): KeyValueEntry | undefined;
   scan(query: ScanQuery): ScanPage;
   /**

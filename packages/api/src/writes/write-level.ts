@@ -19,9 +19,11 @@ export const WRITE_LEVELS = {
   writeOrder: 3,
   /** Documents and their tickets have a system entry each. */
   documentRows: 4,
+  /** One log entry may hold several writes. */
+  batches: 5,
 } as const;
 
-export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.documentRows;
+export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.batches;
 
 /** Its value is the level, as one byte. Without this key the level is 0. */
 export const WRITE_LEVEL_KEY = `${SYSTEM_KEY_PREFIX}write-level`;

@@ -190,6 +190,7 @@ export class PeerDirectory implements RaftPeers, PeerGate {
         return true;
       case PROTOCOL_IDS.watch:
       case PROTOCOL_IDS.log:
+      case PROTOCOL_IDS.logWrites:
       case PROTOCOL_IDS.values:
       case PROTOCOL_IDS.backup:
         return this.#greeted.has(peerId);

@@ -22,7 +22,7 @@ import {
 } from "@aspenjs/api";
 import { BLOB_SHARE_PREFIX, isWrite, VALUE_BLOB_START, visitCommandValues } from "@aspenjs/api/internal";
 import type { BlobHold, BlobStore } from "@aspenjs/blobs";
-import { decodeLogCommand, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol/internal";
+import { commandsOfEntry, decodeLogCommand, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol/internal";
 import { InterceptedMachine } from "../replication/intercepted-machine.ts";
 
 interface NamingKey {
@@ -175,11 +175,13 @@ export class ReferencedBlobs {
     if (!mayHaveReference(entries)) return;
     for (const { index, payload } of entries) {
       if (payload.kind !== "command" || !hasReference(payload.command)) continue;
-      const { action } = decodeLogCommand(payload.command);
-      if (!isWrite(action)) continue;
-      visitCommandValues(action, (value, use, key) => {
-        if (use === "stored") this.#noteValue(key, value, index);
-      });
+      for (const command of commandsOfEntry(payload.command)) {
+        const { action } = decodeLogCommand(command);
+        if (!isWrite(action)) continue;
+        visitCommandValues(action, (value, use, key) => {
+          if (use === "stored") this.#noteValue(key, value, index);
+        });
+      }
     }
   }
 
@@ -188,11 +190,16 @@ export class ReferencedBlobs {
     const outcome = await this.#deps.machine.apply(entries);
     if (outcome.kind !== "applied") return outcome;
     const index = entries.at(-1)?.index ?? 0;
-    for (const result of outcome.results) {
+    this.#noteResults(outcome.results, index);
+    return outcome;
+  }
+
+  #noteResults(results: readonly (CommandResult | undefined)[], index: LogIndex): void {
+    for (const result of results) {
+      if (result?.kind === "batch") this.#noteResults(result.results, index);
       if (result?.kind !== "written" || result.result.kind !== "transaction") continue;
       for (const key of createdKeys(result.result.results)) this.#noteKey(key, index);
     }
-    return outcome;
   }
 
   #noteKey(key: string, index: LogIndex): void {

@@ -1,16 +1,11 @@
 import { AspenError, type Clock, type IncomingRequest, type Transport } from "@aspenjs/api";
-import { mustDecode } from "@aspenjs/codec/internal";
-import {
-  decodeClientCall,
-  encodeClientAnswer,
-  PROTOCOL_IDS,
-  type ClientCall,
-  type RequestKind,
-} from "@aspenjs/protocol";
+import { encodeClientAnswer, PROTOCOL_IDS, type RequestKind } from "@aspenjs/protocol";
 import { operationOf } from "@aspenjs/protocol/internal";
 import { assertWithoutBlobs } from "../blobs/old-clients.ts";
 import type { ActivityRecorder } from "../observation/activity-recorder.ts";
+import { batchHandler } from "./batch-handler.ts";
 import type { ClientAccess } from "./client-access.ts";
+import { decodeOrRefuse } from "./decode-request.ts";
 import type { Handler, Handlers } from "./request-handlers.ts";
 
 export interface ClientServiceDeps {
@@ -24,9 +19,11 @@ export interface ClientServiceDeps {
 }
 
 /** Serves `/aspen/client/1`: checks each request as the definition of its operation says, and calls its handler. */
-export function serveRequests({ transport, access, handlers, refuse, activity, clock }: ClientServiceDeps): void {
+export function serveRequests(deps: ClientServiceDeps): void {
+  const { transport, access, handlers, refuse, activity, clock } = deps;
+  const served = { ...handlers, writeBatch: batchHandler({ ...deps, write: handlers.write }) };
   // `Handlers` has matched each handler with the request and the answer of its kind.
-  const byKind = new Map(Object.entries(handlers)) as ReadonlyMap<string, Handler<RequestKind>>;
+  const byKind = new Map(Object.entries(served)) as ReadonlyMap<string, Handler<RequestKind>>;
 
   /** Throws, or rejects. It is not `async`, so that writes and reads lose no turn of the event loop here. */
   function onRequest(incoming: IncomingRequest): Promise<Uint8Array> {
@@ -48,10 +45,4 @@ export function serveRequests({ transport, access, handlers, refuse, activity, c
   }
 
   transport.handle(PROTOCOL_IDS.client, { onRequest });
-}
-
-function decodeOrRefuse(body: Uint8Array): ClientCall {
-  // The body belongs to this request, and a write copies its values into the command for the log.
-  const decode = () => decodeClientCall(body, true);
-  return mustDecode(decode, body, "invalid_request", (why) => `not a request of this protocol: ${why}`);
 }

@@ -17,7 +17,7 @@ export type Handler<Kind extends RequestKind> = (
   context: RequestContext,
 ) => AnswerOfKind<Kind> | Promise<AnswerOfKind<Kind>>;
 
-/** One handler for each operation of a group. A `hello` has no ticket yet, and `ClientAccess` answers it. */
+/** One handler for each operation of a group. `client-service.ts` itself answers `hello` and `writeBatch`. */
 export type Handlers<Group extends OperationGroup = OperationGroup> = {
-  readonly [Kind in Exclude<RequestKindOf<Group>, "hello">]: Handler<Kind>;
+  readonly [Kind in Exclude<RequestKindOf<Group>, "hello" | "writeBatch">]: Handler<Kind>;
 };

@@ -1,6 +1,6 @@
 import type { NodeId, NodeObservation, StateDetails } from "@aspenjs/api";
 import { WRITE_LEVELS, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/api/internal";
-import { LARGE_VALUES, WITNESSED_READS } from "@aspenjs/protocol/internal";
+import { LARGE_VALUES, WITNESSED_READS, WRITE_BATCHES } from "@aspenjs/protocol/internal";
 import type { BackgroundFaults } from "../background-faults.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { ClientEntrance } from "../clients/client-entrance.ts";
@@ -39,7 +39,7 @@ export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
       const writes = writeLevelFeatures(WRITE_LEVELS.coordination);
       const advice = clients.connected.isOneOfMany(incoming.peerId) ? [MANY_CLIENTS] : [];
       return {
-        features: [...(largeValues?.features ?? []), WITNESSED_READS, ...writes, ...advice],
+        features: [...(largeValues?.features ?? []), WITNESSED_READS, WRITE_BATCHES, ...writes, ...advice],
         inlineValueBytesMax,
       };
     },

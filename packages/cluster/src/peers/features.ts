@@ -1,5 +1,5 @@
 import type { KeyValueStateMachine, NodeSoftware } from "@aspenjs/api";
-import { WRITE_LEVEL_MAX, WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
+import { WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
 
 /** Session numbers that only tickets for the same keys can use; see `sessions/session-numbers.ts`. */
 export const SESSION_NUMBERS = "sessionNumbers";
@@ -21,7 +21,11 @@ export const FEATURES: readonly string[] = [SESSION_NUMBERS];
 
 /** What decides the write level that a node allows. */
 export function writeFeaturesOf(machine: KeyValueStateMachine, software: NodeSoftware | undefined): readonly string[] {
-  const highest = machine.scanSystem === undefined ? WRITE_LEVELS.writeOrder : WRITE_LEVEL_MAX;
-  const level = machine.hasExpiryIndex === true ? highest : WRITE_LEVELS.coordination;
-  return [...writeLevelFeatures(level), ...(software?.dataVersion === 1 ? [FIRST_DATA_FORMAT] : [])];
+  return [...writeLevelFeatures(highestLevelOf(machine)), ...(software?.dataVersion === 1 ? [FIRST_DATA_FORMAT] : [])];
+}
+
+function highestLevelOf(machine: KeyValueStateMachine): number {
+  if (machine.hasExpiryIndex !== true) return WRITE_LEVELS.coordination;
+  if (machine.scanSystem === undefined) return WRITE_LEVELS.writeOrder;
+  return machine.appliesBatches === true ? WRITE_LEVELS.batches : WRITE_LEVELS.documentRows;
 }

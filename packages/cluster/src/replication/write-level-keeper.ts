@@ -37,6 +37,13 @@ interface Answer {
 
 const NOT_APPLIED = { outcome: "not_applied" } as const;
 
+/** Why a node supports no higher level than this one, if its state machine can be the cause. */
+const LOW_LEVEL_REASONS: Readonly<Record<number, string>> = {
+  [WRITE_LEVELS.coordination]: "has a state machine without an expiry index",
+  [WRITE_LEVELS.writeOrder]: "has a state machine without scanSystem",
+  [WRITE_LEVELS.documentRows]: "runs release 0.4.0 or has a state machine without appliesBatches",
+};
+
 export class WriteLevelKeeper {
   readonly #deps: WriteLevelKeeperDeps;
   /** The highest level that this node has seen in its state. */
@@ -102,12 +109,7 @@ export class WriteLevelKeeper {
     if (supported < WRITE_LEVEL_MAX) await this.#deps.state.freshen("linearizable");
     return () => {
       if (this.#proposed <= supported && !this.has(supported + 1)) return;
-      const reason =
-        supported === WRITE_LEVELS.coordination
-          ? "has a state machine without an expiry index"
-          : supported === WRITE_LEVELS.writeOrder
-            ? "has a state machine without scanSystem"
-            : "runs an earlier release";
+      const reason = LOW_LEVEL_REASONS[supported] ?? "runs an earlier release";
       const message = `node ${node.nodeId} ${reason}, which cannot apply the writes of this cluster. Upgrade it first`;
       throw new AspenError("unsupported", message, { details: { ...NOT_APPLIED, nodeId: node.nodeId } });
     };

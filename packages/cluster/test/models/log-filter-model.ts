@@ -2,7 +2,7 @@ import type { Compare, KeyRange, LogAction, LogEntry, LogRecord, TransactionOper
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { decodeLogStreamEvent, encodeLogCommand, encodeLogStreamEvent } from "@aspenjs/protocol/internal";
 import { expect } from "vitest";
-import { LogFilter, recordOf } from "../../src/streams/log/log-filter.ts";
+import { LogFilter, recordsOf } from "../../src/streams/log/log-filter.ts";
 
 /** A key or bound with a mark that occurs nowhere else. */
 interface Marked {
@@ -133,7 +133,7 @@ export function checkLogFilter(seed: number, actionCount: number): void {
   const random = new SeededRandom(seed);
   for (let count = 0; count < actionCount; count += 1) {
     const { action, keys, bounds } = new ActionGenerator(random).draw();
-    const record = recordOf(entryOf(action));
+    const record = recordsOf(entryOf(action))[0];
     expect(new LogFilter([]).view(record)).toEqual(record);
     const keyPrefixes = Array.from({ length: random.between(1, 3) }, () => letters(random));
     checkView(new LogFilter(keyPrefixes).view(record), { action, keys, bounds }, keyPrefixes);

@@ -16,7 +16,7 @@ const FORMAT_VERSION = 1;
 
 const SEQUENCE_REFUSALS = ["reused", "acknowledged", "tooFarAhead"] as const;
 
-const codec = variantCodec<ByTag<CommandResult, "kind">>(kindOf, {
+const codec = variantCodec<ByTag<Exclude<CommandResult, { kind: "batch" }>, "kind">>(kindOf, {
   written: {
     code: 0,
     row: (code, { result }) => [code, writeResultRow(result)],
@@ -69,6 +69,7 @@ export function decodeCommandResult(bytes: Uint8Array): CommandResult {
 
 /** A result as a row, for messages that contain results. */
 export function commandResultRow(result: CommandResult): Row {
+  assert(result.kind !== "batch", "each write of a batch is stored and answered with its own result");
   return codec.row(result);
 }
 

@@ -36,6 +36,8 @@ const LIST_HEAD_BYTES = 1;
 /** The head of the row, the version and the longest log time. */
 const STAMP_BYTES_MAX = 11;
 
+const NO_CELLS = /* @__PURE__ */ new Uint8Array();
+
 const SLAB_BYTES = 65_536;
 const slabs = /* @__PURE__ */ new SlabAllocator(SLAB_BYTES);
 const writer = /* @__PURE__ */ new CellWriter();
@@ -116,6 +118,11 @@ export function stampLogCommand(cells: Uint8Array, logTimeMs: number): Uint8Arra
   writer.integer(logTimeMs);
   writer.copy(cells);
   return bytes;
+}
+
+/** The bytes of a command before its cells. */
+export function stampOf(logTimeMs: number): Uint8Array {
+  return stampLogCommand(NO_CELLS, logTimeMs);
 }
 
 /**

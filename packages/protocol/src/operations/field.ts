@@ -77,7 +77,10 @@ export function list<Item>(itemsMax: number, item: Field<Item>): Field<readonly 
   return {
     cells: (items) => {
       assert(items.length <= itemsMax, "a list fits its bound");
-      return [items.flatMap((value) => item.cells(value))];
+      // `flatMap` takes several times as long.
+      const cells: Cell[] = [];
+      for (const value of items) cells.push(...item.cells(value));
+      return [cells];
     },
     read: (row, name) => row.list(name, itemsMax, (items) => item.read(items, "item")),
   };

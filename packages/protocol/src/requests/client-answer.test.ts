@@ -266,6 +266,7 @@ const GOLDEN: readonly Golden[] = [
   golden("getTerm", "getTerm", { term: 7, leader: 2 }, "8401182f0702"),
   golden("getTime", "getTime", 7, "8301183307"),
   golden("setLifetime", "setLifetime", true, "83011837f5"),
+  golden("writeBatch", "writeBatch", [7, { isError: true, bytes: Uint8Array.of(2) }], "830118388407f6f54102"),
   golden("keepLeaseAlive", "keepLeaseAlive", status, "8301138319012c19ea6019e678"),
   golden(
     "getLease",

@@ -1,6 +1,7 @@
 /** Operations that go through the log: writes, their sessions, and the renewal of leases. */
 import type { WriteCommand } from "@aspenjs/api";
 import { reachOfWrite } from "@aspenjs/api/internal";
+import type { RowReader } from "@aspenjs/codec";
 import { commandResultRow, readCommandResult } from "../command-results/command-result.ts";
 import {
   leaseIdCell,
@@ -10,9 +11,22 @@ import {
   readLeaseStatus,
   readLeaseTtl,
 } from "../fields/lease.ts";
+import { protocolLimits, WRITE_BATCH_MAX } from "../limits.ts";
 import { readSessionReference, sessionReferenceRow, type SessionReference } from "../log-commands/session-reference.ts";
 import { readWriteCommand, writeCommandRow } from "../log-commands/write-command.ts";
-import { BOOLEAN, cell, ID, KEY, message, nested, optional, type Message } from "../operations/field.ts";
+import {
+  BOOLEAN,
+  cell,
+  ID,
+  KEY,
+  list,
+  message,
+  nested,
+  optional,
+  plain,
+  type Field,
+  type Message,
+} from "../operations/field.ts";
 import { operation, ROUTING } from "../operations/operation.ts";
 
 export interface WriteRequest {
@@ -36,6 +50,25 @@ const WRITE: Message<WriteRequest> = {
 };
 
 const RESULT = nested(commandResultRow, readCommandResult);
+
+/** The feature of a node that answers `writeBatch`, and serves the log with one record for each write of a batch. */
+export const WRITE_BATCHES = "writeBatches";
+
+/**
+ * The answer to one write of a batch. A number is the revision of a `set` that returns no entry. Otherwise the bytes are what
+ * the node would have sent for that write alone: its answer, or its error as the transport encodes it.
+ */
+export type BatchedAnswer = number | { readonly isError: boolean; readonly bytes: Uint8Array };
+
+const ENCODED = plain((row, name) => row.bytes(name, protocolLimits.clientRequestBytesMax));
+
+const readRevision = (row: RowReader): number => row.integer("revision");
+
+const BATCHED_ANSWER: Field<BatchedAnswer> = {
+  cells: (answer) => (typeof answer === "number" ? [answer] : [null, answer.isError, answer.bytes]),
+  read: (row, name) =>
+    row.optional(readRevision) ?? { isError: row.boolean("isError"), bytes: ENCODED.read(row, name) },
+};
 
 export const WRITE_OPERATIONS = [
   // Clients send every write in a session, which recognises a repetition.
@@ -83,6 +116,16 @@ export const WRITE_OPERATIONS = [
     access: "write",
     scope: ({ key }) => reachOfWrite({ kind: "delete", key }),
     routing: ROUTING.write,
+    retry: "repeatable",
+  }),
+  // The node checks and answers each of the encoded requests as if it had come alone.
+  operation({
+    request: message("writeBatch", { requests: list(WRITE_BATCH_MAX, ENCODED) }),
+    answer: list(WRITE_BATCH_MAX, BATCHED_ANSWER),
+    tag: 56,
+    access: "write",
+    scope: () => "filteredByHandler",
+    routing: ROUTING.state,
     retry: "repeatable",
   }),
 ];

@@ -43,6 +43,7 @@ export function createMemoryStateMachine(options: MemoryStateMachineOptions = {}
 
 class MemoryStateMachine implements KeyValueStateMachine {
   readonly hasExpiryIndex = true;
+  readonly appliesBatches = true;
   readonly #disk: MemoryStateDisk;
   readonly #generation: number;
   #fault: StorageFault | undefined;

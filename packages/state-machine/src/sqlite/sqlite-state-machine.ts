@@ -55,6 +55,7 @@ import { prepareState } from "./upgrade/prepare-state.ts";
 
 export class SqliteStateMachine implements CachingMachine {
   readonly hasExpiryIndex = true;
+  readonly appliesBatches = true;
   readonly #parts: Omit<MachineParts, "live">;
   readonly #maintenance: Maintenance;
   readonly #flusher: Flusher;

@@ -1,7 +1,7 @@
 import type { LogIndex, LogRecord } from "@aspenjs/api";
 import type { CommittedRead } from "@aspenjs/raft";
 import { limits } from "../../limits.ts";
-import { recordOf } from "./log-filter.ts";
+import { recordsOf } from "./log-filter.ts";
 
 /** The part of consensus that reads committed entries. */
 export interface CommittedSource {
@@ -31,7 +31,7 @@ export class LogFeed {
     if (this.#page.fromIndex === fromIndex) return { kind: "records", records: this.#page.records };
     const read = this.#source.readCommitted(fromIndex, limits.logPageBytes);
     if (read.kind === "compacted") return read;
-    const records = read.entries.map(recordOf);
+    const records = read.entries.flatMap(recordsOf);
     if (records.length > 0) this.#page = { fromIndex, records };
     return { kind: "records", records };
   }

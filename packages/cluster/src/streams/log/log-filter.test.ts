@@ -1,7 +1,7 @@
 import { compareKeys, limits, type KeyRange, type LogAction, type LogEntry } from "@aspenjs/api";
 import { describe, expect, test } from "vitest";
 import { bytesOf, checkLogFilter, entryOf } from "../../../test/models/log-filter-model.ts";
-import { LogFilter, recordOf } from "./log-filter.ts";
+import { LogFilter, recordsOf } from "./log-filter.ts";
 
 describe("what a log subscriber sees of an entry", () => {
   test("KF1: contains everything about keys with its prefixes, and nothing about others", () => {
@@ -10,7 +10,7 @@ describe("what a log subscriber sees of an entry", () => {
 
   test("is the whole command if it is within a prefix", () => {
     const action: LogAction = { kind: "deleteRange", range: { kind: "range", start: "a/b", end: "a/c" } };
-    expect(new LogFilter(["a/"]).view(recordOf(entryOf(action)))).toEqual({
+    expect(new LogFilter(["a/"]).view(recordsOf(entryOf(action))[0])).toEqual({
       index: 7,
       term: 2,
       kind: "command",
@@ -43,7 +43,7 @@ describe("what a log subscriber sees of an entry", () => {
       { index: 9, term: 2, payload: { kind: "membership", membership } },
     ];
     for (const entry of entries) {
-      const record = recordOf(entry);
+      const record = recordsOf(entry)[0];
       expect(new LogFilter([]).view(record)).toEqual(record);
       for (const prefix of ["", "a"]) expect(new LogFilter([prefix]).view(record)).toBeUndefined();
     }
@@ -60,8 +60,8 @@ describe("what a log subscriber sees of an entry", () => {
     };
     for (const keyPrefixes of [[], [""], ["\u0000", "a"]]) {
       const filter = new LogFilter(keyPrefixes);
-      expect(filter.view(recordOf(entryOf({ kind: "delete", key: "\u0000s" })))).toBeUndefined();
-      expect(filter.view(recordOf(entryOf(mixed)))).toMatchObject({
+      expect(filter.view(recordsOf(entryOf({ kind: "delete", key: "\u0000s" }))[0])).toBeUndefined();
+      expect(filter.view(recordsOf(entryOf(mixed))[0])).toMatchObject({
         action: { kind: "setMulti", pairs: [{ key: "a", value }] },
         isPartial: true,
       });
@@ -85,7 +85,7 @@ describe("what a log subscriber sees of an entry", () => {
       success: Array.from({ length: limits.transactionItemsMax - 8 }, () => scan),
       failure: sets,
     };
-    const view = new LogFilter(keyPrefixes).view(recordOf(entryOf(action)));
+    const view = new LogFilter(keyPrefixes).view(recordsOf(entryOf(action))[0]);
     expect(view).toMatchObject({ isPartial: true });
     expect(view === undefined ? 0 : bytesOf(view).byteLength).toBeGreaterThan(limits.commandBytesMax + 1_900_000);
     const narrowed =

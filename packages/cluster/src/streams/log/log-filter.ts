@@ -12,21 +12,22 @@
 import { SYSTEM_KEY_PREFIX, type KeyRange, type LogAction, type LogEntry, type LogRecord } from "@aspenjs/api";
 import { atFirstLevel, filterCommand, isWrite, namesKeys } from "@aspenjs/api/internal";
 import { unreachable } from "@aspenjs/runtime/internal";
-import { decodeLogCommand } from "@aspenjs/protocol/internal";
+import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";
 import { VisibleKeys } from "../../tickets/visible-keys.ts";
 
-/** The entry as it was committed. An entry that was applied here can always be decoded. */
-export function recordOf({ index, term, payload }: LogEntry): LogRecord {
+/** The entry as it was committed, with one record for each write of a batch. An entry that was applied can be decoded. */
+export function recordsOf({ index, term, payload }: LogEntry): readonly LogRecord[] {
   switch (payload.kind) {
     case "blank":
     case "membership":
-      return { index, term, ...payload };
-    case "command": {
-      const { logTimeMs, session, action } = decodeLogCommand(payload.command);
-      const record = { index, term, kind: "command", logTimeMs, action, isPartial: false } as const;
-      if (session === undefined) return record;
-      return { ...record, write: { sessionId: session.sessionId, sequence: session.sequence } };
-    }
+      return [{ index, term, ...payload }];
+    case "command":
+      return commandsOfEntry(payload.command).map((command) => {
+        const { logTimeMs, session, action } = decodeLogCommand(command);
+        const record = { index, term, kind: "command", logTimeMs, action, isPartial: false } as const;
+        if (session === undefined) return record;
+        return { ...record, write: { sessionId: session.sessionId, sequence: session.sequence } };
+      });
     default:
       return unreachable(payload);
   }

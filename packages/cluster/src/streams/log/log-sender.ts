@@ -22,6 +22,7 @@ import { limits } from "../../limits.ts";
 import { isForeignPosition } from "../foreign-position.ts";
 import { LeaderWatchdog } from "../leader-watchdog.ts";
 import { writeFrames } from "../write-frames.ts";
+import { foldBatches } from "./fold-batch.ts";
 import type { LogFeed } from "./log-feed.ts";
 import { forEarlierClient, LogFilter } from "./log-filter.ts";
 
@@ -44,6 +45,8 @@ export interface LogSenderDeps {
   readonly knowsLargeValues: () => boolean;
   /** Whether the client can decode only the commands of write level 0. Default: no. */
   readonly isEarlierClient?: () => boolean;
+  /** Whether the client accepts several records with one index, one for each write of a batch. Default: no. */
+  readonly knowsBatches?: boolean;
 }
 
 export class LogSender {
@@ -128,7 +131,8 @@ export class LogSender {
   #messagesOf(page: readonly LogRecord[]): readonly LogStreamEvent[] {
     const last = page.at(-1);
     if (last !== undefined) this.#nextIndex = last.index + 1;
-    let visible = page.flatMap((record) => this.#filter.view(record) ?? []);
+    let visible: readonly LogRecord[] = page.flatMap((record) => this.#filter.view(record) ?? []);
+    if (this.#deps.knowsBatches !== true) visible = foldBatches(visible);
     if (this.#deps.isEarlierClient?.() === true) visible = visible.flatMap((record) => forEarlierClient(record) ?? []);
     if (!this.#deps.knowsLargeValues() && visible.some(writesBlob)) throw largeValueError();
     const isDue = visible.length > 0 || this.#deps.clock.nowMs() - this.#sentMs >= limits.streamProgressMs;

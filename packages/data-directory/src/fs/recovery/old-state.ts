@@ -12,7 +12,13 @@ import {
   type LogStore,
 } from "@aspenjs/api";
 import { salvageSegments } from "@aspenjs/log-store/internal/segments";
-import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol/internal";
+import {
+  commandsOfEntry,
+  decodeLogCommand,
+  encodeLogBatch,
+  encodeLogCommand,
+  logCommandCells,
+} from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { ifPresent, renameOver } from "@aspenjs/runtime/internal/fs";
 import { FINAL_DAMAGE, foldWal, salvageState, stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
@@ -162,7 +168,9 @@ async function applyRest(
     signal?.throwIfAborted();
     const outcome = await machine.apply([entry]);
     if (outcome.kind !== "applied") throw faultError(outcome.fault);
-    if (replay === "lossy" && outcome.results[0]?.kind === "sessionExpired") {
+    const [result] = outcome.results;
+    const results = result?.kind === "batch" ? result.results : [result];
+    if (replay === "lossy" && results.some((each) => each?.kind === "sessionExpired")) {
       notes.push(`log entry ${entry.index} is lost with its session`);
     }
   };
@@ -199,10 +207,17 @@ function* entriesAfter(log: LogStore, index: LogIndex): Generator<LogEntry> {
 /** A lost entry may have opened the session. Repeated writes are then recognised here. */
 function withoutSession(entry: LogEntry, seen: Set<string>): LogEntry {
   if (entry.payload.kind !== "command") return entry;
-  const { session, ...command } = decodeLogCommand(entry.payload.command);
-  if (session === undefined) return entry;
-  const name = `${session.sessionId} ${session.sequence}`;
-  if (seen.has(name) || command.action.kind === "closeSession") return { ...entry, payload: { kind: "blank" } };
-  seen.add(name);
-  return { ...entry, payload: { kind: "command", command: encodeLogCommand(command) } };
+  const commands = commandsOfEntry(entry.payload.command).flatMap((bytes) => {
+    const { session, ...command } = decodeLogCommand(bytes);
+    if (session === undefined) return command;
+    const name = `${session.sessionId} ${session.sequence}`;
+    if (seen.has(name) || command.action.kind === "closeSession") return [];
+    seen.add(name);
+    return command;
+  });
+  const [first] = commands;
+  if (first === undefined) return { ...entry, payload: { kind: "blank" } };
+  const command =
+    commands.length === 1 ? encodeLogCommand(first) : encodeLogBatch(commands.map(logCommandCells), first.logTimeMs);
+  return { ...entry, payload: { kind: "command", command } };
 }
