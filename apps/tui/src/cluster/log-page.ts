@@ -2,8 +2,11 @@
 import { AspenError, type CallOptions, type LogIndex, type LogRecord } from "@aspenjs/api";
 import type { ClusterClient } from "./resources.ts";
 
+/** An entry with several writes is shown by its first one. */
+export type ShownRecord = LogRecord & { readonly laterWriteCount?: number };
+
 export interface LogPage {
-  readonly records: readonly LogRecord[];
+  readonly records: readonly ShownRecord[];
   readonly committedIndex: LogIndex;
 }
 
@@ -40,12 +43,18 @@ async function readFrom(
     { fromIndex: Math.max(1, from), progressEveryMs: PROGRESS_MS },
     options,
   );
-  const records: LogRecord[] = [];
+  const records: ShownRecord[] = [];
   let committedIndex = 0;
   for await (const batch of subscription) {
     ({ committedIndex } = batch);
-    records.push(...batch.records.slice(0, count - records.length));
+    records.push(...firstOfEachEntry(batch.records).slice(0, count - records.length));
     if (records.length >= count || batch.throughIndex >= committedIndex) break;
   }
   return { records, committedIndex };
+}
+
+function firstOfEachEntry(records: readonly LogRecord[]): readonly ShownRecord[] {
+  return [...Map.groupBy(records, ({ index }) => index).values()].flatMap(([first, ...later]) =>
+    first === undefined || later.length === 0 ? (first ?? []) : { ...first, laterWriteCount: later.length },
+  );
 }

@@ -1,9 +1,9 @@
 /** The replicated log as it grows, and what each command does. */
-import type { LogAction, LogIndex, LogRecord } from "@aspenjs/api";
+import type { LogAction, LogIndex } from "@aspenjs/api";
 import { isWrite, reachOfWrite } from "@aspenjs/api/internal";
 import { logEntryText } from "@aspenjs/operator/internal";
 import { sleep } from "@aspenjs/runtime/internal";
-import { readLogPage, type LogPage } from "../cluster/log-page.ts";
+import { readLogPage, type LogPage, type ShownRecord } from "../cluster/log-page.ts";
 import { limits } from "../limits.ts";
 import { editField, EMPTY_FIELD, fieldLine, type TextField } from "../state/text-field.ts";
 import { selectedLine, toned, type Line } from "../view/line.ts";
@@ -11,7 +11,7 @@ import { callEffect, listRowsOf, type Effect, type Screen, type ScreenContext, t
 
 export interface LogState {
   /** Consecutive entries, as far as the ticket allows to see them. */
-  readonly records: readonly LogRecord[];
+  readonly records: readonly ShownRecord[];
   readonly committedIndex: LogIndex;
   /** `undefined`: the newest entries are shown as they come. */
   readonly selected: LogIndex | undefined;
@@ -147,7 +147,8 @@ function logLines(state: LogState, context: ScreenContext): readonly Line[] {
     head,
     ...records.slice(top, top + rows).map((record): Line => {
       const indent = " ".repeat(Math.max(0, String(committedIndex).length - String(record.index).length));
-      const line: Line = [indent, logEntryText(record, context.columns)];
+      const more = record.laterWriteCount === undefined ? "" : `  and ${record.laterWriteCount} more`;
+      const line: Line = [indent, logEntryText(record, context.columns - more.length), more];
       return record.index === selected ? selectedLine(line) : line;
     }),
   ];

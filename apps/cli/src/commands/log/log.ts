@@ -74,7 +74,9 @@ function tail(
 function firstEntries(batch: LogBatch, count: number): LogBatch {
   const last = batch.records[count - 1];
   if (last === undefined) return batch;
-  return { ...batch, records: batch.records.slice(0, count), throughIndex: last.index };
+  // The writes of one entry have the same index. A program that continues after `throughIndex` must not miss the rest of them.
+  const throughIndex = batch.records[count]?.index === last.index ? last.index - 1 : last.index;
+  return { ...batch, records: batch.records.slice(0, count), throughIndex };
 }
 
 function requestOf({ from, prefix, progress }: TailOptions): LogSubscriptionRequest {
