@@ -17,16 +17,7 @@ import {
   type Random,
 } from "@aspenjs/api";
 import { BORROWS_VALUES } from "@aspenjs/api/internal";
-import { mustDecode } from "@aspenjs/codec/internal";
-import {
-  decodeClientAnswer,
-  encodeClientCall,
-  PROTOCOL_IDS,
-  type AnswerOf,
-  type AnswerOfKind,
-  type ClientRequest,
-  type RequestKind,
-} from "@aspenjs/protocol";
+import { encodeClientCall, PROTOCOL_IDS, type AnswerOf, type ClientRequest } from "@aspenjs/protocol";
 import { leaderHintOf, operationOf, type Repeatability, type Routing } from "@aspenjs/protocol/internal";
 import { abandonedError, assert, DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import type { ClientTransport } from "../client-transport.ts";
@@ -37,7 +28,9 @@ import { limits } from "../limits.ts";
 import { CallSlots, type Slot } from "./call-slots.ts";
 import { explainRefusal } from "./earlier-node.ts";
 import { LargeRequests } from "./large-requests.ts";
+import { MemberRefresh } from "./member-refresh.ts";
 import { deadlineOf, PendingCall, type SharedCall } from "./pending-call.ts";
+import { readAnswer } from "./read-answer.ts";
 import type { AttemptFailure, EndpointStatus } from "./retry-policy.ts";
 
 /** Calls that their callers abort show that a node is unresponsive only once it has been silent for this long. */
@@ -62,11 +55,30 @@ export interface RunOptions extends CallOptions {
   readonly candidates?: Candidates;
 }
 
+/** A node with an open connection, and the endpoint by which it was chosen. */
+export interface Route {
+  readonly endpoint: Endpoint;
+  readonly connection: NodeConnection;
+}
+
+export interface EncodedRequest<Request extends ClientRequest> {
+  readonly request: Request;
+  readonly body: Uint8Array;
+}
+
+type SentOutcome<Answer> = { readonly kind: "answer"; readonly answer: Answer } | AttemptFailure;
+
 type AttemptOutcome<Answer> =
-  | { readonly kind: "answer"; readonly answer: Answer }
+  | SentOutcome<Answer>
   /** Nothing was sent, because it is not the turn of this large request. */
-  | { readonly kind: "mustWait"; readonly requestBytes: number }
-  | AttemptFailure;
+  | { readonly kind: "mustWait"; readonly requestBytes: number };
+
+type Attempt<Answer> = AttemptOutcome<Answer> | Promise<AttemptOutcome<Answer>>;
+
+export interface FailedAttempt {
+  readonly endpoint: Endpoint;
+  readonly failure: AttemptFailure;
+}
 
 const NONE_TRIED: ReadonlySet<string> = new Set();
 
@@ -78,17 +90,17 @@ export class CallDriver {
   #hasLastBegunAlone = false;
   readonly #deadlines: DeadlineTimer;
   readonly #largeRequests = new LargeRequests<PendingCall>(limits.largeRequestsBytesMax);
-  readonly #memberRefreshes = new Map<NodeId, Promise<void>>();
+  readonly #members: MemberRefresh;
   /** The requests that each peer has not answered. */
   readonly #bytesUnderWay = new Map<PeerId, number>();
   /** When the first request was sent that has ended without an answer since the node last gave one. */
   readonly #silentSinceMs = new WeakMap<NodeConnection, number>();
-  #membersDueMs: number | undefined;
   #isClosed = false;
   #failure: AspenError | undefined;
 
   constructor(options: CallDriverOptions) {
     this.#options = options;
+    this.#members = new MemberRefresh(options, (state) => this.learnState(state));
     this.#deadlines = new DeadlineTimer(options.clock, (nowMs) => this.#expire(nowMs));
   }
 
@@ -109,6 +121,16 @@ export class CallDriver {
 
   /** Runs the body as one call. The call ends with the body's result, unless it has ended before. */
   run<Answer>(options: RunOptions, body: (call: PendingCall) => Promise<Answer>): Promise<Answer> {
+    return this.begin(options, (call: PendingCall<Answer>) => {
+      body(call).then(
+        (answer) => call.answer(answer),
+        (error: unknown) => call.fail(error),
+      );
+    });
+  }
+
+  /** Makes a call, and starts it when it has a slot. `start` must see to it that the call gets its answer or fails. */
+  begin<Answer>(options: RunOptions, start: (call: PendingCall<Answer>) => void): Promise<Answer> {
     return new Promise((resolve, reject) => {
       if (this.#isClosed) throw this.#failure ?? new AspenError("shutting_down", "the client is closed");
       const { repeatability, candidates = "responsive" } = options;
@@ -125,39 +147,39 @@ export class CallDriver {
         this.#largeRequests.release(call);
         if (slot !== undefined) this.#slots.release(slot);
       };
-      const call = new PendingCall({ clock, deadlineMs, signal, repeatability, candidates, obstacle, reject }, release);
+      const given = { clock, deadlineMs, signal, repeatability, candidates, obstacle, resolve, reject };
+      const call = new PendingCall(given, release);
       call.sharesBytes = BORROWS_VALUES in options;
-      const start = (): void => {
-        body(call).then(
-          (answer) => {
-            if (call.complete()) resolve(answer);
-          },
-          (error: unknown) => fail(call, error, reject),
-        );
-      };
       this.#hasLastBegunAlone = this.#calls.size === 0;
       this.#calls.set(number, call);
       this.#deadlines.ensure(call.expiresAtMs);
       try {
-        if (options.isInternal === true) start();
-        else slot = this.#slots.take(start);
+        if (options.isInternal === true) start(call);
+        else slot = this.#slots.take(() => start(call));
         // A call that ended in `start` could not release its slot yet.
         if (slot !== undefined && call.isEnded) this.#slots.release(slot);
       } catch (error) {
-        fail(call, error, reject);
+        call.fail(error);
       }
     });
   }
 
-  /** Sends the request, to one node after another, until a node has answered it. */
+  /**
+   * Sends the request, to one node after another, until a node has answered it.
+   * @param failed an attempt that the caller has made itself, with `send`
+   */
   async request<Request extends ClientRequest>(
     call: PendingCall,
     kind: Request["kind"],
     request: () => Request,
+    failed?: FailedAttempt,
   ): Promise<AnswerOf<Request>> {
     const { retry, routing } = operationOf(kind);
     assert(call.policy.repeatability === retry, "a call is repeated as the definition of its operation says");
-    let endpoint = this.#chooseFirst(call, routing);
+    let endpoint =
+      failed === undefined
+        ? this.#chooseFirst(call, routing)
+        : await this.#nextEndpoint(call, failed.endpoint, failed.failure);
     for (;;) {
       for (let wait = call.order?.wait(); wait !== undefined; wait = call.order?.wait()) {
         await wait;
@@ -166,9 +188,12 @@ export class CallDriver {
         call.policy.beginRound();
         endpoint = this.#chooseFirst(call, routing);
       }
-      const outcome = await this.#attempt(call, endpoint, kind, routing, request);
+      const outcome = await this.#attempt(call, endpoint, request);
       call.assertPending();
-      if (outcome.kind === "answer") return outcome.answer;
+      if (outcome.kind === "answer") {
+        call.policy.onAnswered();
+        return outcome.answer;
+      }
       if (outcome.kind === "mustWait") {
         call.blockedBy = sharedCallOf(this.#largeRequests.running);
         await this.#largeRequests.wait(call, outcome.requestBytes);
@@ -231,52 +256,75 @@ export class CallDriver {
     return nextMs;
   }
 
-  async #attempt<Kind extends RequestKind>(
+  /** Not `async`, because each further promise shows in the time of a call. */
+  #attempt<Request extends ClientRequest>(
     call: PendingCall,
     endpoint: Endpoint,
-    kind: Kind,
-    routing: Routing,
-    request: () => ClientRequest,
-  ): Promise<AttemptOutcome<AnswerOfKind<Kind>>> {
-    const connection = this.#options.connections.find(endpoint) ?? (await this.#connection(call, endpoint));
-    if (connection.kind !== "open") return connection;
-    const { transport, connections } = this.#options;
-    if (call.policy.repeatability === "once" && !connections.isConnected(connection)) {
-      connections.forget(connection);
-      return { kind: "unreachable", error: new AspenError("unavailable", "the connection was lost") };
-    }
-    // CD1: throws for a call that ended while the client connected.
-    const remainingMs = call.remainingMs();
-    const sent = request();
-    const body = encodeClientCall({ deadlineMs: remainingMs, request: sent });
-    if (body.byteLength > limits.smallRequestBytesMax && !this.#largeRequests.take(call, body.byteLength)) {
-      return { kind: "mustWait", requestBytes: body.byteLength };
-    }
+    build: () => Request,
+  ): Attempt<AnswerOf<Request>> {
+    const { connections } = this.#options;
+    const sendOver = (connection: NodeConnection | DialFailure): Attempt<AnswerOf<Request>> => {
+      if (connection.kind !== "open") return connection;
+      if (call.policy.repeatability === "once" && !connections.isConnected(connection)) {
+        connections.forget(connection);
+        return { kind: "unreachable", error: new AspenError("unavailable", "the connection was lost") };
+      }
+      // CD1: throws for a call that ended while the client connected.
+      const deadlineMs = call.remainingMs();
+      const request = build();
+      const body = encodeClientCall({ deadlineMs, request });
+      if (!this.takeTurn(call, body)) return { kind: "mustWait", requestBytes: body.byteLength };
+      call.policy.onSent(body.byteLength);
+      call.order?.onSent?.(body.byteLength);
+      return this.send(call, { endpoint, connection }, { request, body }, call.signal);
+    };
+    const open = connections.find(endpoint);
+    return open === undefined ? this.#connection(call, endpoint).then(sendOver) : sendOver(open);
+  }
+
+  /** Where the first attempt of a write would go. `undefined` if the client has to connect first. */
+  routeOfWrite(call: PendingCall): Route | undefined {
+    const endpoint = this.#choose(call);
+    const connection = this.#options.connections.find(endpoint);
+    return connection && { endpoint, connection };
+  }
+
+  /** Whether the request may be sent now: it is small, or it has its turn among the large ones. */
+  takeTurn(call: PendingCall, body: Uint8Array): boolean {
+    return body.byteLength <= limits.smallRequestBytesMax || this.#largeRequests.take(call, body.byteLength);
+  }
+
+  /** Makes one attempt, which waits as long as the call allows, and notes what it shows about the node. */
+  async send<Request extends ClientRequest>(
+    call: PendingCall,
+    { endpoint, connection }: Route,
+    { request, body }: EncodedRequest<Request>,
+    signal: AbortSignal | undefined,
+  ): Promise<SentOutcome<AnswerOf<Request>>> {
+    const { transport, connections, endpoints, clock } = this.#options;
+    const { routing } = operationOf(request.kind);
+    const sentMs = clock.nowMs();
+    const remainingMs = Math.max(1, Math.ceil(call.expiresAtMs - sentMs));
     const bytesUnderWay = this.#bytesUnderWay.get(connection.peerId) ?? 0;
     const patienceMs = call.policy.attemptTimeoutMs(remainingMs, body.byteLength, bytesUnderWay);
     const crowdMs = connections.isOneOfMany ? crowdPatienceMs(remainingMs, call.policy.isRedirected) : 0;
     const deadlineMs = Math.max(patienceMs, crowdMs);
-    const { signal } = call;
-    call.policy.onSent(body.byteLength);
-    call.order?.onSent?.(body.byteLength);
     this.#countBytes(connection.peerId, body.byteLength);
-    const sentMs = this.#options.clock.nowMs();
     try {
       const sending = signal === undefined ? { deadlineMs } : { deadlineMs, signal };
       const bytes = await transport.request(connection.peerId, PROTOCOL_IDS.client, body, sending);
       if (globalThis.aspenFaultPoint?.("client/answer-lost") === true) {
         throw new AspenError("unavailable", "the answer got lost");
       }
-      call.policy.onAnswered();
       connections.noteAnswer(connection);
-      this.#followMembers(connection, sentMs);
-      if (routing.prefers === "documentNode") this.#options.endpoints.noteDocumentNode(connection.nodeId);
-      return { kind: "answer", answer: readAnswer(kind, bytes, call.sharesBytes) };
+      this.#members.follow(connection, sentMs);
+      if (routing.prefers === "documentNode") endpoints.noteDocumentNode(connection.nodeId);
+      return { kind: "answer", answer: readAnswer<Request["kind"]>(request.kind, bytes, call.sharesBytes) };
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       this.#noteResponse(call, connection, endpoint, error, sentMs);
       await this.#learnFrom(call, connection, error);
-      const explained = error.code === "invalid_request" ? await explainRefusal(error, sent, connection) : error;
+      const explained = error.code === "invalid_request" ? await explainRefusal(error, request, connection) : error;
       return { kind: "failed", error: explained, mayAskAnother: routing.failsOverOn.includes(error.code) };
     } finally {
       this.#countBytes(connection.peerId, -body.byteLength);
@@ -326,41 +374,9 @@ export class CallDriver {
     const hint = leaderHintOf(error);
     if (hint === undefined || hint === connection.nodeId || endpoints.isPinned) return;
     if (endpoints.nodeEndpoint(hint) === undefined && !call.isEnded) {
-      await call.waitAtMost(limits.refreshTimeoutMs, this.#refreshMembers(connection));
+      await call.waitAtMost(limits.refreshTimeoutMs, this.#members.refresh(connection));
     }
     if (endpoints.nodeEndpoint(hint) !== undefined) endpoints.learnLeader(hint);
-  }
-
-  /** A deploy may replace all other members before the node that this client uses, and then that one. */
-  #followMembers(connection: NodeConnection, nowMs: number): void {
-    if (nowMs < (this.#membersDueMs ??= nowMs + limits.membersPeriodMs)) return;
-    const { endpoints, connections } = this.#options;
-    this.#membersDueMs = nowMs + limits.membersPeriodMs;
-    // A client inside a node always has that one, and one of many stays connected to all.
-    if (endpoints.isPinned || endpoints.hasNearest || connections.isOneOfMany) return;
-    void this.#refreshMembers(connection);
-  }
-
-  /** Asks a node for the members. All calls share one request per node. */
-  #refreshMembers(connection: NodeConnection): Promise<void> {
-    const pending = this.#memberRefreshes.get(connection.nodeId);
-    if (pending !== undefined) return pending;
-    const refresh = this.#requestMembers(connection).finally(() => this.#memberRefreshes.delete(connection.nodeId));
-    this.#memberRefreshes.set(connection.nodeId, refresh);
-    return refresh;
-  }
-
-  async #requestMembers({ peerId }: NodeConnection): Promise<void> {
-    const { transport, logger } = this.#options;
-    const deadlineMs = limits.refreshTimeoutMs;
-    const body = encodeClientCall({ deadlineMs, request: { kind: "currentState" } });
-    try {
-      const bytes = await transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
-      this.learnState(readAnswer("currentState", bytes));
-    } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
-      logger.log("debug", "asking a node for the members failed", { peerId, code: error.code });
-    }
   }
 
   /** Carries out the decision of the retry policy. @returns the endpoint for the next attempt */
@@ -420,24 +436,4 @@ function sharedCallOf(calls: readonly PendingCall[]): SharedCall {
     lastError: () => calls.find(({ policy }) => policy.lastError !== undefined)?.policy.lastError,
     lastRefusal: () => calls.find(({ policy }) => policy.lastRefusal !== undefined)?.policy.lastRefusal,
   };
-}
-
-/** An error that is no AspenError is a bug. The caller gets it as it is. */
-function fail(call: PendingCall, error: unknown, reject: (reason: unknown) => void): void {
-  if (error instanceof AspenError) {
-    call.fail(error);
-    return;
-  }
-  reject(error);
-  call.fail(new AspenError("internal", "the client failed", { cause: error }));
-}
-
-/** @throws AspenError `internal` */
-export function readAnswer<Kind extends RequestKind>(
-  kind: Kind,
-  bytes: Uint8Array,
-  sharesBytes = false,
-): AnswerOfKind<Kind> {
-  const decode = () => decodeClientAnswer(kind, bytes, sharesBytes);
-  return mustDecode(decode, bytes, "internal", "the node's answer cannot be read");
 }

@@ -28,7 +28,7 @@ export interface AttemptOrder {
   onSent?(requestBytes: number): void;
 }
 
-export interface PendingCallOptions {
+export interface PendingCallOptions<Answer> {
   readonly clock: Clock;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
@@ -36,7 +36,8 @@ export interface PendingCallOptions {
   readonly candidates: Candidates;
   /** Why no node can answer, if that is known. */
   readonly obstacle: (() => AspenError | undefined) | undefined;
-  readonly reject: (error: AspenError) => void;
+  readonly resolve: (answer: Answer) => void;
+  readonly reject: (error: unknown) => void;
 }
 
 /** @throws AspenError `invalid_request` */
@@ -57,7 +58,7 @@ export function reasonText(lastError: AspenError | undefined, lastRefusal: Aspen
   return `${last}; a node had refused with ${lastRefusal.code}: ${lastRefusal.message}`;
 }
 
-export class PendingCall {
+export class PendingCall<Answer = never> {
   readonly policy: RetryPolicy;
   readonly signal: AbortSignal | undefined;
   readonly candidates: Candidates;
@@ -69,13 +70,13 @@ export class PendingCall {
   /** The values of a scan may be views of its answer. */
   sharesBytes = false;
   readonly expiresAtMs: number;
-  readonly #options: PendingCallOptions;
+  readonly #options: PendingCallOptions<Answer>;
   readonly #onAbort: (() => void) | undefined;
   #cancelWait: CancelTimer | undefined;
   #end: AspenError | "answered" | undefined;
   #release: () => void;
 
-  constructor(options: PendingCallOptions, release: () => void) {
+  constructor(options: PendingCallOptions<Answer>, release: () => void) {
     const { clock, deadlineMs, signal } = options;
     this.#options = options;
     this.#release = release;
@@ -106,13 +107,15 @@ export class PendingCall {
     throw this.#end === "answered" ? new AspenError("internal", "the call has been answered") : this.#end;
   }
 
-  /** Ends the call with its answer. `false` when it had ended before. */
-  complete(): boolean {
-    return this.#finish("answered");
+  /** Ends the call with its answer, unless it has ended before. */
+  answer(answer: Answer): void {
+    if (this.#finish("answered")) this.#options.resolve(answer);
   }
 
-  fail(error: AspenError): void {
-    if (this.#finish(error)) this.#options.reject(error);
+  /** An error that is no AspenError is a bug. The caller gets it as it is. */
+  fail(error: unknown): void {
+    const end = error instanceof AspenError ? error : new AspenError("internal", "the client failed", { cause: error });
+    if (this.#finish(end)) this.#options.reject(error);
   }
 
   /** The deadline has passed. */

@@ -19,7 +19,7 @@ import { relayNodeOf, WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/inte
 import { DecodeError } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
-import { isOfOtherCluster, LARGE_VALUES, type HelloAnswer } from "@aspenjs/protocol/internal";
+import { isOfOtherCluster, LARGE_VALUES, WRITE_BATCHES, type HelloAnswer } from "@aspenjs/protocol/internal";
 import type { ErrorDetails } from "@aspenjs/runtime";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import { isUndialable } from "../calls/retry-policy.ts";
@@ -35,6 +35,8 @@ export interface NodeConnection {
   readonly nodeId: NodeId;
   /** What the node understands besides the requests of release 0.1.0. @throws AspenError if it does not say so in time */
   readonly features: () => Promise<readonly string[]>;
+  /** Whether the node has said that it takes several writes in one request. */
+  hasBatches?: boolean;
 }
 
 export type DialFailure = { readonly kind: "unreachable" | "ticketRefused"; readonly error: AspenError };
@@ -276,13 +278,15 @@ export class NodeConnections {
     const deadlineMs = limits.featuresTimeoutMs;
     const request = {
       kind: "exchangeFeatures",
-      features: [LARGE_VALUES, ...writeLevelFeatures(WRITE_LEVELS.coordination)],
+      features: [LARGE_VALUES, ...writeLevelFeatures(WRITE_LEVELS.batches)],
     } as const;
     try {
       const body = encodeClientCall({ deadlineMs, request });
       const answer = await this.#options.transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
       const { features, inlineValueBytesMax } = decodeClientAnswer("exchangeFeatures", answer);
       this.inlineValueBytesMax = inlineValueBytesMax;
+      const connection = this.#byPeer.get(peerId);
+      if (connection !== undefined) connection.hasBatches = features.includes(WRITE_BATCHES);
       this.#isOneOfMany ||= features.includes(MANY_CLIENTS);
       this.#planStandby();
       return features;

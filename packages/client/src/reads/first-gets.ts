@@ -7,7 +7,8 @@
 import { AspenError, type ErrorCode, type GetResult } from "@aspenjs/api";
 import { encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import type { GetKeyRequest } from "@aspenjs/protocol/internal";
-import { readAnswer, type CallDriverOptions } from "../calls/call-driver.ts";
+import type { CallDriverOptions } from "../calls/call-driver.ts";
+import { readAnswer } from "../calls/read-answer.ts";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { NodeConnection } from "../connections/node-connections.ts";
 

@@ -62,7 +62,7 @@ export function wentBack(what: string, seen: number, current: number): AspenErro
 export interface StreamUser {
   /** For log lines, such as "watches". */
   readonly name: string;
-  readonly protocol: ProtocolId;
+  readonly protocol: ProtocolId | ((connection: NodeConnection) => ProtocolId);
   readonly frameBytesMax: number;
   /** The stream opens only when the node knows the client's features. */
   readonly needsFeatures?: boolean;
@@ -181,7 +181,8 @@ export class ReconnectingStream {
     if (!isWanted()) return;
     try {
       const opening = { deadlineMs: connections.isOneOfMany ? limits.crowdStreamMs : limits.streamOpenMs };
-      const stream = await transport.openStream(connection.peerId, protocol, header(), opening);
+      const chosen = typeof protocol === "function" ? protocol(connection) : protocol;
+      const stream = await transport.openStream(connection.peerId, chosen, header(), opening);
       await this.#listen(stream, endpoint, connection);
     } catch (error) {
       if (error instanceof AspenError && error.code === "unauthorized") {

@@ -85,7 +85,7 @@ export class RemoteLogSubscription implements LogSubscription {
     this.opened = this.#queue.opened.then(() => this);
     this.#stream = new ReconnectingStream(options.stream, {
       name: "subscriptions to the log",
-      protocol: PROTOCOL_IDS.log,
+      protocol: ({ hasBatches }) => (hasBatches === true ? PROTOCOL_IDS.logWrites : PROTOCOL_IDS.log),
       frameBytesMax: protocolLimits.logEventBytesMax,
       needsFeatures: true,
       isWanted: () => !this.#queue.isEnded,
@@ -158,7 +158,10 @@ export class RemoteLogSubscription implements LogSubscription {
   }
 
   #onRecord(record: LogRecord, bytes: number): void {
-    const expectedMin = (this.#records.at(-1)?.index ?? this.#expectedIndex() - 1) + 1;
+    // The writes of a batch have the same index.
+    const last = this.#records.at(-1);
+    const mayShareIndex = last?.kind === "command" && record.kind === "command";
+    const expectedMin = last === undefined ? this.#expectedIndex() : last.index + (mayShareIndex ? 0 : 1);
     if (record.index < expectedMin) throw outOfOrder(record.index, expectedMin);
     this.#records.push(record);
     this.#recordBytes += bytes;

@@ -1,0 +1,12 @@
+import { mustDecode } from "@aspenjs/codec/internal";
+import { decodeClientAnswer, type AnswerOfKind, type RequestKind } from "@aspenjs/protocol";
+
+/** @throws AspenError `internal` */
+export function readAnswer<Kind extends RequestKind>(
+  kind: Kind,
+  bytes: Uint8Array,
+  sharesBytes = false,
+): AnswerOfKind<Kind> {
+  const decode = () => decodeClientAnswer(kind, bytes, sharesBytes);
+  return mustDecode(decode, bytes, "internal", "the node's answer cannot be read");
+}

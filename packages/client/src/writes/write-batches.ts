@@ -1,0 +1,113 @@
+/**
+ * Sends the writes that a program starts in one turn of the event loop as one request. Each write stays a call of its own, with
+ * its own session number, deadline and result. Only its attempt is shared: a write that fails is repeated alone.
+ *
+ * CB1  A write never waits for another one to be started: the batch ends with the turn.
+ * CB2  Writes leave in the order in which they were added.
+ * CB3  A write is encoded when it is added, so the program may use its buffer again at once.
+ */
+import { AspenError, type Clock, type CommandResult } from "@aspenjs/api";
+import { encodeClientCall } from "@aspenjs/protocol";
+import { WRITE_BATCH_MAX, type BatchedAnswer, type WriteRequest } from "@aspenjs/protocol/internal";
+import { BatchScheduler } from "@aspenjs/runtime/internal";
+import { decodeWireError } from "@aspenjs/transport/internal";
+import type { CallDriver, EncodedRequest, FailedAttempt, Route } from "../calls/call-driver.ts";
+import type { PendingCall } from "../calls/pending-call.ts";
+import { readAnswer } from "../calls/read-answer.ts";
+import { limits } from "../limits.ts";
+
+/** Hears how the attempt of each write has ended. Neither method throws. */
+export interface BatchListener<Write> {
+  onResult(write: Write, result: CommandResult): void;
+  onFailed(write: Write, failed: FailedAttempt): void;
+}
+
+interface WaitingWrite<Write> extends EncodedRequest<WriteRequest> {
+  readonly write: Write;
+}
+
+/** With the heads of its parts, a batch is still a small request, which no later request overtakes on the link. */
+const BATCH_BYTES_MAX = limits.smallRequestBytesMax - 4 * WRITE_BATCH_MAX;
+
+export class WriteBatches<Write extends { readonly call: PendingCall }> {
+  readonly #driver: CallDriver;
+  readonly #listener: BatchListener<Write>;
+  readonly #scheduler: BatchScheduler;
+  #open: { readonly route: Route; readonly writes: WaitingWrite<Write>[]; byteLength: number } | undefined;
+
+  constructor(driver: CallDriver, clock: Clock, listener: BatchListener<Write>) {
+    this.#driver = driver;
+    this.#listener = listener;
+    this.#scheduler = new BatchScheduler(clock, () => this.send());
+  }
+
+  /**
+   * @returns the size of the request; `undefined` if the write has to wait for a connection or for other large requests
+   * @throws AspenError if the call has ended
+   */
+  add(write: Write, request: WriteRequest): number | undefined {
+    const { call } = write;
+    const route = this.#open?.route ?? this.#driver.routeOfWrite(call);
+    if (route === undefined) return undefined;
+    const body = encodeClientCall({ deadlineMs: call.remainingMs(), request });
+    if (!this.#driver.takeTurn(call, body)) return undefined;
+    if ((this.#open?.byteLength ?? 0) + body.byteLength > BATCH_BYTES_MAX) this.send();
+    const batch = (this.#open ??= { route, writes: [], byteLength: 0 });
+    batch.writes.push({ write, request, body });
+    batch.byteLength += body.byteLength;
+    call.policy.onSent(body.byteLength);
+    const hasRoom = batch.writes.length < WRITE_BATCH_MAX && batch.byteLength < BATCH_BYTES_MAX;
+    if (hasRoom && route.connection.hasBatches === true) this.#scheduler.schedule();
+    else this.send();
+    return body.byteLength;
+  }
+
+  /** Sends what waits. Call it before a write is sent in another way (CB2). */
+  send(): void {
+    const batch = this.#open;
+    if (batch === undefined) return;
+    this.#open = undefined;
+    const writes = batch.writes.filter(({ write }) => !write.call.isEnded);
+    const [first] = writes;
+    if (first === undefined) return;
+    const sent = writes.length === 1 ? this.#sendOne(batch.route, first) : this.#sendAll(batch.route, writes);
+    sent.catch((error: unknown) => {
+      for (const { write } of writes) write.call.fail(error);
+    });
+  }
+
+  async #sendOne(route: Route, waiting: WaitingWrite<Write>): Promise<void> {
+    const { write } = waiting;
+    const outcome = await this.#driver.send(write.call, route, waiting, write.call.signal);
+    if (outcome.kind === "answer") this.#answer(write, outcome.answer);
+    else this.#listener.onFailed(write, { endpoint: route.endpoint, failure: outcome });
+  }
+
+  /** The attempt waits as long as the most patient call. Each call ends at its own deadline or signal anyway (CD2). */
+  async #sendAll(route: Route, writes: readonly WaitingWrite<Write>[]): Promise<void> {
+    const patient = writes
+      .map(({ write }) => write.call)
+      .reduce((left, right) => (right.expiresAtMs > left.expiresAtMs ? right : left));
+    const request = { kind: "writeBatch", requests: writes.map(({ body }) => body) } as const;
+    // Each of the requests has a deadline of its own.
+    const body = encodeClientCall({ deadlineMs: limits.deadlineMsMax, request });
+    const outcome = await this.#driver.send(patient, route, { request, body }, undefined);
+    const { endpoint } = route;
+    for (const [position, { write }] of writes.entries()) {
+      const result = outcome.kind === "answer" ? resultOf(outcome.answer[position]) : outcome.error;
+      if (!(result instanceof AspenError)) this.#answer(write, result);
+      else this.#listener.onFailed(write, { endpoint, failure: { kind: "failed", error: result } });
+    }
+  }
+
+  #answer(write: Write, result: CommandResult): void {
+    write.call.policy.onAnswered();
+    this.#listener.onResult(write, result);
+  }
+}
+
+function resultOf(answer: BatchedAnswer | undefined): CommandResult | AspenError {
+  if (typeof answer === "number") return { kind: "written", result: { kind: "set", revision: answer } };
+  if (answer?.isError === false) return readAnswer("write", answer.bytes);
+  return (answer && decodeWireError(answer.bytes)) ?? new AspenError("internal", "the node's answer cannot be read");
+}
