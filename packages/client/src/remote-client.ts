@@ -44,7 +44,7 @@ import type { NodeConnections } from "./connections/node-connections.ts";
 import type { DocumentClient } from "./documents/document-client.ts";
 import { RemoteDocuments } from "./documents/remote-documents.ts";
 import { limits } from "./limits.ts";
-import type { WitnessedReads } from "./reads/witnessed-reads.ts";
+import type { KeyReads } from "./reads/key-reads.ts";
 import { RemoteClusterController } from "./remote-cluster-controller.ts";
 import { RemoteKeyValueStore } from "./remote-key-value-store.ts";
 import { RemoteSqlStore } from "./remote-sql-store.ts";
@@ -55,7 +55,7 @@ import type { WriteSession } from "./writes/write-session.ts";
 export interface RemoteClientParts {
   readonly clusterId: string;
   readonly driver: CallDriver;
-  readonly reads: WitnessedReads;
+  readonly reads: KeyReads;
   readonly watches: WatchMultiplexer;
   readonly log: RemoteLog;
   readonly streams: ValueStreams;

@@ -2,6 +2,7 @@
 import type { MessagePort } from "node:worker_threads";
 import { AspenError, type LogFields, type Logger } from "@aspenjs/api";
 import type { NodeConfig } from "@aspenjs/cluster";
+import type { CachePart } from "@aspenjs/state-machine/internal/cache";
 import type { CheckedOptions } from "../open-options.ts";
 
 /** The options that decide how a node runs. They can be sent to a thread, and as JSON to another process. */
@@ -31,6 +32,7 @@ export type FromThread =
   | Progress
   | { readonly kind: "log"; readonly bound: LogFields; readonly line: Parameters<Logger["log"]> }
   | { readonly kind: "warning"; readonly code: string; readonly message: string }
+  | { readonly kind: "cache"; readonly part: CachePart }
   | { readonly kind: "failed"; readonly error: SentError }
   | { readonly kind: "stopped"; readonly error: SentError | undefined };
 
