@@ -789,6 +789,10 @@ importers:
       lmdb:
         specifier: 3.5.9
         version: 3.5.9
+    devDependencies:
+      '@aspenjs/linearizability':
+        specifier: workspace:^
+        version: link:../linearizability
 
   packages/iroh:
     dependencies:
