@@ -8,10 +8,11 @@ import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { Endpoint } from "../endpoint.ts";
 import { lastPeerIn } from "../links/tcp-address.ts";
 import type { LocalRoute } from "../local-route.ts";
-import type { SessionBackend } from "../session-backend.ts";
+import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import { TlsLink } from "../tls/tls-link.ts";
 import { readLine, writeLine } from "./local-streams.ts";
 import { SILENCE_TICK_MS, type OwnerSilence } from "./owner-silence.ts";
+import { PortStream } from "./port-stream.ts";
 
 const NODE_ADDRESS = "/local";
 const TICKET_PROTOCOL = "/aspen/local-ticket/1";
@@ -22,6 +23,8 @@ const LIMITS = {
   ...{ sessionTickMs: 10_000, pingAfterMs: DAY_MS, silenceMaxMs: 2 * DAY_MS, frameTimeoutMs: DAY_MS },
   // With one message for each turn, the two threads would never work at the same time.
   writeFramesMax: 16,
+  // No small frame waits long behind a large one here, and fragments would have to be joined again.
+  fragmentBytesMax: 1_048_576,
 };
 
 /** The answers to pings show that another process runs. Its silence ends no session, because it may continue. */
@@ -34,6 +37,10 @@ function createEndpoint(
 ): Endpoint {
   const ports = { clock: createSystemClock(), random: createSystemRandom(), logger };
   return new Endpoint({ ...backend, addresses: [], stop: async () => {} }, { ...ports, gate: GATE, limits });
+}
+
+function linkOver(stream: Duplex, peerId: PeerId, isDialer: boolean): SessionLink {
+  return stream instanceof PortStream ? stream.toLink(peerId, isDialer) : new TlsLink(stream, peerId, isDialer);
 }
 
 /** Serves a stream until it ends. @param address from its first line */
@@ -53,7 +60,7 @@ export async function serveLocal(
   const endpoint = createEndpoint(
     {
       localPeerId: route.peerId,
-      start: async (onLink) => onLink(new TlsLink(stream, route.callerId, false)),
+      start: async (onLink) => onLink(linkOver(stream, route.callerId, false)),
       peerIdOf: lastPeerIn,
       dial: () => Promise.reject(new AspenError("unsupported", "a node does not dial its clients")),
     },
@@ -93,7 +100,7 @@ export async function connectLocal(
       const { peerId, problem } = (await readLine(stream, signal)) as { peerId?: PeerId; problem?: string };
       if (peerId !== undefined && peerId === (expected ?? peerId)) {
         silence?.watch(stream);
-        return new TlsLink(stream, peerId, true);
+        return linkOver(stream, peerId, true);
       }
       stream.destroy();
       throw new AspenError("unavailable", problem ?? "another node answers; the data directory was replaced");
