@@ -111,7 +111,7 @@ export class IncomingRequests {
       this.#remove(id, request.assembly.byteLength);
       return this.#refuseBytes(id);
     }
-    request.assembly.add(body);
+    request.assembly.add(body, this.#context.keepBody);
     if (isLast) this.#run(id, request.protocol, request.handler, request.expiresAtMs, request.assembly.body());
     return undefined;
   }

@@ -3,9 +3,9 @@
  * window it granted, and grants credit only for chunks that the consumer has taken.
  */
 import { assert } from "@aspenjs/runtime/internal";
+import { BodyAssembly } from "../frames/body-assembly.ts";
 import type { TransportLimits } from "../limits.ts";
 import { violation, type ProtocolViolation } from "../transport-error.ts";
-import { ChunkAssembly } from "./chunk-assembly.ts";
 
 type ReaderPhase =
   | { readonly kind: "open" }
@@ -31,7 +31,7 @@ export class StreamReader {
   readonly #keepBody: (body: Uint8Array) => Uint8Array;
   readonly #grant: (costBytes: number) => void;
   readonly #chunks: Uint8Array[] = [];
-  #partial: ChunkAssembly | undefined;
+  #partial: BodyAssembly | undefined;
   #phase: ReaderPhase = OPEN;
   #waiting: WaitingRead | undefined;
   /** What the peer may still send before the next credit. */
@@ -60,11 +60,9 @@ export class StreamReader {
     const byteLength = (this.#partial?.byteLength ?? 0) + fragment.byteLength;
     const costBytes = byteLength + this.#limits.streamChunkCostBytes;
     if (costBytes > this.#windowBytes) return violation("a stream exceeds its window");
-    if (!isLast) {
-      this.#partial ??= new ChunkAssembly(this.#keepBody);
-      this.#partial.add(fragment);
-      return undefined;
-    }
+    if (!isLast) this.#partial ??= new BodyAssembly();
+    this.#partial?.add(fragment, this.#keepBody);
+    if (!isLast) return undefined;
     const chunk = this.#complete(fragment);
     this.#windowBytes -= costBytes;
     if (this.#phase.kind !== "open") this.#take(costBytes);
@@ -132,7 +130,7 @@ export class StreamReader {
     const partial = this.#partial;
     if (partial === undefined) return this.#keepBody(fragment);
     this.#partial = undefined;
-    return partial.finish(fragment);
+    return partial.body();
   }
 
   #resolveRead(waiting: WaitingRead, chunk: Uint8Array, costBytes: number): void {
