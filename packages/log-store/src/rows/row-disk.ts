@@ -25,6 +25,8 @@ export interface RowDisk {
    * visible. Without changes it only removes a bounded number of dead rows.
    */
   commit(changes: readonly LogChange[]): Promise<StorageOutcome>;
+  /** The disk keeps no view of the rows of a commit that has resolved, so their memory may be used again. @internal */
+  readonly copiesRows?: boolean;
   /** Whether dead rows are left to remove. */
   readonly hasDeadRows: boolean;
   /** Checks the structure of the file, in a way that cannot end this process. `undefined` when it is sound. */

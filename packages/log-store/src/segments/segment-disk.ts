@@ -40,6 +40,7 @@ export interface SegmentDiskOptions {
 export class SegmentDisk implements RowDisk {
   /** Files are removed in the background, not by the commits. */
   readonly hasDeadRows = false;
+  readonly copiesRows = true;
   readonly #options: SegmentDiskOptions;
   readonly #writer: SegmentWriter;
   readonly #files: SegmentRows;
@@ -79,7 +80,8 @@ export class SegmentDisk implements RowDisk {
   async commit(changes: readonly LogChange[]): Promise<StorageOutcome> {
     const newest = changes.at(-1);
     if (newest === undefined) return STORAGE_DONE;
-    const rows = changes.flatMap((change) => change.rows.filter(({ index }) => isLive(newest.header, index)));
+    const rows: StoredRow[] = [];
+    for (const change of changes) for (const row of change.rows) if (isLive(newest.header, row.index)) rows.push(row);
     const header = encodeHeader(this.#options.hasher, newest.header);
     const { segments, endPosition } = this.#files;
     this.#isEndSynced = false;

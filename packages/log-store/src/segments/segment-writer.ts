@@ -9,6 +9,7 @@ import { rm } from "node:fs/promises";
 import { isMainThread } from "node:worker_threads";
 import type { Logger } from "@aspenjs/api";
 import { outlastShortage, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { SpareBuffers } from "../rows/spare-buffers.ts";
 import type { StoredRow } from "../rows/stored-row.ts";
 import { DiskSpeed } from "./disk-speed.ts";
 import { NextSegment } from "./next-segment.ts";
@@ -31,8 +32,8 @@ const FIRST_BYTES = 262_144;
 /** The next segment's file is prepared while the written share of the current one is between these two fractions. */
 const NEXT_BEGINS_AT = 1 / 8;
 const NEXT_ENDS_AT = 3 / 4;
-/** Frames up to this size are encoded into a buffer that is used again. */
-const SCRATCH_BYTES = 262_144;
+/** The write of a longer frame says nothing about the speed of the disk, and the thread has other work meanwhile. */
+const SHORT_FRAME_BYTES_MAX = 262_144;
 
 export interface SegmentWriterOptions {
   readonly directory: string;
@@ -53,7 +54,7 @@ export interface WrittenFrame {
 
 export class SegmentWriter {
   readonly #options: SegmentWriterOptions;
-  #scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
+  readonly #buffers = new SpareBuffers();
   readonly #next: NextSegment;
   readonly #speed = new DiskSpeed();
 
@@ -83,15 +84,14 @@ export class SegmentWriter {
     if (neededBytes > Math.max(segmentBytes, newest.byteLength)) return this.#begin(newest, position, header, rows);
     const doubled = Math.min(segmentBytes, newest.byteLength * 2);
     const fileBytes = neededBytes > newest.byteLength ? Math.max(neededBytes, doubled) : newest.byteLength;
-    const frame =
-      frameBytes > SCRATCH_BYTES ? Buffer.allocUnsafeSlow(frameBytes) : this.#scratch.subarray(0, frameBytes);
+    const frame = Buffer.from(this.#buffers.take(frameBytes), 0, frameBytes);
     writeFrame(frame, { salt, position: newest.position }, offset, header, rows);
-    // A long write says nothing about the next short one, and the thread has other work meanwhile.
-    const isShort = frameBytes <= SCRATCH_BYTES && fileBytes === newest.byteLength;
+    const isShort = frameBytes <= SHORT_FRAME_BYTES_MAX && fileBytes === newest.byteLength;
     const startMs = performance.now();
     // The main thread may be that of the user's program.
-    if (isAlone && isShort && !isMainThread && this.#speed.isFast && newest.isSettled) newest.writeNow(frame, offset);
-    else if (!(await newest.writeOnce(frame, offset, fileBytes))) this.#scratch = Buffer.allocUnsafeSlow(SCRATCH_BYTES);
+    const isBlocking = isAlone && isShort && !isMainThread && this.#speed.isFast && newest.isSettled;
+    if (isBlocking) newest.writeNow(frame, offset);
+    if (isBlocking || (await newest.writeOnce(frame, offset, fileBytes))) this.#buffers.giveBack(frame.buffer);
     if (isShort) this.#speed.note(performance.now() - startMs);
     if (newest.byteLength >= segmentBytes) this.#next.prepare(nextShareAt(offset / segmentBytes));
     return { position, endPosition: newest.position + alignedOffset(offset + frameBytes), begun: undefined };

@@ -31,6 +31,7 @@ import type { LogImage } from "./log-image.ts";
 import { LogVerification } from "./log-verification.ts";
 import { limits } from "../limits.ts";
 import type { RowDisk } from "../rows/row-disk.ts";
+import { SpareBuffers } from "../rows/spare-buffers.ts";
 import { CLOSED, corruptFault } from "./storage-faults.ts";
 import { rowHash } from "../rows/stored-row.ts";
 
@@ -48,6 +49,8 @@ export class ChainedLogStore implements LogStore {
   readonly #hasher: ChainHasher;
   readonly #image: LogImage;
   readonly #disk: RowDisk;
+  /** For the rows of queued changes. */
+  readonly #buffers: SpareBuffers | undefined;
   #durableThrough: LogIndex;
   /** In the order of the calls, including the transaction under way. */
   #queue: QueuedChange[] = [];
@@ -62,6 +65,7 @@ export class ChainedLogStore implements LogStore {
     this.#hasher = hasher;
     this.#image = image;
     this.#disk = disk;
+    this.#buffers = disk.copiesRows === true ? new SpareBuffers() : undefined;
     this.#durableThrough = image.header.state.last.index;
     if (disk.hasDeadRows) this.#startDraining();
   }
@@ -82,7 +86,7 @@ export class ChainedLogStore implements LogStore {
     if (!this.#image.isChangedBy(batch)) return this.#newestOutcome;
     const anchor = this.#hashAt(this.#image.anchorOf(batch));
     if (anchor.kind === "fault") return Promise.resolve(this.#poison(anchor.fault));
-    return this.#enqueue(this.#image.append(batch, anchor.hash));
+    return this.#enqueue(this.#image.append(batch, anchor.hash, this.#buffers));
   }
 
   purge(through: LogId): Promise<StorageOutcome> {
@@ -224,7 +228,11 @@ export class ChainedLogStore implements LogStore {
       }
       this.#queue = this.#queue.slice(group.length);
       this.#markDurable(group);
-      for (const { resolve } of group) resolve(STORAGE_DONE);
+      for (const { change, resolve } of group) {
+        const [row] = change.rows;
+        if (row !== undefined) this.#buffers?.giveBack(row.bytes.buffer as ArrayBuffer);
+        resolve(STORAGE_DONE);
+      }
     }
     this.#draining = undefined;
     if (this.#fault !== undefined) this.#refuseQueue(this.#fault);
@@ -259,7 +267,13 @@ export class ChainedLogStore implements LogStore {
       (through, { change }) => Math.min(through, change.keptThrough),
       newest.change.header.state.last.index,
     );
-    this.#image.recent.evict(this.#durableThrough);
+    const { recent } = this.#image;
+    recent.evict(this.#durableThrough);
+    const { isAlone, header } = newest.change;
+    // Entries that are not committed yet are about to be read for the state machine.
+    if (isAlone === true) {
+      recent.evict(Math.min(this.#durableThrough, header.state.committed), limits.loneRecentBytesMax);
+    }
   }
 
   /** Verifies the rows that it reads against the chain hash of the row before them. */

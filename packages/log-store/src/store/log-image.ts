@@ -14,6 +14,7 @@ import { assertLogWriteBatch, assertPurge, assertReset } from "./batch-validatio
 import { CHAIN_GENESIS, type ChainHasher } from "../rows/chain-hasher.ts";
 import type { LogChange } from "../rows/log-change.ts";
 import type { LogHeader } from "../rows/log-header.ts";
+import type { SpareBuffers } from "../rows/spare-buffers.ts";
 import { EntrySizes } from "./entry-sizes.ts";
 import { LoggedMemberships } from "./logged-memberships.ts";
 import { RecentEntries } from "./recent-entries.ts";
@@ -79,10 +80,10 @@ export class LogImage {
     return Math.min(this.#header.state.last.index, (batch.truncateFrom ?? Infinity) - 1);
   }
 
-  append(batch: LogWriteBatch, anchor: Uint8Array): LogChange {
+  append(batch: LogWriteBatch, anchor: Uint8Array, buffers: SpareBuffers | undefined): LogChange {
     const before = this.#header;
     const keptThrough = this.anchorOf(batch);
-    const { rows, tip } = sealRows(this.#hasher, anchor, batch.entries);
+    const { rows, tip } = sealRows(this.#hasher, anchor, batch.entries, buffers);
     const kept = this.#logIdAt(keptThrough);
     let lastTerm = kept.term;
     for (const { term } of batch.entries) {
@@ -108,7 +109,8 @@ export class LogImage {
       rowBytes += row.bytes.byteLength;
     }
     this.#header = {
-      ...before,
+      storeId: before.storeId,
+      base: before.base,
       state: {
         hardState: batch.hardState ?? before.state.hardState,
         purged: before.state.purged,
