@@ -22,6 +22,11 @@ export const limits = {
   applyBytesMax: 1024 * 1024,
   /** How long one apply call should block the event loop. */
   applySliceMs: 4,
+  /**
+   * What a node with few writes keeps for each retained entry, by default. An entry may hold many writes, and each start
+   * verifies all of them.
+   */
+  quietEntryBytes: 1_024,
   snapshotChunkBytes: 256 * 1024,
   snapshotOpenMs: 10_000,
   /** A snapshot transfer without progress for this long fails. */

@@ -79,7 +79,7 @@ export interface RaftNodeOptions {
   readonly compactionBytes?: number;
   /** Entries that compaction leaves in the log, for followers that are slightly behind. */
   readonly retainedEntriesMin?: number;
-  /** Fewer stay when they take more than this. By default `compactionBytes`. */
+  /** Fewer stay when they take more than this. By default `compactionBytes`, and on a node with few writes 1 KiB for each. */
   readonly retainedBytesMax?: number;
   /** Entries in one append message, and messages under way to one follower. */
   readonly messageEntriesMax?: number;
@@ -96,6 +96,7 @@ export interface RaftTiming {
   readonly compactionEntries: number;
   readonly compactionBytes: number;
   readonly retained: Retention;
+  readonly quietRetainedBytes: number;
   readonly messageProtocol: string;
   readonly snapshotProtocol: string;
   readonly proposalsMax: number;
@@ -140,14 +141,13 @@ export function resolveOptions(options: RaftNodeOptions): RaftTiming {
     inflightMessagesMax: options.inflightMessagesMax ?? RAFT_CONFIG_DEFAULTS.inflightMessagesMax,
   };
   const compactionBytes = options.compactionBytes ?? 64 * 1024 * 1024;
+  const retainedEntries = options.retainedEntriesMin ?? RAFT_CONFIG_DEFAULTS.retainedEntriesMin;
   return {
     tickMs,
     compactionEntries: options.compactionEntries ?? 100_000,
     compactionBytes,
-    retained: {
-      entries: options.retainedEntriesMin ?? RAFT_CONFIG_DEFAULTS.retainedEntriesMin,
-      bytes: options.retainedBytesMax ?? compactionBytes,
-    },
+    retained: { entries: retainedEntries, bytes: options.retainedBytesMax ?? compactionBytes },
+    quietRetainedBytes: options.retainedBytesMax ?? retainedEntries * limits.quietEntryBytes,
     messageProtocol: options.messageProtocol ?? "/aspen/raft/1",
     snapshotProtocol: options.snapshotProtocol ?? "/aspen/snapshot/1",
     proposalsMax: options.proposalsMax ?? limits.proposalsMax,

@@ -151,6 +151,30 @@ test("a node compacts sooner once a burst of writes is over", async () => {
   }
 });
 
+test("so it does after a burst of a few large entries, and keeps fewer of them", async () => {
+  const { store, write } = await createLog();
+  const index = write(90, 110_000);
+  const purges: LogIndex[] = [];
+  const compactor = new Compactor({
+    logStore: store,
+    stateMachine: { latestSnapshot: undefined, flush: async () => ({ kind: "flushed", durable: { term: 1, index } }) },
+    compactionEntries: 40_000,
+    compactionBytes: 20_000_000,
+    retained: { entries: 1_000, bytes: 20_000_000 },
+    quietRetainedBytes: 1_000_000,
+    confirmed: () => [],
+    onPurgeable: (through) => void purges.push(through),
+    onFault: (fault) => expect(fault).toBeUndefined(),
+  });
+  // As after a snapshot, which the log does not know of yet.
+  compactor.noteElapsed(10_000, index + 500);
+  for (const expected of [[], [81]]) {
+    compactor.noteElapsed(10_000, index);
+    await new Promise(setImmediate);
+    expect(purges).toEqual(expected);
+  }
+});
+
 test("a snapshot may be installed during a compaction", async () => {
   const { write, start } = await createLog();
   expect(await start({ stored: () => 500 }).apply(write(50, 1))).toBe(20);

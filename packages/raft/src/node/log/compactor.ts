@@ -8,6 +8,8 @@ export interface CompactorDeps {
   readonly compactionEntries: number;
   readonly compactionBytes: number;
   readonly retained: Retention;
+  /** What a quiet node retains at most, if that is less than `retained.bytes`. */
+  readonly quietRetainedBytes?: number;
   /** The last entries that followers have confirmed which answer and replicate the log. */
   readonly confirmed: () => readonly LogIndex[];
   /** The state is durable, and the log may lose the entries up to here. */
@@ -15,8 +17,14 @@ export interface CompactorDeps {
   readonly onFault: (fault: StorageFault) => void;
 }
 
-/** A node is quiet if it applies at most `appliedMax` entries in a period. It then compacts at a share of the usual count. */
-const QUIET = { periodMs: 10_000, appliedMax: 100, share: 1 / 4, entriesMin: 10_000 };
+/**
+ * A node is quiet if it applies at most `appliedMax` entries and `appliedBytesMax` in a period. It then compacts at a share of the
+ * usual count or size.
+ */
+const QUIET = {
+  ...{ periodMs: 10_000, appliedMax: 100, appliedBytesMax: 1_048_576 },
+  ...{ share: 1 / 4, entriesMin: 10_000, bytesMin: 8 * 1_048_576 },
+};
 
 /**
  * Decides when the log may shrink, and how far. It first makes the state machine's state durable, which writes no snapshot.
@@ -42,13 +50,21 @@ export class Compactor {
   noteElapsed(elapsedMs: number, applied: LogIndex): void {
     this.#period.elapsedMs += elapsedMs;
     if (this.#period.elapsedMs < QUIET.periodMs) return;
-    const { logStore, stateMachine, retained, compactionEntries } = this.#deps;
-    const isQuiet = applied - this.#period.applied <= QUIET.appliedMax;
+    const { logStore, stateMachine, retained, compactionEntries, compactionBytes, quietRetainedBytes } = this.#deps;
+    // A snapshot that was just installed ends beyond the log.
+    if (applied > logStore.state.last.index) return;
+    const isQuiet =
+      applied - this.#period.applied <= QUIET.appliedMax &&
+      bytesBehind(logStore, this.#period.applied, applied) <= QUIET.appliedBytesMax;
     this.#period = { elapsedMs: 0, applied };
     if (!isQuiet || this.#isFlushing || stateMachine.damage !== undefined) return;
-    const removable = applied - logStore.state.purged.index - retained.entries;
-    if (removable < Math.max(QUIET.entriesMin, QUIET.share * compactionEntries)) return;
-    void this.#compact(applied, () => this.#makeDurable(applied));
+    const purged = logStore.state.purged.index;
+    const bytes = Math.min(retained.bytes, quietRetainedBytes ?? Infinity);
+    const through = purgeableThrough(logStore, applied, { ...retained, bytes });
+    const isEnough =
+      through - purged >= Math.max(QUIET.entriesMin, QUIET.share * compactionEntries) ||
+      bytesBehind(logStore, purged, through) >= Math.max(QUIET.bytesMin, QUIET.share * compactionBytes);
+    if (isEnough) void this.#compact(applied, () => this.#makeDurable(applied), bytes);
   }
 
   /** Makes everything durable that is applied. */
