@@ -72,13 +72,14 @@ export function oneOf<Item extends object>(definitionOf: (item: Item) => { reado
   return (item, map, key) => mapFields(item, definitionOf(item).scope, map, key);
 }
 
-/** Allocates nothing unless a field is replaced. `Scope` has checked the types that are dropped here. */
+/** Copies nothing unless a field is replaced. `Scope` has checked the types that are dropped here. */
 function mapFields<Item>(item: Item, scope: object, map: HidingMap, outerKey: string): Item | typeof HIDDEN {
   const fields = item as Readonly<Record<string, unknown>>;
   const roles = scope as Readonly<Record<string, Field<unknown>>>;
   const key = typeof fields["key"] === "string" ? fields["key"] : outerKey;
   let copy: Record<string, unknown> | undefined;
-  for (const name in roles) {
+  // With `for…in`, V8 13 compiles this function and discards the code without end when an item has the shape of its scope.
+  for (const name of Object.keys(roles)) {
     const field = fields[name];
     const mapped = field === undefined ? field : roles[name]?.(field, map, key);
     if (mapped === HIDDEN) return HIDDEN;
