@@ -137,7 +137,7 @@ describe("no timer keeps the process alive", () => {
     await cluster.form(1);
     const { store, controller } = cluster.node(1);
     const keys = Array.from({ length: 2 * apiLimits.promotionLagEntriesMax }, (_item, number) => `key/${number}`);
-    await Promise.all(keys.map((key) => store.write({ kind: "set", key, value: new Uint8Array() })));
+    for (const key of keys) await store.write({ kind: "set", key, value: new Uint8Array() });
     const { record } = await cluster.startNode(2);
     cluster.network.setDelay({ kind: "fixed", ms: 100 });
     const adding = controller.addLearner(record, { waitForCatchUp: true, deadlineMs: 600_000 });
