@@ -4,6 +4,7 @@ import { simulateCoordination } from "../src/coordination/simulate-coordination.
 test("the primitives keep their guarantees under faults, and a seed repeats exactly", async () => {
   const first = await simulateCoordination(1);
   expect(first.violation).toBeUndefined();
+  expect(first.counts["batches of writes"]).toBeGreaterThan(0);
   expect(await simulateCoordination(1)).toEqual(first);
 });
 

@@ -5,6 +5,7 @@ test("copies that are all replaced lose nothing, and a seed repeats exactly", as
   const first = await simulateDeploys(5);
   expect(first.violation).toBeUndefined();
   expect(first.counts["step: replace all, the old one first"]).toBeGreaterThan(0);
+  expect(first.counts["batches of writes"]).toBeGreaterThan(0);
   expect(await simulateDeploys(5)).toEqual(first);
 });
 

@@ -1,6 +1,7 @@
 import { DRIFT_PPM_MAX } from "../machine/machine-clock.ts";
 import { Answers } from "./clients/answers.ts";
 import { LogOrder } from "./clients/log-order.ts";
+import { TurnOrder } from "./clients/turn-order.ts";
 import { WatchOrder } from "./clients/watch-order.ts";
 import { CommittedEntries } from "./consensus/committed-entries.ts";
 import { ElectionSafety } from "./consensus/election-safety.ts";
@@ -38,7 +39,7 @@ export function createCheckers(options: CheckerOptions) {
   const { areChecksumsInstant, onMismatch, sessionIdleMsMax, nowUs, driftPpmMax = DRIFT_PPM_MAX } = options;
   const checksumInterval = areChecksumsInstant ? CHECKSUM_INTERVAL : undefined;
   const logs = new NodeLogs();
-  const history = new AppliedHistory();
+  const history = new AppliedHistory(sessionIdleMsMax);
   const answers = new Answers(history);
   return {
     logs,
@@ -55,6 +56,7 @@ export function createCheckers(options: CheckerOptions) {
     exactlyOnce: new ExactlyOnce(history),
     sessionLifetime: new SessionLifetime(history, sessionIdleMsMax),
     answers,
+    turnOrder: new TurnOrder(history),
     logOrder: new LogOrder(),
     watchOrder: new WatchOrder(history, (us) => answers.revisionKnownBefore(us)),
   };

@@ -7,12 +7,15 @@ import { MachineClock } from "../machine/machine-clock.ts";
 import { SimulatedProcess } from "../machine/simulated-process.ts";
 import type { VirtualNetwork } from "../network/virtual-network.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";
+import { EarlierEndpoint } from "./earlier-endpoint.ts";
 
 export interface SimulatedClientInit {
   readonly name: string;
   readonly time: VirtualTime;
   readonly network: VirtualNetwork;
   readonly random: SeededRandom;
+  /** `false`: it behaves as a client of release 0.4.0. */
+  readonly knowsBatches?: boolean;
   readonly ticket: () => string;
   readonly onBug: (error: unknown) => void;
 }
@@ -25,6 +28,8 @@ const OPEN_GATE = { mayConnect: () => true, mayUse: () => true };
 export class SimulatedClient {
   readonly name: string;
   readonly peerId: string;
+  /** @internal */
+  readonly knowsBatches: boolean;
   readonly process: SimulatedProcess;
   readonly machineClock: MachineClock;
   readonly #init: SimulatedClientInit;
@@ -33,6 +38,7 @@ export class SimulatedClient {
     this.#init = init;
     this.name = init.name;
     this.peerId = `client-${init.name}`;
+    this.knowsBatches = init.knowsBatches ?? true;
     this.machineClock = new MachineClock(init.random.below(1_000_000_000), 0);
     this.process = new SimulatedProcess({
       name: init.name,
@@ -56,7 +62,8 @@ export class SimulatedClient {
   /** Not started yet. A client has one endpoint at a time. */
   createEndpoint(): Endpoint {
     const { clock, random } = this.process;
-    return new Endpoint(this.#init.network.createBackend(this.process, this.peerId), {
+    const Kind = this.knowsBatches ? Endpoint : EarlierEndpoint;
+    return new Kind(this.#init.network.createBackend(this.process, this.peerId), {
       gate: OPEN_GATE,
       clock,
       random,

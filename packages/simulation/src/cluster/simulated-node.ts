@@ -11,6 +11,7 @@ import {
   type StorageFault,
   type Transport,
 } from "@aspenjs/api";
+import { WRITE_LEVEL_MAX } from "@aspenjs/api/internal";
 import {
   createAspenNode,
   type PeerDirectory,
@@ -59,6 +60,8 @@ export interface NodeEnvironment {
   readonly config: Partial<NodeConfig>;
   readonly processSettings: readonly Partial<NodeConfig>[];
   readonly transportLimits: TransportLimits;
+  /** The highest write level that the state machines support. Default: that of this release. */
+  readonly writeLevel?: number | undefined;
   /** Receives errors that no correct program has, such as an uncaught exception. */
   readonly onBug: (who: string, error: unknown) => void;
   /** The node has stopped by itself, or refused to start. */
@@ -343,13 +346,13 @@ export class SimulatedNode {
   }
 
   #observeStateMachine(process: SimulatedProcess, machine: KeyValueStateMachine): KeyValueStateMachine {
-    const { observer, time } = this.#environment;
+    const { observer, time, writeLevel = WRITE_LEVEL_MAX } = this.#environment;
     const pace = (): Promise<void> => {
       const delayUs = this.#diskRandom.below(this.#pace.current.workUsMax + 1);
       if (delayUs === 0) return Promise.resolve();
       return new Promise((resolve) => time.after(delayUs, () => process.run(resolve)));
     };
-    return observeStateMachine({ machine, nodeId: this.nodeId, observer, pace });
+    return observeStateMachine({ machine, nodeId: this.nodeId, observer, pace, writeLevel });
   }
 
   #createIdentityStore(process: SimulatedProcess): IdentityStore {

@@ -31,6 +31,8 @@ export interface WorldOptions {
   readonly observers: readonly ClusterObserver[];
   /** Overrides limits of the state machine, on virtual disks only. */
   readonly stateLimits?: Partial<StateLimits> | undefined;
+  /** The highest write level that the state machines support. Default: that of this release. */
+  readonly writeLevel?: number | undefined;
   /** Default: virtual disks. */
   readonly createStateDisk?: ((nodeId: NodeId) => StateDisk) | undefined;
   readonly onTraceLine?: ((line: TraceLine) => void) | undefined;
@@ -103,6 +105,7 @@ export class World {
       config: options.config,
       processSettings: options.processSettings ?? [],
       transportLimits: this.transportLimits,
+      writeLevel: options.writeLevel,
       onBug: (who, error) => this.failWith("uncaught", error, `${who}: `),
       onFailed: (node) => this.time.after(RESTART_US, () => this.startAgain(node)),
     };
@@ -229,9 +232,16 @@ export class World {
     node.start();
   }
 
-  addClient(name: string): SimulatedClient {
+  /** One in four of these clients behaves as that of release 0.4.0. @internal */
+  addClientOfAnyRelease(name: string): SimulatedClient {
+    return this.addClient(name, this.random.child(`release of ${name}`).below(4) > 0);
+  }
+
+  /** @param knowsBatches `false`: it behaves as a client of release 0.4.0 */
+  addClient(name: string, knowsBatches = true): SimulatedClient {
     const client = new SimulatedClient({
       name,
+      knowsBatches,
       time: this.time,
       network: this.network,
       random: this.random.child(`client ${name}`),

@@ -1,5 +1,4 @@
 import type {
-  CommandResult,
   TransactionCommand,
   KeyValueEntry,
   KeyValueStateMachine,
@@ -9,6 +8,7 @@ import type {
   Revision,
 } from "@aspenjs/api";
 import type { AppliedHistory } from "../checkers/state/applied-history.ts";
+import type { AppliedCommand } from "../checkers/state/shadow-state.ts";
 import type { ClusterObserver } from "../observation/cluster-observer.ts";
 
 /** What one revision did to a key. `undefined`: the key is absent. */
@@ -37,16 +37,14 @@ export class Ledger implements ClusterObserver {
   readonly entries = new Map<string, KeyValueEntry>();
   leaseIds: readonly LeaseId[] = [];
   logTimeMs = 0;
+  /** While the listener hears of a write of a batch, this is the revision of that write. */
+  revision: Revision = 0;
   readonly #listener: LedgerListener;
   #index = 0;
 
   constructor(history: AppliedHistory, listener: LedgerListener) {
     this.history = history;
     this.#listener = listener;
-  }
-
-  get revision(): Revision {
-    return this.history.revision;
   }
 
   /** The keys with the prefix at a revision, in order. */
@@ -61,23 +59,23 @@ export class Ledger implements ClusterObserver {
     return false;
   }
 
-  onApplied(
-    _nodeId: NodeId,
-    { index }: LogEntry,
-    result: CommandResult | undefined,
-    machine: KeyValueStateMachine,
-  ): void {
+  onApplied(_nodeId: NodeId, { index }: LogEntry, _result: unknown, machine: KeyValueStateMachine): void {
     const applied = this.history.at(index);
     if (index <= this.#index || applied === undefined) return;
     this.#index = index;
-    this.logTimeMs = Math.max(this.logTimeMs, applied.command?.logTimeMs ?? 0);
+    // The models ask only for granted leases, which no batch begins or ends.
     this.leaseIds = machine.leases(0, LEASES_MAX).map(({ leaseId }) => leaseId);
-    const action = applied.command?.action;
-    const isFailed = result?.kind === "written" && result.result.kind === "transaction" && !result.result.succeeded;
-    if (isFailed && action?.kind === "transaction") this.#listener.onFailedTransaction(action);
-    if (applied.revision === applied.revisionBefore) return;
+    for (const command of applied.commands) this.#onCommand(command);
+  }
+
+  #onCommand({ command: { logTimeMs, action }, outcome, revisionBefore, revision }: AppliedCommand): void {
+    this.logTimeMs = Math.max(this.logTimeMs, logTimeMs);
+    this.revision = revision;
+    const isFailed = outcome.kind === "written" && outcome.result.kind === "transaction" && !outcome.result.succeeded;
+    if (isFailed && action.kind === "transaction") this.#listener.onFailedTransaction(action);
+    if (revision === revisionBefore) return;
     const changes = this.history
-      .changesAt(applied.revision)
+      .changesAt(revision)
       .map(({ key, entry }) => ({ key, before: this.entries.get(key), after: entry }));
     for (const { key, after } of changes) {
       if (after === undefined) this.entries.delete(key);

@@ -8,6 +8,7 @@ import { FaultInjector } from "../faults/fault-injector.ts";
 import { drawFaultPlan } from "../faults/fault-plan.ts";
 import type { TraceLine, Violation } from "../observation/trace.ts";
 import { Operator } from "../operator/operator.ts";
+import { drawWriteLevel } from "../options/draw-write-level.ts";
 import { KeySpace } from "../workload/key-space.ts";
 import { Workload } from "../workload/workload.ts";
 import { Fleet } from "./fleet.ts";
@@ -114,7 +115,7 @@ class CoordinationRun {
     const observers = [checkers.history, checkers.exactlyOnce, ledger];
     // With a short history, a watch that was cut off has to read again.
     const stateLimits = { historyRevisionsMax: seed % 2 === 0 ? 8 : 1_000 };
-    this.world = new World({ ...CLUSTER, seed, observers, stateLimits, onTraceLine });
+    this.world = new World({ ...CLUSTER, seed, observers, stateLimits, writeLevel: drawWriteLevel(seed), onTraceLine });
     this.#ledger = ledger;
     for (const [name, create] of Object.entries(MODELS)) {
       const expect = (holds: boolean, problem: string): void => void (holds || this.world.fail(name, problem));
@@ -150,6 +151,7 @@ class CoordinationRun {
     const withTimer = fleet.programs.find(({ timers }) => timers.size > 0);
     if (withTimer !== undefined) world.fail("clean-up", `${withTimer.name} is closed and still has a timer`);
     for (const model of this.#models.values()) model.finish?.();
+    this.counts["batches of writes"] = this.#ledger.history.batchCount;
     this.counts["simulated ms"] = Math.round(world.time.nowUs / 1_000);
   }
 

@@ -3,9 +3,9 @@ import type { Copy, Running } from "./copy.ts";
 import type { Deployment } from "./deployment.ts";
 import { documentOf } from "./service-load.ts";
 
-/** Every large value that was acknowledged so far can be read. */
+/** Every value that was acknowledged so far can be read. */
 export async function expectValues(deployment: Deployment): Promise<void> {
-  const unread = new Map(deployment.load.values);
+  const unread = new Map([...deployment.load.values, ...deployment.load.replaced]);
   await deployment.use("large-values", async ({ client }) => {
     for (const [key, value] of unread) {
       deployment.expect("large-values", (await client.get(key)) === value, `${key} is lost`);

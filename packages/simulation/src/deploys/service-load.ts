@@ -16,6 +16,8 @@ const LARGE_BYTES = [1_500, 1_500, 5_000, 20_000];
 /** What every copy of the service does while it is ready, and what the cluster has acknowledged to them. */
 export class ServiceLoad {
   readonly values = new Map<string, string>();
+  /** Small values, each the last of several writes to its key. */
+  readonly replaced = new Map<string, string>();
   readonly entries = new Map<string, string>();
   /** Some faults go away by themselves while the log grows. */
   isPaused = false;
@@ -59,11 +61,28 @@ export class ServiceLoad {
   async #work(running: Running): Promise<void> {
     const { clock, random } = running.process;
     await ignoreAspenErrors(() => this.#takeNumber(running));
-    const calls = [() => this.#takeNumber(running), () => this.putLargeValue(running), () => this.putEntry(running)];
+    const calls = [
+      () => this.#takeNumber(running),
+      () => this.putLargeValue(running),
+      () => this.putEntry(running),
+      () => this.#writeInOneTurn(running),
+    ];
     while (!running.isClosing) {
       if (!this.isPaused) await ignoreAspenErrors(random.pick(calls));
       await sleep(clock, random.below(THINK_MS_MAX));
     }
+  }
+
+  /** These writes travel as a batch. The large value among them is stored as a blob first, and goes alone. */
+  async #writeInOneTurn(running: Running): Promise<void> {
+    const key = `replaced/${(this.#keyCount += 1)}`;
+    const replace = async (): Promise<void> => {
+      await Promise.all(["first", "second", "last"].map((value) => running.client.put(key, value)));
+      this.replaced.set(key, "last");
+      this.#count("acknowledged: writes of one turn");
+    };
+    const calls = [() => this.#takeNumber(running), replace, () => this.putLargeValue(running)];
+    await Promise.all(running.process.random.shuffled(calls).map((call) => ignoreAspenErrors(call)));
   }
 
   /** Two clusters, or one that has lost a write, give out a number again. */

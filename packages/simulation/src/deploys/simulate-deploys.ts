@@ -1,8 +1,12 @@
+import type { LogEntry, NodeId } from "@aspenjs/api";
+import { isLogBatch } from "@aspenjs/protocol/internal";
 import { NEVER, ratio, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { compileHashFunctions, World, type WorldOptions } from "../cluster/world.ts";
 import type { SuiteReport } from "../coordination/simulate-coordination.ts";
 import { watchRejections } from "../event-loop/rejections.ts";
+import type { ClusterObserver } from "../observation/cluster-observer.ts";
 import type { TraceLine } from "../observation/trace.ts";
+import { drawWriteLevel } from "../options/draw-write-level.ts";
 import { expectEntries, expectValues } from "./acknowledged.ts";
 import { DEPLOY_STEPS, expectMembers } from "./deploy-steps.ts";
 import { Deployment, RunOver, type Step } from "./deployment.ts";
@@ -21,7 +25,10 @@ const STEP_COUNT = 4;
 /** Copies of a service embed whole nodes, and come and go under load. No operator changes the membership. */
 export async function simulateDeploys(seed: number, onTraceLine?: (line: TraceLine) => void): Promise<SuiteReport> {
   await compileHashFunctions();
-  const world = new World({ ...drawCluster(new SeededRandom(seed).child("options")), seed, onTraceLine });
+  const cluster = drawCluster(new SeededRandom(seed).child("options"));
+  const batches = new BatchCounter();
+  // The checkers of consensus have runs of their own, and assume that no directory is cloned or rolled back.
+  const world = new World({ ...cluster, seed, writeLevel: drawWriteLevel(seed), observers: [batches], onTraceLine });
   const deployment = new Deployment(world);
   const { counts } = deployment;
   for (const name of Object.keys(FIRST_STARTS)) counts[`first start: ${name}`] = 0;
@@ -34,8 +41,18 @@ export async function simulateDeploys(seed: number, onTraceLine?: (line: TraceLi
         if (!(error instanceof RunOver)) throw error;
       }),
   );
+  counts["batches of writes"] = batches.logIds.size;
   counts["simulated ms"] = Math.round(world.time.nowUs / 1_000);
   return { violation: world.violation, traceHash: world.trace.digest(world.time.eventCount), counts };
+}
+
+class BatchCounter implements ClusterObserver {
+  readonly name = "batch-counter";
+  readonly logIds = new Set<string>();
+
+  onApplied(_nodeId: NodeId, { term, index, payload }: LogEntry): void {
+    if (payload.kind === "command" && isLogBatch(payload.command)) this.logIds.add(`${index}.${term}`);
+  }
 }
 
 async function run(deployment: Deployment, seed: number): Promise<void> {
@@ -62,7 +79,7 @@ async function run(deployment: Deployment, seed: number): Promise<void> {
   await passDowntime(deployment);
 }
 
-function drawCluster(random: SeededRandom): Omit<WorldOptions, "seed"> {
+function drawCluster(random: SeededRandom): Omit<WorldOptions, "seed" | "observers"> {
   return {
     config: {
       tickMs: 50,
@@ -84,7 +101,5 @@ function drawCluster(random: SeededRandom): Omit<WorldOptions, "seed"> {
     },
     pace: { syncUsMin: 100, syncUsMax: 5_000, workUsMax: random.pick([0, 3_000]) },
     driftPpmMax: undefined,
-    // The checkers of consensus have runs of their own, and assume that no directory is cloned or rolled back.
-    observers: [],
   };
 }

@@ -8,6 +8,7 @@ import type {
   SnapshotMeta,
   SnapshotSink,
 } from "@aspenjs/api";
+import { WRITE_LEVELS } from "@aspenjs/api/internal";
 import { decorate, INSTANT_READS } from "../decorate.ts";
 import type { ObserverMethods } from "../observation/combined-observer.ts";
 import { SimulatedSql } from "./simulated-sql.ts";
@@ -16,13 +17,15 @@ export interface ObservedStateMachineInit {
   readonly machine: KeyValueStateMachine;
   readonly nodeId: NodeId;
   readonly observer: ObserverMethods;
+  /** The machine hides what a node needs for higher write levels. */
+  readonly writeLevel: number;
   /** Resolves after the simulated duration of some work; never if the process has ended. */
   readonly pace: () => Promise<void>;
 }
 
 /** Reports the changes of a state machine to an observer, and gives each operation a simulated duration. */
 export function observeStateMachine(init: ObservedStateMachineInit): KeyValueStateMachine {
-  const { machine, nodeId, observer, pace } = init;
+  const { machine, nodeId, observer, pace, writeLevel } = init;
   /** More entries may be applied meanwhile. They are not part of this flush. */
   const paced = async (flush: () => Promise<FlushOutcome>): Promise<FlushOutcome> => {
     await pace();
@@ -30,7 +33,11 @@ export function observeStateMachine(init: ObservedStateMachineInit): KeyValueSta
     await pace();
     return outcome;
   };
-  return decorate(machine, [...INSTANT_READS, "checksum", "openSnapshot", "close"], {
+  const optional = [
+    ...(writeLevel >= WRITE_LEVELS.documentRows ? (["scanSystem"] as const) : []),
+    ...(writeLevel >= WRITE_LEVELS.batches ? (["appliesBatches"] as const) : []),
+  ];
+  return decorate(machine, [...INSTANT_READS, ...optional, "checksum", "openSnapshot", "close"], {
     sql: new SimulatedSql(machine, pace),
     /**
      * Applies one entry at a time, so that observers see the effect of each. No event runs in between. The entries are

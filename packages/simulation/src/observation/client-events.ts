@@ -101,6 +101,8 @@ export interface WatchDelivery {
 
 export interface LogDelivery extends LogBatch {
   readonly follower: string;
+  /** `false`: the follower behaves as a client of release 0.4.0, and gets a batch as one record. Default: `true`. */
+  readonly knowsBatches?: boolean;
   /** The first entry that the follower had not received yet. */
   readonly nextIndex: LogIndex;
 }

@@ -10,6 +10,12 @@ export interface RunMetrics {
   readonly events: number;
   readonly leadersElected: number;
   readonly entriesCommitted: number;
+  /** Log entries with several writes, and the writes in them. */
+  readonly writeBatches: number;
+  readonly writesBatched: number;
+  /** Of writes that were started many at a time: changes whose order was checked, and calls that ended without a result. */
+  readonly turnChangesOrdered: number;
+  readonly turnWritesFailed: number;
   readonly snapshotsInstalled: number;
   readonly checksumsCompared: number;
   readonly calls: number;
@@ -33,6 +39,9 @@ export interface RunMetrics {
   /** Deliveries of log entries, and how often no node had the next one any more. */
   readonly entriesFollowed: number;
   readonly followersLagged: number;
+  /** Batches that were delivered write by write, and as one transaction to a client of an earlier release. */
+  readonly batchesFollowed: number;
+  readonly batchesFolded: number;
   readonly readsChecked: number;
   /** Checked reads that fell back to stale data. */
   readonly readsFallenBack: number;
@@ -86,6 +95,10 @@ export function collectMetrics(sources: {
     events: world.time.eventCount,
     leadersElected: checkers.electionSafety.leaderCount,
     entriesCommitted: checkers.history.last,
+    writeBatches: checkers.history.batchCount,
+    writesBatched: checkers.history.batchedWriteCount,
+    turnChangesOrdered: checkers.turnOrder.orderedCount,
+    turnWritesFailed: checkers.turnOrder.failedCount,
     snapshotsInstalled: checkers.stateMachineSafety.installCount,
     checksumsCompared: checkers.stateMachineSafety.comparisons,
     calls: calls.length,
@@ -103,6 +116,8 @@ export function collectMetrics(sources: {
     watchesLagged: checkers.watchOrder.laggedCount,
     entriesFollowed: checkers.logOrder.deliveredCount,
     followersLagged: checkers.logOrder.laggedCount,
+    batchesFollowed: checkers.logOrder.splitCount,
+    batchesFolded: checkers.logOrder.foldedCount,
     readsChecked: checkers.answers.readCount,
     readsFallenBack: checkers.answers.fallbackCount,
     queriesChecked: checkers.answers.queryCount,

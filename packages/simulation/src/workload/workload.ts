@@ -11,6 +11,7 @@ import { DocumentPeer } from "./document-peer.ts";
 import { LOCK_PREFIX, LockClient } from "./lock-client.ts";
 import { LogFollower } from "./log-follower.ts";
 import { StoreClient, type StoreClientOptions } from "./store-client.ts";
+import { TurnWriter } from "./turn-writer.ts";
 import { Watcher } from "./watcher.ts";
 
 export interface WorkloadOptions {
@@ -41,6 +42,8 @@ const LOCKS = [`${LOCK_PREFIX}a`, `${LOCK_PREFIX}b`];
 /** A flood has more bytes than a node may queue for a peer that does not read. */
 const FLOOD_WRITES = 20;
 const FLOOD_VALUE_BYTES = 50_000;
+/** A round of a turn writer has many writes, so it pauses longer than other clients. */
+const TURN_THINK_FACTOR = 2;
 const BLOB_PEERS = 3;
 const DOCUMENT_PEERS = 3;
 const BURST_US = 1_800_000;
@@ -57,6 +60,7 @@ export class Workload {
   readonly #temporaryClients: RunningStoreClient[] = [];
   readonly #lockClients: RunningLockClient[] = [];
   readonly #watchers: RunningWatcher[] = [];
+  readonly #turnWriters: TurnWriter[] = [];
   readonly #floods = new Set<string>();
   readonly blobPeers: BlobPeer[] = [];
   readonly documentPeers: DocumentPeer[] = [];
@@ -74,9 +78,10 @@ export class Workload {
   start(): void {
     for (let index = 0; index < this.#options.clientCount; index += 1) this.#startStoreClient(index);
     if (this.#options.clientCount > 0) this.#startSequentialReader();
+    if (this.#options.clientCount > 0) this.#startTurnWriters();
     for (let index = 0; index < this.#options.lockHolderCount; index += 1) this.#startLockClient(index);
     for (let index = 0; index < this.#options.watcherCount; index += 1) this.#startWatcher(index);
-    if (this.#options.watcherCount > 0) this.#startLogFollower();
+    if (this.#options.watcherCount > 0) this.#startLogFollowers();
     this.#startBlobPeers();
     this.#startDocumentPeers();
   }
@@ -106,6 +111,7 @@ export class Workload {
     return [
       ...clients.map(({ program }) => program.name),
       ...lockClients.map(({ client }) => client.name),
+      ...this.#turnWriters.filter(({ isIdle }) => !isIdle).map(({ name }) => name),
       ...this.#floods,
       ...[...this.blobPeers, ...this.documentPeers].filter(({ isDone }) => !isDone).map(({ name }) => name),
     ];
@@ -191,12 +197,29 @@ export class Workload {
     this.#temporaryClients.push(this.#createStoreClient(options, () => this.#isStopping));
   }
 
+  /** Their calls are not among `calls`, since the model of the linearizability checker lacks additions and lifetimes. */
+  #startTurnWriters(): void {
+    const world = this.#world;
+    for (const client of [world.addClient("t1"), world.addClientOfAnyRelease("t2")]) {
+      const program = new TurnWriter({
+        client,
+        random: world.random.child(`turns ${client.name}`),
+        thinkMsMax: TURN_THINK_FACTOR * this.#options.thinkMsMax,
+        nowUs: () => world.time.nowUs,
+        onCall: (call) => this.#report(call),
+        isStopping: () => this.#isStopping,
+      });
+      this.#turnWriters.push(program);
+      client.run(() => program.run());
+    }
+  }
+
   #createStoreClient(
     options: Pick<StoreClientOptions, "callKinds" | "deadlineMsMax" | "node" | "sequentialGets" | "thinkMsMax">,
     isStopping: () => boolean,
   ): RunningStoreClient {
     this.#clientCount += 1;
-    const client = this.#world.addClient(`c${this.#clientCount}`);
+    const client = this.#world.addClientOfAnyRelease(`c${this.#clientCount}`);
     const { keys, consistencies } = this.#options;
     const program = new StoreClient({
       client,
@@ -219,7 +242,7 @@ export class Workload {
   #startLockClient(index: number): void {
     const world = this.#world;
     this.#lockClientCount += 1;
-    const client = world.addClient(`l${this.#lockClientCount}`);
+    const client = world.addClientOfAnyRelease(`l${this.#lockClientCount}`);
     const program = new LockClient({
       client,
       random: world.random.child(`locks ${client.name}`),
@@ -237,7 +260,7 @@ export class Workload {
   #startWatcher(index: number): void {
     const world = this.#world;
     this.#watcherCount += 1;
-    const client = world.addClient(`w${this.#watcherCount}`);
+    const client = world.addClientOfAnyRelease(`w${this.#watcherCount}`);
     const random = world.random.child(`watch ${client.name}`);
     const program = new Watcher({
       client,
@@ -295,9 +318,14 @@ export class Workload {
     }
   }
 
-  #startLogFollower(): void {
+  /** The second one behaves as a client of release 0.4.0. */
+  #startLogFollowers(): void {
+    this.#startLogFollower(this.#world.addClient("e1"));
+    this.#startLogFollower(this.#world.addClient("e2", false));
+  }
+
+  #startLogFollower(client: SimulatedClient): void {
     const world = this.#world;
-    const client = world.addClient("e1");
     const program = new LogFollower({
       client,
       random: world.random.child(`log ${client.name}`),
@@ -312,6 +340,10 @@ export class Workload {
 
   #record(call: RecordedCall): void {
     this.calls.push(call);
+    this.#report(call);
+  }
+
+  #report(call: RecordedCall): void {
     this.#world.observer.onCall(call);
     this.#world.trace.note("call", call.client, callText(call));
   }

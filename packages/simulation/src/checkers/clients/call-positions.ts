@@ -1,6 +1,7 @@
 import type { LogAction, Revision, WriteCommand } from "@aspenjs/api";
 import type { MapInput, MapOutput, Operation } from "@aspenjs/linearizability";
 import type { Answer, RecordedCall } from "../../observation/client-events.ts";
+import { TURN_PREFIX } from "../../workload/turn-writer.ts";
 import type { AppliedHistory } from "../state/applied-history.ts";
 
 type MapOperation = Operation<MapInput, MapOutput>;
@@ -66,9 +67,12 @@ function mayHaveChanged(answer: Answer): boolean {
 function changesOf(history: AppliedHistory, inputOf: (command: WriteCommand) => MapInput): Map<Revision, string> {
   const changes = new Map<Revision, string>();
   for (let index = 1; index <= history.last; index += 1) {
-    const { command, revision = 0, revisionBefore = 0 } = history.at(index) ?? {};
-    if (command === undefined || revision === revisionBefore || !isChecked(command.action)) continue;
-    changes.set(revision, JSON.stringify(inputOf(command.action)));
+    for (const { command, revision, revisionBefore } of history.at(index)?.commands ?? []) {
+      if (revision === revisionBefore || !isChecked(command.action)) continue;
+      // `TurnOrder` checks the writes to these keys, and the model lacks some of their steps.
+      if (history.changesAt(revision).some(({ key }) => key.startsWith(TURN_PREFIX))) continue;
+      changes.set(revision, JSON.stringify(inputOf(command.action)));
+    }
   }
   return changes;
 }

@@ -1,13 +1,15 @@
 import { isDeepStrictEqual } from "node:util";
 import { SYSTEM_KEY_PREFIX, type LogEntry, type LogIndex, type LogRecord, type NodeId } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
-import { decodeLogCommand } from "@aspenjs/protocol/internal";
+import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { LogDelivery } from "../../observation/client-events.ts";
+import { effectsOf } from "./write-effects.ts";
 
 /**
  * A log subscription delivers every committed entry once, in order and as it was applied, even when nodes die and the
- * client continues at another one. It leaves out only the entries that the nodes write for themselves.
+ * client continues at another one. It leaves out only the entries that the nodes write for themselves. A batch is one record
+ * for each write. A client of an earlier release gets it as one transaction that does what those writes do.
  */
 export class LogOrder implements ClusterObserver {
   readonly name = "log-order";
@@ -15,6 +17,9 @@ export class LogOrder implements ClusterObserver {
   /** Deliveries of entries that no node has reported as applied yet. */
   #unchecked: LogDelivery[] = [];
   deliveredCount = 0;
+  /** Batches that were delivered write by write, and as a transaction. */
+  splitCount = 0;
+  foldedCount = 0;
   laggedCount = 0;
 
   onApplied(_nodeId: NodeId, entry: LogEntry): void {
@@ -27,7 +32,7 @@ export class LogOrder implements ClusterObserver {
     const indices = records.map(({ index }) => index);
     const bounds = [nextIndex - 1, ...indices];
     assert(
-      indices.every((index, position) => index > (bounds[position] ?? index)),
+      indices.every((index, position) => index >= (bounds[position] ?? index) + (position === 0 ? 1 : 0)),
       `${follower} received entries ${indices.join(" ")}, but ${nextIndex} comes next`,
     );
     const end = Math.max(...bounds);
@@ -53,33 +58,56 @@ export class LogOrder implements ClusterObserver {
   }
 
   /** @returns false if an entry is not known yet */
-  #check({ follower, nextIndex, records, throughIndex }: LogDelivery): boolean {
-    const delivered = new Set(records.map(({ index }) => index));
+  #check({ follower, knowsBatches = true, nextIndex, records, throughIndex }: LogDelivery): boolean {
+    const entries: LogEntry[] = [];
     for (let index = nextIndex; index <= throughIndex; index += 1) {
       const entry = this.#committed.get(index);
       if (entry === undefined) return false;
-      assert(delivered.has(index) || isHidden(entry), `${follower} did not receive entry ${index}`);
+      entries.push(entry);
     }
-    for (const record of records) {
-      const entry = this.#committed.get(record.index);
-      const isSame = entry !== undefined && isDeepStrictEqual(record, expectedRecord(entry));
-      assert(isSame, `${follower} received another entry ${record.index}.${record.term} than was applied`);
+    const delivered = Map.groupBy(records, ({ index }) => index);
+    for (const entry of entries) {
+      const [actual, expected] = [delivered.get(entry.index), expectedRecords(entry)];
+      if (actual === undefined) {
+        assert(expected.every(isHidden), `${follower} did not receive entry ${entry.index}`);
+        continue;
+      }
+      const isFolded = expected.length > 1 && !knowsBatches;
+      const isSame = isFolded ? isFoldOf(actual, expected) : isDeepStrictEqual(actual, expected);
+      assert(isSame, `${follower} received another entry ${entry.index}.${actual[0]?.term} than was applied`);
+      if (isFolded) this.foldedCount += 1;
+      else if (expected.length > 1) this.splitCount += 1;
     }
-    this.deliveredCount += records.length;
+    this.deliveredCount += delivered.size;
     return true;
   }
 }
 
-function isHidden({ payload }: LogEntry): boolean {
-  if (payload.kind !== "command") return false;
-  const { action } = decodeLogCommand(payload.command);
+function isHidden(record: LogRecord): boolean {
+  if (record.kind !== "command") return false;
+  const { action } = record;
   return action.kind === "raiseWriteLevel" || ("key" in action && action.key.startsWith(SYSTEM_KEY_PREFIX));
 }
 
-function expectedRecord({ index, term, payload }: LogEntry): LogRecord {
-  if (payload.kind !== "command") return { index, term, ...payload };
-  const { logTimeMs, session, action } = decodeLogCommand(payload.command);
-  const head = { index, term, kind: "command", logTimeMs, action, isPartial: false } as const;
-  if (session === undefined) return head;
-  return { ...head, write: { sessionId: session.sessionId, sequence: session.sequence } };
+function expectedRecords({ index, term, payload }: LogEntry): readonly LogRecord[] {
+  if (payload.kind !== "command") return [{ index, term, ...payload }];
+  return commandsOfEntry(payload.command).map((command) => {
+    const { logTimeMs, session, action } = decodeLogCommand(command);
+    const head = { index, term, kind: "command", logTimeMs, action, isPartial: false } as const;
+    if (session === undefined) return head;
+    return { ...head, write: { sessionId: session.sessionId, sequence: session.sequence } };
+  });
+}
+
+function isFoldOf([record, ...more]: readonly LogRecord[], writes: readonly LogRecord[]): boolean {
+  const [first] = writes;
+  if (record?.kind !== "command" || first?.kind !== "command" || more.length > 0) return false;
+  const { action, ...head } = record;
+  const { index, term, logTimeMs } = first;
+  const effects = writes.flatMap((write) => (write.kind === "command" ? effectsOf(write.action) : []));
+  return (
+    action.kind === "transaction" &&
+    isDeepStrictEqual(head, { index, term, kind: "command", logTimeMs, isPartial: false }) &&
+    isDeepStrictEqual(effectsOf(action), effects)
+  );
 }

@@ -1,4 +1,3 @@
-import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
 import type { LogEntry, LogId } from "@aspenjs/api";
 import { expect, test } from "vitest";
 import { LeaderCompleteness } from "./leader-completeness.ts";
@@ -12,15 +11,14 @@ function checkerOf(held: readonly number[]): LeaderCompleteness {
 }
 
 test("a leader has what was committed in an earlier term, and may lack an old entry that was committed later", () => {
-  const machine = createMemoryStateMachine();
   const checker = checkerOf([]);
   checker.onRole(1, "leader", 6);
-  checker.onApplied(1, entry, undefined, machine);
+  checker.onApplied(1, entry);
   // It was elected before, and wakes up late.
   checker.onRole(3, "leader", 5);
   expect(() => checker.onRole(3, "leader", 7)).toThrow("without the committed entry 33.3");
   const early = checkerOf([]);
   early.onRole(1, "leader", 3);
-  early.onApplied(1, entry, undefined, machine);
+  early.onApplied(1, entry);
   expect(() => early.onRole(3, "leader", 5)).toThrow("without the committed entry 33.3");
 });

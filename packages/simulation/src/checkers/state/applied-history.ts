@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import {
   compareKeys,
   limits,
@@ -11,16 +12,16 @@ import {
   type ScanQuery,
 } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
-import type { LogCommand } from "@aspenjs/protocol";
-import { decodeLogCommand } from "@aspenjs/protocol/internal";
+import { isLogBatch } from "@aspenjs/protocol/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
+import { ShadowState, type AppliedCommand } from "./shadow-state.ts";
 
 /** A log entry with its result on the first node that applied it. */
 export interface AppliedEntry {
   readonly index: LogIndex;
-  readonly command: LogCommand | undefined;
+  /** Several for a batch, and none for an entry of consensus itself. */
+  readonly commands: readonly AppliedCommand[];
   readonly outcome: CommandResult | undefined;
-  readonly revisionBefore: Revision;
   readonly revision: Revision;
 }
 
@@ -46,15 +47,24 @@ const EVERYTHING: ScanQuery = {
 };
 
 /**
- * All applied entries in log order, and all versions of all keys, as the first node that applied an entry had them.
- * Other checkers compare with it; it checks nothing itself.
+ * All applied entries in log order, and all versions of all keys. Other checkers compare with it. The first node that applies
+ * an entry must have the results and the keys of a replica that applies one command at a time.
  */
 export class AppliedHistory implements ClusterObserver {
   readonly name = "applied-history";
   readonly #entries: AppliedEntry[] = [];
   readonly #versions = new Map<string, Version[]>();
   readonly #changes = new Map<Revision, KeyVersion[]>();
+  readonly #shadow: ShadowState;
   #present: ReadonlySet<string> = new Set();
+  /** Entries with several writes, and the writes in them. */
+  batchCount = 0;
+  batchedWriteCount = 0;
+
+  /** @param sessionIdleMsMax as the nodes have it */
+  constructor(sessionIdleMsMax: number) {
+    this.#shadow = new ShadowState(sessionIdleMsMax);
+  }
 
   get last(): LogIndex {
     return this.#entries.length;
@@ -95,30 +105,49 @@ export class AppliedHistory implements ClusterObserver {
       entry.index === this.last + 1,
       `entry ${entry.index} is applied, but no node has applied entry ${this.last + 1}`,
     );
-    const command = entry.payload.kind === "command" ? decodeLogCommand(entry.payload.command) : undefined;
-    const revisionBefore = this.#entries.at(-1)?.revision ?? 0;
-    const { revision } = machine;
-    this.#entries.push({
-      index: entry.index,
-      command,
-      outcome: result,
-      revisionBefore,
-      revision,
-    });
-    if (command === undefined || revision === revisionBefore) return;
-    this.#noteChanges(revision, machine);
+    const revisionBefore = this.revision;
+    const commands: AppliedCommand[] = [];
+    for (const applied of this.#shadow.apply(entry)) {
+      commands.push(applied);
+      if (applied.revision !== applied.revisionBefore) this.#noteChanges(applied.revision);
+    }
+    const { index, payload } = entry;
+    const revision = commands.at(-1)?.revision ?? revisionBefore;
+    this.#entries.push({ index, commands, outcome: result, revision });
+    const isBatch = payload.kind === "command" && isLogBatch(payload.command);
+    if (isBatch) {
+      this.batchCount += 1;
+      this.batchedWriteCount += commands.length;
+    }
+    const results = commands.map(({ outcome }) => outcome);
+    const expected = isBatch ? ({ kind: "batch", results } as const) : results[0];
+    if (!isDeepStrictEqual(result, expected)) {
+      assert(false, `entry ${index} returned ${resultText(result)}, and one command at a time ${resultText(expected)}`);
+    }
+    assert(machine.revision === revision, `entry ${index} leads to revision ${machine.revision}, not ${revision}`);
+    if (revision !== revisionBefore) this.#assertKeys(index, revisionBefore, machine);
   }
 
   /** The keys that a command changed have its revision, or are gone. */
-  #noteChanges(revision: Revision, machine: KeyValueStateMachine): void {
-    const { entries } = machine.scan(EVERYTHING);
+  #noteChanges(revision: Revision): void {
+    const { entries } = this.#shadow;
     const present = new Set(entries.map(({ key }) => key));
     for (const key of this.#present) if (!present.has(key)) this.#noteVersion(key, { revision, entry: undefined });
-    for (const { key, modRevision } of entries) {
-      if (modRevision === revision) this.#noteVersion(key, { revision, entry: machine.get(key) });
-    }
+    for (const entry of entries) if (entry.modRevision === revision) this.#noteVersion(entry.key, { revision, entry });
     this.#present = present;
     this.#changes.get(revision)?.sort((left, right) => compareKeys(left.key, right.key));
+  }
+
+  #assertKeys(index: LogIndex, revisionBefore: Revision, machine: KeyValueStateMachine): void {
+    const expected = this.#shadow.entries.slice(0, EVERYTHING.limit);
+    const { entries } = machine.scan(EVERYTHING);
+    assert(entries.length === expected.length, `entry ${index} leaves ${entries.length} keys, not ${expected.length}`);
+    for (const [position, entry] of expected.entries()) {
+      const { key, modRevision } = entry;
+      const isListed = entries[position]?.key === key && entries[position].modRevision === modRevision;
+      const isSame = isListed && (modRevision <= revisionBefore || isSameEntry(machine.get(key), entry));
+      assert(isSame, `after entry ${index}, ${key} is not as one command at a time leaves it`);
+    }
   }
 
   #noteVersion(key: string, version: Version): void {
@@ -129,6 +158,12 @@ export class AppliedHistory implements ClusterObserver {
     changes.push({ key, entry: version.entry });
     this.#changes.set(version.revision, changes);
   }
+}
+
+function isSameEntry(actual: KeyValueEntry | undefined, expected: KeyValueEntry): boolean {
+  const fields = ["createRevision", "modRevision", "version", "leaseId"] as const;
+  if (actual === undefined || Buffer.compare(actual.value, expected.value) !== 0) return false;
+  return fields.every((field) => actual[field] === expected[field]);
 }
 
 export function resultText(result: CommandResult | undefined): string {

@@ -3,6 +3,7 @@ import type { CommandResult, LogEntry, LogIndex, NodeId } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { resultText, type AppliedHistory } from "./applied-history.ts";
+import type { AppliedCommand } from "./shadow-state.ts";
 
 /**
  * A write of a session takes effect once, although retries may add it to the log several times. A retry changes
@@ -13,7 +14,7 @@ export class ExactlyOnce implements ClusterObserver {
   readonly #history: AppliedHistory;
   readonly #first = new Map<string, { readonly index: LogIndex; readonly outcome: CommandResult }>();
   #checked: LogIndex = 0;
-  /** Log entries of retries. */
+  /** Retries in the log. */
   retryCount = 0;
 
   constructor(history: AppliedHistory) {
@@ -23,13 +24,16 @@ export class ExactlyOnce implements ClusterObserver {
   onApplied(_nodeId: NodeId, { index }: LogEntry): void {
     if (index <= this.#checked) return;
     this.#checked = index;
-    const applied = this.#history.at(index);
-    const session = applied?.command?.session;
-    if (applied === undefined || session === undefined || applied.command?.action.kind === "closeSession") return;
+    for (const applied of this.#history.at(index)?.commands ?? []) this.#check(index, applied);
+  }
+
+  #check(index: LogIndex, applied: AppliedCommand): void {
+    const { session, action } = applied.command;
+    if (session === undefined || action.kind === "closeSession") return;
     const key = `${session.sessionId}.${session.sequence}`;
     const first = this.#first.get(key);
     if (first === undefined) {
-      if (applied.outcome?.kind === "written") this.#first.set(key, { index, outcome: applied.outcome });
+      if (applied.outcome.kind === "written") this.#first.set(key, { index, outcome: applied.outcome });
       return;
     }
     this.retryCount += 1;
@@ -37,7 +41,7 @@ export class ExactlyOnce implements ClusterObserver {
       applied.revision === applied.revisionBefore,
       `write ${key} took effect at entry ${first.index} and again at entry ${index}`,
     );
-    if (applied.outcome?.kind !== "written" || isDeepStrictEqual(applied.outcome, first.outcome)) return;
+    if (applied.outcome.kind !== "written" || isDeepStrictEqual(applied.outcome, first.outcome)) return;
     const [before, now] = [resultText(first.outcome), resultText(applied.outcome)];
     assert(false, `write ${key} returned ${before} at entry ${first.index} and ${now} at entry ${index}`);
   }

@@ -68,10 +68,10 @@ export class LogTime implements ClusterObserver {
     this.#checked = index;
     const leaderTerm = this.#terms.get(term);
     if (leaderTerm !== undefined) leaderTerm.earlierLogTimeMs ??= this.#latestMs;
-    const stampMs = this.#history.at(index)?.command?.logTimeMs;
-    if (stampMs === undefined) return;
-    this.#latestMs = Math.max(this.#latestMs, stampMs);
-    if (leaderTerm !== undefined) this.#check(leaderTerm, index, stampMs);
+    for (const { command } of this.#history.at(index)?.commands ?? []) {
+      this.#latestMs = Math.max(this.#latestMs, command.logTimeMs);
+      if (leaderTerm !== undefined) this.#check(leaderTerm, index, command.logTimeMs);
+    }
   }
 
   #check(leaderTerm: LeaderTerm, index: LogIndex, stampMs: number): void {

@@ -2,6 +2,7 @@ import type { LogEntry, LogIndex, NodeId } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { AppliedHistory } from "./applied-history.ts";
+import type { AppliedCommand } from "./shadow-state.ts";
 
 /**
  * The id of a session is the index of the entry that opens it, so no two share one. A session ends when it was unused for the
@@ -26,15 +27,17 @@ export class SessionLifetime implements ClusterObserver {
   onApplied(_nodeId: NodeId, { index }: LogEntry): void {
     if (index <= this.#checked) return;
     this.#checked = index;
-    const { command, outcome } = this.#history.at(index) ?? {};
-    if (command === undefined) return;
+    for (const applied of this.#history.at(index)?.commands ?? []) this.#onCommand(index, applied);
+  }
+
+  #onCommand(index: LogIndex, { command, outcome }: AppliedCommand): void {
     this.#logTimeMs = Math.max(this.#logTimeMs, command.logTimeMs);
-    if (outcome?.kind === "sessionOpened") {
+    if (outcome.kind === "sessionOpened") {
       assert(outcome.sessionId === index, `the session that entry ${index} opens has the id ${outcome.sessionId}`);
     }
     if (command.action.kind === "openSession") this.#usedAtMs.set(index, this.#logTimeMs);
     if (command.session === undefined) return;
-    this.#check(command.session.sessionId, outcome?.kind === "sessionExpired");
+    this.#check(command.session.sessionId, outcome.kind === "sessionExpired");
     if (command.action.kind === "closeSession") this.#usedAtMs.delete(command.session.sessionId);
   }
 

@@ -1,0 +1,62 @@
+/**
+ * A state machine shows its state only between log entries, but checkers need it after each write of a batch. So they keep a
+ * replica of their own, which takes every command as an entry of its own and never runs the code that applies a batch.
+ *
+ * The ids of leases depend on the index of the entry, so all commands of a batch must get the same index. A replica accepts
+ * each index once. Before each further command it is therefore restored from its saved state, with the index set back.
+ */
+import { SYSTEM_KEY_PREFIX, type CommandResult, type KeyValueEntry, type LogEntry, type Revision } from "@aspenjs/api";
+import type { LogCommand } from "@aspenjs/protocol";
+import { commandsOfEntry } from "@aspenjs/protocol/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import { decodeEntries, ReplicaState, stateMachineLimits, type StateLimits } from "@aspenjs/state-machine";
+import { MemoryStateDisk } from "@aspenjs/state-machine/memory";
+
+/** One command of a log entry, and what it did. */
+export interface AppliedCommand {
+  readonly command: LogCommand;
+  readonly outcome: CommandResult;
+  readonly revisionBefore: Revision;
+  readonly revision: Revision;
+}
+
+export class ShadowState {
+  readonly #limits: StateLimits;
+  readonly #table = new MemoryStateDisk().contents.table;
+  #state: ReplicaState;
+
+  constructor(sessionIdleMsMax: number) {
+    // No result depends on the history of changes, and a short one is restored quickly.
+    this.#limits = { ...stateMachineLimits, sessionIdleMsMax, historyRevisionsMax: 1 };
+    this.#state = new ReplicaState(undefined, [], this.#limits);
+  }
+
+  /** All but the system entries, in key order. */
+  get entries(): readonly KeyValueEntry[] {
+    return this.#table.heldEntries().filter(({ key }) => !key.startsWith(SYSTEM_KEY_PREFIX));
+  }
+
+  /** Pauses after each command, so that the caller can read the entries. */
+  *apply(entry: LogEntry): Generator<AppliedCommand> {
+    if (entry.payload.kind !== "command") return void this.#state.apply(decode(entry), this.#table);
+    const { lastApplied } = this.#state;
+    for (const bytes of commandsOfEntry(entry.payload.command)) {
+      if (this.#state.lastApplied.index === entry.index) {
+        const saved = { ...this.#state.saved(), lastApplied };
+        this.#state = new ReplicaState(saved, this.#table.leaseKeyCounts(), this.#limits);
+      }
+      const single = decode({ ...entry, payload: { kind: "command", command: bytes } });
+      const revisionBefore = this.#state.revision;
+      const outcome = this.#state.apply(single, this.#table);
+      assert(single.payload.kind === "command" && outcome !== undefined, "a batch holds single commands");
+      yield { command: single.payload.command, outcome, revisionBefore, revision: this.#state.revision };
+    }
+  }
+}
+
+function decode(entry: LogEntry) {
+  const outcome = decodeEntries([entry]);
+  const decoded = outcome.kind === "decoded" ? outcome.entries[0] : undefined;
+  assert(decoded !== undefined, `entry ${entry.index} was applied, so it can be decoded`);
+  return decoded;
+}
