@@ -9,6 +9,7 @@ import {
   type ReadOptions,
   type ScanRequest,
 } from "../reads/read.ts";
+import { ONLY_BORROWS } from "../views/codecs/borrowed-values.ts";
 import type { WatchRequest } from "../watches/watch.ts";
 import {
   amount,
@@ -133,7 +134,8 @@ function isBareGet(given: unknown): boolean {
 
 export const STORE_SIGNATURES: Readonly<Record<keyof LargeValueStore, Signature>> = {
   write: (given, call) => (call === undefined && isBareSet(given) ? undefined : assertWrite(given, call)),
-  get: (given, call) => (call === undefined && isBareGet(given) ? undefined : assertGet(given, call)),
+  get: (given, call) =>
+    (call ?? ONLY_BORROWS) === ONLY_BORROWS && isBareGet(given) ? undefined : assertGet(given, call),
   getMulti: requestSignature('getMulti({ keys: ["a", "b"] })', {
     request: request<GetMultiRequest>(
       { ...READ_FIELDS, keys: is.listOf(is.string), omitLargeValues: nullableFlag },

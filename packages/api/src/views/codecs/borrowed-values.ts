@@ -5,6 +5,9 @@ import type { Codec } from "./codec.ts";
 /** In the options of a scan or a get: the values may be views of one buffer. A store may ignore it. */
 export const BORROWS_VALUES: unique symbol = Symbol("borrowsValues");
 
+/** The options of a call that has no others. They need no check. */
+export const ONLY_BORROWS: object = Object.freeze({ [BORROWS_VALUES]: true });
+
 const codecs = new WeakSet<object>();
 
 /** Marks a codec whose results keep no reference to the bytes. */
@@ -14,6 +17,6 @@ export function borrowing<Value>(codec: Codec<Value>): Codec<Value> {
 }
 
 export function scanOptionsFor(codec: object, options: CallOptions | undefined): CallOptions | undefined {
-  const borrowed = { ...options, [BORROWS_VALUES]: true };
+  const borrowed = options ? { ...options, ...ONLY_BORROWS } : ONLY_BORROWS;
   return codecs.has(codec) ? borrowed : options;
 }
