@@ -1,5 +1,6 @@
 import type { Canary } from "@aspenjs/canary";
 import type { RunChoices } from "@aspenjs/simulation";
+import { BATCH_CANARIES } from "./batch-canaries.ts";
 import { COORDINATION_CANARIES } from "./coordination-canaries.ts";
 import { DEPLOY_CANARIES } from "./deploy-canaries.ts";
 import { QUEUE_CANARIES } from "./queue-canaries.ts";
@@ -423,7 +424,7 @@ export const CANARIES: readonly SimulationCanary[] = [
   {
     name: "log-time-of-the-arrival",
     why: "a command that has waited for its place in the log has an earlier log time than the leader has applied",
-    file: "packages/cluster/src/replication/consensus-gateway.ts",
+    file: "packages/cluster/src/replication/write-batcher.ts",
     find: "seal: () => stampLogCommand(cells, logClock.nowMs())",
     replace: "seal: ((stamped) => () => stamped)(stampLogCommand(cells, logClock.nowMs()))",
   },
@@ -477,6 +478,7 @@ export const CANARIES: readonly SimulationCanary[] = [
     find: "before <= span.before",
     replace: "from < span.before",
   },
+  ...BATCH_CANARIES,
   ...STORED_STATE_CANARIES.map((canary) => ({ ...canary, stateKind: "sqlite" as const })),
   ...DEPLOY_CANARIES.map((canary) => ({ ...canary, suite: "deploys" as const })),
   ...[...COORDINATION_CANARIES, ...QUEUE_CANARIES].map((canary) => ({ ...canary, suite: "coordination" as const })),

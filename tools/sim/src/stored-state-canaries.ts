@@ -36,7 +36,7 @@ export const STORED_STATE_CANARIES: readonly (Canary & { readonly why: string })
     name: "stored-keys-are-taken-for-new-ones",
     why: "a node that has started again does not look for keys in its state file",
     file: `${SQLITE}/flushing/live-state.ts`,
-    find: "if (saved.revision === 0 && saved.lastApplied.index === 0) this.#cache.beginWhole();",
-    replace: "this.#cache.beginWhole();",
+    find: "if (saved.revision === 0 && saved.lastApplied.index === 0) this.cache.beginWhole();",
+    replace: "this.cache.beginWhole();",
   },
 ];
