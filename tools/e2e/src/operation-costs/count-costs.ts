@@ -1,0 +1,26 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { runCommand } from "../../../workspace/run-command.ts";
+import type { CostRow } from "./cost-table.ts";
+
+export const COSTS_PAGE = new URL("../../operation-costs.md", import.meta.url);
+const PROGRAMS = new URL("../../test/programs/", import.meta.url);
+const RUN_MS_MAX = 170_000;
+
+/** @param preloaded the URLs of modules that the program loads before Aspen */
+export async function countCosts(preloaded: readonly string[] = []): Promise<CostRow[]> {
+  const directory = await mkdtemp(join(tmpdir(), "aspen-costs-"));
+  const imports = [new URL("cost-probe.ts", PROGRAMS).href, ...preloaded].map((url) => `--import=${url}`);
+  const program = fileURLToPath(new URL("count-costs.ts", PROGRAMS));
+  try {
+    const words = ["--conditions=@aspenjs/source", "--no-warnings", ...imports, program, directory];
+    const { output } = await runCommand(process.execPath, words, { timeoutMs: RUN_MS_MAX });
+    // The program kills itself, so its exit code tells nothing.
+    if (!output.startsWith("[{")) throw new Error(`the costs were not counted:\n${output}`);
+    return JSON.parse(output) as CostRow[];
+  } finally {
+    await rm(directory, { recursive: true, force: true, maxRetries: 5 });
+  }
+}

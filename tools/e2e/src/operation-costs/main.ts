@@ -1,0 +1,8 @@
+/** `pnpm costs` counts again, and rewrites the table. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { withCosts } from "./cost-table.ts";
+import { COSTS_PAGE, countCosts } from "./count-costs.ts";
+
+const rows = await countCosts();
+writeFileSync(COSTS_PAGE, withCosts(readFileSync(COSTS_PAGE, "utf8"), rows));
+console.log(withCosts("|", rows));

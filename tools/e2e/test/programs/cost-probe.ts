@@ -1,0 +1,188 @@
+/**
+ * Counts what the thread of a program and the thread of its node do. Each of them loads this module before any other.
+ *
+ * Left alone, the counts would depend on the speed of the machine: timers start background work, a slow sync sends the next
+ * one to the thread pool, and how many messages a thread finds at once depends on how far the other one has got. So the clocks
+ * of both threads stand still from their start. From `beginTurns` on, only one of the threads runs at a time, until it has nothing
+ * left to do, and the clocks move by a millisecond when neither can go on.
+ *
+ * It sees the calls of `node:fs`, so it counts what the log writes. It does not see SQLite, whose flushes are background work.
+ */
+import fs from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
+import timerPromises from "node:timers/promises";
+import { promiseHooks } from "node:v8";
+import threads from "node:worker_threads";
+
+/** The places in the memory that the threads share. */
+const SLOTS = { syncs: 0, messages: 1, promises: 2, bytes: 3, running: 4, elapsedMs: 5 } as const;
+const [PROGRAM, NODE] = [0, 1];
+const SHARED_NAME = "cost-probe";
+/** Limits for what hangs. */
+const TURN_MS_MAX = 120_000;
+const TURNS_MAX = 5_000;
+const NEVER_MS = 2 ** 31 - 1;
+const START_MS = 1_000;
+const WALL_START_MS = Date.UTC(2030, 0);
+
+export type Counts = Record<"syncs" | "messages" | "promises" | "bytes", number>;
+type Call = (...parts: unknown[]) => unknown;
+
+const self = threads.isMainThread ? PROGRAM : NODE;
+if (self === PROGRAM) threads.setEnvironmentData(SHARED_NAME, new Int32Array(new SharedArrayBuffer(32)));
+const shared = threads.getEnvironmentData(SHARED_NAME) as Int32Array;
+const channel = new threads.BroadcastChannel(SHARED_NAME).unref();
+const timers = new Map<unknown, { readonly dueMs: number; readonly fire: () => void }>();
+let isCounting = true;
+
+probeWork();
+await probeFiles();
+const openingLimit = self === PROGRAM ? setTimeout(failOpening, TURN_MS_MAX) : undefined;
+stopTime();
+syncBuiltinESMExports();
+if (self === PROGRAM) probeNodeThread();
+else channel.addEventListener("message", runNodeTurns);
+
+/** Call it in the program, when the node is open. The process must be killed afterwards. */
+export function beginTurns(): void {
+  Atomics.store(shared, SLOTS.running, NODE);
+  channel.postMessage("begin");
+  waitForTurn();
+  clearTimeout(openingLimit);
+}
+
+/** Runs `begin`, and then both threads in turns until `isDone` and all is quiet. @returns what that has cost */
+export function countUntil(begin: () => void, isDone: () => boolean): Promise<Counts> {
+  const { promise, resolve, reject } = Promise.withResolvers<Counts>();
+  const turn = (before: Counts, turnsLeft: number): void => {
+    const messages = shared[SLOTS.messages];
+    untilIdle(() => {
+      passTurn();
+      const isQuiet = shared[SLOTS.messages] === messages;
+      if (isQuiet && isDone()) return resolve(countsSince(before));
+      if (turnsLeft === 0) return reject(new Error("the operation does not end while the clock stands still"));
+      if (isQuiet) Atomics.add(shared, SLOTS.elapsedMs, 1);
+      turn(before, turnsLeft - 1);
+    });
+  };
+  // The promises of the caller's `await` have been made by then.
+  setImmediate(() => {
+    const before = countsSince({ syncs: 0, messages: 0, promises: 0, bytes: 0 });
+    begin();
+    turn(before, TURNS_MAX);
+  });
+  return promise;
+}
+
+/** For the promises that the measuring program itself needs. */
+export function uncounted<Value>(work: () => Value): Value {
+  isCounting = false;
+  const value = work();
+  isCounting = true;
+  return value;
+}
+
+function countsSince(before: Counts): Counts {
+  const since = (name: keyof Counts): number => Atomics.load(shared, SLOTS[name]) - before[name];
+  return { syncs: since("syncs"), messages: since("messages"), promises: since("promises"), bytes: since("bytes") };
+}
+
+function count(name: keyof Counts, amount = 1): void {
+  if (isCounting) Atomics.add(shared, SLOTS[name], amount);
+}
+
+function runNodeTurns(): void {
+  untilIdle(() => (passTurn(), runNodeTurns()));
+}
+
+function passTurn(): void {
+  Atomics.store(shared, SLOTS.running, 1 - self);
+  Atomics.notify(shared, SLOTS.running);
+  waitForTurn();
+}
+
+function waitForTurn(): void {
+  if (Atomics.wait(shared, SLOTS.running, 1 - self, TURN_MS_MAX) === "timed-out") {
+    throw new Error("the other thread does not end its turn");
+  }
+}
+
+/** A thread is idle after two turns of its event loop, each with a look at its ports, that have left nothing under way. */
+function untilIdle(then: () => void, idleTurns = 0): void {
+  setImmediate(() => {
+    const due = [...timers].filter(([, { dueMs }]) => dueMs <= elapsedMs());
+    for (const [timer, { fire }] of due) if (timers.delete(timer)) fire();
+    const isBusy = due.length > 0 || process.getActiveResourcesInfo().some((kind) => /^Immediate|Req/.test(kind));
+    if (idleTurns >= 2 && !isBusy) then();
+    else untilIdle(then, isBusy ? 0 : idleTurns + 1);
+  });
+}
+
+function elapsedMs(): number {
+  return Atomics.load(shared, SLOTS.elapsedMs);
+}
+
+function failOpening(): never {
+  throw new Error("the node does not open while the clock stands still: its start must not wait for a timer");
+}
+
+/** Replaces a method. The proxy keeps the properties by which `promisify` knows it. */
+function wrap(owner: object, name: string, around: (call: Call, parts: unknown[], receiver: unknown) => unknown): void {
+  const apply = (target: Call, receiver: unknown, parts: unknown[]): unknown =>
+    around((...given) => Reflect.apply(target, receiver, given), parts, receiver);
+  Reflect.set(owner, name, new Proxy(Reflect.get(owner, name) as Call, { apply }));
+}
+
+function probeWork(): void {
+  promiseHooks.onInit(() => count("promises"));
+  wrap(threads.MessagePort.prototype, "postMessage", (call, parts) => (count("messages"), call(...parts)));
+}
+
+async function probeFiles(): Promise<void> {
+  const handle = await fs.promises.open(import.meta.filename);
+  const handles = Object.getPrototypeOf(handle) as object;
+  await handle.close();
+  for (const name of ["write", "writev", "writeSync", "writevSync"]) {
+    wrap(fs, name, (call, parts) => (countWrite(Number(parts[0]), parts.slice(1)), call(...parts)));
+  }
+  for (const name of ["write", "writev", "writeFile"]) {
+    wrap(handles, name, (call, parts, file) => (countWrite((file as typeof handle).fd, parts), call(...parts)));
+  }
+  const countSync = (call: Call, parts: unknown[]): unknown => (count("syncs"), call(...parts));
+  for (const name of ["fsync", "fdatasync", "fsyncSync", "fdatasyncSync"]) wrap(fs, name, countSync);
+  for (const name of ["sync", "datasync"]) wrap(handles, name, countSync);
+}
+
+function countWrite(descriptor: number, [data, offset, byteLength]: unknown[]): void {
+  const sizes = [data].flat().map((part) => Buffer.byteLength(part as Buffer));
+  const givenBytes = sizes.reduce((sum, size) => sum + size, 0);
+  const skippedBytes = ArrayBuffer.isView(data) && typeof offset === "number" ? offset : 0;
+  count("bytes", typeof byteLength === "number" ? byteLength : givenBytes - skippedBytes);
+  // On Linux, the log opens its files so that each write syncs itself.
+  if (process.platform !== "linux") return;
+  const flags = /flags:\s+(\d+)/.exec(fs.readFileSync(`/proc/self/fdinfo/${descriptor}`, "utf8"))?.[1] ?? "";
+  if ((Number.parseInt(flags, 8) & fs.constants.O_DSYNC) !== 0) count("syncs");
+}
+
+function stopTime(): void {
+  performance.now = () => START_MS + elapsedMs();
+  Date.now = () => WALL_START_MS + elapsedMs();
+  wrap(globalThis, "setTimeout", (call, [callback, delayMs = 0, ...parts]) => {
+    const timer = call(() => {}, NEVER_MS);
+    timers.set(timer, { dueMs: elapsedMs() + Math.max(1, Number(delayMs)), fire: () => (callback as Call)(...parts) });
+    return timer;
+  });
+  wrap(globalThis, "clearTimeout", (call, [timer]) => (timers.delete(timer), call(timer)));
+  // Only background work waits in these ways.
+  wrap(globalThis, "setInterval", (call) => call(() => {}, NEVER_MS));
+  wrap(timerPromises, "setTimeout", () => new Promise(() => {}));
+}
+
+function probeNodeThread(): void {
+  threads.Worker = class extends threads.Worker {
+    constructor(script: string | URL, options: threads.WorkerOptions = {}) {
+      const probe = options.name === "aspen-node" ? ["--import", import.meta.url] : [];
+      super(script, { ...options, execArgv: [...(options.execArgv ?? []), ...probe] });
+    }
+  };
+}
