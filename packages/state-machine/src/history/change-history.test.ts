@@ -265,6 +265,29 @@ describe("a history with a file", () => {
     expect(readCount).toBeGreaterThan(1_000);
   });
 
+  test("MH6: uses the memory of stored rows again while writes go on, and frees it when they have stopped", () => {
+    const { history, beginFlush } = attached(new ChangeHistory([], 0, limits));
+    const buffers = new Set<ArrayBufferLike>();
+    const recordMany = (count: number): void => {
+      for (let left = count; left > 0; left -= 1) {
+        history.record(history.lastRevision + 1, 0, [put(history.lastRevision + 1, 200_000)]);
+        for (const part of history.partsFrom(history.lastRevision)) {
+          buffers.add(part.cells.buffer);
+          part.release();
+        }
+      }
+    };
+    for (let round = 0; round < 10; round += 1) {
+      recordMany(9);
+      const endFlush = beginFlush();
+      recordMany(1);
+      endFlush();
+    }
+    expect(buffers.size).toBeLessThan(30);
+    beginFlush()();
+    expect([...buffers].reduce((sum, { byteLength }) => sum + byteLength, 0)).toBeLessThanOrEqual(1_048_576);
+  });
+
   test("MH6: reads only stored rows that a page returns, and neither recent ones nor any to drop a revision", () => {
     const { history, reads, beginFlush } = attached(new ChangeHistory([], 0, limits));
     const recordMany = (count: number): void => {
