@@ -16,8 +16,8 @@ const WRITES_PER_ROUND = 1_000;
 const ROUND_MS_MAX = 60_000;
 /** A call that is under way when the nodes are killed delays the round for this long. */
 const CALL_MS = 2_000;
-/** Logs are compacted all the time: after a restart the state cannot rely on old entries. */
-const COMPACT_EARLY = ["--compaction-entries", "200", "--retained-entries-min", "50"];
+/** Logs are compacted all the time: after a restart the state cannot rely on old entries. One entry holds many writes. */
+const COMPACT_EARLY = ["--compaction-entries", "20", "--retained-entries-min", "5"];
 
 test("every node killed at once under load: every acknowledged write is on every node after the restart", async () => {
   cluster = await ProcessCluster.form(3, COMPACT_EARLY);

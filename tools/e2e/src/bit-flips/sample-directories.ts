@@ -6,6 +6,7 @@ import type { AspenClient } from "@aspenjs/client";
 import type { ClusterSecret } from "@aspenjs/protocol";
 import { timeUntil } from "../bounded-wait.ts";
 import { ProcessCluster } from "../process-cluster.ts";
+import { assertBatchesBetween, positionOf } from "../write-batches.ts";
 
 export interface Sample {
   readonly name: "stopped" | "killed";
@@ -68,6 +69,15 @@ async function fill(client: AspenClient, phase: number, random: SeededRandom): P
     await store.write({ kind: "delete", key: random.pick(keys) });
     await store.write({ kind: "set", key: random.pick(keys), value: random.bytes(8) });
   }
+  const beforeBatches = await positionOf(store);
+  for (let count = 0; count < 10; count += 1) {
+    const sets = Array.from({ length: 8 }, () => ({ key: random.pick(keys), value: random.bytes(8) }));
+    await Promise.all([
+      store.write({ kind: "delete", key: random.pick(keys) }),
+      ...sets.map((set) => store.write({ kind: "set", ...set })),
+    ]);
+  }
+  assertBatchesBetween(beforeBatches, await positionOf(store));
   const { leaseId } = await store.write({ kind: "leaseGrant", ttlMs: (100 + phase) * HOUR_MS });
   for (const name of ["a", "b", "c"]) {
     await store.write({ kind: "set", key: `k/leased/${phase}/${name}`, value: random.bytes(8), leaseId });

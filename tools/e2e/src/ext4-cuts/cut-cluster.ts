@@ -7,6 +7,7 @@ import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { AspenClient } from "@aspenjs/client";
 import { eventually, timeUntil } from "../bounded-wait.ts";
 import { NodeProcess, ProcessCluster } from "../process-cluster.ts";
+import { assertBatchesBetween, positionOf, type StorePosition } from "../write-batches.ts";
 import { LoopDisks } from "./loop-disks.ts";
 import { VersionedWrites, type Write } from "./versioned-writes.ts";
 
@@ -15,12 +16,13 @@ const DOCUMENT = "notes";
 const DEADLINE_MS = 60_000;
 const FIRST_START_MS_MAX = 500;
 const LOAD_MS_MAX = 1_500;
-const COMPACTION_ENTRIES = 500;
+/** Most entries are batches of writes. */
+const COMPACTION_ENTRIES = 100;
 /** The log is compacted in every round. That needs flushes and checkpoints, and slow nodes get snapshots. */
 const FLAGS = Object.entries({
   "--compaction-entries": COMPACTION_ENTRIES,
   "--compaction-bytes": 1_048_576,
-  "--retained-entries-min": 100,
+  "--retained-entries-min": 20,
   "--inline-value-bytes-max": 16_384,
   "--blob-grace-ms": 10_000,
 }).flatMap(([flag, value]) => [flag, String(value)]);
@@ -30,6 +32,9 @@ export interface RoundReport {
   readonly keys: number;
   readonly largeValues: number;
   readonly documentValues: number;
+  /** Of this round. Batches make several revisions with one entry. */
+  readonly entryCount: number;
+  readonly revisionCount: number;
   readonly wasStartCut: boolean;
   /** Up to here node 1 has purged its log. */
   readonly purgedIndex: number;
@@ -81,16 +86,21 @@ export class CutCluster {
     await this.#check();
   }
 
-  /** @throws Error if a node does not start, an acknowledged write is lost, or replicas differ */
+  /** @throws Error if a node does not start, an acknowledged write is lost, replicas differ, or the load had no batches */
   async round(seed: number): Promise<RoundReport> {
     const random = new SeededRandom(seed).child("round");
-    await this.#cutUnderLoad(random.below(LOAD_MS_MAX), random.child("load"));
+    const before = await positionOf((await this.#connect()).store);
+    await this.#cutUnderLoad(before, random.below(LOAD_MS_MAX), random.child("load"));
     const wasStartCut = seed % 3 === 0;
     // A node spends the first half of its start on loading code.
     if (wasStartCut) await this.#cutDuringStart(() => sleep((this.#startMs * random.between(50, 130)) / 100));
     await this.#start();
+    const after = await positionOf((await this.#connect()).store);
     const purgedIndex = await this.#check();
+    assertBatchesBetween(before, after);
     return {
+      entryCount: after.appliedIndex - before.appliedIndex,
+      revisionCount: after.revision - before.revision,
       keys: this.#keys.acknowledgedCount,
       largeValues: this.#large.acknowledgedCount,
       documentValues: this.#notes.acknowledgedCount,
@@ -110,7 +120,7 @@ export class CutCluster {
     await this.#cluster.close();
   }
 
-  async #cutUnderLoad(afterMs: number, random: SeededRandom): Promise<void> {
+  async #cutUnderLoad(start: StorePosition, afterMs: number, random: SeededRandom): Promise<void> {
     const { store } = await this.#connect();
     const document = (await this.#connect(random.pick(NODE_IDS))).documents.open(DOCUMENT);
     const writeKey: Write = (key, value) =>
@@ -119,7 +129,7 @@ export class CutCluster {
       source === undefined ? writeKey(key, source) : store.putStream({ key, source });
     const writeNote: Write = (key, value) => (value === undefined ? document.delete(key) : document.put(key, value));
     const all = [this.#keys, this.#large, this.#notes];
-    const before = all.map((writes) => writes.acknowledgedCount + (writes === this.#keys ? COMPACTION_ENTRIES : 0));
+    const before = all.map((writes) => writes.acknowledgedCount);
     let isCut = false;
     const load = Promise.all([
       this.#keys.run(writeKey, random.child("keys"), () => isCut),
@@ -128,7 +138,9 @@ export class CutCluster {
     ]);
     try {
       const isLoaded = async () =>
-        isCut || all.every(({ acknowledgedCount }, at) => acknowledgedCount > (before[at] ?? 0));
+        isCut ||
+        (all.every(({ acknowledgedCount }, at) => acknowledgedCount > (before[at] ?? 0)) &&
+          (await positionOf(store)).appliedIndex > start.appliedIndex + COMPACTION_ENTRIES);
       await Promise.race([load, timeUntil(DEADLINE_MS, "writes of every kind", isLoaded).then(() => sleep(afterMs))]);
     } finally {
       isCut = true;

@@ -21,11 +21,13 @@ try {
   for (; round < count; round += 1) {
     signal.throwIfAborted();
     const beganMs = performance.now();
-    const { keys, largeValues, documentValues, wasStartCut, purgedIndex } = await cluster.round(seed + round);
+    const report = await cluster.round(seed + round);
+    const { keys, largeValues, documentValues, wasStartCut, revisionCount, entryCount, purgedIndex } = report;
     const seconds = ((performance.now() - beganMs) / 1_000).toFixed(1);
     print(
       `round ${round + 1} of ${count}, seed ${seed + round}, ${seconds} s${wasStartCut ? ", also cut during the start" : ""}: ` +
-        `${keys} keys, ${largeValues} large values and ${documentValues} document values written, log purged to ${purgedIndex}`,
+        `${keys} keys, ${largeValues} large values and ${documentValues} document values written, ` +
+        `${revisionCount} new revisions in ${entryCount} entries, log purged to ${purgedIndex}`,
     );
   }
   print(`${count} rounds: every node started, no acknowledged write was lost, and the replicas were equal`);

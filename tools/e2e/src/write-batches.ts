@@ -1,0 +1,45 @@
+/** Makes batches of writes, and shows that the log really has them. */
+import type { KeyValueStore, LogIndex, Revision } from "@aspenjs/api";
+import type { AspenClient } from "@aspenjs/client";
+
+const TURN_WRITES = 8;
+
+export interface StorePosition {
+  readonly appliedIndex: LogIndex;
+  readonly revision: Revision;
+}
+
+export function positionOf(store: KeyValueStore): Promise<StorePosition> {
+  return store.get({ key: "any" });
+}
+
+/** An entry with one command makes at most one revision. @throws Error unless there are more revisions than entries */
+export function assertBatchesBetween(before: StorePosition, after: StorePosition): void {
+  const [entries, revisions] = [after.appliedIndex - before.appliedIndex, after.revision - before.revision];
+  if (revisions <= entries) throw new Error(`too few batches: ${revisions} revisions took ${entries} log entries`);
+}
+
+/** Writes one key several times in one turn. @throws Error unless the writes took effect once each, and in their order */
+export async function writeInOneTurn(store: KeyValueStore, key: string): Promise<void> {
+  const results = await Promise.all(
+    Array.from({ length: TURN_WRITES }, (_, number) =>
+      store.write({ kind: "set", key, value: Uint8Array.of(number), returnPrevious: true }),
+    ),
+  );
+  const replaced = results.map(({ previous }) => previous?.value[0] ?? TURN_WRITES - 1);
+  if (replaced.some((value, number) => (value + 1) % TURN_WRITES !== number)) {
+    throw new Error(`the writes of one turn to ${key} replaced the values ${replaced.join(", ")}`);
+  }
+}
+
+/** Whether writes of one turn share a log entry now. Other clients may write meanwhile. */
+export async function sharesEntries({ store, log }: Pick<AspenClient, "store" | "log">, key: string): Promise<boolean> {
+  await using subscription = await log.subscribe({ keyPrefixes: [key] });
+  await writeInOneTurn(store, key);
+  const indexes: LogIndex[] = [];
+  for await (const { records } of subscription) {
+    indexes.push(...records.map(({ index }) => index));
+    if (indexes.length >= TURN_WRITES) break;
+  }
+  return new Set(indexes).size < indexes.length;
+}
