@@ -8,7 +8,8 @@ import { connect, open, type AspenClient, type OpenOptions } from "@aspenjs/embe
 import { expect, onTestFinished, test, vi, type TestContext } from "vitest";
 import { freePorts } from "../../workspace/free-ports.ts";
 import { eventually, within } from "../src/bounded-wait.ts";
-import { hasRelease, installRelease, type EarlierRelease } from "../src/earlier-release.ts";
+import { hasRelease, installRelease, LAST_RELEASE, type EarlierRelease } from "../src/earlier-release.ts";
+import { sharesEntries } from "../src/write-batches.ts";
 
 const PROGRAM = join(import.meta.dirname, "programs/busy-copy.ts");
 const CURRENT = join(import.meta.dirname, "../../../packages/embedded/src/index.ts");
@@ -108,19 +109,22 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
       }
       running[place] = startCopy(CURRENT, `current-${place}`, old.options);
       await Promise.all(running.map((copy) => copy.advance()));
+      if (node !== followers[0] || release !== LAST_RELEASE) continue;
+      // Until all members are upgraded, a copy can go back.
+      for (const [name, module] of Object.entries({ returned: embedded, again: CURRENT })) {
+        const leaving = running[place] ?? expect.fail("the copy runs");
+        await leaving.stop();
+        earlier.push(leaving);
+        running[place] = startCopy(module, name, old.options);
+        await Promise.all(running.map((copy) => copy.advance()));
+      }
     }
     await expect.poll(() => runs, { timeout: STEP_MS_MAX }).toEqual([{ job: "soon", isEarly: false }]);
     expect(hold.isHeld, hold.signal.reason?.message).toBe(true);
     expect(await holder.ttl("session")).toBeGreaterThan(expiresAt - Date.now() - 50);
+    await expect.poll(() => sharesEntries(holder, "turn"), { timeout: STEP_MS_MAX }).toBe(true);
+    await Promise.all(running.map((copy) => copy.advance()));
     await holder.close();
-    // This release has the formats and the write level of the current one, so a copy can go back to it.
-    const [returning] = running;
-    if (release.version === "0.4.0" && returning !== undefined) {
-      await returning.stop();
-      earlier.push(returning);
-      running[0] = startCopy(embedded, "returned", returning.options);
-      await Promise.all(running.map((copy) => copy.advance()));
-    }
 
     const readers: AspenClient[] = [];
     onTestFinished(async () => void (await Promise.all(readers.map((aspen) => aspen.close()))));

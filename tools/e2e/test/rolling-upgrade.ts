@@ -1,19 +1,22 @@
 import { join } from "node:path";
 import type { KeyValueStore, NodeId, Watch } from "@aspenjs/api";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { within } from "../src/bounded-wait.ts";
+import { eventually, within } from "../src/bounded-wait.ts";
 import { CountingWriter } from "../src/counting-writer.ts";
 import {
   hasRelease,
   installRelease,
+  LAST_RELEASE,
   RELEASE_0_1_0,
   RELEASE_OF_FORMAT_2,
   type EarlierRelease,
 } from "../src/earlier-release.ts";
 import { NodeProcess, ProcessCluster } from "../src/process-cluster.ts";
+import { sharesEntries, writeInOneTurn } from "../src/write-batches.ts";
 
 const NODES: readonly NodeId[] = [1, 2, 3];
 const COUNTER = "counter";
+const TURNS = "turns";
 const WRITES_BETWEEN_STEPS = 30;
 const WATCH_MS_MAX = 60_000;
 /** Lease settings that the nodes get on the way, so that they differ meanwhile. */
@@ -53,6 +56,20 @@ class LeaseReader {
       }
     }
   }
+}
+
+/** Writes in turns of several writes, until the returned function is called. That rejects if a write has failed. */
+function keepWritingInTurns(store: KeyValueStore): () => Promise<void> {
+  let isStopping = false;
+  const running = (async () => {
+    while (!isStopping) await writeInOneTurn(store, TURNS);
+  })();
+  const ended = Promise.allSettled([running]);
+  return async () => {
+    isStopping = true;
+    await ended;
+    await running;
+  };
 }
 
 function counterOf(entry: { readonly value: Uint8Array } | undefined): number {
@@ -115,11 +132,14 @@ function defineTests(release: EarlierRelease): void {
     const reader = new LeaseReader();
     await writer.start();
     reader.start(await connect(), writer);
+    // With older releases, these writes would close the way back that the tests below take.
+    const stopTurns = release === LAST_RELEASE ? keepWritingInTurns(await connect()) : undefined;
     await writer.advancedBy(WRITES_BETWEEN_STEPS);
     for (const step of steps) {
       await step();
       await writer.advancedBy(WRITES_BETWEEN_STEPS);
     }
+    await stopTurns?.();
     await reader.stop();
     const { acknowledged, errors } = await writer.stop();
     // The watch may have delivered the last value already, and delivers the end mark after it.
@@ -135,7 +155,30 @@ function defineTests(release: EarlierRelease): void {
     expect(seen).toEqual([...Array.from({ length: acknowledged + 1 }, (_, count) => count), -1]);
     await cluster.disconnectAll();
     const states = await Promise.all(NODES.map((nodeId) => cluster.entriesAt(nodeId)));
-    expect(states.map((entries) => entries.map(counterOf))).toEqual(NODES.map(() => [-1]));
+    const counters = states.map((entries) => entries.filter(({ key }) => !key.startsWith(TURNS)).map(counterOf));
+    expect(counters).toEqual(NODES.map(() => [-1]));
+    expect(states).toEqual(NODES.map(() => states[0]));
+  }
+
+  async function expectBatches(hasBatches: boolean): Promise<void> {
+    const client = await cluster.connect({ deadlineMs: 60_000 });
+    const key = `${TURNS}/probe`;
+    if (hasBatches) await expect.poll(() => sharesEntries(client, key), { timeout: 60_000 }).toBe(true);
+    else expect(await sharesEntries(client, key)).toBe(false);
+  }
+
+  if (release === LAST_RELEASE) testTimelyWayBack();
+  function testTimelyWayBack(): void {
+    test("until the last node is replaced, the log has no batches, and the way back goes unnoticed", async () => {
+      await expectNoTrace([
+        () => replace(1, undefined, LEASES.before),
+        () => replace(2, undefined, LEASES.before),
+        async () => void (await (await cluster.connect({ deadlineMs: 60_000 })).cluster.transferLeadership(1)),
+        () => expectBatches(false),
+        () => replace(1, earlierMain, LEASES.before),
+        () => replace(2, earlierMain, LEASES.before),
+      ]);
+    }, 600_000);
   }
 
   test("callers notice nothing, while lease settings change as well", async () => {
@@ -143,10 +186,25 @@ function defineTests(release: EarlierRelease): void {
       () => replace(1, undefined, LEASES.disabled),
       () => replace(2, undefined, LEASES.impatient),
       () => replace(3, undefined, LEASES.patient),
+      ...(release === LAST_RELEASE ? [() => expectBatches(true)] : []),
       () => replace(1, undefined, LEASES.before),
       () => replace(2, undefined, LEASES.disabled),
     ]);
   }, 600_000);
+
+  if (release === LAST_RELEASE) return testLateWayBack();
+  function testLateWayBack(): void {
+    test("a node that goes back after that stops at the first batch, and has everything when it is replaced again", async () => {
+      // It may meet a batch while it starts, or only afterwards.
+      await Promise.allSettled([replace(1, earlierMain, LEASES.before)]);
+      await expectBatches(true);
+      const returned = cluster.node(1);
+      await eventually(60_000, "the earlier release stops", () => !returned.isRunning);
+      expect(returned.log).toMatch(/the command at log index \d+ cannot be decoded/);
+      await replace(1, undefined, LEASES.before);
+      expect(await cluster.entriesAt(1)).toEqual(await cluster.entriesAt(2));
+    }, 600_000);
+  }
 
   // A directory of format 2 is upgraded at its first start.
   const isFinal = release === RELEASE_OF_FORMAT_2;

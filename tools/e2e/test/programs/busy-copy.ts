@@ -19,8 +19,9 @@ await aspen.documents.open(name).put("author", name);
 const queue = aspen.queue<string>("jobs");
 const worker = queue.work((job, { tx }) => tx.add(`done/${job}`, 1), { concurrency: 4 });
 for (let count = 0; !process.stdin.readableEnded; count += 1) {
-  await aspen.put(`keys/${name}/${count}`, "1");
-  await queue.add(`${name}/${count}`);
+  // These writes are a batch as soon as all members know batches.
+  const key = `keys/${name}/${count}`;
+  await Promise.all([aspen.put(key, "0"), aspen.put(key, "1"), queue.add(`${name}/${count}`)]);
   process.stdout.write(`${count + 1}\n`);
   await sleep(PAUSE_MS);
 }
