@@ -121,7 +121,8 @@ export const WRITE_OPERATIONS = [
   // The node checks and answers each of the encoded requests as if it had come alone.
   operation({
     request: message("writeBatch", { requests: list(WRITE_BATCH_MAX, ENCODED) }),
-    answer: list(WRITE_BATCH_MAX, BATCHED_ANSWER),
+    // The bound of a list counts cells, and an answer has up to three.
+    answer: list(3 * WRITE_BATCH_MAX, BATCHED_ANSWER),
     tag: 56,
     access: "write",
     scope: () => "filteredByHandler",
