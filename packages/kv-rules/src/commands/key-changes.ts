@@ -21,6 +21,8 @@ import type { LeaseTable } from "../leases/lease-table.ts";
 export interface ChangeRecorder {
   /** When the previous entries of a revision have more bytes of keys and values, it keeps none of them. */
   readonly previousBytesMax?: number;
+  /** `record` keeps no reference to the values that it gets. @internal */
+  readonly copiesChanges?: boolean;
   /** @param changes what is different after the revision: each key once, in key order */
   record(revision: Revision, logTimeMs: number, changes: readonly KeyChange[]): void;
 }

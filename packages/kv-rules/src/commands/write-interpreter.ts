@@ -27,6 +27,7 @@ import { allHold, isExpected } from "./conditions.ts";
 import { KeyChanges, type ChangeContext, type Refused } from "./key-changes.ts";
 import { deleteKeys, deleteRange, RESULT_TOO_LARGE, type DeleteOutcome } from "./key-deletion.ts";
 import { appendKey, moveKeys } from "./move-keys.ts";
+import { applyPlainSet } from "./plain-set.ts";
 
 /** The result of a write, or why it was refused without changing anything. */
 export type WriteOutcome = { readonly kind: "written"; readonly result: WriteResult } | Refused;
@@ -149,6 +150,8 @@ function runBranch(
 
 /** Applies a valid command to the table and the leases, and records its changes in the history. */
 export function applyWrite(command: WriteCommand, context: ChangeContext): WriteOutcome {
+  const plain = command.kind === "set" ? applyPlainSet(command, context) : undefined;
+  if (plain !== undefined) return { kind: "written", result: plain };
   const rule = entryOf(COMMANDS, command.kind) as CommandRule<WriteCommand>;
   const changes = new KeyChanges(context, rule.isRefusedLate(command));
   const result = rule.run(command, changes, context);
