@@ -9,7 +9,7 @@ import { transaction } from "../transactions/write-batcher.ts";
 import type { JobState } from "./job-info.ts";
 import { prefixRange, type QueueKeys } from "./queue-keys.ts";
 import type { QueueCounts } from "./queue.ts";
-import { jobOf } from "./stored-job.ts";
+import { jobOf } from "./read-job.ts";
 
 export interface Subject {
   readonly context: Pick<Context, "store" | "clock">;

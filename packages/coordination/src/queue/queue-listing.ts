@@ -8,7 +8,7 @@ import { isPaused, listWorkers } from "./jobs/inspection.ts";
 import { countState, estimateCounts, firstEntries } from "./queue-counts.ts";
 import { QueueKeys } from "./queue-keys.ts";
 import type { QueueCounts } from "./queue.ts";
-import { jobOf } from "./stored-job.ts";
+import { jobOf } from "./read-job.ts";
 
 export type WorkerListing = WorkerInfo;
 

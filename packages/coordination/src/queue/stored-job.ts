@@ -41,9 +41,7 @@ export interface Stored<Header> {
 
 export type StoredJob = Stored<JobHeader>;
 
-const LINE_FEED = 10;
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
 
 /** Small values share memory, because an `ArrayBuffer` of their own costs more than all the rest of encoding them. */
 const SLAB_BYTES = 16_384;
@@ -68,30 +66,4 @@ export function storedValue({ header, payload }: Stored<object>): Uint8Array {
   value.set(line);
   value.set(payload, line.byteLength);
   return value;
-}
-
-/** `undefined` for a value that something else has written. */
-export function splitValue(value: Uint8Array): Stored<Readonly<Record<string, unknown>>> | undefined {
-  const end = value.indexOf(LINE_FEED);
-  if (end < 0) return undefined;
-  try {
-    const header: unknown = JSON.parse(decoder.decode(value.subarray(0, end)));
-    if (typeof header !== "object" || header === null) return undefined;
-    return { header: header as Record<string, unknown>, payload: value.subarray(end + 1) };
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
-}
-
-/** A value without a header is all payload, so that it reaches a handler or the dead letters like any job. */
-export function jobOf(value: Uint8Array): StoredJob {
-  const stored = splitValue(value);
-  if (typeof stored?.header["at"] !== "number") return { header: { at: 0 }, payload: value };
-  return stored as unknown as StoredJob;
-}
-
-/** The job with other facts, as of this time. */
-export function changedJob({ header, payload }: StoredJob, wallMs: number, change: Partial<JobHeader>): StoredJob {
-  return { header: { addedAt: header.at, ...header, trial: undefined, ...change, at: Math.floor(wallMs) }, payload };
 }

@@ -22,7 +22,8 @@ import {
   type QueueKeys,
 } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
-import { jobOf, type JobHeader, type StoredJob } from "../stored-job.ts";
+import { jobOf } from "../read-job.ts";
+import type { JobHeader, StoredJob } from "../stored-job.ts";
 
 /** A job slips through a round of a search only if it leaves a worker, which has closed or crashed, during that round. */
 const ROUNDS_MAX = 5;

@@ -7,7 +7,8 @@ import { transaction } from "../../transactions/write-batcher.ts";
 import { countKeys, spanOf, spansBetween } from "../queue-counts.ts";
 import { exists, isAbsent, isEmpty, isUnchanged, nearStamp, NO_BYTES, prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
-import { changedJob, storedValue } from "../stored-job.ts";
+import { changedJob } from "../read-job.ts";
+import { storedValue } from "../stored-job.ts";
 import { idIn, lastUnder, readJob, searchJob } from "./find.ts";
 
 /** A larger queue is searched only if a group waits. */

@@ -3,7 +3,6 @@ import { assertOneOf, assertOptions, wholeMs } from "../../arguments.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import type { IntervalOptions, ScheduleOptions } from "../queue.ts";
 import type { Stored } from "../stored-job.ts";
-import { assertCronTexts } from "./occurrences.ts";
 import type { ScheduleHeader } from "./stored-schedule.ts";
 
 const OPTIONS = [
@@ -50,4 +49,21 @@ export function definitionOf<Job>(
     },
     payload: new Uint8Array(parts.payloadOf(job, JOB_BYTES_MAX)),
   };
+}
+
+/** The part of the check that needs no cron library, which a page loads later. @throws AspenError `invalid_request` */
+export function assertCronTexts(cron: string, timeZone: string): void {
+  // The library would take a text with a colon for a single date.
+  if (
+    typeof cron !== "string" ||
+    cron === "" ||
+    cron.includes(":") ||
+    typeof timeZone !== "string" ||
+    timeZone === ""
+  ) {
+    throw new AspenError(
+      "invalid_request",
+      'a schedule needs options such as { cron: "0 3 * * *", timeZone: "Europe/Berlin" } or { everyMs: 60_000 }',
+    );
+  }
 }

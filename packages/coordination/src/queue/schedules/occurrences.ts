@@ -2,6 +2,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import type { Cron } from "croner";
 import { messageOf } from "../problems.ts";
+import { assertCronTexts } from "./definition.ts";
 import type { ScheduleHeader } from "./stored-schedule.ts";
 
 /** The first occurrence after a time; `undefined` if there is none. Times are milliseconds since 1970. */
@@ -9,23 +10,6 @@ export type NextOccurrence = (afterMs: number) => number | undefined;
 
 /** What `loadCron` of the platform returns. */
 export type CronLibrary = typeof Cron;
-
-/** The part of the check that needs no library. @throws AspenError `invalid_request` */
-export function assertCronTexts(cron: string, timeZone: string): void {
-  // The library would take a text with a colon for a single date.
-  if (
-    typeof cron !== "string" ||
-    cron === "" ||
-    cron.includes(":") ||
-    typeof timeZone !== "string" ||
-    timeZone === ""
-  ) {
-    throw new AspenError(
-      "invalid_request",
-      'a schedule needs options such as { cron: "0 3 * * *", timeZone: "Europe/Berlin" } or { everyMs: 60_000 }',
-    );
-  }
-}
 
 /** @throws AspenError `invalid_request` */
 export function occurrencesOf(

@@ -1,6 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import type { JobSettings } from "../queue-parts.ts";
-import { splitValue, type Stored } from "../stored-job.ts";
+import { splitValue } from "../read-job.ts";
+import type { Stored } from "../stored-job.ts";
 
 /** Stored, so a field never changes its meaning. Times are milliseconds since 1970. */
 export interface ScheduleHeader {

@@ -5,7 +5,8 @@ import { keepSteps, retentionOf } from "../jobs/retention.ts";
 import { messageOf, reasonOf } from "../problems.ts";
 import { moveOne, stampIn } from "../queue-keys.ts";
 import { JOB_BYTES_MAX, JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
-import { changedJob, storedValue, type JobHeader, type StoredJob } from "../stored-job.ts";
+import { changedJob } from "../read-job.ts";
+import { storedValue, type JobHeader, type StoredJob } from "../stored-job.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
 const BACKOFF_MS_DEFAULT = 1_000;

@@ -1,0 +1,31 @@
+/** Reads what `stored-job.ts` writes. A page that only adds jobs does not load this file. */
+import type { JobHeader, Stored, StoredJob } from "./stored-job.ts";
+
+const LINE_FEED = 10;
+const decoder = new TextDecoder();
+
+/** `undefined` for a value that something else has written. */
+export function splitValue(value: Uint8Array): Stored<Readonly<Record<string, unknown>>> | undefined {
+  const end = value.indexOf(LINE_FEED);
+  if (end < 0) return undefined;
+  try {
+    const header: unknown = JSON.parse(decoder.decode(value.subarray(0, end)));
+    if (typeof header !== "object" || header === null) return undefined;
+    return { header: header as Record<string, unknown>, payload: value.subarray(end + 1) };
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}
+
+/** A value without a header is all payload, so that it reaches a handler or the dead letters like any job. */
+export function jobOf(value: Uint8Array): StoredJob {
+  const stored = splitValue(value);
+  if (typeof stored?.header["at"] !== "number") return { header: { at: 0 }, payload: value };
+  return stored as unknown as StoredJob;
+}
+
+/** The job with other facts, as of this time. */
+export function changedJob({ header, payload }: StoredJob, wallMs: number, change: Partial<JobHeader>): StoredJob {
+  return { header: { addedAt: header.at, ...header, trial: undefined, ...change, at: Math.floor(wallMs) }, payload };
+}
