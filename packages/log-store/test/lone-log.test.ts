@@ -10,7 +10,7 @@ test.each([
   ["a lone node keeps all that are not committed", true, 8, 12],
 ])("%s", async (_name, isAlone, committed, keptCount) => {
   const store = storeOf(await createMemoryLogStore({ storeId: "a" }));
-  const entries = Array.from({ length: 20 }, (_, position) => commandEntry(1, position + 1, 100_000));
+  const entries = Array.from({ length: 20 }, (_, position) => commandEntry(1, position + 1, 12_500));
   await store.append({ entries, committed, isAlone });
   const read = store.read(1, 21, Infinity);
   const found: readonly LogEntry[] = read.kind === "entries" ? read.entries : [];
