@@ -15,7 +15,7 @@ test("2,000 writes take effect exactly once, and their callers get the results",
 });
 
 test("with short deadlines and expired sessions, every error says correctly what happened", async () => {
-  const run = await runWithFaults(9, { writes: 3_000, deadlineMs: 120, expiresSessions: true });
+  const run = await runWithFaults(9, { writes: 5_000, deadlineMs: 120, expiresSessions: true });
   expectEveryFault(run.counts);
   expect(run.counts.expiredSessions).toBeGreaterThan(3);
   const seen = expectHonestOutcomes(run);

@@ -1,6 +1,14 @@
 /** The writes that a program starts together share a request and a log entry, and each still behaves as if it had come alone. */
 import { limits } from "@aspenjs/api";
-import { clientTicketBytes, decodeClientAnswer, encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
+import { encodeValueBlob, writeLevelFeatures } from "@aspenjs/api/internal";
+import {
+  clientTicketBytes,
+  decodeClientAnswer,
+  decodeClientCall,
+  encodeClientCall,
+  PROTOCOL_IDS,
+} from "@aspenjs/protocol";
+import { encodeWriteCall, writeCells } from "@aspenjs/protocol/internal";
 import { decodeWireError } from "@aspenjs/transport/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
@@ -59,7 +67,7 @@ async function rawClient(features) {
   return ask;
 }
 
-test("writes of every kind share one request and one entry, and each has its own revision and result", async () => {
+test("CWB1: writes of every kind share one request and one entry, and each has its own revision and result", async () => {
   const { revision } = await client.store.write(set("old"));
   const { result, ...cost } = await costOf(() =>
     Promise.all([
@@ -113,7 +121,7 @@ test("writes to one key take effect in the order of their calls, and a watch see
   expect(seen).toEqual(times(200, (n) => [String(n)]));
 });
 
-test("a program may use its buffer again as soon as it has started a write", async () => {
+test("CWB3: a program may use its buffer again as soon as it has started a write", async () => {
   const value = new Uint8Array(1);
   await Promise.all(times(3, (n) => client.store.write({ kind: "set", key: `k${n}`, value: value.fill(48 + n) })));
   expect(await client.getMany(["k0", "k1", "k2"])).toEqual(["0", "1", "2"]);
@@ -145,17 +153,17 @@ test("a write with a short deadline ends alone", async () => {
   expect(await codesOf(calls)).toEqual(["timeout", "ok"]);
 });
 
-test("the node checks each request of a batch itself", async () => {
-  const ask = await rawClient([]);
-  const write = (command) => encodeClientCall({ ...LATER, request: { kind: "write", command } });
-  const get = encodeClientCall({ ...LATER, request: { kind: "get", key: "k", consistency: "stale" } });
-  const requests = [write(set("a")), write(set("\0system")), Uint8Array.of(255), get, write(set("b"))];
-  const answers = await ask({ kind: "writeBatch", requests });
-  expect(answers.map((answer) => (answer.isError ? decodeWireError(answer.bytes).code : typeof answer))).toEqual([
-    "number",
-    ...times(3, () => "invalid_request"),
-    "number",
-  ]);
+test("the node checks each write of a batch itself", async () => {
+  const ask = await rawClient(writeLevelFeatures(5));
+  const reference = { kind: "set", key: "blob", value: encodeValueBlob({ hash: "0".repeat(64), byteLength: 1 }) };
+  const writes = [set("a"), set("\0system"), set("b"), reference, set("c")];
+  const cells = writes.map((command) => writeCells({ kind: "write", command }));
+  const { result, entryCount } = await costOf(() => ask(decodeClientCall(encodeWriteCall(1, cells)).request));
+  const codes = result.map((answer) => (answer.isError ? decodeWireError(answer.bytes).code : "ok"));
+  expect([entryCount, ...codes]).toEqual([1, "ok", "invalid_request", "ok", "invalid_request", "ok"]);
+  await expect(ask({ kind: "writeBatch", items: Uint8Array.of(255) })).rejects.toMatchObject({
+    code: "invalid_request",
+  });
 });
 
 test("when the answer to a batch is lost, each write takes effect once, and gets its first result", async () => {
@@ -184,7 +192,7 @@ test("results that are too large for one answer together all arrive", async () =
   expect(results.map(({ previous }) => previous.value.byteLength)).toEqual(times(8, () => value.byteLength));
 });
 
-test("writes that may touch many keys get entries of their own, in their place", async () => {
+test("CWB2: writes that may touch many keys get entries of their own, in their place", async () => {
   const range = { kind: "prefix", prefix: "k" };
   const { result, entryCount } = await costOf(() =>
     Promise.all([set("k1"), set("k2"), { kind: "deleteRange", range }, set("k3")].map((c) => client.store.write(c))),
@@ -196,6 +204,11 @@ test("more writes than fit one batch all take effect", async () => {
   const { entryCount } = await costOf(() => Promise.all(times(3_000, (n) => client.put(`k${n}`, "v"))));
   expect(await client.count("k")).toBe(3_000);
   expect(entryCount).toBeLessThan(30);
+});
+
+test("each write of a full batch gets its result, also if that is more than a revision", async () => {
+  const { result, requestCount } = await costOf(() => Promise.all(times(500, (n) => client.delete(`k${n}`))));
+  expect([requestCount, result]).toEqual([1, times(500, () => false)]);
 });
 
 test("the writes of a client of an earlier release keep an entry each", async () => {

@@ -5,7 +5,7 @@ import type { ClientServiceDeps } from "../src/clients/client-service.ts";
 type Served = ClientServiceDeps["handlers"];
 declare const complete: Served;
 declare function serve(handlers: Served): void;
-declare function handles(kinds: Readonly<Record<Exclude<RequestKind, "hello" | "writeBatch">, unknown>>): void;
+declare function handles(kinds: Readonly<Record<Exclude<RequestKind, "hello">, unknown>>): void;
 
 const { deleteBlob: _deleteBlob, ...incomplete } = complete;
 

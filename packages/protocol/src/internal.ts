@@ -165,6 +165,16 @@ export {
   TICKET_FILE_NAME,
   type FoundTicket,
 } from "./tickets/ticket-places.ts";
-export { commandsOfEntry, encodeLogBatch, isLogBatch } from "./log-commands/log-batch.ts";
+export {
+  commandsOfEntry,
+  decodeBatchItems,
+  decodeLogBatch,
+  encodeLogBatch,
+  isLogBatch,
+  type BatchItem,
+  type BatchPart,
+} from "./log-commands/log-batch.ts";
+export { actionBytesIn } from "./log-commands/log-command.ts";
+export { encodeWriteCall, writeCells } from "./requests/client-request.ts";
 export { WRITE_BATCH_MAX } from "./limits.ts";
 export { WRITE_BATCHES, type BatchedAnswer } from "./requests/write-operations.ts";

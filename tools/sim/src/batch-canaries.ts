@@ -23,15 +23,16 @@ export const BATCH_CANARIES: readonly (Canary & { readonly why: string })[] = [
     name: "batch-results-in-reverse",
     why: "a write gets the result of another write of its batch",
     file: BATCHER,
-    find: "of batch.results.entries())",
-    replace: "of batch.results.toReversed().entries())",
+    find: "const { results } = batch;",
+    replace: "const results = batch.results.toReversed();",
   },
   {
     name: "batch-fails-with-one-write",
     why: "all writes of a batch get the refusal of one of them, although they took effect",
     file: BATCHER,
-    find: "writes[position]?.resolve(result);",
-    replace: 'writes[position]?.resolve(batch.results.find(({ kind }) => kind === "refused") ?? result);',
+    find: "const { results } = batch;",
+    replace:
+      'const results = batch.results.map((result) => batch.results.find(({ kind }) => kind === "refused") ?? result);',
   },
   {
     name: "lost-batch-called-refused",

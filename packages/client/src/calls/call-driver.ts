@@ -15,9 +15,17 @@ import {
   type NodeId,
   type PeerId,
   type Random,
+  type WriteCommand,
 } from "@aspenjs/api";
 import { BORROWS_VALUES } from "@aspenjs/api/internal";
-import { encodeClientCall, PROTOCOL_IDS, type AnswerOf, type ClientRequest } from "@aspenjs/protocol";
+import {
+  encodeClientCall,
+  PROTOCOL_IDS,
+  type AnswerOf,
+  type AnswerOfKind,
+  type ClientRequest,
+  type RequestKind,
+} from "@aspenjs/protocol";
 import { leaderHintOf, operationOf, type Repeatability, type Routing } from "@aspenjs/protocol/internal";
 import { abandonedError, assert, DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import type { ClientTransport } from "../client-transport.ts";
@@ -61,8 +69,8 @@ export interface Route {
   readonly connection: NodeConnection;
 }
 
-export interface EncodedRequest<Request extends ClientRequest> {
-  readonly request: Request;
+interface EncodedRequest<Kind extends RequestKind> {
+  readonly request: { readonly kind: Kind; readonly command?: WriteCommand };
   readonly body: Uint8Array;
 }
 
@@ -121,17 +129,28 @@ export class CallDriver {
 
   /** Runs the body as one call. The call ends with the body's result, unless it has ended before. */
   run<Answer>(options: RunOptions, body: (call: PendingCall) => Promise<Answer>): Promise<Answer> {
-    return this.begin(options, (call: PendingCall<Answer>) => {
-      body(call).then(
-        (answer) => call.answer(answer),
-        (error: unknown) => call.fail(error),
-      );
+    return new Promise((resolve, reject) => {
+      this.begin(options, resolve, reject, (call: PendingCall<Answer>) => {
+        body(call).then(
+          (answer) => call.answer(answer),
+          (error: unknown) => call.fail(error),
+        );
+      });
     });
   }
 
-  /** Makes a call, and starts it when it has a slot. `start` must see to it that the call gets its answer or fails. */
-  begin<Answer>(options: RunOptions, start: (call: PendingCall<Answer>) => void): Promise<Answer> {
-    return new Promise((resolve, reject) => {
+  /**
+   * Makes a call, and starts it when it has a slot. It calls either `resolve` or `reject`, once, and never throws.
+   * @param start must see to it that the call gets its answer or fails
+   */
+  begin<Answer>(
+    options: RunOptions,
+    resolve: (answer: Answer) => void,
+    reject: (error: unknown) => void,
+    start: (call: PendingCall<Answer>) => void,
+  ): void {
+    let made: PendingCall<Answer> | undefined;
+    try {
       if (this.#isClosed) throw this.#failure ?? new AspenError("shutting_down", "the client is closed");
       const { repeatability, candidates = "responsive" } = options;
       // Programs without a compiler pass `null` too.
@@ -149,19 +168,19 @@ export class CallDriver {
       };
       const given = { clock, deadlineMs, signal, repeatability, candidates, obstacle, resolve, reject };
       const call = new PendingCall(given, release);
+      made = call;
       call.sharesBytes = BORROWS_VALUES in options;
       this.#hasLastBegunAlone = this.#calls.size === 0;
       this.#calls.set(number, call);
       this.#deadlines.ensure(call.expiresAtMs);
-      try {
-        if (options.isInternal === true) start(call);
-        else slot = this.#slots.take(() => start(call));
-        // A call that ended in `start` could not release its slot yet.
-        if (slot !== undefined && call.isEnded) this.#slots.release(slot);
-      } catch (error) {
-        call.fail(error);
-      }
-    });
+      if (options.isInternal === true) start(call);
+      else slot = this.#slots.take(() => start(call));
+      // A call that ended in `start` could not release its slot yet.
+      if (slot !== undefined && call.isEnded) this.#slots.release(slot);
+    } catch (error) {
+      if (made === undefined) reject(error);
+      else made.fail(error);
+    }
   }
 
   /**
@@ -273,10 +292,10 @@ export class CallDriver {
       const deadlineMs = call.remainingMs();
       const request = build();
       const body = encodeClientCall({ deadlineMs, request });
-      if (!this.takeTurn(call, body)) return { kind: "mustWait", requestBytes: body.byteLength };
+      if (!this.takeTurn(call, body.byteLength)) return { kind: "mustWait", requestBytes: body.byteLength };
       call.policy.onSent(body.byteLength);
       call.order?.onSent?.(body.byteLength);
-      return this.send(call, { endpoint, connection }, { request, body }, call.signal);
+      return this.send<Request["kind"]>(call, { endpoint, connection }, { request, body }, call.signal);
     };
     const open = connections.find(endpoint);
     return open === undefined ? this.#connection(call, endpoint).then(sendOver) : sendOver(open);
@@ -290,17 +309,17 @@ export class CallDriver {
   }
 
   /** Whether the request may be sent now: it is small, or it has its turn among the large ones. */
-  takeTurn(call: PendingCall, body: Uint8Array): boolean {
-    return body.byteLength <= limits.smallRequestBytesMax || this.#largeRequests.take(call, body.byteLength);
+  takeTurn(call: PendingCall, requestBytes: number): boolean {
+    return requestBytes <= limits.smallRequestBytesMax || this.#largeRequests.take(call, requestBytes);
   }
 
   /** Makes one attempt, which waits as long as the call allows, and notes what it shows about the node. */
-  async send<Request extends ClientRequest>(
+  async send<Kind extends RequestKind>(
     call: PendingCall,
     { endpoint, connection }: Route,
-    { request, body }: EncodedRequest<Request>,
+    { request, body }: EncodedRequest<Kind>,
     signal: AbortSignal | undefined,
-  ): Promise<SentOutcome<AnswerOf<Request>>> {
+  ): Promise<SentOutcome<AnswerOfKind<Kind>>> {
     const { transport, connections, endpoints, clock } = this.#options;
     const { routing } = operationOf(request.kind);
     const sentMs = clock.nowMs();
@@ -319,12 +338,13 @@ export class CallDriver {
       connections.noteAnswer(connection);
       this.#members.follow(connection, sentMs);
       if (routing.prefers === "documentNode") endpoints.noteDocumentNode(connection.nodeId);
-      return { kind: "answer", answer: readAnswer<Request["kind"]>(request.kind, bytes, call.sharesBytes) };
+      return { kind: "answer", answer: readAnswer(request.kind, bytes, call.sharesBytes) };
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       this.#noteResponse(call, connection, endpoint, error, sentMs);
       await this.#learnFrom(call, connection, error);
-      const explained = error.code === "invalid_request" ? await explainRefusal(error, request, connection) : error;
+      const explained =
+        error.code === "invalid_request" ? await explainRefusal(error, request.command, connection) : error;
       return { kind: "failed", error: explained, mayAskAnother: routing.failsOverOn.includes(error.code) };
     } finally {
       this.#countBytes(connection.peerId, -body.byteLength);

@@ -1,15 +1,14 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError, type WriteCommand } from "@aspenjs/api";
 import { writeLevelOf, writeLevelOfFeatures } from "@aspenjs/api/internal";
-import type { ClientRequest } from "@aspenjs/protocol";
 import type { NodeConnection } from "../connections/node-connections.ts";
 
 /** A node of an earlier release takes a newer write for a malformed request. This says what to do instead. */
 export async function explainRefusal(
   error: AspenError,
-  request: ClientRequest,
+  command: WriteCommand | undefined,
   node: NodeConnection,
 ): Promise<AspenError> {
-  const level = error.code === "invalid_request" && request.kind === "write" ? writeLevelOf(request.command) : 0;
+  const level = error.code === "invalid_request" && command !== undefined ? writeLevelOf(command) : 0;
   if (level === 0) return error;
   try {
     if (writeLevelOfFeatures(await node.features()) >= level) return error;

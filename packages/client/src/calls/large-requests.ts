@@ -36,6 +36,8 @@ export class LargeRequests<Call> {
 
   /** The call has ended, with or without a turn. */
   release(call: Call): void {
+    // Calls wait only while others run, and most calls are small.
+    if (this.#running.size === 0) return;
     this.#waiting.delete(call);
     this.#runningBytes -= this.#running.get(call) ?? 0;
     this.#running.delete(call);

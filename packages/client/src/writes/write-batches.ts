@@ -2,16 +2,19 @@
  * Sends the writes that a program starts in one turn of the event loop as one request. Each write stays a call of its own, with
  * its own session number, deadline and result. Only its attempt is shared: a write that fails is repeated alone.
  *
- * CB1  A write never waits for another one to be started: the batch ends with the turn.
- * CB2  Writes leave in the order in which they were added.
- * CB3  A write is encoded when it is added, so the program may use its buffer again at once.
+ * SPEC.md has the invariants CWB1 to CWB3.
  */
 import { AspenError, type Clock, type CommandResult } from "@aspenjs/api";
-import { encodeClientCall } from "@aspenjs/protocol";
-import { WRITE_BATCH_MAX, type BatchedAnswer, type WriteRequest } from "@aspenjs/protocol/internal";
+import {
+  encodeWriteCall,
+  WRITE_BATCH_MAX,
+  writeCells,
+  type BatchedAnswer,
+  type WriteRequest,
+} from "@aspenjs/protocol/internal";
 import { BatchScheduler } from "@aspenjs/runtime/internal";
 import { decodeWireError } from "@aspenjs/transport/internal";
-import type { CallDriver, EncodedRequest, FailedAttempt, Route } from "../calls/call-driver.ts";
+import type { CallDriver, FailedAttempt, Route } from "../calls/call-driver.ts";
 import type { PendingCall } from "../calls/pending-call.ts";
 import { readAnswer } from "../calls/read-answer.ts";
 import { limits } from "../limits.ts";
@@ -22,9 +25,14 @@ export interface BatchListener<Write> {
   onFailed(write: Write, failed: FailedAttempt): void;
 }
 
-interface WaitingWrite<Write> extends EncodedRequest<WriteRequest> {
+interface WaitingWrite<Write> {
   readonly write: Write;
+  readonly request: WriteRequest;
+  /** The request from its session on. */
+  readonly cells: Uint8Array;
 }
+
+const WRITE_BATCH = { kind: "writeBatch" } as const;
 
 /** With the heads of its parts, a batch is still a small request, which no later request overtakes on the link. */
 const BATCH_BYTES_MAX = limits.smallRequestBytesMax - 4 * WRITE_BATCH_MAX;
@@ -41,28 +49,26 @@ export class WriteBatches<Write extends { readonly call: PendingCall }> {
     this.#scheduler = new BatchScheduler(clock, () => this.send());
   }
 
-  /**
-   * @returns the size of the request; `undefined` if the write has to wait for a connection or for other large requests
-   * @throws AspenError if the call has ended
-   */
+  /** (CWB1, CWB3) @returns about the size of the request; `undefined` if the write has to wait for a connection or for other large requests */
   add(write: Write, request: WriteRequest): number | undefined {
     const { call } = write;
     const route = this.#open?.route ?? this.#driver.routeOfWrite(call);
     if (route === undefined) return undefined;
-    const body = encodeClientCall({ deadlineMs: call.remainingMs(), request });
-    if (!this.#driver.takeTurn(call, body)) return undefined;
-    if ((this.#open?.byteLength ?? 0) + body.byteLength > BATCH_BYTES_MAX) this.send();
+    const cells = writeCells(request);
+    const { byteLength } = cells;
+    if (!this.#driver.takeTurn(call, byteLength)) return undefined;
+    if ((this.#open?.byteLength ?? 0) + byteLength > BATCH_BYTES_MAX) this.send();
     const batch = (this.#open ??= { route, writes: [], byteLength: 0 });
-    batch.writes.push({ write, request, body });
-    batch.byteLength += body.byteLength;
-    call.policy.onSent(body.byteLength);
+    batch.writes.push({ write, request, cells });
+    batch.byteLength += byteLength;
+    call.policy.onSent(byteLength);
     const hasRoom = batch.writes.length < WRITE_BATCH_MAX && batch.byteLength < BATCH_BYTES_MAX;
     if (hasRoom && route.connection.hasBatches === true) this.#scheduler.schedule();
     else this.send();
-    return body.byteLength;
+    return byteLength;
   }
 
-  /** Sends what waits. Call it before a write is sent in another way (CB2). */
+  /** Sends what waits. Call it before a write is sent in another way (CWB2). */
   send(): void {
     const batch = this.#open;
     if (batch === undefined) return;
@@ -76,28 +82,28 @@ export class WriteBatches<Write extends { readonly call: PendingCall }> {
     });
   }
 
-  async #sendOne(route: Route, waiting: WaitingWrite<Write>): Promise<void> {
-    const { write } = waiting;
-    const outcome = await this.#driver.send(write.call, route, waiting, write.call.signal);
+  async #sendOne(route: Route, { write, request, cells }: WaitingWrite<Write>): Promise<void> {
+    const { call } = write;
+    const body = encodeWriteCall(call.remainingMs(), [cells]);
+    const outcome = await this.#driver.send(call, route, { request, body }, call.signal);
     if (outcome.kind === "answer") this.#answer(write, outcome.answer);
     else this.#listener.onFailed(write, { endpoint: route.endpoint, failure: outcome });
   }
 
   /** The attempt waits as long as the most patient call. Each call ends at its own deadline or signal anyway (CD2). */
   async #sendAll(route: Route, writes: readonly WaitingWrite<Write>[]): Promise<void> {
-    const patient = writes
-      .map(({ write }) => write.call)
-      .reduce((left, right) => (right.expiresAtMs > left.expiresAtMs ? right : left));
-    const request = { kind: "writeBatch", requests: writes.map(({ body }) => body) } as const;
-    // Each of the requests has a deadline of its own.
-    const body = encodeClientCall({ deadlineMs: limits.deadlineMsMax, request });
-    const outcome = await this.#driver.send(patient, route, { request, body }, undefined);
+    const patient = writes.reduce((left, right) =>
+      right.write.call.expiresAtMs > left.write.call.expiresAtMs ? right : left,
+    ).write.call;
+    const cells = writes.map((write) => write.cells);
+    const body = encodeWriteCall(patient.remainingMs(), cells);
+    const outcome = await this.#driver.send(patient, route, { request: WRITE_BATCH, body }, undefined);
     const { endpoint } = route;
-    for (const [position, { write }] of writes.entries()) {
+    writes.forEach(({ write }, position) => {
       const result = outcome.kind === "answer" ? resultOf(outcome.answer[position]) : outcome.error;
       if (!(result instanceof AspenError)) this.#answer(write, result);
       else this.#listener.onFailed(write, { endpoint, failure: { kind: "failed", error: result } });
-    }
+    });
   }
 
   #answer(write: Write, result: CommandResult): void {

@@ -19,9 +19,11 @@ export class Turn<Sent> implements SharedCall {
   #earlier: readonly Turn<Sent>[];
   #isOver = false;
   #change: PromiseWithResolvers<void> | undefined;
-  readonly #onOver: () => void;
+  readonly reach: Reach;
+  readonly #onOver: (turn: Turn<Sent>) => void;
 
-  constructor(earlier: readonly Turn<Sent>[], onOver: () => void) {
+  constructor(reach: Reach, earlier: readonly Turn<Sent>[], onOver: (turn: Turn<Sent>) => void) {
+    this.reach = reach;
     this.#earlier = earlier;
     this.#onOver = onOver;
   }
@@ -46,10 +48,15 @@ export class Turn<Sent> implements SharedCall {
   /** The write can no longer take effect. Later ones know only this turn, so it lasts as long as the earlier ones. */
   end(): void {
     const earlier = this.earlier.at(-1);
-    if (earlier !== undefined) return void earlier.changed().then(() => this.end());
+    if (earlier !== undefined) return this.#endAfter(earlier);
     this.#isOver = true;
-    this.#onOver();
+    this.#onOver(this);
     this.#change?.resolve();
+  }
+
+  /** A method of its own, because a closure in `end` would allocate on every call. */
+  #endAfter(earlier: Turn<Sent>): void {
+    void earlier.changed().then(() => this.end());
   }
 
   lastError(): AspenError | undefined {
@@ -72,6 +79,8 @@ export class Turn<Sent> implements SharedCall {
 /** A `Map` that has become old keeps all its former values alive, as `NumberMap` describes. So it is copied while it is young. */
 const WRITES_PER_MAP = 256;
 
+const NO_TURNS: readonly never[] = [];
+
 export class WriteOrder<Sent> {
   /** The latest write to each key and range. */
   #keys = new Map<string, Turn<Sent>>();
@@ -79,37 +88,53 @@ export class WriteOrder<Sent> {
   #writesLeft = WRITES_PER_MAP;
 
   /** Places a write behind all that have entered. The caller must end the turn. */
-  enter({ keys, ranges: given }: Reach): Turn<Sent> {
+  enter(given: Reach): Turn<Sent> {
     this.#writesLeft -= 1;
     if (this.#writesLeft === 0) {
       this.#keys = new Map(this.#keys);
       this.#writesLeft = WRITES_PER_MAP + 4 * this.#keys.size;
     }
     // Copies, because a program may use one object for several ranges.
-    const ranges = given.map((range) => ({ ...range }));
-    let earlier: Set<Turn<Sent>> | undefined;
-    const follow = (last: Turn<Sent> | undefined): unknown => last && (earlier ??= new Set()).add(last);
-    for (const key of keys) follow(this.#keys.get(key));
+    const reach = given.ranges.length === 0 ? given : { ...given, ranges: given.ranges.map((range) => ({ ...range })) };
+    const turn = new Turn(reach, this.#isFree(reach) ? NO_TURNS : this.#takeEarlier(reach), this.#forget);
+    for (const key of reach.keys) this.#keys.set(key, turn);
+    for (const range of reach.ranges) this.#ranges.set(range, turn);
+    return turn;
+  }
+
+  /** Most writes follow no other one, which this finds out without allocating. */
+  #isFree({ keys, ranges }: Reach): boolean {
+    if (ranges.length + this.#ranges.size > 0) return false;
+    for (const key of keys) if (this.#keys.has(key)) return false;
+    return true;
+  }
+
+  /** The latest writes that have a key in common with a new one. Those whose keys it covers are found through it from now on. */
+  #takeEarlier({ keys, ranges }: Reach): readonly Turn<Sent>[] {
+    const earlier = new Set<Turn<Sent>>();
+    for (const key of keys) {
+      const last = this.#keys.get(key);
+      if (last !== undefined) earlier.add(last);
+    }
     for (const [held, last] of this.#ranges) {
       if (!keys.some((key) => isKeyInRange(key, held)) && !ranges.some((range) => overlap(range, held))) continue;
-      follow(last);
+      earlier.add(last);
       if (ranges.some((range) => isSameRange(range, held))) this.#ranges.delete(held);
     }
     for (const range of ranges) {
       for (const [key, last] of this.#keys) {
         if (!isKeyInRange(key, range)) continue;
-        follow(last);
+        earlier.add(last);
         this.#keys.delete(key);
       }
     }
-    const turn: Turn<Sent> = new Turn(earlier === undefined ? [] : [...earlier], () => {
-      for (const key of keys) if (this.#keys.get(key) === turn) this.#keys.delete(key);
-      for (const range of ranges) this.#ranges.delete(range);
-    });
-    for (const key of keys) this.#keys.set(key, turn);
-    for (const range of ranges) this.#ranges.set(range, turn);
-    return turn;
+    return [...earlier];
   }
+
+  readonly #forget = (turn: Turn<Sent>): void => {
+    for (const key of turn.reach.keys) if (this.#keys.get(key) === turn) this.#keys.delete(key);
+    for (const range of turn.reach.ranges) this.#ranges.delete(range);
+  };
 }
 
 function startOf(range: KeyRange): string {

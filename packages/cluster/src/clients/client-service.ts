@@ -1,11 +1,17 @@
 import { AspenError, type Clock, type IncomingRequest, type Transport } from "@aspenjs/api";
-import { encodeClientAnswer, PROTOCOL_IDS, type RequestKind } from "@aspenjs/protocol";
+import { mustDecode } from "@aspenjs/codec/internal";
+import {
+  decodeClientCall,
+  encodeClientAnswer,
+  PROTOCOL_IDS,
+  type ClientCall,
+  type RequestKind,
+} from "@aspenjs/protocol";
 import { operationOf } from "@aspenjs/protocol/internal";
 import { assertWithoutBlobs } from "../blobs/old-clients.ts";
 import type { ActivityRecorder } from "../observation/activity-recorder.ts";
-import { batchHandler } from "./batch-handler.ts";
+import { answeringBatches } from "./answer-batch.ts";
 import type { ClientAccess } from "./client-access.ts";
-import { decodeOrRefuse } from "./decode-request.ts";
 import type { Handler, Handlers } from "./request-handlers.ts";
 
 export interface ClientServiceDeps {
@@ -21,7 +27,7 @@ export interface ClientServiceDeps {
 /** Serves `/aspen/client/1`: checks each request as the definition of its operation says, and calls its handler. */
 export function serveRequests(deps: ClientServiceDeps): void {
   const { transport, access, handlers, refuse, activity, clock } = deps;
-  const served = { ...handlers, writeBatch: batchHandler({ ...deps, write: handlers.write }) };
+  const served = { ...handlers, writeBatch: answeringBatches(handlers.writeBatch, deps) };
   // `Handlers` has matched each handler with the request and the answer of its kind.
   const byKind = new Map(Object.entries(served)) as ReadonlyMap<string, Handler<RequestKind>>;
 
@@ -45,4 +51,10 @@ export function serveRequests(deps: ClientServiceDeps): void {
   }
 
   transport.handle(PROTOCOL_IDS.client, { onRequest });
+}
+
+function decodeOrRefuse(body: Uint8Array): ClientCall {
+  // The body belongs to this request, and a write copies its values into the command for the log.
+  const decode = () => decodeClientCall(body, true);
+  return mustDecode(decode, body, "invalid_request", (why) => `not a request of this protocol: ${why}`);
 }

@@ -1,6 +1,7 @@
 import type { IncomingRequest } from "@aspenjs/api";
 import type { AnswerOfKind, RequestKind } from "@aspenjs/protocol";
 import type { OperationGroup, RequestByKind, RequestKindOf } from "@aspenjs/protocol/internal";
+import type { WriteOutcome } from "../replication/write-batcher.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
 
 export interface RequestContext {
@@ -17,7 +18,13 @@ export type Handler<Kind extends RequestKind> = (
   context: RequestContext,
 ) => AnswerOfKind<Kind> | Promise<AnswerOfKind<Kind>>;
 
-/** One handler for each operation of a group. `client-service.ts` itself answers `hello` and `writeBatch`. */
+/** Its outcomes include errors, which `answer-batch.ts` turns into the answer. */
+export type BatchHandler = (
+  request: RequestByKind["writeBatch"],
+  context: RequestContext,
+) => Promise<readonly WriteOutcome[]>;
+
+/** One handler for each operation of a group. A `hello` has no ticket yet, and `ClientAccess` answers it. */
 export type Handlers<Group extends OperationGroup = OperationGroup> = {
-  readonly [Kind in Exclude<RequestKindOf<Group>, "hello" | "writeBatch">]: Handler<Kind>;
+  readonly [Kind in Exclude<RequestKindOf<Group>, "hello">]: Kind extends "writeBatch" ? BatchHandler : Handler<Kind>;
 };

@@ -8,7 +8,7 @@
  * KWB3  A write gets the result that it would get in an entry of its own.
  */
 import { AspenError, type Clock, type CommandResult } from "@aspenjs/api";
-import { encodeLogBatch, stampLogCommand } from "@aspenjs/protocol/internal";
+import { decodeBatchItems, encodeLogBatch, stampLogCommand, type BatchPart } from "@aspenjs/protocol/internal";
 import type { RaftNode } from "@aspenjs/raft";
 import { assert, BatchScheduler } from "@aspenjs/runtime/internal";
 import { BATCH_WEIGHT_MAX } from "./batch-weight.ts";
@@ -20,20 +20,36 @@ export interface WriteBatcherDeps {
   readonly clock: Pick<Clock, "defer" | "soon">;
 }
 
-interface WaitingWrite {
-  readonly cells: Uint8Array;
-  readonly resolve: (result: CommandResult) => void;
-  readonly reject: (error: unknown) => void;
+/** The result of a write, or why it has none. */
+export type WriteOutcome = CommandResult | { readonly kind: "failed"; readonly error: unknown };
+
+/** Writes that have arrived together, and stay together. */
+export interface WriteGroup extends BatchPart {
+  readonly writeCount: number;
+  /** The sum of `batchWeightOf`. */
+  readonly weight: number;
+}
+
+interface WaitingGroup {
+  readonly group: WriteGroup;
+  readonly resolve: (outcomes: readonly WriteOutcome[] | Promise<readonly WriteOutcome[]>) => void;
 }
 
 /** Beyond this size, the bytes of an entry cost much more than the entry itself. */
 const BATCH_BYTES_MAX = 128 * 1_024;
 
-/** All methods take the cells of a command, as `logCommandCells` makes them, and reject as `RaftNode.propose` does. */
+export function fitsBatch(weight: number, byteLength: number): boolean {
+  return weight <= BATCH_WEIGHT_MAX && byteLength <= BATCH_BYTES_MAX;
+}
+
+export function failed(error: unknown): WriteOutcome {
+  return { kind: "failed", error };
+}
+
 export class WriteBatcher {
   readonly #deps: WriteBatcherDeps;
   readonly #scheduler: BatchScheduler;
-  #waiting: WaitingWrite[] = [];
+  #waiting: WaitingGroup[] = [];
   #byteLength = 0;
   #weight = 0;
 
@@ -42,7 +58,7 @@ export class WriteBatcher {
     this.#scheduler = new BatchScheduler(deps.clock, () => this.#proposeWaiting());
   }
 
-  /** Gives the command an entry of its own. */
+  /** Gives a command an entry of its own. @param cells from `logCommandCells` @throws AspenError as `RaftNode.propose` */
   proposeAlone(cells: Uint8Array): Promise<CommandResult> {
     this.#proposeWaiting();
     const { raft, logClock } = this.#deps;
@@ -50,45 +66,60 @@ export class WriteBatcher {
     return raft.propose({ byteLength: cells.byteLength, seal: () => stampLogCommand(cells, logClock.nowMs()) });
   }
 
-  /** Call it only for a write, and only at the write level of batches. @param weight from `batchWeightOf` */
-  proposeBatched(cells: Uint8Array, weight: number): Promise<CommandResult> {
-    if (weight > BATCH_WEIGHT_MAX || cells.byteLength > BATCH_BYTES_MAX) return this.proposeAlone(cells);
-    if (this.#weight + weight > BATCH_WEIGHT_MAX || this.#byteLength + cells.byteLength > BATCH_BYTES_MAX) {
-      this.#proposeWaiting();
-    }
+  /** Call it only at the write level of batches, with a group that fits one. It never rejects. */
+  proposeBatched(group: WriteGroup): Promise<readonly WriteOutcome[]> {
+    const { weight, bytes } = group;
+    assert(fitsBatch(weight, bytes.byteLength), "a group fits a batch");
+    if (!fitsBatch(this.#weight + weight, this.#byteLength + bytes.byteLength)) this.#proposeWaiting();
     this.#weight += weight;
-    this.#byteLength += cells.byteLength;
+    this.#byteLength += bytes.byteLength;
     this.#scheduler.schedule();
-    return new Promise((resolve, reject) => void this.#waiting.push({ cells, resolve, reject }));
+    return new Promise((resolve) => void this.#waiting.push({ group, resolve }));
   }
 
   #proposeWaiting(): void {
-    const writes = this.#waiting;
-    if (writes.length === 0) return;
+    const waiting = this.#waiting;
+    const [first] = waiting;
+    if (first === undefined) return;
     const byteLength = this.#byteLength;
     this.#waiting = [];
     this.#byteLength = 0;
     this.#weight = 0;
-    if (writes.length === 1) return this.#proposeEach(writes);
+    if (waiting.length === 1 && first.group.kind === "cells") {
+      return void this.proposeAlone(first.group.bytes).then(
+        (result) => first.resolve([result]),
+        (error: unknown) => first.resolve([failed(error)]),
+      );
+    }
     const { raft, logClock } = this.#deps;
-    const cells = writes.map((write) => write.cells);
-    raft.propose({ byteLength, seal: () => encodeLogBatch(cells, logClock.nowMs()) }).then(
-      (result) => answer(writes, result),
+    const groups = waiting.map(({ group }) => group);
+    raft.propose({ byteLength, seal: () => encodeLogBatch(groups, logClock.nowMs()) }).then(
+      (result) => answer(waiting, result),
       (error: unknown) => {
-        if (isRefusedForDamage(error)) this.#proposeEach(writes);
-        else for (const { reject } of writes) reject(error);
+        for (const { group, resolve } of waiting) {
+          if (isRefusedForDamage(error)) resolve(this.#proposeEach(group));
+          else resolve(Array.from({ length: group.writeCount }, () => failed(error)));
+        }
       },
     );
   }
 
-  #proposeEach(writes: readonly WaitingWrite[]): void {
-    for (const { cells, resolve, reject } of writes) this.proposeAlone(cells).then(resolve, reject);
+  #proposeEach({ kind, bytes }: WriteGroup): Promise<readonly WriteOutcome[]> {
+    const writes =
+      kind === "cells" ? [bytes] : decodeBatchItems(bytes).map(({ start, end }) => bytes.subarray(start, end));
+    return Promise.all(writes.map((cells) => this.proposeAlone(cells).catch(failed)));
   }
 }
 
-function answer(writes: readonly WaitingWrite[], batch: CommandResult): void {
-  assert(batch.kind === "batch" && batch.results.length === writes.length, "a batch has a result for each write");
-  for (const [position, result] of batch.results.entries()) writes[position]?.resolve(result);
+function answer(waiting: readonly WaitingGroup[], batch: CommandResult): void {
+  assert(batch.kind === "batch", "a batch has the results of its writes");
+  const { results } = batch;
+  let position = 0;
+  for (const { group, resolve } of waiting) {
+    resolve(results.slice(position, position + group.writeCount));
+    position += group.writeCount;
+  }
+  assert(position === results.length, "a batch has a result for each write");
 }
 
 /** A lone node refuses the whole entry if one write needs a damaged part of its state. The others must not fail for that (KWB3). */

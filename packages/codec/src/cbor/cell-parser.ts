@@ -61,6 +61,30 @@ export class CellParser {
     return this.#at === this.#bytes.byteLength;
   }
 
+  /** The position of the next cell. */
+  get offset(): number {
+    return this.#at;
+  }
+
+  /** Continues with the cell at this position. */
+  moveTo(offset: number): void {
+    this.#at = offset;
+  }
+
+  /**
+   * Skips the head of a byte string whose content is cells, which are then read one by one.
+   * @returns the position after the byte string
+   * @throws DecodeError
+   */
+  enterBytes(): number {
+    const head = this.#byte();
+    if (head >> MAJOR_SHIFT !== MAJOR_BYTES) throw new DecodeError("a cell is not bytes");
+    const start = this.#skip(this.#argument(head));
+    const end = this.#at;
+    this.#at = start;
+    return end;
+  }
+
   /** Skips the head of a list if one with this many cells comes next. Its cells are then read one by one. */
   skipsListHead(cellCount: number): boolean {
     assert(cellCount < ONE_BYTE, "the head of a short list has one byte");

@@ -1,6 +1,6 @@
 import { DecodeError, encodeRow } from "@aspenjs/codec";
 import { expect, test } from "vitest";
-import { commandsOfEntry, encodeLogBatch, isLogBatch } from "./log-batch.ts";
+import { commandsOfEntry, decodeLogBatch, encodeLogBatch, isLogBatch } from "./log-batch.ts";
 import { encodeLogCommand, logCommandCells } from "./log-command.ts";
 
 const WRITES = [
@@ -11,10 +11,19 @@ const WRITES = [
   { action: { kind: "delete", key: "a" } },
 ];
 
-test("a batch has golden bytes, and holds the bytes that each write would have in an entry of its own", () => {
-  const bytes = encodeLogBatch(WRITES.map(logCommandCells), 300);
-  expect(Buffer.from(bytes).toString("hex")).toBe("82028251840119012c830309088502616b4107f4f64b840119012cf683046161f4");
+const PARTS = WRITES.map((write) => ({ kind: "cells", bytes: logCommandCells(write) }));
+const itemsOf = (...cells) => Buffer.concat(cells.map((bytes) => encodeRow([bytes]).subarray(1)));
+
+test("a batch has golden bytes, and stands for the entries that its writes would have alone", () => {
+  const bytes = encodeLogBatch(PARTS, 300);
+  expect(Buffer.from(bytes).toString("hex")).toBe("830219012c544c830309088502616b4107f4f646f683046161f4");
   expect(commandsOfEntry(bytes)).toEqual(WRITES.map((write) => encodeLogCommand({ logTimeMs: 300, ...write })));
+});
+
+test("the items of a request go into a batch as they are", () => {
+  const { items } = decodeLogBatch(encodeLogBatch(PARTS, 0));
+  const joined = encodeLogBatch([{ kind: "items", bytes: items }, PARTS[0]], 300);
+  expect(joined).toEqual(encodeLogBatch([...PARTS, PARTS[0]], 300));
 });
 
 test("an entry with one command is no batch", () => {
@@ -24,9 +33,12 @@ test("an entry with one command is no batch", () => {
 });
 
 test.each([
-  ["another version", [3, []]],
-  ["a command that is no bytes", [2, [1]]],
-  ["too many commands", [2, Array.from({ length: 501 }, () => new Uint8Array())]],
+  ["another version", [3, 0, itemsOf(PARTS[0].bytes)]],
+  ["an item that is no bytes", [2, 0, Uint8Array.of(1)]],
+  ["a write that reaches into the next item", [2, 0, itemsOf(PARTS[0].bytes.subarray(0, -1), Uint8Array.of(0xf6))]],
+  ["a cell after a write", [2, 0, itemsOf(Uint8Array.of(...PARTS[0].bytes, 0))]],
+  ["an action that is no write", [2, 0, itemsOf(logCommandCells({ action: { kind: "openSession" } }))]],
+  ["too many writes", [2, 0, itemsOf(...Array.from({ length: 501 }, () => PARTS[1].bytes))]],
 ])("a batch with %s is refused", (_name, row) => {
   expect(() => commandsOfEntry(encodeRow(row))).toThrow(DecodeError);
 });

@@ -1,58 +1,111 @@
 /**
- * A batch is one log entry that holds several writes: the row `[2, [command]]`, in which each command is the bytes that an
- * entry of its own would have. Applying a batch is the same as applying such entries one after the other, so each write has
- * its own session number, revision and result. SPEC.md, section 1.
+ * A batch is one log entry that holds several writes: the row `[2, logTimeMs, items]`. The items are byte strings, one after the
+ * other, each with the cells of a session and a write. A request for several writes has the same items, so the leader copies
+ * them into the log in one piece. Applying a batch is the same as applying an entry for each write. SPEC.md, section 1.
  */
-import { decodeRow } from "@aspenjs/codec";
-import { CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
+import type { WriteCommand } from "@aspenjs/api";
+import { isWrite } from "@aspenjs/api/internal";
+import { DecodeError, decodeRow } from "@aspenjs/codec";
+import { CellParser, CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
 import { assert } from "@aspenjs/runtime/internal";
+import { integerCell } from "../fields/scalars.ts";
 import { LOG_COMMAND_BYTES_MAX, WRITE_BATCH_MAX } from "../limits.ts";
-import { stampOf } from "./log-command.ts";
+import { decodeLogCommand, stampLogCommand } from "./log-command.ts";
+import { PLAIN_SET_CELLS_MAX, readPlainSet } from "./plain-set.ts";
+import type { SessionReference } from "./session-reference.ts";
+
+/** One write of a batch. */
+export interface BatchItem {
+  readonly session: SessionReference | undefined;
+  readonly command: WriteCommand;
+  /** Where its cells lie among the items. The head of its byte string is between the previous `end` and this `start`. */
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Writes for a log entry: the cells of one, as `logCommandCells` makes them, or the items of some. */
+export interface BatchPart {
+  readonly kind: "cells" | "items";
+  readonly bytes: Uint8Array;
+}
 
 const FORMAT_VERSION = 2;
-/** The head of a list of two cells, which a single command never has. */
-const BATCH_HEAD = 0x82;
+const BATCH_CELLS = 3;
+/** The head of a list of three cells. A single command has four. */
+const BATCH_HEAD = 0x83;
 
-const SLAB_BYTES = 65_536;
+const SLAB_BYTES = 8_192;
 const slabs = /* @__PURE__ */ new SlabAllocator(SLAB_BYTES);
 const writer = /* @__PURE__ */ new CellWriter();
 
-/** @param writes the results of `logCommandCells` or `writeRequestCells`, each for a write */
-export function encodeLogBatch(writes: readonly Uint8Array[], logTimeMs: number): Uint8Array {
-  assert(writes.length > 0 && writes.length <= WRITE_BATCH_MAX, "the writes of a batch fit their bound");
-  const stamp = stampOf(logTimeMs);
-  let byteLength = headLength(2) + headLength(FORMAT_VERSION) + headLength(writes.length);
-  for (const cells of writes) {
-    const commandBytes = stamp.byteLength + cells.byteLength;
-    byteLength += headLength(commandBytes) + commandBytes;
+/** The parts have at most `WRITE_BATCH_MAX` writes together. */
+export function encodeLogBatch(parts: readonly BatchPart[], logTimeMs: number): Uint8Array {
+  let itemsBytes = 0;
+  for (const { kind, bytes } of parts) {
+    itemsBytes += bytes.byteLength + (kind === "cells" ? headLength(bytes.byteLength) : 0);
   }
+  const headBytes =
+    headLength(BATCH_CELLS) + headLength(FORMAT_VERSION) + headLength(integerCell("a log time", logTimeMs));
+  const byteLength = headBytes + headLength(itemsBytes) + itemsBytes;
   assert(byteLength <= LOG_COMMAND_BYTES_MAX, "an encoded batch fits its bound");
-  const bytes = slabs.take(byteLength);
-  writer.moveTo(bytes, 0);
-  writer.list(2);
+  const batch = slabs.take(byteLength);
+  writer.moveTo(batch, 0);
+  writer.list(BATCH_CELLS);
   writer.integer(FORMAT_VERSION);
-  writer.list(writes.length);
-  for (const cells of writes) {
-    writer.bytesHead(stamp.byteLength + cells.byteLength);
-    writer.copy(stamp);
-    writer.copy(cells);
+  writer.integer(logTimeMs);
+  writer.bytesHead(itemsBytes);
+  for (const { kind, bytes } of parts) {
+    if (kind === "cells") writer.bytes(bytes);
+    else writer.copy(bytes);
   }
-  return bytes;
+  return batch;
 }
 
 export function isLogBatch(bytes: Uint8Array): boolean {
   return bytes[0] === BATCH_HEAD;
 }
 
+/** The items are a view of the given bytes. @throws DecodeError */
+export function decodeLogBatch(bytes: Uint8Array): { readonly logTimeMs: number; readonly items: Uint8Array } {
+  const row = decodeRow(bytes, LOG_COMMAND_BYTES_MAX, undefined, true);
+  row.integer("version", FORMAT_VERSION, FORMAT_VERSION);
+  const batch = { logTimeMs: row.integer("logTimeMs"), items: row.bytes("items", LOG_COMMAND_BYTES_MAX) };
+  row.end();
+  return batch;
+}
+
 /**
- * The commands of a log entry for `decodeLogCommand`, as views of the given bytes: those of a batch, or else its only one.
+ * Values are views of the items, which must not change.
+ * @param pool for the short value of a `set`, which then does not retain the items
+ * @throws DecodeError
+ */
+export function decodeBatchItems(items: Uint8Array, pool?: SlabAllocator): readonly BatchItem[] {
+  const cells = new CellParser(items, WRITE_BATCH_MAX * PLAIN_SET_CELLS_MAX, true, pool);
+  const writes: BatchItem[] = [];
+  while (!cells.isDone) {
+    if (writes.length === WRITE_BATCH_MAX) throw new DecodeError(`a batch has at most ${WRITE_BATCH_MAX} writes`);
+    const end = cells.enterBytes();
+    const start = cells.offset;
+    const { session, command } = readPlainSet(cells, end) ?? decodeAnyWrite(items.subarray(start, end));
+    writes.push({ session, command, start, end });
+    cells.moveTo(end);
+  }
+  return writes;
+}
+
+/** Other actions rely on an index of their own. For example, a session has the index of its entry as its id. */
+function decodeAnyWrite(cells: Uint8Array): Pick<BatchItem, "session" | "command"> {
+  const { session, action } = decodeLogCommand(stampLogCommand(cells, 0), true);
+  if (!isWrite(action)) throw new DecodeError("a batch holds only writes");
+  return { session, command: action };
+}
+
+/**
+ * The commands of a log entry for `decodeLogCommand`: its only one, or the entry that each write of a batch would have alone.
  * @throws DecodeError
  */
 export function commandsOfEntry(bytes: Uint8Array): readonly Uint8Array[] {
   if (!isLogBatch(bytes)) return [bytes];
-  const row = decodeRow(bytes, LOG_COMMAND_BYTES_MAX, undefined, true);
-  row.integer("version", FORMAT_VERSION, FORMAT_VERSION);
-  const commands = row.list("commands", WRITE_BATCH_MAX, (items) => items.bytes("command", LOG_COMMAND_BYTES_MAX));
-  row.end();
-  return commands;
+  const { logTimeMs, items } = decodeLogBatch(bytes);
+  return decodeBatchItems(items).map(({ start, end }) => stampLogCommand(items.subarray(start, end), logTimeMs));
 }

@@ -36,8 +36,6 @@ const LIST_HEAD_BYTES = 1;
 /** The head of the row, the version and the longest log time. */
 const STAMP_BYTES_MAX = 11;
 
-const NO_CELLS = /* @__PURE__ */ new Uint8Array();
-
 const SLAB_BYTES = 65_536;
 const slabs = /* @__PURE__ */ new SlabAllocator(SLAB_BYTES);
 const writer = /* @__PURE__ */ new CellWriter();
@@ -120,11 +118,6 @@ export function stampLogCommand(cells: Uint8Array, logTimeMs: number): Uint8Arra
   return bytes;
 }
 
-/** The bytes of a command before its cells. */
-export function stampOf(logTimeMs: number): Uint8Array {
-  return stampLogCommand(NO_CELLS, logTimeMs);
-}
-
 /**
  * @param sharesBytes values are views of the given bytes, which must not change; by default they are copies
  * @param pool for the short value of a `set`, which then does not retain the given bytes
@@ -139,7 +132,7 @@ function decodePlainSet(bytes: Uint8Array, sharesBytes: boolean, pool?: SlabAllo
   if (cells?.cell() !== FORMAT_VERSION) return undefined;
   const logTimeMs = cells.cell();
   if (!isInteger(logTimeMs, 0)) return undefined;
-  const set = readPlainSet(cells);
+  const set = readPlainSet(cells, bytes.byteLength);
   if (set === undefined) return undefined;
   const { session, command: action } = set;
   return session === undefined ? { logTimeMs, action } : { logTimeMs, session, action };
@@ -163,19 +156,23 @@ function decodeAnyCommand(bytes: Uint8Array, sharesBytes: boolean): LogCommand {
  */
 export function logCommandActionBytes(bytes: Uint8Array): Uint8Array {
   // The head of the row and the version take one byte each.
-  let offset = skipInteger(bytes, 2);
-  const head = bytes[offset] ?? CBOR_NULL;
-  offset += 1;
+  return actionBytesIn(bytes, skipInteger(bytes, 2), bytes.byteLength);
+}
+
+/** The same of the cells of a session and an action, which lie between these positions. */
+export function actionBytesIn(bytes: Uint8Array, start: number, end: number): Uint8Array {
+  const head = bytes[start] ?? CBOR_NULL;
+  let offset = start + 1;
   for (let left = head === CBOR_NULL ? 0 : head - CBOR_EMPTY_LIST; left > 0; left -= 1) {
     offset = skipInteger(bytes, offset);
   }
-  assert(offset < bytes.byteLength, "an action follows the session");
-  return bytes.subarray(offset);
+  assert(offset < end, "an action follows the session");
+  return bytes.subarray(offset, end);
 }
 
 function skipInteger(bytes: Uint8Array, offset: number): number {
   const head = bytes[offset] ?? 0;
-  return head < CBOR_ONE_BYTE_FOLLOWS ? offset + 1 : offset + 1 + 2 ** (head - CBOR_ONE_BYTE_FOLLOWS);
+  return head < CBOR_ONE_BYTE_FOLLOWS ? offset + 1 : offset + 1 + (1 << (head - CBOR_ONE_BYTE_FOLLOWS));
 }
 
 function sessionProblem(session: SessionReference | undefined, action: LogAction): string | undefined {

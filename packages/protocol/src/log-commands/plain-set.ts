@@ -2,12 +2,12 @@
  * The most frequent write, a `set` with at most a time to live, written and read without a row in between. Log commands and requests
  * of clients end with the same cells: a session or null, then the write.
  */
-import { limits, type SetCommand, type WriteCommand } from "@aspenjs/api";
+import { limits, type LogAction, type SetCommand } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import { CellParser, CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
 import { leaseTtlCell, TIME_TO_LIVE } from "../fields/lease.ts";
 import { isInteger, keyCell, valueCell } from "../fields/scalars.ts";
-import { assertSessionReference, type SessionReference } from "./session-reference.ts";
+import { sessionReferenceRow, type SessionReference } from "./session-reference.ts";
 import { SET } from "./write-command.ts";
 
 export interface PlainSet {
@@ -18,44 +18,33 @@ export interface PlainSet {
 const SESSION_CELLS = 3;
 const SET_CELLS = 5;
 /** More than a plain `set` and the cells before it count. */
-const CELLS_MAX = 64;
+export const PLAIN_SET_CELLS_MAX = 64;
 
 const SLAB_BYTES = 8_192;
 const slabs = /* @__PURE__ */ new SlabAllocator(SLAB_BYTES);
 const writer = /* @__PURE__ */ new CellWriter();
 
 /**
- * The row of these integers, the session and the write. Asserts the bounds of the write.
+ * The cells of the session and the write. Asserts their bounds.
  * @returns `undefined` for other writes
  */
-export function encodePlainSet(
-  head: readonly number[],
-  { session, command }: { readonly session?: SessionReference; readonly command: WriteCommand },
-): Uint8Array | undefined {
+export function encodePlainSet(session: SessionReference | undefined, command: LogAction): Uint8Array | undefined {
   if (command.kind !== "set" || command.returnPrevious === true) return undefined;
   if (command.leaseId !== undefined || command.keepLifetime === true) return undefined;
   const key = keyCell(command.key);
   const value = valueCell(command.value);
   const keyBytes = utf8ByteLength(key);
   const ttlMs = command.ttlMs === undefined ? undefined : leaseTtlCell(command.ttlMs);
-  const integers = [...head];
-  if (session !== undefined) {
-    assertSessionReference(session);
-    integers.push(session.sessionId, session.sequence, session.acknowledgedThrough);
-    if (session.after !== undefined) integers.push(...session.after);
-  }
-  // The heads of the row, of the session and of the write, its kind and its two options have one byte each.
-  let byteLength = 6 + headLength(keyBytes) + keyBytes + headLength(value.byteLength) + value.byteLength;
+  const integers = session === undefined ? [] : sessionReferenceRow(session);
+  // The heads of the session and of the write, its kind and its two options have one byte each.
+  let byteLength = 5 + headLength(keyBytes) + keyBytes + headLength(value.byteLength) + value.byteLength;
   for (const integer of integers) byteLength += headLength(integer);
   if (ttlMs !== undefined) byteLength += 1 + headLength(ttlMs);
   const bytes = slabs.take(byteLength);
   writer.moveTo(bytes, 0);
-  writer.list(head.length + 2);
-  for (let position = 0; position < integers.length; position += 1) {
-    if (position === head.length) writer.list(integers.length - head.length);
-    writer.integer(integers[position] ?? 0);
-  }
   if (session === undefined) writer.nothing();
+  else writer.list(integers.length);
+  for (const integer of integers) writer.integer(integer);
   writer.list(SET_CELLS);
   writer.integer(SET);
   writer.text(key, keyBytes);
@@ -77,22 +66,24 @@ export function cellsOf(
   sharesBytes: boolean,
   pool?: SlabAllocator,
 ): CellParser | undefined {
-  const cells = new CellParser(bytes, CELLS_MAX, sharesBytes, pool);
+  const cells = new CellParser(bytes, PLAIN_SET_CELLS_MAX, sharesBytes, pool);
   return cells.skipsListHead(cellCount) ? cells : undefined;
 }
 
 /**
- * Reads to the end of the bytes.
+ * Reads to the given position.
  * @returns `undefined` for everything else. The row decoder, which also says what is wrong, reads it from its start
  * @throws DecodeError on bytes that are not a row
  */
-export function readPlainSet(cells: CellParser): PlainSet | undefined {
+export function readPlainSet(cells: CellParser, end: number): PlainSet | undefined {
   const session = readSession(cells);
   if (session === undefined || !cells.skipsListHead(SET_CELLS) || cells.cell() !== SET) return undefined;
   const key = cells.cell();
   const value = cells.cell();
   const ttlMs = cells.cell() === false ? readTtl(cells) : undefined;
-  if (ttlMs === undefined || !cells.isDone || !isShortKey(key) || !(value instanceof Uint8Array)) return undefined;
+  if (ttlMs === undefined || cells.offset !== end || !isShortKey(key) || !(value instanceof Uint8Array)) {
+    return undefined;
+  }
   if (value.byteLength > limits.valueBytesMax) return undefined;
   const command: SetCommand = ttlMs === null ? { kind: "set", key, value } : { kind: "set", key, value, ttlMs };
   return session === null ? { command } : { session, command };

@@ -1,4 +1,4 @@
-import type { Row, RowReader } from "@aspenjs/codec";
+import type { RowReader } from "@aspenjs/codec";
 import { assert } from "@aspenjs/runtime/internal";
 import { protocolLimits } from "../limits.ts";
 
@@ -17,7 +17,7 @@ export interface SessionReference {
   readonly after?: readonly number[];
 }
 
-export function assertSessionReference(session: SessionReference): void {
+function assertSessionReference(session: SessionReference): void {
   assert(Number.isSafeInteger(session.sessionId) && session.sessionId >= 1, "a session id is a log index");
   assert(Number.isSafeInteger(session.sequence) && session.sequence >= 1, "sequence numbers start at 1");
   assert(Number.isSafeInteger(session.acknowledgedThrough), "acknowledgedThrough is a safe integer");
@@ -33,9 +33,11 @@ export function assertSessionReference(session: SessionReference): void {
 }
 
 /** `[sessionId, sequence, acknowledgedThrough, ...after]` */
-export function sessionReferenceRow(session: SessionReference): Row {
+export function sessionReferenceRow(session: SessionReference): readonly number[] {
   assertSessionReference(session);
-  return [session.sessionId, session.sequence, session.acknowledgedThrough, ...(session.after ?? [])];
+  const { sessionId, sequence, acknowledgedThrough, after } = session;
+  const row = [sessionId, sequence, acknowledgedThrough];
+  return after === undefined ? row : [...row, ...after];
 }
 
 /** Reads the row to its end. @throws DecodeError */

@@ -101,12 +101,7 @@ const GOLDEN: readonly (readonly [string, number, ClientRequest, string])[] = [
   ["rotateSecret, a look", 100, { kind: "rotateSecret", step: "look", secretName: undefined }, "85011819186400f6"],
   ["getMulti", 100, { kind: "getMulti", keys: ["b", "a"], consistency: "lease" }, "8501121864826162616101"],
   ["setLifetime", 100, { kind: "setLifetime", key: "k", modRevision: 7, ttlMs: 60_000 }, "860118371864616b0719ea60"],
-  [
-    "writeBatch",
-    100,
-    { kind: "writeBatch", requests: [Uint8Array.of(1, 2), Uint8Array.of(3)] },
-    "840118381864824201024103",
-  ],
+  ["writeBatch", 100, { kind: "writeBatch", items: Uint8Array.of(1, 2) }, "840118381864420102"],
   ["keepLeaseAlive", 100, { kind: "keepLeaseAlive", leaseId: 300 }, "840113186419012c"],
   [
     "getLease",

@@ -3,11 +3,13 @@
  * a node does with each. PE1 to PE3 hold for the bytes.
  */
 import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { isInteger, readEnum } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import { cellsOf, encodePlainSet, readPlainSet } from "../log-commands/plain-set.ts";
 import { operationOf, REQUEST_KINDS, type ClientRequest } from "../operations/operation-table.ts";
+import type { WriteRequest } from "./write-operations.ts";
 
 /** A request with the remaining time of its call. */
 export interface ClientCall {
@@ -19,20 +21,48 @@ export interface ClientCall {
 const VERSION = 1;
 const WRITE = operationOf("write").tag;
 const WRITE_CELLS = 5;
+const WRITE_BATCH = operationOf("writeBatch").tag;
+const WRITE_BATCH_CELLS = 4;
+/** The head of a short list. */
+const LIST_HEAD_BYTES = 1;
+
+const SLAB_BYTES = 8_192;
+const slabs = /* @__PURE__ */ new SlabAllocator(SLAB_BYTES);
+const writer = /* @__PURE__ */ new CellWriter();
 
 /** Asserts the bounds of the request: the client has validated it before. */
 export function encodeClientCall({ deadlineMs, request }: ClientCall): Uint8Array {
   assert(Number.isSafeInteger(deadlineMs), "a deadline is whole milliseconds");
   assert(deadlineMs >= 1 && deadlineMs <= protocolLimits.deadlineMsMax, "a deadline fits its bounds");
-  const plain = request.kind === "write" ? encodePlainSet([VERSION, WRITE, deadlineMs], request) : undefined;
-  const bytes = plain ?? encodeAnyCall(deadlineMs, request);
+  const operation = operationOf(request.kind);
+  const bytes = encodeRow([VERSION, operation.tag, deadlineMs, ...operation.request.cells(request)]);
   assert(bytes.byteLength <= protocolLimits.clientRequestBytesMax, "an encoded request fits its bound");
   return bytes;
 }
 
-function encodeAnyCall(deadlineMs: number, request: ClientRequest): Uint8Array {
-  const operation = operationOf(request.kind);
-  return encodeRow([VERSION, operation.tag, deadlineMs, ...operation.request.cells(request)]);
+/** The cells of the session and the command, for `encodeWriteCall`. Asserts their bounds. */
+export function writeCells(request: WriteRequest): Uint8Array {
+  const plain = encodePlainSet(request.session, request.command);
+  return plain ?? encodeRow(operationOf("write").request.cells(request)).subarray(LIST_HEAD_BYTES);
+}
+
+/** As `encodeClientCall`, for writes that are encoded already: a `write` for one, and a `writeBatch` for several. */
+export function encodeWriteCall(deadlineMs: number, writes: readonly Uint8Array[]): Uint8Array {
+  const isBatch = writes.length > 1;
+  const tag = isBatch ? WRITE_BATCH : WRITE;
+  let byteLength = 0;
+  for (const cells of writes) byteLength += cells.byteLength + (isBatch ? headLength(cells.byteLength) : 0);
+  const headBytes = LIST_HEAD_BYTES + headLength(VERSION) + headLength(tag) + headLength(deadlineMs);
+  const bytes = slabs.take(headBytes + (isBatch ? headLength(byteLength) : 0) + byteLength);
+  writer.moveTo(bytes, 0);
+  writer.list(isBatch ? WRITE_BATCH_CELLS : WRITE_CELLS);
+  for (const integer of [VERSION, tag, deadlineMs]) writer.integer(integer);
+  if (isBatch) writer.bytesHead(byteLength);
+  for (const cells of writes) {
+    if (isBatch) writer.bytes(cells);
+    else writer.copy(cells);
+  }
+  return bytes;
 }
 
 /**
@@ -49,7 +79,7 @@ function decodePlainSet(bytes: Uint8Array, sharesBytes: boolean): ClientCall | u
   if (cells?.cell() !== VERSION || cells.cell() !== WRITE) return undefined;
   const deadlineMs = cells.cell();
   if (!isInteger(deadlineMs, 1, protocolLimits.deadlineMsMax)) return undefined;
-  const set = readPlainSet(cells);
+  const set = readPlainSet(cells, bytes.byteLength);
   if (set === undefined) return undefined;
   const { session, command } = set;
   return {

@@ -1,5 +1,5 @@
 /** Operations that go through the log: writes, their sessions, and the renewal of leases. */
-import type { WriteCommand } from "@aspenjs/api";
+import { limits, type WriteCommand } from "@aspenjs/api";
 import { reachOfWrite } from "@aspenjs/api/internal";
 import type { RowReader } from "@aspenjs/codec";
 import { commandResultRow, readCommandResult } from "../command-results/command-result.ts";
@@ -11,7 +11,7 @@ import {
   readLeaseStatus,
   readLeaseTtl,
 } from "../fields/lease.ts";
-import { protocolLimits, WRITE_BATCH_MAX } from "../limits.ts";
+import { WRITE_BATCH_MAX } from "../limits.ts";
 import { readSessionReference, sessionReferenceRow, type SessionReference } from "../log-commands/session-reference.ts";
 import { readWriteCommand, writeCommandRow } from "../log-commands/write-command.ts";
 import {
@@ -60,7 +60,7 @@ export const WRITE_BATCHES = "writeBatches";
  */
 export type BatchedAnswer = number | { readonly isError: boolean; readonly bytes: Uint8Array };
 
-const ENCODED = plain((row, name) => row.bytes(name, protocolLimits.clientRequestBytesMax));
+const ENCODED = plain((row, name) => row.bytes(name, limits.commandBytesMax));
 
 const readRevision = (row: RowReader): number => row.integer("revision");
 
@@ -118,9 +118,9 @@ export const WRITE_OPERATIONS = [
     routing: ROUTING.write,
     retry: "repeatable",
   }),
-  // The node checks and answers each of the encoded requests as if it had come alone.
+  // The items are those of `log-batch.ts`. The node checks and answers each write as if it had come alone.
   operation({
-    request: message("writeBatch", { requests: list(WRITE_BATCH_MAX, ENCODED) }),
+    request: message("writeBatch", { items: ENCODED }),
     // The bound of a list counts cells, and an answer has up to three.
     answer: list(3 * WRITE_BATCH_MAX, BATCHED_ANSWER),
     tag: 56,

@@ -48,7 +48,7 @@ export const target = defineTarget<ClientCall>({
     {
       name: "bytes after a plain set",
       file: "packages/protocol/src/log-commands/plain-set.ts",
-      find: "ttlMs === undefined || !cells.isDone ||",
+      find: "ttlMs === undefined || cells.offset !== end ||",
       replace: "ttlMs === undefined ||",
     },
     {

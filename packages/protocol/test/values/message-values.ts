@@ -436,7 +436,7 @@ const requestByKind: { readonly [Kind in RequestKind]: fc.Arbitrary<Omit<Request
   ),
   getMulti: fc.record({ keys: fc.array(key, { minLength: 1, maxLength: 4 }), consistency }, plain),
   setLifetime: fc.record({ key, modRevision: integer, ttlMs: fc.constantFrom(undefined, 60_000) }, plain),
-  writeBatch: fc.record({ requests: fc.array(fc.uint8Array(), { maxLength: 4 }) }, plain),
+  writeBatch: fc.record({ items: fc.uint8Array() }, plain),
   keepLeaseAlive: fc.record({ leaseId: integer }, plain),
   getLease: fc.record({ leaseId: integer, keysLimit: pageLimit, consistency }, plain),
   listLeases: fc.record({ after: fc.maxSafeNat(), limit: pageLimit, consistency }, plain),

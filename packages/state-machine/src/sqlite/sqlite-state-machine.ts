@@ -162,7 +162,7 @@ export class SqliteStateMachine implements CachingMachine {
     if (entries.length === 0) return { kind: "applied", results: [] };
     if (this.#blocked !== undefined) return { kind: "damaged", fault: this.#blocked };
     const { live } = this.#phase;
-    const decoded = decodeEntries(entries);
+    const decoded = decodeEntries(entries, true);
     if (decoded.kind === "fault") return this.#endWith(decoded.fault);
     // MSC2
     this.#shared?.beginChange();

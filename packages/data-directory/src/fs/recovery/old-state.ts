@@ -217,7 +217,7 @@ function withoutSession(entry: LogEntry, seen: Set<string>): LogEntry {
   });
   const [first] = commands;
   if (first === undefined) return { ...entry, payload: { kind: "blank" } };
-  const command =
-    commands.length === 1 ? encodeLogCommand(first) : encodeLogBatch(commands.map(logCommandCells), first.logTimeMs);
+  const parts = commands.map((each) => ({ kind: "cells", bytes: logCommandCells(each) }) as const);
+  const command = commands.length === 1 ? encodeLogCommand(first) : encodeLogBatch(parts, first.logTimeMs);
   return { ...entry, payload: { kind: "command", command } };
 }

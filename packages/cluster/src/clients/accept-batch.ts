@@ -1,0 +1,73 @@
+/**
+ * Checks the writes of one request, and proposes them in their order. Each succeeds or fails alone. Most writes need only checks
+ * that take no time. Neighbouring writes of that kind go into the log as one group, with the bytes in which they have arrived.
+ */
+import { assertWriteCommand, reachOfWrite } from "@aspenjs/api/internal";
+import { mustDecode } from "@aspenjs/codec/internal";
+import { decodeBatchItems, type BatchItem } from "@aspenjs/protocol/internal";
+import { writtenBlobs } from "../blobs/written-blobs.ts";
+import { batchWeightOf } from "../replication/batch-weight.ts";
+import { failed, fitsBatch, type WriteOutcome } from "../replication/write-batcher.ts";
+import { assertInScope } from "../tickets/key-scope.ts";
+import type { ShownTicket } from "../tickets/ticket-checker.ts";
+import { acceptWrite, mayShareEntry, type WriteDeps } from "./accept-write.ts";
+
+type Outcomes = readonly WriteOutcome[];
+
+/** @param items as in `log-batch.ts` of the protocol @throws AspenError `invalid_request` if they cannot be read */
+export async function acceptBatch(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Promise<Outcomes> {
+  const writes = mustDecode(decodeBatchItems, items, "invalid_request", (why) => `not a batch of writes: ${why}`);
+  // The sessions and leases of a ticket with prefixes have other numbers in the log.
+  const mayGroup = ticket.keyPrefixes.length === 0 && mayShareEntry(deps, ticket);
+  const outcomes: Promise<Outcomes>[] = [];
+  let group = { start: 0, end: 0, writeCount: 0, weight: 0 };
+  const endGroup = (next: number): void => {
+    const { start, end, writeCount, weight } = group;
+    if (writeCount > 0) {
+      outcomes.push(deps.state.proposeGroup({ kind: "items", bytes: items.subarray(start, end), writeCount, weight }));
+    }
+    group = { start: next, end: next, writeCount: 0, weight: 0 };
+  };
+  for (const write of writes) {
+    const weight = batchWeightOf(write.command);
+    if (!fitsBatch(group.weight + weight, write.end - group.start)) endGroup(group.end);
+    const fits = mayGroup && fitsBatch(weight, write.end - group.start);
+    try {
+      if (fits && admitAtOnce(deps, write)) {
+        group.end = write.end;
+        group.writeCount += 1;
+        group.weight += weight;
+      } else {
+        endGroup(write.end);
+        outcomes.push(acceptAlone(deps, items, write, ticket));
+      }
+    } catch (error) {
+      endGroup(write.end);
+      outcomes.push(Promise.resolve([failed(error)]));
+    }
+  }
+  endGroup(items.byteLength);
+  return ([] as WriteOutcome[]).concat(...(await Promise.all(outcomes)));
+}
+
+/**
+ * The checks of `acceptWrite` at the highest write level.
+ * @returns `false` if the write names blobs, whose check takes time
+ * @throws AspenError
+ */
+function admitAtOnce({ space }: WriteDeps, { command, start, end }: BatchItem): boolean {
+  assertWriteCommand(command);
+  if (writtenBlobs(command) !== undefined) return false;
+  space?.admitWrite(command, end - start);
+  return true;
+}
+
+/** @throws AspenError */
+function acceptAlone(deps: WriteDeps, items: Uint8Array, write: BatchItem, ticket: ShownTicket): Promise<Outcomes> {
+  const { session, command, start, end } = write;
+  assertInScope(ticket.keyPrefixes, reachOfWrite(command));
+  return acceptWrite(deps, { session, command, cells: items.subarray(start, end), ticket }).then(
+    (result) => [result],
+    (error: unknown) => [failed(error)],
+  );
+}
