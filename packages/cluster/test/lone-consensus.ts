@@ -23,7 +23,7 @@ export class LoneConsensus {
     this.#clock = clock;
     this.logClock = new LogClock(clock, this.machine);
     this.logClock.start();
-    this.state = new ConsensusGateway({ raft: this, machine: this.machine, logClock: this.logClock, clock });
+    this.state = new ConsensusGateway({ raft: this, machine: this.machine, logClock: this.logClock });
   }
 
   async propose({ seal }: UnsealedCommand): Promise<CommandResult> {

@@ -1,6 +1,6 @@
 /** The writes that a program starts together share a request and a log entry, and each still behaves as if it had come alone. */
 import { limits } from "@aspenjs/api";
-import { encodeValueBlob, writeLevelFeatures } from "@aspenjs/api/internal";
+import { encodeValueBlob } from "@aspenjs/api/internal";
 import {
   clientTicketBytes,
   decodeClientAnswer,
@@ -52,8 +52,8 @@ async function costOf(work) {
   return { result, requestCount, entryCount: lastIndex() - before };
 }
 
-/** Sends requests as they are, with the given features. */
-async function rawClient(features) {
+/** Sends requests as they are. */
+async function rawClient() {
   const gate = { mayConnect: () => true, mayUse: () => true };
   const transport = cluster.network.createTransport("raw", { gate });
   await transport.start();
@@ -63,7 +63,6 @@ async function rawClient(features) {
     return decodeClientAnswer(request.kind, await transport.request(peerId, PROTOCOL_IDS.client, body, LATER));
   };
   await ask({ kind: "hello", ticket: clientTicketBytes(cluster.ticket()).bytes });
-  await ask({ kind: "exchangeFeatures", features });
   return ask;
 }
 
@@ -154,7 +153,7 @@ test("a write with a short deadline ends alone", async () => {
 });
 
 test("the node checks each write of a batch itself", async () => {
-  const ask = await rawClient(writeLevelFeatures(5));
+  const ask = await rawClient();
   const reference = { kind: "set", key: "blob", value: encodeValueBlob({ hash: "0".repeat(64), byteLength: 1 }) };
   const writes = [set("a"), set("\0system"), set("b"), reference, set("c")];
   const cells = writes.map((command) => writeCells({ kind: "write", command }));
@@ -212,7 +211,7 @@ test("each write of a full batch gets its result, also if that is more than a re
 });
 
 test("the writes of a client of an earlier release keep an entry each", async () => {
-  const ask = await rawClient(["writeLevel1"]);
+  const ask = await rawClient();
   const { entryCount } = await costOf(() =>
     Promise.all(times(5, (n) => ask({ kind: "write", command: set(`k${n}`) }))),
   );

@@ -278,7 +278,7 @@ export class NodeConnections {
     const deadlineMs = limits.featuresTimeoutMs;
     const request = {
       kind: "exchangeFeatures",
-      features: [LARGE_VALUES, ...writeLevelFeatures(WRITE_LEVELS.batches)],
+      features: [LARGE_VALUES, ...writeLevelFeatures(WRITE_LEVELS.coordination)],
     } as const;
     try {
       const body = encodeClientCall({ deadlineMs, request });

@@ -2,7 +2,7 @@
  * Checks the writes of one request, and proposes them in their order. Each succeeds or fails alone. Most writes need only checks
  * that take no time. Neighbouring writes of that kind go into the log as one group, with the bytes in which they have arrived.
  */
-import { assertWriteCommand, reachOfWrite } from "@aspenjs/api/internal";
+import { assertWriteCommand, reachOfWrite, WRITE_LEVELS } from "@aspenjs/api/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { decodeBatchItems, type BatchItem } from "@aspenjs/protocol/internal";
 import { writtenBlobs } from "../blobs/written-blobs.ts";
@@ -10,15 +10,16 @@ import { batchWeightOf } from "../replication/batch-weight.ts";
 import { failed, fitsBatch, type WriteOutcome } from "../replication/write-batcher.ts";
 import { assertInScope } from "../tickets/key-scope.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
-import { acceptWrite, mayShareEntry, type WriteDeps } from "./accept-write.ts";
+import { acceptWrite, type IncomingWrite, type WriteDeps } from "./accept-write.ts";
 
 type Outcomes = readonly WriteOutcome[];
 
 /** @param items as in `log-batch.ts` of the protocol @throws AspenError `invalid_request` if they cannot be read */
 export async function acceptBatch(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Promise<Outcomes> {
   const writes = mustDecode(decodeBatchItems, items, "invalid_request", (why) => `not a batch of writes: ${why}`);
+  const mayShareEntry = deps.writeLevel.has(WRITE_LEVELS.batches);
   // The sessions and leases of a ticket with prefixes have other numbers in the log.
-  const mayGroup = ticket.keyPrefixes.length === 0 && mayShareEntry(deps, ticket);
+  const mayGroup = ticket.keyPrefixes.length === 0 && mayShareEntry;
   const outcomes: Promise<Outcomes>[] = [];
   let group = { start: 0, end: 0, writeCount: 0, weight: 0 };
   const endGroup = (next: number): void => {
@@ -39,7 +40,8 @@ export async function acceptBatch(deps: WriteDeps, items: Uint8Array, ticket: Sh
         group.weight += weight;
       } else {
         endGroup(write.end);
-        outcomes.push(acceptAlone(deps, items, write, ticket));
+        const cells = items.subarray(write.start, write.end);
+        outcomes.push(acceptOne(deps, { ...write, cells, ticket, mayShareEntry }));
       }
     } catch (error) {
       endGroup(write.end);
@@ -63,10 +65,9 @@ function admitAtOnce({ space }: WriteDeps, { command, start, end }: BatchItem): 
 }
 
 /** @throws AspenError */
-function acceptAlone(deps: WriteDeps, items: Uint8Array, write: BatchItem, ticket: ShownTicket): Promise<Outcomes> {
-  const { session, command, start, end } = write;
-  assertInScope(ticket.keyPrefixes, reachOfWrite(command));
-  return acceptWrite(deps, { session, command, cells: items.subarray(start, end), ticket }).then(
+function acceptOne(deps: WriteDeps, write: IncomingWrite): Promise<Outcomes> {
+  assertInScope(write.ticket.keyPrefixes, reachOfWrite(write.command));
+  return acceptWrite(deps, write).then(
     (result) => [result],
     (error: unknown) => [failed(error)],
   );

@@ -28,6 +28,8 @@ export interface IncomingWrite {
   readonly cells: Uint8Array;
   /** It reaches the keys of the command. */
   readonly ticket: ShownTicket;
+  /** It has come with others, and the cluster has the write level of batches. */
+  readonly mayShareEntry: boolean;
 }
 
 /** Throws, or rejects, with `AspenError`. It is not `async`, so that most writes wait for no turn of the event loop here. */
@@ -40,11 +42,6 @@ export function acceptWrite(deps: WriteDeps, write: IncomingWrite): Promise<Comm
   const level = writeLevelOf(write.command);
   if (writeLevel.has(level)) return admit(deps, write);
   return writeLevel.require(level).then(() => admit(deps, write));
-}
-
-/** A program on an earlier client still finds each of its own writes in the log as an entry of its own. */
-export function mayShareEntry({ writeLevel }: WriteDeps, ticket: ShownTicket): boolean {
-  return (ticket.writeLevel ?? 0) >= WRITE_LEVELS.batches && writeLevel.has(WRITE_LEVELS.batches);
 }
 
 function admit(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
@@ -60,17 +57,17 @@ function admit(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
 }
 
 function propose(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
-  const { command, cells, ticket } = write;
+  const { command, cells, ticket, mayShareEntry } = write;
   // Most writes need no check of leases or of their session, and go into the log as the client has encoded them.
   if (ticket.keyPrefixes.length === 0 && command.kind !== "leaseRevoke") {
-    return deps.state.proposeWrite(command, cells, mayShareEntry(deps, ticket));
+    return deps.state.proposeWrite(command, cells, mayShareEntry);
   }
   return proposeChecked(deps, write);
 }
 
 async function proposeChecked(
   deps: WriteDeps,
-  { command, session: given, ticket }: IncomingWrite,
+  { command, session: given, ticket, mayShareEntry }: IncomingWrite,
 ): Promise<CommandResult> {
   const { state, sessions } = deps;
   const session = given && (await sessions.resolve(given, ticket.keyPrefixes));
@@ -79,5 +76,5 @@ async function proposeChecked(
   if (command.kind === "leaseRevoke") return access.revoke(command, session);
   const action = await access.usableCommand(command);
   const cells = logCommandCells(session === undefined ? { action } : { action, session });
-  return state.proposeWrite(action, cells, mayShareEntry(deps, ticket));
+  return state.proposeWrite(action, cells, mayShareEntry);
 }

@@ -83,7 +83,7 @@ export async function createAspenNode(
   if (created.kind === "fault") return created;
   const raft = created.node;
   const gate = new TermGate({ raft, proposer: tracedProposer(raft, parts.traceStep) });
-  const state = new ConsensusGateway({ raft: gate, machine: stateMachine, logClock, clock: parts.clock });
+  const state = new ConsensusGateway({ raft: gate, machine: stateMachine, logClock });
   space.attach(raft);
   const foundation = { space, crowd, config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };
   const shared = { nodeId, identity, gate, faults: new BackgroundFaults(logger), roster: new CopyRoster(state) };

@@ -1,23 +1,24 @@
 /**
- * Puts the writes that arrive in one turn of the event loop into one log entry. Every entry costs each node a row in its log,
- * a hash, and a place in several tables and messages, which together is more than a small write costs to apply.
+ * Puts the writes of one request into one log entry. Every entry costs each node a row in its log, a hash, and a place in several
+ * tables and messages, which together is more than a small write costs to apply. The writes of a request arrive here in several
+ * groups if some of them fail or need further checks. Waiting longer, for the requests of other clients, gains nothing: their
+ * connections cost far more than their entries.
  *
  * Invariants
  * KWB1  Commands reach consensus in the order in which they were given.
- * KWB2  A write never waits for another one to arrive: the batch ends with the turn.
+ * KWB2  A write never waits for another one to arrive: the batch ends with the microtasks that are queued already.
  * KWB3  A write gets the result that it would get in an entry of its own.
  */
-import { AspenError, type Clock, type CommandResult } from "@aspenjs/api";
+import { AspenError, type CommandResult } from "@aspenjs/api";
 import { decodeBatchItems, encodeLogBatch, stampLogCommand, type BatchPart } from "@aspenjs/protocol/internal";
 import type { RaftNode } from "@aspenjs/raft";
-import { assert, BatchScheduler } from "@aspenjs/runtime/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { BATCH_WEIGHT_MAX } from "./batch-weight.ts";
 import type { LogClock } from "./log-clock.ts";
 
 export interface WriteBatcherDeps {
   readonly raft: Pick<RaftNode<CommandResult>, "propose">;
   readonly logClock: LogClock;
-  readonly clock: Pick<Clock, "defer" | "soon">;
 }
 
 /** The result of a write, or why it has none. */
@@ -48,14 +49,12 @@ export function failed(error: unknown): WriteOutcome {
 
 export class WriteBatcher {
   readonly #deps: WriteBatcherDeps;
-  readonly #scheduler: BatchScheduler;
   #waiting: WaitingGroup[] = [];
   #byteLength = 0;
   #weight = 0;
 
   constructor(deps: WriteBatcherDeps) {
     this.#deps = deps;
-    this.#scheduler = new BatchScheduler(deps.clock, () => this.#proposeWaiting());
   }
 
   /** Gives a command an entry of its own. @param cells from `logCommandCells` @throws AspenError as `RaftNode.propose` */
@@ -73,24 +72,17 @@ export class WriteBatcher {
     if (!fitsBatch(this.#weight + weight, this.#byteLength + bytes.byteLength)) this.#proposeWaiting();
     this.#weight += weight;
     this.#byteLength += bytes.byteLength;
-    this.#scheduler.schedule();
+    if (this.#waiting.length === 0) queueMicrotask(() => this.#proposeWaiting());
     return new Promise((resolve) => void this.#waiting.push({ group, resolve }));
   }
 
   #proposeWaiting(): void {
     const waiting = this.#waiting;
-    const [first] = waiting;
-    if (first === undefined) return;
+    if (waiting.length === 0) return;
     const byteLength = this.#byteLength;
     this.#waiting = [];
     this.#byteLength = 0;
     this.#weight = 0;
-    if (waiting.length === 1 && first.group.kind === "cells") {
-      return void this.proposeAlone(first.group.bytes).then(
-        (result) => first.resolve([result]),
-        (error: unknown) => first.resolve([failed(error)]),
-      );
-    }
     const { raft, logClock } = this.#deps;
     const groups = waiting.map(({ group }) => group);
     raft.propose({ byteLength, seal: () => encodeLogBatch(groups, logClock.nowMs()) }).then(

@@ -18,7 +18,7 @@ type TimeNeeds = Needs<"nodeId" | "config" | "raft" | "state" | "gate" | "logClo
 export function timeFeature(node: TimeNeeds) {
   const { raft, gate, logClock, peers, clock } = node;
   const logger = node.logger.child({ part: "time" });
-  const state = new ConsensusGateway({ raft, machine: node.state.machine, logClock, clock });
+  const state = new ConsensusGateway({ raft, machine: node.state.machine, logClock });
   const isCounting = node.config.isClockUnreliable !== true && node.testClock === undefined;
   let current: { readonly term: LeaderTerm; readonly keeper: TimeKeeper; outage?: Outage } | undefined;
   let lastCommand: LastCommand = { kind: "compacted", term: 0 };
