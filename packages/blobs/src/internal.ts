@@ -10,6 +10,8 @@ export {
 } from "./collections/directory-index.ts";
 export { DirectoryHasher } from "./collections/directory-stream.ts";
 export type { IndexedFile } from "./collections/indexed-file.ts";
+export { openDirectory } from "./collections/open-directory.ts";
+export { parseBlobHash } from "./hash/blob-hash.ts";
 export { MemoryCatalog } from "./memory/memory-catalog.ts";
 export { MemoryContentFiles } from "./memory/memory-content-files.ts";
 export { BlobHasher } from "./tree/blob-hasher.ts";

@@ -13,7 +13,9 @@ import {
   type ValueSource,
 } from "@aspenjs/api";
 import { assertUserKey, BLOB_SHARE_PREFIX, encodeContinuation } from "@aspenjs/api/internal";
-import { openDirectory, parseBlobHash, type BlobReads } from "@aspenjs/blobs";
+import type { BlobReads } from "@aspenjs/blobs";
+// Through the main entry, every command of the command line would load the blob store.
+import { openDirectory, parseBlobHash } from "@aspenjs/blobs/internal";
 import { decodeClientTicket, protocolLimits } from "@aspenjs/protocol";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import type { CallDriver } from "../calls/call-driver.ts";
