@@ -111,7 +111,12 @@ export const target = defineTarget<Answered>({
     answers("getTime", fc.option(fc.nat(), { nil: undefined })),
     answers("keepLeaseAlive", leaseStatus),
     answers("setLifetime", fc.boolean()),
-    answers("writeBatch", fc.array(fc.oneof(fc.nat(), fc.record({ isError: fc.boolean(), bytes: fc.uint8Array() })))),
+    answers(
+      "writeBatch",
+      fc.array(
+        fc.oneof(fc.nat(), fc.record({ isError: fc.boolean(), bytes: fc.uint8Array() }, { noNullPrototype: true })),
+      ),
+    ),
     answers("getLease", getLeaseResult),
     answers("listLeases", listLeasesResult),
     answers("query", queryResult),
