@@ -155,7 +155,7 @@ const quicModule: Plugin = {
 
 /**
  * As methods of the client, locks and queues would be loaded by every start. The commands for them call `coordinate` themselves,
- * and the thread of a node gives its client to nobody.
+ * and the thread of a node never hands its client to a program.
  */
 export const clientWithoutPrimitives: Plugin = {
   name: "client-without-primitives",

@@ -80,7 +80,7 @@ function readCode(codeFile: string, identity: number): Buffer | undefined {
   }
 }
 
-/** The program runs what it reads, so nobody else may be able to write it. */
+/** The program runs what it reads, so no other user may be able to write it. */
 export function isPrivate({ uid, mode }: { readonly uid: number; readonly mode: number }): boolean {
   return uid === process.geteuid?.() && (mode & WRITABLE_BY_OTHERS) === 0;
 }

@@ -1,6 +1,6 @@
 /**
  * Tells a listener when the state of this node may be read without asking consensus. The only member of a cluster is the only
- * node that applies entries, and it answers a write after it has applied it. So nobody knows a later state than its own.
+ * node that applies entries, and it answers a write after it has applied it. So no client can have seen a later state.
  *
  * Invariants
  * KAL1  The node counts as alone only after a linearizable read has succeeded while it led without other members. So it has

@@ -118,7 +118,8 @@ export class ClusterFormation {
       }
       lastReason = state.reason;
       const isAskingAll = state.kind === "founding" || state.kind === "joining";
-      // A lone node waits only for its own election, which ends with an entry. A copy would ask the leader after each entry.
+      // A lone node waits only for its own election, which ends with an applied entry. A node with peers only polls, because
+      // it would otherwise ask the leader again after every entry.
       const applied = this.isCopy ? undefined : nextApply.wait();
       await waitAtMost(clock, isAskingAll ? limits.formationPeriodMs : limits.pollMs, applied, signal);
     }

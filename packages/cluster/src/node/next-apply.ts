@@ -1,4 +1,4 @@
-/** Lets a wait end when entries are applied, instead of at its next poll. It costs nothing while nobody waits. */
+/** Lets a wait end when entries are applied, instead of at its next poll. It costs nothing while no wait is under way. */
 export class NextApply {
   #next: PromiseWithResolvers<void> | undefined;
 

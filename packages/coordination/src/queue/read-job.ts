@@ -25,7 +25,7 @@ export function jobOf(value: Uint8Array): StoredJob {
   return stored as unknown as StoredJob;
 }
 
-/** The job with other facts, as of this time. */
+/** A copy of the job whose header has these changes, and `wallMs` as the time of its last change. */
 export function changedJob({ header, payload }: StoredJob, wallMs: number, change: Partial<JobHeader>): StoredJob {
   return { header: { addedAt: header.at, ...header, trial: undefined, ...change, at: Math.floor(wallMs) }, payload };
 }

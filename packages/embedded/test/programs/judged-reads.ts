@@ -67,7 +67,7 @@ async function read(aspen: AspenClient, keys: readonly string[]): Promise<Call> 
   return callOf({ kind: "scan", keys }, invokedAt, { kind: "entries", entries }, position);
 }
 
-/** Of reads in a row with one result, the first and the last say all. */
+/** When reads in a row have the same result, the history keeps only the first and the last, which bound the others. */
 async function keepReading(aspen: AspenClient, keys: readonly string[], isOver: () => boolean): Promise<void> {
   let [lastText, lastAt] = ["", -1];
   while (!isOver()) {

@@ -13,7 +13,7 @@ export interface RunMetrics {
   /** Log entries with several writes, and the writes in them. */
   readonly writeBatches: number;
   readonly writesBatched: number;
-  /** Of writes that were started many at a time: changes whose order was checked, and calls that ended without a result. */
+  /** These count writes that were started together: the changes whose order was checked, and the calls that got no result. */
   readonly turnChangesOrdered: number;
   readonly turnWritesFailed: number;
   readonly snapshotsInstalled: number;

@@ -68,7 +68,7 @@ export class ChangeSegment {
     this.#finish(end);
   }
 
-  /** Does not copy. */
+  /** The result is a view of the segment's memory, not a copy. */
   rowAt(revision: Revision, rowBytes: number): Uint8Array {
     const end = this.#starts[revision - this.firstRevision + 1] ?? this.#end;
     return this.#bytes.subarray(end - rowBytes, end);

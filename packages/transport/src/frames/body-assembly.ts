@@ -12,7 +12,7 @@ export class BodyAssembly {
   readonly #parts: Uint8Array[] = [];
   #block: Uint8Array = NO_BYTES;
   #blockBytes = 0;
-  /** Of all fragments that went into blocks. */
+  /** The total size of the fragments that were copied into blocks. */
   #copiedBytes = 0;
   #byteLength = 0;
 

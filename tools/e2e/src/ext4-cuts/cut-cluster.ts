@@ -32,7 +32,7 @@ export interface RoundReport {
   readonly keys: number;
   readonly largeValues: number;
   readonly documentValues: number;
-  /** Of this round. Batches make several revisions with one entry. */
+  /** The log entries and the revisions that this round has added. One entry with a batch of writes adds several revisions. */
   readonly entryCount: number;
   readonly revisionCount: number;
   readonly wasStartCut: boolean;

@@ -7,7 +7,7 @@ export type Costs = Readonly<Record<(typeof COSTS)[number], number>>;
 export interface CostRow {
   readonly operation: string;
   readonly callers: number;
-  /** Of one operation by each caller, together. */
+  /** The total cost of one round, in which each caller makes one operation. */
   readonly costs: Costs;
 }
 

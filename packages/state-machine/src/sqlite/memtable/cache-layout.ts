@@ -20,7 +20,7 @@ export const SEQUENCE = 0;
 export const TABLE_WORDS = 1;
 export const IS_GROWING = 2;
 export const IS_WHOLE = 3;
-/** In numbers of eight bytes. */
+/** Positions in the header, counted in numbers of eight bytes. */
 export const REVISION = 2;
 export const APPLIED_INDEX = 3;
 /** An integer that the reader raises. */

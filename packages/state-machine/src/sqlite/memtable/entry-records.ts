@@ -10,7 +10,7 @@ import { HEAD_WORDS, type RecordMemory } from "./record-memory.ts";
 export const KEY_LENGTH = HEAD_WORDS;
 export const VALUE_LENGTH = HEAD_WORDS + 1;
 export const FLAGS = HEAD_WORDS + 2;
-/** In numbers of eight bytes. */
+/** Positions in a record, counted in numbers of eight bytes. */
 export const CREATE_REVISION = 3;
 export const MOD_REVISION = 4;
 export const VERSION = 5;
