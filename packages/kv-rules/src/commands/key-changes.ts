@@ -217,7 +217,7 @@ export class KeyChanges {
   }
 }
 
-function entryOf(
+export function entryOf(
   key: string,
   value: Uint8Array,
   createRevision: Revision,

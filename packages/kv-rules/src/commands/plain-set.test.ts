@@ -2,36 +2,49 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { MemoryTable } from "../keys/memory-table.ts";
 import { LeaseTable } from "../leases/lease-table.ts";
+import { raiseWriteLevel } from "./raise-write-level.ts";
 import { applyWrite } from "./write-interpreter.ts";
 
 const set = fc.record(
   {
     kind: fc.constant("set"),
-    key: fc.constantFrom("a", "b"),
+    key: fc.constantFrom("a", "b", "c", "d", "e"),
     value: fc.uint8Array({ maxLength: 2 }),
     returnPrevious: fc.boolean(),
   },
   { requiredKeys: ["kind", "key", "value"] },
 );
-const lifetime = fc.constantFrom({}, {}, { ttlMs: 1_000 }, { keepLifetime: true }, { leaseId: 1 });
+const lifetime = fc.constantFrom(
+  {},
+  {},
+  { ttlMs: 1_000 },
+  { ttlMs: 100 },
+  { ttlMs: 5_000 },
+  { keepLifetime: true },
+  { leaseId: 1 },
+);
 const command = fc.oneof(
   fc.tuple(set, lifetime).map(([given, binding]) => ({ ...given, ...binding })),
   fc.constantFrom({ kind: "delete", key: "a" }, { kind: "leaseGrant", leaseId: 1, ttlMs: 1_000 }),
 );
 
-function run(commands, copiesChanges) {
+/** The short path runs as on SQLite, where the expiry index keeps its newest block in memory during a batch. */
+function run(commands, level, isShort) {
   const [table, leases, recorded] = [new MemoryTable(), new LeaseTable({ leases: [], extendedAtMs: 0 }), []];
-  const history = { copiesChanges, record: (...given) => recorded.push(given) };
-  const results = commands.map((each, position) =>
-    applyWrite(each, { table, leases, history, revision: recorded.length, index: position + 1, logTimeMs: position }),
-  );
-  return { results, recorded, entries: [table.get("a"), table.get("b")], leases: leases.saved() };
+  if (level > 0) raiseWriteLevel(level, table);
+  const history = { copiesChanges: isShort, record: (...given) => recorded.push(given) };
+  const apply = () =>
+    commands.map((each, position) =>
+      applyWrite(each, { table, leases, history, revision: recorded.length, index: position + 1, logTimeMs: position }),
+    );
+  const results = isShort ? leases.expiry.batch(table, apply) : apply();
+  return { results, recorded, entries: table.heldEntries(), leases: leases.saved() };
 }
 
-test("the short path of a set has the results, changes and entries of the general rule", () => {
+test("the short path of a set has the results, changes, entries and expiry index of the general rule", () => {
   fc.assert(
-    fc.property(fc.array(command), (commands) => {
-      expect(run(commands, true)).toStrictEqual(run(commands, false));
+    fc.property(fc.array(command, { maxLength: 100, size: "max" }), fc.constantFrom(0, 2), (commands, level) => {
+      expect(run(commands, level, true)).toStrictEqual(run(commands, level, false));
     }),
   );
 });

@@ -1,24 +1,32 @@
 /**
- * The most frequent write: a `set` without a lifetime, of a key that has none. It has the same effect as through `KeyChanges`.
- * But it cannot be refused, so it needs no means to undo it, and the history takes the previous value straight from the table.
+ * The most frequent write: a `set` with at most a time to live. It has the same effect as through `KeyChanges`. But it cannot be
+ * refused, so it needs no means to undo it, and the history takes the previous value straight from the table.
  */
 import type { KeyChange, SetCommand, SetResult } from "@aspenjs/api";
-import type { ChangeContext } from "./key-changes.ts";
+import { KeyLeases } from "../leases/key-leases.ts";
+import { entryOf, type ChangeContext } from "./key-changes.ts";
 
-/** @returns `undefined`, and changes nothing, if the command or the key needs the general rule */
+/** @returns `undefined`, and changes nothing, if the command needs the general rule */
 export function applyPlainSet(command: SetCommand, context: ChangeContext): SetResult | undefined {
-  const { key, value } = command;
+  const { key, value, ttlMs } = command;
   const { table, history } = context;
   if (history.copiesChanges !== true || command.returnPrevious === true) return undefined;
-  if (command.ttlMs !== undefined || command.leaseId !== undefined) return undefined;
+  if (command.leaseId !== undefined || command.keepLifetime === true) return undefined;
+  const leases = new KeyLeases(context);
+  // Without the expiry index, the table of leases may be full.
+  if (ttlMs !== undefined && !leases.isIndexed) return undefined;
+  const leaseId = ttlMs === undefined ? undefined : leases.takeNumber();
   const previous = table.peek === undefined ? table.get(key) : table.peek(key);
-  if (previous?.leaseId !== undefined) return undefined;
   const revision = context.revision + 1;
   const createRevision = previous?.createRevision ?? revision;
-  const entry = { key, value, createRevision, modRevision: revision, version: (previous?.version ?? 0) + 1 };
+  const entry = entryOf(key, value, createRevision, revision, (previous?.version ?? 0) + 1, leaseId);
   const change: KeyChange = previous === undefined ? { kind: "put", entry } : { kind: "put", entry, previous };
   // The table may overwrite the previous value.
   history.record(revision, context.logTimeMs, [change]);
+  // The leases come afterwards, because a table is fastest at the key that it has read last.
   table.put(entry);
+  leases.release(previous);
+  if (leaseId !== undefined && ttlMs !== undefined) leases.addToIndex(leaseId, ttlMs);
+  leases.keep();
   return { kind: "set", revision };
 }

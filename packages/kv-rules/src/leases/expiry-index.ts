@@ -9,6 +9,7 @@
  * AX3  The table has all of them, except during `batch`.
  */
 import type { LeaseId, StoredLease } from "@aspenjs/api";
+import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import {
@@ -34,8 +35,10 @@ const NO_VALUE = new Uint8Array();
 const BLOCK_BYTES = EXPIRY_LAYOUT.blockLeases * EXPIRY_LAYOUT.recordBytes;
 const SCRATCH = new ArrayBuffer(BLOCK_BYTES);
 
-/** The entries that every new lease changes. */
+/** The entries that every new lease reads or changes. */
 interface Batch {
+  /** A command of the batch has found the write level of the index, which never falls. */
+  isInUse: boolean;
   nextNumber: LeaseId | undefined;
   block: number | undefined;
   records: Uint8Array;
@@ -47,12 +50,14 @@ type ReadTable = Pick<KeyValueTable, "get" | "peek" | "entriesIn">;
 export class ExpiryIndex {
   /** No block is listed below this key. A search from the start would pass over all entries that were deleted lately. */
   #floor = deadlines.lower;
-  #batch: Batch | undefined; /**
+  #batch: Batch | undefined;
+
+  /**
    * Stores the newest block and the next number only for the first command that changes them, so that a damaged file fails
    * that command, and again at the end. If `work` throws, the table is unusable.
    */
   batch<Result>(table: KeyValueTable, work: () => Result): Result {
-    const batch: Batch = { nextNumber: undefined, block: undefined, records: NO_VALUE };
+    const batch: Batch = { isInUse: false, nextNumber: undefined, block: undefined, records: NO_VALUE };
     this.#batch = batch;
     try {
       const result = work();
@@ -62,6 +67,15 @@ export class ExpiryIndex {
     } finally {
       this.#batch = undefined;
     }
+  }
+
+  /** Whether the write level allows leases in the index. */
+  isInUse(table: ReadTable): boolean {
+    if (this.#batch?.isInUse === true) return true;
+    const get = (key: string) => (table.peek === undefined ? table.get(key) : table.peek(key));
+    const isInUse = writeLevelIn({ get }) >= WRITE_LEVELS.expiryIndex;
+    if (this.#batch !== undefined) this.#batch.isInUse = isInUse;
+    return isInUse;
   }
 
   find(table: ReadTable, leaseId: LeaseId): StoredLease | undefined {

@@ -1,6 +1,5 @@
 /** What one command does to the leases of the keys that it changes. */
 import { limits, type KeyValueEntry, type LeaseId, type StoredLease } from "@aspenjs/api";
-import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import type { FoundLease } from "./all-leases.ts";
@@ -25,9 +24,8 @@ export class KeyLeases {
 
   /** Whether the leases of keys with a time to live go into the expiry index. */
   get isIndexed(): boolean {
-    const { table } = this.#place;
-    const get = (key: string) => (table.peek === undefined ? table.get(key) : table.peek(key));
-    return (this.#isIndexed ??= writeLevelIn({ get }) >= WRITE_LEVELS.expiryIndex);
+    const { table, leases } = this.#place;
+    return (this.#isIndexed ??= leases.expiry.isInUse(table));
   }
 
   /** Grants a lease in the lease table. */
@@ -60,7 +58,10 @@ export class KeyLeases {
     if (entry?.leaseId === undefined) return undefined;
     const { leases } = this.#place;
     const lease = leases.find(entry.leaseId);
-    if (lease === undefined) return { ...this.#removeFromIndex(entry.leaseId), isOwnedByKey: true, isIndexed: true };
+    if (lease === undefined) {
+      const { leaseId, ttlMs, deadlineMs } = this.#removeFromIndex(entry.leaseId);
+      return { leaseId, ttlMs, deadlineMs, isOwnedByKey: true, isIndexed: true };
+    }
     leases.unbind(entry.leaseId);
     return lease.isOwnedByKey ? leases.end(entry.leaseId) : undefined;
   }
