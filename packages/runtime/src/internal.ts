@@ -16,7 +16,7 @@ export {
 export { concatBytes } from "./collections/concat-bytes.ts";
 export { firstWhere } from "./collections/first-where.ts";
 export { undoFlippedBit } from "./collections/flipped-bit.ts";
-export { freeBytes } from "./collections/free-bytes.ts";
+export { expectDetachedBuffers, freeBytes } from "./collections/free-bytes.ts";
 export { NumberMap } from "./collections/number-map.ts";
 export { TermRuns } from "./collections/term-runs.ts";
 export { abandonedError } from "./errors/aspen-error.ts";

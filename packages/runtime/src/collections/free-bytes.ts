@@ -13,3 +13,11 @@ export function freeBytes({ buffer, byteLength }: Uint8Array, bytesMin = FREED_B
   if (byteLength < bytesMin || buffer.byteLength - byteLength > HEAD_BYTES_MAX) return;
   if (buffer instanceof ArrayBuffer) buffer.transfer?.(0);
 }
+
+/**
+ * Call it early in a thread that will free or move buffers. Until the first buffer is detached, V8 compiles code that assumes that
+ * none ever is. It then discards all that code, and a busy node runs at half its speed for two seconds.
+ */
+export function expectDetachedBuffers(): void {
+  new ArrayBuffer(1).transfer(0);
+}

@@ -6,7 +6,7 @@
 import { Duplex } from "node:stream";
 import type { MessagePort } from "node:worker_threads";
 import type { PeerId } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, expectDetachedBuffers } from "@aspenjs/runtime/internal";
 import { LINK_CLOSED, type LinkState } from "../links/link-state.ts";
 import type { LinkReceiver, SessionLink } from "../session-backend.ts";
 
@@ -29,6 +29,7 @@ export class PortStream extends Duplex {
 
   constructor(port: MessagePort) {
     super();
+    expectDetachedBuffers();
     this.#port = port;
     port.on("message", (bytes: Uint8Array) => this.#onMessage(bytes));
     port.on("close", () => {

@@ -1,5 +1,5 @@
 import type { StorageFault } from "@aspenjs/api";
-import { SerialQueue } from "@aspenjs/runtime/internal";
+import { expectDetachedBuffers, SerialQueue } from "@aspenjs/runtime/internal";
 import type { BoundStatement } from "../database/statements.ts";
 import type { WritingResults, WritingTask } from "../maintenance/writing-work.ts";
 import { decideFlush, type FlushLimits, type Waited } from "./flush-plan.ts";
@@ -50,6 +50,8 @@ export class Flusher {
 
   constructor(parts: FlusherParts) {
     this.#parts = parts;
+    // A flush moves buffers to another thread.
+    expectDetachedBuffers();
   }
 
   /** Nothing may be applied until it resolves (MQ8). `undefined` when there is room. */

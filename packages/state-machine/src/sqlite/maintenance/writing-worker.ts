@@ -2,12 +2,14 @@
  * The script of the thread that flushes. It loads little: every node under load has this thread.
  */
 import { parentPort } from "node:worker_threads";
+import { expectDetachedBuffers } from "@aspenjs/runtime/internal";
 import { openEmpty } from "../database/open-database.ts";
 import { diskFaultOf, withoutCause } from "../sqlite-fault.ts";
 import { yieldToEventLoop } from "./thread-priority.ts";
 import { buffersOf, WritingWork, type WritingTask } from "./writing-work.ts";
 
 yieldToEventLoop();
+expectDetachedBuffers();
 const port = parentPort;
 const work = new WritingWork();
 // SQLite is loaded with the first database.
